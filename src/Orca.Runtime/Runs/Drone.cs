@@ -7,8 +7,6 @@ namespace Orca.Runs;
 /// <summary>A drone: shows that it exists, waits for a run, takes part in it, and waits again.</summary>
 internal sealed class Drone(DroneOptions options)
 {
-    private static readonly string Version = typeof(Drone).Assembly.GetName().Version?.ToString(3) ?? "";
-
     private readonly HashSet<string> _considered = new(StringComparer.Ordinal);
     private readonly SwarmClock _clock = new(options.Clock);
     private readonly AsyncSignal _changed = new(options.Clock);
@@ -103,7 +101,7 @@ internal sealed class Drone(DroneOptions options)
                 if (_since > 0)
                 {
                     version = Math.Max(version + 1, _clock.Now.ToUnixTimeMilliseconds());
-                    own = [new(options.Drone, version, SwarmJson.Write(new Presence(options.Drone, options.Life, _since, options.Host, Version, _run)))];
+                    own = [new(options.Drone, version, SwarmJson.Write(new Presence(options.Drone, options.Life, _since, options.Host, OrcaVersion.Number, _run)))];
                 }
 
                 if ((await options.Store.PutAsync(options.Names.Drones, own, [], null, ct)).TryGet(out var reply, out _))

@@ -33,7 +33,7 @@ internal static class ProgramCommand
         {
             if (!ProjectSearch.IsProgram(program.Name))
             {
-                return output.Problem(new($"{Path.GetFileName(program.Name)} can't run on a swarm, because it doesn't use Orca.Sdk.") { Advice = $"Begin the file with '#:sdk Orca.Sdk@{typeof(ProgramCommand).Assembly.GetName().Version!.ToString(3)}'." });
+                return output.Problem(new($"{Path.GetFileName(program.Name)} can't run on a swarm, because it doesn't use Orca.Sdk.") { Advice = $"Begin the file with '#:sdk Orca.Sdk@{OrcaVersion.Number}'." });
             }
 
             // Before packing, because this takes less time.

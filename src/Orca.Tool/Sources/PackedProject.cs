@@ -45,7 +45,7 @@ internal sealed partial record PackedProject(string Id, string Version, string F
         try
         {
             // A new version each time, because caches keep the contents of a version. The major version is Orca's own, because projects that reference Orca.Abstractions as a project pack it too.
-            var version = typeof(PackedProject).Assembly.GetName().Version!.ToString(3) + "-local." + TimeProvider.System.GetUtcNow().ToString("yyyyMMddHHmmssfff", CultureInfo.InvariantCulture);
+            var version = OrcaVersion.Number + "-local." + TimeProvider.System.GetUtcNow().ToString("yyyyMMddHHmmssfff", CultureInfo.InvariantCulture);
             await File.WriteAllTextAsync(Path.Combine(folder, VersionFile), KeepVersion, ct).ConfigureAwait(false);
             if (await PackAsync(project, folder, version, isRelease, ct).ConfigureAwait(false) is { } problem)
             {
