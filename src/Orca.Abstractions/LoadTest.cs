@@ -1,14 +1,15 @@
+using System.Runtime.CompilerServices;
+
 namespace Orca;
 
 /// <summary>A load test that keeps a state for each user, passes it to each method, and disposes it with the user.</summary>
-/// <typeparam name="TState">The state of a user.</typeparam>
+/// <typeparam name="TState">The state of a user. The items of a tuple are disposed, the last one first.</typeparam>
 public abstract class LoadTest<TState> : ILoadTest
-    where TState : class
 {
     /// <inheritdoc cref="ILoadTest.SetUpAsync"/>
     public virtual ValueTask SetUpAsync(LoadTestContext context, CancellationToken ct) => default;
 
-    /// <summary>Creates a user's state. Called once per user.</summary>
+    /// <summary>Creates a user's state. Called once per user, and again after it was restarted or canceled.</summary>
     /// <param name="user">The user.</param>
     /// <param name="ct">Canceled when the run is stopped and its grace period has passed.</param>
     protected abstract ValueTask<TState> StartUserAsync(VirtualUser user, CancellationToken ct);
@@ -16,7 +17,7 @@ public abstract class LoadTest<TState> : ILoadTest
     /// <summary>Runs one iteration.</summary>
     /// <param name="user">The user.</param>
     /// <param name="state">The user's state.</param>
-    /// <param name="ct">Canceled when the run is over and its grace period has passed.</param>
+    /// <param name="ct">Canceled when the plan no longer wants the user and the grace period has passed.</param>
     protected abstract ValueTask RunAsync(VirtualUser user, TState state, CancellationToken ct);
 
     /// <summary>Says goodbye for a user. Called once for each user that started, before its state is disposed.</summary>
@@ -47,17 +48,29 @@ public abstract class LoadTest<TState> : ILoadTest
         }
         finally
         {
-            switch (state)
-            {
-                case IAsyncDisposable disposable:
-                    await disposable.DisposeAsync().ConfigureAwait(false);
-                    break;
-                case IDisposable disposable:
-                    disposable.Dispose();
-                    break;
-                default:
-                    break;
-            }
+            await DisposeAsync(state).ConfigureAwait(false);
+        }
+    }
+
+    private static async ValueTask DisposeAsync(object? state)
+    {
+        switch (state)
+        {
+            case IAsyncDisposable disposable:
+                await disposable.DisposeAsync().ConfigureAwait(false);
+                break;
+            case IDisposable disposable:
+                disposable.Dispose();
+                break;
+            case ValueType and ITuple items:
+                for (var i = items.Length - 1; i >= 0; i--)
+                {
+                    await DisposeAsync(items[i]).ConfigureAwait(false);
+                }
+
+                break;
+            default:
+                break;
         }
     }
 }

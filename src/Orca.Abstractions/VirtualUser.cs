@@ -70,6 +70,12 @@ public abstract class VirtualUser
     /// <param name="message">Details. The report shows the first message of each kind.</param>
     public abstract void Fail(string kind, string? message = null);
 
+    /// <summary>Stops the user after this iteration, and starts it again before its next one. Call it when a connection or session is lost.</summary>
+    /// <remarks>The user keeps its ID. Its state is disposed, and <see cref="Http"/> is a new client without cookies. A call outside an iteration does nothing.</remarks>
+    public virtual void Restart()
+    {
+    }
+
     /// <summary>Adds to a custom counter. The report shows the sum over the swarm.</summary>
     /// <param name="metric">The counter's name.</param>
     /// <param name="amount">The amount to add.</param>
@@ -92,6 +98,11 @@ public abstract class VirtualUser
 
     /// <inheritdoc cref="Record(string, double)"/>
     public void Record(string metric, decimal value) => Record(metric, (double)value);
+
+    /// <summary>Records a time in a custom distribution. Thresholds compare it with times: <c>metric.first.p95 &lt; 500ms</c>.</summary>
+    /// <param name="metric">The distribution's name. Use it only for times.</param>
+    /// <param name="value">The time.</param>
+    public virtual void Record(string metric, TimeSpan value) => Record(metric, value.TotalMilliseconds);
 
     /// <summary>Waits as a person would. The time counts for the iteration but for no step. Throws if the run is cut short.</summary>
     /// <param name="duration">The time to wait.</param>

@@ -38,5 +38,6 @@ public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableAr
         : throw new LoadTestFailedException(string.Join(Environment.NewLine, [
             Report?.Sentence.ToString() ?? "The load test didn't start.",
             .. Report?.FurtherReasons.Select(reason => reason.Text) ?? [],
-            .. Problems.Select(problem => problem.ToString())]));
+            .. Problems.Select(problem => problem.ToString()),
+            .. Report?.Folder is { } folder ? [$"Report: {Path.Combine(folder, "report.html")}"] : Array.Empty<string>()]));
 }

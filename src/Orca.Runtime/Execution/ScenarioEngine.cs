@@ -14,6 +14,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     private readonly OpenLoadScheduler _arrivals;
     private readonly ClosedLoadScheduler _users;
     private bool _isSetUp;
+    private long _dismissAt = long.MaxValue;
     private Task<Problem?> _stoppingLost = Task.FromResult<Problem?>(null);
 
     public ScenarioEngine(ScenarioLoad load, ILogger logger)
@@ -23,6 +24,10 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         _hooks = new TestLifecycle(load, logger);
         _arrivals = new OpenLoadScheduler(load);
         _users = new ClosedLoadScheduler(load);
+        if (load.Dismissals.ArePlanned)
+        {
+            load.Run.Cut.Register(() => AllUsers().ForEach(user => _ = user.CancelAsync()));
+        }
     }
 
     /// <summary>Gets whether nothing more is started.</summary>
@@ -40,11 +45,22 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     public void Begin(ShareTimeline timeline)
     {
         _load.Begin();
+        _dismissAt = _load.Dismissals.EndsEarly ? _load.Run.Clock.TimestampAt(_load.Scenario.End) : long.MaxValue;
         _arrivals.Begin(timeline);
         _stoppingLost = _hooks.StopUsersAsync(_users.Begin(timeline), _load.Run.Cut);
     }
 
-    public long Advance(long now) => Math.Min(_arrivals.Advance(now), _users.Advance(now));
+    public long Advance(long now)
+    {
+        var next = Math.Min(_arrivals.Advance(now), _users.Advance(now));
+        if (now >= _dismissAt)
+        {
+            _dismissAt = long.MaxValue;
+            AllUsers().ForEach(_load.Dismissals.Add);
+        }
+
+        return Math.Min(Math.Min(next, _dismissAt), _load.Dismissals.Advance(now));
+    }
 
     public void Stop(long now)
     {
@@ -77,7 +93,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
 
         _isSetUp = false;
         var lost = await _stoppingLost;
-        _load.StepToken = ct;
+        _load.TearDownToken = ct;
         var stopped = await _hooks.StopUsersAsync(AllUsers(), ct);
         var tornDown = await _hooks.TearDownAsync(ct);
         return lost ?? stopped ?? tornDown;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Orca.Execution.Http;
+using Orca.Execution.Schedulers;
 using Orca.Execution.Users;
 using Orca.Measurement;
 using Orca.Plans;
@@ -17,7 +18,8 @@ internal sealed class ScenarioLoad : IDisposable
     public ScenarioLoad(LoadEngineOptions options, int index, RunState run)
     {
         var test = options.Tests[index];
-        (Run, StepToken) = (run, run.Cut);
+        Run = run;
+        Dismissals = new Dismissals(options.Plan, test.Scenario, run.Clock);
         Scenario = test.Scenario;
         Test = test.Test;
         StartsUsers = test.StartsUsers;
@@ -35,8 +37,10 @@ internal sealed class ScenarioLoad : IDisposable
 
     public RunState Run { get; }
 
-    /// <summary>Gets or sets the token that steps get: that of the iterations, or of the teardown, as the end of the run may have canceled the first.</summary>
-    public CancellationToken StepToken { get; set; }
+    /// <summary>Gets or sets the token that steps get in the teardown, as the end of the run may have canceled that of the iterations.</summary>
+    public CancellationToken? TearDownToken { get; set; }
+
+    public Dismissals Dismissals { get; }
 
     public Scenario Scenario { get; }
 

@@ -20,6 +20,9 @@ public sealed record Scenario
     /// <summary>Gets the run time at which the first stage starts. Default: 0.</summary>
     public TimeSpan StartAfter { get; init; }
 
+    /// <summary>Gets the shortest time from the start of a user's iteration to the start of its next, also after a failure. Rate stages ignore it. Default: 0.</summary>
+    public TimeSpan Pace { get; init; }
+
     /// <summary>Gets how the users send requests. Default: the plan's settings.</summary>
     public HttpSettings Http { get; init; } = new();
 

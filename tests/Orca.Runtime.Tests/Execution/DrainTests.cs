@@ -114,7 +114,7 @@ public sealed class DrainTests
     }
 
     [Fact]
-    public async Task Grace_SeveralStages_BeginsAfterTheLast()
+    public async Task Grace_SeveralStages_BeginsWhenTheUserIsNoLongerWanted()
     {
         var test = new FakeLoadTest { Run = (user, _) => user.ThinkAsync(TimeSpan.FromSeconds(4)) };
         await using var engine = await new DrivenEngine(
@@ -122,7 +122,7 @@ public sealed class DrainTests
 
         engine.Advance(6.1);
 
-        Assert.Equal((1, 1, 0), (engine.Measured.Started, engine.Measured.Finished, engine.Measured.Interrupted));
+        Assert.Equal((1, 0, 1), (engine.Measured.Started, engine.Measured.Finished, engine.Measured.Interrupted));
         Assert.True(engine.Engine.Completion.IsCompletedSuccessfully);
     }
 

@@ -26,6 +26,11 @@ internal sealed class DrivenEngine : IAsyncDisposable
         Plan = PlanOf(setting, load);
         Recorder = new Recorder(3, [Scenario]);
         Options = OptionsOf(Plan, test, setting, Recorder, Clock) with { Dispatcher = new DrivenDispatcher(Clock) };
+        if (setting.RunLasts is { } time)
+        {
+            Options = Options with { Plan = Plan with { Scenarios = Plan.Scenarios.Add(Plan.Scenarios[0] with { Name = "other", Load = [Load.Pause(time)] }) } };
+        }
+
         Engine = new LoadEngine(Options);
     }
 
@@ -52,7 +57,7 @@ internal sealed class DrivenEngine : IAsyncDisposable
     public static RunPlan PlanOf(Setting setting, params LoadStage[] load) => new()
     {
         Name = "plan",
-        Scenarios = [new Scenario { Name = Scenario, Test = "fake", Load = [.. load], MaxUsers = setting.MaxUsers, Http = setting.Http }],
+        Scenarios = [new Scenario { Name = Scenario, Test = "fake", Load = [.. load], MaxUsers = setting.MaxUsers, Http = setting.Http, Pace = setting.Pace }],
         Target = setting.Target,
         Seed = 42,
         WarmUp = setting.WarmUp,

@@ -19,6 +19,11 @@ internal sealed record Setting
 
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(30);
 
+    public TimeSpan Pace { get; init; }
+
+    /// <summary>Gets how long another scenario, which isn't run, keeps the run going.</summary>
+    public TimeSpan? RunLasts { get; init; }
+
     public Uri? Target { get; init; }
 
     public HttpSettings Http { get; init; } = new();

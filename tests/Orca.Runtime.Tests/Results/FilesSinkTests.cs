@@ -21,6 +21,11 @@ public sealed class FilesSinkTests : IDisposable
     private static ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, string root) => new FilesSink(root).StoreAsync(report, Token);
 
     [Fact]
+    public void CreateFolder_GeneratedRunId_HasOneTime() => Assert.Equal(
+        Path.Combine(_root, "19700101-000009-load-a1b2"),
+        ReportFiles.CreateFolder(DateTimeOffset.UnixEpoch.AddSeconds(9), "load", "19700101-000007-a1b2", _root));
+
+    [Fact]
     public async Task WriteAsync_Report_CreatesSeparateFolder()
     {
         var report = SampleReport.Make();

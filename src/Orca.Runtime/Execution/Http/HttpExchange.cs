@@ -89,7 +89,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     public void BodyBroke(Exception failure)
     {
         http.RemoveUnread(this);
-        if (failure is OperationCanceledException && user.Load.Run.Cut.IsCancellationRequested)
+        if (failure is OperationCanceledException && user.Cut.IsCancellationRequested)
         {
             // The response may have no end, such as a stream of events, so the end of the run isn't a failure.
             Record(total: -1);
@@ -277,7 +277,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
             user.Load.Recorder.HttpBroken(_part, _step, BytesSent());
 
             // Before the end of the run, only a timeout of the client or the test cancels a request.
-            var canceled = user.Load.Run.Cut.IsCancellationRequested ? HttpMeasurement.Interrupted : nameof(TimeoutException);
+            var canceled = user.Cut.IsCancellationRequested ? HttpMeasurement.Interrupted : nameof(TimeoutException);
             var (kind, message) = failure is OperationCanceledException
                 ? (canceled, $"no response within {TimeSpan.FromMilliseconds(Math.Round(NanosecondsSince(_began) / 1e6)).TotalSeconds:0.#} s")
                 : (ErrorKind.From(failure), ErrorKind.GetMessage(failure));

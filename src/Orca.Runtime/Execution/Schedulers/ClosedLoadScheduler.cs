@@ -13,7 +13,12 @@ internal sealed class ClosedLoadScheduler
     private readonly ScenarioSchedule _schedule;
     private readonly EndlessIterationSource _endless;
     private readonly UserTimeAccount _account;
-    private readonly ConcurrentQueue<(ClosedUser User, long At)> _retries = new();
+    private readonly Dismissals _dismissals;
+    private readonly long _pace;
+
+    // Users that are held back: any thread adds to the first queue, and the dispatcher moves them to the second.
+    private readonly ConcurrentQueue<Hold> _newHolds = new();
+    private readonly PriorityQueue<Hold, long> _holds = new();
     private ShareTimeline? _timeline;
     private Share? _share;
     private TimeSpan? _nextChange = TimeSpan.Zero;
@@ -25,6 +30,8 @@ internal sealed class ClosedLoadScheduler
     {
         _run = load.Run;
         _schedule = load.Schedule;
+        _dismissals = load.Dismissals;
+        _pace = _run.Clock.Units(load.Scenario.Pace);
         Users = new ClosedUsers(load);
         _endless = new EndlessIterationSource(this);
         _account = new UserTimeAccount(load);
@@ -98,7 +105,7 @@ internal sealed class ClosedLoadScheduler
             Resume();
         }
 
-        return Math.Min(RetryStarts(now), NextCall(now, next));
+        return Math.Min(EndHolds(now), NextCall(now, next));
     }
 
     /// <summary>Starts the users that wait for a valid lease.</summary>
@@ -146,12 +153,29 @@ internal sealed class ClosedLoadScheduler
     /// <summary>Lets a user that failed to start try again after a second.</summary>
     public void RetryStart(ClosedUser user, long now)
     {
-        var again = now + _run.Clock.Units(StepMeasurement.RetryStartAfter);
-        user.IsHeldBack = true;
         _account.StartFailed();
-        _retries.Enqueue((user, again));
-        user.Park();
-        _run.Dispatcher.WakeBy(again);
+        HoldBack(new(user, now + _run.Clock.Units(StepMeasurement.RetryStartAfter), FailedToStart: true));
+    }
+
+    /// <summary>Parks a user until the scenario's pace has passed since its last iteration began. Returns false if it has already passed.</summary>
+    public bool TryPace(ClosedUser user, long now)
+    {
+        if (_pace == 0 || !user.HasIterated || now >= user.Began + _pace)
+        {
+            return false;
+        }
+
+        HoldBack(new(user, user.Began + _pace, FailedToStart: false));
+        return true;
+    }
+
+    private void HoldBack(Hold hold)
+    {
+        // Parked first, as the dispatcher can only launch an idle user.
+        hold.User.IsHeldBack = true;
+        hold.User.Park();
+        _newHolds.Enqueue(hold);
+        _run.Dispatcher.WakeBy(hold.Until);
     }
 
     private TimeSpan NextEvent()
@@ -199,7 +223,7 @@ internal sealed class ClosedLoadScheduler
             else if (works && !isWanted)
             {
                 _account.Working--;
-                Users[number]!.IsActive = false;
+                Dismiss(Users[number]!);
             }
         }
     }
@@ -223,7 +247,7 @@ internal sealed class ClosedLoadScheduler
             {
                 if (Users[number] is { } user && user.Source == portion)
                 {
-                    user.IsActive = false;
+                    Dismiss(user);
                 }
             }
         }
@@ -233,8 +257,14 @@ internal sealed class ClosedLoadScheduler
     {
         foreach (var user in Users.Active.Where(user => !share.Slots.Owns(user.Id)))
         {
-            user.IsActive = false;
+            Dismiss(user);
         }
+    }
+
+    private void Dismiss(ClosedUser user)
+    {
+        user.IsActive = false;
+        _dismissals.Add(user);
     }
 
     private void Engage(int number, IterationSource source)
@@ -242,28 +272,35 @@ internal sealed class ClosedLoadScheduler
         var user = Users.GetOrAdd(number, source);
         user.Source = source;
         user.IsActive = true;
+        _dismissals.Remove(user);
         Launch(user);
     }
 
     private bool Launch(ClosedUser user) =>
         !user.IsHeldBack && user.Source.HasWork && MayWork(user, _run.Clock.Now) && user.TryQueue();
 
-    private long RetryStarts(long now)
+    private long EndHolds(long now)
     {
-        while (_retries.TryPeek(out var retry))
+        while (_newHolds.TryDequeue(out var hold))
         {
-            if (retry.At > now)
+            _holds.Enqueue(hold, hold.Until);
+        }
+
+        while (_holds.TryPeek(out var hold, out var until))
+        {
+            if (until > now)
             {
-                return retry.At;
+                return until;
             }
 
-            _retries.TryDequeue(out _);
-            _account.StartRetried();
-            retry.User.IsHeldBack = false;
-            if (retry.User.IsActive)
+            _holds.Dequeue();
+            if (hold.FailedToStart)
             {
-                Launch(retry.User);
+                _account.StartRetried();
             }
+
+            hold.User.IsHeldBack = false;
+            Launch(hold.User);
         }
 
         return long.MaxValue;
@@ -290,6 +327,8 @@ internal sealed class ClosedLoadScheduler
     }
 
     private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
+
+    private readonly record struct Hold(ClosedUser User, long Until, bool FailedToStart);
 }
 
 /// <summary>Records the user time that users stages deliver on this drone. Called by the dispatcher unless noted.</summary>

@@ -19,7 +19,10 @@ internal sealed class ClosedUser(ScenarioLoad load, long id, IterationSource sou
         set => _isActive = value;
     }
 
-    /// <summary>Gets or sets whether the user failed to start and must wait before it tries again.</summary>
+    /// <summary>Gets or sets whether the user has begun an iteration since its last start.</summary>
+    public bool HasIterated { get; set; }
+
+    /// <summary>Gets or sets whether the user must wait: for the scenario's pace, or because it failed to start.</summary>
     public bool IsHeldBack
     {
         get => _isHeldBack;

@@ -21,14 +21,21 @@ internal abstract class IterationSource(ClosedLoadScheduler scheduler)
     {
         if (scheduler.MayWork(user, now))
         {
-            if (!user.IsStarted)
+            if (scheduler.TryPace(user, now))
             {
+                return UserAction.Parked;
+            }
+
+            if (!user.IsStarted && HasWork)
+            {
+                user.HasIterated = false;
                 user.BeginStart(now);
                 return UserAction.Start;
             }
 
             if (TryBegin(user, now))
             {
+                user.HasIterated = true;
                 return UserAction.Iterate;
             }
         }

@@ -16,6 +16,7 @@ internal sealed class TimerWheel
     private long _tick;
     private long _waiting;
     private volatile bool _cancelled;
+    private volatile bool _hasCutUsers;
 
     public TimerWheel(RunClock clock, RunQueue queue, Dispatcher dispatcher)
     {
@@ -68,6 +69,13 @@ internal sealed class TimerWheel
         _queue.Flush();
     }
 
+    /// <summary>Ends a wait of a user that was canceled. If the user has more waits, they end within one turn of the wheel.</summary>
+    public void CancelUserOf(ThinkTime think)
+    {
+        _hasCutUsers = true;
+        Empty(ref _slots[think.Tick % Slots]);
+    }
+
     private void Push(ThinkTime think)
     {
         ref var slot = ref _slots[think.Tick % Slots];
@@ -93,9 +101,10 @@ internal sealed class TimerWheel
         {
             var next = think.Next;
             think.Next = null;
-            if (_cancelled || think.Tick <= Volatile.Read(ref _tick))
+            var isCancelled = _cancelled || (_hasCutUsers && think.IsUserCut);
+            if (isCancelled || think.Tick <= Volatile.Read(ref _tick))
             {
-                think.IsCancelled = _cancelled;
+                think.IsCancelled = isCancelled;
                 Interlocked.Decrement(ref _waiting);
                 _queue.Add(think);
             }

@@ -11,6 +11,9 @@ internal sealed class OpenSteps(SimulatedUser user)
     /// <summary>Gets how long the user has been thinking in total, in timestamp units.</summary>
     public long ThinkTime => Volatile.Read(ref _thinkTime);
 
+    /// <summary>Gets or sets the step that times the user's start.</summary>
+    public UserStep? Start { get; set; }
+
     public bool IsEmpty => Volatile.Read(ref _last) is null;
 
     /// <summary>Gets the number of the step that a request counts in: the one opened last, or <c>(http)</c>.</summary>

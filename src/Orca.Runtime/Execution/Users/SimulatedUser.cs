@@ -15,7 +15,7 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
     public OpenSteps Steps => _steps ?? AddSteps();
 
     // An interrupted iteration that is still running must not begin another step while the tests are torn down.
-    private CancellationToken StepToken => IsInterrupted ? Load.Run.Cut : Load.StepToken;
+    private CancellationToken StepToken => IsInterrupted ? Cut : Load.TearDownToken ?? Cut;
 
     private UserRandom OwnRandom => _random ?? Interlocked.CompareExchange(ref _random, new UserRandom(this), null) ?? _random;
 
@@ -158,13 +158,32 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
 
     public override void AddThinkTime(long since) => Volatile.Read(ref _steps)?.AddThinkTime(since);
 
+    /// <summary>Cancels the user's work and its waits. Called by the dispatcher.</summary>
+    public void CutShort()
+    {
+        _ = CancelAsync();
+        if (Volatile.Read(ref _think) is { } think)
+        {
+            Load.Run.Wheel.CancelUserOf(think);
+        }
+    }
+
     /// <summary>Closes the user's connections after it has stopped.</summary>
     public void Release() => _http?.Dispose();
 
-    protected override UserStep? BeginStartStep() => Load.StartsUsers ? Steps.BeginAction(StepMeasurement.StartUser) : null;
+    protected override void Reset() => Interlocked.Exchange(ref _http, null)?.Dispose();
 
-    protected override void StartStepEnded()
+    protected override void BeginStartStep()
     {
+        if (Load.StartsUsers)
+        {
+            Steps.Start = Steps.BeginAction(StepMeasurement.StartUser);
+        }
+    }
+
+    protected override void EndStartStep(Exception? failure)
+    {
+        _steps?.Start?.End(failure);
         _random?.Reset();
 
         // Many users wait after their start without any step. Those that need the list create it again.
@@ -184,9 +203,9 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
 
     private ValueTask WaitUntil(long due, long now)
     {
-        if (Load.Run.Cut.IsCancellationRequested)
+        if (Cut.IsCancellationRequested)
         {
-            return ValueTask.FromCanceled(Load.Run.Cut);
+            return ValueTask.FromCanceled(Cut);
         }
 
         if (due <= now)

@@ -35,6 +35,8 @@ internal sealed class ThinkTime(UserLoop user) : IValueTaskSource, IThreadPoolWo
 
     public bool IsCancelled { get; set; }
 
+    public bool IsUserCut => user.Cut.IsCancellationRequested;
+
     /// <summary>Begins a wait, unless another one is running.</summary>
     public bool TryBegin(long now, out ValueTask wait)
     {
@@ -98,7 +100,7 @@ internal sealed class ThinkTime(UserLoop user) : IValueTaskSource, IThreadPoolWo
         Volatile.Write(ref _state, With(state, Stage.Idle));
         if (isCancelled)
         {
-            throw new OperationCanceledException(user.Load.Run.Cut);
+            throw new OperationCanceledException(user.Cut);
         }
     }
 

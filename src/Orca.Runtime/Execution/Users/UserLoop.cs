@@ -10,13 +10,14 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
 
     private ValueTask _pending;
     private Action? _resume;
-    private UserStep? _startStep;
+    private CancellationTokenSource? _cut;
     private string? _failKind;
     private string? _failMessage;
     private long _iteration = -1;
     private long _began;
     private int _phase;
     private bool _isPendingStart;
+    private volatile bool _restarts;
 
     public ScenarioLoad Load { get; } = load;
 
@@ -41,6 +42,11 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     public long Began => _began;
 
     public bool IsStarted { get; set; }
+
+    public bool IsIdle => Volatile.Read(ref _phase) == (int)UserPhase.Idle;
+
+    /// <summary>Gets the token of the user's work, canceled when its grace or that of the run is over. What fails afterwards counts as interrupted.</summary>
+    public CancellationToken Cut => Load.Dismissals.ArePlanned ? OwnCut() : Load.Run.Cut;
 
     /// <summary>Gets whether the user was given up during an iteration, which may still be running.</summary>
     protected bool IsInterrupted { get; private set; }
@@ -130,6 +136,21 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
         }
     }
 
+    public sealed override void Restart() => _restarts = IsStarted;
+
+    /// <summary>Cancels the token that only this user has. The test's callbacks run on the thread pool. Never throws.</summary>
+    public async Task CancelAsync()
+    {
+        try
+        {
+            await (Volatile.Read(ref _cut)?.CancelAsync() ?? Task.CompletedTask);
+        }
+        catch (AggregateException e)
+        {
+            ExecutionLog.CallbackFailed(Context.Logger, e);
+        }
+    }
+
     /// <summary>Continues the loop after a think that <see cref="TryRelyOnThink"/> chose, once the code that awaited it has run on.</summary>
     public void ThinkEnded()
     {
@@ -147,13 +168,16 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     public abstract void AddThinkTime(long since);
 
     /// <summary>Begins the step that times the user's start, if the test has something to do there.</summary>
-    protected abstract UserStep? BeginStartStep();
+    protected abstract void BeginStartStep();
 
-    /// <summary>Called when that step has ended.</summary>
-    protected abstract void StartStepEnded();
+    /// <summary>Ends that step.</summary>
+    protected abstract void EndStartStep(Exception? failure);
 
     /// <summary>Called when an iteration has ended, before the next one begins.</summary>
     protected abstract void IterationEnded();
+
+    /// <summary>Closes the user's connections and forgets its cookies and headers, before it starts again.</summary>
+    protected abstract void Reset();
 
     /// <summary>Decides what the user does now, and prepares it: begins the iteration, or parks the user.</summary>
     protected abstract UserAction Next(long now);
@@ -169,6 +193,13 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     /// <summary>Makes the end of the user's last wait call <see cref="ThinkEnded"/>. Returns false if the task could complete before that wait ends.</summary>
     protected abstract bool TryRelyOnThink(ValueTask task);
 
+    private CancellationToken OwnCut()
+    {
+        // In this order: either the end of the run finds the new source, or this thread sees that the run has ended.
+        var own = LazyInitializer.EnsureInitialized(ref _cut, static () => new());
+        return Load.Run.Cut.IsCancellationRequested ? Load.Run.Cut : own.Token;
+    }
+
     private void TakeTurn(long now)
     {
         var turnEnds = now + Load.Run.TurnLength;
@@ -178,6 +209,13 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
             {
                 Interlocked.CompareExchange(ref _phase, (int)UserPhase.Queued, (int)UserPhase.Between);
                 Load.Run.Queue.GiveWay(this);
+                return;
+            }
+
+            // Cancellation breaks what a user keeps, such as a socket. So a canceled user is stopped too.
+            if ((_restarts || _cut is { IsCancellationRequested: true }) && !Load.Run.Cut.IsCancellationRequested)
+            {
+                _ = StopAsync();
                 return;
             }
 
@@ -201,7 +239,7 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
         Exception? failure = null;
         try
         {
-            var running = Load.Test.RunAsync(this, Load.Run.Cut);
+            var running = Load.Test.RunAsync(this, Cut);
             if (!running.IsCompleted)
             {
                 Await(running, isStart: false);
@@ -224,10 +262,10 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     private bool Start(ref long now)
     {
         Exception? failure = null;
-        _startStep = BeginStartStep();
+        BeginStartStep();
         try
         {
-            var starting = Load.Test.StartUserAsync(this, Load.Run.Cut);
+            var starting = Load.Test.StartUserAsync(this, Cut);
             if (!starting.IsCompleted)
             {
                 Await(starting, isStart: true);
@@ -243,6 +281,39 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
 
         now = Load.Run.Clock.Now;
         return EndStart(failure, ref now);
+    }
+
+    /// <summary>Stops the user between iterations, and continues the loop, which starts it when it is needed. The user is busy meanwhile, so the run waits for it.</summary>
+    private async Task StopAsync()
+    {
+        var wasStarted = IsStarted;
+        (IsStarted, _restarts) = (false, false);
+        if (_cut is { IsCancellationRequested: true })
+        {
+            Volatile.Write(ref _cut, null);
+        }
+
+        if (wasStarted)
+        {
+            try
+            {
+                await Load.Test.StopUserAsync(this, Cut);
+            }
+            catch (Exception e)
+            {
+                // A goodbye on a broken connection is expected to fail.
+                ExecutionLog.HookFailed(Context.Logger, e, nameof(ILoadTest.StopUserAsync), Load.Scenario.Name);
+            }
+
+            Load.Recorder.UsersStopped();
+        }
+
+        State = null;
+        IterationEnded();
+        Reset();
+        Interlocked.CompareExchange(ref _phase, (int)UserPhase.Queued, (int)UserPhase.Between);
+        Load.Run.Queue.Add(this);
+        Load.Run.Queue.Flush();
     }
 
     private void Await(ValueTask task, bool isStart)
@@ -279,15 +350,18 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
 
     private bool EndStart(Exception? failure, ref long now)
     {
-        _startStep?.End(failure);
-        _startStep = null;
-        StartStepEnded();
+        EndStartStep(failure);
         var isInIteration = Volatile.Read(ref _phase) == (int)UserPhase.Iterating;
         if (failure is null)
         {
             IsStarted = true;
             Load.Recorder.UsersStarted();
             return !isInIteration || Iterate(ref now);
+        }
+
+        if (!isInIteration && Cut.IsCancellationRequested)
+        {
+            return true;
         }
 
         if (!isInIteration || EndIteration(failure, now))
@@ -324,7 +398,7 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
 
     private void RecordFailure(Exception? failure, long now)
     {
-        if (failure is not null && Load.Run.Cut.IsCancellationRequested)
+        if (failure is not null && Cut.IsCancellationRequested)
         {
             Load.Recorder.Interrupted(Part);
             return;

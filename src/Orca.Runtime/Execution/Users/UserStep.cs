@@ -55,7 +55,7 @@ internal abstract class UserStep : Step
         var run = _user.Load.Run;
         var time = run.Clock.Now - _began;
         _user.Steps.Close(this);
-        if (run.IsClosed || (failure is not null && run.Cut.IsCancellationRequested))
+        if (run.IsClosed || (failure is not null && _user.Cut.IsCancellationRequested))
         {
             return;
         }

@@ -14,7 +14,7 @@ internal static class PlanKeys
 
     public static ImmutableArray<string> Quorum { get; } = ["min", "max", "wait"];
 
-    public static ImmutableArray<string> Scenario { get; } = ["test", "load", "maxUsers", "startAfter", "connections", "http", "parameters"];
+    public static ImmutableArray<string> Scenario { get; } = ["test", "load", "maxUsers", "startAfter", "pace", "connections", "http", "parameters"];
 
     public static ImmutableArray<string> UsersStage { get; } = ["users", "to", "for"];
 

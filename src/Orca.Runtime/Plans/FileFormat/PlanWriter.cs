@@ -100,6 +100,7 @@ internal static class PlanWriter
             ["maxUsers"] = scenario.MaxUsers,
             ["startAfter"] = Time(scenario.StartAfter),
         };
+        Set(json, "pace", scenario.Pace == TimeSpan.Zero ? null : Time(scenario.Pace));
         Set(json, "http", scenario.Http == http ? null : Http(scenario.Http));
         Set(json, "parameters", Parameters(scenario.Parameters));
         return json;

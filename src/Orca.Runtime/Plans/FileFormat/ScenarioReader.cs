@@ -39,6 +39,7 @@ internal static class ScenarioReader
             Load = load,
             MaxUsers = section.Int("maxUsers", 1, PlanLimits.MaxRateUsers) ?? DefaultMaxUsers(load),
             StartAfter = section.Time("startAfter", TimeSpan.Zero, PlanLimits.MaxScenarioDuration) ?? TimeSpan.Zero,
+            Pace = section.Time("pace", TimeSpan.Zero, PlanLimits.MaxScenarioDuration) ?? TimeSpan.Zero,
 
             // The key 'connections' is older than 'http'.
             Http = HttpReader.Read(section, section.Word("connections", PlanKeys.Connections) is { } connections ? http with { Connections = connections } : http),
@@ -66,6 +67,11 @@ internal static class ScenarioReader
         if (scenario.Load.Length > 0 && !section.Problems.Any && scenario.Load.All(HasNoLoad))
         {
             section.Problems.Add(section.PathOf("load"), section.Node.Source, "The scenario has no load", "Set users, a rate, or iterations above 0 in one stage, or remove the scenario.");
+        }
+
+        if (scenario.Pace > TimeSpan.Zero && !section.Problems.Any && !scenario.Load.Any(stage => stage is UsersStage or IterationsStage))
+        {
+            section.Problems.Add(section.PathOf("pace"), section.Node.Source, "A pace has no effect here, because the rate decides when iterations start", "Remove 'pace', or use a users stage.");
         }
 
         var started = scenario.Load.Select((stage, i) => (Users: (stage as RateStage)?.Users, Index: i)).FirstOrDefault(stage => stage.Users > scenario.MaxUsers);

@@ -79,8 +79,13 @@ internal static class ReportFiles
     /// <summary>Creates a new folder for a run below <paramref name="root"/>.</summary>
     public static string CreateFolder(DateTimeOffset start, string runName, string runId, string root)
     {
-        var started = start.UtcDateTime.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
-        var name = $"{started}-{Slug(runName)}-{Slug(runId)}";
+        const string TimeFormat = "yyyyMMdd-HHmmss";
+        var started = start.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
+
+        // A generated run ID begins with a time, which the name needs only once.
+        var hasTime = runId.Length > started.Length + 1 && runId[started.Length] == '-'
+            && DateTime.TryParseExact(runId.AsSpan(0, started.Length), TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+        var name = $"{started}-{Slug(runName)}-{Slug(hasTime ? runId[(started.Length + 1)..] : runId)}";
         root = Path.GetFullPath(root);
         Directory.CreateDirectory(root);
         for (var attempt = 1; attempt <= MostTries; attempt++)
