@@ -49,7 +49,7 @@ public class Recording
     {
         foreach (var value in _values)
         {
-            _recorder.Http(MeasuredPart.Measured, _step, 200, 0, value, value, value, value);
+            _recorder.Request(MeasuredPart.Measured, new(_step, NameTable.Other) { Status = 200, BytesReceived = value, BytesDecompressed = value, FirstByte = value, Total = value });
         }
     }
 

@@ -3,11 +3,14 @@ using System.Collections.Concurrent;
 namespace Orca.Measurement;
 
 /// <summary>Keeps the first message of each error kind, for the iterations and for each step of a scenario. Limited in number and length.</summary>
-internal sealed class ErrorSamples
+internal sealed class ErrorSamples(Func<string, string> mask, int maxCharacters = ErrorSamples.MaxCharacters)
 {
     public const int MaxCount = 1_000;
 
     public const int MaxCharacters = 1_000;
+
+    /// <summary>The maximum length of a request with its response, headers and bodies included.</summary>
+    public const int MaxExample = 8_000;
 
     /// <summary>Begins the last line of a message if that names the line of the test.</summary>
     public const string Place = "\nat ";
@@ -20,16 +23,14 @@ internal sealed class ErrorSamples
     private readonly ConcurrentDictionary<long, string> _samples = new();
     private int _taken;
 
+    /// <summary>Returns whether a message would be kept.</summary>
+    public bool Wants(MeasuredPart part, int step, int kind) => Volatile.Read(ref _taken) < MaxCount && !_samples.ContainsKey(Key(part, step, kind));
+
     public void Offer(MeasuredPart part, int step, int kind, string message)
     {
-        var key = Key(part, step, kind);
-        if (Volatile.Read(ref _taken) < MaxCount && !_samples.ContainsKey(key))
+        if (Wants(part, step, kind) && _samples.TryAdd(Key(part, step, kind), NameTable.Shorten(mask(message), maxCharacters)))
         {
-            var sample = NameTable.WellFormed(message.Length <= MaxCharacters ? message : message[..MaxCharacters]);
-            if (_samples.TryAdd(key, sample))
-            {
-                Interlocked.Increment(ref _taken);
-            }
+            Interlocked.Increment(ref _taken);
         }
     }
 
@@ -37,15 +38,19 @@ internal sealed class ErrorSamples
     /// <remarks>If a later request of the same kind had another address, only the part that they share remains, such as <c>GET http://shop.test/products/…</c>.</remarks>
     public void OfferRequest(MeasuredPart part, int step, int kind, string request, Func<string?> detail)
     {
-        request = request.Length <= MaxRequest ? request : request[..MaxRequest];
         if (!_samples.TryGetValue(Key(part, step, kind), out var sample))
         {
-            Offer(part, step, kind, $"{request}\n{detail()}");
+            if (Wants(part, step, kind))
+            {
+                Offer(part, step, kind, $"{NameTable.Shorten(mask(request), MaxRequest)}\n{detail()}");
+            }
+
             return;
         }
 
-        var line = sample[..sample.IndexOf('\n', StringComparison.Ordinal)];
-        if (line != request && Share(line, request) is var shared && shared != line)
+        // Masking is slow, and most requests have what is shared already.
+        var line = sample[..Math.Max(0, sample.IndexOf('\n', StringComparison.Ordinal))];
+        if (line != request && Share(line, request) is var shared && shared != line && line != NameTable.Shorten(mask(request), MaxRequest))
         {
             _samples[Key(part, step, kind)] = shared + sample[line.Length..];
         }

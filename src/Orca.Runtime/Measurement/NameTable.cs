@@ -5,7 +5,7 @@ namespace Orca.Measurement;
 
 /// <summary>Gives numbers to the names of one kind in a scenario. Names beyond the limit share one number.</summary>
 /// <remarks>Thread-safe. Finding a known name takes no lock.</remarks>
-internal sealed class NameTable
+internal sealed class NameTable(Func<string, string> mask, int cap = NameTable.Cap)
 {
     public const int Cap = 1_000;
 
@@ -25,11 +25,20 @@ internal sealed class NameTable
 
     public int NumberOf(string name) => _numbers.TryGetValue(name, out var number) ? number : Add(name);
 
+    /// <summary>Returns the number of a name, and allocates only if the name is kept.</summary>
+    public int NumberOf(ReadOnlySpan<char> name)
+    {
+        var numbers = _numbers;
+        return numbers.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name[..Math.Min(name.Length, MostCharacters)], out var number) ? number
+            : numbers.Count == cap ? Other
+            : Add(name.ToString());
+    }
+
     public string NameOf(int number) => number == Other ? OtherName : _names[number];
 
     private int Add(string given)
     {
-        var name = Normalize(given);
+        var name = Shorten(given, MostCharacters);
         lock (_lock)
         {
             if (_numbers.TryGetValue(name, out var known))
@@ -37,27 +46,20 @@ internal sealed class NameTable
                 return known;
             }
 
-            if (_names.Length == Cap)
+            if (_names.Length == cap)
             {
                 return Other;
             }
 
             // The name is set first, so that a reader that sees the number finds it.
-            _names = [.. _names, name];
+            _names = [.. _names, Shorten(mask(given), MostCharacters)];
             _numbers = new(_numbers, StringComparer.Ordinal) { [name] = _names.Length - 1 };
             return _names.Length - 1;
         }
     }
 
-    /// <summary>Shortens a name, and makes it valid Unicode so that a snapshot can carry it unchanged.</summary>
-    private static string Normalize(string name)
-    {
-        var kept = name.Length <= MostCharacters ? name : name[..MostCharacters];
-        return WellFormed(kept);
-    }
-
-    /// <summary>Replaces invalid Unicode in a text.</summary>
-    public static string WellFormed(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
+    /// <summary>Shortens a text, and makes it valid Unicode so that a snapshot can carry it unchanged.</summary>
+    public static string Shorten(string text, int most) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text, 0, Math.Min(text.Length, most)));
 }
 
 /// <summary>Remembers the numbers of names by reference, for one thread.</summary>

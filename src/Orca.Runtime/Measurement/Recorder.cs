@@ -12,10 +12,14 @@ internal sealed class Recorder
     private readonly Lock _lock = new();
     private ImmutableArray<Attachment> _attachments = [];
 
-    public Recorder(int precision, IReadOnlyList<string> scenarios)
+    /// <param name="precision">The significant digits of histograms.</param>
+    /// <param name="scenarios">The names of the scenarios.</param>
+    /// <param name="mask">Hides the secrets in each name and message that is kept.</param>
+    /// <param name="hasTranscript">Whether to keep each request, step, and check.</param>
+    public Recorder(int precision, IReadOnlyList<string> scenarios, Func<string, string>? mask = null, bool hasTranscript = false)
     {
         (Precision, Scenarios) = (precision, scenarios);
-        _scenarios = [.. scenarios.Select(name => new ScenarioRecorder(name, precision))];
+        _scenarios = [.. scenarios.Select(name => new ScenarioRecorder(name, precision, mask, hasTranscript))];
     }
 
     public int Precision { get; }

@@ -34,6 +34,12 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>Times from the intended to the actual start of arrivals.</summary>
     public Histogram Lateness = new(precision);
 
+    /// <summary>Unexpected responses from 400 to 499 after which a check passed, before the user's next request.</summary>
+    public long CheckedRejections;
+
+    /// <summary>The new connections, or null if there were none.</summary>
+    public ConnectionMeasurement? Connections;
+
     /// <summary>The figures of what has ended.</summary>
     public static FigureList<ScenarioMeasurement> Ends { get; } = new FigureList<ScenarioMeasurement>()
         .Count(5, static set => ref set.Interrupted)
@@ -44,7 +50,11 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Parts(12, static set => set.Errors)
         .Parts(13, static set => set.Steps)
         .Parts(14, static set => set.Checks)
-        .Parts(15, static set => set.Metrics);
+        .Parts(15, static set => set.Metrics)
+        .Parts(16, static set => set.Endpoints, inSeries: false)
+        .Part(17, static set => ref set.Connections)
+        .Count(18, static set => ref set.CheckedRejections)
+        .Parts(19, static set => set.Notes);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()
@@ -64,6 +74,14 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     public Dictionary<string, CheckCount> Checks { get; init; } = new(StringComparer.Ordinal);
 
     public Dictionary<string, MetricMeasurement> Metrics { get; init; } = new(StringComparer.Ordinal);
+
+    public Dictionary<string, EndpointMeasurement> Endpoints { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>What the report says once, by topic. The sample is the text.</summary>
+    public Dictionary<string, ErrorCount> Notes { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>The requests of each step that has any.</summary>
+    public IEnumerable<HttpMeasurement> Requests => Steps.Values.Select(step => step.Http).OfType<HttpMeasurement>();
 
     public int Precision => ResponseOk.Precision;
 
@@ -114,9 +132,13 @@ internal sealed record ErrorCount(long Count, string? Sample) : IMeasured<ErrorC
     public long Count = Count;
     public string? Sample = Sample;
 
+    /// <summary>For the failed requests of a step: the headers and the start of both bodies of the first one.</summary>
+    public string? Example;
+
     public static FigureList<ErrorCount> Figures { get; } = new FigureList<ErrorCount>()
         .Count(2, static error => ref error.Count)
-        .Text(3, static error => ref error.Sample);
+        .Text(3, static error => ref error.Sample)
+        .Text(4, static error => ref error.Example);
 
     public static ErrorCount Create(int precision) => new(0, null);
 }

@@ -29,6 +29,7 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
 {
     private StepShard?[] _steps = [];
     private MetricShard?[] _metrics = [];
+    private HttpShard?[] _endpoints = [];
     private long[] _passed = [];
     private long[] _failed = [];
 
@@ -38,15 +39,20 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
 
     public ReadOnlySpan<MetricShard?> MetricShards => Volatile.Read(ref _metrics);
 
+    public ReadOnlySpan<HttpShard?> EndpointShards => Volatile.Read(ref _endpoints);
+
     public ReadOnlySpan<long> ChecksPassed => Volatile.Read(ref _passed);
 
     public ReadOnlySpan<long> ChecksFailed => Volatile.Read(ref _failed);
 
     public StepShard Step(int number) =>
-        ((uint)number < (uint)_steps.Length ? _steps[number] : null) ?? AddStep(number);
+        ((uint)number < (uint)_steps.Length ? _steps[number] : null) ?? Put(ref _steps, number, new(Precision));
 
     public MetricShard Metric(int number) =>
-        ((uint)number < (uint)_metrics.Length ? _metrics[number] : null) ?? AddMetric(number);
+        ((uint)number < (uint)_metrics.Length ? _metrics[number] : null) ?? Put(ref _metrics, number, new(Precision));
+
+    public HttpShard Endpoint(int number) =>
+        ((uint)number < (uint)_endpoints.Length ? _endpoints[number] : null) ?? Put(ref _endpoints, number, new(Precision));
 
     public void Check(int number, bool passed)
     {
@@ -59,28 +65,16 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
         counts[number]++;
     }
 
-    private StepShard AddStep(int number)
+    private static T Put<T>(ref T?[] shards, int number, T shard)
+        where T : class
     {
-        if (number >= _steps.Length)
+        if (number >= shards.Length)
         {
-            Volatile.Write(ref _steps, Grown(_steps, number));
+            Volatile.Write(ref shards, Grown(shards, number));
         }
 
-        var step = new StepShard(Precision);
-        Volatile.Write(ref _steps[number], step);
-        return step;
-    }
-
-    private MetricShard AddMetric(int number)
-    {
-        if (number >= _metrics.Length)
-        {
-            Volatile.Write(ref _metrics, Grown(_metrics, number));
-        }
-
-        var metric = new MetricShard(Precision);
-        Volatile.Write(ref _metrics[number], metric);
-        return metric;
+        Volatile.Write(ref shards[number], shard);
+        return shard;
     }
 
     // Copies the array, so that readers of the old one see a consistent earlier state.
@@ -92,21 +86,17 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
     }
 }
 
-/// <summary>What one thread has recorded for one step. Errors and statuses are kept by number, and get their names in a snapshot.</summary>
+/// <summary>What one thread has recorded for one step. Errors are kept by number, and get their names in a snapshot.</summary>
 internal sealed class StepShard(int precision) : StepMeasurement(precision)
 {
     public CountsByNumber ErrorKinds { get; } = new();
 
-    public CountsByNumber Statuses { get; } = new();
-
-    public CountsByNumber HttpErrorKinds { get; } = new();
-
     /// <summary>Returns the figures of HTTP requests, and creates them for the first one.</summary>
-    public HttpMeasurement HttpOrNew() => Http ?? AddHttp();
+    public HttpShard HttpOrNew() => (HttpShard?)Http ?? AddHttp();
 
-    private HttpMeasurement AddHttp()
+    private HttpShard AddHttp()
     {
-        var http = new HttpMeasurement(Service.Precision);
+        var http = new HttpShard(Service.Precision);
         Volatile.Write(ref Http, http);
         return http;
     }
@@ -173,7 +163,7 @@ internal sealed class MetricShard(int precision)
                 sum.Last = last;
                 sum.Count += values;
                 break;
-            case MetricKind.Distribution or MetricKind.Decimals when Distribution is { } distribution:
+            case MetricKind.Distribution or MetricKind.Decimals or MetricKind.Times when Distribution is { } distribution:
                 sum.Values!.Add(distribution);
                 break;
         }

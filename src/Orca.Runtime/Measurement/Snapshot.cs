@@ -42,4 +42,7 @@ internal sealed record ScenarioSnapshot
 
     /// <summary>Gets how many measurements count as <c>(other)</c>, as the scenario has too many names.</summary>
     public long NamesOverCap { get; init; }
+
+    /// <summary>Gets the events of a run with one iteration; otherwise empty.</summary>
+    public ImmutableArray<TranscriptEntry> Transcript { get; init; } = [];
 }

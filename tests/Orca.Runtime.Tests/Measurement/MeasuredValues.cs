@@ -83,14 +83,19 @@ internal static class MeasuredValues
                 case 3: recorder.UserTime(part, TimeSpan.FromTicks(value)); break;
                 case 4: recorder.Late(part, value); break;
                 case 5: recorder.Step(part, step, value, error, error is null ? null : "message " + i); break;
-                case 6: recorder.Http(part, step, random.Next(100, 600), value, value / 2, value / 3, value, random.Next(3) == 0 ? -1 : value + 1, waited: value % 3 == 0 ? value : -1); break;
+                case 6:
+                    recorder.Request(part, new(step, recorder.Endpoints.NumberOf("GET /" + (value % 3)))
+                    {
+                        Status = random.Next(100, 600), BytesSent = value, BytesReceived = value / 2, BytesDecompressed = value / 3, GrpcStatus = value % 5 == 0 ? 5 : null,
+                        FirstByte = value, Total = random.Next(3) == 0 ? -1 : value + 1, Waited = value % 3 == 0 ? value : -1,
+                    });
+                    break;
                 case 7: recorder.Check(part, "check " + random.Next(3), random.Next(2) == 0); break;
                 case 8: recorder.Count(part, "counter", random.Next(-2, 9)); break;
                 case 9: recorder.Gauge(part, "gauge", random.NextDouble() - 0.5); break;
                 case 10: recorder.Record(part, "distribution", value); break;
                 case 11:
-                    recorder.HttpBroken(part, step, value);
-                    recorder.HttpFailed(part, step, "broken " + random.Next(3), "GET /" + i, () => "message " + i);
+                    recorder.Request(part, new(step, NameTable.Other) { BytesSent = value, Failure = new("broken " + random.Next(3), "GET /" + i, () => "message " + i) });
                     break;
                 default:
                     recorder.Started(part);

@@ -4,7 +4,7 @@ namespace Orca.Tests.Measurement;
 
 public class NameTableTests
 {
-    private readonly NameTable _table = new();
+    private readonly NameTable _table = new(text => text);
 
     [Fact]
     public void NumberOf_EqualNames_IsTheSame()

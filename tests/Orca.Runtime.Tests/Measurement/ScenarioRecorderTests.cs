@@ -59,11 +59,10 @@ public class ScenarioRecorderTests
     public void Http_ResponsesAndFailures_AreCounted()
     {
         var step = _recorder.StepOf("(http)");
-        _recorder.Http(MeasuredPart.Measured, step, 200, 10, 1_000, 3_000, firstByte: 100, total: 300);
-        _recorder.Http(MeasuredPart.Measured, step, 200, 10, 1_000, 3_000, firstByte: 200, total: -1);
-        _recorder.Http(MeasuredPart.Measured, step, 503, 10, 0, 0, firstByte: 50, total: 60);
-        _recorder.HttpBroken(MeasuredPart.Measured, step, 10);
-        _recorder.HttpFailed(MeasuredPart.Measured, step, "HttpRequestException.ConnectionError", "GET http://shop.test/", () => "refused");
+        _recorder.Request(MeasuredPart.Measured, new(step, NameTable.Other) { Status = 200, BytesSent = 10, BytesReceived = 1_000, BytesDecompressed = 3_000, FirstByte = 100, Total = 300 });
+        _recorder.Request(MeasuredPart.Measured, new(step, NameTable.Other) { Status = 200, BytesSent = 10, BytesReceived = 1_000, BytesDecompressed = 3_000, FirstByte = 200, Total = -1 });
+        _recorder.Request(MeasuredPart.Measured, new(step, NameTable.Other) { Status = 503, BytesSent = 10, BytesReceived = 0, BytesDecompressed = 0, FirstByte = 50, Total = 60 });
+        _recorder.Request(MeasuredPart.Measured, new(step, NameTable.Other) { BytesSent = 10, Failure = new("HttpRequestException.ConnectionError", "GET http://shop.test/", () => "refused") });
 
         var http = Measured.Steps["(http)"].Http!;
         Assert.Equal((4, 1, 40, 2_000, 6_000), (http.Requests, http.Broken, http.BytesSent, http.BytesReceived, http.BytesDecompressed));
@@ -81,10 +80,9 @@ public class ScenarioRecorderTests
     public void HttpFailed_SeveralAddresses_KeepsTheSharedPartAndTheFirstBody(string first, string second, string kept)
     {
         var step = _recorder.StepOf("(http)");
-        _recorder.Http(MeasuredPart.Measured, step, 500, 0, 0, 0, firstByte: 1, total: 1);
         foreach (var (request, body) in (ReadOnlySpan<(string, string)>)[(first, "no table"), (second, "no row"), (first, "no column")])
         {
-            _recorder.HttpFailed(MeasuredPart.Measured, step, "500", request, () => body);
+            _recorder.Request(MeasuredPart.Measured, new(step, NameTable.Other) { BytesSent = 10, Failure = new("500", request, () => body) });
         }
 
         Assert.Equal(new("500", new(3, $"{kept}\nno table")), Assert.Single(Measured.Steps["(http)"].Http!.Errors));
@@ -198,7 +196,7 @@ public class ScenarioRecorderTests
                 _recorder.Iteration(MeasuredPart.Measured, 80, 80, "kind", "message");
                 _recorder.Step(MeasuredPart.Measured, step, 60);
                 _recorder.Step(MeasuredPart.Measured, step, 60, "kind", "message");
-                _recorder.Http(MeasuredPart.Measured, step, 200, 1, 1, 1, 1, 1);
+                _recorder.Request(MeasuredPart.Measured, new(step, NameTable.Other) { Status = 200, BytesSent = 1, BytesReceived = 1, BytesDecompressed = 1, FirstByte = 1, Total = 1 });
                 _recorder.Check(MeasuredPart.Measured, "check", true);
                 _recorder.Count(MeasuredPart.Measured, "counter", 1);
                 _recorder.Gauge(MeasuredPart.Measured, "gauge", 1);

@@ -37,6 +37,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     private CancellationToken _ct;
     private MeasuredPart _part;
     private int _step;
+    private int _endpoint;
     private int _redirects;
     private int _status;
     private long _length;
@@ -123,6 +124,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     {
         (_isRecorded, _received, _waited, _response) = (0, 0, -1, null);
         var request = _request!;
+        _endpoint = user.Load.Recorder.Endpoints.NumberOf(request.Method.Method, request.RequestUri!, user.Context.Target);
         http.AddCookies(request, _ownCookies);
         if (!request.Headers.NonValidated.Contains("Accept-Encoding"))
         {
@@ -262,11 +264,17 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
         if (Interlocked.Exchange(ref _isRecorded, 1) == 0 && !user.Load.Run.IsClosed)
         {
             var received = Interlocked.Read(ref _received);
-            user.Load.Recorder.Http(_part, _step, _status, _sent, _compressedBody?.Bytes ?? received, received, _firstByte, total, user.Load.Run.Clock.Nanoseconds(_waited));
-            if (_status >= FirstFailure)
+            user.Load.Recorder.Request(_part, new(_step, _endpoint)
             {
-                user.Load.Recorder.HttpFailed(_part, _step, $"{_status}", Describe(_request!), ReadBody);
-            }
+                Status = _status,
+                BytesSent = _sent,
+                BytesReceived = _compressedBody?.Bytes ?? received,
+                BytesDecompressed = received,
+                FirstByte = _firstByte,
+                Total = total,
+                Waited = user.Load.Run.Clock.Nanoseconds(_waited),
+                Failure = _status >= FirstFailure ? new($"{_status}", Describe(_request!), ReadBody) : null,
+            });
         }
     }
 
@@ -274,14 +282,12 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     {
         if (Interlocked.Exchange(ref _isRecorded, 1) == 0 && !user.Load.Run.IsClosed)
         {
-            user.Load.Recorder.HttpBroken(_part, _step, BytesSent());
-
             // Before the end of the run, only a timeout of the client or the test cancels a request.
             var canceled = user.Cut.IsCancellationRequested ? HttpMeasurement.Interrupted : nameof(TimeoutException);
             var (kind, message) = failure is OperationCanceledException
                 ? (canceled, $"no response within {TimeSpan.FromMilliseconds(Math.Round(NanosecondsSince(_began) / 1e6)).TotalSeconds:0.#} s")
                 : (ErrorKind.From(failure), ErrorKind.GetMessage(failure));
-            user.Load.Recorder.HttpFailed(_part, _step, kind, Describe(_request!), () => message);
+            user.Load.Recorder.Request(_part, new(_step, _endpoint) { BytesSent = BytesSent(), Total = NanosecondsSince(_began), Failure = new(kind, Describe(_request!), () => message) });
         }
     }
 

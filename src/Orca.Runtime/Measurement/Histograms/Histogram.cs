@@ -113,6 +113,15 @@ internal sealed partial class Histogram
         Volatile.Write(ref count, count + 1);
     }
 
+    /// <summary>Records a time, unless it is negative, which stands for unknown.</summary>
+    public void RecordIfKnown(long time)
+    {
+        if (time >= 0)
+        {
+            Record(time);
+        }
+    }
+
     /// <summary>Returns the values of this histogram and another one. Without other values, that's this histogram itself, so only read the result.</summary>
     public Histogram Plus(Histogram other)
     {

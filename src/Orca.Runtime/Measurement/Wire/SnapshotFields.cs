@@ -15,7 +15,7 @@ internal static class SnapshotFields
 
     public static class OfScenario
     {
-        public const int Name = 1, Users = 2, NamesOverCap = 3, WarmUp = 4, Measured = 5;
+        public const int Name = 1, Users = 2, NamesOverCap = 3, WarmUp = 4, Measured = 5, Transcript = 6;
     }
 
     public static class OfHistogram

@@ -106,6 +106,7 @@ internal sealed class SnapshotReader
     {
         var (name, users, over) = (0, 0, 0L);
         ScenarioMeasurement? warmUp = null, measured = null;
+        List<TranscriptEntry> transcript = [];
         while (!Failed && fields.Next())
         {
             switch (fields.Field)
@@ -115,13 +116,17 @@ internal sealed class SnapshotReader
                 case SnapshotFields.OfScenario.NamesOverCap: over = fields.Count(HdrEncoding.MostCount); break;
                 case SnapshotFields.OfScenario.WarmUp: warmUp = Set(new(fields.Bytes())); break;
                 case SnapshotFields.OfScenario.Measured: measured = Set(new(fields.Bytes())); break;
+                case SnapshotFields.OfScenario.Transcript:
+                    transcript.Add(Create<TranscriptEntry>());
+                    TranscriptEntry.Figures.Read(transcript[^1], new(fields.Bytes()), this);
+                    break;
             }
         }
 
         FailIf(fields.Failed);
         if (TryName(name, out var text) && warmUp is not null && measured is not null)
         {
-            _scenarios.Add(new() { Name = text, Users = users, NamesOverCap = over, WarmUp = warmUp, Measured = measured });
+            _scenarios.Add(new() { Name = text, Users = users, NamesOverCap = over, WarmUp = warmUp, Measured = measured, Transcript = [.. transcript] });
         }
         else
         {

@@ -55,6 +55,13 @@ internal sealed class SnapshotWriter : IDisposable
         Body.Number(SnapshotFields.OfScenario.NamesOverCap, scenario.NamesOverCap);
         Set(SnapshotFields.OfScenario.WarmUp, scenario.WarmUp);
         Set(SnapshotFields.OfScenario.Measured, scenario.Measured);
+        foreach (var entry in scenario.Transcript)
+        {
+            var entryStart = Body.Begin(SnapshotFields.OfScenario.Transcript);
+            TranscriptEntry.Figures.Write(entry, this);
+            Body.End(entryStart);
+        }
+
         Body.End(start);
     }
 

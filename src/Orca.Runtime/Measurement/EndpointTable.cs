@@ -1,0 +1,113 @@
+using System.Buffers;
+using System.Globalization;
+using System.Runtime.CompilerServices;
+
+namespace Orca.Measurement;
+
+/// <summary>Gives numbers to the endpoints of a scenario, such as <c>GET /posts/{id}</c>. Thread-safe.</summary>
+/// <remarks>An endpoint's name follows from the address alone, so that all drones agree. Only a new name allocates.</remarks>
+internal sealed class EndpointTable(Func<string, string> mask)
+{
+    public const int Cap = 200;
+
+    private const string Id = "{id}";
+
+    private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789");
+    private static readonly SearchValues<char> Number = SearchValues.Create("0123456789-.,:");
+    private static readonly SearchValues<char> Hexadecimal = SearchValues.Create("0123456789abcdefABCDEF-");
+
+    private readonly NameTable _names = new(mask, Cap);
+
+    public string NameOf(int number) => _names.NameOf(number);
+
+    /// <summary>Returns the number of an endpoint that the test has named.</summary>
+    public int NumberOf(string name) => _names.NumberOf(name);
+
+    /// <summary>Returns the number of a request's endpoint. Its name has the host, unless that is the target's.</summary>
+    public int NumberOf(string method, Uri address, Uri? target)
+    {
+        var name = new DefaultInterpolatedStringHandler(0, 0, CultureInfo.InvariantCulture, stackalloc char[128]);
+        name.AppendLiteral(method);
+        name.AppendLiteral(" ");
+        if (target is null || address.Port != target.Port || address.IdnHost != target.IdnHost)
+        {
+            name.AppendLiteral(address.Host);
+            if (!address.IsDefaultPort)
+            {
+                name.AppendLiteral(":");
+                name.AppendFormatted(address.Port);
+            }
+        }
+
+        // The handler needs this text too, and the address keeps it.
+        var path = address.PathAndQuery.AsSpan();
+        path = (path.IndexOf('?') is >= 0 and var query ? path[..query] : path).TrimStart('/');
+        foreach (var segment in path.Split('/'))
+        {
+            name.AppendLiteral("/");
+            AppendSegment(ref name, path[segment]);
+        }
+
+        var number = _names.NumberOf(name.Text);
+        name.Clear();
+        return number;
+    }
+
+    private static void AppendSegment(ref DefaultInterpolatedStringHandler name, ReadOnlySpan<char> segment)
+    {
+        // Parameters such as ";jsessionid=…" are like a query.
+        segment = segment.IndexOf(';') is >= 0 and var parameters ? segment[..parameters] : segment;
+        var dot = segment.LastIndexOf('.');
+        var stem = dot > 0 && segment.Length - dot is > 1 and <= 6 && char.IsAsciiLetter(segment[dot + 1]) ? segment[..dot] : segment;
+        if (IsId(stem))
+        {
+            name.AppendLiteral(Id);
+        }
+        else
+        {
+            AppendWords(ref name, stem);
+        }
+
+        name.AppendFormatted(segment[stem.Length..]);
+    }
+
+    // A segment can end in an ID, as "order-17" and "Products(17)" do.
+    private static void AppendWords(ref DefaultInterpolatedStringHandler name, ReadOnlySpan<char> words)
+    {
+        while (words.IndexOfAny("-_(=:") is >= 0 and var separator)
+        {
+            name.AppendFormatted(words[..(separator + 1)]);
+            words = words[(separator + 1)..];
+            if (words.TrimEnd(')') is var rest && IsId(rest))
+            {
+                name.AppendLiteral(Id);
+                words = words[rest.Length..];
+            }
+        }
+
+        name.AppendFormatted(words);
+    }
+
+    private static bool IsId(ReadOnlySpan<char> text) =>
+        (text.ContainsAny(Digits) && (!text.ContainsAnyExcept(Number) || (text.Length >= 4 && !text.ContainsAnyExcept(Hexadecimal)))) || IsToken(text);
+
+    // Random text has more digits or capitals than words have. Dots are in the names of gRPC services, and in long signed tokens.
+    private static bool IsToken(ReadOnlySpan<char> text)
+    {
+        if (text.Length < 16 || (text.Length < 64 && text.ContainsAny('.', '%', '(')))
+        {
+            return false;
+        }
+
+        var (digits, upper, lower) = (0, 0, 0);
+        foreach (var c in text)
+        {
+            digits += char.IsAsciiDigit(c) ? 1 : 0;
+            upper += char.IsAsciiLetterUpper(c) ? 1 : 0;
+            lower += char.IsAsciiLetterLower(c) ? 1 : 0;
+        }
+
+        var isMixed = upper > 0 && lower > 0;
+        return (digits >= 2 && (isMixed || !text.ContainsAny('-', '_'))) || (isMixed && (upper + digits) * 3 >= text.Length);
+    }
+}

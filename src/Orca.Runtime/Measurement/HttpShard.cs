@@ -1,0 +1,51 @@
+namespace Orca.Measurement;
+
+/// <summary>The requests that one thread has recorded for one step or endpoint. Errors and statuses are kept by number.</summary>
+internal sealed class HttpShard(int precision) : HttpMeasurement(precision)
+{
+    public CountsByNumber StatusCodes { get; } = new();
+
+    public CountsByNumber GrpcCodes { get; } = new();
+
+    public CountsByNumber ErrorKinds { get; } = new();
+
+    public void Record(in RequestMeasurement request)
+    {
+        Requests++;
+        Resent += request.IsResent ? 1 : 0;
+        BytesSent += request.BytesSent;
+        if (request.Status == 0)
+        {
+            Broken++;
+            return;
+        }
+
+        BytesReceived += request.BytesReceived;
+        BytesDecompressed += request.BytesDecompressed;
+        StatusCodes.Count(request.Status);
+        if (request.GrpcStatus is { } code)
+        {
+            GrpcCodes.Count(GrpcStatus.Normalize(code));
+        }
+
+        FirstByte.RecordIfKnown(request.FirstByte);
+        Total.RecordIfKnown(request.Total);
+        Waited.RecordIfKnown(request.Waited);
+    }
+
+    /// <summary>Records what only endpoints have: the phases, and the time of a broken request, without which timeouts would make an endpoint look fast.</summary>
+    public void RecordPhases(in RequestMeasurement request)
+    {
+        var headers = Math.Max(0, request.FirstByte >= 0 ? request.FirstByte : request.Total);
+        var connecting = Math.Clamp(request.Connecting, 0, headers);
+        ConnectingMicroseconds += Microseconds(connecting);
+        WaitingMicroseconds += Microseconds(headers - connecting);
+        DownloadMicroseconds += Microseconds(Math.Max(0, request.Total - headers));
+        if (request is { Status: 0, Failure.Kind: not Interrupted })
+        {
+            Total.RecordIfKnown(request.Total);
+        }
+
+        static long Microseconds(long nanoseconds) => (nanoseconds + 500) / 1_000;
+    }
+}

@@ -1,0 +1,35 @@
+using System.Collections.Concurrent;
+
+namespace Orca.Measurement;
+
+/// <summary>The names and messages of a scenario, which all its shards share. Each is masked once, when it is first kept. Thread-safe.</summary>
+internal sealed class ScenarioTexts(Func<string, string> mask)
+{
+    private readonly ConcurrentDictionary<string, string> _notes = new(StringComparer.Ordinal);
+
+    public NameTable Steps { get; } = new(mask);
+
+    public NameTable Checks { get; } = new(mask);
+
+    public NameTable Metrics { get; } = new(mask);
+
+    public NameTable ErrorKinds { get; } = new(mask);
+
+    public EndpointTable Endpoints { get; } = new(mask);
+
+    /// <summary>Gets the errors of iterations and steps.</summary>
+    public ErrorSamples Errors { get; } = new(mask);
+
+    /// <summary>Gets the failed requests, by step.</summary>
+    public ErrorSamples StepRequests { get; } = new(mask);
+
+    /// <summary>Gets the failed requests, by endpoint.</summary>
+    public ErrorSamples EndpointRequests { get; } = new(mask);
+
+    /// <summary>Gets failed requests with their headers and bodies, by step.</summary>
+    public ErrorSamples Examples { get; } = new(mask, ErrorSamples.MaxExample);
+
+    public IReadOnlyDictionary<string, string> Notes => _notes;
+
+    public void AddNote(string topic, string text) => _notes.GetOrAdd(topic, _ => NameTable.Shorten(mask(text), ErrorSamples.MaxCharacters));
+}
