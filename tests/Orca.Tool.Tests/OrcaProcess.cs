@@ -14,10 +14,12 @@ internal sealed record OrcaProcess(int ExitCode, string Output, string Error)
 
     private static readonly string Program = Repository.PathOf("src", "Orca.Tool", "bin", Configuration, "net10.0", "Orca.Tool.dll");
 
-    public static async Task<OrcaProcess> RunAsync(string folder, params string[] arguments)
+    public static Task<OrcaProcess> RunAsync(string folder, params string[] arguments) => RunProgramAsync(Program, folder, arguments);
+
+    public static async Task<OrcaProcess> RunProgramAsync(string program, string folder, string[] arguments)
     {
         var ct = TestContext.Current.CancellationToken;
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [Program, .. arguments])
+        using var process = Process.Start(new ProcessStartInfo("dotnet", [program, .. arguments])
         {
             WorkingDirectory = folder,
             RedirectStandardInput = true,

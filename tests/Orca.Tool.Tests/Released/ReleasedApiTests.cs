@@ -1,0 +1,53 @@
+using System.Reflection;
+using System.Security.Cryptography;
+using Orca.TestKit;
+
+namespace Orca.Tests.Released;
+
+public sealed class ReleasedApiTests
+{
+    private const string Library = """
+        public enum Color { Red, Green }
+        public interface IShop { void Open(); }
+        public abstract class Shop { public virtual void Buy(int count = 1) { } public string Name { get; set; } }
+        public class Basket<T> { public void Add<TItem>() where TItem : class { } }
+        """;
+
+    // If this fails, restore the record from git. A release can't change afterwards.
+    [Fact]
+    public void Record_OfARelease_NeverChanges() => Assert.Equal(
+        "d3f9cc4b5c2b74565786c2c57130bc156d7c9c804898ade7b482f384d3e858ef",
+        Convert.ToHexStringLower(SHA256.HashData([.. ReleasedRecord.Files.Select(ReleasedRecord.PathOf).SelectMany(File.ReadAllBytes)])));
+
+    [Theory]
+    [InlineData("Orca.Abstractions")]
+    [InlineData("Orca.Runtime")]
+    [InlineData("Orca.Hosting")]
+    [InlineData("Orca.Elasticsearch")]
+    public void PublicApi_AsBuilt_BreaksNoProgram(string library) => Faults.None(ReleasedRecord.FindBreaks(library));
+
+    [Theory]
+    [InlineData("Red, Green", "Green, Red", true)]
+    [InlineData("int count", "int number", true)]
+    [InlineData("count = 1", "count = 2", true)]
+    [InlineData("count = 1", "count = 1, int more = 0", true)]
+    [InlineData("virtual ", "", true)]
+    [InlineData("set;", "init;", true)]
+    [InlineData("public string", "public required string", true)]
+    [InlineData("public string", "public abstract void Sell(); public string", true)]
+    [InlineData("public string", "internal abstract void Sell(); public string", true)]
+    [InlineData("Open();", "Open(); void Close();", true)]
+    [InlineData("IShop", "IShop : IDisposable", true)]
+    [InlineData("public class", "public sealed class", true)]
+    [InlineData("<T>", "<T> where T : class", true)]
+    [InlineData(": class", ": class, new()", true)]
+    [InlineData("where TItem : class", "", false)]
+    [InlineData("Green", "Green, Blue", false)]
+    [InlineData("Open();", "Open(); void Close() { }", false)]
+    [InlineData("public string", "public virtual void Sell() { } public string", false)]
+    [InlineData("public class", "public interface IMore { void Go(); } public class", false)]
+    public void FindBreaks_ChangedLibrary_TellsBreaksFromAdditions(string before, string after, bool breaks) =>
+        Assert.Equal(breaks, ApiRecord.FindBreaks(Describe(Library), Describe(Library.Replace(before, after))).Any());
+
+    private static string[] Describe(string source) => ApiRecord.Of(Assembly.Load(TestCompiler.Compile("Shop", source)));
+}
