@@ -67,7 +67,7 @@ internal sealed class PackageResolver(PackageOptions options, TimeProvider clock
         string.Equals(pinned.Id, request.Id, StringComparison.OrdinalIgnoreCase)
         && NuGetVersion.TryParse(pinned.Version, out var version)
         && (request.Range is null
-            || (Exact(request.Range) is { } exact ? exact.Equals(version) : VersionRange.TryParse(request.Range, allowFloating: true, out var range) && range.Satisfies(version)));
+            || (Exact(request.Range) is { } exact ? exact.Equals(version) : VersionRange.TryParse(request.Range, allowFloating: true, out var range) && Allows(range, version)));
 
     private async Task<Outcome<PackageLock>> ResolveAsync(PackageRequest request, VersionRange? range, PackageFeeds feeds, CancellationToken ct)
     {
@@ -157,11 +157,15 @@ internal sealed class PackageResolver(PackageOptions options, TimeProvider clock
     // Unlike for a dependency, a plain version of a test means exactly this version, not a lower bound.
     private static NuGetVersion? Exact(string? range) => NuGetVersion.TryParse(range, out var version) ? version : null;
 
+    // To NuGet, 1.4.* is only a lower bound. In brackets, such as [1.4.*, 3.0), the user has written the upper bound.
+    private static bool Allows(VersionRange range, NuGetVersion version) =>
+        range.Satisfies(version) && (!range.IsFloating || range.OriginalString?.TrimStart() is ['[' or '(', ..] || range.Float.Satisfies(version));
+
     private static async Task<NuGetVersion?> ChooseAsync(string id, VersionRange? range, PackageFeeds feeds, CancellationToken ct)
     {
         var versions = (await Task.WhenAll(feeds.For(id).Select(feed => feed.VersionsAsync(id, ct)))).SelectMany(list => list).ToList();
         return range is not null
-            ? range.FindBestMatch(versions)
+            ? range.FindBestMatch(versions.Where(version => Allows(range, version)))
             : versions.Where(version => !version.IsPrerelease).Max() ?? versions.Max();
     }
 

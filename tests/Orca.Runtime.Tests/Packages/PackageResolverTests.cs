@@ -26,6 +26,19 @@ public sealed class PackageResolverTests : IDisposable
         Assert.Equal(new PackageVersion("Acme.Tests", expected), (await _shop.ResolveAsync("Acme.Tests", range)).Root);
     }
 
+    [Theory]
+    [InlineData("1.4.*", "1.4.7", true)]
+    [InlineData("1.4.*", "1.5.0", false)]
+    [InlineData("1.4.*", "2.0.0", false)]
+    [InlineData("1.*", "1.9.0", true)]
+    [InlineData("1.*", "2.0.0", false)]
+    [InlineData("*", "2.0.0", true)]
+    [InlineData("1.4.0-*", "1.4.0", true)]
+    [InlineData("1.4.*-*", "1.4.2-beta", true)]
+    [InlineData("[1.4.*,3.0)", "2.0.0", true)]
+    public void Fits_FloatingVersion_AllowsOnlyWhatItMatches(string range, string pinned, bool fits) =>
+        Assert.Equal(fits, PackageResolver.Fits(new("Acme.Tests", pinned), new("Acme.Tests", range)));
+
     [Fact]
     public async Task ResolveAsync_OnlyPrereleases_TakesTheNewest()
     {
@@ -152,6 +165,8 @@ public sealed class PackageResolverTests : IDisposable
 
     [Theory]
     [InlineData("1.5.0", "has no version 1.5.0")]
+    [InlineData("1.4.*", "has no version 1.4.*")]
+    [InlineData("1.4.0-*", "has no version 1.4.0-*")]
     [InlineData("3.*", "has no version 3.*")]
     public async Task ResolveAsync_UnknownVersion_TellsTheNearest(string range, string expected)
     {
