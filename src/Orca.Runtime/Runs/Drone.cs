@@ -59,7 +59,7 @@ internal sealed class Drone(DroneOptions options)
         }
 
         var announced = runs.Values.Where(run => !_considered.Contains(run.Name))
-            .Select(run => SwarmJson.Read<RunEntry>(run)).OfType<RunEntry>().Where(run => run.Phase == RunPhase.Announcing)
+            .Select(ReadEntry).OfType<RunEntry>().Where(run => run.Phase == RunPhase.Announcing)
             .OrderBy(run => run.Announced);
         foreach (var run in announced)
         {
@@ -83,6 +83,19 @@ internal sealed class Drone(DroneOptions options)
         }
 
         return null;
+    }
+
+    private RunEntry? ReadEntry(Register run)
+    {
+        var entry = SwarmJson.Read<RunEntry>(run);
+        if (entry is null && SwarmJson.Read<RunHeader>(run) is { V: not RunDocument.ProtocolVersion } other
+            && string.Equals(other.Phase, nameof(RunPhase.Announcing), StringComparison.OrdinalIgnoreCase))
+        {
+            _considered.Add(run.Name);
+            DroneLog.DocumentRefused(options.Logger, options.Drone, run.Name, SwarmJson.OtherVersion(other.V));
+        }
+
+        return entry;
     }
 
     private async Task<Register?> ReadAsync(string run, string name, CancellationToken ct) =>

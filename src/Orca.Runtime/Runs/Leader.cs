@@ -32,6 +32,7 @@ internal sealed class Leader
     private (RunPhase Phase, string? SetUpBy, bool IsSetUp, bool TearsDown) _step;
     private long _stepSince;
     private volatile Register[] _entry = [];
+    private volatile ListedDrone[] _mismatched = [];
     private string? _verdict;
 
     /// <param name="options">What the leader works with.</param>
@@ -78,6 +79,7 @@ internal sealed class Leader
 
         ListRun();
         await using var beating = new OwnedLoop(BeatAsync);
+        await using var searching = new OwnedLoop(FindMismatchedDronesAsync);
         await _results.OpenAsync(_version, ct);
         foreach (var warning in _prepared?.Warnings ?? [])
         {
@@ -266,6 +268,7 @@ internal sealed class Leader
             InTouchFor = _view.InTouchFor,
             Time = _clock.Now,
             LocalDrones = _options.LocalDrones,
+            Mismatched = _mismatched,
             Stop = Stop,
             FailedThreshold = _results.FailedThreshold,
         };
@@ -313,6 +316,20 @@ internal sealed class Leader
             // Idle drones read the list of runs when they are signaled.
             await _options.Store.PutAsync(_options.Names.Runs, _entry, [], _view.Document is { Phase: RunPhase.Announcing } ? _options.Names.DronesChannel : null, ct);
             await Task.Delay(RunTimings.HeartbeatPeriod, _options.Clock, ct);
+        }
+    }
+
+    // A drone of another protocol version can't even decline the run.
+    private async Task FindMismatchedDronesAsync(CancellationToken ct)
+    {
+        var swarm = new SwarmOverview(_options.Store, _options.Names);
+        while (_options.LocalDrones is null && Document.Phase == RunPhase.Announcing)
+        {
+            await Task.Delay(RunTimings.Poll, _options.Clock, ct);
+            if (Document.Phase == RunPhase.Announcing && (await swarm.GetDronesAsync(_options.Clock, ct)).TryGet(out var drones, out _))
+            {
+                _mismatched = Array.FindAll(drones, drone => drone.Mismatch is not null);
+            }
         }
     }
 

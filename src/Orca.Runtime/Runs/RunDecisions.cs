@@ -46,9 +46,11 @@ internal static class RunDecisions
         Decision NoQuorum(string when) => Abort(run, new(
             $"{joined.Count} of {quorum.Min} drones joined{when}"
             + (joined.Count > 0 ? $" ({string.Join(", ", joined.Select(member => member.Record.Drone).Order(StringComparer.Ordinal))})" : "")
-            + (declined.Count == 0 ? "; none declined." : "; declined: " + string.Join("; ", declined.Select(member => $"{member.Record.Drone}: {member.Record.Reason}"))))
+            + (declined.Count == 0 ? "; none declined." : "; declined: " + string.Join("; ", declined.Select(member => $"{member.Record.Drone}: {member.Record.Reason}")))
+            + (run.Mismatched is [var first, ..] ? $" {first.Mismatch}" : "")
+            + (run.Mismatched.Count > 1 ? $" In all, {run.Mismatched.Count} drones have another protocol version." : ""))
         {
-            Advice = "Start more drones in this swarm, allow them to load the package, or lower the quorum.",
+            Advice = run.Mismatched.Count > 0 ? SwarmJson.VersionAdvice : "Start more drones in this swarm, allow them to load the package, or lower the quorum.",
         });
     }
 
@@ -254,6 +256,9 @@ internal sealed record RunStatus
 
     /// <inheritdoc cref="LeaderOptions.LocalDrones"/>
     public int? LocalDrones { get; init; }
+
+    /// <summary>The drones of the swarm that have another protocol version.</summary>
+    public IReadOnlyList<ListedDrone> Mismatched { get; init; } = [];
 
     public StopRequest? Stop { get; init; }
 

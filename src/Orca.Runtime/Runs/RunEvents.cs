@@ -37,6 +37,11 @@ internal static class RunEvents
             }
         }
 
+        foreach (var drone in run.Mismatched)
+        {
+            yield return (RunEventKind.Warning, drone.Mismatch!, drone.Drone);
+        }
+
         var joined = run.Members.Values.Count(member => member.State != MemberState.Declined);
         if (document.Phase == RunPhase.Announcing && run.LocalDrones is null && joined < run.Plan.Quorum.Min && run.SinceLastStep >= QuietFor)
         {

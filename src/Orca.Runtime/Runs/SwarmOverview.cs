@@ -10,8 +10,8 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
     public async Task<Problem?> ReachAsync(CancellationToken ct) =>
         (await store.PutAsync(names.Runs, [], [], null, ct)).TryGet(out _, out var problems) ? null : problems[0];
 
-    /// <summary>Returns the drones that are alive, by name.</summary>
-    public async Task<Outcome<Presence[]>> GetDronesAsync(CancellationToken ct)
+    /// <summary>Returns the drones that are alive, by name, whatever their protocol version.</summary>
+    public async Task<Outcome<ListedDrone[]>> GetDronesAsync(TimeProvider clock, CancellationToken ct)
     {
         if (!(await store.PutAsync(names.Drones, [], [], null, ct)).TryGet(out var reply, out var problems)
             || !(await store.ReadAsync(names.Drones, null, ct)).TryGet(out var drones, out problems))
@@ -20,8 +20,23 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
         }
 
         // Each drone writes the store's time every second.
-        var alive = (reply.Time - RunTimings.LostAfter).ToUnixTimeMilliseconds();
-        return drones.Values.Where(drone => drone.Version >= alive).Select(drone => SwarmJson.Read<Presence>(drone)).OfType<Presence>().OrderBy(drone => drone.Drone, StringComparer.Ordinal).ToArray();
+        var since = (reply.Time - RunTimings.LostAfter).ToUnixTimeMilliseconds();
+        var alive = drones.Values.Where(drone => drone.Version >= since).ToList();
+
+        // A drone of another protocol may not write the time. It's alive if its entry changes.
+        string[] unsure = [.. drones.Values.Where(drone => drone.Version < since && SwarmJson.Read<ListedDrone>(drone)?.Mismatch is not null).Select(drone => drone.Name)];
+        if (unsure.Length > 0)
+        {
+            await Task.Delay(RunTimings.SeenWithin, clock, ct);
+            if (!(await store.ReadAsync(names.Drones, unsure, ct)).TryGet(out var later, out problems))
+            {
+                return problems;
+            }
+
+            alive.AddRange(later.Values.Where(drone => !drone.Value.Span.SequenceEqual(drones[drone.Name].Value.Span)));
+        }
+
+        return alive.Select(drone => SwarmJson.Read<ListedDrone>(drone)).OfType<ListedDrone>().OrderBy(drone => drone.Drone, StringComparer.Ordinal).ToArray();
     }
 
     /// <summary>Returns the recent runs, the last changed first.</summary>

@@ -64,6 +64,25 @@ internal enum MemberState
 /// <param name="Run">The run that it works on, or null.</param>
 internal sealed record Presence(string Drone, string Life, long Since, string Host, string Version, string? Run = null);
 
+/// <summary>The part of a <see cref="Presence"/> that all versions of the protocol share. A later version must keep it, so that this one can name its drones.</summary>
+/// <param name="Drone">The drone's name.</param>
+/// <param name="Host">The name of its machine.</param>
+/// <param name="Version">The version of Orca that it runs.</param>
+/// <param name="Run">The run that it works on, or null.</param>
+/// <param name="V">The version of its protocol. Drones of version 2 don't write it.</param>
+internal sealed record ListedDrone(string Drone, string Host, string Version, string? Run = null, int V = 2)
+{
+    /// <summary>Why it can't take part in the runs of this Orca, or null if it can.</summary>
+    public string? Mismatch => V == RunDocument.ProtocolVersion
+        ? null
+        : $"{Drone} can't join: it runs Orca {Version} with protocol version {V}, and this is Orca {OrcaVersion.Number} with protocol version {RunDocument.ProtocolVersion}.";
+}
+
+/// <summary>The part of a <see cref="RunEntry"/> or a <see cref="RunDocument"/> that all versions of the protocol share.</summary>
+/// <param name="V">The version of the protocol. Entries of version 2 don't have it.</param>
+/// <param name="Phase">The name of the run's phase.</param>
+internal sealed record RunHeader(int V = 2, string? Phase = null);
+
 /// <summary>A run in the list of recent runs.</summary>
 /// <param name="Run">The run ID.</param>
 /// <param name="Name">The plan's name.</param>

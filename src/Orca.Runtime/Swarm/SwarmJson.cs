@@ -8,6 +8,8 @@ namespace Orca.Swarm;
 /// <summary>Writes and reads the values of registers as JSON.</summary>
 internal static class SwarmJson
 {
+    public const string VersionAdvice = "Run the same major version of Orca on the leader and all drones.";
+
     // All drones of a process read the same run document, which is large in a large swarm.
     private static volatile Tuple<ReadOnlyMemory<byte>, RunDocument>? _latest;
 
@@ -37,9 +39,10 @@ internal static class SwarmJson
 
         try
         {
-            if (JsonSerializer.Deserialize(register.Value.Span, TypeInfo<RunDocument>()) is not { V: RunDocument.ProtocolVersion } document)
+            var document = JsonSerializer.Deserialize(register.Value.Span, TypeInfo<RunDocument>()) ?? throw new JsonException("It's null.");
+            if (document.V != RunDocument.ProtocolVersion)
             {
-                return OtherVersion();
+                return OtherVersion(document.V);
             }
 
             _latest = new(register.Value, document);
@@ -47,14 +50,14 @@ internal static class SwarmJson
         }
         catch (JsonException e)
         {
-            return new Problem($"The run document isn't valid: {e.Message}") { Advice = "Check who else writes to this swarm's Redis." };
+            return Read<RunHeader>(register) is { V: not RunDocument.ProtocolVersion } other
+                ? OtherVersion(other.V)
+                : new Problem($"The run document isn't valid: {e.Message}") { Advice = "Check who else writes to this swarm's Redis." };
         }
     }
 
-    private static Problem OtherVersion() => new($"The run document isn't for version {RunDocument.ProtocolVersion} of the protocol.")
-    {
-        Advice = "Run the same major version of Orca on the leader and all drones.",
-    };
+    public static Problem OtherVersion(int protocol) =>
+        new($"The run uses protocol version {protocol}, and this is Orca {OrcaVersion.Number} with protocol version {RunDocument.ProtocolVersion}.") { Advice = VersionAdvice };
 
     private static JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)SwarmJsonContext.Default.GetTypeInfo(typeof(T))!;
 }
@@ -77,6 +80,8 @@ internal sealed class SlotSetConverter : JsonConverter<SlotSet>
 [JsonSerializable(typeof(RunDocument))]
 [JsonSerializable(typeof(MemberRecord))]
 [JsonSerializable(typeof(Presence))]
+[JsonSerializable(typeof(ListedDrone))]
+[JsonSerializable(typeof(RunHeader))]
 [JsonSerializable(typeof(RunEntry))]
 [JsonSerializable(typeof(StopRequest))]
 internal sealed partial class SwarmJsonContext : JsonSerializerContext;

@@ -65,14 +65,14 @@ internal sealed class DronesCommand() : SwarmCommand(
 {
     protected override async Task<int> InspectAsync(SwarmOverview swarm, ParseResult parsed, CommandOutput output, CancellationToken ct)
     {
-        if (!(await swarm.GetDronesAsync(ct).ConfigureAwait(false)).TryGet(out var drones, out var problems))
+        if (!(await swarm.GetDronesAsync(TimeProvider.System, ct).ConfigureAwait(false)).TryGet(out var drones, out var problems))
         {
             return output.Problems(problems);
         }
 
         if (output.Json)
         {
-            output.Value([.. drones.Select(drone => new DroneDocument(drone.Drone, drone.Host, drone.Version, drone.Run))], ToolJsonContext.Default.IReadOnlyListDroneDocument);
+            output.Value([.. drones.Select(drone => new DroneDocument(drone.Drone, drone.Host, drone.Version, drone.Run, drone.V))], ToolJsonContext.Default.IReadOnlyListDroneDocument);
         }
         else if (drones.Length == 0)
         {
@@ -81,6 +81,11 @@ internal sealed class DronesCommand() : SwarmCommand(
         else
         {
             output.Table(["drone", "host", "version", "run"], drones.Select(drone => (IReadOnlyList<string>)[drone.Drone, drone.Host, drone.Version, drone.Run ?? "idle"]));
+            if (drones.Select(drone => drone.Mismatch).OfType<string>().ToList() is [_, ..] mismatches)
+            {
+                mismatches.ForEach(mismatch => output.Text(PlainText.OneLine(mismatch)));
+                output.Text(SwarmJson.VersionAdvice);
+            }
         }
 
         return ExitCode.Passed;

@@ -13,7 +13,7 @@ namespace Orca.Tool.Output;
 internal sealed partial class ToolJsonContext : JsonSerializerContext;
 
 /// <summary>A drone of a swarm, in JSON.</summary>
-internal sealed record DroneDocument(string Drone, string Host, string Version, string? Run);
+internal sealed record DroneDocument(string Drone, string Host, string Version, string? Run, int Protocol);
 
 /// <summary>A lock that was written, in JSON.</summary>
 internal sealed record LockDocument(string File);

@@ -27,11 +27,11 @@ public sealed class SwarmOverviewTests
         _clock.Advance(TimeSpan.FromSeconds(5));
         await ShowAsync("alive");
 
-        Assert.Equal("alive", Assert.Single(Workshop.Good(await _overview.GetDronesAsync(Ct))).Drone);
+        Assert.Equal("alive", Assert.Single(Workshop.Good(await _overview.GetDronesAsync(_clock, Ct))).Drone);
     }
 
     [Fact]
-    public async Task GetDrones_None_IsEmpty() => Assert.Empty(Workshop.Good(await _overview.GetDronesAsync(Ct)));
+    public async Task GetDrones_None_IsEmpty() => Assert.Empty(Workshop.Good(await _overview.GetDronesAsync(_clock, Ct)));
 
     [Fact]
     public async Task GetRuns_Several_ReturnsTheLastChangedFirst()

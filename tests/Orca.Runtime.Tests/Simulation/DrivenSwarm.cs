@@ -58,7 +58,7 @@ internal sealed class DrivenSwarm
     public RunDocument Document => ReadRun() is { } run && SwarmJson.ReadRun(run).TryGet(out var document, out _) ? document : throw new InvalidOperationException("There is no run document.");
 
     /// <summary>The drones that <c>orca swarm</c> shows.</summary>
-    public Presence[] ShownDrones => Workshop.Good(Now(new ValueTask<Outcome<Presence[]>>(new SwarmOverview(Store, Names).GetDronesAsync(default))));
+    public ListedDrone[] ShownDrones => Workshop.Good(Now(new ValueTask<Outcome<ListedDrone[]>>(new SwarmOverview(Store, Names).GetDronesAsync(World.Time, default))));
 
     /// <summary>The term of the run's leader: how many leaders the run has had.</summary>
     public long Term => RunVersion.GetTerm(ReadRun()!.Value.Version);
