@@ -12,7 +12,6 @@ public sealed class FreezeTests : IDisposable
     private const string Package = "Freeze.Tests";
     private const int Rate = 2000;
     private const int Seconds = 10;
-    private const double TooNoisy = 20;
     private const double MostNoise = 100;
 
     // Each user keeps a connection of its own: what is measured is the freeze, and not two thousand handshakes within it.
@@ -55,7 +54,7 @@ public sealed class FreezeTests : IDisposable
 
         // How late the generator was, and how long what came back had to wait for a thread: the machine's doing, not the target's.
         var (lateness, delay) = (work.Lateness!.P99, report.Drones.Max(drone => drone.SchedulingDelay!.Max));
-        Assert.SkipWhen(lateness > TooNoisy, $"This machine is too busy for times to mean anything: arrivals were started {lateness:0} ms late at p99.");
+        Assert.InRange(lateness, 0, MostNoise);
 
         // All arrivals of the frozen second were started in it, as in every other: whenever an interval closed, all that were due had been started.
         var started = 0L;

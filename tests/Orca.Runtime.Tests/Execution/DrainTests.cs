@@ -110,7 +110,8 @@ public sealed class DrainTests
 
         engine.Engine.Stop();
 
-        await engine.Engine.Completion.WaitAsync(TestContext.Current.CancellationToken);
+        // The engine's clock stands still, so an engine that waits for any time runs into this limit.
+        await engine.Engine.Completion.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
     }
 
     [Fact]

@@ -1,5 +1,7 @@
+using System.CommandLine.Parsing;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Orca.Hosting;
 using Orca.Plans;
 using Orca.TestKit;
 using Orca.Tool.Commands;
@@ -73,6 +75,11 @@ public sealed partial class DocumentsTests
             where !Path.Exists(Path.Combine(Path.GetDirectoryName(Repository.PathOf(document))!, target))
             select $"{document} links to {target}, which does not exist");
 
+    [Theory]
+    [InlineData("orca run load.cs --cache packages")]
+    [InlineData("dotnet run load.cs --push feed")]
+    public void Commands_WithAnOptionThatOnlyTheToolHas_AreFaults(string command) => Assert.StartsWith("Unknown option", FaultOf(command));
+
     [Fact]
     public void Index_OfTheDocuments_HasThemAll() =>
         Assert.All(
@@ -97,6 +104,14 @@ public sealed partial class DocumentsTests
         }
 
         var line = Environments().Replace(command, "");
+        if (ProgramLine().Match(line) is { Success: true } program)
+        {
+            // The program reads its options itself, except for --push, which the tool takes.
+            var options = program.Groups["tool"].Success ? Regex.Replace(program.Groups["options"].Value, @"--push[ =]\S+", "") : program.Groups["options"].Value;
+            var arguments = new ProgramArguments([.. CommandLineParser.SplitCommandLine(options.Split(" > ")[0].Replace('\'', '"')).Where(word => word is not ("--" or "&"))]);
+            return arguments.Check().Concat(arguments.ReadSettings().Problems).FirstOrDefault()?.ToString();
+        }
+
         if (!line.StartsWith("orca ", StringComparison.Ordinal))
         {
             return OtherCommands.Any(other => line.StartsWith(other, StringComparison.Ordinal)) ? null : "no test knows this command";
@@ -123,6 +138,9 @@ public sealed partial class DocumentsTests
     // A file that begins with this line runs by itself. What follows is compiled in Snippets.cs.
     [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.1\.0\n")]
     private static partial Regex SdkLine();
+
+    [GeneratedRegex(@"^((?<tool>orca)|dotnet) run (\S*load|samples/\S+)\.cs(?<options>( .*)?)$")]
+    private static partial Regex ProgramLine();
 
     [GeneratedRegex(@"(^|\s)#.*$")]
     private static partial Regex Comment();
