@@ -11,7 +11,7 @@ internal sealed class Comparison(Options options)
 {
     public const string Usage = """
         Usage: bench/compare/run [--rows a,b] [--rounds 5] [--seconds 3] [--json results.jsonl]
-          --rows     the rows to run, by their letters in bench/README.md. Default: all
+          --rows     the rows to run, by their names in docs/performance.md. Default: all
           --rounds   how often to run each subject
           --seconds  how long to measure each subject in a round
           --json     a file to append each figure to, as a line {"name","figure","unit","yardstick","ratio"}
