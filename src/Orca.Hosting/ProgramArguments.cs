@@ -166,7 +166,7 @@ internal sealed class ProgramArguments
     [
         $"Usage: dotnet run {(program == "." ? "--" : program)} [options]",
         "",
-        .. _declared.Select(parameter => FormatOption(parameter.Name, "value", $"Default: {parameter.Default}")),
+        .. _declared.Select(parameter => FormatOption(parameter.Name, "value", $"Default: {Redaction.HideCredentials(parameter.Name, parameter.Default)}")),
         .. Known.Select(option => FormatOption(option.Name, option.Value, option.Help)),
     ]);
 

@@ -4,8 +4,8 @@ namespace Orca;
 /// <param name="What">What was tried, with what, and how it failed, in one sentence.</param>
 public sealed record Problem(string What)
 {
-    /// <summary>Gets what was tried, with what, and how it failed, in one sentence. Contains no line breaks or control characters.</summary>
-    public string What { get; init; } = PlainText.OneLine(What);
+    /// <summary>Gets what was tried, with what, and how it failed, in one sentence. Contains no line breaks, control characters, or credentials.</summary>
+    public string What { get; init; } = PlainText.OneLine(Credentials.Hide(What));
 
     /// <summary>Gets the place of the problem: a JSON path in the plan (<c>scenarios.browse.load[0].for</c>), a file, or an option. Default: none.</summary>
     public string? Where { get; init; }

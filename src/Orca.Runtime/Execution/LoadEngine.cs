@@ -307,6 +307,9 @@ internal sealed record LoadEngineOptions
 
     public required Recorder Recorder { get; init; }
 
+    /// <summary>Hides secrets in attachments.</summary>
+    public SecretMask Mask { get; init; } = SecretMask.None;
+
     /// <summary>The hosts that users may send requests to. Default: all.</summary>
     public TargetRules Targets { get; init; } = TargetRules.Any;
 

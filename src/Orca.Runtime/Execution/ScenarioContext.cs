@@ -41,7 +41,7 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
                 nameof(value));
         }
 
-        if (!options.Recorder.Attach(Scenario, name, json))
+        if (!options.Recorder.Attach(Scenario, options.Mask.Hide(name), options.Mask.HideInJson(json)))
         {
             throw new InvalidOperationException(
                 $"Attachment '{name}' of scenario '{Scenario}' is one too many: a drone keeps {Recorder.MostAttachments} in a run. Attach under fewer names.");

@@ -1,16 +1,13 @@
 using System.Collections.Immutable;
-using System.Text.RegularExpressions;
 
 namespace Orca.Plans;
 
-/// <summary>Hides credentials in URLs: <c>https://user:password@host</c> becomes <c>https://***@host</c>.</summary>
-internal static partial class Redaction
+/// <summary>Hides credentials in plans and rejected input: <c>https://user:password@host</c> becomes <c>https://***@host</c>.</summary>
+internal static class Redaction
 {
     private const int MaxDisplayLength = 60;
 
-    public static string HideCredentials(string text) => text.Contains('@', StringComparison.Ordinal) ? Credentials().Replace(text, "***@") : text;
-
-    public static string HideCredentials(Uri uri) => HideCredentials(uri.OriginalString);
+    public static string HideCredentials(string text) => Credentials.Hide(text);
 
     /// <summary>Makes text from outside safe to show in a message: short, on one line, and without credentials.</summary>
     public static string ForDisplay(string text)
@@ -20,22 +17,34 @@ internal static partial class Redaction
         return string.Concat(shown.Select(c => char.IsControl(c) || char.IsSurrogate(c) ? '?' : c));
     }
 
+    /// <summary>Hides all that may be a user and a password in an address that can't be parsed.</summary>
+    public static string ForDisplayOfAddress(string text)
+    {
+        var at = text.LastIndexOf('@');
+        var start = text.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme && scheme < at ? scheme + 3 : 0;
+        return ForDisplay(at < 0 ? text : text[..start] + Credentials.Hidden + text[at..]);
+    }
+
     /// <summary>Hides credentials in the target, parameters, and tags of a plan.</summary>
     public static RunPlan HideCredentials(RunPlan plan) => plan with
     {
-        Target = plan.Target is null ? null : new Uri(HideCredentials(plan.Target), UriKind.Absolute),
+        Target = plan.Target is null ? null : HideCredentials(plan.Target),
         Parameters = HideCredentials(plan.Parameters),
         Tags = plan.Tags.ToImmutableSortedDictionary(pair => pair.Key, pair => HideCredentials(pair.Value), plan.Tags.KeyComparer),
         Scenarios = [.. plan.Scenarios.Select(scenario => scenario with { Parameters = HideCredentials(scenario.Parameters) })],
     };
 
+    /// <summary>Hides the whole value of a setting whose name is that of a credential, or else the credentials in it.</summary>
+    public static string HideCredentials(string name, string value) =>
+        value.Length > 0 && Credentials.IsName(name) && !bool.TryParse(value, out _) ? Credentials.Hidden : HideCredentials(value);
+
+    // A user name such as "token=x" takes the host with it.
+    private static Uri HideCredentials(Uri address) =>
+        Uri.TryCreate(HideCredentials(address.OriginalString), UriKind.Absolute, out var hidden) ? hidden : new($"{address.Scheme}://{address.Authority}/");
+
     private static ImmutableSortedDictionary<string, ParameterValue> HideCredentials(ImmutableSortedDictionary<string, ParameterValue> parameters) =>
         parameters.ToImmutableSortedDictionary(
             pair => pair.Key,
-            pair => pair.Value.Text is null ? pair.Value : pair.Value with { Text = HideCredentials(pair.Value.Text) },
+            pair => pair.Value.Text is null ? pair.Value : pair.Value with { Text = HideCredentials(pair.Key, pair.Value.Text) },
             parameters.KeyComparer);
-
-    // Match up to the last @ before the path, because a password can contain an unescaped @.
-    [GeneratedRegex(@"(?<=://)[^/?#\s]*@", RegexOptions.CultureInvariant, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex Credentials();
 }

@@ -136,6 +136,14 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
         }
     }
 
+    public override void Record(string metric, TimeSpan value)
+    {
+        if (!Load.Run.IsClosed)
+        {
+            Load.Recorder.Record(Part, metric, value);
+        }
+    }
+
     public override ValueTask ThinkAsync(TimeSpan duration)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.Zero);

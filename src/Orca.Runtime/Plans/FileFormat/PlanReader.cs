@@ -76,7 +76,11 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
             return uri;
         }
 
-        _problems.Add("target", root.Node.Find("target")!.Source, $"'{Redaction.ForDisplay(text)}' isn't an absolute address", "Include the scheme and the host, such as https://staging.example/ or tcp://staging.example:9000.");
+        var shown = Redaction.ForDisplayOfAddress(text);
+        var advice = shown.Contains("://***@", StringComparison.Ordinal) && Uri.TryCreate($"http://{text[(text.LastIndexOf('@') + 1)..]}", UriKind.Absolute, out _)
+            ? "Escape the special characters in the user and the password: %23 for #, %2F for /, %3F for ?, and %40 for @."
+            : "Include the scheme and the host, such as https://staging.example/ or tcp://staging.example:9000.";
+        _problems.Add("target", root.Node.Find("target")!.Source, $"'{shown}' isn't an absolute address", advice);
         return null;
     }
 

@@ -27,6 +27,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
     private readonly ConcurrentDictionary<int, TaskCompletionSource<ResponseBody>> _requests = new();
     private readonly TaskCompletionSource<Problem?> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ChildLog _log = new(options.Loggers);
+    private SecretMask _mask = SecretMask.None;
     private WorkerAssignment? _assignment;
     private ChildProcess? _child;
     private TestOutput? _output;
@@ -48,10 +49,11 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
     public async Task<Problem?> PrepareAsync(WorkerAssignment assignment, CancellationToken ct)
     {
         _assignment = assignment;
+        _mask = SecretMask.For(Plan, options.Secrets.GetValueOrDefault);
 
         // Start the child while the package is being installed: it has to compile the engine's code.
         var began = options.Clock.GetTimestamp();
-        _output = new TestOutput(assignment.RunId, _logger);
+        _output = new TestOutput(assignment.RunId, _logger) { Mask = _mask };
         if (!ChildProcess.Start(options.Host, options.Environment, options.MemoryLimit, _output, options.Clock, Receive).TryGet(out _child, out var problems))
         {
             return problems[0];
@@ -200,7 +202,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             case FrameKind.Response when FrameCodec.Body<ResponseBody>(frame) is var response:
                 if (_requests.TryRemove(response.Request, out var pending))
                 {
-                    pending.TrySetResult(response);
+                    pending.TrySetResult(response with { Problem = _mask.Hide(response.Problem) });
                 }
 
                 break;

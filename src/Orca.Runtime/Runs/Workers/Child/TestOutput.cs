@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Orca.Plans;
 
 namespace Orca.Runs.Workers.Child;
 
@@ -17,6 +18,8 @@ internal sealed class TestOutput(string run, ILogger logger)
     private readonly List<string> _crash = [];
     private readonly Queue<string> _last = new();
     private int _shown;
+
+    public SecretMask Mask { get; init; } = SecretMask.None;
 
     /// <summary>The number of lines above the limit.</summary>
     public long Dropped { get; private set; }
@@ -51,7 +54,7 @@ internal sealed class TestOutput(string run, ILogger logger)
     {
         lock (_lock)
         {
-            return _crash.Count > 0 ? [.. _crash] : [.. _last];
+            return _crash.Count > 0 ? [.. _crash.Select(Mask.Hide)] : [.. _last.Select(Mask.Hide)];
         }
     }
 
@@ -93,6 +96,7 @@ internal sealed class TestOutput(string run, ILogger logger)
             isLast = ++_shown == MostLines;
         }
 
+        text = Mask.Hide(text);
         WorkerLog.TestWrote(logger, run, text);
         if (isLast)
         {

@@ -1,0 +1,130 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace Orca.Plans;
+
+/// <summary>Hides the secrets of a run in what is logged or reported: known values in all their forms, and what <see cref="Credentials"/> recognizes. Thread-safe.</summary>
+internal sealed partial class SecretMask
+{
+    // Shorter values occur in every text.
+    private const int MinLength = 4;
+
+    // A text of this length may have been cut without a mark.
+    private const int LongText = 200;
+
+    private readonly (string Text, bool IsBase64)[] _forms;
+    private readonly string[] _thresholds;
+
+    /// <param name="secrets">The values to hide.</param>
+    /// <param name="thresholds">The plan's thresholds. Names in them stay as they are, or the thresholds wouldn't find them.</param>
+    public SecretMask(IEnumerable<string> secrets, params string[] thresholds) =>
+        (_forms, _thresholds) = ([.. secrets.Select(secret => secret.Trim()).Where(secret => secret.Length >= MinLength).SelectMany(FormsOf).Distinct()], thresholds);
+
+    /// <summary>Gets a mask that knows no values.</summary>
+    public static SecretMask None { get; } = new([]);
+
+    /// <summary>Creates the mask for the secrets that a plan names, and the credentials that it contains.</summary>
+    public static SecretMask For(RunPlan plan, Func<string, string?> findSecret)
+    {
+        var settings = plan.Parameters.Concat(plan.Scenarios.SelectMany(scenario => scenario.Parameters)).ToList();
+        var secrets = settings.Select(pair => pair.Value.Secret).OfType<string>().Select(findSecret).OfType<string>().ToList();
+        var named = settings.Where(pair => Credentials.IsName(pair.Key)).Select(pair => pair.Value.Text).OfType<string>();
+        var embedded = settings.Select(pair => pair.Value.Text).Append(plan.Target?.OriginalString).OfType<string>().Concat(secrets)
+            .SelectMany(text => Credentials.Find(text).Select(part => text[part]));
+        return new(
+            secrets.Concat(secrets.Concat(named).Concat(embedded).SelectMany(PartsOf).Where(IsDistinctive)),
+            [.. plan.Thresholds.Select(threshold => threshold.Text)]);
+    }
+
+    public string Hide(string text)
+    {
+        var hidden = Credentials.Hide(text, Credentials.Find(text).Concat(_forms.Length == 0 ? [] : UnescapedText.Levels(text).SelectMany(Find)));
+        return hidden != text && _thresholds.Any(threshold => threshold.Contains(text, StringComparison.Ordinal)) ? text : hidden;
+    }
+
+    public Problem? Hide(Problem? problem) => problem is null ? null : problem with { What = Hide(problem.What) };
+
+    /// <summary>Hides secrets in the names and values of a JSON document, which stays valid.</summary>
+    public string HideInJson(string json) => Hide(JsonNode.Parse(json, documentOptions: new() { MaxDepth = 1000 }), isCredential: false)?.ToJsonString() ?? json;
+
+    private JsonNode? Hide(JsonNode? node, bool isCredential) => node switch
+    {
+        JsonObject members => new JsonObject(members
+            .Select(member => KeyValuePair.Create(Hide(member.Key), Hide(member.Value, Credentials.IsName(member.Key))))
+            .DistinctBy(member => member.Key)),
+        JsonArray items => new JsonArray([.. items.Select(item => Hide(item, isCredential))]),
+        JsonValue value when value.TryGetValue(out string? text) => isCredential ? Credentials.Hidden : Hide(text),
+        JsonValue value when _forms.Contains((value.ToJsonString(), false)) => Credentials.Hidden,
+        _ => node?.DeepClone(),
+    };
+
+    // The lines of a key, the password in "user:password", and the token in "Bearer token".
+    private static IEnumerable<string> PartsOf(string secret) =>
+        [.. secret.Split('\n', StringSplitOptions.TrimEntries), Uri.UnescapeDataString(secret), Uri.UnescapeDataString(secret[(secret.IndexOfAny([':', ' ']) + 1)..])];
+
+    // Hiding a password such as "admin" in every address would make the report unreadable, and give the password away.
+    private static bool IsDistinctive(string value) => value.Length >= 12 || (value.Length >= 6 && !value.All(char.IsAsciiLetterLower));
+
+    private static IEnumerable<(string Text, bool IsBase64)> FormsOf(string secret)
+    {
+        var forms = UnescapedText.Levels(secret).Select(level => (level.Text, IsBase64: false)).ToList();
+        for (var before = 0; before < 3; before++)
+        {
+            // Only the characters that don't depend on the bytes before and after the secret.
+            byte[] bytes = [.. new byte[before], .. Encoding.UTF8.GetBytes(secret)];
+            var base64 = Convert.ToBase64String(bytes)[(((before * 8) + 5) / 6)..(bytes.Length * 8 / 6)];
+            forms.Add((UnescapedText.WithSpaces(base64), true));
+            forms.Add((base64.Replace('+', '-').Replace('/', '_'), true));
+        }
+
+        return forms.Where(form => form.Text.Length >= MinLength);
+    }
+
+    private IEnumerable<Range> Find(UnescapedText level)
+    {
+        var text = level.Text;
+        var cuts = Cut().Matches(text);
+        foreach (var (form, isBase64) in _forms)
+        {
+            for (var at = 0; (at = text.IndexOf(form, at, StringComparison.Ordinal)) >= 0; at += form.Length)
+            {
+                yield return Locate(level, at, at + form.Length, isBase64);
+            }
+
+            foreach (Match cut in cuts)
+            {
+                // A short text without a mark is more likely a name that begins as the secret does.
+                var least = cut.Groups["mark"].Success || text.Length >= LongText ? 3 : 10;
+                var half = cut.Groups["half"];
+                var start = Math.Min(StartOfPrefix(text, half.Index, form, least), StartOfPrefix(text, half.Index + half.Length, form, least));
+                if (start < int.MaxValue)
+                {
+                    yield return Locate(level, start, half.Index + half.Length, isBase64);
+                }
+            }
+        }
+    }
+
+    private static int StartOfPrefix(string text, int end, string form, int least)
+    {
+        for (var length = Math.Min(end, form.Length); length >= least; length--)
+        {
+            if (text.AsSpan(end - length, length).SequenceEqual(form.AsSpan(0, length)))
+            {
+                return end - length;
+            }
+        }
+
+        return int.MaxValue;
+    }
+
+    // In Base64, the neighbors on both sides hold some bits of the secret.
+    private static Range Locate(UnescapedText level, int start, int end, bool isBase64) => level.InOriginal(
+        isBase64 && start > 0 && char.IsAsciiLetterOrDigit(level.Text[start - 1]) ? start - 1 : start,
+        isBase64 && end < level.Text.Length && char.IsAsciiLetterOrDigit(level.Text[end]) ? end + 1 : end);
+
+    // A cut can leave half of an escape or of a character.
+    [GeneratedRegex(@"(?<half>[\uFFFD\uD800-\uDBFF]?((%[0-9A-Fa-f]{0,2}){1,4}|\\(u[0-9A-Fa-f]{0,3})?|&#?\w{0,6})?)((?<mark>…|\.\.\.)|\z)", RegexOptions.ExplicitCapture)]
+    private static partial Regex Cut();
+}
