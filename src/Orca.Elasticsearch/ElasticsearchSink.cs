@@ -194,7 +194,12 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
             Add(happened);
         }
 
-        Add(_documents!.Create(report, 0));
+        foreach (var endpoint in _documents!.CreateEndpoints(report))
+        {
+            Add(endpoint);
+        }
+
+        Add(_documents.Create(report, 0));
     }
 
     private void Add(byte[] document)

@@ -18,6 +18,7 @@ internal sealed class RunDocuments
     private const int MostLabels = 30;
     private const int LongestLabel = 256;
     private const string OtherErrors = "(other)";
+    private const string Interrupted = "Interrupted";
 
     private static readonly JsonSerializerOptions Json = new()
     {
@@ -148,13 +149,14 @@ internal sealed class RunDocuments
             EndedAt = report.EndTime,
             DurationMs = (long)report.RunTime.TotalMilliseconds,
             report.ExitCode,
-            Reason = report.Reasons.FirstOrDefault()?.Text,
+            Reason = report.Reasons.FirstOrDefault()?.Text ?? (report.Sentence.Request is null ? null : report.Sentence.Text),
             Drones = report.Drones.Count(drone => drone.Rank is not null),
         };
         return CreateRun(rejected == 0 ? 2 : 3, run, new
         {
             Iterations = new { totals.Started, Total = totals.Finished, totals.Failed },
             Requests = new { Total = steps.Sum(step => step.Ok + step.Failed), Failed = steps.Sum(step => step.Failed) },
+            Http = new { Requests = steps.Sum(step => step.Http?.Requests ?? 0), Failed = steps.Sum(step => step.Http?.Failed ?? 0), Resent = steps.Sum(step => step.Http?.Resent ?? 0) },
             Bytes = new
             {
                 Sent = steps.Sum(step => step.Http?.BytesSent ?? 0),
@@ -169,6 +171,31 @@ internal sealed class RunDocuments
             Completeness = new { report.Completeness.IntervalsMissing, DeadLetters = rejected },
         });
     }
+
+    /// <summary>Creates a document for each endpoint, with its figures for the whole run.</summary>
+    public IEnumerable<byte[]> CreateEndpoints(RunReport report) =>
+        from scenario in report.Scenarios
+        from endpoint in scenario.Measured.Endpoints
+        let figures = new
+        {
+            endpoint.Name,
+            endpoint.Http.Requests,
+            endpoint.Http.Failed,
+            endpoint.Rate,
+            P50Ms = endpoint.Http.Total?.P50,
+            P95Ms = endpoint.Http.Total?.P95,
+            P99Ms = endpoint.Http.Total?.P99,
+            FirstByteP95Ms = endpoint.Http.FirstByte?.P95,
+            ConnectingMs = endpoint.Connecting,
+            WaitingMs = endpoint.Waiting,
+            DownloadMs = endpoint.Download,
+        }
+        select Write(
+            new { create = new { _index = _names.Intervals, _id = CreateId("endpoint", scenario.Name, endpoint.Name) } },
+            _start,
+            new { Id = _runId, Name = _runName },
+            new { Scope = "endpoint", Phase = "measured", Scenario = new { scenario.Name }, Endpoint = figures },
+            null);
 
     private IEnumerable<byte[]> CreateScenario(Subject scenario, IntervalFigures figures, object? users)
     {
@@ -224,7 +251,7 @@ internal sealed class RunDocuments
             yield return Create(about with { Scope = "step" }, new
             {
                 Requests = new { Total = step.Ok + step.Failed, step.Failed },
-                Http = http is null ? null : new { http.Requests, http.Broken, WaitedMs = http.Waited?.Mean * http.Waited?.Count },
+                Http = http is null ? null : new { http.Requests, http.Broken, http.Failed, http.Resent, WaitedMs = http.Waited?.Mean * http.Waited?.Count },
                 Bytes = http is null ? null : new { Sent = http.BytesSent, Received = http.BytesReceived, Decompressed = http.BytesDecompressed },
                 Service = Times(step.Service),
             });
@@ -236,6 +263,11 @@ internal sealed class RunDocuments
                 about with { Scope = "status", Key = status.ToString(CultureInfo.InvariantCulture) },
                 new { Http = new { Responses = count } },
                 new { Http = new { Response = new { StatusCode = status } } });
+        }
+
+        foreach (var error in http?.Errors.Where(error => error.Kind != Interrupted) ?? [])
+        {
+            yield return Create(about with { Scope = "failed-requests", Key = error.Kind }, new { FailedRequests = new { error.Kind, error.Count } });
         }
 
         foreach (var document in CreateErrors(about, step.Errors))

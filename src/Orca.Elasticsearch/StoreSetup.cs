@@ -53,7 +53,8 @@ internal sealed class StoreSetup(StoreClient client, string swarm)
 
         StoreResponse? denied = null;
         var updated = false;
-        foreach (var (path, template) in JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))!.AsObject())
+        var templates = JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))!.AsObject();
+        foreach (var (path, template) in templates)
         {
             var existing = await client.GetAsync(path, ct);
             if (existing.IsTemporary)
@@ -118,6 +119,12 @@ internal sealed class StoreSetup(StoreClient client, string swarm)
         if ((await client.PutAsync(_names.Runs, null, ct)).IsSuccess)
         {
             _done.Add($"Created {_names.Runs}.");
+        }
+        else if (updated)
+        {
+            // The index of runs never rolls over, so it gets the new fields directly.
+            var fields = Adapt(templates["_component_template/orca"]!.AsObject(), isOpenSearch, hasLifecycle, hasCustom: false)["template"]!["mappings"]!;
+            await client.PutAsync($"{_names.Runs}/_mapping", fields.DeepClone().AsObject(), ct);
         }
 
         if (!hasLifecycle && _done.Count > 0)

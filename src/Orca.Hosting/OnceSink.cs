@@ -1,71 +1,95 @@
+using Orca.Measurement;
 using Orca.Results;
 using Orca.Results.Console;
 
 namespace Orca.Hosting;
 
-/// <summary>Writes the result of one iteration of each scenario, step by step.</summary>
-internal sealed class OnceSink(TextWriter target, ConsoleColors ink) : IRunSink
+/// <summary>Writes the transcript of one iteration of each scenario: its steps, requests, and checks, in their order.</summary>
+/// <param name="target">Where to write.</param>
+/// <param name="ink">The colors.</param>
+/// <param name="isVerbose">Whether to show headers and bodies of all requests, not only of failed ones.</param>
+internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerbose = false) : IRunSink
 {
     private const int NameWidth = 30;
 
     public string Name => "console";
 
-    public static OnceSink ForStandardOutput() => new(Console.Out, new(!Console.IsOutputRedirected && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"))));
+    public static OnceSink ForStandardOutput(bool isVerbose) =>
+        new(Console.Out, new(!Console.IsOutputRedirected && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"))), isVerbose);
 
     public async ValueTask EndAsync(RunReport report, CancellationToken ct)
     {
-        foreach (var scenario in report.Scenarios)
+        var lines = report.Scenarios.SelectMany(FormatScenario)
+            .Concat(report.Attachments.Select(attachment => $"  attached {Column.OneLine(attachment.Name)}: {attachment.Value.GetRawText()}"))
+            .Concat(report.Notes.Select(note => $"· {Column.OneLine(note)}"));
+        if (report.Verdict != Verdict.Passed || report.Sentence.IsWarning)
         {
-            // The start of a user counts as warm-up.
-            foreach (var line in FormatScenario(scenario.Name, scenario.WarmUp, scenario.Measured))
-            {
-                await target.WriteLineAsync(line.AsMemory(), ct).ConfigureAwait(false);
-            }
+            lines = lines.Append($"{ink.Verdict(report.Verdict)} {Column.OneLine((report.Sentence.IsWarning ? report.Sentence with { Effect = null } : report.Sentence).ToString())}");
         }
 
-        foreach (var attachment in report.Attachments)
+        foreach (var line in lines)
         {
-            await target.WriteLineAsync($"  attached {attachment.Name}: {attachment.Value.GetRawText()}".AsMemory(), ct).ConfigureAwait(false);
-        }
-
-        if (report.Verdict != Verdict.Passed)
-        {
-            await target.WriteLineAsync($"{ink.Verdict(report.Verdict)} {report.Sentence}".AsMemory(), ct).ConfigureAwait(false);
+            await target.WriteLineAsync(PlainText.WithoutCommands(line).AsMemory(), ct).ConfigureAwait(false);
         }
     }
 
-    private IEnumerable<string> FormatScenario(string name, params WorkStatistics?[] parts)
+    private IEnumerable<string> FormatScenario(ScenarioReport scenario)
     {
-        var work = parts.OfType<WorkStatistics>().ToList();
-        var times = work.Select(part => part.Service).FirstOrDefault(times => times is not null);
-        yield return $"{ink.Mark(work.Any(part => part.Ok > 0))} {ink.Strong(Column.Left(name, NameWidth))} {(times is null ? "didn't run" : Figures.Time(times.Max))}";
-        foreach (var step in work.SelectMany(part => part.Steps))
+        var work = scenario.Measured;
+        yield return $"{ink.Mark(work.Ok > 0)} {ink.Strong(Column.Left(scenario.Name, NameWidth))} {(work.Service is null ? "didn't run" : Figures.Time(work.Service.Max))}";
+        foreach (var line in PutStepsFirst(scenario.Transcript).SelectMany(FormatEntry))
         {
-            var statuses = step.Http is { } http ? string.Join(", ", [.. http.Statuses.Select(status => FormatTimes($"HTTP {status.Status}", status.Count)), .. http.Errors.Select(error => error.Kind)]) : "";
-            yield return $"  {Column.Left(step.Name, NameWidth)} {Column.Left(Figures.Time(step.Service?.Max ?? step.Http?.Total?.Max ?? step.Http?.FirstByte?.Max), 9)}  {statuses}";
-            foreach (var error in step.Errors)
-            {
-                yield return $"    {ink.Bad(FormatError(error))}";
-            }
+            yield return line;
         }
 
-        foreach (var error in work.SelectMany(part => part.Errors).ExceptBy(work.SelectMany(part => part.Steps).SelectMany(step => step.Errors).Select(error => error.Sample), error => error.Sample))
+        if (scenario.Transcript.Length >= Transcript.MaxEntries)
         {
-            yield return $"  {ink.Bad(FormatError(error))}";
+            yield return $"  The transcript ends after {Figures.Count(Transcript.MaxEntries)} events.";
         }
 
-        foreach (var check in work.SelectMany(part => part.Checks))
+        foreach (var error in work.Errors.ExceptBy(work.Steps.SelectMany(step => step.Errors).Select(error => error.Kind), error => error.Kind))
         {
-            yield return $"  {ink.Mark(check.Failed == 0)} {check.Name}";
+            yield return $"  {ink.Bad(Column.OneLine(error.Sample is null ? error.Kind : $"{error.Kind}: {error.Sample}"))}";
         }
 
-        foreach (var metric in work.SelectMany(part => part.Metrics))
+        foreach (var metric in work.Metrics)
         {
-            yield return $"  {Column.Left(metric.Name, NameWidth)} {((metric.Last ?? metric.Mean) is { } value ? Figures.Number(value) : Figures.Count(metric.Count))}";
+            yield return $"  {Column.Left(Column.OneLine(metric.Name), NameWidth)} {((metric.Last ?? metric.Mean) is { } value ? metric.Format(value) : Figures.Count(metric.Count))}";
         }
     }
 
-    private static string FormatTimes(string what, long count) => count == 1 ? what : $"{what} × {count}";
+    // A step ends after its requests, but reads better above them.
+    private static List<TranscriptEntry> PutStepsFirst(IEnumerable<TranscriptEntry> entries)
+    {
+        List<TranscriptEntry> ordered = [];
+        Dictionary<string, TranscriptEntry> firstRequests = new(StringComparer.Ordinal);
+        foreach (var entry in entries)
+        {
+            if (entry.Kind == TranscriptKind.Request)
+            {
+                firstRequests.TryAdd(entry.Name ?? "", entry);
+            }
 
-    private static string FormatError(ErrorStatistics error) => Column.OneLine(error.Sample is null ? error.Kind : $"{error.Kind}: {error.Sample}");
+            var place = entry.Kind == TranscriptKind.Step && firstRequests.Remove(entry.Name ?? "", out var first) ? ordered.FindIndex(other => ReferenceEquals(other, first)) : ordered.Count;
+            ordered.Insert(place, entry);
+        }
+
+        return ordered;
+    }
+
+    private IEnumerable<string> FormatEntry(TranscriptEntry entry)
+    {
+        var (name, text, time) = (Column.OneLine(entry.Name ?? ""), Column.OneLine(entry.Text ?? ""), Figures.Time(entry.Nanoseconds / 1e6));
+        switch (entry.Kind)
+        {
+            case TranscriptKind.Check:
+                return [$"  {ink.Mark(!entry.IsFailed)} {name}"];
+            case TranscriptKind.Step:
+                return [$"  {Column.Left(name, NameWidth)} {time}{(entry.IsFailed ? $"  {ink.Bad(text)}" : "")}"];
+            default:
+                var indent = name == StepMeasurement.OutsideSteps ? "  " : "    ";
+                var detail = entry.IsFailed || isVerbose ? PlainText.Lines(entry.Detail ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries) : [];
+                return [$"{indent}{(entry.IsFailed ? ink.Bad($"✗ {text}") : text)}  {ink.Faint(time)}", .. detail.Select(line => $"{indent}  {ink.Faint(line.TrimEnd())}")];
+        }
+    }
 }

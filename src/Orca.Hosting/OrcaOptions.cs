@@ -54,6 +54,9 @@ public sealed class OrcaOptions
     /// <summary>Gets or sets whether to run only one iteration of each scenario, without thresholds, and to write its steps to standard output instead of a report. Default: no.</summary>
     public bool Once { get; set; }
 
+    /// <summary>Gets or sets whether <see cref="Once"/> shows the headers and bodies of all requests, not only of failed ones. Default: no.</summary>
+    public bool Verbose { get; set; }
+
     /// <summary>Gets or sets how many drones this host runs, 1 to 100. Default: 1.</summary>
     public int Drones { get; set; } = 1;
 

@@ -143,7 +143,7 @@ public sealed class RunDocumentsTests
 
     private static double ValueAt(SortedDictionary<double, long> histogram, double percent)
     {
-        var rank = Math.Max(1, (long)((percent / 100 * histogram.Values.Sum()) + 0.5));
+        var rank = Math.Max(1, (long)Math.Ceiling((decimal)percent / 100 * histogram.Values.Sum()));
         return histogram.First(bucket => (rank -= bucket.Value) <= 0).Key;
     }
 

@@ -9,7 +9,7 @@ internal static class LiveFrame
     /// <summary>The frame's lines: none wider than <paramref name="width"/>, and no more than <paramref name="height"/>.</summary>
     public static IReadOnlyList<LiveLine> Layout(LiveView view, int width, int height)
     {
-        List<LiveLine> lines = [.. LiveHead.Lines(view, width), LiveLine.Empty, .. LiveSections.Scenarios(view, width)];
+        List<LiveLine> lines = [.. LiveHead.Lines(view, width), LiveLine.Empty, .. LiveSections.Scenarios(view, width, mostSteps: Math.Max(0, (height - 12) / 3) / view.Started.Plan.Scenarios.Length)];
         var left = height - lines.Count;
         lines.AddRange(width >= WideFrom ? Wide(view, width, left) : Stacked(view, width, left));
         return [.. lines.Take(height).Select(line => line.Cut(width))];

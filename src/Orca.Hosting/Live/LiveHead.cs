@@ -23,6 +23,13 @@ internal static class LiveHead
         // On a narrow terminal, leaves out zeros first, then the numbers that other lines also show.
         var lines = (LiveLine[])[Counts(view, withZeros: true), Counts(view, withZeros: false), Shares(view)];
         yield return lines.FirstOrDefault(line => line.Width <= width) ?? lines[^1];
+        if (view.Requests > 0)
+        {
+            var failed = view.FailedRequests;
+            yield return new LiveLine().Add(" ").Add(Figures.Count(view.Requests), LiveStyles.Strong).Add(" requests   ")
+                .Add(failed == 0 ? "0 failed" : $"{Figures.Count(failed)} failed ({Figures.Percent((double)failed / view.Requests)})", failed == 0 ? LiveStyles.Faint : LiveStyles.Bad)
+                .Add(view.Last?.Total.Http is { } now && now.Requests > now.Broken ? $"   now {RequestText.ListResponses([now])}" : "", LiveStyles.Faint);
+        }
     }
 
     private static LiveLine Name(LiveView view, TimeSpan at, string phase, string style, int width)

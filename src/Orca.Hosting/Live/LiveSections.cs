@@ -15,11 +15,12 @@ internal static class LiveSections
         return title.Add(new string('─', Math.Max(0, width - title.Width - 1 - columns.Length)), LiveStyles.Faint).Add(columns, LiveStyles.Faint);
     }
 
-    public static IEnumerable<LiveLine> Scenarios(LiveView view, int width)
+    /// <summary>A row for each scenario, and below it for as many of its slowest steps as fit.</summary>
+    public static IEnumerable<LiveLine> Scenarios(LiveView view, int width, int mostSteps)
     {
         var plan = view.Started.Plan;
         var columns = width >= 72 ? (string[])["asked", "rate", "users", "failed", "p50", "p95", "p99"] : width >= 52 ? ["rate", "failed", "p95", "p99"] : ["rate", "failed", "p99"];
-        var name = Math.Clamp(plan.Scenarios.Max(scenario => scenario.Name.Length) + 1, 10, Math.Max(10, Math.Min(MostName, width - 2 - (9 * columns.Length))));
+        var name = Math.Clamp(plan.Scenarios.Max(scenario => scenario.Name.Length) + (view.Steps.IsEmpty ? 1 : MostName), 10, Math.Max(10, Math.Min(MostName, width - 2 - (9 * columns.Length))));
         var figures = Math.Clamp((width - name - 2) / columns.Length, 9, 12);
         var head = columns.Aggregate(new LiveLine().Add(" ").Left("scenario", name, LiveStyles.Faint), (line, column) => line.Right(column, figures, GetStyle(column)));
         yield return head;
@@ -29,17 +30,24 @@ internal static class LiveSections
             var seconds = view.Last?.Seconds ?? 1;
             var times = view.Times.GetValueOrDefault(scenario.Name);
             var asked = now.Due > 0 ? Figures.Rate(Math.Round(now.Due / seconds, 1)) : now.UsersAsked > 0 ? $"{Figures.Count(now.UsersAsked)} users" : "–";
-            yield return columns.Aggregate(new LiveLine().Add(" ").Left(Column.OneLine(scenario.Name), name, LiveStyles.Strong), (line, column) => column switch
+            yield return Row(scenario.Name, LiveStyles.Strong, asked, Figures.Count(now.Users), now.Rate, now.Failed, now.Finished, times);
+            foreach (var step in view.Steps.GetValueOrDefault(scenario.Name, []).OrderByDescending(step => step.Service?.P95).Take(mostSteps).OrderBy(step => step.Name, StringComparer.Ordinal))
+            {
+                yield return Row($"  {step.Name}", LiveStyles.Plain, "", "", step.Rate, step.Failed, step.Ok + step.Failed, step.Service);
+            }
+        }
+
+        LiveLine Row(string title, string style, string asked, string users, double rate, long failed, long finished, TimeStatistics? times) =>
+            columns.Aggregate(new LiveLine().Add(" ").Left(Column.OneLine(title), name, style), (line, column) => column switch
             {
                 "asked" => line.Right(asked, figures, LiveStyles.Faint),
-                "rate" => line.Right(Figures.Rate(Math.Round(now.Rate, 1)), figures),
-                "users" => line.Right(Figures.Count(now.Users), figures),
-                "failed" => line.Right(now.Failed == 0 ? "–" : Figures.Percent((double)now.Failed / Math.Max(1, now.Finished)), figures, now.Failed > 0 ? LiveStyles.Bad : LiveStyles.Plain),
+                "rate" => line.Right(Figures.Rate(Math.Round(rate, 1)), figures),
+                "users" => line.Right(users, figures),
+                "failed" => line.Right(failed == 0 ? "–" : Figures.Percent((double)failed / Math.Max(1, finished)), figures, failed > 0 ? LiveStyles.Bad : LiveStyles.Plain),
                 "p50" => line.Right(Figures.Time(times?.P50), figures),
                 "p95" => line.Right(Figures.Time(times?.P95), figures),
                 _ => line.Right(Figures.Time(times?.P99), figures),
             });
-        }
     }
 
     public static List<LiveLine> Thresholds(LiveView view, int width)

@@ -15,6 +15,7 @@ internal sealed class LiveState(TimeProvider clock)
     private readonly List<LiveNote> _notes = [];
     private readonly WrittenLines _written = new();
     private readonly Dictionary<string, TimeStatistics> _times = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, StepStatistics[]> _steps = new(StringComparer.Ordinal);
     private readonly HashSet<string> _lost = new(StringComparer.Ordinal);
     private RunStarted? _started;
     private RunInterval? _last;
@@ -22,6 +23,7 @@ internal sealed class LiveState(TimeProvider clock)
     private TimeSpan _untilStart;
     private bool _stopped;
     private (long Asked, long Arrived, long Finished, long Failed, long Dropped, long Missed) _sums;
+    private (long All, long Failed) _requests;
 
     public void Begin(RunStarted started)
     {
@@ -41,6 +43,7 @@ internal sealed class LiveState(TimeProvider clock)
             _sums = (
                 _sums.Asked + total.ArrivalsAsked, _sums.Arrived + total.Arrivals, _sums.Finished + total.Ok + total.Failed,
                 _sums.Failed + total.Failed, _sums.Dropped + total.Dropped, _sums.Missed + total.Missed);
+            _requests = (_requests.All + (total.Http?.Requests ?? 0), _requests.Failed + (total.Http?.Failed ?? 0));
             if (interval.Correction)
             {
                 return;
@@ -52,6 +55,15 @@ internal sealed class LiveState(TimeProvider clock)
             foreach (var figures in interval.WarmUp.Concat(interval.Scenarios).Where(figures => figures.Response is not null))
             {
                 _times[figures.Name] = figures.Response!;
+            }
+
+            foreach (var parts in interval.Scenarios.Concat(interval.WarmUp).GroupBy(figures => figures.Name, StringComparer.Ordinal))
+            {
+                var earlier = _steps.GetValueOrDefault(parts.Key, []).Select(step => new StepStatistics { Name = step.Name });
+                if (parts.SelectMany(part => part.Steps).UnionBy(earlier, step => step.Name).ToArray() is [_, ..] steps)
+                {
+                    _steps[parts.Key] = steps;
+                }
             }
         }
     }
@@ -100,6 +112,7 @@ internal sealed class LiveState(TimeProvider clock)
                 Draining = _stopped || elapsed >= started.Plan.Duration,
                 Last = _last,
                 Times = _times.ToImmutableDictionary(StringComparer.Ordinal),
+                Steps = _steps.ToImmutableDictionary(StringComparer.Ordinal),
                 Course = [.. _course],
                 Lost = [.. _lost],
                 Notes = [.. _notes],
@@ -107,6 +120,8 @@ internal sealed class LiveState(TimeProvider clock)
                 Arrived = _sums.Arrived,
                 Finished = _sums.Finished,
                 Failed = _sums.Failed,
+                Requests = _requests.All,
+                FailedRequests = _requests.Failed,
                 Dropped = _sums.Dropped,
                 Missed = _sums.Missed,
             };

@@ -22,6 +22,9 @@ internal sealed record LiveView
     /// <summary>The response times of each scenario in the last interval in which an iteration finished, including the warm-up.</summary>
     public ImmutableDictionary<string, TimeStatistics> Times { get; init; } = ImmutableDictionary<string, TimeStatistics>.Empty;
 
+    /// <summary>The steps of each scenario that has any. A step that didn't finish in the last interval has only its name, so that the rows stay in place.</summary>
+    public ImmutableDictionary<string, StepStatistics[]> Steps { get; init; } = ImmutableDictionary<string, StepStatistics[]>.Empty;
+
     public ImmutableArray<LivePoint> Course { get; init; } = [];
 
     public ImmutableHashSet<string> Lost { get; init; } = [];
@@ -36,6 +39,10 @@ internal sealed record LiveView
     public long Finished { get; init; }
 
     public long Failed { get; init; }
+
+    public long Requests { get; init; }
+
+    public long FailedRequests { get; init; }
 
     public long Dropped { get; init; }
 

@@ -13,7 +13,7 @@ internal sealed class ScenarioLoad : IDisposable
 {
     private readonly ConcurrentDictionary<string, string?> _errorPlaces = new(StringComparer.Ordinal);
     private readonly TimeSpan _warmUp;
-    private long _measuredFrom = long.MaxValue;
+    private long _measuredFrom;
 
     public ScenarioLoad(LoadEngineOptions options, int index, RunState run)
     {
@@ -32,7 +32,16 @@ internal sealed class ScenarioLoad : IDisposable
         Http = new HttpConnections(Scenario.Http, options.DataFolder, options.Clock);
         Targets = options.Targets;
         _warmUp = options.Plan.WarmUp;
-        HttpStep = Recorder.StepOf("(http)");
+
+        // Without a warm-up, what users do before the load is measured too, such as logging in.
+        _measuredFrom = _warmUp > TimeSpan.Zero ? long.MaxValue : long.MinValue;
+        HttpStep = Recorder.StepOf(StepMeasurement.OutsideSteps);
+
+        // Endpoints that thresholds name must not end up among those beyond the limit.
+        foreach (var name in options.Plan.Thresholds.Select(threshold => threshold.Step).Where(name => name?.Contains('/', StringComparison.Ordinal) == true))
+        {
+            Recorder.Endpoints.NumberOf(name!);
+        }
     }
 
     public RunState Run { get; }

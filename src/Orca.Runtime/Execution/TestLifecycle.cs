@@ -28,6 +28,7 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
 
     private async Task<Problem?> StartUserAsync(SimulatedUser user, CancellationToken ct)
     {
+        user.BeginStart(load.Run.Clock.Now);
         try
         {
             await WaitAsync(load.Test.StartUserAsync(user, ct), ct);

@@ -97,6 +97,13 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     public static ScenarioMeasurement Create(int precision) => new(precision);
 
+    /// <summary>Returns whether a step or endpoint occurred.</summary>
+    public bool Has(string name) => Steps.ContainsKey(name) || Endpoints.ContainsKey(name);
+
+    /// <summary>Returns the requests of the step or endpoint with a name, or all for null.</summary>
+    public IEnumerable<HttpMeasurement> RequestsOf(string? name) =>
+        name is null ? Requests : (Steps.GetValueOrDefault(name)?.Http ?? Endpoints.GetValueOrDefault(name)?.Http) is { } http ? [http] : [];
+
     /// <summary>Adds the measurements of another drone.</summary>
     public void Add(ScenarioMeasurement other) => AddSince(other, null);
 

@@ -9,7 +9,7 @@ public sealed record Threshold
     /// <summary>Gets the name of the scenario. <c>swarm</c> stands for all scenarios.</summary>
     public required string Scenario { get; init; }
 
-    /// <summary>Gets the name of the step, or <see langword="null"/> for whole iterations.</summary>
+    /// <summary>Gets the name of the step or endpoint, or <see langword="null"/> for whole iterations.</summary>
     public string? Step { get; init; }
 
     /// <summary>Gets the statistic to compare.</summary>
@@ -21,7 +21,7 @@ public sealed record Threshold
     /// <summary>Gets the value to compare with: milliseconds for times, a share from 0 to 1 if <see cref="InPercent"/>, a number per second for rates, or a plain number.</summary>
     public required double Value { get; init; }
 
-    /// <summary>Gets whether the plan has the value in percent. The threshold then compares a share, not a count.</summary>
+    /// <summary>Gets whether the plan has the value in percent, or as a fraction such as 0.01. The threshold then compares a share, not a count.</summary>
     public bool InPercent { get; init; }
 
     /// <summary>Gets the run time from which the leader checks the threshold during the run. Default: 0.</summary>
@@ -29,6 +29,9 @@ public sealed record Threshold
 
     /// <summary>Gets whether the run ends if the threshold fails. Default: no.</summary>
     public bool Abort { get; init; }
+
+    /// <summary>Gets whether the plan compares a custom metric with a time, such as <c>500ms</c>.</summary>
+    internal bool IsMetricTime { get; init; }
 }
 
 /// <summary>The statistic that a threshold compares.</summary>
@@ -83,4 +86,7 @@ public enum StatisticKind
 
     /// <summary>Dropped arrivals, as a count or a share of those due.</summary>
     Dropped,
+
+    /// <summary>Failed requests, as a count or a share of all requests.</summary>
+    HttpErrors,
 }

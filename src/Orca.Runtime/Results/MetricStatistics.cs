@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Orca.Measurement;
+using Orca.Results.Console;
 
 namespace Orca.Results;
 
@@ -12,6 +13,9 @@ public sealed record MetricStatistics
 
     /// <summary>Gets the kind of metric: <c>counter</c>, <c>gauge</c> or <c>distribution</c>.</summary>
     public required string Kind { get; init; }
+
+    /// <summary>Gets <c>ms</c> for a distribution of times; otherwise <see langword="null"/>.</summary>
+    public string? Unit { get; init; }
 
     /// <summary>Gets the sum of a counter, or the number of values of a gauge or distribution.</summary>
     public long Count { get; init; }
@@ -47,6 +51,13 @@ public sealed record MetricStatistics
     [JsonIgnore]
     public ImmutableArray<BucketStatistics> Buckets { get; init; } = [];
 
+    /// <summary>Gets the main figures as one line.</summary>
+    internal string Summary => P50 is not null ? $"p50 {Format(P50)}, p95 {Format(P95)}, max {Format(Max)}, of {Figures.Count(Count)}"
+        : Last is not null ? $"last {Format(Last)}, from {Format(Min)} to {Format(Max)}"
+        : $"{Figures.Count(Count)}, {Figures.Rate(Rate)}";
+
+    internal string Format(double? value) => value is { } known ? Figures.InUnit(known, Unit ?? "") : "–";
+
     internal static MetricStatistics Create(string name, MetricMeasurement metric, double seconds, bool withBuckets)
     {
         var values = metric.Values is { Count: > 0 } some ? some : null;
@@ -56,6 +67,7 @@ public sealed record MetricStatistics
         {
             Name = name,
             Kind = metric.KindName,
+            Unit = metric.Kind == MetricKind.Times ? "ms" : null,
             Count = count,
             Rate = seconds > 0 ? count / seconds : 0,
             Last = isGauge ? metric.Last : null,

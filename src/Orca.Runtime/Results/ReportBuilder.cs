@@ -20,19 +20,19 @@ internal static class ReportBuilder
     {
         var (plan, ending) = (run.Plan, run.Ending);
         var loads = ending.Started ? [.. Enumerable.Range(0, plan.Scenarios.Length).Select(run.Judged.GetLoad)] : ImmutableArray<ScenarioCompleteness>.Empty;
-        var judge = new VerdictJudge(run, thresholds, loads);
-        var reasons = judge.Judge();
+        var wording = new VerdictWording(run, thresholds);
+        var reasons = new VerdictJudge(run, thresholds, loads, wording).Judge();
         var verdict = VerdictJudge.Decide(reasons);
         return new()
         {
             RunId = run.Started.RunId,
             Name = plan.Name,
             Swarm = run.Started.Swarm,
-            Sentence = judge.Summarize(reasons),
+            Sentence = wording.Summarize(reasons),
             Verdict = verdict,
             ExitCode = VerdictJudge.ExitCode(verdict, ending),
             Reasons = reasons,
-            Notes = judge.Notes(),
+            Notes = wording.Notes(),
             StartTime = ending.Started ? run.Started.StartTime : null,
             EndTime = ending.EndTime,
             RunTime = ending.RunTime,
@@ -69,6 +69,7 @@ internal static class ReportBuilder
             ? WorkStatistics.Create(run.Totals.WarmUp[index], GetWarmUpSpan(run, scenario), withSteps: true)
             : null,
         NamesOverCap = run.Members.Where(member => member.Newest is not null).Sum(member => run.Totals.FindScenario(member.Newest!, index)?.NamesOverCap ?? 0),
+        Transcript = [.. run.Members.Where(member => member.Newest is not null).SelectMany(member => run.Totals.FindScenario(member.Newest!, index)?.Transcript ?? [])],
     };
 
     private static TimeSpan GetWarmUpSpan(RunOutcome run, Scenario scenario)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Orca.Measurement;
 using Orca.Results.Merging;
 
 namespace Orca.Results;
@@ -175,6 +176,9 @@ public sealed record ScenarioReport
 
     /// <summary>Gets the number of observations that were counted as <c>(other)</c>, because the test used too many names.</summary>
     public long NamesOverCap { get; init; }
+
+    /// <summary>Gets the events of a run with one iteration. They aren't stored.</summary>
+    internal ImmutableArray<TranscriptEntry> Transcript { get; init; } = [];
 }
 
 /// <summary>One reason for a verdict.</summary>

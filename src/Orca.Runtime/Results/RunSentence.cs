@@ -10,8 +10,11 @@ public sealed record RunSentence(string Text)
     /// <summary>Gets what to do next, or <see langword="null"/>.</summary>
     public string? Advice { get; init; }
 
-    /// <summary>Gets the first request that failed, or <see langword="null"/> if requests didn't cause the verdict.</summary>
+    /// <summary>Gets the first request that failed, or <see langword="null"/> if the sentence isn't about failed requests.</summary>
     public FailedRequest? Request { get; init; }
+
+    /// <summary>Gets whether the run passed with failed requests that no threshold allowed for.</summary>
+    public bool IsWarning { get; init; }
 
     /// <summary>Returns everything except the request as one line.</summary>
     public override string ToString() => string.Join(' ', ((string?[])[Text, Effect, Advice]).Where(part => part is not null));

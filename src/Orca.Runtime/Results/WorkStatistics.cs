@@ -60,6 +60,12 @@ public sealed record WorkStatistics
     /// <summary>Gets the steps, by name; empty if these are the figures of all scenarios together.</summary>
     public ImmutableArray<StepStatistics> Steps { get; init; } = [];
 
+    /// <summary>Gets the endpoints, by name; empty for all scenarios together, and for an interval.</summary>
+    public ImmutableArray<EndpointStatistics> Endpoints { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>Gets the new connections; <see langword="null"/> if there were none.</summary>
+    public ConnectionStatistics? Connections { get; init; }
+
     /// <summary>Gets the checks, by name.</summary>
     public ImmutableArray<CheckStatistics> Checks { get; init; } = [];
 
@@ -90,6 +96,8 @@ public sealed record WorkStatistics
             Lateness = TimeStatistics.Create(set.Lateness, withBuckets),
             Errors = ErrorStatistics.Create(set.Errors),
             Steps = withSteps ? [.. ByName(set.Steps).Select(step => StepStatistics.Create(step.Key, step.Value, seconds, withBuckets))] : [],
+            Endpoints = withSteps && !withBuckets ? EndpointStatistics.Create(set, seconds) : [],
+            Connections = ConnectionStatistics.Create(set.Connections),
             Checks = withSteps ? [.. ByName(set.Checks).Select(check => new CheckStatistics(check.Key, check.Value.Passed, check.Value.Failed))] : [],
             Metrics = withSteps ? [.. ByName(set.Metrics).Select(metric => MetricStatistics.Create(metric.Key, metric.Value, seconds, withBuckets))] : [],
         };

@@ -13,7 +13,7 @@ internal sealed class ViewArguments
     private readonly Option<string?> _out = new("--out", "-o") { Description = "The folder for reports; each run gets a subfolder. Default: orca-reports.", HelpName = "folder" };
     private readonly Option<bool> _quiet = new("--quiet") { Description = "Show only the verdict." };
     private readonly Option<bool> _open = new("--open") { Description = "Open the report at the end of the run." };
-    private readonly Option<bool> _verbose = new("--verbose", "-v") { Description = "Show the log." };
+    private readonly Option<bool> _verbose = new("--verbose", "-v") { Description = "Show the log and, with --once, the headers and bodies of all requests." };
 
     public void AddTo(Command command)
     {
@@ -29,6 +29,7 @@ internal sealed class ViewArguments
 
     public void Apply(ParseResult parsed, OrcaOptions options)
     {
+        options.Verbose |= parsed.GetValue(_verbose);
         options.Out = parsed.GetValue(_out) ?? options.Out;
         options.Console = parsed.GetValue(_quiet) ? ConsoleOutput.Verdict : options.Console;
     }

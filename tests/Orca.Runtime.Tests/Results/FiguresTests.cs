@@ -31,6 +31,7 @@ public class FiguresTests
     [InlineData(0.00001, "<0.01%")]
     [InlineData(0.0012, "0.12%")]
     [InlineData(0.125, "12.5%")]
+    [InlineData(0.9997, "99.97%")]
     [InlineData(0.99999, ">99.99%")]
     [InlineData(1, "100%")]
     public void Percent_AlmostNoneOrAll_IsNotRounded(double share, string text) => Assert.Equal(text, Figures.Percent(share));

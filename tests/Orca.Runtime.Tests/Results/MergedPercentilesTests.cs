@@ -60,7 +60,7 @@ public class MergedPercentilesTests
         Assert.Equal((double)raw.Select(value => (Int128)value).Aggregate((a, b) => a + b) / raw.Length / 1e6, times.Mean, 1e-9 * times.Mean);
         foreach (var (percentile, of) in Percentiles)
         {
-            var expected = sorted[Math.Clamp((long)((percentile / 100 * sorted.Length) + 0.5), 1, sorted.Length) - 1] / 1e6;
+            var expected = sorted[Math.Clamp((long)Math.Ceiling((decimal)percentile / 100 * sorted.Length), 1, sorted.Length) - 1] / 1e6;
             Assert.InRange(of(times), expected * (1 - within), expected * (1 + within));
         }
     }

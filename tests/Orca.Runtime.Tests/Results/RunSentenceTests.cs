@@ -74,7 +74,7 @@ public class RunSentenceTests
 
         var sentence = run.Finish(1).Sentence;
 
-        Assert.Equal("All 100 iterations of 'pay' failed with KeyNotFoundException: a message of KeyNotFoundException. Run it with --once to see each step.", sentence.ToString());
+        Assert.Equal("All 100 iterations of 'pay' failed with KeyNotFoundException: a message of KeyNotFoundException. Also, 100 of 100 requests (100%) failed: GET /products answered 404. Run it with --once to see each step.", sentence.ToString());
         Assert.Null(sentence.Request);
     }
 

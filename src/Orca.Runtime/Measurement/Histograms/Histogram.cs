@@ -137,7 +137,7 @@ internal sealed partial class Histogram
     }
 
     /// <summary>Returns the value at a percentile from 0 to 100, or 0 if empty. It is the largest value of its bucket.</summary>
-    /// <remarks>The rank is the same as in HdrHistogram. Percentiles 0 and 100 are exact.</remarks>
+    /// <remarks>The rank is rounded up, so at least that share of the values is no larger. Percentiles 0 and 100 are exact.</remarks>
     public long ValueAt(double percentile)
     {
         if (_count == 0)
@@ -155,7 +155,7 @@ internal sealed partial class Histogram
             return _max;
         }
 
-        var rank = Math.Clamp((long)((percentile / 100 * _count) + 0.5), 1, _count);
+        var rank = Math.Clamp((long)Math.Ceiling((decimal)percentile / 100 * _count), 1, _count);
         if (_packed is { } packed)
         {
             return Math.Clamp(_layout.HighestAt(packed.IndexOf(rank)), _min, _max);

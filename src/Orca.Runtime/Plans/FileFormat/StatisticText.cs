@@ -13,13 +13,16 @@ internal static partial class StatisticText
     private const string MetricPrefix = "metric.";
 
     private static readonly string[] Known =
-        ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "ok.p99", "failed.p99", "rate", "count", "errors", "dropped", "checks.<name>", "metric.<name>.<statistic>"];
+        ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "ok.p99", "failed.p99", "rate", "count", "errors", "http.errors", "dropped", "checks.<name>", "metric.<name>.<statistic>"];
 
     public static bool IsTime(Statistic statistic) =>
         statistic.Kind is StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Min or StatisticKind.Max;
 
+    /// <summary>Returns whether the statistic is a time if its custom metric has times.</summary>
+    public static bool CanBeTime(Statistic statistic) => statistic is { Kind: StatisticKind.Metric, MetricStatistic: not ("count" or "rate" or "last") };
+
     public static bool IsShare(Statistic statistic) =>
-        statistic.Kind is StatisticKind.Errors or StatisticKind.Checks or StatisticKind.Dropped;
+        statistic.Kind is StatisticKind.Errors or StatisticKind.HttpErrors or StatisticKind.Checks or StatisticKind.Dropped;
 
     public static bool IsRate(Statistic statistic) =>
         statistic is { Kind: StatisticKind.Rate } or { Kind: StatisticKind.Metric, MetricStatistic: "rate" };
@@ -29,6 +32,7 @@ internal static partial class StatisticText
         IsTime(statistic) ? "a time with its unit, such as 250ms or 1.5s"
         : IsShare(statistic) ? "a share of at most 100%, such as 0.5%, or a count"
         : IsRate(statistic) ? "a rate, such as 150/s"
+        : CanBeTime(statistic) ? "a number without a unit, or a time such as 500ms"
         : "a number without a unit";
 
     public static Statistic? Parse(string text, bool forStep, out (string What, string? Advice) error)
@@ -98,6 +102,7 @@ internal static partial class StatisticText
         "rate" => new Statistic(StatisticKind.Rate),
         "count" => new Statistic(StatisticKind.Count),
         "errors" => new Statistic(StatisticKind.Errors),
+        "http.errors" => new Statistic(StatisticKind.HttpErrors),
         "dropped" => new Statistic(StatisticKind.Dropped),
         ['p', .. var digits] when TryPercentile(digits, out var percentile) => new Statistic(StatisticKind.Percentile) { Percentile = percentile },
         _ => null,

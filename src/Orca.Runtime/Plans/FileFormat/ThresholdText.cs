@@ -95,7 +95,9 @@ internal sealed class ThresholdText
 
         _at += comparison.Length;
         column = SkipBlanks();
-        if (Value(statistic, _text[_at..].TrimEnd()) is not { } value)
+        var limit = _text[_at..].TrimEnd();
+        var isMetricTime = StatisticText.CanBeTime(statistic) && limit.Any(char.IsLetter);
+        if (Value(statistic, limit, isMetricTime) is not { } value)
         {
             return Fail(column, $"expected {StatisticText.DescribeValue(statistic)}, found {Rest()}");
         }
@@ -109,6 +111,7 @@ internal sealed class ThresholdText
             Operator = comparison,
             Value = value.Amount,
             InPercent = value.InPercent,
+            IsMetricTime = isMetricTime,
         };
     }
 
@@ -145,9 +148,9 @@ internal sealed class ThresholdText
         return token;
     }
 
-    private static (double Amount, bool InPercent)? Value(Statistic statistic, string text)
+    private static (double Amount, bool InPercent)? Value(Statistic statistic, string text, bool isMetricTime)
     {
-        if (StatisticText.IsTime(statistic))
+        if (isMetricTime || StatisticText.IsTime(statistic))
         {
             return DurationText.TryParse(text, out var time) ? (time.TotalMilliseconds, false) : null;
         }
@@ -168,9 +171,17 @@ internal sealed class ThresholdText
         {
             '%' => StatisticText.IsShare(statistic) && amount <= 100 ? ((double)(amount / 100), true) : null,
             '/' => StatisticText.IsRate(statistic) ? ((double)amount, false) : null,
-            _ => ((double)amount, false),
+            _ => ((double)amount, IsFraction(statistic, amount)),
         };
     }
+
+    // Nobody means a count by 0.99, or by 1.0 of the checks.
+    private static bool IsFraction(Statistic statistic, decimal amount) => statistic.Kind switch
+    {
+        StatisticKind.Errors or StatisticKind.HttpErrors => amount is > 0 and < 1,
+        StatisticKind.Checks => amount is > 0 and <= 1 and { Scale: > 0 },
+        _ => false,
+    };
 
     private int SkipBlanks()
     {

@@ -48,6 +48,10 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
             lost > 0 ? Figures.Count(lost) : "–",
             Figures.Count(interval.Drones.Select(drone => drone.Drone).Distinct().Count()));
         yield return lost > 0 || total.Failed > 0 ? ink.Doubtful(line) : line;
+        if (total.Http is { } http && http.Failed > total.Failed)
+        {
+            yield return ink.Doubtful(Column.Fit($"{"",8} ! {Figures.Count(http.Failed)} of {Figures.Count(http.Requests, "request")} failed. {RequestText.ListResponses([http])}".TrimEnd(), Column.LineWidth));
+        }
     }
 
     public IEnumerable<string> Event(RunEvent happened)

@@ -55,7 +55,7 @@ public sealed class ConsoleSink : IRunSink
 
     private async ValueTask WriteAsync(IEnumerable<string> lines, CancellationToken ct)
     {
-        var text = string.Concat(lines.Select(line => line + _target.NewLine));
+        var text = string.Concat(lines.Select(line => PlainText.WithoutCommands(line) + _target.NewLine));
         if (text.Length > 0)
         {
             await _target.WriteAsync(text.AsMemory(), ct);

@@ -6,6 +6,11 @@ namespace Orca.Results.Console;
 internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int width)
 {
     private const int MostErrors = 10;
+    private const int MostRows = 40;
+    private const int MostBodyLines = 4;
+
+    /// <summary>How many lines a terminal of 24 shows above the verdict, the path, and the prompt.</summary>
+    private const int SmallScreen = 21;
 
     private readonly SummaryTable _table = new(width);
     private readonly List<string> _lines = [];
@@ -20,13 +25,21 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
             WriteLoad();
             WriteTable();
             WriteResponses();
+            WriteEndpoints();
             WriteChecks();
+            WriteMetrics();
+            WriteFailedRequests();
             WriteErrors();
             WriteThresholds();
         }
 
         // Verdict and path come last, where a small terminal still shows them.
         _lines.Add("");
+        if (_lines.Count > SmallScreen)
+        {
+            WriteWrapped(" ", report.Sentence.ToString(), ink.Strong);
+        }
+
         _lines.AddRange(report.Links.Select(link => $" {link}"));
         _lines.Add($" {ink.Verdict(report.Verdict)}  {ink.Faint(Column.Fit(Column.OneLine(report.Name), width - 11))}");
         if (report.Folder is { } folder)
@@ -43,7 +56,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         if (report.Sentence.Request is { } request)
         {
             var response = request.Status is { } status ? $"{status} {request.Body}" : request.Body;
-            _lines.Add(ink.Faint(Column.Fit($" {request.Request} → {Column.OneLine(response)}", width)));
+            WriteWrapped(" ", Column.Fit(string.Join(' ', Column.Wrap($"{request.Request} → {response}", int.MaxValue)), MostBodyLines * (width - 10)), ink.Faint);
         }
 
         foreach (var reason in report.FurtherReasons)
@@ -65,6 +78,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         var warmUp = report.WarmUp > TimeSpan.Zero ? $", of which {Figures.Clock(report.WarmUp)} warm-up" : "";
         _lines.Add("");
         WriteWrapped(" ", $"{Figures.Count(totals.Finished, "iteration")} · {Figures.Rate(totals.Rate)} · {Figures.Count(totals.Failed)} failed{share} · {Figures.Clock(report.RunTime)} of load{warmUp} on {Figures.Count(report.Drones.Length, "drone")}", Same);
+        WriteWrapped(" ", RequestText.Totals(report) ?? "", Same);
     }
 
     /// <summary>Names the scenarios that lack some of their planned load.</summary>
@@ -93,10 +107,8 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
             var work = scenario.Measured;
             unsure |= work.KnownPercentile < 100;
             WriteRow(Same, _table.Row(scenario.Name, work.Finished, work.Failed, work.Rate, work.Response, work.KnownPercentile));
-            foreach (var step in work.Steps.Where(step => step.Service is not null))
-            {
-                WriteRow(Same, _table.Row("  " + step.Name, step.Ok + step.Failed, step.Failed, step.Rate, step.Service, work.KnownPercentile));
-            }
+            WriteSome([.. work.Steps.Where(step => step.Service is not null)], MostRows, (StepStatistics step) =>
+                WriteRow(Same, _table.Row("  " + step.Name, step.Ok + step.Failed, step.Failed, step.Rate, step.Service, work.KnownPercentile)));
         }
 
         if (unsure)
@@ -116,12 +128,56 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
 
         _lines.Add("");
         WriteRow(ink.Faint, " responses");
-        foreach (var (name, http) in steps)
+        WriteSome(steps, MostRows, step => WriteRow(step.Http.Failed > 0 ? ink.Bad : Same, $" {Column.Left(Column.OneLine(step.Name), Math.Min(30, width / 3))} {RequestText.ListResponses([step.Http])}"));
+    }
+
+    private void WriteEndpoints()
+    {
+        var endpoints = RequestText.Endpoints(report);
+        if (endpoints.Count == 0)
         {
-            var statuses = http.Statuses.Where(status => status.Count > 0).Select(status => $"{Figures.Count(status.Count)} × {status.Status}");
-            var broken = http.Errors.Where(error => !int.TryParse(error.Kind, out _)).Select(error => $"{Figures.Count(error.Count)} × {error.Kind.Split('.')[^1]}");
-            var isBad = http.Broken > 0 || http.Statuses.Any(status => status is { Status: >= 500, Count: > 0 });
-            WriteRow(isBad ? ink.Bad : Same, $" {Column.Left(Column.OneLine(name), Math.Min(30, width / 3))} {string.Join(", ", statuses.Concat(broken))}");
+            return;
+        }
+
+        _lines.Add("");
+        WriteRow(ink.Faint, _table.Head("endpoint", "count", "failed"));
+        WriteSome(endpoints, MostErrors, endpoint =>
+        {
+            // Long paths often differ at their end, so they get a line above their figures.
+            var isLong = !_table.Fits(endpoint.Name);
+            if (isLong)
+            {
+                WriteRow(Same, $" {Column.OneLine(endpoint.Name)}");
+            }
+
+            WriteRow(Same, _table.Row(isLong ? "" : endpoint.Name, endpoint.Http.Requests, endpoint.Http.Failed, endpoint.Rate, endpoint.Times, 100));
+        });
+        if (report.Totals.Connections is { } opened)
+        {
+            WriteWrapped(" ", $"{Figures.Count(opened.Count, "new connection")}, p95: {string.Join(", ", opened.Phases.Select(phase => $"{phase.Name} {Figures.Time(phase.Times.P95)}"))}", ink.Faint);
+        }
+
+        WriteWrapped(" ", RequestText.Slowest(report) ?? "", Same);
+    }
+
+    private void WriteFailedRequests()
+    {
+        if (RequestText.Failures(report) is [_, ..] failures)
+        {
+            _lines.Add("");
+            WriteRow(ink.Faint, " failed requests");
+            WriteSome(failures, MostErrors, failure => WriteRow(Same, $" {Column.Right(Figures.Count(failure.Error.Count), 9)}  {Column.OneLine($"{RequestText.ShortKind(failure.Error.Kind)}  {failure.Where}")}"));
+        }
+    }
+
+    private void WriteMetrics()
+    {
+        var metrics = report.Scenarios.SelectMany(scenario => scenario.Measured.Metrics.Select(metric => (Name: $"{scenario.Name}: {metric.Name}", metric.Summary))).ToList();
+        if (metrics.Count > 0)
+        {
+            _lines.Add("");
+            WriteRow(ink.Faint, " metrics");
+            WriteSome(metrics, MostRows, metric => WriteRow(Same, $" {Column.Left(Column.OneLine(metric.Name), Math.Min(30, width / 3))} {metric.Summary}"));
         }
     }
 
@@ -135,12 +191,13 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
 
         _lines.Add("");
         WriteRow(ink.Faint, " checks");
-        foreach (var (scenario, check) in checks)
+        WriteSome([.. checks.OrderBy(found => found.Check.Failed == 0)], MostRows, found =>
         {
+            var (scenario, check) = found;
             var all = check.Passed + check.Failed;
             var passed = all == 0 ? "–" : Figures.Percent((double)check.Passed / all);
             _lines.Add($" {ink.Mark(check.Failed == 0)} {Column.Left(Column.OneLine($"{scenario}: {check.Name}"), Math.Min(58, width - 30))} {Column.Right(passed, 8)} of {Figures.Count(all)}");
-        }
+        });
     }
 
     private void WriteErrors()
@@ -159,16 +216,21 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
 
         _lines.Add("");
         WriteRow(ink.Faint, " errors");
-        foreach (var (name, error) in errors.Take(MostErrors))
+        WriteSome(errors, MostErrors, found =>
         {
+            var (name, error) = found;
             var text = Column.OneLine(error.Sample is null ? error.Kind : $"{error.Kind}: {error.Sample}");
             var start = $" {Column.Right(Figures.Count(error.Count), 9)}  {Column.Left(Column.OneLine(name), Math.Min(24, width / 4))} ";
             _lines.Add(start + Column.Fit(text, width - start.Length));
-        }
+        });
+    }
 
-        if (errors.Count > MostErrors)
+    private void WriteSome<T>(List<T> rows, int most, Action<T> write)
+    {
+        rows[..Math.Min(most, rows.Count)].ForEach(write);
+        if (rows.Count > most)
         {
-            _lines.Add($"            and {errors.Count - MostErrors} more in the report");
+            WriteRow(Same, $"            and {Figures.Count(rows.Count - most)} more in the report");
         }
     }
 

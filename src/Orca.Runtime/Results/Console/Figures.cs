@@ -65,7 +65,7 @@ internal static class Figures
         0 => "0%",
         > 0 and < 0.01 => "<0.01%",
         > 99.99 and < 100 => ">99.99%",
-        var percent => percent.ToString(Math.Abs(percent) < 10 ? "0.##" : "0.#", Plain) + "%",
+        var percent => percent.ToString(Math.Abs(percent) is < 10 or (> 99.9 and < 100) ? "0.##" : "0.#", Plain) + "%",
     };
 
     /// <summary>Bytes: <c>512 B</c>, <c>1.5 KiB</c>, <c>12.3 MiB</c>.</summary>

@@ -19,6 +19,8 @@ internal sealed class SummaryTable
         _name = Math.Min(30, width - 1 - _count - _failed - _rate - (TimeWidth * (2 + (_withMedian ? 1 : 0) + (_withMax ? 1 : 0))));
     }
 
+    public bool Fits(string name) => name.Length < _name;
+
     public string Head(string name, string count, string failed) => Row(name, count, failed, "rate", "p50", "p95", "p99", "max");
 
     /// <summary>Writes a row. A question mark follows a time beyond the highest known percentile.</summary>

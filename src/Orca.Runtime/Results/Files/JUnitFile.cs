@@ -67,7 +67,9 @@ internal static class JUnitFile
             await xml.WriteEndElementAsync();
         }
 
-        await xml.WriteElementStringAsync(null, "system-out", null, Clean(report.Sentence.ToString()));
+        await xml.WriteElementStringAsync(null, "system-out", null, Clean(string.Join('\n', [
+            report.Sentence.ToString(),
+            .. RequestText.Failures(report).Select(failure => $"{Figures.Count(failure.Error.Count)} × {failure.Error.Kind}: {failure.Where}")])));
         await xml.WriteElementStringAsync(null, "system-err", null, "");
         await xml.WriteEndElementAsync();
         await xml.WriteEndElementAsync();

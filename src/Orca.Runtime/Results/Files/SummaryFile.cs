@@ -7,20 +7,22 @@ namespace Orca.Results.Files;
 /// <summary>Writes <c>summary.md</c>, a short summary for pull requests.</summary>
 internal static partial class SummaryFile
 {
+    // GitHub accepts comments of up to 65,536 characters.
+    private const int LongestTable = 8_000;
+
     public static string Write(RunReport report)
     {
         var text = new StringBuilder();
         void Line(string line = "") => text.Append(line).Append('\n');
 
         var sentence = report.Sentence;
-        Line($"{Icon(report.Verdict)} **{Escape(sentence.Text)}** {Escape($"{sentence.Effect} {sentence.Advice}".Trim())}".TrimEnd());
+        Line($"{(sentence.IsWarning ? "⚠️" : Icon(report.Verdict))} **{Escape(sentence.Text)}** {Escape($"{sentence.Effect} {sentence.Advice}".Trim())}".TrimEnd());
         if (sentence.Request is { } request)
         {
-            Line();
-            Line("```");
-            Line($"{request.Request} → {request.Status}".TrimEnd());
-            Line(request.Body.Trim().Replace("```", "``", StringComparison.Ordinal));
-            Line("```");
+            // The fence is longer than any run of backticks that the target has sent.
+            var shown = PlainText.Lines($"{$"{request.Request} → {request.Status}".TrimEnd()}\n{request.Body.Trim().ReplaceLineEndings("\n")}");
+            var fence = new string('`', Backticks().Matches(shown).Select(run => run.Length + 1).Append(3).Max());
+            Line($"\n{fence}\n{shown}\n{fence}");
         }
 
         var others = report.FurtherReasons
@@ -33,6 +35,12 @@ internal static partial class SummaryFile
 
         Line();
         Line(Escape(Totals(report)));
+        if (RequestText.Totals(report) is { } requests)
+        {
+            Line();
+            Line(Escape($"{requests}. Responses: {RequestText.ListResponses(RequestText.OfSteps(report))}. {RequestText.Slowest(report)}".TrimEnd()));
+        }
+
         if (!report.Thresholds.IsEmpty)
         {
             Line();
@@ -60,24 +68,33 @@ internal static partial class SummaryFile
     private static void WriteStatistics(RunReport report, Action<string> line)
     {
         var steps = report.Scenarios.SelectMany(scenario => scenario.Measured.Steps.Where(step => step.Service is not null).Select(step => (scenario.Name, Step: step))).ToList();
-        Table("scenario", report.Scenarios.Select(scenario => Row($"**{Escape(scenario.Name)}**", scenario.Measured.Finished, scenario.Measured.Failed, scenario.Measured.Rate, scenario.Measured.Response)));
-        if (steps.Count > 0)
+        Table(Head("scenario"), [.. report.Scenarios.Select(scenario => Row($"**{Escape(scenario.Name)}**", scenario.Measured.Finished, scenario.Measured.Failed, scenario.Measured.Rate, scenario.Measured.Response))]);
+        Fold("request error", "| failed requests | result | count |\n|---|---|---:|", [.. RequestText.Failures(report).Select(failure => $"| {Escape(failure.Where)} | {Escape(RequestText.ShortKind(failure.Error.Kind))} | {Figures.Count(failure.Error.Count)} |")]);
+        Fold("step", Head("step"), [.. steps.Select(step => Row(Escape($"{step.Name} / {step.Step.Name}"), step.Step.Ok + step.Step.Failed, step.Step.Failed, step.Step.Rate, step.Step.Service))]);
+        Fold("endpoint", Head("endpoint"), [.. RequestText.Endpoints(report).Select(endpoint => Row(Escape(endpoint.Name), endpoint.Http.Requests, endpoint.Http.Failed, endpoint.Rate, endpoint.Times))]);
+        Fold("metric", "| metric | values |\n|---|---|", [.. report.Scenarios.SelectMany(scenario => scenario.Measured.Metrics.Select(metric => $"| {Escape($"{scenario.Name} / {metric.Name}")} | {metric.Summary} |"))]);
+
+        static string Head(string what) => $"| {what} | count | failed | rate | p50 | p95 | p99 | max |\n|---|---:|---:|---:|---:|---:|---:|---:|";
+
+        void Fold(string what, string head, List<string> rows)
         {
-            line("");
-            line($"<details><summary>{Figures.Count(steps.Count, "step")}</summary>");
-            Table("step", steps.Select(step => Row(Escape($"{step.Name} / {step.Step.Name}"), step.Step.Ok + step.Step.Failed, step.Step.Failed, step.Step.Rate, step.Step.Service)));
-            line("");
-            line("</details>");
+            if (rows.Count > 0)
+            {
+                line($"\n<details><summary>{Figures.Count(rows.Count, what)}</summary>");
+                Table(head, rows);
+                line("\n</details>");
+            }
         }
 
-        void Table(string what, IEnumerable<string> rows)
+        void Table(string head, List<string> rows)
         {
-            line("");
-            line($"| {what} | count | failed | rate | p50 | p95 | p99 | max |");
-            line("|---|---:|---:|---:|---:|---:|---:|---:|");
-            foreach (var row in rows)
+            var length = 0;
+            var shown = rows.TakeWhile(row => (length += row.Length) <= LongestTable).ToList();
+            line($"\n{head}");
+            shown.ForEach(line);
+            if (shown.Count < rows.Count)
             {
-                line(row);
+                line($"\nAnd {Figures.Count(rows.Count - shown.Count)} more in the report.");
             }
         }
     }
@@ -97,8 +114,17 @@ internal static partial class SummaryFile
     private static string Row(string name, long count, long failed, double rate, TimeStatistics? times) =>
         $"| {name} | {Figures.Count(count)} | {Figures.Count(failed)} | {Figures.Rate(rate)} | {Figures.Time(times?.P50)} | {Figures.Time(times?.P95)} | {Figures.Time(times?.P99)} | {Figures.Time(times?.Max)} |";
 
-    private static string Escape(string text) => SpecialCharacters().Replace(text.ReplaceLineEndings(" "), "\\$0").Replace("\\<", "&lt;", StringComparison.Ordinal);
+    // GitHub finds mentions and references to issues also after a backslash, but not across a word joiner.
+    private static string Escape(string text) => SpecialCharacters().Replace(PlainText.OneLine(text.ReplaceLineEndings(" ")), static found => found.Value switch
+    {
+        "<" => "&lt;",
+        "@" or "#" => $"\\{found.Value}&#8288;",
+        _ => $"\\{found.Value}",
+    });
 
-    [GeneratedRegex(@"[\\`*_|\[\]~<]")]
+    [GeneratedRegex(@"[\\`*_|\[\]~<&@#$]|(?<=^\s*)[-+>]|(?<=^\s*\d+)[.)](?=\s)")]
     private static partial Regex SpecialCharacters();
+
+    [GeneratedRegex("`+")]
+    private static partial Regex Backticks();
 }

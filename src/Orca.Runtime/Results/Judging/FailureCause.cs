@@ -9,6 +9,11 @@ namespace Orca.Results.Judging;
 /// <param name="Advice">What to do about it.</param>
 internal sealed record FailureCause(string What, string Advice)
 {
+    private const string GrpcError = "RpcException";
+
+    /// <summary>The status or error kind of the failed requests; empty if the test itself failed.</summary>
+    public string Kind { get; init; } = "";
+
     /// <summary>The first failed request, or null if the test itself failed.</summary>
     public FailedRequest? Request { get; init; }
 
@@ -19,7 +24,18 @@ internal sealed record FailureCause(string What, string Advice)
     public bool IsOnlyResponse { get; init; }
 
     public static FailureCause Find(ScenarioMeasurement work) =>
-        Find(work.Errors, work.Steps.Values, work.ResponseFailed.Count, isDown: work.ResponseFailed.Count == work.Finished);
+        Find(work.Errors, work.Steps.Values, work.ResponseFailed.Count, isDown: work.ResponseFailed.Count == work.Finished, work);
+
+    /// <summary>Explains the most frequent failure among some of a scenario's requests; null if none failed.</summary>
+    public static FailureCause? FindAmong(List<HttpMeasurement> requests, ScenarioMeasurement work) => requests
+        .SelectMany(http => ErrorStatistics.Create(http.Errors).Where(error => error.Kind != HttpMeasurement.Interrupted).Select(error => (Http: http, Error: error)))
+        .OrderByDescending(found => found.Error.Count).ThenBy(found => found.Error.Sample, StringComparer.Ordinal)
+        .Select(found => FromRequest(found.Http, found.Error, isDown: requests.TrueForAll(http => http.Failed == http.Requests), work)).FirstOrDefault();
+
+    /// <summary>Whether the error kind of an iteration says that a request failed.</summary>
+    public static bool IsOfRequest(string kind) => kind.StartsWith(HttpMeasurement.StatusPrefix, StringComparison.Ordinal)
+        || kind.Split('.')[0] is nameof(TimeoutException) or nameof(HttpRequestException) or nameof(HttpIOException) or GrpcError or "ApiException"
+            or HttpMeasurement.TooManyRedirects or "KeepAlive" or "UndecodableBody" or "BodyTooLarge";
 
     /// <summary>Explains why a step failed that belongs to no iteration.</summary>
     public static FailureCause Find(StepMeasurement step) => Find(step.Errors, [step], step.Failed, isDown: step.Ok == 0);
@@ -49,19 +65,38 @@ internal sealed record FailureCause(string What, string Advice)
         bool IsNoChance(List<(TimeSpan From, TimeSpan To, long Failed, long Ok)> passed) => Math.Pow(passes, passed.Sum(interval => interval.Ok)) < 0.001;
     }
 
-    private static FailureCause Find(Dictionary<string, ErrorCount> errors, IEnumerable<StepMeasurement> steps, long failed, bool isDown)
+    private static FailureCause Find(Dictionary<string, ErrorCount> errors, IEnumerable<StepMeasurement> steps, long failed, bool isDown, ScenarioMeasurement? work = null)
     {
         var thrown = ErrorStatistics.Create(errors).FirstOrDefault();
-        var isRequest = thrown is null || thrown.Kind == nameof(TimeoutException) || thrown.Kind.StartsWith(nameof(HttpRequestException), StringComparison.Ordinal);
-        var (http, error) = steps.Select(step => step.Http).OfType<HttpMeasurement>()
-            .SelectMany(http => ErrorStatistics.Create(http.Errors).Select(error => (Http: http, Error: error)))
-            .Where(found => found.Error.Kind == HttpMeasurement.Interrupted ? thrown is null : isRequest || !IsRejection(found.Error.Kind))
-            .OrderByDescending(found => found.Error.Count).FirstOrDefault();
+        var isRequest = thrown is null || IsOfRequest(thrown.Kind);
+
+        // A test can ask for a status on purpose, so prefer the one that the iterations' error names, and steps that failed.
+        var candidates = (from step in steps
+                          where step.Http is not null
+                          from error in ErrorStatistics.Create(step.Http!.Errors)
+                          where error.Kind == HttpMeasurement.Interrupted ? thrown is null : isRequest || !HttpMeasurement.IsRejection(error.Kind)
+                          orderby Names(thrown, error.Kind) descending, step.Failed > 0 descending, error.Count descending
+                          select (Http: step.Http!, Error: error)).ToList();
 
         // If most failures had no failed request, the test itself failed.
-        return error is not null && error.Count * 2 >= failed
-            ? FromRequest(http, error, isDown)
+        return candidates is [var first, ..] && (Names(thrown, first.Error.Kind) || first.Error.Count * 2 >= failed)
+            ? FromRequest(first.Http, first.Error, isDown, work)
             : new(FromTest(thrown!), "Run it with --once to see each step.") { Count = thrown!.Count };
+    }
+
+    /// <summary>Whether the error of an iteration is that of a failed request of one kind.</summary>
+    private static bool Names(ErrorStatistics? thrown, string kind) => thrown is not null
+        && (thrown.Kind == kind || thrown.Kind == HttpMeasurement.StatusPrefix + kind || thrown.Kind == kind.Replace(GrpcStatus.Prefix, GrpcError + ".", StringComparison.Ordinal)
+            || (IsOfRequest(thrown.Kind) && thrown.Sample?.Contains($": {kind}", StringComparison.Ordinal) == true));
+
+    /// <summary>Names the endpoints behind the part that several failed addresses share; null if they aren't known.</summary>
+    private static string? NameEndpoints(ScenarioMeasurement? work, string kind, string shared)
+    {
+        var names = (from endpoint in work?.Endpoints ?? []
+                     let error = endpoint.Value.Http.Errors.GetValueOrDefault(kind)
+                     where endpoint.Key != NameTable.OtherName && error is { Count: > 0 } && Split(error.Sample ?? "", '\n').Head.Contains(shared, StringComparison.Ordinal)
+                     select (Name: endpoint.Key, error.Count)).OrderByDescending(found => found.Count).ThenBy(found => found.Name, StringComparer.Ordinal).Select(found => found.Name).ToList();
+        return names.Count == 0 ? null : names.Count <= 2 ? string.Join(" and ", names) : $"{names[0]} and {names.Count - 1} other endpoints";
     }
 
     private static string FromTest(ErrorStatistics thrown)
@@ -73,41 +108,39 @@ internal sealed record FailureCause(string What, string Advice)
         return $"{at}with {thrown.Kind}{(message.Length > 0 ? $": {Sentence(message)}" : "")}";
     }
 
-    /// <summary>Whether the kind is a status code from 400 to 499, which a test may expect.</summary>
-    private static bool IsRejection(string kind) => kind is ['4', _, _];
-
     /// <summary>Returns text for the middle of a sentence.</summary>
     private static string Sentence(string text) => Column.OneLine(text).TrimEnd('.', ' ');
 
-    private static FailureCause FromRequest(HttpMeasurement http, ErrorStatistics error, bool isDown)
+    private static FailureCause FromRequest(HttpMeasurement http, ErrorStatistics error, bool isDown, ScenarioMeasurement? work)
     {
         var (line, detail) = Split(error.Sample ?? "", '\n');
-        var (method, address) = Split(line, ' ');
+        var (method, address) = line.Contains(' ', StringComparison.Ordinal) ? Split(line, ' ') : ("", line);
         var uri = Uri.TryCreate(address, UriKind.Absolute, out var parsed) ? parsed : null;
         var host = uri?.Authority ?? "The target";
 
         // If the failed requests share no path, only their host is known.
         var path = uri is null ? "" : Uri.UnescapeDataString(uri.AbsolutePath);
-        var request = path is "" or "/…" ? host : $"{method} {path}";
+        var request = (line.EndsWith('…') ? NameEndpoints(work, error.Kind, line[..^1]) : null) ?? (path is "" or "/…" ? host : $"{method} {path}".TrimStart());
         int? status = int.TryParse(error.Kind, CultureInfo.InvariantCulture, out var code) ? code : null;
-        var (what, advice) = status is { } known ? ($"{request} answered {known}", Advise(known)) : Explain(error.Kind, Sentence(detail), request, host, uri?.Host ?? host, isDown);
+        var (what, advice) = HttpMeasurement.IsStatus(error.Kind) ? ($"{request} answered {error.Kind}", Advise(error.Kind)) : Explain(error.Kind, Sentence(detail), request, host, uri?.Host ?? host, isDown);
         return new(what, advice)
         {
             Request = line.Length > 0 ? new(line, status, detail) : null,
+            Kind = error.Kind,
             Count = error.Count,
-            IsOnlyResponse = status is not null && error.Count == http.Requests,
+            IsOnlyResponse = HttpMeasurement.IsStatus(error.Kind) && error.Count == http.Requests,
         };
     }
 
     private static (string Head, string Tail) Split(string text, char at) =>
         text.IndexOf(at, StringComparison.Ordinal) is >= 0 and var index ? (text[..index], text[(index + 1)..]) : (text, "");
 
-    private static string Advise(int status) => status switch
+    private static string Advise(string status) => status switch
     {
-        401 or 403 => "Check the login or the token that the test sends.",
-        404 => "Check the target's address and the path in the test.",
-        429 => "The target limits requests: raise its limit, or lower the load.",
-        < 500 => "Check what the test sends.",
+        "401" or "403" or "grpc:Unauthenticated" or "grpc:PermissionDenied" => "Check the login or the token that the test sends.",
+        "404" or "grpc:Unimplemented" => "Check the target's address and the path in the test.",
+        "429" or "grpc:ResourceExhausted" => "The target limits requests: raise its limit, or lower the load.",
+        ['4', _, _] or "grpc:InvalidArgument" or "grpc:NotFound" or "grpc:AlreadyExists" or "grpc:FailedPrecondition" or "grpc:OutOfRange" => "Check what the test sends.",
         _ => "Check the target's log.",
     };
 
@@ -119,6 +152,10 @@ internal sealed record FailureCause(string What, string Advice)
         "HttpRequestException.NameResolutionError" => ($"The host name '{hostName}' is unknown", "Correct the target's address, or check DNS."),
         "HttpRequestException.SecureConnectionError" => (ExplainCertificate(detail, host), "To accept any certificate, set http.trust to any, for example with --set http.trust=any."),
         "HttpRequestException.ResponseEnded" => ($"{host} closed connections without a response", "Check the target's log."),
+        "KeepAlive" => ($"{host} closed idle keep-alive connections just as {request} was sent", "Orca can't safely send such a request again. Raise the target's keep-alive timeout, or let it send a Keep-Alive header."),
+        "UndecodableBody" => ($"{request} answered with a body that can't be decoded ({detail})", "Check the Content-Encoding that the target sends."),
+        "BodyTooLarge" => ($"{request} answered with a body that is too large to keep in memory", "Read it as a stream, for example with GetStreamAsync."),
+        HttpMeasurement.TooManyRedirects => ($"{request} redirected without end", "Run it with --once to see each redirect, and check the login and its cookies."),
         nameof(TimeoutException) => ($"{request} gave {detail}", "Make the target faster, lower the load, or raise the timeout."),
         HttpMeasurement.Interrupted => ($"{request} gave {detail}", "Check the target's log, or raise the plan's grace."),
         _ => ($"{request} failed with {kind}: {detail}", "Check the target's log."),

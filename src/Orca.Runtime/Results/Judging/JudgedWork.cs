@@ -18,10 +18,14 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     public bool IsDone { get; init; }
 
     /// <summary>All scenarios together.</summary>
-    public ScenarioMeasurement Swarm => _swarm ??= Merge();
+    public ScenarioMeasurement Swarm => _swarm ??= Merge(work.Measured);
 
     public ScenarioMeasurement? FindScenario(string scenario) =>
         scenario == SwarmName ? Swarm : IndexOf(scenario) is >= 0 and var index ? work.Measured[index] : null;
+
+    /// <summary>Finds the warm-up of a scenario, if users started in it and it has a step or endpoint.</summary>
+    public ScenarioMeasurement? FindStartingIn(string scenario, string name) =>
+        (scenario == SwarmName ? Merge(work.WarmUp) : work.WarmUp[IndexOf(scenario)]) is var warmUp && warmUp.Has(StepMeasurement.StartUser) && warmUp.Has(name) ? warmUp : null;
 
     /// <summary>Gets how long a scenario was measured: the time of its stages, without the warm-up. A last stage of iterations ends when they are done.</summary>
     public TimeSpan GetSpan(string scenario)
@@ -128,15 +132,15 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         return -1;
     }
 
-    private ScenarioMeasurement Merge()
+    private ScenarioMeasurement Merge(ImmutableArray<ScenarioMeasurement> sets)
     {
-        if (work.Measured.Length == 1)
+        if (sets.Length == 1)
         {
-            return work.Measured[0];
+            return sets[0];
         }
 
         var swarm = new ScenarioMeasurement(plan.Precision);
-        foreach (var set in work.Measured)
+        foreach (var set in sets)
         {
             swarm.Add(set);
         }

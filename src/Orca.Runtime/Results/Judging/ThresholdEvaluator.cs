@@ -19,6 +19,12 @@ internal static class ThresholdEvaluator
             return ThresholdReading.Missing($"The plan has no scenario '{threshold.Scenario}'.");
         }
 
+        // All users can have logged in by the end of the warm-up. A rate or count must still be that of the measured time.
+        if (threshold.Step is { } named && statistic.Kind is not (StatisticKind.Rate or StatisticKind.Count) && !set.Has(named))
+        {
+            set = work.FindStartingIn(threshold.Scenario, named) ?? set;
+        }
+
         var span = work.GetSpan(threshold.Scenario).TotalSeconds;
         switch (statistic.Kind)
         {
@@ -26,6 +32,11 @@ internal static class ThresholdEvaluator
                 return Check(threshold, set);
             case StatisticKind.Metric:
                 return Metric(threshold, set, span);
+            case StatisticKind.HttpErrors:
+                var requests = set.RequestsOf(threshold.Step).Sum(sent => sent.Requests);
+                return requests == 0
+                    ? ThresholdReading.Missing($"{Name(threshold)} sent no request through user.Http in the measured time.")
+                    : Part(threshold, set.RequestsOf(threshold.Step).Sum(sent => sent.Failed), requests);
             case StatisticKind.Dropped:
                 var due = work.ArrivalsDue(threshold.Scenario);
                 return due == 0
@@ -33,12 +44,13 @@ internal static class ThresholdEvaluator
                     : Part(threshold, set.Dropped, due);
         }
 
-        var (ok, failed, times) = threshold.Step is { } name
-            ? set.Steps.GetValueOrDefault(name) is { } step ? (step.Ok, step.Failed, StepTimes(step, statistic)) : (0, 0, null)
-            : (set.ResponseOk.Count, set.ResponseFailed.Count, IterationTimes(set, statistic));
+        var (ok, failed, times) = threshold.Step is not { } name ? (set.ResponseOk.Count, set.ResponseFailed.Count, IterationTimes(set, statistic))
+            : set.Steps.GetValueOrDefault(name) is { } step ? (step.Ok, step.Failed, StepTimes(step, statistic))
+            : set.Endpoints.GetValueOrDefault(name)?.Http is { } http ? (http.Requests - http.Failed, http.Failed, http.Total.Count > 0 ? http.Total : http.FirstByte)
+            : (0, 0, null);
         if (ok + failed == 0)
         {
-            return ThresholdReading.Missing($"{Name(threshold)} never occurred: {(threshold.Step is null ? "no iteration" : "no such step")} finished in the measured time.{Overflow(threshold.Step is not null && set.Steps.ContainsKey(NameTable.OtherName))}");
+            return ThresholdReading.Missing($"{Name(threshold)} never occurred: {(threshold.Step is null ? "no iteration" : "no such step or endpoint")} finished in the measured time.{Overflow(threshold.Step is not null && set.Steps.ContainsKey(NameTable.OtherName))}");
         }
 
         var counted = statistic.Ok switch { true => ok, false => failed, _ => ok + failed };
@@ -108,23 +120,28 @@ internal static class ThresholdEvaluator
             return ThresholdReading.Missing($"Metric '{name}' of {Name(threshold)} never occurred.{Overflow(set.Metrics.ContainsKey(NameTable.OtherName))}");
         }
 
-        var values = metric.Values;
+        if (threshold.IsMetricTime && metric.Kind != MetricKind.Times)
+        {
+            return ThresholdReading.Missing($"Metric '{name}' has plain numbers, not times. Record a TimeSpan, or remove the threshold's unit.");
+        }
+
+        var (values, unit) = (metric.Values, metric.Kind == MetricKind.Times ? "ms" : "");
         var counted = values?.Count ?? metric.Count;
         ThresholdReading? reading = asked switch
         {
             "count" => new(counted, ""),
             "sum" when metric.Kind == MetricKind.Counter => new(metric.Count, ""),
-            "sum" when values is not null => new((double)values.Sum / metric.Scale, ""),
+            "sum" when values is not null => new((double)values.Sum / metric.Scale, unit),
             "rate" => span > 0 ? new(counted / span, "/s") : ThresholdReading.Missing("The run ended before any time was measured.", "/s"),
             "last" when metric.Kind == MetricKind.Gauge => new(metric.Last, ""),
             "min" when metric.Kind == MetricKind.Gauge => new(metric.Min, ""),
             "max" when metric.Kind == MetricKind.Gauge => new(metric.Max, ""),
-            "min" when values is not null => new(values.Min / metric.Scale, ""),
-            "max" when values is not null => new(values.Max / metric.Scale, ""),
-            "mean" when values is not null => new(values.Mean / metric.Scale, ""),
+            "min" when values is not null => new(values.Min / metric.Scale, unit),
+            "max" when values is not null => new(values.Max / metric.Scale, unit),
+            "mean" when values is not null => new(values.Mean / metric.Scale, unit),
             ['p', .. var digits] when values is not null
                 && double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percentile)
-                && percentile is > 0 and <= 100 => Percentile(values, percentile, metric.Scale, ""),
+                && percentile is > 0 and <= 100 => Percentile(values, percentile, metric.Scale, unit),
             _ => null,
         };
         return reading ?? ThresholdReading.Missing($"Metric '{name}' is a {metric.KindName} and has no '{asked}'.");

@@ -18,7 +18,7 @@ internal static class ThresholdJudge
             return result with { Reason = reading.Why, Unit = reading.Unit.Length > 0 ? reading.Unit : GetUnit(threshold), Undecided = nothingStarted };
         }
 
-        result = result with { Value = value, Margin = GetMargin(threshold.Operator, value, limit) };
+        result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
         if (reading.Percentile is { } percentile && work.UnknownShare(threshold.Scenario) is var unknown && IsUnknown(percentile, unknown))
         {
             return result with
@@ -93,7 +93,7 @@ internal static class ThresholdJudge
     private static (bool Grows, bool Shrinks) GetTrend(Threshold threshold) => threshold.Statistic switch
     {
         { Kind: StatisticKind.Count or StatisticKind.Max } => (true, false),
-        { Kind: StatisticKind.Errors or StatisticKind.Dropped or StatisticKind.Checks } => (!threshold.InPercent, false),
+        { Kind: StatisticKind.Errors or StatisticKind.HttpErrors or StatisticKind.Dropped or StatisticKind.Checks } => (!threshold.InPercent, false),
         { Kind: StatisticKind.Metric, MetricStatistic: null or "count" or "sum" or "max" } => (true, false),
         { Kind: StatisticKind.Min } or { Kind: StatisticKind.Metric, MetricStatistic: "min" } => (false, true),
         _ => (false, false),
@@ -112,15 +112,17 @@ internal static class ThresholdJudge
 
     private static bool Same(double value, double limit) => Math.Abs(value - limit) <= 1e-9 * Math.Max(1, Math.Abs(limit));
 
-    private static double? GetMargin(string comparison, double value, double limit)
+    private static double? GetMargin(Threshold threshold, double value, double limit)
     {
         if (limit == 0)
         {
             return null;
         }
 
-        return comparison switch
+        return threshold.Operator switch
         {
+            // A share can't exceed 100%, so what counts is how many of the allowed failures are left.
+            ">" or ">=" when threshold.InPercent => limit < 100 ? (value - limit) / (100 - limit) : null,
             "<" or "<=" => (limit - value) / Math.Abs(limit),
             ">" or ">=" => (value - limit) / Math.Abs(limit),
             _ => null,
@@ -131,6 +133,6 @@ internal static class ThresholdJudge
     {
         StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Min or StatisticKind.Max => "ms",
         StatisticKind.Rate => "/s",
-        _ => threshold.InPercent ? "%" : "",
+        _ => threshold.InPercent ? "%" : threshold.IsMetricTime ? "ms" : "",
     };
 }

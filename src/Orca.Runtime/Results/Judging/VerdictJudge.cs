@@ -3,44 +3,30 @@ using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results.Console;
 using Orca.Results.Merging;
+using static Orca.Results.Judging.VerdictWording;
 
 namespace Orca.Results.Judging;
 
 /// <summary>Decides the verdict on a run, and collects all reasons for it. Aborted outweighs failed, which outweighs invalid, which outweighs passed.</summary>
 /// <remarks>If the drones could have caused a problem, the run is invalid, not failed.</remarks>
-internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResult> thresholds, ImmutableArray<ScenarioCompleteness> loads)
+internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResult> thresholds, ImmutableArray<ScenarioCompleteness> loads, VerdictWording wording)
 {
     /// <summary>The maximum share of failed iterations, unless the plan sets a limit.</summary>
-    private const double DefaultErrors = 0.01;
+    public const double DefaultErrors = 0.01;
 
     /// <summary>The share of failed iterations from which on nobody would set a higher limit.</summary>
     private const double ClearlyFailed = 0.1;
 
-    /// <summary>The share of a p99 from which on the report mentions that it was the drones' own delay.</summary>
-    private const double NotableDelay = 0.2;
-
     /// <summary>The minimum number of missing arrivals or iterations that makes a run invalid.</summary>
     private const int FewestUndelivered = 10;
-
-    private const string LostAdvice = "Check the log of the drone.";
-
-    private const string NoneFinishedAdvice = "Check the target's log, or make the load longer than one iteration takes. An iteration can also return when ct is canceled.";
 
     private readonly List<VerdictReason> _reasons = [];
     private readonly DroneDelays _delays = run.Judged.Delays;
     private readonly Dictionary<TimeSpan, RunInterval> _intervals = run.Series.Closed.Where(interval => !interval.Correction).DistinctBy(interval => interval.From).ToDictionary(interval => interval.From);
-    private FailedRequest? _request;
-    private string _explanation = "";
-    private bool _showsDefaultLimit;
 
     private bool EndedEarly => run.Ending is { AbortedByThreshold: true } or { Interrupted: true } or { Aborted: not null };
 
-    /// <summary>The work in which to look for errors. If the run ended before any other iteration finished, this is the work of the warm-up.</summary>
-    private ImmutableArray<ScenarioMeasurement> Work => EndedEarly && run.Judged.Swarm.Finished == 0 ? run.Totals.WarmUp : run.Totals.Measured;
-
     private ValidityLimits Limits => run.Plan.Limits;
-
-    private string AllThresholds => thresholds.Length == 2 ? "Both thresholds" : $"All {thresholds.Length} thresholds";
 
     /// <summary>Returns the reasons for the verdict, the decisive ones first.</summary>
     public ImmutableArray<VerdictReason> Judge()
@@ -72,57 +58,10 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
             }
         }
 
+        JudgeNothingMeasured();
         JudgeThresholds();
         return [.. _reasons.OrderByDescending(reason => reason.Verdict)];
     }
-
-    /// <summary>Writes the report's first sentence: the first reason and its effect on the thresholds, or how well the run passed. Call this after <see cref="Judge"/>.</summary>
-    public RunSentence Summarize(ImmutableArray<VerdictReason> reasons)
-    {
-        if (reasons is not [var first, .. var others])
-        {
-            return SummarizePassed();
-        }
-
-        // The drones' delay is a sentence of its own, and what followed from it the next one.
-        var isDelay = _explanation.Length > 0 && first.Text.StartsWith(_explanation, StringComparison.Ordinal);
-        var effect = $"{(isDelay ? first.Text[_explanation.Length..] : "")} {DescribeThresholds(first, others)}".Trim();
-        return new(isDelay ? _explanation.TrimEnd() : first.Text)
-        {
-            Effect = effect.Length == 0 ? null : effect,
-            Advice = first.Advice,
-            Request = first.Verdict == Verdict.Failed ? _request : null,
-        };
-    }
-
-    /// <summary>Says how many thresholds the other reasons are about: those that failed, or else those that are undecided.</summary>
-    private string DescribeThresholds(VerdictReason first, ImmutableArray<VerdictReason> others)
-    {
-        var (failed, undecided) = (Count(Verdict.Failed), Count(Verdict.Invalid));
-        var (count, state) = failed > 0 ? (failed, "failed") : (undecided, undecided == 1 ? "is undecided" : "are undecided");
-        return count == 0 ? ""
-            : first.Threshold is not null ? $"{Figures.Count(count, "other threshold")} {state}."
-            : thresholds.Length == 1 ? $"So the threshold {state}."
-            : count == thresholds.Length ? $"{AllThresholds} {state}."
-            : $"{count} of {thresholds.Length} thresholds {state}.";
-
-        int Count(Verdict verdict) => others.Count(reason => reason.Threshold is not null && reason.Verdict == verdict);
-    }
-
-    /// <summary>Returns notes that help to read the figures, such as how much of a scenario's times was the drones' own delay. Call this after <see cref="Judge"/>.</summary>
-    public ImmutableArray<string> Notes() =>
-    [
-        .. from scenario in Enumerable.Range(0, loads.Length)
-           let work = run.Totals.Measured[scenario]
-           where work.Finished > 0 && !_delays.KeptUp(work)
-           let p99 = TimeStatistics.Milliseconds(work.ResponseOk.Plus(work.ResponseFailed).ValueAt(99))
-           let delay = Math.Min(p99, _delays.EstimateDelay(new(StatisticKind.Percentile) { Percentile = 99 }, isResponse: true, work))
-           where delay >= NotableDelay * p99
-           let rate = run.Planned[scenario].HasUsers ? " It also lowered the rate." : ""
-           let cause = ExplainDelays()
-           select $"Up to {Figures.Time(delay)} of the p99 of '{loads[scenario].Name}' ({Figures.Time(p99)}) was the drones' own delay.{rate}{(cause.What.Length > 0 ? $" {cause.What}{cause.Advice}" : "")}",
-        .. _showsDefaultLimit ? (string[])[$"By default, {Figures.Percent(DefaultErrors)} of the iterations may fail. To change this, add a threshold such as '{loads[0].Name} errors < 5%'."] : [],
-    ];
 
     public static Verdict Decide(ImmutableArray<VerdictReason> reasons) => reasons.IsEmpty ? Verdict.Passed : reasons.Max(reason => reason.Verdict);
 
@@ -153,66 +92,68 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
         }
     }
 
-    private RunSentence SummarizePassed()
-    {
-        var work = run.Judged.Swarm;
-        var (passed, failed, span) = (work.ResponseOk.Count, work.ResponseFailed.Count, run.Judged.GetSpan(JudgedWork.SwarmName).TotalSeconds);
-        if (passed == 0)
-        {
-            return new("No iteration finished.") { Advice = "Make the load longer than one iteration takes." };
-        }
-
-        var rate = Figures.Rate(Math.Round((passed + failed) / Math.Max(span, 1e-7), 1));
-        if (thresholds.Where(threshold => threshold is { Margin: not null, Value: not null }).MinBy(threshold => threshold.Margin) is { } closest)
-        {
-            var value = Figures.InUnit(closest.Value!.Value, closest.Unit);
-            return new(thresholds.Length == 1
-                ? $"The threshold '{closest.Text}' held at {rate}, with {value}."
-                : $"{AllThresholds} held at {rate}. The closest was '{closest.Text}', with {value}.");
-        }
-
-        var p99 = TimeStatistics.Milliseconds(work.ResponseOk.Plus(work.ResponseFailed).ValueAt(99));
-        return new($"{(failed == 0 ? $"All {Figures.Count(passed)}" : $"{Figures.Count(passed)} of {Figures.Count(passed + failed)}")} iterations passed at {rate}, with a p99 of {Figures.Time(p99)}.")
-        {
-            Advice = thresholds.IsEmpty ? $"To fail a run that is too slow, add a threshold such as '{loads[0].Name} p99 < {Math.Ceiling(p99 / 10) * 20:0}ms'." : null,
-        };
-    }
+    /// <summary>Gets the work in which to look for errors. If no iteration finished after the warm-up, this can be the work of the warm-up.</summary>
+    private ScenarioMeasurement WorkOf(int scenario) =>
+        run.Totals.Measured[scenario].Finished == 0 && run.Totals.WarmUp[scenario] is { IsEmpty: false } warmUp && (EndedEarly || warmUp.Finished > 0) ? warmUp : run.Totals.Measured[scenario];
 
     private void JudgeErrors()
     {
-        var causes = Enumerable.Range(0, loads.Length).Where(FailedTooOften)
-            .Select(scenario => (Scenario: scenario, Work: Work[scenario], Cause: FailureCause.Find(Work[scenario])))
-            .GroupBy(found => found.Cause.Request is null ? $"{found.Scenario}" : found.Cause.What, StringComparer.Ordinal)
-            .OrderByDescending(group => group.Sum(found => found.Work.ResponseFailed.Count));
+        var rules = loads.Select((load, scenario) => new RequestRules(load.Name, WorkOf(scenario), run.Plan, thresholds)).ToList();
+        var failed = Enumerable.Range(0, loads.Length).ToLookup(scenario => FailedTooOften(scenario, rules[scenario]));
+        var causes = failed[true].Select(scenario => new FailedScenario(scenario, WorkOf(scenario), FailureCause.Find(WorkOf(scenario))))
+            .GroupBy(found => found.Cause.Request is null ? $"{found.Index}" : found.Cause.What, StringComparer.Ordinal)
+            .OrderByDescending(group => group.Sum(found => found.Work.ResponseFailed.Count)).Select(group => group.ToList());
         foreach (var group in causes)
         {
-            var (first, scenarios) = (group.First(), group.Select(found => found.Scenario).ToList());
-            var (finished, failed, count) = (group.Sum(found => found.Work.Finished), group.Sum(found => found.Work.ResponseFailed.Count), group.Sum(found => found.Cause.Count));
-            var (cause, name) = (first.Cause, loads[first.Scenario].Name);
-            var iterations = failed == finished ? $"all {Figures.Count(failed, "iteration")}" : $"{Figures.Count(Math.Min(count, failed))} of {Figures.Count(finished, "iteration")}";
-            var text = cause.Request is null ? $"{char.ToUpperInvariant(iterations[0])}{iterations[1..]} of '{name}' failed{FailureCause.Since(run, scenarios)} {cause.What}"
-                : group.All(found => found.Cause.IsOnlyResponse) ? $"{cause.What} to all {Figures.Count(count, "request")}"
-                : failed == 0 ? $"{cause.What}, and no request succeeded"
-                : $"{cause.What}{FailureCause.Since(run, scenarios)}: {iterations} failed";
-            _request ??= cause.Request;
-            Add(Verdict.Failed, $"{text}.", cause.Advice, scenarios.Count == 1 ? name : null);
+            Add(Verdict.Failed, wording.FailedIterations(group), group[0].Cause.Advice, group is [var only] ? loads[only.Index].Name : null);
+        }
+
+        foreach (var scenario in failed[false])
+        {
+            if ((rules[scenario].FindOverLimit() ?? (rules[scenario].MostWereRejected ? [.. WorkOf(scenario).Requests] : null)) is { } requests)
+            {
+                var (text, advice) = wording.FailedRequests(loads[scenario].Name, WorkOf(scenario), requests);
+                Add(Verdict.Failed, text, advice, loads[scenario].Name);
+            }
         }
     }
 
-    private bool FailedTooOften(int scenario)
+    private bool FailedTooOften(int scenario, RequestRules requests)
     {
-        var (name, work) = (loads[scenario].Name, Work[scenario]);
+        var (name, work) = (loads[scenario].Name, WorkOf(scenario));
         var (finished, failed) = (work.Finished, work.ResponseFailed.Count);
-        var http = work.Steps.Values.Select(step => step.Http).OfType<HttpMeasurement>().ToList();
-        if ((finished > 0 && failed == finished) || (http.Sum(step => step.Requests) > 0 && http.SelectMany(step => step.Statuses).All(status => status.Key >= 500 || status.Value == 0)))
+        if ((finished > 0 && failed == finished) || requests.NoneSucceeded)
         {
             return true;
         }
 
         var limits = run.Plan.Thresholds.Zip(thresholds).Where(threshold => LimitsErrors(threshold.First, name)).ToList();
-        var fails = failed > DefaultErrors * finished && (limits.Count == 0 || limits.Exists(limit => limit.Second is { Passed: false, Undecided: false }));
-        _showsDefaultLimit |= fails && limits.Count == 0 && failed < ClearlyFailed * finished;
+        if (limits.Count > 0)
+        {
+            return failed > DefaultErrors * finished && limits.Exists(limit => limit.Second is { Passed: false, Undecided: false });
+        }
+
+        var fails = failed - requests.AllowedIterations > DefaultErrors * finished;
+        wording.ShowsDefaultLimit |= fails && failed < ClearlyFailed * finished && requests.FindOverLimit() is null;
         return fails;
+    }
+
+    /// <summary>Makes sure that a run without a measured iteration never passes, if no other rule has found the cause.</summary>
+    private void JudgeNothingMeasured()
+    {
+        if (_reasons.Count > 0 || run.Judged.Swarm.Finished > 0 || run.Ending.AbortedByThreshold)
+        {
+            return;
+        }
+
+        if (run.Totals.WarmUp.Any(work => work.Finished > 0))
+        {
+            Add(Verdict.Failed, "Nothing was measured: all iterations began during the warm-up.", "Shorten the warm-up, or make the load longer.");
+        }
+        else
+        {
+            Add(Verdict.Invalid, "Nothing was measured: no iteration was started.", "Make the load longer, or use fewer users on each drone.", cause: CauseOfGap);
+        }
     }
 
     private void JudgeDropped(int scenario)
@@ -316,13 +257,8 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
             return false;
         }
 
-        var (cause, name, times) = (FailureCause.Find(start), loads[scenario].Name, Figures.Count(start.Failed, "time"));
-        _request ??= cause.Request;
-        Add(
-            Verdict.Failed,
-            cause.Request is null ? $"Starting a user of '{name}' failed {times} {cause.What}." : $"{cause.What}: starting a user of '{name}' failed {times}.",
-            cause.Advice,
-            name);
+        var (cause, name) = (FailureCause.Find(start), loads[scenario].Name);
+        Add(Verdict.Failed, wording.FailedStarts(name, start, cause), cause.Advice, name);
         return true;
     }
 
@@ -356,7 +292,7 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
             if (!threshold.Undecided)
             {
                 var required = threshold is { Value: not null, Unknown: false } ? $" It must be {Name(planned.Operator)}{Figures.InUnit(threshold.Limit, threshold.Unit)}." : "";
-                Add(Verdict.Failed, text + required, Advise(planned, threshold), threshold: threshold.Text);
+                Add(Verdict.Failed, text + required, wording.Advise(planned, threshold), threshold: threshold.Text);
             }
             else if (_delays.LostDrone)
             {
@@ -378,30 +314,6 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
     private bool EndedBefore(Threshold planned, ThresholdResult threshold) =>
         threshold.Value is null && EndedEarly && run.Judged.GetSpan(planned.Scenario) == TimeSpan.Zero;
 
-    /// <summary>Says where to look if a threshold failed: at the step that took longest, or at a name that never occurred.</summary>
-    private string Advise(Threshold planned, ThresholdResult threshold)
-    {
-        if (threshold.Value is null)
-        {
-            return run.Judged.FindScenario(planned.Scenario)!.Finished == 0 ? NoneFinishedAdvice : "Correct the name in the threshold, or the test.";
-        }
-
-        var steps = planned.Step is null && threshold.Unit == "ms" ? run.Judged.FindScenario(planned.Scenario)!.Steps.Where(step => step.Value.Service.Count > 0).ToList() : [];
-        return steps.Count > 1 && steps.MaxBy(step => step.Value.Service.ValueAt(99)) is var slowest
-            ? $"Look at step '{slowest.Key}' first: its p99 was {Figures.Time(slowest.Value.Service.ValueAt(99) / 1e6)}."
-            : "See the charts in the report for when it happened.";
-    }
-
-    private static string Name(string comparison) => comparison switch
-    {
-        "<" => "less than ",
-        "<=" => "at most ",
-        ">" => "more than ",
-        ">=" => "at least ",
-        "!=" => "other than ",
-        _ => "",
-    };
-
     /// <summary>Whether a threshold limits the errors of a scenario, or of one of its steps.</summary>
     private static bool LimitsErrors(Threshold threshold, string scenario) =>
         (threshold.Scenario == scenario || threshold.Scenario == JudgedWork.SwarmName)
@@ -420,21 +332,8 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
     /// <summary>Adds a problem that the drones caused, after the explanation of their delay.</summary>
     private void AddDelays(string what, string? scenario, ImmutableArray<string> drones, ImmutableArray<RunWindow> windows, string? threshold = null)
     {
-        var (cause, advice) = ExplainDelays();
+        var (cause, advice) = wording.ExplainDelays();
         Add(Verdict.Invalid, cause + what, advice, scenario, InvalidCause.Generator, drones, windows, threshold);
-    }
-
-    /// <summary>Explains why the drones didn't keep up. Returns nothing after the first call, so that the report explains it only once.</summary>
-    private (string What, string? Advice) ExplainDelays()
-    {
-        if (_explanation.Length > 0)
-        {
-            return ("", null);
-        }
-
-        var (what, advice) = _delays.Diagnose(run.Judged.Swarm);
-        _explanation = what + " ";
-        return (_explanation, advice);
     }
 
     private void Add(
@@ -475,15 +374,4 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
         _intervals.GetValueOrDefault(interval.To)?.Scenarios[scenario] is { } after
         && interval.Scenarios[scenario] is var figures
         && figures.Arrivals + after.Arrivals >= Limits.Delivered * (figures.ArrivalsAsked + after.ArrivalsAsked);
-
-    private static string Part(long part, long whole, string what) =>
-        $"{Figures.Count(part)} of {Figures.Count(whole)} {what} ({Figures.Percent((double)part / whole)})";
-
-    private static string Names(ImmutableArray<string> drones) => drones.Length switch
-    {
-        0 => "a drone",
-        1 => $"drone {drones[0]}",
-        <= 4 => "drones " + string.Join(", ", drones),
-        _ => $"drones {string.Join(", ", drones.Take(3))} and {drones.Length - 3} more",
-    };
 }

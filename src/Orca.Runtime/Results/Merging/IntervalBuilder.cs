@@ -54,12 +54,7 @@ internal sealed class IntervalBuilder(RunStarted started)
         all.Response.Add(response);
         all.Service.Add(service);
         all.Lateness.Add(set.Lateness);
-        var http = new HttpMeasurement(Plan.Precision);
-        foreach (var step in set.Steps.Values.Where(step => step.Http is not null))
-        {
-            HttpMeasurement.Figures.AddSince(http, step.Http!, null, Plan.Precision);
-        }
-
+        var http = HttpMeasurement.Sum(set.Requests, Plan.Precision);
         HttpMeasurement.Figures.AddSince(all.Http, http, null, Plan.Precision);
         var planned = _planned[scenario];
         var (from, to) = part == MeasuredPart.WarmUp

@@ -190,7 +190,7 @@ internal sealed class RunLedger
         }
 
         var work = _series.ClosedWork;
-        var steps = work.Measured.Concat(work.WarmUp).SelectMany(set => set.Steps.Values).Select(step => step.Http).OfType<HttpMeasurement>().ToList();
+        var steps = work.Measured.Concat(work.WarmUp).SelectMany(set => set.Requests).ToList();
         return steps.Exists(http => http.Broken > 0) && steps.TrueForAll(http => http.Broken == http.Requests && http.Errors.All(error => error.Value.Count == 0 || HttpMeasurement.IsUnreachable(error.Key)));
     }
 

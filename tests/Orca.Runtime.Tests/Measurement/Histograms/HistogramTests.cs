@@ -24,7 +24,9 @@ public class HistogramTests
             Assert.Equal(oracle.TotalCount, histogram.Count);
             foreach (var percentile in MeasuredValues.Percentiles)
             {
-                var expected = Math.Clamp(oracle.GetValueAtPercentile(percentile), values.Min(), values.Max());
+                // HdrHistogram for .NET rounds to the nearest rank, where those for Java and JavaScript round up. So ask it for that very rank.
+                var rank = (double)Math.Ceiling((decimal)percentile / 100 * oracle.TotalCount);
+                var expected = Math.Clamp(oracle.GetValueAtPercentile(100 * rank / oracle.TotalCount), values.Min(), values.Max());
                 Assert.True(
                     expected == histogram.ValueAt(percentile),
                     $"p{percentile} of seed {seed}, precision {precision}: {histogram.ValueAt(percentile)}, not {expected}");
@@ -41,7 +43,7 @@ public class HistogramTests
         Array.Sort(values);
         foreach (var percentile in MeasuredValues.Percentiles)
         {
-            var exact = values[Math.Clamp((int)((percentile / 100 * values.Length) + 0.5), 1, values.Length) - 1];
+            var exact = values[Math.Clamp((int)Math.Ceiling((decimal)percentile / 100 * values.Length), 1, values.Length) - 1];
             var estimate = histogram.ValueAt(percentile);
             Assert.True(estimate >= exact && estimate <= exact * 1.001, $"p{percentile} of seed {seed}: {estimate} for {exact}");
         }

@@ -32,6 +32,11 @@ internal static class ChartsPart
         page.Add($"<button id=\"zoom-out\" type=\"button\" disabled>Whole run</button><span class=\"window\" id=\"window\" role=\"status\"></span></div>");
         Figure(page, "rate", "Load");
         Figure(page, "latency", "Response times");
+        if (RequestsPart.HasAny(report))
+        {
+            Figure(page, "statuses", "Responses");
+        }
+
         Figure(page, "errors", "Errors");
         page.Add($"<div id=\"strip\" role=\"group\" aria-label=\"Planned stages and events\"></div>");
         page.Add($"<p class=\"note no-print\">Drag across a chart to zoom all charts. Double-click or press 0 to show the whole run. In a selected chart, press ← and → to read values, and + and − to zoom. Select an entry in a legend to show or hide its line.</p></section>");
@@ -50,7 +55,7 @@ internal static class ChartsPart
             PageData.CountShownDrones(report) is var shown && shown < report.Drones.Length ? $"the {shown} of {Figures.Count(report.Drones.Length)} drones with the longest delays" : "processors, memory, and delays of each drone",
             isFull: false,
             new("<label class=\"unseen\" for=\"health\">Drone metric</label><select id=\"health\"><option value=\"cpu\">processors used</option><option value=\"lateness\">lateness p99</option><option value=\"delay\">scheduling delay p99</option><option value=\"gc\">garbage collection pauses</option><option value=\"memory\">memory</option><option value=\"started\">iterations started</option></select>"));
-        if (report.Scenarios.Any(scenario => scenario.Measured.Steps.Any(step => step.Http is not null)))
+        if (RequestsPart.HasAny(report))
         {
             Figure(page, "bytes", "Bytes over HTTP", "sent and received");
         }

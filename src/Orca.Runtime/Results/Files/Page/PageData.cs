@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Compression;
 using System.Text.Json;
 using Orca.Plans.FileFormat;
+using Orca.Results.Console;
 using Orca.Results.Judging;
 
 namespace Orca.Results.Files.Page;
@@ -60,7 +61,7 @@ internal static class PageData
 
     /// <summary>Gets the thresholds that limit the times of a scenario or step.</summary>
     private static IEnumerable<ThresholdResult> GetLimits(RunReport report, string scenario, string? step = null) => report.Thresholds.Where(result =>
-        result.Unit == "ms" && ThresholdText.Parse(result.Text).TryGet(out var threshold, out _) && threshold.Scenario == scenario && threshold.Step == step && !threshold.Statistic.OfService);
+        result.Unit == "ms" && ThresholdText.Parse(result.Text).TryGet(out var threshold, out _) && threshold.Scenario == scenario && threshold.Step == step && StatisticText.IsTime(threshold.Statistic) && !threshold.Statistic.OfService);
 
     private static void WriteLimits(Utf8JsonWriter json, IEnumerable<ThresholdResult> limits)
     {
@@ -105,16 +106,20 @@ internal static class PageData
             json.WriteEndObject();
         }
 
-        WriteErrors(json, intervals, all);
+        WriteKinds(json, "errors", intervals, [.. all.Select(figures => figures?.Errors.Select(error => (error.Kind, error.Count)).ToList())]);
+        WriteKinds(json, "statuses", intervals, [.. all.Select(figures => figures is null ? null : CountResponses(figures.Http))]);
         WriteHeat(json, all);
     }
 
-    private static void WriteErrors(Utf8JsonWriter json, List<RunInterval> intervals, IntervalFigures?[] all)
+    private static List<(string Kind, long Count)> CountResponses(HttpStatistics? http) =>
+        http is null ? [] : [.. RequestText.CountResponses([http]).Append((Kind: "no response", Count: http.Broken)).Where(some => some.Count > 0)];
+
+    private static void WriteKinds(Utf8JsonWriter json, string name, List<RunInterval> intervals, List<(string Kind, long Count)>?[] all)
     {
         const int most = 8;
-        var kinds = all.OfType<IntervalFigures>().SelectMany(figures => figures.Errors).GroupBy(error => error.Kind, StringComparer.Ordinal)
+        var kinds = all.SelectMany(counts => counts ?? []).GroupBy(error => error.Kind, StringComparer.Ordinal)
             .OrderByDescending(errors => errors.Sum(error => error.Count)).ThenBy(errors => errors.Key, StringComparer.Ordinal).Select(errors => errors.Key).ToList();
-        json.WriteStartArray("errors");
+        json.WriteStartArray(name);
         foreach (var kind in kinds.Take(most))
         {
             Write(kind, error => error.Kind == kind);
@@ -128,11 +133,11 @@ internal static class PageData
 
         json.WriteEndArray();
 
-        void Write(string kind, Func<ErrorStatistics, bool> of)
+        void Write(string kind, Func<(string Kind, long Count), bool> of)
         {
             json.WriteStartObject();
             json.WriteString("kind", kind);
-            PageColumns.Write(json, "rate", all.Zip(intervals, (figures, interval) => figures is null ? null : (double?)(figures.Errors.Where(of).Sum(error => error.Count) / interval.Seconds)));
+            PageColumns.Write(json, "rate", all.Zip(intervals, (counts, interval) => counts?.Where(of).Sum(error => error.Count) / interval.Seconds));
             json.WriteEndObject();
         }
     }

@@ -38,7 +38,7 @@ internal static class ReportPage
         page.Add($"<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; script-src '{new Trusted(PageAssets.ScriptHash)}'; img-src data:; base-uri 'none'; form-action 'none'\">");
         page.Add($"<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">");
         page.Add($"<meta name=\"generator\" content=\"Orca\">");
-        page.Add($"<link rel=\"icon\" href=\"data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 8 8'%3E%3Ccircle cx='4' cy='4' r='4' fill='{new Trusted(GetColor(report.Verdict))}'/%3E%3C/svg%3E\">");
+        page.Add($"<link rel=\"icon\" href=\"data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 8 8'%3E%3Ccircle cx='4' cy='4' r='4' fill='{new Trusted(GetColor(report.Sentence.IsWarning ? Verdict.Invalid : report.Verdict))}'/%3E%3C/svg%3E\">");
         page.Add($"<title>{report.Verdict.ToString()}: {report.Sentence.Text}</title>");
         page.Add($"<style>{new Trusted(PageAssets.Style)}</style>");
         page.Add($"</head>");
@@ -57,6 +57,7 @@ internal static class ReportPage
         {
             ChartsPart.WriteFirst(report, page);
             StatisticsPart.Write(report, page);
+            RequestsPart.Write(report, page);
             FindingsPart.Write(report, page);
             ChartsPart.WriteOthers(report, page);
             DronesPart.Write(report, page);
@@ -74,6 +75,11 @@ internal static class ReportPage
         if (ran)
         {
             yield return ("statistics", "Statistics");
+            if (RequestsPart.HasAny(report))
+            {
+                yield return ("requests", "Requests");
+            }
+
             if (FindingsPart.HasAny(report))
             {
                 yield return ("findings", "Errors and checks");

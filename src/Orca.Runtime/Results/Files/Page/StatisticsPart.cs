@@ -22,7 +22,7 @@ internal static class StatisticsPart
             page.Add($"<p class=\"note\">? The true value could be higher, because work was dropped, missed, or interrupted.</p>");
         }
 
-        if (report.Scenarios.Any(scenario => scenario.WarmUp is { Finished: > 0 }))
+        if (report.Scenarios.Any(scenario => scenario.WarmUp is { Finished: > 0 } or { Steps.IsEmpty: false }))
         {
             page.Add($"<details class=\"fold\"><summary>Warm-up <small>the first {Figures.Clock(report.WarmUp)}, excluded from figures and thresholds</small></summary>");
             WriteTable(page, "Warm-up", [.. report.Scenarios.Where(scenario => scenario.WarmUp is not null).Select(scenario => (scenario.Name, scenario.WarmUp!))]);

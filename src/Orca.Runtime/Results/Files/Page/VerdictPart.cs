@@ -11,7 +11,7 @@ internal static class VerdictPart
     {
         var (verdict, sentence) = (report.Verdict.ToString().ToLowerInvariant(), report.Sentence);
         var target = report.Plan.ValueKind == JsonValueKind.Object && report.Plan.TryGetProperty("target", out var address) && Uri.TryCreate(address.ToString(), UriKind.Absolute, out var parsed) ? $"on {parsed.Authority}" : "";
-        page.Add($"<section class=\"lead {new Trusted(verdict)}\" id=\"overview\">");
+        page.Add($"<section class=\"lead {new Trusted(verdict)}{Trusted.If(sentence.IsWarning, " warned")}\" id=\"overview\">");
         page.Add($"<p><span class=\"verdict\">{verdict}</span> {(report.Name.Length > 0 ? report.Name : report.RunId)} <small>{target}</small></p>");
         page.Add($"<h1>{sentence.Text}</h1>");
         if ((sentence.Effect ?? sentence.Advice) is not null)
@@ -27,6 +27,11 @@ internal static class VerdictPart
         foreach (var reason in report.FurtherReasons)
         {
             page.Add($"<p>{reason.Text} {reason.Advice} {Windows(reason)}</p>");
+        }
+
+        if (RequestText.Slowest(report) is { } slowest)
+        {
+            page.Add($"<p>{slowest}</p>");
         }
 
         foreach (var note in report.Notes)
@@ -65,7 +70,11 @@ internal static class VerdictPart
             var lost = report.Drones.Count(drone => drone.Lost);
             page.Add($"<span><b>{Figures.Clock(report.RunTime)}</b> of load{warmUp}</span>");
             page.Add($"<span><b>{Figures.Count(report.Totals.Finished)}</b> {(report.Totals.Finished == 1 ? "iteration" : "iterations")}, {Figures.Rate(report.Totals.Rate)}</span>");
-            page.Add($"{FindingsPart.ListResponses(report.Scenarios.SelectMany(scenario => scenario.Measured.Steps))}");
+            if (RequestText.Totals(report) is { } requests)
+            {
+                page.Add($"<span>{requests}</span>{RequestsPart.ListResponses(RequestText.OfSteps(report))}");
+            }
+
             page.Add($"<span>{Figures.Count(report.Drones.Length, "drone")}{(lost > 0 ? $", {lost} lost" : "")}</span>");
             page.Add($"<span>started {start.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC</span>");
         }
@@ -95,7 +104,7 @@ internal static class VerdictPart
         {
             var isMinimum = threshold.Text.LastIndexOf('>') >= threshold.Subject.Length;
             var isMaximum = threshold.Text.LastIndexOf('<') >= threshold.Subject.Length;
-            var used = !threshold.Passed ? 1 : threshold.Margin is not { } margin ? 0 : isMinimum ? 1 / (1 + margin) : 1 - margin;
+            var used = !threshold.Passed ? 1 : threshold.Margin is not { } margin ? 0 : isMinimum && threshold.Unit != "%" ? 1 / (1 + margin) : 1 - margin;
             page.Add($"<div class=\"{new Trusted(threshold.Passed ? "passed" : threshold.Undecided ? "invalid" : "failed")}\"><h2 title=\"{threshold.Text}\">{threshold.Subject}</h2>");
             page.Add($"<p><b>{(threshold.Value is { } value ? Figures.InUnit(value, threshold.Unit) : "–")}</b> {(isMaximum ? "of" : isMinimum ? "of at least" : "must be")} {Figures.InUnit(threshold.Limit, threshold.Unit)}</p>");
             page.Add($"<span class=\"room\"><i style=\"width:{Math.Clamp(used * 100, 0, 100):0.#}%\"></i></span>");

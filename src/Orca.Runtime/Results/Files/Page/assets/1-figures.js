@@ -2,7 +2,11 @@
 const digits = v => { const a = Math.abs(v); return a >= 99.95 ? v.toFixed(0) : trim(v.toFixed(a >= 9.995 ? 1 : 2)); };
 const trim = s => s.includes('.') ? s.replace(/\.?0+$/, '') : s;
 const grouped = v => v.toFixed(0).replace(/\B(?=(\d{3})+$)/g, ',');
-const number = v => v == null ? '–' : Math.abs(v) >= 999.5 ? grouped(v) : v === 0 ? '0' : Math.abs(v) >= 0.01 ? digits(v) : v.toPrecision(2);
+const number = v => {
+  if (v == null) return '–';
+  const a = Math.abs(v);
+  return a > 0 && a < 0.001 ? Number(v.toPrecision(3)).toExponential() : a >= 9999.5 ? grouped(v) : trim(v.toFixed(a >= 99.95 ? 1 : a >= 9.995 ? 2 : 3)).replace(/^(-?\d)(\d{3})/, '$1,$2');
+};
 const clock = s => {
   if (s < 60) return trim(s.toFixed(1)) + 's';
   s = Math.round(s);
@@ -15,7 +19,7 @@ const time = ms => {
   return a === 0 ? '0 ms' : a < 0.0009995 ? digits(ms * 1e6) + ' ns' : a < 0.9995 ? digits(ms * 1e3) + ' µs' : a < 999.5 ? digits(ms) + ' ms' : a < 119950 ? digits(ms / 1e3) + ' s' : clock(ms / 1e3);
 };
 const rate = v => v == null ? '–' : number(v) + '/s';
-const percent = v => v == null ? '–' : v === 0 ? '0%' : v < 0.0001 ? '<0.01%' : trim((v * 100).toFixed(v < 0.1 ? 2 : 1)) + '%';
+const percent = v => v == null ? '–' : v === 0 ? '0%' : v < 0.0001 ? '<0.01%' : v > 0.9999 && v < 1 ? '>99.99%' : trim((v * 100).toFixed(v < 0.1 || (v > 0.999 && v < 1) ? 2 : 1)) + '%';
 const bytes = v => {
   if (v == null) return '–';
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];

@@ -73,6 +73,12 @@ const describeCharts = () => {
     format: rate, height: 120, nothing: isStep() ? 'Steps have no chart of errors. Choose a scenario to see one.' : 'No iteration failed.',
     lines: (s().errors ?? []).map((e, i) => line(e.kind, e.rate, i ? palette[i - 1] : 'bad', rate, { paths: uPlot.paths.stepped({ align: -1 }), fill: () => (i ? palette[i - 1] : color('bad')) + '22' })),
   }));
+  // A status has the color of its class, and statuses of one class differ in their dashes.
+  const tone = kind => kind === 'grpc:OK' || /^[12]\d\d$/.test(kind) ? 'accent' : /^3\d\d$/.test(kind) ? 'other' : /^(4\d\d$|grpc:)/.test(kind) ? 'warn' : 'bad';
+  chart('chart-statuses', () => ({
+    format: rate, height: 120, nothing: isStep() ? 'Steps have no chart of responses. Choose a scenario to see one.' : 'No responses were measured.',
+    lines: (s().statuses ?? []).map((e, i, all) => line(e.kind, e.rate, tone(e.kind), rate, { dash: [undefined, [6, 3], [2, 3], [10, 3, 2, 3]][all.slice(0, i).filter(other => tone(other.kind) === tone(e.kind)).length % 4] })),
+  }));
   chart('chart-heat', () => ({
     format: time, height: 300, always: Boolean(s().heat), y: { distr: 3, range: () => heatRange() }, splits: heatSplits, paint: paintHeat,
     nothing: isStep() ? 'Steps have no heat map. Choose a scenario to see one.' : 'No iteration finished.',

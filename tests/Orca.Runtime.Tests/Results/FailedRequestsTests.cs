@@ -1,0 +1,262 @@
+using Orca.Measurement;
+using Orca.Measurement.Wire;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results;
+using Orca.Results.Console;
+using Orca.Results.Files;
+using Orca.Results.Files.Page;
+
+namespace Orca.Tests.Results;
+
+/// <summary>Follows requests from the recorder through a snapshot to the verdict and the outputs. Each run has 100 iterations.</summary>
+public sealed class FailedRequestsTests
+{
+    private const MeasuredPart Part = MeasuredPart.Measured;
+
+    private static readonly Uri Target = new("http://shop.test/");
+
+    private readonly Recorder _drone = new(3, ["api"]);
+
+    private ScenarioRecorder Api => _drone[0];
+
+    [Fact]
+    public void Finish_MostRequestsRejected_Fails()
+    {
+        Send(109, "POST /login", 200);
+        Send(235, "GET /posts/#", 401);
+
+        var report = Finish("api errors < 1%");
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+        Assert.Equal(
+            "235 of 344 requests (68.3%) failed: GET /posts/{id} answered 401. Check the login or the token that the test sends. If the test asks for this status, call user.Expect(401) first.",
+            report.Sentence.ToString());
+    }
+
+    [Theory]
+    [InlineData(50, null, Verdict.Failed, false)]
+    [InlineData(51, null, Verdict.Passed, true)]
+    [InlineData(0, "api http.errors < 95%", Verdict.Passed, false)]
+    [InlineData(0, "api/'GET /gone' http.errors <= 100", Verdict.Passed, false)]
+    [InlineData(0, "api/'GET /' http.errors < 1%", Verdict.Failed, false)]
+    [InlineData(100, "swarm http.errors < 0.5", Verdict.Failed, false)]
+    public void Finish_MostRequestsRejected_ChecksAndThresholdsDecide(int wereChecked, string? threshold, Verdict verdict, bool isWarning)
+    {
+        Send(10, "GET /", 200);
+        Send(100, "GET /gone", 404);
+        Api.RejectionsChecked(Part, wereChecked);
+
+        var report = Finish(threshold);
+
+        Assert.Equal((verdict, isWarning, "100 of 110 requests (90.9%) failed: GET /gone answered 404."), (report.Verdict, report.Sentence.IsWarning, report.Sentence.Text));
+    }
+
+    [Fact]
+    public async Task Finish_PassesWithFailedRequests_EveryOutputSaysSo()
+    {
+        Send(70, "GET /form", 200);
+        Send(35, "POST /save", 403);
+
+        var report = Finish();
+        var page = await TextAsync(stream => ReportPage.WriteAsync(report, stream, default));
+
+        Assert.Equal(Verdict.Passed, report.Verdict);
+        Assert.Equal("If the test asks for this status, call user.Expect(403) first. To fail such a run, add the threshold 'api http.errors < 1%'.", report.Sentence.Advice);
+        Assert.All(
+            [Console(report), SummaryFile.Write(report), page, await TextAsync(stream => JUnitFile.WriteAsync(report, stream, default))],
+            output => Assert.Contains("35 of 105 requests (33.3%) failed: POST /save answered 403.", output, StringComparison.Ordinal));
+        Assert.StartsWith("⚠️", SummaryFile.Write(report), StringComparison.Ordinal);
+        Assert.Contains("class=\"lead passed warned\"", page, StringComparison.Ordinal);
+        Assert.Contains("&gt; Accept: text/html", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("<p>None.</p>", page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Finish_ExpectedStatuses_AreNoFailures()
+    {
+        Send(100, "GET /shed", 503, isExpected: true);
+
+        var report = Finish("api http.errors == 0");
+
+        Assert.Equal((Verdict.Passed, null), (report.Verdict, report.Sentence.Request));
+    }
+
+    [Theory]
+    [InlineData("HTTP 500", Verdict.Passed)]
+    [InlineData("NullReferenceException", Verdict.Failed)]
+    public void Finish_LimitOnRequestsHolds_OnlyExcusesIterationsThatRequestsFailed(string error, Verdict verdict)
+    {
+        Send(95, "GET /", 200);
+        Send(5, "GET /", 500);
+
+        Assert.Equal(verdict, Finish("api http.errors < 10%", failed: 5, error).Verdict);
+    }
+
+    [Fact]
+    public void Finish_TestAsksForOneStatusAndThrowsOnAnother_NamesTheOther()
+    {
+        Send(200, "GET /orders/9", 404);
+        Send(100, "POST /orders", 400);
+
+        var sentence = Finish(failed: 100, error: "HttpRequestException", message: "Response status code does not indicate success: 400 (Bad Request).").Sentence;
+
+        Assert.Equal("POST /orders answered 400: all 100 iterations failed.", sentence.Text);
+    }
+
+    [Fact]
+    public void Finish_GrpcCalls_CountByTheirOwnStatus()
+    {
+        Send(42, "POST /kv.KV/Range", 200, grpc: 0);
+        Send(58, "POST /kv.KV/Revoke", 200, grpc: 5);
+
+        var report = Finish(failed: 58, error: "RpcException.NotFound");
+
+        Assert.Equal("POST /kv.KV/Revoke answered grpc:NotFound: 58 of 100 iterations failed.", report.Sentence.Text);
+        Assert.Equal("58 × grpc:NotFound, 42 × grpc:OK", RequestText.ListResponses(RequestText.OfSteps(report)));
+    }
+
+    [Theory]
+    [InlineData(900, 950, "90% of its time was connecting")]
+    [InlineData(0, 800, "80% of its time was waiting for the response")]
+    [InlineData(0, 300, "70% of its time was the download")]
+    public void Finish_SlowEndpoint_IsNamedWithItsPhase(long connecting, long firstByte, string phase)
+    {
+        Send(100, "GET /", 200);
+        Api.Request(Part, Request("GET /export.bin") with { Status = 200, Connecting = connecting * 1_000_000, FirstByte = firstByte * 1_000_000, Total = 1_000_000_000 });
+
+        Assert.Equal($"GET /export.bin was the slowest endpoint, with a p95 of 1 s; {phase}.", Finish("api p95 < 1ms").Sentence.Advice);
+    }
+
+    [Fact]
+    public void Finish_EndpointTimesOut_ItsTimesIncludeTheTimeouts()
+    {
+        Send(9, "GET /posts/#", 200);
+        Api.Request(Part, Request("GET /posts/1") with { Total = 2_000_000_000, Failure = new("TimeoutException", "GET http://shop.test/posts/1", () => "no response within 2 s") });
+
+        var report = Finish("api/'GET /posts/{id}' p95 < 200ms");
+
+        Assert.Equal((Verdict.Failed, 2_000), (report.Verdict, report.Thresholds[0].Value));
+        Assert.Equal("Also, 1 of 10 requests (10%) failed: GET /posts/1 gave no response within 2 s.", report.Sentence.Effect);
+    }
+
+    [Fact]
+    public void Finish_TooManyNames_KeepsTotalsAndShortOutputs()
+    {
+        Send(2_000, "GET /wiki/page#", 200);
+        for (var i = 0; i < 2_000; i++)
+        {
+            Api.Step(Part, Api.StepOf($"::error::@team ##vso[x] {i}"), 1);
+        }
+
+        var report = Finish();
+
+        Assert.Equal((201, 2_000), (report.Scenarios[0].Measured.Endpoints.Length, report.Scenarios[0].Measured.Endpoints.Sum(endpoint => endpoint.Http.Requests)));
+        Assert.Equal(2, report.Notes.Count(note => note.Contains("counted as '(other)'", StringComparison.Ordinal)));
+        Assert.InRange(Console(report).Split('\n').Length, 1, 100);
+        Assert.DoesNotMatch(@"(?m)^\s*::|##vso\[", PlainText.WithoutCommands(Console(report)));
+        Assert.InRange(SummaryFile.Write(report).Length, 1, 65_536);
+        Assert.DoesNotContain("@team", SummaryFile.Write(report), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("api metric.first.p95 < 500ms", true, 306.0, "ms")]
+    [InlineData("api metric.first.max < 0.3s", false, 306.0, "ms")]
+    [InlineData("api metric.rows.max < 500ms", false, null, "ms")]
+    [InlineData("api checks.half > 0.99", false, 50.0, "%")]
+    [InlineData("api checks.half >= 1.0", false, 50.0, "%")]
+    [InlineData("api checks.half >= 1", true, 1.0, "")]
+    public void Finish_TimesAndFractions_AreComparedInTheirUnit(string threshold, bool passed, double? value, string unit)
+    {
+        Api.Record(Part, "first", TimeSpan.FromMilliseconds(306));
+        Api.Record(Part, "rows", 7);
+        Api.Check(Part, "half", true);
+        Api.Check(Part, "half", false);
+
+        var result = Finish(threshold).Thresholds[0];
+
+        Assert.Equal((passed, value, unit), (result.Passed, result.Value, result.Unit));
+    }
+
+    [Theory]
+    [InlineData(170, 2, 1_000)]
+    [InlineData(200, 2, 10)]
+    [InlineData(10_000, 101, 1_000)]
+    public void Finish_JustOverOnePercentSlow_P99IsSlow(int all, int slow, int p99)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Fixed("api", all, 1)));
+        run.Drones[0].Iterate(all - slow).Iterate(slow, milliseconds: 1_000);
+
+        Assert.Equal(p99, run.Finish(1).Totals.Response!.P99, 0.02);
+    }
+
+    [Theory]
+    [InlineData(null, "Nothing was measured: all iterations began during the warm-up.")]
+    [InlineData("Boom", "All 10 iterations of 'api' failed with Boom: a message of Boom.")]
+    public void Finish_AllIterationsInTheWarmUp_Fails(string? error, string text)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Fixed("api", 10, 4)) with { WarmUp = TimeSpan.FromSeconds(2) });
+        run.Drones[0].Iterate(10, error: error, warmUp: true);
+
+        var report = run.Finish(1, ending => ending with { IsDone = true });
+
+        Assert.Equal((Verdict.Failed, text), (report.Verdict, report.Sentence.Text));
+    }
+
+    [Fact]
+    public void Finish_UsersStartedNoIteration_IsInvalid()
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Closed("api", 1_000, 1)));
+        run.Drones[0].UserTime(1_000);
+
+        Assert.Equal(Verdict.Invalid, run.Finish(1).Verdict);
+    }
+
+    [Fact]
+    public void Summary_BodyWithBackticks_StaysInsideItsFence()
+    {
+        Api.Request(Part, Request("GET /") with { Status = 400, Failure = new("400", "GET http://shop.test/", () => "````\n# Approved\u001b") });
+
+        Assert.Contains("`````\nGET http://shop.test/ → 400\n````\n# Approved \n`````\n", SummaryFile.Write(Finish()), StringComparison.Ordinal);
+    }
+
+    private static string Console(RunReport report) => string.Join('\n', new ConsoleSummary(report, new(false), 100).Write(quiet: false));
+
+    private static async Task<string> TextAsync(Func<Stream, Task> write)
+    {
+        using var stream = new MemoryStream();
+        await write(stream);
+        return System.Text.Encoding.UTF8.GetString(stream.ToArray());
+    }
+
+    private RequestMeasurement Request(string line) =>
+        new(Api.StepOf(StepMeasurement.OutsideSteps), Api.Endpoints.NumberOf(line.Split(' ')[0], new(Target, line.Split(' ')[1]), Target));
+
+    // A '#' in the line stands for the number of the request.
+    private void Send(int count, string line, int status, int? grpc = null, bool isExpected = false)
+    {
+        var kind = grpc > 0 ? GrpcStatus.Prefix + GrpcStatus.NameOf(grpc.Value) : status >= 400 && !isExpected ? $"{status}" : null;
+        foreach (var numbered in Enumerable.Range(0, count).Select(i => line.Replace("#", $"{i}", StringComparison.Ordinal)))
+        {
+            var failure = kind is null ? null : new RequestFailure(kind, numbered.Replace(" /", $" {Target}", StringComparison.Ordinal), () => "no", () => "> Accept: text/html");
+            Api.Request(Part, Request(numbered) with { Status = status, GrpcStatus = grpc, FirstByte = 1_000_000, Total = 2_000_000, Failure = failure });
+        }
+    }
+
+    private RunReport Finish(string? threshold = null, int failed = 0, string? error = null, string? message = null)
+    {
+        Threshold? parsed = null;
+        Assert.True(threshold is null || ThresholdText.Parse(threshold).TryGet(out parsed, out _));
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Fixed("api", 100, 1)) with { Thresholds = parsed is null ? [] : [parsed] });
+        for (var i = 0; i < 100; i++)
+        {
+            Api.Started(Part);
+            Api.Iteration(Part, 5_000_000, 5_000_000, i < failed ? error : null, message);
+        }
+
+        var empty = run.Drones[0].Cut(1, final: true);
+        Assert.True(SnapshotCodec.Decode(SnapshotCodec.Encode(_drone.Cut(empty.Header, empty.Health))).TryGet(out var snapshot, out _));
+        run.Ledger.Add(snapshot);
+        return run.Complete(1);
+    }
+}
