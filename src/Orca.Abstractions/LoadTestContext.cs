@@ -40,6 +40,20 @@ public abstract class LoadTestContext
     /// <param name="value">Any JSON value, up to 64 KiB as UTF-8 text.</param>
     /// <exception cref="ArgumentException">The value is larger than 64 KiB.</exception>
     public abstract void Attach(string name, JsonNode? value);
+
+    /// <summary>Passes all requests through a handler before they are measured, for example to add a token. The handler added first is the outermost.</summary>
+    /// <param name="create">Creates the handler of a user. It is disposed with the user.</param>
+    /// <remarks>Call it in <see cref="ILoadTest.SetUpAsync"/>.</remarks>
+    public virtual void AddHttpHandler(Func<VirtualUser, DelegatingHandler> create)
+    {
+    }
+
+    /// <summary>Sends all requests to a handler instead of the network, such as that of a <c>WebApplicationFactory</c>.</summary>
+    /// <param name="transport">The handler, which all users of the scenario share. Orca disposes it.</param>
+    /// <remarks>Call it in <see cref="ILoadTest.SetUpAsync"/>.</remarks>
+    public virtual void UseHttpTransport(HttpMessageHandler transport)
+    {
+    }
 }
 
 /// <summary>A drone's index in its swarm. It never changes during a run.</summary>

@@ -9,6 +9,18 @@ public abstract class Step
     /// <summary>Gets the user's <see cref="VirtualUser.Http"/>, with every request counted in this step, even if steps overlap.</summary>
     public abstract HttpClient Http { get; }
 
+    /// <summary>Expects error statuses for the requests that follow in this step, so that they don't count as failed.</summary>
+    /// <param name="statuses">The statuses, such as 404.</param>
+    public virtual void Expect(params int[] statuses)
+    {
+    }
+
+    /// <inheritdoc cref="Expect(int[])"/>
+    /// <param name="statuses">The statuses, such as <c>404</c>, <c>5xx</c>, or <c>grpc:NotFound</c>.</param>
+    public virtual void Expect(params string[] statuses)
+    {
+    }
+
     /// <summary>Marks this step and its iteration as failed, without throwing. Only the first failure of a step counts.</summary>
     /// <param name="kind">The error kind that the report counts: a fixed text such as <c>empty-basket</c>, without data.</param>
     /// <param name="message">Details. The report shows the first message of each kind.</param>

@@ -34,6 +34,34 @@ public abstract class VirtualUser
     /// </remarks>
     public abstract HttpClient Http { get; }
 
+    /// <summary>Gets the handler that measures this user's requests, for a gRPC channel, SignalR, or another client.</summary>
+    /// <remarks>It has the cookies, connections, and timeout of <see cref="Http"/>. Disposing it does nothing.</remarks>
+    public virtual HttpMessageHandler HttpHandler => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(HttpHandler)}.");
+
+    /// <summary>Gets this user's cookies.</summary>
+    public virtual UserCookies Cookies => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(Cookies)}.");
+
+    /// <summary>Gets where the clients of <c>IHttpClientFactory</c> find the user that calls them, or <see langword="null"/> if none are measured.</summary>
+    protected static AsyncLocal<VirtualUser?>? HttpCaller => MeasuredHttpClients.Caller;
+
+    /// <summary>Expects error statuses for the requests that follow in this iteration, so that they don't count as failed.</summary>
+    /// <param name="statuses">The statuses, such as 404.</param>
+    public virtual void Expect(params int[] statuses)
+    {
+    }
+
+    /// <inheritdoc cref="Expect(int[])"/>
+    /// <param name="statuses">The statuses, such as <c>404</c>, <c>5xx</c>, or <c>grpc:NotFound</c>.</param>
+    public virtual void Expect(params string[] statuses)
+    {
+    }
+
+    /// <summary>Counts the user's next request under an endpoint of your choice, instead of the one that follows from its address.</summary>
+    /// <param name="endpoint">A fixed text, such as <c>GET /users/{name}</c>.</param>
+    public virtual void NameNextRequest(string endpoint)
+    {
+    }
+
     /// <summary>Runs and times an action as a step. If it throws, the step fails, with the exception's type as the error kind, and the exception is rethrown.</summary>
     /// <param name="name">The step's name.</param>
     /// <param name="action">The action.</param>

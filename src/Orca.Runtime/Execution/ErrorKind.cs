@@ -5,12 +5,15 @@ namespace Orca.Execution;
 /// <summary>Gets the error kind that an exception counts as, its message, and where it was thrown.</summary>
 internal static class ErrorKind
 {
-    /// <summary>Returns the exception's type name, with the reason for HTTP errors. A timeout counts as such, even if it was thrown as a cancellation.</summary>
+    /// <summary>Returns the exception's type name, with the reason for HTTP and gRPC errors. A timeout counts as such, even if it was thrown as a cancellation.</summary>
     public static string From(Exception exception) => exception switch
     {
         HttpRequestException { HttpRequestError: not HttpRequestError.Unknown } http => FromHttp(http.HttpRequestError),
         HttpIOException http => FromHttp(http.HttpRequestError),
         OperationCanceledException { InnerException: TimeoutException } => nameof(TimeoutException),
+
+        // The test brings its own gRPC library.
+        _ when exception.GetType() is { FullName: "Grpc.Core.RpcException" } rpc => $"{rpc.Name}.{rpc.GetProperty("StatusCode")?.GetValue(exception)}",
         _ => exception.GetType().Name,
     };
 

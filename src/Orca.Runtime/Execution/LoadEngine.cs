@@ -328,6 +328,8 @@ internal sealed record LoadEngineOptions
 /// <param name="Logger">The logger of the test.</param>
 internal sealed record ScenarioTest(Scenario Scenario, ILoadTest Test, IConfiguration Parameters, ILogger Logger)
 {
+    public Http.HttpSetUp? HttpSetUp { get; init; }
+
     /// <summary>Gets whether starting a user is measured, as a step.</summary>
     public bool StartsUsers { get; init; } = ImplementsStartUser(Test);
 

@@ -2,12 +2,13 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
+using Orca.Execution.Http;
 using Orca.Measurement;
 
 namespace Orca.Execution;
 
 /// <summary>The context that a test and its users get.</summary>
-internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest test) : LoadTestContext
+internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest test, ScenarioLoad? load = null) : LoadTestContext
 {
     private const int MaxAttachmentBytes = 64 * 1024;
 
@@ -27,7 +28,13 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
 
     public override TimeProvider Clock => options.Clock;
 
+    private ScenarioHttp Http => load?.Http ?? throw new InvalidOperationException("Each drone needs its own handlers and transport. Add them in SetUpAsync.");
+
     public override DataFile Data(string file) => DataFolder.Open(options.DataFolder, file);
+
+    public override void AddHttpHandler(Func<VirtualUser, DelegatingHandler> create) => Http.AddHandler(create);
+
+    public override void UseHttpTransport(HttpMessageHandler transport) => Http.UseTransport(transport);
 
     public override void Attach(string name, JsonNode? value)
     {

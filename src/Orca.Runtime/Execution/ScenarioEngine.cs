@@ -37,9 +37,9 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     {
         // Set first, so that a failed setup is torn down as well.
         _isSetUp = true;
-        return _load.Http.CheckTrust()
-            ?? await _hooks.SetUpAsync(ct)
-            ?? await _hooks.StartUsersAsync([.. _users.UsersAtZero(provisional), .. _arrivals.UsersAtZero(provisional)], ct);
+        var problem = _load.Http.SetUp() ?? await _hooks.SetUpAsync(ct);
+        _load.Test = SimulatedUser.TrackCallers(_load.Test);
+        return problem ?? await _hooks.StartUsersAsync([.. _users.UsersAtZero(provisional), .. _arrivals.UsersAtZero(provisional)], ct);
     }
 
     public void Begin(ShareTimeline timeline)

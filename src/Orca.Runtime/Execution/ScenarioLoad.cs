@@ -24,12 +24,12 @@ internal sealed class ScenarioLoad : IDisposable
         Test = test.Test;
         StartsUsers = test.StartsUsers;
         Recorder = options.Recorder[index];
-        Context = new ScenarioContext(options, test);
+        Context = new ScenarioContext(options, test, this);
         Drone = options.Drone;
         var seed = options.Plan.Seed ?? 0;
         Seed = SeededRandom.Mix((ulong)seed, SeededRandom.Hash(Scenario.Name));
         Schedule = ScenarioSchedule.Create(Scenario, seed);
-        Http = new HttpConnections(Scenario.Http, options.DataFolder, options.Clock);
+        Http = new ScenarioHttp(this, options, test);
         Targets = options.Targets;
         _warmUp = options.Plan.WarmUp;
 
@@ -53,7 +53,7 @@ internal sealed class ScenarioLoad : IDisposable
 
     public Scenario Scenario { get; }
 
-    public ILoadTest Test { get; }
+    public ILoadTest Test { get; set; }
 
     public bool StartsUsers { get; }
 
@@ -67,7 +67,7 @@ internal sealed class ScenarioLoad : IDisposable
 
     public ScenarioSchedule Schedule { get; }
 
-    public HttpConnections Http { get; }
+    public ScenarioHttp Http { get; }
 
     /// <summary>Gets the seed of the scenario, which follows from that of the plan.</summary>
     public ulong Seed { get; }

@@ -45,6 +45,10 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
         {
             return Failed(nameof(ILoadTest.StartUserAsync), e, ct);
         }
+        finally
+        {
+            user.StartedBeforeLoad();
+        }
     }
 
     private async Task<Problem?> StopUserAsync(SimulatedUser user, CancellationToken ct)

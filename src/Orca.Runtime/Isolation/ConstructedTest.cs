@@ -21,6 +21,8 @@ internal sealed class ConstructedTest : IAsyncDisposable
 
     public ILogger Logger { get; }
 
+    public IServiceProvider Services => _services;
+
     /// <summary>Constructs a test. Registers the services for all tests, then those of the startup class, then those of the test. If one of them throws, returns a problem.</summary>
     public static async Task<Outcome<ConstructedTest>> CreateAsync(Scenario scenario, TestRegistration test, IConfiguration parameters, TimeProvider clock, ILoggerFactory loggers)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 
 namespace Orca.Plans;
@@ -10,6 +11,12 @@ public sealed record HttpSettings
 
     /// <summary>The value of <see cref="Trust"/> that accepts any certificate.</summary>
     public const string TrustAny = "any";
+
+    /// <summary>The value of <see cref="Proxy"/> that uses the machine's proxy, as in <c>HTTPS_PROXY</c>.</summary>
+    public const string ProxyMachine = "machine";
+
+    /// <summary>The value of <see cref="Proxy"/> that connects directly.</summary>
+    public const string ProxyNone = "none";
 
     /// <summary>Gets the HTTP version: 1.1, 2, or 3. With 2 or 3, a server that doesn't support it fails the request. Default: 1.1.</summary>
     public Version Version { get; init; } = HttpVersion.Version11;
@@ -25,6 +32,46 @@ public sealed record HttpSettings
 
     /// <summary>Gets which iterations share connections. Default: all on the same drone.</summary>
     public ConnectionMode Connections { get; init; }
+
+    /// <summary>Gets the error statuses that don't count as failed requests, such as <c>404</c>, <c>5xx</c>, or <c>grpc:NotFound</c>. Default: none.</summary>
+    public ImmutableArray<string> Expect { get; init; } = [];
+
+    /// <summary>Gets the headers for requests that don't have them. An empty value removes a usual header, such as <c>User-Agent</c>. Default: none.</summary>
+    public IReadOnlyDictionary<string, string> Headers { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>Gets whether to follow redirects. Default: yes.</summary>
+    public bool Redirects { get; init; } = true;
+
+    /// <summary>Gets how long a user keeps cookies. Default: as long as the user exists.</summary>
+    public CookieMode Cookies { get; init; }
+
+    /// <summary>Gets the proxy: <c>machine</c>, <c>none</c>, or the address of an HTTP or SOCKS proxy. Default: <c>machine</c>.</summary>
+    public string Proxy { get; init; } = ProxyMachine;
+
+    /// <summary>Gets the client certificate: a PEM or PKCS #12 file in the folder <c>data</c>. Its password is the parameter <c>certificatePassword</c>. Default: none.</summary>
+    public string? Certificate { get; init; }
+
+    /// <summary>Gets the PEM file with the key of <see cref="Certificate"/>. Default: the certificate's file.</summary>
+    public string? CertificateKey { get; init; }
+
+    private object Scalars => (Version, Compression, Timeout, Trust, Connections, Redirects, Cookies, Proxy, Certificate, CertificateKey);
+
+    /// <inheritdoc/>
+    public bool Equals(HttpSettings? other) => other is not null && Scalars.Equals(other.Scalars) && Expect.SequenceEqual(other.Expect)
+        && Headers.Count == other.Headers.Count && Headers.All(other.Headers.Contains);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Scalars.GetHashCode();
+}
+
+/// <summary>How long a user keeps cookies.</summary>
+public enum CookieMode
+{
+    /// <summary>A user keeps its cookies from one iteration to the next.</summary>
+    PerUser,
+
+    /// <summary>Each iteration begins with only the cookies of the user's start.</summary>
+    PerIteration,
 }
 
 /// <summary>Which iterations share the connections of <c>user.Http</c>.</summary>

@@ -1,29 +1,38 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Orca.Execution.Http;
 
-/// <summary>Opens the connections of a handler, and measures how long HTTP/2 requests wait on this drone until they are sent. Thread-safe.</summary>
+/// <summary>Opens and times the connections of a handler, and measures how long HTTP/2 requests wait on this drone until they are sent. Thread-safe.</summary>
 /// <remarks>
 /// When all streams are in use, .NET opens more connections, but one after another. A request waits for its turn, or until another
 /// request ends. Opening the connection is the target's time; the rest of the wait is the drone's.
 /// Over HTTP/1.1, nothing waits: each request that finds no free connection opens one at once.
 /// </remarks>
-internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts)
+internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, HttpConnections connections)
 {
-    private static readonly HttpRequestOptionsKey<HttpExchange> Exchange = new("Orca.Exchange");
+    private static readonly HttpRequestOptionsKey<RequestMeter> Meter = new("Orca.Meter");
 
-    private readonly ConcurrentDictionary<string, Opening> _openings = new(concurrencyLevel: 1, capacity: 1);
+    // Not in the request's options, which aren't thread-safe: it may get another connection, and end while this one is being opened.
+    private static readonly ConditionalWeakTable<HttpRequestMessage, Opening> ByRequest = [];
+
+    private readonly ConcurrentDictionary<(string, int), Opening> _lastHttp2 = new(concurrencyLevel: 1, capacity: 1);
 
     /// <summary>Prepares a request before it is sent, if it can use HTTP/2.</summary>
-    public static void Track(HttpRequestMessage request, HttpExchange exchange)
+    public static void Track(HttpRequestMessage request, RequestMeter meter)
     {
         if (CanUseHttp2(request))
         {
-            request.Options.Set(Exchange, exchange);
+            request.Options.Set(Meter, meter);
         }
     }
+
+    /// <summary>Returns the connection that was last opened for a request, or null.</summary>
+    public static Opening? OpenedFor(HttpRequestMessage request) => ByRequest.TryGetValue(request, out var opening) ? opening : null;
 
     /// <summary>Makes a handler report what this object measures.</summary>
     public SocketsHttpHandler Observe(SocketsHttpHandler handler)
@@ -36,16 +45,20 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts)
 
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken ct)
     {
-        if (CanUseHttp2(context.InitialRequestMessage))
-        {
-            var host = HostOf(context.InitialRequestMessage);
-            _openings[host] = _openings.GetValueOrDefault(host) with { Began = time.GetTimestamp() };
-        }
+        var (host, began) = (context.DnsEndPoint.Host, time.GetTimestamp());
+        var addresses = await hosts.GetAsync(host, ct);
+        var resolved = time.GetTimestamp();
+        var stream = await OpenSocketAsync(addresses, context.DnsEndPoint.Port, ct);
+        ByRequest.AddOrUpdate(context.InitialRequestMessage, new(began, IPAddress.IsValid(host) ? null : resolved, time.GetTimestamp()));
+        return stream;
+    }
 
+    private static async ValueTask<Stream> OpenSocketAsync(IPAddress[] addresses, int port, CancellationToken ct)
+    {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(await hosts.GetAsync(context.DnsEndPoint.Host, ct), context.DnsEndPoint.Port, ct);
+            await socket.ConnectAsync(addresses, port, ct);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
@@ -55,38 +68,54 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts)
         }
     }
 
+    // Through a proxy's tunnel, this is called twice: for the CONNECT, which has opened the socket, and for the request itself.
     private ValueTask<Stream> OnConnected(SocketsHttpPlaintextStreamFilterContext context, CancellationToken ct)
     {
-        if (context.NegotiatedHttpVersion.Major == 1)
+        var (request, stream) = (context.InitialRequestMessage, context.PlaintextStream);
+        var opening = ByRequest.GetValue(request, static _ => new(0, null, 0));
+        (opening.Ended, opening.HasTls) = (time.GetTimestamp(), stream is SslStream);
+        connections.Opened(opening);
+        if (context.NegotiatedHttpVersion.Major > 1)
         {
-            return new(new SingleSendStream(context.PlaintextStream));
+            _lastHttp2[HostOf(request)] = opening;
+            return new(stream);
         }
 
-        var host = HostOf(context.InitialRequestMessage);
-        var began = _openings.GetValueOrDefault(host).Began;
-        _openings[host] = new(began, began, time.GetTimestamp());
-        return new(context.PlaintextStream);
+        return new(request.Method == HttpMethod.Connect ? stream : new SingleSendStream(stream, connections.KeepAliveOf(request.RequestUri!), time));
     }
 
-    // The handler asks for the encoding of the headers when a request has its stream.
-    private Encoding? OnSending(string header, HttpRequestMessage request)
+    // The handler asks for the encoding of the headers each time a request has its stream. Every request has Accept-Encoding.
+    private Encoding OnSending(string header, HttpRequestMessage request)
     {
-        if (CanUseHttp2(request) && request.Options.TryGetValue(Exchange, out var exchange))
+        if (CanUseHttp2(request) && header == "Accept-Encoding" && request.Options.TryGetValue(Meter, out var meter))
         {
-            var last = _openings.GetValueOrDefault(HostOf(request));
-            exchange.Sending(last.From, last.To);
+            meter.Sending(_lastHttp2.GetValueOrDefault(HostOf(request)));
         }
 
-        return null;
+        // Cookies go back byte for byte.
+        return header == "Cookie" ? Encoding.Latin1 : Encoding.UTF8;
     }
 
     private static bool CanUseHttp2(HttpRequestMessage request) =>
         request.Version.Major > 1 || request.VersionPolicy == HttpVersionPolicy.RequestVersionOrHigher;
 
-    private static string HostOf(HttpRequestMessage request) => request.RequestUri!.Authority;
+    private static (string, int) HostOf(HttpRequestMessage request) => (request.RequestUri!.IdnHost, request.RequestUri.Port);
+}
 
-    /// <param name="Began">When the handler began to open the current connection. It opens one at a time.</param>
-    /// <param name="From">When it began to open the last finished one.</param>
-    /// <param name="To">When that one was open.</param>
-    private readonly record struct Opening(long Began, long From, long To);
+/// <summary>The timestamps of a new connection.</summary>
+/// <param name="Began">When opening began; 0 inside a proxy's tunnel.</param>
+/// <param name="Resolved">When the host's addresses were known; null if the host is an address.</param>
+/// <param name="Connected">When the socket was connected.</param>
+internal sealed record Opening(long Began, long? Resolved, long Connected)
+{
+    /// <summary>Gets or sets when the connection was ready for requests.</summary>
+    public long Ended { get; set; }
+
+    public bool HasTls { get; set; }
+
+    /// <summary>Gets or sets whether the host has answered an HTTP/2 request that was sent since.</summary>
+    public bool IsUsed { get; set; }
+
+    /// <summary>Returns how much of the opening came after a timestamp.</summary>
+    public long After(long timestamp) => Math.Max(0, Ended - Math.Max(Began, timestamp));
 }

@@ -1,7 +1,6 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Orca.Plans;
 
 namespace Orca.Execution.Http;
@@ -9,63 +8,73 @@ namespace Orca.Execution.Http;
 /// <summary>The HTTP connections of a scenario's users: shared, per user, or per iteration, as the plan says. Thread-safe.</summary>
 internal sealed class HttpConnections : IDisposable
 {
+    private readonly HttpSettings _settings;
     private readonly TimeProvider _time;
-    private readonly Lazy<SslClientAuthenticationOptions> _ssl;
+    private readonly Lazy<Outcome<SslClientAuthenticationOptions>> _ssl;
     private readonly HostAddresses _hosts;
     private readonly Lazy<HttpMessageInvoker> _shared;
+    private readonly Lazy<HttpMessageInvoker> _fresh;
+    private readonly ConcurrentDictionary<(string, int), KeepAlive> _keepAlive = new();
+    private long _lastOpened;
 
-    public HttpConnections(HttpSettings settings, string dataFolder, TimeProvider time)
+    public HttpConnections(HttpSettings settings, string dataFolder, TimeProvider time, string? certificatePassword = null)
     {
-        (Settings, _time, _shared) = (settings, time, new(Open));
-        _ssl = new(() => CreateSslOptions(settings.Trust, dataFolder));
+        (_settings, _time) = (settings, time);
+        (_shared, _fresh) = (new(() => Open(Timeout.InfiniteTimeSpan)), new(() => Open(TimeSpan.Zero)));
+        _ssl = new(() => TlsFiles.Read(settings, dataFolder, certificatePassword));
         _hosts = new(time, Dns.GetHostAddressesAsync);
+        Proxy = Uri.TryCreate(settings.Proxy, UriKind.Absolute, out var proxy) ? proxy : null;
     }
 
-    public HttpSettings Settings { get; }
+    /// <summary>Gets the proxy that the plan names, with its credentials.</summary>
+    public Uri? Proxy { get; }
 
-    public bool ArePerIteration => Settings.Connections == ConnectionMode.PerIteration;
+    /// <summary>Gets what records each new connection.</summary>
+    public Action<Opening>? Record { get; init; }
+
+    /// <summary>Gets an invoker that keeps no connections, so that a request can't cross a close again.</summary>
+    public HttpMessageInvoker Fresh => _fresh.Value;
 
     /// <summary>Gets the invoker that sends a user's requests. Give it back with <see cref="Return"/>.</summary>
-    public HttpMessageInvoker Take() => Settings.Connections == ConnectionMode.Shared ? _shared.Value : Open();
+    public HttpMessageInvoker Take() => _settings.Connections == ConnectionMode.Shared ? _shared.Value : Open(Timeout.InfiniteTimeSpan);
 
     public void Return(HttpMessageInvoker connections)
     {
-        if (Settings.Connections != ConnectionMode.Shared)
+        if (_settings.Connections != ConnectionMode.Shared)
         {
             connections.Dispose();
         }
     }
 
+    public KeepAlive KeepAliveOf(Uri address) => _keepAlive.GetOrAdd((address.IdnHost, address.Port), static _ => new());
+
+    public void Opened(Opening opening)
+    {
+        Volatile.Write(ref _lastOpened, opening.Ended);
+        if (opening.Began != 0)
+        {
+            Record?.Invoke(opening);
+        }
+    }
+
+    public bool HasOpenedSince(long timestamp) => Volatile.Read(ref _lastOpened) >= timestamp;
+
     public void Dispose()
     {
-        if (_shared.IsValueCreated)
+        foreach (var invoker in new[] { _shared, _fresh }.Where(invoker => invoker.IsValueCreated))
         {
-            _shared.Value.Dispose();
+            invoker.Value.Dispose();
         }
     }
 
-    /// <summary>Returns why the file with the trusted certificates can't be used, or null.</summary>
-    public Problem? CheckTrust()
-    {
-        try
-        {
-            _ = _ssl.Value;
-            return null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
-        {
-            return new($"The plan trusts the certificates in data/{Settings.Trust}, but this file can't be read: {e.Message}")
-            {
-                Advice = "Put the PEM file into the folder 'data' beside the test.",
-            };
-        }
-    }
+    /// <summary>Returns why the files with certificates can't be used, or null.</summary>
+    public Problem? CheckCertificates() => _ssl.Value.TryGet(out _, out var problems) ? null : problems[0];
 
-    private HttpMessageInvoker Open() => new(CreateHandler(), disposeHandler: true);
-
-    private SocketsHttpHandler CreateHandler() => new ConnectionOpener(_time, _hosts).Observe(new()
+    private HttpMessageInvoker Open(TimeSpan lifetime) => new(new ConnectionOpener(_time, _hosts, this).Observe(new()
     {
-        SslOptions = _ssl.Value,
+        SslOptions = _ssl.Value.TryGet(out var ssl, out var problems) ? ssl : throw new InvalidOperationException(problems[0].ToString()),
+        UseProxy = _settings.Proxy != HttpSettings.ProxyNone,
+        Proxy = Proxy is null ? null : new WebProxy($"{Proxy.Scheme}://{Proxy.Authority}") { Credentials = RequestHeaders.CredentialsOf(Proxy) },
 
         // UserHttp keeps each user's cookies, and HttpExchange decompresses responses, follows redirects, and counts each of them.
         UseCookies = false,
@@ -73,25 +82,9 @@ internal sealed class HttpConnections : IDisposable
 
         // Headers that the test didn't set would cost time.
         ActivityHeadersPropagator = null,
-        PooledConnectionLifetime = Timeout.InfiniteTimeSpan,
+        PooledConnectionLifetime = lifetime,
 
         // With one connection, requests beyond the server's stream limit would wait until others end.
         EnableMultipleHttp2Connections = true,
-    });
-
-    private static SslClientAuthenticationOptions CreateSslOptions(string trust, string dataFolder)
-    {
-        var options = new SslClientAuthenticationOptions();
-        if (trust == HttpSettings.TrustAny)
-        {
-            options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
-        }
-        else if (trust != HttpSettings.TrustMachine)
-        {
-            options.CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-            options.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(Path.Combine(dataFolder, trust));
-        }
-
-        return options;
-    }
+    }));
 }

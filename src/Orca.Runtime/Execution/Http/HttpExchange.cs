@@ -1,29 +1,30 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Runtime.CompilerServices;
-using System.Text;
 using Orca.Execution.Users;
-using Orca.Measurement;
 
 namespace Orca.Execution.Http;
 
-/// <summary>Sends one request, follows its redirects, and records each of them once. Its user then uses it again.</summary>
+/// <summary>Sends one request, and follows its redirects. Its user then uses it again.</summary>
 /// <remarks>
 /// A request allocates only the task that is returned: this class keeps the state that an async method would allocate, and creates
 /// its continuations once.
 /// </remarks>
 internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
 {
-    private const int MaxRedirects = 50;
+    public const int MaxRedirects = 50;
+
+    /// <summary>The most bytes that are read of a response with an unexpected error status.</summary>
+    public const int MaxErrorBody = 1024 * 1024;
 
     // A short body arrives with its headers or soon after, so it is read at once, as is that of a failure, which the report shows.
     // A longer one is counted while the test reads it.
     private const int MaxShortBody = 64 * 1024;
 
-    private const long UnknownLength = -1;
+    private static readonly HttpRequestOptionsKey<(string? Own, string Sent)> Cookies = new("Orca.Cookies");
 
-    private const int FirstFailure = 400;
-
+    private readonly ScenarioHttp _scenario = user.Load.Http;
+    private readonly RequestMeter _meter = new(user, http);
     private Action? _onHeaders;
     private Action? _onBody;
     private AsyncTaskMethodBuilder<HttpResponseMessage> _result;
@@ -31,85 +32,64 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     private Task? _loading;
     private HttpRequestMessage? _request;
     private HttpResponseMessage? _response;
-    private CountingContent? _requestBody;
-    private CountingContent? _compressedBody;
     private string? _ownCookies;
     private CancellationToken _ct;
-    private MeasuredPart _part;
-    private int _step;
-    private int _endpoint;
     private int _redirects;
-    private int _status;
-    private long _length;
+    private bool _isDirect;
+    private bool _hasResent;
 
-    // HTTP times begin when the request is sent, also in open load. Only an iteration's response time begins when the arrival was due.
-    private long _began;
-
-    private long _waited;
-    private long _firstByte;
-    private long _sent;
-    private long _received;
-    private int _isRecorded;
-    private bool _isReadAtOnce;
-
-    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, int step, CancellationToken ct)
+    /// <summary>Sends a request. It is direct if no handler of the test is above, which could send the same message again.</summary>
+    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, UserStep? step, string? endpoint, bool isDirect, CancellationToken ct)
     {
-        (_request, _ct, _step, _part, _redirects) = (request, ct, step, user.Part, 0);
-        _ownCookies = request.Headers.NonValidated.TryGetValues("Cookie", out var cookies) ? cookies.ToString() : null;
+        (_request, _ct, _redirects, _isDirect) = (request, ct, 0, isDirect);
+        _scenario.Headers.AddDefaults(request);
+        _ownCookies = OwnCookies(request);
+        _meter.Open(request, step, endpoint, ct);
         _result = AsyncTaskMethodBuilder<HttpResponseMessage>.Create();
         var result = _result.Task;
         Send();
         return result;
     }
 
-    /// <summary>Called when an HTTP/2 request has its stream. The timestamps say when its handler last opened a connection to the host.</summary>
-    public void Sending(long openedFrom, long openedTo)
-    {
-        var opening = Math.Max(0, openedTo - Math.Max(openedFrom, _began));
-        _waited = user.Load.Run.Clock.Now - _began - opening;
-    }
-
-    /// <summary>Adds to the received bytes, after decompression, while the test reads a long body.</summary>
-    public void AddReceived(long bytes) => Interlocked.Add(ref _received, bytes);
-
-    /// <summary>Records the request when the test has read a long body to the end.</summary>
-    public void BodyEnded()
-    {
-        http.RemoveUnread(this);
-        Record(NanosecondsSince(_began));
-    }
-
-    /// <summary>Records the request when the test closes a long body. Without the end of the body, it has no total time.</summary>
-    public void BodyClosed()
-    {
-        http.RemoveUnread(this);
-        Record(Interlocked.Read(ref _received) == _length ? NanosecondsSince(_began) : -1);
-    }
-
-    /// <summary>Records the request as broken when a long body breaks off.</summary>
-    public void BodyBroke(Exception failure)
-    {
-        http.RemoveUnread(this);
-        if (failure is OperationCanceledException && user.Cut.IsCancellationRequested)
-        {
-            // The response may have no end, such as a stream of events, so the end of the run isn't a failure.
-            Record(total: -1);
-        }
-        else
-        {
-            RecordBroken(failure);
-        }
-    }
-
-    /// <summary>Records the request though the test didn't read its body to the end.</summary>
-    public void CountUnfinished() => Record(total: -1);
-
     private void Send()
+    {
+        (_response, _hasResent) = (null, false);
+        _meter.Begin();
+        try
+        {
+            Prepare(_request!);
+        }
+        catch (Exception e)
+        {
+            Fail(e);
+            return;
+        }
+
+        Transmit();
+    }
+
+    private void Prepare(HttpRequestMessage request)
+    {
+        _scenario.Headers.AddCredentials(request);
+        AddCookies(request);
+        if (request.Content is { } content and not CountingContent && (content.Headers.ContentLength is null || user.Load.Recorder.HasTranscript))
+        {
+            request.Content = new CountingContent(content);
+        }
+
+        if (request.Version.Major == 1 && !KeepAlive.CanRepeat(request.Content))
+        {
+            _scenario.Connections.KeepAliveOf(request.RequestUri!).TurnOff();
+        }
+
+        ConnectionOpener.Track(request, _meter);
+    }
+
+    private void Transmit()
     {
         try
         {
-            Prepare();
-            _sending = http.Connections().SendAsync(_request!, _ct);
+            _sending = (_scenario.Transport ?? (_hasResent ? _scenario.Connections.Fresh : http.Connections())).SendAsync(_request!, _ct);
         }
         catch (Exception e)
         {
@@ -120,33 +100,6 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
         ContinueAfter(_sending, _onHeaders ??= OnHeaders);
     }
 
-    private void Prepare()
-    {
-        (_isRecorded, _received, _waited, _response) = (0, 0, -1, null);
-        var request = _request!;
-        _endpoint = user.Load.Recorder.Endpoints.NumberOf(request.Method.Method, request.RequestUri!, user.Context.Target);
-        http.AddCookies(request, _ownCookies);
-        if (!request.Headers.NonValidated.Contains("Accept-Encoding"))
-        {
-            // Without this header, servers may compress.
-            request.Headers.TryAddWithoutValidation("Accept-Encoding", AcceptsCompression ? DecompressedContent.Accepted : "identity");
-        }
-
-        _requestBody = request.Content as CountingContent;
-        if (_requestBody is not null)
-        {
-            // A redirect can ask for the same body again.
-            _requestBody.Bytes = 0;
-        }
-        else if (request.Content is { Headers.ContentLength: null } content)
-        {
-            request.Content = _requestBody = new CountingContent(content);
-        }
-
-        ConnectionOpener.Track(request, this);
-        _began = user.Load.Run.Clock.Now;
-    }
-
     [SuppressMessage("Usage", "VSTHRD002", Justification = "Called when the task has completed.")]
     private void OnHeaders()
     {
@@ -155,24 +108,37 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
 #pragma warning disable RS0030 // It has completed.
             _response = _sending!.GetAwaiter().GetResult();
 #pragma warning restore RS0030
-            _waited = _response.Version.Major == 2 ? _waited : -1;
-            _began += Math.Max(0, _waited);
-            _firstByte = NanosecondsSince(_began);
-            var hasBody = HasBody(_response);
-            _compressedBody = hasBody && AcceptsCompression ? DecompressedContent.TryDecompress(_response) : null;
-            _length = hasBody ? _response.Content.Headers.ContentLength ?? UnknownLength : 0;
-            (_status, _sent) = ((int)_response.StatusCode, BytesSent());
-            _isReadAtOnce = _length is >= 0 and <= MaxShortBody || _status >= FirstFailure;
+            _meter.Answered(_response);
             http.KeepCookies(_request!.RequestUri!, _response);
-            _loading = hasBody && _isReadAtOnce ? _response.Content.LoadIntoBufferAsync(_ct) : Task.CompletedTask;
+            _loading = BeginBody(_request, _response);
         }
         catch (Exception e)
         {
-            Fail(e);
+            ResendOrFail(e);
             return;
         }
 
-        ContinueAfter(_loading, _onBody ??= OnBody);
+        ContinueAfter(_loading ?? Task.CompletedTask, _onBody ??= OnBody);
+    }
+
+    /// <summary>Begins to read a body into memory. Returns null if the test is to read it.</summary>
+    private Task? BeginBody(HttpRequestMessage request, HttpResponseMessage response)
+    {
+        if (request.Method == HttpMethod.Head || response.StatusCode is HttpStatusCode.NoContent or HttpStatusCode.NotModified)
+        {
+            return Task.CompletedTask;
+        }
+
+        var encodings = _scenario.Settings.Compression ? DecodingStream.EncodingsOf(request, response) : [];
+        if (encodings.Length == 0 && response.Content.Headers.ContentLength is <= MaxShortBody and long length)
+        {
+            _meter.ShortLength = length;
+            return response.Content.LoadIntoBufferAsync(_ct);
+        }
+
+        var body = new ResponseBody(response.Content, encodings, keepsStart: _meter.HasErrorStatus || user.Load.Recorder.HasTranscript);
+        response.Content = _meter.Body = body;
+        return _meter.HasErrorStatus || _meter.IsTrailersOnly ? body.LoadStartAsync(response, MaxErrorBody, _ct) : null;
     }
 
     [SuppressMessage("Usage", "VSTHRD002", Justification = "Called when the task has completed.")]
@@ -182,15 +148,9 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
         try
         {
 #pragma warning disable RS0030 // It has completed.
-            _loading!.GetAwaiter().GetResult();
+            _loading?.GetAwaiter().GetResult();
 #pragma warning restore RS0030
-            if (_isReadAtOnce)
-            {
-                _received = _length == UnknownLength ? _response!.Content.Headers.ContentLength ?? 0 : _length;
-                Record(NanosecondsSince(_began));
-            }
-
-            isRedirected = TryFollowRedirect();
+            isRedirected = RecordOrFollow(_request!, _response!);
         }
         catch (Exception e)
         {
@@ -212,24 +172,28 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
         }
     }
 
-    private bool TryFollowRedirect()
+    /// <summary>Records a response, unless the test is to read its body. Returns whether the request has become that of a redirect.</summary>
+    private bool RecordOrFollow(HttpRequestMessage request, HttpResponseMessage response)
     {
-        var (request, response, from) = (_request!, _response!, _request!.RequestUri!);
-        if (_redirects == MaxRedirects || !HttpRedirect.TryFollow(request, response))
+        var to = _scenario.Settings.Redirects ? HttpRedirect.Destination(request.RequestUri!, response) : null;
+        var isEndless = to is not null && _redirects == MaxRedirects;
+
+        // A long body of a redirect is never read.
+        if (_loading is not null || to is not null)
         {
+            _meter.Ended(isEndless);
+        }
+
+        if (to is null || isEndless)
+        {
+            Charsets.MakeReadable(response.Content, _meter.ContentType);
             return false;
         }
 
-        // The body of a redirect is never read.
-        Record(NanosecondsSince(_began));
         response.Dispose();
-        http.CheckAddress(request.RequestUri!);
-        _ownCookies = request.RequestUri!.Authority == from.Authority ? _ownCookies : null;
-        if (_ownCookies is not null)
-        {
-            request.Headers.TryAddWithoutValidation("Cookie", _ownCookies);
-        }
-
+        _scenario.CheckAddress(to);
+        _ownCookies = HttpRedirect.IsSameOrigin(request.RequestUri!, to) ? _ownCookies : null;
+        HttpRedirect.Follow(request, response.StatusCode, to);
         _redirects++;
         return true;
     }
@@ -237,77 +201,78 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     private void Complete()
     {
         var (result, response) = (_result, _response!);
-        if (_isRecorded != 0)
+        if (_meter.IsRecorded)
         {
             Reset();
         }
         else
         {
-            http.AddUnread(this);
-            response.Content = new CountingContent(response.Content, this);
+            http.AddUnread(_meter);
+            _meter.Body!.HandOver(_meter);
         }
 
         result.SetResult(response);
     }
 
-    private void Fail(Exception failure)
+    // RFC 9112, section 9.3.1, and RFC 9113, section 8.7.
+    private void ResendOrFail(Exception failure)
     {
-        RecordBroken(failure);
+        var close = failure.GetBaseException() as KeepAliveException;
+        var hasMetClose = _response is null && !_hasResent && !_ct.IsCancellationRequested && (close is not null || (_meter.IsOnUsedHttp2 && KeepAlive.IsEndOfHttp2(failure)));
+        var wasSent = close?.WasSent ?? true;
+        if (!hasMetClose || !KeepAlive.CanRepeat(_request!.Content) || (wasSent && !KeepAlive.IsIdempotent(_request.Method)))
+        {
+            Fail(failure, hasMetClose);
+            return;
+        }
+
+        if (wasSent)
+        {
+            _hasResent = _meter.IsResent = true;
+        }
+
+        // Not a call, because a request can pass over many idle connections in a row.
+        ThreadPool.UnsafeQueueUserWorkItem(static exchange => exchange.Transmit(), this, preferLocal: true);
+    }
+
+    private void Fail(Exception failure, bool hasMetClose = false)
+    {
+        _meter.Broke(failure, hasMetClose);
         _response?.Dispose();
         var result = _result;
         Reset();
         result.SetException(failure);
     }
 
-    private void Record(long total)
+    private string? OwnCookies(HttpRequestMessage request) =>
+        !request.Headers.NonValidated.TryGetValues("Cookie", out var values) ? null
+        : !_isDirect && request.Options.TryGetValue(Cookies, out var before) && before.Sent == values.ToString() ? before.Own
+        : CookieJar.ToBytes(values.ToString());
+
+    private void AddCookies(HttpRequestMessage request)
     {
-        if (Interlocked.Exchange(ref _isRecorded, 1) == 0 && !user.Load.Run.IsClosed)
+        var kept = http.CookiesFor(request.RequestUri!);
+        var cookies = _ownCookies is null || kept is null ? _ownCookies ?? kept : $"{_ownCookies}; {kept}";
+        if (_ownCookies is not null || _redirects > 0 || !_isDirect)
         {
-            var received = Interlocked.Read(ref _received);
-            user.Load.Recorder.Request(_part, new(_step, _endpoint)
+            request.Headers.Remove("Cookie");
+        }
+
+        if (cookies is not null)
+        {
+            request.Headers.TryAddWithoutValidation("Cookie", cookies);
+            if (!_isDirect)
             {
-                Status = _status,
-                BytesSent = _sent,
-                BytesReceived = _compressedBody?.Bytes ?? received,
-                BytesDecompressed = received,
-                FirstByte = _firstByte,
-                Total = total,
-                Waited = user.Load.Run.Clock.Nanoseconds(_waited),
-                Failure = _status >= FirstFailure ? new($"{_status}", Describe(_request!), ReadBody) : null,
-            });
+                request.Options.Set(Cookies, (_ownCookies, cookies));
+            }
         }
-    }
-
-    private void RecordBroken(Exception failure)
-    {
-        if (Interlocked.Exchange(ref _isRecorded, 1) == 0 && !user.Load.Run.IsClosed)
-        {
-            // Before the end of the run, only a timeout of the client or the test cancels a request.
-            var canceled = user.Cut.IsCancellationRequested ? HttpMeasurement.Interrupted : nameof(TimeoutException);
-            var (kind, message) = failure is OperationCanceledException
-                ? (canceled, $"no response within {TimeSpan.FromMilliseconds(Math.Round(NanosecondsSince(_began) / 1e6)).TotalSeconds:0.#} s")
-                : (ErrorKind.From(failure), ErrorKind.GetMessage(failure));
-            user.Load.Recorder.Request(_part, new(_step, _endpoint) { BytesSent = BytesSent(), Total = NanosecondsSince(_began), Failure = new(kind, Describe(_request!), () => message) });
-        }
-    }
-
-    // Without the query and credentials, which may be secret.
-    private static string Describe(HttpRequestMessage request) =>
-        $"{request.Method} {request.RequestUri!.Scheme}://{request.RequestUri.Authority}{request.RequestUri.AbsolutePath}";
-
-    [SuppressMessage("Usage", "VSTHRD002", Justification = "The body is in memory.")]
-    private string ReadBody()
-    {
-#pragma warning disable RS0030 // It completes at once.
-        var body = _response!.Content.ReadAsByteArrayAsync(CancellationToken.None).GetAwaiter().GetResult();
-#pragma warning restore RS0030
-        return Encoding.UTF8.GetString(body, 0, Math.Min(body.Length, ErrorSamples.MaxCharacters));
     }
 
     private void Reset()
     {
-        (_request, _response, _requestBody, _compressedBody, _ct) = (null, null, null, null, default);
+        (_request, _response, _ct) = (null, null, default);
         (_result, _sending, _loading) = (default, null, null);
+        _meter.Close();
         http.Return(this);
     }
 
@@ -322,13 +287,4 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
             task.GetAwaiter().UnsafeOnCompleted(next);
         }
     }
-
-    private bool AcceptsCompression => user.Load.Http.Settings.Compression;
-
-    private long NanosecondsSince(long timestamp) => user.Load.Run.Clock.Nanoseconds(user.Load.Run.Clock.Now - timestamp);
-
-    private long BytesSent() => _requestBody?.Bytes ?? _request?.Content?.Headers.ContentLength ?? 0;
-
-    private bool HasBody(HttpResponseMessage response) =>
-        _request!.Method != HttpMethod.Head && response.StatusCode is not (HttpStatusCode.NoContent or HttpStatusCode.NotModified);
 }

@@ -2,45 +2,48 @@ using System.Net;
 
 namespace Orca.Execution.Http;
 
-/// <summary>Follows redirects by the rules of <see cref="SocketsHttpHandler"/>.</summary>
+/// <summary>Follows redirects as curl and browsers do (RFC 9110, section 15.4).</summary>
 internal static class HttpRedirect
 {
-    /// <summary>Changes a request to the one that its response asks for. Returns false if the response is no redirect, or an unsafe one.</summary>
-    public static bool TryFollow(HttpRequestMessage request, HttpResponseMessage response)
+    private static readonly string[] OriginHeaders = ["Authorization", "Proxy-Authorization", "Cookie", "Host"];
+
+    /// <summary>Returns whether a header must not reach another origin than the one that it was set for.</summary>
+    public static bool IsForOneOrigin(string header) => OriginHeaders.Contains(header, StringComparer.OrdinalIgnoreCase);
+
+    public static bool IsSameOrigin(Uri one, Uri other) =>
+        one.Port == other.Port && one.IdnHost == other.IdnHost && (one.Scheme is "https" or "wss") == (other.Scheme is "https" or "wss");
+
+    /// <summary>Returns the address that a response redirects to, or null if it names none that HTTP can reach.</summary>
+    public static Uri? Destination(Uri from, HttpResponseMessage response)
     {
-        if (!IsRedirect(response.StatusCode) || response.Headers.Location is not { } location)
+        if (!IsRedirect(response.StatusCode) || response.Headers.Location is not { } location
+            || !Uri.TryCreate(from, location, out var to) || (to.Scheme is not ("http" or "https") && to.Scheme != from.Scheme))
         {
-            return false;
+            return null;
         }
 
-        var from = request.RequestUri!;
-        var to = location.IsAbsoluteUri ? location : new Uri(from, location);
-        if (from.Fragment.Length > 0 && to.Fragment.Length == 0)
+        return from.Fragment.Length > 0 && to.Fragment.Length == 0 ? new UriBuilder(to) { Fragment = from.Fragment }.Uri : to;
+    }
+
+    /// <summary>Changes a request to the one that a redirect asks for.</summary>
+    public static void Follow(HttpRequestMessage request, HttpStatusCode status, Uri to)
+    {
+        if (!IsSameOrigin(request.RequestUri!, to))
         {
-            to = new UriBuilder(to) { Fragment = from.Fragment }.Uri;
+            Array.ForEach(OriginHeaders, header => request.Headers.Remove(header));
         }
 
-        if ((to.Scheme != Uri.UriSchemeHttp && to.Scheme != Uri.UriSchemeHttps)
-            || (from.Scheme == Uri.UriSchemeHttps && to.Scheme == Uri.UriSchemeHttp))
-        {
-            return false;
-        }
-
-        // Credentials and cookies must not reach another address.
-        request.Headers.Authorization = null;
-        request.Headers.Remove("Cookie");
         request.RequestUri = to;
-        if (BecomesGet(response.StatusCode, request.Method))
+        if (BecomesGet(status, request.Method))
         {
             request.Method = HttpMethod.Get;
             request.Content = null;
+            request.Headers.Remove("Expect");
             if (request.Headers.TransferEncodingChunked == true)
             {
                 request.Headers.TransferEncodingChunked = false;
             }
         }
-
-        return true;
     }
 
     private static bool IsRedirect(HttpStatusCode status) => status is

@@ -6,100 +6,117 @@ namespace Orca.Execution.Http;
 /// <remarks>
 /// The handler sends a GET up to four times when connections end before an answer, which hides failures and multiplies the load.
 /// It repeats after a read of zero bytes, but not after an exception, so this stream throws if a request was written and no answer
-/// began. A kept connection that the server closed while it was idle still reads zero bytes: the handler then uses another one.
+/// began. A <see cref="KeepAliveException"/> tells the exchange that it may send the request again.
+/// A kept connection that the server closed while it was idle still reads zero bytes: the handler then uses another one.
 /// </remarks>
-internal sealed class SingleSendStream(Stream inner) : Stream
+internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimeProvider time) : ForwardStream(inner)
 {
-    private volatile bool _awaitsAnswer;
-    private volatile bool _isUpgraded;
+    private volatile State _state;
+    private bool _isUsed;
+    private long _lastRead;
+    private long _sent;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
+    private enum State
     {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
+        Open,
+        AwaitsAnswer,
+        Upgraded,
+        Closed,
     }
-
-    public override void Flush() => inner.Flush();
-
-    public override Task FlushAsync(CancellationToken ct) => inner.FlushAsync(ct);
-
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
-    public override int Read(Span<byte> buffer)
-    {
-        var read = inner.Read(buffer);
-        Check(buffer[..read], buffer.Length);
-        return read;
-    }
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken ct) =>
-        ReadAsync(buffer.AsMemory(offset, count), ct).AsTask();
 
     // Each answer waits here once, so the state of the method is pooled.
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
     {
-        var read = await inner.ReadAsync(buffer, ct);
-        Check(buffer.Span[..read], buffer.Length);
+        int read;
+        try
+        {
+            read = await Inner.ReadAsync(buffer, ct);
+        }
+        catch (IOException) when (IsCrossing())
+        {
+            throw Crossed();
+        }
+
+        if (read > 0)
+        {
+            Received(buffer.Span[..read]);
+        }
+        else if (!buffer.IsEmpty)
+        {
+            Ended();
+        }
+
         return read;
     }
 
-    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
-
-    public override void Write(ReadOnlySpan<byte> buffer)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken ct = default)
     {
-        _awaitsAnswer = true;
-        inner.Write(buffer);
+        Sending(buffer.Span);
+        try
+        {
+            await Inner.WriteAsync(buffer, ct);
+        }
+        catch (IOException) when (IsCrossing())
+        {
+            throw Crossed();
+        }
     }
 
-    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken ct) =>
-        WriteAsync(buffer.AsMemory(offset, count), ct).AsTask();
+    private static HttpIOException NoAnswer() => new(HttpRequestError.ResponseEnded, "The server closed the connection without an answer.");
 
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken ct = default)
+    private void Sending(ReadOnlySpan<byte> bytes)
     {
-        _awaitsAnswer = true;
-        return inner.WriteAsync(buffer, ct);
+        if (_state == State.Open)
+        {
+            _sent = time.GetTimestamp();
+            if (_isUsed && (bytes.StartsWith("POST "u8) || bytes.StartsWith("PATCH "u8)) && keepAlive.IsAboutToClose(time.GetElapsedTime(_lastRead, _sent)))
+            {
+                throw new KeepAliveException(wasSent: false);
+            }
+        }
+
+        if (Interlocked.CompareExchange(ref _state, State.AwaitsAnswer, State.Open) == State.Closed)
+        {
+            throw _isUsed ? new KeepAliveException(wasSent: false) : NoAnswer();
+        }
     }
 
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override ValueTask DisposeAsync() => inner.DisposeAsync();
-
-    protected override void Dispose(bool disposing)
+    private void Received(ReadOnlySpan<byte> bytes)
     {
-        if (disposing)
+        if (_state == State.AwaitsAnswer)
         {
-            inner.Dispose();
+            if (_isUsed)
+            {
+                keepAlive.Survived(time.GetElapsedTime(_lastRead, _sent));
+            }
+
+            // After "100 Continue", the server has the request, so a close no longer crosses it.
+            _isUsed = !bytes.StartsWith("HTTP/1.1 100"u8);
+            _state = bytes.StartsWith("HTTP/1.1 101"u8) ? State.Upgraded : State.Open;
         }
 
-        base.Dispose(disposing);
+        _lastRead = time.GetTimestamp();
     }
 
-    private void Check(ReadOnlySpan<byte> read, int asked)
+    private void Ended()
     {
-        if (!_awaitsAnswer || asked == 0)
+        switch (Interlocked.CompareExchange(ref _state, State.Closed, State.Open))
         {
-            return;
+            case State.AwaitsAnswer:
+                throw IsCrossing() ? Crossed() : NoAnswer();
+            case State.Open when _isUsed:
+                keepAlive.Closed(time.GetElapsedTime(_lastRead));
+                break;
         }
+    }
 
-        if (!read.IsEmpty)
-        {
-            _awaitsAnswer = false;
-            _isUpgraded |= read.StartsWith("HTTP/1.1 101"u8);
-        }
-        else if (!_isUpgraded)
-        {
-            throw new HttpIOException(HttpRequestError.ResponseEnded, "The server closed the connection without an answer.");
-        }
+    private bool IsCrossing() => _state == State.AwaitsAnswer && _isUsed && time.GetElapsedTime(_sent) < KeepAlive.MaxCrossing;
+
+    private KeepAliveException Crossed()
+    {
+        keepAlive.Closed(time.GetElapsedTime(_lastRead, _sent));
+        return new(wasSent: true);
     }
 }

@@ -1,27 +1,34 @@
+using System.Globalization;
 using System.Net;
 using Orca.Execution.Users;
+using Orca.Plans;
 
 namespace Orca.Execution.Http;
 
 /// <summary>The HTTP side of one user: its clients, cookies, connections, and the responses it is still reading.</summary>
 internal sealed class UserHttp : IDisposable
 {
-    private static readonly Uri NoTarget = new("http://target-not-set.invalid/");
+    private static readonly HttpRequestOptionsKey<(UserStep? Step, string? Endpoint)> Route = new("Orca.Route");
 
     private readonly SimulatedUser _user;
     private readonly Lock _lock = new();
-    private readonly List<HttpExchange> _unread = [];
+    private readonly List<RequestMeter> _unread = [];
     private HttpMessageInvoker? _connections;
-    private CookieContainer? _cookies;
+    private HttpMessageInvoker? _handlers;
+    private HttpMessageHandler? _handler;
+    private CookieJar? _cookies;
+    private string? _nextEndpoint;
     private HttpExchange? _spare;
 
     public UserHttp(SimulatedUser user)
     {
-        _user = user;
+        (_user, Outcomes) = (user, new(user));
+        user.Load.Http.BeginUse();
         var settings = user.Load.Http.Settings;
-        Client = new HttpClient(new Handler(this, step: null), disposeHandler: true)
+        Client = new HttpClient(new ClientHandler(this, step: null), disposeHandler: true)
         {
-            BaseAddress = user.Context.Target ?? NoTarget,
+            BaseAddress = user.Load.Http.Target,
+            MaxResponseContentBufferSize = ScenarioHttp.MaxBufferedBody,
             Timeout = settings.Timeout,
             DefaultRequestVersion = settings.Version,
             DefaultVersionPolicy = settings.Version.Major > 1 ? HttpVersionPolicy.RequestVersionExact : HttpVersionPolicy.RequestVersionOrLower,
@@ -30,6 +37,13 @@ internal sealed class UserHttp : IDisposable
 
     /// <summary>Gets the user's client. Its requests count in the step opened last.</summary>
     public HttpClient Client { get; }
+
+    /// <summary>Gets the handler for the test's own clients.</summary>
+    public HttpMessageHandler Handler => _handler ??= new TimeoutHandler(this);
+
+    public CookieJar Cookies => _cookies ?? Interlocked.CompareExchange(ref _cookies, new(_user.Context.Clock, _user.Load.Http.Target), null) ?? _cookies;
+
+    public RequestOutcomes Outcomes { get; }
 
     /// <summary>Gets a client that counts its requests in one step, with the settings that <see cref="Client"/> has now.</summary>
     /// <param name="step">The step.</param>
@@ -43,7 +57,7 @@ internal sealed class UserHttp : IDisposable
             return current;
         }
 
-        return new HttpClient(new Handler(this, step), disposeHandler: true)
+        return new HttpClient(new ClientHandler(this, step), disposeHandler: true)
         {
             Timeout = Client.Timeout,
             BaseAddress = Client.BaseAddress,
@@ -53,30 +67,13 @@ internal sealed class UserHttp : IDisposable
         };
     }
 
-    /// <summary>Throws if the drone doesn't allow an address, or if it is relative and the plan has no target.</summary>
-    public void CheckAddress(Uri address)
+    public void NameNextRequest(string endpoint)
     {
-        if (!_user.Load.Targets.Allows(address))
-        {
-            throw new InvalidOperationException($"AllowedTargets of this drone ({_user.Load.Targets}) does not allow {address.Host}:{address.Port}.");
-        }
-
-        if (address.Host == NoTarget.Host)
-        {
-            throw new InvalidOperationException(
-                $"'{address.PathAndQuery}' is a relative address and the plan names no target. Set \"target\" in the plan, or request an absolute address.");
-        }
+        ArgumentException.ThrowIfNullOrWhiteSpace(endpoint);
+        _nextEndpoint = endpoint;
     }
 
-    /// <summary>Adds the cookies that the user keeps for the address to those that the test has set itself.</summary>
-    public void AddCookies(HttpRequestMessage request, string? own)
-    {
-        if (Volatile.Read(ref _cookies)?.GetCookieHeader(request.RequestUri!) is { Length: > 0 } kept)
-        {
-            request.Headers.Remove("Cookie");
-            request.Headers.TryAddWithoutValidation("Cookie", own is null ? kept : $"{own}; {kept}");
-        }
-    }
+    public string? CookiesFor(Uri address) => Volatile.Read(ref _cookies)?.HeaderFor(address);
 
     public void KeepCookies(Uri address, HttpResponseMessage response)
     {
@@ -85,22 +82,15 @@ internal sealed class UserHttp : IDisposable
             return;
         }
 
-        var cookies = _cookies ?? Interlocked.CompareExchange(ref _cookies, new CookieContainer(), null) ?? _cookies;
         foreach (var value in values)
         {
-            try
+            if (Cookies.Keep(value, address) is { } reason)
             {
-                cookies.SetCookies(address, value);
-            }
-            catch (CookieException)
-            {
-                // Browsers also ignore invalid cookies and cookies for other hosts.
+                var name = value.Split(';')[0].Split('=') is [{ Length: > 0 } first, _, ..] ? $"The cookie '{Redaction.ForDisplay(first)}'" : "A cookie";
+                _user.Load.Recorder.Note("cookie", $"{name} from {address.Authority} was ignored, because {reason}. If the test needs it, set it with user.Cookies.Set.");
             }
         }
     }
-
-    /// <summary>Gets an exchange for one request.</summary>
-    public HttpExchange TakeExchange() => Interlocked.Exchange(ref _spare, null) ?? new HttpExchange(_user, this);
 
     /// <summary>Keeps an exchange for reuse. Most users send one request at a time, so one is enough.</summary>
     public void Return(HttpExchange exchange) => Volatile.Write(ref _spare, exchange);
@@ -115,55 +105,123 @@ internal sealed class UserHttp : IDisposable
 
         lock (_lock)
         {
-            return _connections ??= _user.Load.Http.Take();
+            return _connections ??= _user.Load.Http.Connections.Take();
         }
     }
 
-    /// <summary>Adds an exchange whose response is still to be read.</summary>
-    public void AddUnread(HttpExchange exchange)
+    /// <summary>Adds a request whose response is still to be read.</summary>
+    public void AddUnread(RequestMeter request)
     {
         lock (_lock)
         {
-            _unread.Add(exchange);
+            _unread.Add(request);
         }
     }
 
-    public void RemoveUnread(HttpExchange exchange)
+    public void RemoveUnread(RequestMeter request)
     {
         lock (_lock)
         {
-            _unread.Remove(exchange);
+            _unread.Remove(request);
         }
     }
 
-    /// <summary>Counts the responses that the iteration didn't read to the end.</summary>
-    public void IterationEnded()
+    /// <summary>Ends the user's start. Returns the status that fails it, or null.</summary>
+    public StatusFailure? StartEnded()
+    {
+        _cookies?.Save();
+        return Outcomes.End();
+    }
+
+    /// <summary>Counts the responses that the iteration didn't read to the end. Returns the status that fails it, or null.</summary>
+    public StatusFailure? IterationEnded()
     {
         if (_unread.Count > 0)
         {
-            HttpExchange[] unread;
+            RequestMeter[] unread;
             lock (_lock)
             {
                 unread = [.. _unread];
                 _unread.Clear();
             }
 
-            foreach (var exchange in unread)
-            {
-                exchange.CountUnfinished();
-            }
+            Array.ForEach(unread, static request => request.BodyClosed());
         }
 
-        if (_user.Load.Http.ArePerIteration)
+        var settings = _user.Load.Http.Settings;
+        if (settings.Connections == ConnectionMode.PerIteration)
         {
             ReturnConnections();
         }
+
+        if (settings.Cookies == CookieMode.PerIteration)
+        {
+            _cookies?.Restore();
+        }
+
+        _nextEndpoint = null;
+        return Outcomes.End();
     }
 
     public void Dispose()
     {
         Client.Dispose();
         ReturnConnections();
+        try
+        {
+            _handlers?.Dispose();
+        }
+        catch (Exception e)
+        {
+            ExecutionLog.HookFailed(_user.Context.Logger, e, $"{nameof(DelegatingHandler)}.{nameof(Dispose)}", _user.Load.Scenario.Name);
+        }
+    }
+
+    private Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, UserStep? step, bool isDirect, CancellationToken ct)
+    {
+        step ??= _user.LastStep;
+        var endpoint = _nextEndpoint is null ? null : Interlocked.Exchange(ref _nextEndpoint, null);
+        if (_user.Load.Http.Handlers.IsEmpty)
+        {
+            return MeasureAsync(request, step, endpoint, isDirect, ct);
+        }
+
+        request.Options.Set(Route, (step, endpoint));
+        return (Volatile.Read(ref _handlers) ?? CreateHandlers()).SendAsync(request, ct);
+    }
+
+    private Task<HttpResponseMessage> MeasureAsync(HttpRequestMessage request, UserStep? step, string? endpoint, bool isDirect, CancellationToken ct)
+    {
+        if (request.RequestUri is not { IsAbsoluteUri: true })
+        {
+            request.RequestUri = new(_user.Load.Http.Target, request.RequestUri?.OriginalString);
+        }
+
+        _user.Load.Http.CheckAddress(request.RequestUri);
+
+        // A message that the test builds has .NET's default version, not the client's. Only HTTP/1.1 has Upgrade.
+        if (_user.Load.Http.Settings.Version.Major > 1 && request.Version == HttpVersion.Version11
+            && request.VersionPolicy == HttpVersionPolicy.RequestVersionOrLower && !request.Headers.NonValidated.Contains("Upgrade"))
+        {
+            (request.Version, request.VersionPolicy) = (Client.DefaultRequestVersion, Client.DefaultVersionPolicy);
+        }
+
+        return (Interlocked.Exchange(ref _spare, null) ?? new HttpExchange(_user, this)).SendAsync(request, step, endpoint, isDirect, ct);
+    }
+
+    private HttpMessageInvoker CreateHandlers()
+    {
+        lock (_lock)
+        {
+            return _handlers ??= new(_user.Load.Http.Handlers.Reverse().Aggregate((HttpMessageHandler)new InnermostHandler(this), (inner, create) =>
+            {
+                var outer = create(_user) is { InnerHandler: null } created
+                    ? created
+                    : throw new InvalidOperationException("Each user needs a new HTTP handler without an InnerHandler. Create it inside the function that you pass.");
+                outer.InnerHandler = inner;
+                return outer;
+            }));
+        }
     }
 
     private void ReturnConnections()
@@ -176,22 +234,58 @@ internal sealed class UserHttp : IDisposable
 
         if (connections is not null)
         {
-            _user.Load.Http.Return(connections);
+            _user.Load.Http.Connections.Return(connections);
+        }
+    }
+
+    /// <summary>Measures what the test's handlers send, including requests that they create.</summary>
+    private sealed class InnermostHandler(UserHttp http) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)
+        {
+            var (step, endpoint) = request.Options.TryGetValue(Route, out var route) ? route : (http._user.LastStep, null);
+            return http.MeasureAsync(request, step, endpoint, isDirect: false, ct);
+        }
+    }
+
+    /// <summary>Sends the requests of the test's own clients, which don't know the user's timeout.</summary>
+    private sealed class TimeoutHandler(UserHttp http) : HttpMessageHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)
+        {
+            using var limit = new CancellationTokenSource(http.Client.Timeout, http._user.Context.Clock);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(ct);
+            using var expiry = limit.Token.Register(() =>
+            {
+                // A gRPC client that streams gets its response only after its last message.
+                if (request.Content is not CountingContent { IsSending: true, Headers.ContentType.MediaType: "application/grpc" })
+                {
+                    either.Cancel();
+                }
+            });
+            try
+            {
+                return await http.SendAsync(request, step: null, isDirect: false, either.Token);
+            }
+            catch (OperationCanceledException) when (either.IsCancellationRequested && !ct.IsCancellationRequested)
+            {
+                throw new TaskCanceledException(string.Create(CultureInfo.InvariantCulture, $"The request got no response within {http.Client.Timeout.TotalSeconds} s."), new TimeoutException());
+            }
         }
     }
 
     /// <summary>Sends the requests of one client. The connections belong to the user, so disposing the client leaves them open.</summary>
-    private sealed class Handler(UserHttp http, UserStep? step) : HttpMessageHandler
+    private sealed class ClientHandler(UserHttp http, UserStep? step) : HttpMessageHandler
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)
         {
-            http.CheckAddress(request.RequestUri!);
+            http._user.Load.Http.NoteLostPath(request);
             if (step is not null)
             {
                 AddDefaultHeaders(request);
             }
 
-            return http.TakeExchange().SendAsync(request, step?.Number ?? http._user.StepForHttp, ct);
+            return http.SendAsync(request, step, isDirect: true, ct);
         }
 
         private void AddDefaultHeaders(HttpRequestMessage request)

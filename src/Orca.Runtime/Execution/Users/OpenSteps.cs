@@ -16,8 +16,8 @@ internal sealed class OpenSteps(SimulatedUser user)
 
     public bool IsEmpty => Volatile.Read(ref _last) is null;
 
-    /// <summary>Gets the number of the step that a request counts in: the one opened last, or <c>(http)</c>.</summary>
-    public int NumberForHttp => Volatile.Read(ref _last)?.Number ?? user.Load.HttpStep;
+    /// <summary>Gets the step opened last, which a request counts in.</summary>
+    public UserStep? Last => Volatile.Read(ref _last);
 
     /// <summary>Adds the time since a timestamp to <see cref="ThinkTime"/>.</summary>
     public void AddThinkTime(long since) => Interlocked.Add(ref _thinkTime, user.Load.Run.Clock.Now - since);

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Orca.Execution.Http;
 using Orca.Measurement;
+using Orca.Plans;
 
 namespace Orca.Execution.Users;
 
@@ -25,7 +26,22 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
 
     public UserHttp OwnHttp => _http ?? Interlocked.CompareExchange(ref _http, new UserHttp(this), null) ?? _http;
 
-    public int StepForHttp => _steps?.NumberForHttp ?? Load.HttpStep;
+    public override HttpMessageHandler HttpHandler => OwnHttp.Handler;
+
+    public override UserCookies Cookies => OwnHttp.Cookies;
+
+    public UserStep? LastStep => _steps?.Last;
+
+    public RequestOutcomes? Outcomes => _http?.Outcomes;
+
+    /// <summary>Returns a test that makes its users known to the clients of <c>IHttpClientFactory</c>, if those are measured.</summary>
+    public static ILoadTest TrackCallers(ILoadTest test) => HttpCaller is { } caller ? new CallerTracking(test, caller) : test;
+
+    public override void Expect(params int[] statuses) => OwnHttp.Outcomes.Expect(StatusSet.Of(statuses));
+
+    public override void Expect(params string[] statuses) => OwnHttp.Outcomes.Expect(StatusSet.Of(statuses));
+
+    public override void NameNextRequest(string endpoint) => OwnHttp.NameNextRequest(endpoint);
 
     public override ValueTask StepAsync(string name, Func<CancellationToken, ValueTask> action) =>
         StepAsync(name, action, static (action, _, ct) => action(ct));
@@ -96,6 +112,11 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
 
     public override bool Check(string name, bool passed)
     {
+        if (passed)
+        {
+            Outcomes?.CheckPassed();
+        }
+
         if (!Load.Run.IsClosed)
         {
             Load.Recorder.Check(Part, name, passed);
@@ -176,6 +197,9 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
         }
     }
 
+    /// <summary>Called after a start before the load, so that its statuses and expectations don't reach the first iteration.</summary>
+    public void StartedBeforeLoad() => _http?.StartEnded();
+
     /// <summary>Closes the user's connections after it has stopped.</summary>
     public void Release() => _http?.Dispose();
 
@@ -192,6 +216,7 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
     protected override void EndStartStep(Exception? failure)
     {
         _steps?.Start?.End(failure);
+        FailByStatus(_http?.StartEnded(), failure);
         _random?.Reset();
 
         // Many users wait after their start without any step. Those that need the list create it again.
@@ -201,13 +226,21 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
         }
     }
 
-    protected override void IterationEnded()
+    protected override void IterationEnded(Exception? failure)
     {
         _random?.Reset();
-        _http?.IterationEnded();
+        FailByStatus(_http?.IterationEnded(), failure);
     }
 
     protected override bool TryRelyOnThink(ValueTask task) => Volatile.Read(ref _think)?.TryRelyOn(task) ?? false;
+
+    private void FailByStatus(StatusFailure? status, Exception? failure)
+    {
+        if (status is not null && failure is null)
+        {
+            Fail(status.Kind, status.Message);
+        }
+    }
 
     private ValueTask WaitUntil(long due, long now)
     {

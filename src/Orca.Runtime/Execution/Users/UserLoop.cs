@@ -174,7 +174,7 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     protected abstract void EndStartStep(Exception? failure);
 
     /// <summary>Called when an iteration has ended, before the next one begins.</summary>
-    protected abstract void IterationEnded();
+    protected abstract void IterationEnded(Exception? failure);
 
     /// <summary>Closes the user's connections and forgets its cookies and headers, before it starts again.</summary>
     protected abstract void Reset();
@@ -309,7 +309,7 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
         }
 
         State = null;
-        IterationEnded();
+        IterationEnded(null);
         Reset();
         Interlocked.CompareExchange(ref _phase, (int)UserPhase.Queued, (int)UserPhase.Between);
         Load.Run.Queue.Add(this);
@@ -375,7 +375,7 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     /// <summary>Records the iteration; returns false if the user was abandoned meanwhile.</summary>
     private bool EndIteration(Exception? failure, long now)
     {
-        IterationEnded();
+        IterationEnded(failure);
         if (Interlocked.CompareExchange(ref _phase, (int)UserPhase.Between, (int)UserPhase.Iterating) != (int)UserPhase.Iterating)
         {
             return false;

@@ -1,4 +1,6 @@
+using Orca.Execution.Http;
 using Orca.Measurement;
+using Orca.Plans;
 
 namespace Orca.Execution.Users;
 
@@ -26,6 +28,13 @@ internal abstract class UserStep : Step
     /// <summary>Gets or sets the next step in the list that this one is in: the open ones, opened before, or the spare ones.</summary>
     public UserStep? Previous { get; set; }
 
+    /// <summary>Gets a number that changes each time this object is used again.</summary>
+    public int Use { get; private set; }
+
+    public StatusSet Expected { get; private set; }
+
+    public StatusFailure? StatusFailure { get; set; }
+
     protected SimulatedUser User => _user;
 
     public void Begin(string name, long now)
@@ -33,10 +42,15 @@ internal abstract class UserStep : Step
         _name = name;
         _part = _user.Part;
         (_failKind, _failMessage) = (null, null);
+        (Use, Expected, StatusFailure) = (Use + 1, default, null);
         _thinkTimeBefore = _user.Steps.ThinkTime;
         Number = _user.Load.Recorder.StepOf(name);
         _began = now;
     }
+
+    public override void Expect(params int[] statuses) => Expected |= StatusSet.Of(statuses);
+
+    public override void Expect(params string[] statuses) => Expected |= StatusSet.Of(statuses);
 
     public override void Fail(string kind, string? message = null)
     {
@@ -60,8 +74,14 @@ internal abstract class UserStep : Step
             return;
         }
 
-        time = Math.Max(0, time - (_user.Steps.ThinkTime - _thinkTimeBefore));
-        var kind = _failKind ?? (failure is null ? null : ErrorKind.From(failure));
-        _user.Load.Recorder.Step(_part, Number, run.Clock.Nanoseconds(time), kind, _failMessage ?? (failure is null ? null : ErrorKind.GetMessage(failure)));
+        time = run.Clock.Nanoseconds(Math.Max(0, time - (_user.Steps.ThinkTime - _thinkTimeBefore)));
+        if (_failKind is not null || failure is not null)
+        {
+            _user.Load.Recorder.Step(_part, Number, time, _failKind ?? ErrorKind.From(failure!), _failMessage ?? (failure is null ? null : ErrorKind.GetMessage(failure)));
+        }
+        else if (StatusFailure is not null || _user.Outcomes?.TryHold(this, time) != true)
+        {
+            _user.Load.Recorder.Step(_part, Number, time, StatusFailure?.Kind, StatusFailure?.Message);
+        }
     }
 }

@@ -1,8 +1,13 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+
 namespace Orca.Plans.FileFormat;
 
 /// <summary>Reads the HTTP settings of a plan or a scenario.</summary>
 internal static class HttpReader
 {
+    private const int MaxItems = 100;
+
     /// <summary>Reads the section <c>http</c>. Its keys override those of the plan.</summary>
     public static HttpSettings Read(PlanSection parent, HttpSettings defaults)
     {
@@ -12,14 +17,105 @@ internal static class HttpReader
         }
 
         section.RejectUnknownKeys(PlanKeys.Http);
+        if (section.Has("certificateKey") && !section.Has("certificate") && defaults.Certificate is null)
+        {
+            section.AddMissing("certificate", "Name the certificate that the key belongs to.");
+        }
+
         return new()
         {
             Version = ReadVersion(section) ?? defaults.Version,
             Compression = section.Flag("compression") ?? defaults.Compression,
             Timeout = section.Time("timeout", TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1)) ?? defaults.Timeout,
-            Trust = section.Text("trust", PlanLimits.MaxTextLength) ?? defaults.Trust,
+            Trust = ReadText(section, "trust", HttpSettings.TrustAny, HttpSettings.TrustMachine) ?? defaults.Trust,
             Connections = section.Word("connections", PlanKeys.Connections) ?? defaults.Connections,
+            Expect = ReadExpect(section) ?? defaults.Expect,
+            Headers = ReadHeaders(section, defaults.Headers),
+            Redirects = section.Flag("redirects") ?? defaults.Redirects,
+            Cookies = section.Word("cookies", PlanKeys.Cookies) ?? defaults.Cookies,
+            Proxy = ReadProxy(section) ?? defaults.Proxy,
+            Certificate = ReadText(section, "certificate") ?? defaults.Certificate,
+            CertificateKey = ReadText(section, "certificateKey") ?? (section.Has("certificate") ? null : defaults.CertificateKey),
         };
+    }
+
+    private static string? ReadText(PlanSection section, string key, params string[] words) =>
+        section.Text(key, PlanLimits.MaxTextLength) is { } text ? Array.Find(words, word => word.Equals(text, StringComparison.OrdinalIgnoreCase)) ?? text : null;
+
+    // On the command line, a list is easier without brackets and quotes: http.expect=404,5xx.
+    private static ImmutableArray<string>? ReadExpect(PlanSection section)
+    {
+        if (section.Node.Find("expect") is not { } value)
+        {
+            return null;
+        }
+
+        var statuses = new List<string>();
+        foreach (var (item, path) in value.IsScalar ? [(value, section.PathOf("expect"))] : section.Items("expect", MaxItems))
+        {
+            var texts = item.Text.Trim('[', ']').Split(',', Math.Max(1, MaxItems - statuses.Count), StringSplitOptions.TrimEntries);
+            if (texts.All(text => StatusSet.Parse(text) is not null))
+            {
+                statuses.AddRange(texts);
+            }
+            else
+            {
+                section.AddWrongType(item, path, "a status", StatusSet.Advice);
+            }
+        }
+
+        return [.. statuses];
+    }
+
+    private static IReadOnlyDictionary<string, string> ReadHeaders(PlanSection parent, IReadOnlyDictionary<string, string> defaults)
+    {
+        if (parent.Section("headers") is not { } section)
+        {
+            return defaults;
+        }
+
+        var headers = defaults.ToImmutableSortedDictionary(StringComparer.OrdinalIgnoreCase);
+        foreach (var (name, value) in section.Node.Members)
+        {
+            var path = section.PathOf(name);
+            if (name.Length == 0 || !name.All(c => char.IsAsciiLetterOrDigit(c) || "!#$%&'*+-.^_`|~".Contains(c, StringComparison.Ordinal)))
+            {
+                section.Problems.Add(path, value.Source, "This isn't a valid header name", "Write a name such as X-Tenant, without spaces or a colon.");
+            }
+            else if (name.ToLowerInvariant() is "content-length" or "transfer-encoding")
+            {
+                section.Problems.Add(path, value.Source, "This header follows from the body of each request", "Remove it.");
+            }
+            else if (!value.IsScalar)
+            {
+                section.AddWrongType(value, path, "text", "To send a secret, make it a parameter, and add it to user.Http.DefaultRequestHeaders.");
+            }
+            else if (value is not { Kind: JsonValueKind.String, Text.Length: > 0 } || section.ParseText(value, path, PlanLimits.MaxTextLength) is not null)
+            {
+                headers = headers.SetItem(name, value.Text);
+            }
+        }
+
+        if (headers.Count > MaxItems)
+        {
+            section.Problems.Add(section.Path, section.Node.Source, $"{headers.Count} headers are more than the maximum of {MaxItems}");
+        }
+
+        return headers;
+    }
+
+    private static string? ReadProxy(PlanSection section)
+    {
+        var text = ReadText(section, "proxy", HttpSettings.ProxyMachine, HttpSettings.ProxyNone);
+        if (text is null or HttpSettings.ProxyMachine or HttpSettings.ProxyNone
+            || (Uri.TryCreate(text, UriKind.Absolute, out var proxy) && proxy is { Scheme: "http" or "https" or "socks4" or "socks4a" or "socks5", Port: > 0 }))
+        {
+            return text;
+        }
+
+        // Without the text, which may have a password.
+        section.Problems.Add(section.PathOf("proxy"), section.Node.Find("proxy")!.Source, "This isn't the address of a proxy", "Write machine, none, or an address such as http://proxy.example:3128 or socks5://proxy.example:1080.");
+        return null;
     }
 
     // On the command line, 2 is a number.

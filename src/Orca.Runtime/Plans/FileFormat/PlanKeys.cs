@@ -28,7 +28,10 @@ internal static class PlanKeys
 
     public static ImmutableArray<string> Limits { get; } = ["notStarted", "lateness", "latenessOfService", "delivered"];
 
-    public static ImmutableArray<string> Http { get; } = ["version", "compression", "timeout", "trust", "connections"];
+    public static ImmutableArray<string> Http { get; } =
+        ["version", "compression", "timeout", "trust", "connections", "expect", "headers", "redirects", "cookies", "proxy", "certificate", "certificateKey"];
+
+    public static ImmutableArray<(string Word, CookieMode Value)> Cookies { get; } = [("perUser", CookieMode.PerUser), ("perIteration", CookieMode.PerIteration)];
 
     public static ImmutableArray<(string Word, Version Value)> HttpVersions { get; } = [("1.1", HttpVersion.Version11), ("2", HttpVersion.Version20), ("3", HttpVersion.Version30)];
 

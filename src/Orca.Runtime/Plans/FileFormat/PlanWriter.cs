@@ -23,7 +23,7 @@ internal static class PlanWriter
         json["quorum"] = Quorum(plan.Quorum);
 
         // Written once for the plan, so that an override of the plan's settings applies to its scenarios.
-        var http = plan.Scenarios.IsEmpty ? new() : plan.Scenarios[0].Http;
+        var http = plan.Scenarios.IsEmpty ? new() : plan.Scenarios.Select(scenario => scenario.Http).Aggregate(Common);
         json["http"] = Http(http);
         json["scenarios"] = new JsonObject(plan.Scenarios.Select(scenario => KeyValuePair.Create(scenario.Name, (JsonNode?)Scenario(scenario, http))));
         if (plan.Thresholds.Length > 0)
@@ -82,13 +82,38 @@ internal static class PlanWriter
 
     public static string Time(TimeSpan time) => DurationText.Format(time);
 
-    public static JsonObject Http(HttpSettings http) => new()
+    public static JsonObject Http(HttpSettings http)
     {
-        ["version"] = PlanKeys.HttpVersions.FirstOrDefault(version => version.Value == http.Version).Word ?? http.Version.ToString(),
-        ["compression"] = http.Compression,
-        ["timeout"] = Time(http.Timeout),
-        ["trust"] = http.Trust,
-        ["connections"] = Connections(http.Connections),
+        var json = new JsonObject
+        {
+            ["version"] = PlanKeys.HttpVersions.FirstOrDefault(version => version.Value == http.Version).Word ?? http.Version.ToString(),
+            ["compression"] = http.Compression,
+            ["timeout"] = Time(http.Timeout),
+            ["trust"] = http.Trust,
+            ["connections"] = Connections(http.Connections),
+        };
+
+        // Version 2.0 rejects these keys, so their defaults are left out.
+        Set(json, "expect", http.Expect.IsDefaultOrEmpty ? null : new JsonArray([.. http.Expect.Select(status => (JsonNode)status)]));
+        Set(json, "headers", http.Headers.Count == 0 ? null : new JsonObject(http.Headers.Select(header => KeyValuePair.Create(header.Key, (JsonNode?)header.Value))));
+        Set(json, "redirects", http.Redirects ? null : false);
+        Set(json, "cookies", http.Cookies == CookieMode.PerUser ? null : Word(http.Cookies, PlanKeys.Cookies));
+        Set(json, "proxy", http.Proxy == HttpSettings.ProxyMachine ? null : http.Proxy);
+        Set(json, "certificate", http.Certificate);
+        Set(json, "certificateKey", http.CertificateKey);
+        return json;
+    }
+
+    // A scenario inherits the keys that it leaves out, so the plan has them only where all scenarios agree.
+    private static HttpSettings Common(HttpSettings first, HttpSettings other) => first with
+    {
+        Expect = first.Expect.SequenceEqual(other.Expect) ? first.Expect : [],
+        Headers = first.Headers.Where(other.Headers.Contains).ToDictionary(),
+        Redirects = first.Redirects || other.Redirects,
+        Cookies = first.Cookies == other.Cookies ? first.Cookies : CookieMode.PerUser,
+        Proxy = first.Proxy == other.Proxy ? first.Proxy : HttpSettings.ProxyMachine,
+        Certificate = first.Certificate == other.Certificate ? first.Certificate : null,
+        CertificateKey = first.Certificate == other.Certificate ? first.CertificateKey : null,
     };
 
     private static JsonObject Scenario(Scenario scenario, HttpSettings http)

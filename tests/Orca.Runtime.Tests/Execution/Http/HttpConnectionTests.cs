@@ -35,14 +35,14 @@ public sealed class HttpConnectionTests
     }
 
     [Fact]
-    public async Task Request_ServerClosesKeptConnectionWithoutAnswer_IsSentOnce()
+    public async Task Post_ServerClosesKeptConnectionWithoutAnswer_IsSentOnce()
     {
         await using var server = new LoopbackServer(request => request.Path == "/first" ? LoopbackServer.Ok("ok") : null);
 
         var measured = await RunAsync(server.Address, 10, async (user, ct) =>
         {
             await user.Http.GetStringAsync("/first", ct);
-            await user.Http.GetStringAsync("/second", ct);
+            await user.Http.PostAsync("/second", null, ct);
         });
 
         Assert.Equal(10, server.Requests.Count(request => request.Path == "/second"));

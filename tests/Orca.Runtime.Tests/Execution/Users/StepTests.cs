@@ -235,7 +235,7 @@ public sealed class StepTests
     private static string StepOf(VirtualUser user, params string[] names)
     {
         var simulated = (SimulatedUser)user;
-        return names.Append("(http)").Single(name => simulated.Load.Recorder.StepOf(name) == simulated.StepForHttp);
+        return names.Append("(http)").Single(name => simulated.Load.Recorder.StepOf(name) == (simulated.LastStep?.Number ?? simulated.Load.HttpStep));
     }
 
     // Waits without the engine's knowledge.

@@ -1,4 +1,4 @@
-namespace Orca.Measurement;
+namespace Orca;
 
 /// <summary>The names of gRPC's status codes.</summary>
 internal static class GrpcStatus
@@ -17,4 +17,17 @@ internal static class GrpcStatus
     public static int Normalize(int code) => (uint)code < (uint)Names.Length ? code : Unknown;
 
     public static string NameOf(int code) => Names[Normalize(code)];
+
+    public static int? CodeOf(ReadOnlySpan<char> name)
+    {
+        for (var code = 0; code < Names.Length; code++)
+        {
+            if (name.Equals(Names[code], StringComparison.OrdinalIgnoreCase))
+            {
+                return code;
+            }
+        }
+
+        return null;
+    }
 }

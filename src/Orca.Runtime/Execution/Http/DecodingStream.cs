@@ -1,0 +1,111 @@
+using System.IO.Compression;
+
+namespace Orca.Execution.Http;
+
+/// <summary>Removes one content encoding from a body. .NET could do this too, but it doesn't say how many bytes arrived. Reads only asynchronously.</summary>
+internal sealed class DecodingStream : ForwardStream
+{
+    /// <summary>The value of the header <c>Accept-Encoding</c> that asks for compression.</summary>
+    public const string Accepted = "gzip, br";
+
+    private const int MaxEncodings = 5;
+
+    private readonly string _encoding;
+    private Stream? _decoder;
+
+    public DecodingStream(Stream encoded, string encoding)
+        : base(new Source(encoded)) => _encoding = encoding;
+
+    /// <summary>Gets how many encoded bytes were read.</summary>
+    public long EncodedBytes => Encoded.Bytes;
+
+    private Source Encoded => (Source)Inner;
+
+    /// <summary>Returns the encodings to remove from a response, the outermost first. Returns none if the test gets the body as it came.</summary>
+    /// <exception cref="InvalidDataException">The body has a compression that the request didn't ask for, and that .NET can't read.</exception>
+    public static string[] EncodingsOf(HttpRequestMessage request, HttpResponseMessage response)
+    {
+        if (!response.Content.Headers.NonValidated.TryGetValues("Content-Encoding", out var values))
+        {
+            return [];
+        }
+
+        var encodings = Array.FindAll(values.ToString().ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries), name => name is not ("" or "identity"));
+        Array.Reverse(encodings);
+        var unknown = Array.Find(encodings, name => name is not ("gzip" or "x-gzip" or "br" or "deflate"));
+        if (encodings.Length > MaxEncodings
+            || (unknown is "zstd" or "compress" && !request.Headers.NonValidated["Accept-Encoding"].ToString().Contains(unknown, StringComparison.OrdinalIgnoreCase)))
+        {
+            throw new InvalidDataException($"The body has the encoding '{values}', which the request didn't ask for.");
+        }
+
+        return unknown is null ? encodings : [];
+    }
+
+    public override int Read(Span<byte> buffer) => throw new NotSupportedException();
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
+    {
+        _decoder ??= _encoding switch
+        {
+            "br" => new BrotliStream(Encoded, CompressionMode.Decompress),
+
+            // The RFC means the zlib format, whose first byte names the method 8, but some servers leave that frame out.
+            "deflate" => (await Encoded.PeekAsync(ct) & 0x0F) == 8 ? new ZLibStream(Encoded, CompressionMode.Decompress) : new DeflateStream(Encoded, CompressionMode.Decompress),
+            _ => new GZipStream(Encoded, CompressionMode.Decompress),
+        };
+
+        int read;
+        try
+        {
+            read = await _decoder.ReadAsync(buffer, ct);
+        }
+        catch (Exception e) when (e is InvalidDataException or (InvalidOperationException and not ObjectDisposedException))
+        {
+            throw new InvalidDataException($"The body isn't valid {_encoding}, although its header Content-Encoding says so.");
+        }
+
+        while (read == 0 && !buffer.IsEmpty && await Encoded.ReadAsync(buffer, ct) > 0)
+        {
+            // A decoder stops at the end of its data, but the response is complete only at the end of the body.
+        }
+
+        return read;
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            _decoder?.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+
+    private sealed class Source(Stream inner) : ForwardStream(inner)
+    {
+        private byte? _peeked;
+
+        public long Bytes { get; private set; }
+
+        public async ValueTask<byte?> PeekAsync(CancellationToken ct)
+        {
+            var first = new byte[1];
+            return _peeked = await ReadAsync(first, ct) == 1 ? first[0] : null;
+        }
+
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
+        {
+            if (_peeked is { } first && !buffer.IsEmpty)
+            {
+                (buffer.Span[0], _peeked) = (first, null);
+                return 1;
+            }
+
+            var read = await Inner.ReadAsync(buffer, ct);
+            Bytes += read;
+            return read;
+        }
+    }
+}

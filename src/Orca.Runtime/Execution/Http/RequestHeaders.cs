@@ -1,0 +1,80 @@
+using System.Net;
+using System.Text;
+using Orca.Plans;
+
+namespace Orca.Execution.Http;
+
+/// <summary>Adds the headers that a test didn't set: those of the plan, the usual ones, and credentials from addresses. Thread-safe.</summary>
+internal sealed class RequestHeaders
+{
+    private readonly (string Name, string Value, bool IsForTarget)[] _defaults;
+    private readonly Uri? _target;
+    private readonly bool _compression;
+    private readonly string? _proxyAuthorization;
+
+    public RequestHeaders(HttpSettings settings, Uri? target, Uri? proxy)
+    {
+        var headers = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase) { ["User-Agent"] = $"Orca/{OrcaVersion.Number}", ["Accept"] = "*/*" };
+        foreach (var (name, value) in settings.Headers)
+        {
+            headers[name] = value;
+        }
+
+        _defaults = [.. headers.Where(header => header.Value.Length > 0).Select(header => (header.Key, header.Value, target is not null && HttpRedirect.IsForOneOrigin(header.Key)))];
+        (_target, _compression, _proxyAuthorization) = (target, settings.Compression, proxy?.Scheme is "http" or "https" ? Basic(proxy) : null);
+    }
+
+    /// <summary>Returns the <c>user:password@</c> of an address, or null.</summary>
+    public static NetworkCredential? CredentialsOf(Uri address) =>
+        address.OriginalString.Contains('@', StringComparison.Ordinal) && address.UserInfo is { Length: > 0 } text && text.Split(':', 2) is var parts
+            ? new(Uri.UnescapeDataString(parts[0]), Uri.UnescapeDataString(parts.ElementAtOrDefault(1) ?? ""))
+            : null;
+
+    /// <summary>Adds the headers of a new request. Its redirects inherit them.</summary>
+    public void AddDefaults(HttpRequestMessage request)
+    {
+        var headers = request.Headers;
+        var hasOwn = headers.NonValidated.Count > 0;
+        foreach (var (name, value, isForTarget) in _defaults)
+        {
+            if ((hasOwn && headers.NonValidated.Contains(name)) || (isForTarget && !HttpRedirect.IsSameOrigin(request.RequestUri!, _target!)))
+            {
+                continue;
+            }
+
+            if (!headers.TryAddWithoutValidation(name, value) && request.Content?.Headers is { } ofBody && !ofBody.NonValidated.Contains(name))
+            {
+                ofBody.TryAddWithoutValidation(name, value);
+            }
+        }
+
+        if (!headers.NonValidated.Contains("Accept-Encoding"))
+        {
+            // Without this header, servers may compress. A range of a compressed body can't be decoded.
+            headers.TryAddWithoutValidation("Accept-Encoding", _compression && !headers.NonValidated.Contains("Range") ? DecodingStream.Accepted : "identity");
+        }
+    }
+
+    /// <summary>Adds the credentials for the address that a request has now.</summary>
+    public void AddCredentials(HttpRequestMessage request)
+    {
+        AddMissing(request, "Authorization", Basic(request.RequestUri!));
+
+        // .NET would wait for a 407, and so send each request twice. In a tunnel, the header would reach the target.
+        if (_proxyAuthorization is not null && request.RequestUri!.Scheme == Uri.UriSchemeHttp && request.Version.Major == 1)
+        {
+            AddMissing(request, "Proxy-Authorization", _proxyAuthorization);
+        }
+    }
+
+    private static void AddMissing(HttpRequestMessage request, string name, string? value)
+    {
+        if (value is not null && !request.Headers.NonValidated.Contains(name))
+        {
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
+    }
+
+    private static string? Basic(Uri address) =>
+        CredentialsOf(address) is { } credentials ? $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{credentials.UserName}:{credentials.Password}"))}" : null;
+}

@@ -1,0 +1,241 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Http.Headers;
+using Orca.Execution.Users;
+using Orca.Measurement;
+using Orca.Plans;
+
+namespace Orca.Execution.Http;
+
+/// <summary>Times the requests of an exchange, decides whether each has failed, and records it once.</summary>
+internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
+{
+    private readonly RunClock _clock = user.Load.Run.Clock;
+    private HttpRequestMessage? _request;
+    private HttpResponseMessage? _response;
+    private Opening? _http2;
+    private string? _endpoint;
+    private RequestOwner _owner;
+    private StatusSet _expected;
+    private CancellationToken _ct;
+    private int _step;
+    private int _isRecorded;
+    private bool _wasHttp2Used;
+
+    // HTTP times begin when the request is sent, also in open load. Only an iteration's response time begins when the arrival was due.
+    private long _began;
+
+    private long _waited;
+    private long _connecting;
+    private long _firstByte;
+
+    public bool IsRecorded => _isRecorded != 0;
+
+    public bool IsResent { get; set; }
+
+    /// <summary>Gets or sets the length of a response that needs no <see cref="Body"/>.</summary>
+    public long ShortLength { get; set; }
+
+    public ResponseBody? Body { get; set; }
+
+    public string ContentType { get; private set; } = "";
+
+    /// <summary>Gets whether the response has a status of 400 or more that the test doesn't expect.</summary>
+    public bool HasErrorStatus { get; private set; }
+
+    /// <summary>Gets whether the response is that of a gRPC call that ended with its headers.</summary>
+    public bool IsTrailersOnly => IsGrpc && Header(_response!.Headers, "grpc-status") is not null;
+
+    /// <summary>Gets whether the request was just sent over HTTP/2, to a host that had answered others since the last new connection.</summary>
+    public bool IsOnUsedHttp2 => _wasHttp2Used && _clock.Duration(_clock.Now - _began - _waited) < KeepAlive.MaxCrossing;
+
+    private bool IsGrpc => ContentType.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase);
+
+    private bool IsOpenEnded => IsGrpc || ContentType.StartsWith("text/event-stream", StringComparison.OrdinalIgnoreCase)
+        || _response!.StatusCode == HttpStatusCode.SwitchingProtocols || _request!.Method == HttpMethod.Connect;
+
+    private long Elapsed => _clock.Nanoseconds(_clock.Now - _began);
+
+    /// <summary>Takes a request of the test.</summary>
+    public void Open(HttpRequestMessage request, UserStep? step, string? endpoint, CancellationToken ct)
+    {
+        (_request, _endpoint, _ct, _step) = (request, endpoint, ct, step?.Number ?? user.Load.HttpStep);
+        _owner = http.Outcomes.RequestBegins(step);
+        _expected = user.Load.Http.Expected | http.Outcomes.Expected | (step?.Expected ?? default);
+    }
+
+    /// <summary>Begins to time that request, or one of its redirects.</summary>
+    public void Begin()
+    {
+        (_isRecorded, _waited, _connecting, _http2, _wasHttp2Used) = (0, -1, 0, null, false);
+        (_response, Body, ShortLength, ContentType, HasErrorStatus, IsResent) = (null, null, 0, "", false, false);
+        _began = _clock.Now;
+    }
+
+    /// <summary>Called each time an HTTP/2 request has its stream, with the connection to its host that was opened last.</summary>
+    public void Sending(Opening? last)
+    {
+        // .NET itself sends a request again that the server has refused, or excluded with GOAWAY.
+        IsResent |= _waited >= 0;
+        (_http2, _wasHttp2Used, _connecting) = (last, last?.IsUsed ?? false, last?.After(_began) ?? 0);
+        _waited = Math.Max(0, _clock.Now - _began - _connecting);
+    }
+
+    public void Answered(HttpResponseMessage response)
+    {
+        if (response.Version.Major == 2)
+        {
+            _began += Math.Max(0, _waited);
+            _http2?.IsUsed = true;
+        }
+        else
+        {
+            (_waited, _connecting) = (-1, user.Load.Http.Connections.HasOpenedSince(_began) ? ConnectionOpener.OpenedFor(_request!)?.After(_began) ?? 0 : 0);
+        }
+
+        (_response, _firstByte) = (response, Elapsed);
+        ContentType = Header(response.Content.Headers, "Content-Type") ?? "";
+        HasErrorStatus = response.StatusCode >= HttpStatusCode.BadRequest && !_expected.Contains((int)response.StatusCode);
+    }
+
+    /// <summary>Records a response that the exchange has read.</summary>
+    public void Ended(bool isEndlessRedirect) => RecordResponse(Elapsed, isEndlessRedirect);
+
+    /// <summary>Records a request without a complete response. An error status says more than what became of its body.</summary>
+    public void Broke(Exception failure, bool hasMetClose = false)
+    {
+        ShortLength = 0;
+        if (HasErrorStatus)
+        {
+            RecordResponse(total: -1);
+        }
+        else if (TryClaim())
+        {
+            var (kind, message) = hasMetClose ? ("KeepAlive", KeepAliveException.Explanation) : Explain(failure);
+            Record(Measure() with { Total = Elapsed, Failure = Failure(kind, message) }, $"{kind}: {message}");
+        }
+    }
+
+    /// <summary>Returns how long a read of the body may wait, or null. A read with the request's own token is the client's, whose timeout still runs.</summary>
+    public TimeSpan? MaxSilence(CancellationToken ct) => IsClients(ct) || IsOpenEnded || http.Client.Timeout == Timeout.InfiniteTimeSpan ? null : http.Client.Timeout;
+
+    /// <summary>Records the request when the test has read a long body to the end.</summary>
+    public void BodyEnded() => RecordRead(isComplete: true);
+
+    /// <summary>Records the request when the test closes a long body. Without the end of the body, it has no total time.</summary>
+    public void BodyClosed() => RecordRead(isComplete: !IsRecorded && Body!.Bytes == Body.Headers.ContentLength);
+
+    /// <summary>Records the request when reading a long body has failed.</summary>
+    public void BodyBroke(Exception failure, CancellationToken ct)
+    {
+        // A stream of events may have no end, so it isn't a failure if the test or the run ends it.
+        if (failure is OperationCanceledException && (user.Cut.IsCancellationRequested || (IsOpenEnded && !IsClients(ct))))
+        {
+            RecordRead(isComplete: false);
+        }
+        else
+        {
+            http.RemoveUnread(this);
+            Broke(failure);
+        }
+    }
+
+    public void Close() => (_request, _response, Body, _ct) = (null, null, null, default);
+
+    private static string? Header(HttpHeaders headers, string name) => headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
+
+    private bool IsClients(CancellationToken ct) => ct.CanBeCanceled && ct == _ct;
+
+    private bool TryClaim() => Interlocked.Exchange(ref _isRecorded, 1) == 0 && !user.Load.Run.IsClosed;
+
+    private void RecordRead(bool isComplete)
+    {
+        if (!IsRecorded)
+        {
+            http.RemoveUnread(this);
+            RecordResponse(isComplete ? Elapsed : -1);
+        }
+    }
+
+    private void RecordResponse(long total, bool isEndlessRedirect = false)
+    {
+        if (!TryClaim())
+        {
+            return;
+        }
+
+        var (status, grpc) = ((int)_response!.StatusCode, IsGrpc ? ReadGrpcStatus(isComplete: total >= 0) : null);
+        var grpcName = grpc is { } code ? GrpcStatus.Prefix + GrpcStatus.NameOf(code) : null;
+        var failure = isEndlessRedirect ? Failure(HttpMeasurement.TooManyRedirects, $"more than {HttpExchange.MaxRedirects} redirects")
+            : HasErrorStatus ? Failure($"{status}", message: null)
+            : grpc is > 0 && !_expected.ContainsGrpc(grpc.Value) ? Failure(grpcName!, Uri.UnescapeDataString(GrpcHeader("grpc-message") ?? ""))
+            : null;
+        Record(
+            Measure() with
+            {
+                Status = status,
+                GrpcStatus = grpc,
+                BytesReceived = Body?.EncodedBytes ?? ShortLength,
+                BytesDecompressed = Body?.Bytes ?? ShortLength,
+                Waited = _clock.Nanoseconds(_waited),
+                Connecting = Math.Min(_firstByte, _clock.Nanoseconds(_connecting)),
+                FirstByte = _firstByte,
+                Total = total,
+                Failure = failure,
+            },
+            grpcName);
+        if (failure is not null)
+        {
+            http.Outcomes.Add(_owner, status, failure);
+        }
+    }
+
+    private RequestMeasurement Measure()
+    {
+        var (endpoints, request, name) = (user.Load.Recorder.Endpoints, _request!, _endpoint);
+
+        // A redirect leads to another endpoint.
+        _endpoint = null;
+        return new(_step, name is null ? endpoints.NumberOf(request.Method.Method, request.RequestUri!, user.Load.Http.Target) : endpoints.NumberOf(name))
+        {
+            IsResent = IsResent,
+            BytesSent = request.Content is CountingContent counted ? counted.Bytes : request.Content?.Headers.ContentLength ?? 0,
+        };
+    }
+
+    private void Record(in RequestMeasurement measured, string? outcome)
+    {
+        var recorder = user.Load.Recorder;
+        recorder.Request(_owner.Part, measured);
+        if (recorder.HasTranscript)
+        {
+            recorder.Transcribe(measured, RequestText.Line(_request!, _response, (outcome ?? $"{measured.Status}") + (IsResent ? " (resent)" : "")), Example());
+        }
+    }
+
+    // Before the end of the run, only a timeout of the client or the test cancels a request.
+    private (string Kind, string Message) Explain(Exception failure) => failure switch
+    {
+        OperationCanceledException => (
+            user.Cut.IsCancellationRequested ? HttpMeasurement.Interrupted : nameof(TimeoutException),
+            string.Create(CultureInfo.InvariantCulture, $"no {(_response is null ? "" : "complete ")}response within {Elapsed / 1e9:0.#} s")),
+        InvalidDataException when _response is not null => ("UndecodableBody", failure.Message),
+        HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } when Body is not null =>
+            ("BodyTooLarge", $"The body didn't fit into the client's buffer after {Body.Bytes / (1024 * 1024)} MiB."),
+        _ => (ErrorKind.From(failure), ErrorKind.GetMessage(failure)),
+    };
+
+    private RequestFailure Failure(string kind, string? message) => new(kind, RequestText.Name(_request!), () => message ?? BodyText(), Example);
+
+    private string Example() => RequestText.Exchange(_request!, _response, BodyText());
+
+    private string BodyText() => RequestText.Body(_response?.Content, Body is not null ? Body.Start : ShortLength > 0 ? RequestText.StartOfLoaded(_response!.Content) : []);
+
+    // gRPC-Web has its trailers inside the body. Any other call that ends without a status counts as Unknown.
+    private int? ReadGrpcStatus(bool isComplete) =>
+        int.TryParse(GrpcHeader("grpc-status"), CultureInfo.InvariantCulture, out var code) ? GrpcStatus.Normalize(code)
+        : isComplete && _response!.StatusCode == HttpStatusCode.OK && !ContentType.Contains("-web", StringComparison.OrdinalIgnoreCase) ? GrpcStatus.Normalize(-1)
+        : null;
+
+    private string? GrpcHeader(string name) => Header(_response!.Headers, name) ?? Header(_response.TrailingHeaders, name);
+}

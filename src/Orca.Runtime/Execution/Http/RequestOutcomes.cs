@@ -1,0 +1,141 @@
+using Orca.Execution.Users;
+using Orca.Measurement;
+using Orca.Plans;
+
+namespace Orca.Execution.Http;
+
+/// <summary>Decides what unexpected statuses mean for the steps and iterations of one user. Thread-safe.</summary>
+/// <remarks>A 4xx, a 503, or a gRPC error stays open until a check passes, the user's next request begins, or the iteration ends.</remarks>
+internal sealed class RequestOutcomes(SimulatedUser user)
+{
+    private readonly Lock _lock = new();
+    private List<Open>? _open;
+    private StatusFailure? _failure;
+    private int _iteration;
+
+    /// <summary>Gets the statuses that the user expects for the rest of its iteration.</summary>
+    public StatusSet Expected { get; private set; }
+
+    public void Expect(StatusSet statuses)
+    {
+        lock (_lock)
+        {
+            Expected |= statuses;
+        }
+    }
+
+    public RequestOwner RequestBegins(UserStep? step)
+    {
+        Settle(isChecked: false);
+        return new(user.Part, _iteration, step, step?.Use ?? 0);
+    }
+
+    /// <summary>Adds a request that has failed although it has a response.</summary>
+    public void Add(RequestOwner owner, int status, RequestFailure request)
+    {
+        StatusFailure? failure = request.Kind == HttpMeasurement.TooManyRedirects ? new(request.Kind, $"{request.Request} led to {request.Detail()}.")
+            : status >= 500 ? new(HttpMeasurement.StatusPrefix + request.Kind, $"{request.Request} answered {request.Kind}.")
+            : null;
+        lock (_lock)
+        {
+            if (owner.Iteration != _iteration)
+            {
+                return;
+            }
+
+            if (failure is null || status == 503)
+            {
+                (_open ??= []).Add(new(owner, failure));
+            }
+            else
+            {
+                Fail(owner, failure);
+            }
+        }
+    }
+
+    public void CheckPassed() => Settle(isChecked: true);
+
+    /// <summary>Takes over recording a step that has ended with an open 503, as the check can follow the step. Returns false if it has none.</summary>
+    public bool TryHold(UserStep step, long time)
+    {
+        if (_open is not { Count: > 0 })
+        {
+            return false;
+        }
+
+        lock (_lock)
+        {
+            foreach (var open in _open)
+            {
+                if (open.Failure is not null && open.Owner.Step == step && open.Owner.StepUse == step.Use)
+                {
+                    open.EndedStep = (step.Number, time);
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Ends an iteration or the user's start. Returns the first status that fails it, or null.</summary>
+    public StatusFailure? End()
+    {
+        Settle(isChecked: false);
+        var failure = _failure;
+        (_iteration, _failure, Expected) = (_iteration + 1, null, default);
+        return failure;
+    }
+
+    private void Settle(bool isChecked)
+    {
+        if (_open is not { Count: > 0 } || user.Load.Run.IsClosed)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            foreach (var open in _open)
+            {
+                var failure = isChecked ? null : open.Failure;
+                if (failure is not null)
+                {
+                    Fail(open.Owner, failure);
+                }
+                else if (isChecked && open.Failure is null)
+                {
+                    user.Load.Recorder.RejectionsChecked(open.Owner.Part);
+                }
+
+                if (open.EndedStep is var (number, time))
+                {
+                    user.Load.Recorder.Step(open.Owner.Part, number, time, failure?.Kind, failure?.Message);
+                }
+            }
+
+            _open.Clear();
+        }
+    }
+
+    private void Fail(RequestOwner owner, StatusFailure failure)
+    {
+        _failure ??= failure;
+        if (owner.Step is { } step && step.Use == owner.StepUse)
+        {
+            step.StatusFailure ??= failure;
+        }
+    }
+
+    private sealed record Open(RequestOwner Owner, StatusFailure? Failure)
+    {
+        public (int Number, long Time)? EndedStep { get; set; }
+    }
+}
+
+/// <summary>The iteration and the step that sent a request. A response can arrive after they have ended.</summary>
+internal readonly record struct RequestOwner(MeasuredPart Part, int Iteration, UserStep? Step, int StepUse);
+
+/// <summary>A response that fails its step and iteration, unless they fail for another reason.</summary>
+internal sealed record StatusFailure(string Kind, string Message);

@@ -1,0 +1,196 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Net;
+using System.Runtime.CompilerServices;
+
+namespace Orca.Execution.Http;
+
+/// <summary>A response body that is decoded and counted while it is read.</summary>
+internal sealed class ResponseBody : HttpContent
+{
+    private const int ChunkLength = 64 * 1024;
+
+    private readonly HttpContent _inner;
+    private readonly string[] _encodings;
+    private RequestMeter? _meter;
+    private DecodingStream? _outermost;
+    private BodyStream? _stream;
+
+    public ResponseBody(HttpContent inner, string[] encodings, bool keepsStart)
+    {
+        (_inner, _encodings, Start) = (inner, encodings, keepsStart ? [] : null);
+        CopyHeaders(inner, this);
+        if (encodings.Length > 0)
+        {
+            Headers.Remove("Content-Length");
+            Headers.Remove("Content-Encoding");
+        }
+    }
+
+    /// <summary>Gets the bytes read so far, after decoding.</summary>
+    public long Bytes { get; private set; }
+
+    public long EncodedBytes => _outermost?.EncodedBytes ?? Bytes;
+
+    /// <summary>Gets the first bytes, if they are kept.</summary>
+    public byte[]? Start { get; private set; }
+
+    /// <summary>Leaves the reading to the test, and reports its end to a meter.</summary>
+    public void HandOver(RequestMeter meter) => _meter = meter;
+
+    /// <summary>Replaces this body in a response by one in memory, and drops what exceeds a length.</summary>
+    public async Task LoadStartAsync(HttpResponseMessage response, int maxLength, CancellationToken ct)
+    {
+        using var start = new MemoryStream();
+        await CopyAsync(await CreateContentReadStreamAsync(ct), start, maxLength, ct);
+        response.Content = new ByteArrayContent(start.GetBuffer(), 0, (int)start.Length);
+        Headers.Remove("Content-Length");
+        CopyHeaders(this, response.Content);
+        Dispose();
+    }
+
+    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
+        SerializeToStreamAsync(stream, context, CancellationToken.None);
+
+    protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken ct)
+    {
+        using var body = Open(await _inner.ReadAsStreamAsync(ct));
+        await CopyAsync(body, stream, long.MaxValue, ct);
+    }
+
+    protected override Stream CreateContentReadStream(CancellationToken ct) => Open(_inner.ReadAsStream(ct));
+
+    protected override Task<Stream> CreateContentReadStreamAsync() => CreateContentReadStreamAsync(CancellationToken.None);
+
+    protected override async Task<Stream> CreateContentReadStreamAsync(CancellationToken ct) => Open(await _inner.ReadAsStreamAsync(ct));
+
+    protected override bool TryComputeLength(out long length)
+    {
+        length = 0;
+        return false;
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            _meter?.BodyClosed();
+            _stream?.Dispose();
+            _inner.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+
+    private static void CopyHeaders(HttpContent from, HttpContent to)
+    {
+        foreach (var (name, values) in from.Headers.NonValidated)
+        {
+            _ = values.Count == 1 ? to.Headers.TryAddWithoutValidation(name, values.ToString()) : to.Headers.TryAddWithoutValidation(name, values);
+        }
+    }
+
+    private BodyStream Open(Stream body)
+    {
+        foreach (var encoding in _encodings)
+        {
+            var decoded = new DecodingStream(body, encoding);
+            (body, _outermost) = (decoded, _outermost ?? decoded);
+        }
+
+        return _stream = new(body, this);
+    }
+
+    private async Task CopyAsync(Stream from, Stream to, long maxLength, CancellationToken ct)
+    {
+        var chunk = ArrayPool<byte>.Shared.Rent(ChunkLength);
+        try
+        {
+            while (Bytes < maxLength && await from.ReadAsync(chunk.AsMemory(0, (int)Math.Min(chunk.Length, maxLength - Bytes)), ct) is > 0 and var read)
+            {
+                await to.WriteAsync(chunk.AsMemory(0, read), ct);
+            }
+        }
+        catch (Exception e)
+        {
+            // The destination can fail too: the client's buffer has a limit.
+            _meter?.BodyBroke(e, ct);
+            throw;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(chunk);
+        }
+    }
+
+    private sealed class BodyStream(Stream inner, ResponseBody body) : ForwardStream(inner)
+    {
+        public override Task CopyToAsync(Stream destination, int bufferSize, CancellationToken ct) => body.CopyAsync(this, destination, long.MaxValue, ct);
+
+        [SuppressMessage("Usage", "VSTHRD002", Justification = "The test chose to block, and only an asynchronous read can time out.")]
+        public override int Read(Span<byte> buffer)
+        {
+            var chunk = ArrayPool<byte>.Shared.Rent(buffer.Length);
+#pragma warning disable RS0030 // As above.
+            var read = ReadAsync(chunk, 0, buffer.Length, CancellationToken.None).GetAwaiter().GetResult();
+#pragma warning restore RS0030
+            chunk.AsSpan(0, read).CopyTo(buffer);
+            ArrayPool<byte>.Shared.Return(chunk);
+            return read;
+        }
+
+        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
+        {
+            int read;
+            try
+            {
+                read = await (body._meter?.MaxSilence(ct) is { } limit ? ReadWithinAsync(buffer, limit, ct) : Inner.ReadAsync(buffer, ct));
+            }
+            catch (Exception e)
+            {
+                body._meter?.BodyBroke(e, ct);
+                throw;
+            }
+
+            body.Bytes += read;
+            body.Start = body.Start is { } start ? RequestText.Extend(start, buffer.Span[..read]) : null;
+            if (read == 0 && !buffer.IsEmpty)
+            {
+                body._meter?.BodyEnded();
+            }
+
+            return read;
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            // First, because closing makes a pending read fail.
+            body._meter?.BodyClosed();
+            base.Dispose(disposing);
+        }
+
+        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+        private async ValueTask<int> ReadWithinAsync(Memory<byte> buffer, TimeSpan limit, CancellationToken ct)
+        {
+            using var silence = CancellationTokenSource.CreateLinkedTokenSource(ct);
+            try
+            {
+                var reading = Inner.ReadAsync(buffer, silence.Token);
+                if (!reading.IsCompleted)
+                {
+                    silence.CancelAfter(limit);
+                }
+
+                return await reading;
+            }
+            catch (OperationCanceledException e) when (silence.IsCancellationRequested)
+            {
+                throw ct.IsCancellationRequested
+                    ? new TaskCanceledException(e.Message, e, ct)
+                    : new TaskCanceledException(string.Create(CultureInfo.InvariantCulture, $"The response's body was silent for {limit.TotalSeconds} s."), new TimeoutException());
+            }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+using System.Collections.Immutable;
+using Orca.Plans;
+
+namespace Orca.Execution.Http;
+
+/// <summary>What the requests of a scenario's users share: settings, connections, and the handlers of the test. Thread-safe after the setup.</summary>
+internal sealed class ScenarioHttp : IDisposable
+{
+    public static readonly Uri NoTarget = new("http://target-not-set.invalid/");
+
+    private readonly ScenarioLoad _load;
+    private readonly Func<HttpMessageHandler>? _createTransport;
+    private string? _targetPath;
+    private volatile bool _isInUse;
+
+    public ScenarioHttp(ScenarioLoad load, LoadEngineOptions options, ScenarioTest test)
+    {
+        (_load, Settings, Target) = (load, test.Scenario.Http, options.Plan.Target ?? NoTarget);
+        Connections = new(Settings, options.DataFolder, options.Clock, test.Parameters[TlsFiles.PasswordParameter]) { Record = RecordConnection };
+        Headers = new(Settings, options.Plan.Target, Connections.Proxy);
+        Expected = StatusSet.Of(Settings.Expect.AsSpan());
+        _targetPath = Target.AbsolutePath.TrimEnd('/') is { Length: > 0 } path ? path : null;
+        (Handlers, _createTransport) = ([.. test.HttpSetUp?.Handlers ?? []], test.HttpSetUp?.Transport);
+    }
+
+    /// <summary>Gets the most bytes of a body that a client reads into memory: an eighth of what the process may use, and at most 2 GiB.</summary>
+    public static long MaxBufferedBody { get; } = Math.Min(int.MaxValue, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8);
+
+    public HttpSettings Settings { get; }
+
+    /// <summary>Gets the base address of the users' clients.</summary>
+    public Uri Target { get; private set; }
+
+    public HttpConnections Connections { get; }
+
+    public RequestHeaders Headers { get; }
+
+    public StatusSet Expected { get; }
+
+    /// <summary>Gets what creates the test's handlers for a user, the outermost first.</summary>
+    public ImmutableArray<Func<VirtualUser, DelegatingHandler>> Handlers { get; private set; }
+
+    /// <summary>Gets what the test has put in place of <see cref="Connections"/>, or null.</summary>
+    public HttpMessageInvoker? Transport { get; private set; }
+
+    /// <summary>Creates the transport of a test that is written in code, and returns why the scenario can't send requests, or null.</summary>
+    public Problem? SetUp()
+    {
+        try
+        {
+            if (_createTransport is not null)
+            {
+                UseTransport(_createTransport());
+            }
+        }
+        catch (Exception e)
+        {
+            return new($"Creating the HTTP transport of scenario '{_load.Scenario.Name}' failed with {e.GetType().Name}: {ErrorKind.GetMessage(e)}");
+        }
+
+        return Connections.Proxy is { } proxy && !_load.Targets.Allows(proxy)
+            ? new($"AllowedTargets of this drone ({_load.Targets}) does not allow the proxy {proxy.Host}:{proxy.Port}.") { Advice = "Add the proxy to AllowedTargets." }
+            : Connections.CheckCertificates();
+    }
+
+    public void AddHandler(Func<VirtualUser, DelegatingHandler> create)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        ThrowIfInUse();
+        Handlers = Handlers.Add(create);
+    }
+
+    public void UseTransport(HttpMessageHandler transport)
+    {
+        ArgumentNullException.ThrowIfNull(transport);
+        ThrowIfInUse();
+        Transport?.Dispose();
+        (Transport, Target) = (new(transport), Target == NoTarget ? new("http://localhost/") : Target);
+        while (transport is DelegatingHandler { InnerHandler: { } inner })
+        {
+            transport = inner;
+        }
+
+        _load.Recorder.Note("transport", transport is SocketsHttpHandler or HttpClientHandler
+            ? "The requests went through the test's own transport, so connections weren't measured, and the plan's settings for them didn't apply."
+            : "The requests went to the test's own transport, with no network that Orca could measure. A server in memory shares its processors with the load, so expect other times when it is deployed.");
+    }
+
+    /// <summary>Ends the time in which the test can add handlers.</summary>
+    public void BeginUse() => _isInUse = true;
+
+    /// <summary>Throws if the drone doesn't allow an address, or if it is relative and the plan has no target.</summary>
+    public void CheckAddress(Uri address)
+    {
+        if (!_load.Targets.Allows(address))
+        {
+            throw new InvalidOperationException($"AllowedTargets of this drone ({_load.Targets}) does not allow {address.Host}:{address.Port}.");
+        }
+
+        if (ReferenceEquals(Target, NoTarget) && address.Host == NoTarget.Host)
+        {
+            throw new InvalidOperationException(
+                $"'{address.PathAndQuery}' is a relative address and the plan names no target. Set \"target\" in the plan, or request an absolute address.");
+        }
+    }
+
+    /// <summary>Notes the first request to the target's server that has lost a part of the target's path.</summary>
+    public void NoteLostPath(HttpRequestMessage request)
+    {
+        if (_targetPath is not { } path || !HttpRedirect.IsSameOrigin(request.RequestUri!, Target))
+        {
+            return;
+        }
+
+        var used = request.RequestUri!.PathAndQuery;
+        if (!used.StartsWith(path, StringComparison.Ordinal) || (used.Length > path.Length && used[path.Length] is not ('/' or '?')))
+        {
+            _targetPath = null;
+            var slash = Target.AbsolutePath.EndsWith('/') ? "" : $"end the target with a slash ({path}/), and ";
+            _load.Recorder.Note("target path", $"{RequestText.Name(request)} went outside the target's path {path}. To stay inside it, {slash}write addresses without a slash at the start.");
+        }
+    }
+
+    public void Dispose()
+    {
+        Transport?.Dispose();
+        Connections.Dispose();
+    }
+
+    private void ThrowIfInUse()
+    {
+        if (_isInUse)
+        {
+            throw new InvalidOperationException("The users already have their HTTP clients. Add handlers and the transport in SetUpAsync.");
+        }
+    }
+
+    private void RecordConnection(Opening opening)
+    {
+        if (_load.Run is { IsClosed: false, Clock: var clock })
+        {
+            _load.Recorder.Connection(
+                _load.PartAt(opening.Began),
+                dns: opening.Resolved is { } resolved ? clock.Nanoseconds(resolved - opening.Began) : -1,
+                connect: clock.Nanoseconds(opening.Connected - (opening.Resolved ?? opening.Began)),
+                tls: opening.HasTls ? clock.Nanoseconds(opening.Ended - opening.Connected) : -1);
+        }
+    }
+}
+
+/// <summary>The handlers and the transport of a load test that is written in code, for all its scenarios.</summary>
+internal sealed class HttpSetUp
+{
+    public List<Func<VirtualUser, DelegatingHandler>> Handlers { get; } = [];
+
+    public Func<HttpMessageHandler>? Transport { get; set; }
+}

@@ -1,0 +1,65 @@
+using System.Globalization;
+
+namespace Orca.Plans;
+
+/// <summary>The error statuses that a test expects, with one bit for each.</summary>
+internal readonly record struct StatusSet(UInt128 ClientErrors, UInt128 ServerErrors, int Grpc)
+{
+    public const string Advice = "Write a status from 100 to 599, a class such as 4xx, or a gRPC status such as grpc:NotFound.";
+
+    public static StatusSet operator |(StatusSet left, StatusSet right) =>
+        new(left.ClientErrors | right.ClientErrors, left.ServerErrors | right.ServerErrors, left.Grpc | right.Grpc);
+
+    /// <exception cref="ArgumentException">A number isn't a status.</exception>
+    public static StatusSet Of(ReadOnlySpan<int> statuses)
+    {
+        var set = default(StatusSet);
+        foreach (var status in statuses)
+        {
+            set |= OfCode(status) ?? throw new ArgumentException($"{status} isn't a status. {Advice}", nameof(statuses));
+        }
+
+        return set;
+    }
+
+    /// <exception cref="ArgumentException">A text isn't a status.</exception>
+    public static StatusSet Of(ReadOnlySpan<string> statuses)
+    {
+        var set = default(StatusSet);
+        foreach (var status in statuses)
+        {
+            set |= Parse(status) ?? throw new ArgumentException($"'{status}' isn't a status. {Advice}", nameof(statuses));
+        }
+
+        return set;
+    }
+
+    /// <summary>Reads <c>404</c>, <c>5xx</c>, <c>grpc:NotFound</c>, or <c>grpc:*</c>. Returns null for any other text.</summary>
+    public static StatusSet? Parse(ReadOnlySpan<char> text)
+    {
+        if (text.StartsWith(GrpcStatus.Prefix, StringComparison.OrdinalIgnoreCase))
+        {
+            var name = text[GrpcStatus.Prefix.Length..];
+            return name is "*" ? new(0, 0, ~0) : GrpcStatus.CodeOf(name) is { } code ? new(0, 0, 1 << code) : null;
+        }
+
+        return text is [var digit, 'x' or 'X', 'x' or 'X'] ? OfClass(digit - '0', UInt128.MaxValue)
+            : text.Length == 3 && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var status) ? OfCode(status)
+            : null;
+    }
+
+    /// <summary>Returns whether a status of 400 or more is in the set. Those above 599 belong to <c>5xx</c> (RFC 9110, section 15).</summary>
+    public bool Contains(int status) => ((status < 500 ? ClientErrors >> (status - 400) : ServerErrors >> Math.Min(status - 500, 100)) & 1) != 0;
+
+    public bool ContainsGrpc(int code) => ((Grpc >> code) & 1) != 0;
+
+    private static StatusSet? OfCode(int status) => OfClass(status / 100, UInt128.One << (status % 100));
+
+    private static StatusSet? OfClass(int hundreds, UInt128 bits) => hundreds switch
+    {
+        1 or 2 or 3 => default(StatusSet),
+        4 => new(bits, 0, 0),
+        5 => new(0, bits, 0),
+        _ => null,
+    };
+}
