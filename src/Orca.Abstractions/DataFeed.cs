@@ -43,7 +43,7 @@ public static class DataFeed
 /// scenario on this drone then share it. Taking a row allocates nothing.
 /// </remarks>
 /// <typeparam name="T">The type of a row.</typeparam>
-public abstract class DataFeed<T>
+public abstract partial class DataFeed<T>
 {
     private protected DataFeed(IEnumerable<T> rows)
     {
@@ -79,14 +79,14 @@ internal sealed class RandomFeed<T>(IEnumerable<T> rows) : DataFeed<T>(rows)
 }
 
 /// <summary>Rows that are each returned once.</summary>
-internal sealed class UniqueFeed<T>(IEnumerable<T> rows) : DataFeed<T>(rows)
+internal sealed class UniqueFeed<T>(IEnumerable<T> rows, DroneInfo? owner = null) : DataFeed<T>(rows)
 {
     // How many rows each drone of this process has taken.
     private readonly ConcurrentDictionary<DroneInfo, StrongBox<long>> _taken = new();
 
     public override T Next(VirtualUser user)
     {
-        var drone = user.Context.Drone;
+        var drone = owner ?? user.Context.Drone;
         var taken = _taken.GetOrAdd(drone, static _ => new StrongBox<long>());
         var row = drone.Index + ((Interlocked.Increment(ref taken.Value) - 1) * drone.Count);
         return row < Rows.Length ? Rows[row] : throw CreateException(drone);

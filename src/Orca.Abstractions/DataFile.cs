@@ -10,13 +10,13 @@ namespace Orca;
 /// folder. Read it before the iterations, not in each of them.
 /// </remarks>
 /// <param name="path">The file's path.</param>
-public sealed class DataFile(string path)
+public sealed partial class DataFile(string path)
 {
     // Invalid bytes are an error. Otherwise the test would send question marks to the target.
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     /// <summary>Gets the file's name.</summary>
-    public string Name => System.IO.Path.GetFileName(Path);
+    public string Name { get; private init; } = System.IO.Path.GetFileName(path);
 
     /// <summary>Gets the file's path.</summary>
     public string Path { get; } = path;

@@ -33,7 +33,7 @@ public abstract class LoadTestContext
 
     /// <summary>Opens a file of the folder <c>data</c> beside the test: next to <c>load.cs</c>, or in the project. The package carries that folder.</summary>
     /// <param name="file">The file's path in that folder, such as <c>users.csv</c>.</param>
-    public abstract DataFile Data(string file);
+    public virtual DataFile Data(string file) => new(Path.Combine(AppContext.BaseDirectory, "data", file));
 
     /// <summary>Adds a custom result to this drone in the report. A later value with the same name replaces the earlier one.</summary>
     /// <param name="name">The attachment's name.</param>

@@ -122,7 +122,7 @@ public abstract class VirtualUser
     /// <summary>Records a decimal value in a custom distribution, in steps of one millionth. Use either whole numbers or decimals for a metric.</summary>
     /// <param name="metric">The distribution's name.</param>
     /// <param name="value">The value, at most 3.6 million. Negative values are recorded as 0, and larger ones as the largest. The report counts both.</param>
-    public abstract void Record(string metric, double value);
+    public virtual void Record(string metric, double value) => Record(metric, (long)Math.Round(value));
 
     /// <inheritdoc cref="Record(string, double)"/>
     public void Record(string metric, decimal value) => Record(metric, (double)value);

@@ -15,4 +15,7 @@ internal static partial class HostingLog
 
     [LoggerMessage(1803, LogLevel.Warning, "Tests run in the drone's own process, so a crashing test ends the drone: {Problem}")]
     public static partial void NotIsolated(ILogger logger, Problem problem);
+
+    [LoggerMessage(1890, LogLevel.Warning, "Orca:{Option} has no effect any more. Instead, {Replacement}")]
+    public static partial void NoEffect(ILogger logger, string option, string replacement);
 }

@@ -16,7 +16,7 @@ namespace Orca.Hosting;
 /// Calling a method twice changes nothing but the options. Clock, sinks, health checks, and connection are services that a host can
 /// replace. The meter and the activity source are named <c>Orca</c>. Health checks: <c>orca-ready</c> (tag <c>ready</c>), <c>orca-live</c> (tag <c>live</c>).
 /// </remarks>
-public static class OrcaHostingExtensions
+public static partial class OrcaHostingExtensions
 {
     /// <summary>Adds a leader: the host runs one plan on the drones of its swarm, then stops with the run's exit code.</summary>
     /// <param name="builder">The host's builder.</param>
@@ -104,6 +104,7 @@ public static class OrcaHostingExtensions
         if (services.All(service => service.ServiceType != typeof(MemberLoops)))
         {
             services.AddOptions<OrcaOptions>().BindConfiguration(OrcaOptions.Section);
+            LegacyOptions.AddTo(services);
             services.AddSingleton<OptionsCheck>();
             services.AddSingleton<IValidateOptions<OrcaOptions>, OrcaOptionsRules>();
             services.TryAddSingleton(TimeProvider.System);

@@ -1,7 +1,9 @@
+using System.ComponentModel;
+
 namespace Orca.Hosting;
 
 /// <summary>Options for the leader and drones of a host, bound from the configuration section <c>Orca</c>.</summary>
-public sealed class OrcaOptions
+public sealed partial class OrcaOptions
 {
     /// <summary>The configuration section that these options are bound from.</summary>
     public const string Section = "Orca";
@@ -126,4 +128,8 @@ public enum OrcaProfile
 
     /// <summary>For the most requests per processor: tests continue on the threads that receive responses, and idle threads don't spin. A test must never block; if one does, Orca warns once and runs it with the default settings.</summary>
     Performance,
+
+    /// <summary>Use <see cref="Default"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    Usual = Default,
 }

@@ -92,7 +92,7 @@ public sealed class BadInputTests : IDisposable
         { "list Acme.Missing --feed nowhere", "nowhere" },
         { "report nowhere", "No report found" },
         { "report empty", "No report.json found" },
-        { "report report", "report.json: The report could not be read" },
+        { "report report", "report.json: The report has schema 'orca.report/9'" },
     };
 
     public void Dispose() => _folder.Dispose();

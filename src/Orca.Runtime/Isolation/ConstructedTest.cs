@@ -50,6 +50,7 @@ internal sealed class ConstructedTest : IAsyncDisposable
         }
         catch (Exception e)
         {
+            IsolationLog.ConstructionFailed(loggers.CreateLogger<ConstructedTest>(), scenario.Test, e);
             await DisposeAsync(services, logger, scenario.Test);
             var where = services is null ? $"{test.Startup?.FullName}.{nameof(ILoadTestStartup.ConfigureServices)}" : $"the constructor of {test.Type.FullName}";
             return new Problem($"Constructing test '{scenario.Test}' failed: {where} threw {LoadedTestPackage.Describe(e)}")

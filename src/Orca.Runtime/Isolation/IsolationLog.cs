@@ -10,4 +10,7 @@ internal static partial class IsolationLog
 
     [LoggerMessage(1401, LogLevel.Warning, "Disposing the services of test {Test} threw")]
     public static partial void ServicesDisposalFailed(ILogger logger, string test, Exception exception);
+
+    [LoggerMessage(1402, LogLevel.Debug, "Constructing test {Test} failed")]
+    public static partial void ConstructionFailed(ILogger logger, string test, Exception exception);
 }

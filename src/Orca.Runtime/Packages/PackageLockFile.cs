@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 
 namespace Orca.Packages;
@@ -15,7 +16,7 @@ internal static class PackageLockFile
         {
             return PackageLockJson.Read(File.ReadAllText(file)).TryGet(out var pinned, out var problems)
                 ? pinned
-                : problems[0] with { Where = file, Advice = "Delete the file, and lock again." };
+                : problems[0] with { Where = file, Advice = problems[0].Advice is null ? null : "Delete the file, and lock again." };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -44,26 +45,39 @@ internal static class PackageLockFile
 /// <summary>Writes and reads locks as JSON.</summary>
 internal static class PackageLockJson
 {
+    // A lock without a version has the first one.
+    private const int FormatVersion = 1;
+
     private static readonly PackageLockContext Indented = new(new JsonSerializerOptions(PackageLockContext.Default.Options) { WriteIndented = true, NewLine = "\n" });
 
     public static string Write(PackageLock pinned) => JsonSerializer.Serialize(pinned, PackageLockContext.Default.PackageLock);
 
     /// <summary>Writes a lock with line breaks, for a file under version control.</summary>
-    public static string WriteIndented(PackageLock pinned) => JsonSerializer.Serialize(pinned, Indented.PackageLock) + "\n";
+    public static string WriteIndented(PackageLock pinned)
+    {
+        var json = JsonSerializer.SerializeToNode(pinned, PackageLockContext.Default.PackageLock)!.AsObject();
+        json.Insert(0, "version", FormatVersion);
+        return json.ToJsonString(Indented.Options) + "\n";
+    }
 
     /// <summary>Reads a lock; a problem if it's invalid or its hash doesn't match.</summary>
     public static Outcome<PackageLock> Read(string json)
     {
         try
         {
+            if ((JsonNode.Parse(json) as JsonObject)?["version"]?.GetValue<int>() is { } version and not FormatVersion)
+            {
+                return new Problem($"The package lock has format {version}, but this Orca reads format {FormatVersion}: update Orca.");
+            }
+
             if (JsonSerializer.Deserialize(json, PackageLockContext.Default.PackageLock) is not { } pinned)
             {
-                return new Problem("The package lock is not valid: it is null.");
+                return new Problem("The package lock is not valid: it is null.") { Advice = "Have the leader resolve the package again." };
             }
 
             return LockRules.Check(pinned) is { IsEmpty: false } problems ? problems : pinned;
         }
-        catch (Exception e) when (e is JsonException or NotSupportedException or ArgumentException or InvalidOperationException)
+        catch (Exception e) when (e is JsonException or NotSupportedException or ArgumentException or InvalidOperationException or FormatException)
         {
             return new Problem($"The package lock is not valid: {e.Message}") { Advice = "Have the leader resolve the package again." };
         }

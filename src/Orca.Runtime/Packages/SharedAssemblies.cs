@@ -27,7 +27,7 @@ internal static class SharedAssemblies
     {
         if (IsOrca(name))
         {
-            return needed.Major == Contract.Major && needed.Minor <= Contract.Minor
+            return needed.Major >= 1 && new Version(needed.Major, needed.Minor) <= new Version(Contract.Major, Contract.Minor)
                 ? null
                 : new Problem($"{package} is built against {name} {needed.ToNormalizedString()}, but this Orca has {Contract.ToNormalizedString()}.")
                 {

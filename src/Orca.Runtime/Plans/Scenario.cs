@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Orca.Plans;
 
 /// <summary>A scenario: one test with its load.</summary>
-public sealed record Scenario
+public sealed partial record Scenario
 {
     /// <summary>Gets the scenario's name, unique in the plan. <c>swarm</c> is reserved.</summary>
     public required string Name { get; init; }

@@ -1,13 +1,13 @@
 namespace Orca.Results;
 
 /// <summary>The load and health of one drone in a run. A drone that restarts appears again, with another life.</summary>
-public sealed record DroneReport
+public sealed partial record DroneReport
 {
     /// <summary>Gets the drone's ID.</summary>
     public required string Id { get; init; }
 
     /// <summary>Gets the ID of the drone's life, which changes with each restart.</summary>
-    public required string Life { get; init; }
+    public string Life { get; init; } = "";
 
     /// <summary>Gets the drone's rank, from 0; <see langword="null"/> if it wasn't part of the run at the start.</summary>
     public int? Rank { get; init; }

@@ -81,7 +81,7 @@ public sealed record RunStarted
 /// <param name="Life">The ID of the drone's life, which changes with each restart.</param>
 /// <param name="Rank">The drone's rank, from 0.</param>
 /// <param name="Host">The name of the drone's machine.</param>
-public sealed record ReportedDrone(string Id, string Life, int Rank, string Host);
+public sealed partial record ReportedDrone(string Id, string Life, int Rank, string Host);
 
 /// <summary>A package that every drone of a run loaded.</summary>
 /// <param name="Id">The package ID.</param>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Orca.Results;
 
 /// <summary>An event of a run, which the report shows.</summary>
@@ -45,4 +47,8 @@ public enum RunEventKind
 
     /// <summary>Anything else that needs attention.</summary>
     Warning,
+
+    /// <summary>Never reported. Code for Orca 1.0 can refer to it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    InvalidWindow,
 }

@@ -25,7 +25,7 @@ public sealed record RunReport
     public string Swarm { get; init; } = "";
 
     /// <summary>Gets what happened, and what to do about it.</summary>
-    public required RunSentence Sentence { get; init; }
+    public RunSentence Sentence { get; init; } = new("");
 
     /// <summary>Gets the verdict.</summary>
     public required Verdict Verdict { get; init; }
@@ -126,7 +126,7 @@ public enum Verdict
 public sealed record AttachmentReport(string Drone, string Scenario, string Name, JsonElement Value);
 
 /// <summary>How much of the planned load was delivered, and which data is missing.</summary>
-public sealed record Completeness
+public sealed partial record Completeness
 {
     /// <summary>Gets the planned and the delivered load of each scenario, in the order of the plan, excluding the warm-up.</summary>
     public ImmutableArray<ScenarioCompleteness> Scenarios { get; init; } = [];

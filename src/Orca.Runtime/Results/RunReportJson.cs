@@ -26,21 +26,13 @@ public static class RunReportJson
     /// <summary>Reads a report, and ignores unknown properties.</summary>
     /// <param name="json">The JSON text.</param>
     /// <returns>The report, or the problem if the JSON is invalid or has another schema.</returns>
-    public static Outcome<RunReport> Read(string json)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(json, Json.RunReport) is not { } report
-                ? new Problem("The report is empty.")
-                : report.Schema == RunReport.CurrentSchema
-                    ? report
-                    : new Problem($"The report has schema '{report.Schema}', and this version reads '{RunReport.CurrentSchema}'.");
-        }
-        catch (JsonException error)
-        {
-            return new Problem($"The report could not be read as JSON: {error.Message}");
-        }
-    }
+    public static Outcome<RunReport> Read(string json) => ReportReader.Read(json);
+
+    /// <summary>Reads a report without keeping its text in memory, and ignores unknown properties.</summary>
+    /// <param name="source">The JSON, in UTF-8.</param>
+    /// <param name="ct">Cancels the reading.</param>
+    /// <returns>The report, or the problem if the JSON is invalid or has another schema.</returns>
+    public static Task<Outcome<RunReport>> ReadAsync(Stream source, CancellationToken ct) => ReportReader.ReadAsync(source, ct);
 }
 
 /// <summary>The JSON options for reports, schema <c>orca.report/1</c>.</summary>

@@ -9,7 +9,7 @@ namespace Orca.Results;
 public sealed record TimeStatistics
 {
     /// <summary>Gets the number of measured times.</summary>
-    public required long Count { get; init; }
+    public long Count { get; init; }
 
     /// <summary>Gets the minimum.</summary>
     public double Min { get; init; }

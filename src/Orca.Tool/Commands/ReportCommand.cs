@@ -44,17 +44,17 @@ internal sealed class ReportCommand : ToolCommand
             return output.Problems(problems);
         }
 
-        string text;
+        Outcome<RunReport> read;
         try
         {
-            text = await File.ReadAllTextAsync(file, ct).ConfigureAwait(false);
+            read = await ReportReader.ReadFileAsync(file, ct).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return output.Problem(new($"Can't read the report {file}: {e.Message}"));
         }
 
-        if (!RunReportJson.Read(text).TryGet(out var report, out problems))
+        if (!read.TryGet(out var report, out problems))
         {
             return output.Problems([.. problems.Select(problem => problem with { Where = file })]);
         }
@@ -81,7 +81,9 @@ internal sealed class ReportCommand : ToolCommand
 
         if (output.Json)
         {
-            output.Text(text.TrimEnd());
+            // A pipe has no length, and can't be read twice.
+            using var again = new FileInfo(file) is { Length: > 0, LinkTarget: null } ? File.OpenText(file) : (TextReader)new StringReader(RunReportJson.Write(report));
+            output.Text(again);
         }
         else
         {

@@ -32,6 +32,11 @@ internal abstract class SwarmCommand : ToolCommand
     {
         var output = new CommandOutput(_output.Json(parsed));
         using var host = _swarm.Build(parsed);
+        if (!string.IsNullOrWhiteSpace(host.Services.GetRequiredService<IConfiguration>()["Orca:SwarmKey"]))
+        {
+            await Console.Error.WriteLineAsync(Hosting.LegacyOptions.SwarmKeyRefusal).ConfigureAwait(false);
+        }
+
         try
         {
             var swarm = _swarm.Swarm(parsed) ?? host.Services.GetRequiredService<IConfiguration>()["Orca:Swarm"] ?? "default";

@@ -47,6 +47,19 @@ internal sealed class CommandOutput
 
     public void Text(string text) => _output.WriteLine(text);
 
+    /// <summary>Copies a text of any size, and ends its last line.</summary>
+    public void Text(TextReader text)
+    {
+        var (buffer, last) = (new char[1 << 16], '\n');
+        while (text.Read(buffer) is > 0 and var length)
+        {
+            _output.Write(buffer, 0, length);
+            last = buffer[length - 1];
+        }
+
+        _output.Write(last == '\n' ? "" : _output.NewLine);
+    }
+
     /// <summary>Writes the text of a command, or reports why there is none. Returns the exit code.</summary>
     public int Text(Outcome<string> outcome)
     {

@@ -8,7 +8,7 @@ internal static class PlanKeys
 {
     public static ImmutableArray<string> Root { get; } =
     [
-        "$schema", "name", "package", "target", "quorum", "scenarios", "thresholds", "parameters", "tags", "seed", "interval", "precision",
+        "$schema", "format", "name", "package", "target", "quorum", "scenarios", "thresholds", "parameters", "tags", "seed", "interval", "precision",
         "warmUp", "grace", "setUpTimeout", "joinTimeout", "leaderTimeout", "onDroneLost", "limits", "http",
     ];
 

@@ -14,6 +14,12 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
 
     public Outcome<RunPlan> Read()
     {
+        if (root.Int("format", 1, int.MaxValue) is > 1 and var format)
+        {
+            _problems.Add("format", root.Node.Find("format")?.Source, $"The plan has format {format}, but this Orca reads format 1: update Orca");
+            return _problems.ToImmutable();
+        }
+
         root.RejectUnknownKeys(PlanKeys.Root);
         var package = Package();
         var scenarios = Scenarios();

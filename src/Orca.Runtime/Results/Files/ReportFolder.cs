@@ -10,17 +10,17 @@ public static class ReportFolder
     public static async Task<Outcome<RunReport>> RebuildAsync(string folder, CancellationToken ct)
     {
         var path = Path.Combine(Path.GetFullPath(folder), ReportFiles.ReportName);
-        string json;
+        Outcome<RunReport> read;
         try
         {
-            json = await File.ReadAllTextAsync(path, ct);
+            read = await ReportReader.ReadFileAsync(path, ct);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return new Problem($"Can't read the report '{path}': {error.Message}") { Advice = "Pass the folder of a run, which contains report.json." };
         }
 
-        if (!RunReportJson.Read(json).TryGet(out var report, out var problems))
+        if (!read.TryGet(out var report, out var problems))
         {
             return new Problem($"'{path}': {problems[0].What}");
         }
