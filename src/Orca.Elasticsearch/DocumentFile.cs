@@ -14,6 +14,9 @@ internal sealed class DocumentFile : IDisposable
 {
     public const string Extension = ".elasticsearch.ndjson";
 
+    // A file without a version has the first one.
+    private const string FormatVersion = "1";
+    private const string HeaderEnd = "\",\"version\":" + FormatVersion + "}\n";
     private const int MostBytesInMemory = 64 << 20;
     private const byte LineFeed = (byte)'\n';
 
@@ -32,8 +35,8 @@ internal sealed class DocumentFile : IDisposable
         {
             Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path)!);
             _file = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.None);
-            _stored = _end = Header(0).Length;
-            RandomAccess.Write(_file, Header(_stored), 0);
+            _stored = _end = Header(0, HeaderEnd).Length;
+            RandomAccess.Write(_file, Header(_stored, HeaderEnd), 0);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -74,6 +77,11 @@ internal sealed class DocumentFile : IDisposable
             var header = new byte[4096];
             var length = header.AsSpan(0, RandomAccess.Read(file, header, 0)).IndexOf(LineFeed);
             var fields = JsonNode.Parse(header.AsSpan(0, Math.Max(0, length)))!;
+            if (fields["version"]?.ToString() is { } version and not FormatVersion)
+            {
+                throw new InvalidDataException($"{path} has format {version}, but this Orca reads format {FormatVersion}: update Orca.");
+            }
+
             var end = RandomAccess.GetLength(file);
             return new(path, fields["swarm"]!.ToString(), file, Math.Clamp(long.Parse(fields["stored"]!.ToString(), null), length + 1, end), end);
         }
@@ -216,6 +224,6 @@ internal sealed class DocumentFile : IDisposable
         }
     }
 
-    // Always of the same length, so that it can be written over.
-    private byte[] Header(long stored) => Encoding.UTF8.GetBytes($$"""{"swarm":"{{Swarm}}","stored":"{{stored:d15}}"}{{"\n"}}""");
+    // Always of the same length, so that it can be written over. The end of the line is written only once.
+    private byte[] Header(long stored, string end = "") => Encoding.UTF8.GetBytes($$"""{"swarm":"{{Swarm}}","stored":"{{stored:d15}}{{end}}""");
 }

@@ -16,4 +16,7 @@ internal static partial class ElasticsearchLog
 
     [LoggerMessage(1713, LogLevel.Information, "Elasticsearch rejected document {Id} of {Index} with status {Status}, {Reason}. Rejected documents are in {Path}")]
     public static partial void DocumentRefused(this ILogger logger, string id, string index, int status, string reason, string path);
+
+    [LoggerMessage(1719, LogLevel.Warning, "Orca:Elasticsearch:{Key} has no effect: {Reason}")]
+    public static partial void NoEffect(ILogger logger, string key, string reason);
 }

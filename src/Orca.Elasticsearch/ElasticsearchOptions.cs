@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Orca.Elasticsearch;
 
 /// <summary>Where to store runs. Bound from the configuration section <c>Orca:Elasticsearch</c>.</summary>
-public sealed class ElasticsearchOptions
+public partial class ElasticsearchOptions
 {
     /// <summary>The configuration section that these options are bound from.</summary>
     public const string Section = "Orca:Elasticsearch";
@@ -51,6 +51,7 @@ public sealed class ElasticsearchOptions
             Check(nameof(CaFile), $"is '{CaFile}', which can't be read: {error.Message.TrimEnd('.')}");
         }
 
+        ValidateLegacy(Check);
         return problems;
 
         void Check(string option, string? fault)

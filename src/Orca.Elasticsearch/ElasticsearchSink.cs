@@ -6,8 +6,6 @@ namespace Orca.Elasticsearch;
 /// <summary>Stores a run in Elasticsearch. All documents go to a file first, from which a separate loop sends them, so the run never waits for the server.</summary>
 internal sealed class ElasticsearchSink(ElasticsearchOptions options, string folder, TimeProvider clock, ILogger<ElasticsearchSink> logger) : IRunSink, IAsyncDisposable
 {
-    private static readonly TimeSpan LongestEnd = TimeSpan.FromSeconds(30);
-
     // The leader stores the report while the sink's loop may still be adding documents.
     private readonly Lock _lock = new();
     private readonly List<RunEvent> _early = [];
@@ -33,7 +31,8 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
     {
         lock (_lock)
         {
-            Open(new(started), started.RunId, started.Swarm, started.TakenOver);
+            var stored = options.GetStoredName(started.Swarm);
+            Open(new(started with { Swarm = stored }), started.RunId, stored, started.TakenOver);
             Add(_documents!.Create(started));
             _early.ForEach(Add);
         }
@@ -93,13 +92,13 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
 
         _client!.HurryUp();
         var sender = _sender!;
-        await sender.CompleteAsync(LongestEnd, ct);
+        await sender.CompleteAsync(options.Drain, ct);
         if (sender.Rejected > 0 && _file!.IsEmpty)
         {
             // Now that the number is known, the run's document can have it.
             _file.Add(_documents!.Create(report, sender.Rejected));
             await using var last = new DocumentSender(_client, _setup!, _file, null, clock, logger);
-            await last.CompleteAsync(LongestEnd, ct);
+            await last.CompleteAsync(options.Drain, ct);
         }
 
         await DisposeAsync();
@@ -180,7 +179,8 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
         _hasReport = true;
         if (_documents is null)
         {
-            Open(new(report), report.RunId, report.Swarm, takenOver: false);
+            var stored = options.GetStoredName(report.Swarm);
+            Open(new(report with { Swarm = stored }), report.RunId, stored, takenOver: false);
         }
 
         // The others have arrived already, or will before the end, with their details.

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Orca.Elasticsearch;
 
@@ -20,7 +19,7 @@ public static class ElasticsearchStore
         }
 
         using var client = new StoreClient(options.Url, options, TimeProvider.System);
-        var (done, failure) = await new StoreSetup(client, swarm).CreateAsync(update: true, ct);
+        var (done, failure) = await new StoreSetup(client, options.GetStoredName(swarm)).CreateAsync(update: true, ct);
         if (failure is not null)
         {
             return new Problem($"Can't set up Elasticsearch at {client.Address}: {failure.Reason}.");
@@ -50,41 +49,8 @@ public static class ElasticsearchStore
             return new Problem($"Folder '{folder}' doesn't exist.") { Advice = "Name the folder that contains the reports." };
         }
 
-        List<string> done = [];
-        var (clock, stored) = (TimeProvider.System, 0L);
-        var began = clock.GetTimestamp();
-        using var client = new StoreClient(options.Url, options, clock);
-        foreach (var path in Directory.EnumerateFiles(folder, "*" + DocumentFile.Extension).Order(StringComparer.Ordinal).ToList())
-        {
-            DocumentFile file;
-            try
-            {
-                file = DocumentFile.Open(path);
-            }
-            catch (IOException error)
-            {
-                done.Add($"Skipped {path}: {error.Message}");
-                continue;
-            }
-
-            using (file)
-            {
-                await using var sender = new DocumentSender(client, new(client, file.Swarm), file, began, clock, NullLogger.Instance);
-                await sender.CompleteAsync(Timeout.InfiniteTimeSpan, ct);
-                stored += sender.Stored;
-                if (sender.Rejected > 0)
-                {
-                    done.Add($"Rejected documents: {sender.Rejected}. They are in {sender.RejectedPath}, with the reasons.");
-                }
-
-                if (!file.IsEmpty)
-                {
-                    return new Problem($"Elasticsearch at {client.Address} doesn't store all documents, because {sender.Failure}. Stored now: {stored}. The others stay in {folder}.");
-                }
-            }
-        }
-
-        return string.Join(Environment.NewLine, done.Prepend($"Stored documents: {stored}."));
+        var replay = new FolderReplay(options, folder, TimeProvider.System);
+        return await replay.RunAsync(ct) is { } problem ? problem : replay.ToString();
     }
 
     /// <summary>Writes the templates for Elasticsearch and the dashboards for Kibana to a folder, to read or change them.</summary>

@@ -12,7 +12,7 @@ internal sealed class KibanaDashboards(ElasticsearchOptions options, TimeProvide
     public string GetLink(RunReport report)
     {
         var (from, to) = ((report.StartTime ?? report.EndTime).AddSeconds(-5).UtcDateTime, report.EndTime.AddSeconds(5).UtcDateTime);
-        return $"{ElasticsearchOptions.Split(options.Kibana!)[0].TrimEnd('/')}/app/dashboards#/view/orca-run"
+        return $"{ElasticsearchOptions.Split(options.KibanaAddress)[0].TrimEnd('/')}/app/dashboards#/view/orca-run"
             + $"?_g=(time:(from:'{from:s}Z',to:'{to:s}Z'))&_a=(query:(language:kuery,query:'orca.run.id:%22{Uri.EscapeDataString(report.RunId)}%22'))";
     }
 
@@ -21,7 +21,7 @@ internal sealed class KibanaDashboards(ElasticsearchOptions options, TimeProvide
     /// <param name="ct">Cancels the import.</param>
     public async Task<Problem?> ImportAsync(bool update, CancellationToken ct)
     {
-        using var kibana = new StoreClient(options.Kibana!, options, clock);
+        using var kibana = new StoreClient(options.KibanaAddress, options, clock);
         var form = $"--{Boundary}\r\nContent-Disposition: form-data; name=\"file\"; filename=\"orca.ndjson\"\r\nContent-Type: application/ndjson\r\n\r\n{StoreFiles.Read(StoreFiles.Dashboards)}\r\n--{Boundary}--\r\n";
         var response = await kibana.PostAsync($"api/saved_objects/_import?overwrite={(update ? "true" : "false")}", Encoding.UTF8.GetBytes(form), ct, $"multipart/form-data; boundary={Boundary}");
         var errors = response.Body?["errors"]?.AsArray().Where(error => error?["error"]?["type"]?.ToString() != "conflict")

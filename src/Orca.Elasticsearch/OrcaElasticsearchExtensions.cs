@@ -6,7 +6,7 @@ using Orca.Elasticsearch;
 namespace Orca.Hosting;
 
 /// <summary>Stores runs in Elasticsearch or OpenSearch.</summary>
-public static class OrcaElasticsearchExtensions
+public static partial class OrcaElasticsearchExtensions
 {
     /// <summary>Stores each run in Elasticsearch or OpenSearch. If that fails, the run and its exit code stay the same.</summary>
     /// <param name="builder">The builder of a leader.</param>
@@ -18,7 +18,9 @@ public static class OrcaElasticsearchExtensions
         if (builder.Services.All(service => service.ImplementationType != typeof(ElasticsearchOptionsValidator)))
         {
             // Only once: the configuration would override what an earlier call configured.
-            builder.Services.AddOptions<ElasticsearchOptions>().BindConfiguration(ElasticsearchOptions.Section).ValidateOnStart();
+            builder.Services.AddOptions<ElasticsearchOptions>().BindConfiguration(ElasticsearchOptions.Section).PostConfigure<UnusedKeys>((options, keys) => keys.Warn(options)).ValidateOnStart();
+            builder.Services.AddSingleton<UnusedKeys>();
+            AddLegacyOptions(builder.Services);
             builder.Services.AddSingleton<IValidateOptions<ElasticsearchOptions>, ElasticsearchOptionsValidator>();
         }
 

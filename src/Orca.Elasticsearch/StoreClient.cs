@@ -13,7 +13,6 @@ internal sealed class StoreClient : IDisposable
 {
     private const string Json = "application/json";
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan TimeoutAtEnd = TimeSpan.FromSeconds(5);
 
     private readonly TimeProvider _clock;
@@ -23,7 +22,7 @@ internal sealed class StoreClient : IDisposable
 
     public StoreClient(string addresses, ElasticsearchOptions options, TimeProvider clock)
     {
-        _clock = clock;
+        (_clock, Options) = (clock, options);
         var nodes = ElasticsearchOptions.Split(addresses).Select(address => new Uri(address.TrimEnd('/') + "/")).ToList();
         Address = string.Join(", ", nodes.Select(node => node.AbsoluteUri.TrimEnd('/')));
         _settings = new ElasticsearchClientSettings(new StickyNodePool(nodes)).DisablePing().MaximumRetries(0);
@@ -34,6 +33,10 @@ internal sealed class StoreClient : IDisposable
         else if (!string.IsNullOrEmpty(options.UserName))
         {
             _settings.Authentication(new BasicAuthentication(options.UserName, options.Password!));
+        }
+        else if (!string.IsNullOrEmpty(options.BearerToken))
+        {
+            _settings.Authentication(new BearerToken(options.BearerToken));
         }
 
         if (!string.IsNullOrWhiteSpace(options.Fingerprint))
@@ -53,6 +56,10 @@ internal sealed class StoreClient : IDisposable
     /// <summary>Gets the addresses of all nodes, for messages.</summary>
     public string Address { get; }
 
+    public ElasticsearchOptions Options { get; }
+
+    public ITransportConfiguration Settings => _settings;
+
     public Task<StoreResponse> GetAsync(string path, CancellationToken ct) => SendAsync(HttpMethod.GET, path, null, Json, ct);
 
     public Task<StoreResponse> PutAsync(string path, JsonNode? body, CancellationToken ct) =>
@@ -71,14 +78,14 @@ internal sealed class StoreClient : IDisposable
 
     private async Task<StoreResponse> SendAsync(HttpMethod method, string path, ReadOnlyMemory<byte>? body, string contentType, CancellationToken ct)
     {
-        using var timeout = new CancellationTokenSource(Timeout, _clock);
+        using var timeout = new CancellationTokenSource(Options.RequestTimeout, _clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         await using var ending = _ending.Token.Register(() => timeout.CancelAfter(TimeoutAtEnd));
         Exception? cause;
         try
         {
             // Kibana requires the header, and the others ignore it. Its uploads aren't compressed.
-            var request = new RequestConfiguration { Accept = Json, ContentType = contentType, EnableHttpCompression = contentType.StartsWith("application/", StringComparison.Ordinal), Headers = new() { { "kbn-xsrf", "true" } } };
+            var request = new RequestConfiguration { Accept = Json, ContentType = contentType, EnableHttpCompression = Options.Gzip && contentType.StartsWith("application/", StringComparison.Ordinal), Headers = new() { { "kbn-xsrf", "true" } } };
             var response = await _transport.RequestAsync<BytesResponse>(new EndpointPath(method, path), body is { } bytes ? PostData.ReadOnlyMemory(bytes) : null, null, request, either.Token);
             cause = response.ApiCallDetails.OriginalException;
             if (response.ApiCallDetails.HttpStatusCode is { } status and > 0 && cause is not (IOException or HttpRequestException))

@@ -68,6 +68,7 @@ internal sealed class StoreSetup(StoreClient client, string swarm)
                 continue;
             }
 
+            client.Options.SetRetention(path, template!);
             var put = await client.PutAsync(path, Adapt(template!.DeepClone().AsObject(), isOpenSearch, hasLifecycle, custom.IsSuccess), ct);
             if (put.Status == 403)
             {

@@ -1,8 +1,11 @@
+using System.Collections.Immutable;
 using System.CommandLine;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Orca.Hosting;
+using Microsoft.Extensions.Options;
 using Orca.Elasticsearch;
+using Orca.Hosting;
 using Orca.Tool.Commands;
 
 namespace Orca.Tool.Arguments;
@@ -38,21 +41,19 @@ internal sealed class ElasticArguments
     }
 
     /// <summary>Reads the store's options for a command that runs no test.</summary>
-    public Outcome<ElasticsearchOptions> Options(ParseResult parsed)
+    public Outcome<ElasticsearchOptions> Options(ParseResult parsed, Action<ElasticsearchOptions>? configure = null)
     {
-        var options = new ElasticsearchOptions();
+        var builder = ToolHost.Create(LogLevel.Warning);
+        builder.AddOrcaLeader().AddElasticsearch(options => Apply(parsed, options)).AddElasticsearch(configure);
+        using var host = builder.Build();
         try
         {
-            ToolHost.Create(LogLevel.Warning).Configuration.Bind(ElasticsearchOptions.Section, options);
+            return host.Services.GetRequiredService<IOptions<ElasticsearchOptions>>().Value;
         }
-        catch (InvalidOperationException e)
+        catch (Exception e) when (OptionsCheck.GetProblems(e) is { Length: > 0 } problems)
         {
-            // The message names the option whose value has the wrong type.
-            return new Problem(e.Message);
+            return problems.ToImmutableArray();
         }
-
-        Apply(parsed, options);
-        return options;
     }
 
     private void Apply(ParseResult parsed, ElasticsearchOptions options)

@@ -17,6 +17,7 @@ internal static class ElasticCommand
         new ElasticSetUpCommand(),
         new ElasticReplayCommand(),
         new ElasticFilesCommand(),
+        new ElasticDashboardsCommand(),
     };
 }
 
@@ -41,6 +42,7 @@ internal sealed class ElasticSetUpCommand : ToolCommand
 internal sealed class ElasticReplayCommand : ToolCommand
 {
     private readonly ElasticArguments _elastic = new();
+    private readonly LegacyReplay _legacy = new();
     private readonly Argument<string> _folder = new("folder") { Description = "The folder with the documents. Default: the one for reports, orca-reports.", DefaultValueFactory = _ => new Orca.Hosting.OrcaOptions().Out };
 
     public ElasticReplayCommand()
@@ -48,10 +50,11 @@ internal sealed class ElasticReplayCommand : ToolCommand
     {
         Arguments.Add(_folder);
         _elastic.AddTo(this);
+        _legacy.AddTo(this);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) => new CommandOutput(json: false).Text(
-        _elastic.Options(parsed).TryGet(out var options, out var problems) ? await ElasticsearchStore.ReplayAsync(options, parsed.GetValue(_folder)!, ct).ConfigureAwait(false) : problems);
+        _elastic.Options(parsed).TryGet(out var options, out var problems) ? await _legacy.ReplayAsync(options, parsed, _folder, ct).ConfigureAwait(false) : problems);
 }
 
 /// <summary><c>orca elastic files</c>: writes the templates and dashboards to a folder.</summary>

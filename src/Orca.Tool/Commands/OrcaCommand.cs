@@ -47,7 +47,7 @@ internal static class OrcaCommand
             .Concat(parsed.UnmatchedTokens.Count > 0 ? [] : parsed.Errors.Select(Describe)).ToList();
         if (problems.Count > 0 && parsed.Action is not ExampleHelp)
         {
-            var help = $"'{GetFullName(parsed.CommandResult)} --help' lists the options and shows examples.";
+            var help = $"'{GetFullName(parsed.CommandResult.Command)} --help' lists the options and shows examples.";
             return new CommandOutput(args.Contains(OutputArguments.JsonName)).Problems([.. problems.Select(problem => problem.Advice is null ? problem with { Advice = help } : problem)]);
         }
 
@@ -83,7 +83,7 @@ internal static class OrcaCommand
     {
         var isOption = token[0] == '-';
         var known = isOption ? command.Options.SelectMany(option => option.Aliases.Prepend(option.Name)) : command.Subcommands.Select(subcommand => subcommand.Name);
-        var name = command is RootCommand ? "orca" : $"orca {command.Name}";
+        var name = GetFullName(command);
         return new($"'{name}' has no {(isOption ? "option" : command.Subcommands.Count > 0 ? "command" : "argument")} '{token}'.") { Advice = NearestName.Find(token, known) is { } near ? $"Did you mean '{near}'?" : null };
     }
 
@@ -99,6 +99,5 @@ internal static class OrcaCommand
         return type.IsEnum ? new($"{given} isn't valid.") { Advice = $"Use {string.Join(" or ", Enum.GetNames(type))}." } : new($"{given} isn't a whole number.");
     }
 
-    private static string GetFullName(CommandResult command) =>
-        command.Command is RootCommand ? "orca" : $"orca {command.Command.Name}";
+    private static string GetFullName(Symbol command) => command is RootCommand ? "orca" : $"{GetFullName(command.Parents.First())} {command.Name}";
 }
