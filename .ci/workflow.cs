@@ -49,7 +49,7 @@ foreach (var step in job["steps"]!.AsArray().OfType<JsonNode>())
     // Of the actions, only the upload uses what the commands made.
     var action = step["uses"]?.GetValue<string>() ?? "";
     var command = action.StartsWith("actions/upload-artifact@") ? $"ls -l {step["with"]!["path"]}" : step["run"]?.GetValue<string>();
-    if (command is null or ".ci/run")
+    if (command is null || command.StartsWith(".ci/run"))
     {
         continue; // .ci/run runs this script.
     }

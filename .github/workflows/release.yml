@@ -11,11 +11,13 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The tests build the released versions.
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
       - name: Test
-        run: .ci/run
+        run: .ci/run --long tests integration lint samples end-to-end released
       - name: Pack
         run: |
           for project in src/*/*.csproj templates/*.csproj; do
@@ -25,7 +27,20 @@ jobs:
         env:
           NUGET_FEED: ${{ vars.NUGET_FEED }}
           NUGET_KEY: ${{ secrets.NUGET_KEY }}
-        run: dotnet nuget push "artifacts/release/*.nupkg" --source "$NUGET_FEED" --api-key "$NUGET_KEY" --skip-duplicate
+        run: dotnet nuget push "artifacts/release/*.nupkg" --source "$NUGET_FEED" --api-key "$NUGET_KEY"
+      - name: Check that the feed serves the packages
+        env:
+          NUGET_FEED: ${{ vars.NUGET_FEED }}
+          NuGetPackageSourceCredentials_release: Username=orca;Password=${{ secrets.NUGET_KEY }}
+        run: |
+          version="${GITHUB_REF_NAME#v}" fetched="$(mktemp -d)"
+          echo '<configuration><packageSources><add key="release" value="%NUGET_FEED%" /></packageSources></configuration>' >"$fetched/nuget.config"
+          for package in artifacts/release/*.nupkg; do
+            until dotnet package download "$(basename "$package" ".$version.nupkg")@$version" --configfile "$fetched/nuget.config" --output "$fetched"; do
+              [ "$SECONDS" -lt 1200 ] || exit 1
+              sleep 30 # A feed may take a while to list a new package.
+            done
+          done
       - name: Push the image
         env:
           IMAGE_REGISTRY: ${{ vars.IMAGE_REGISTRY }}
