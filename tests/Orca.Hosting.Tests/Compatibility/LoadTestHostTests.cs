@@ -208,7 +208,8 @@ public sealed class LoadTestHostTests
                 options.Iterations = 2;
             });
 
-        result.EnsurePassed();
+        // An unexpected status fails its iteration, unlike in 1.0.
+        Assert.Equal((2, "HTTP 500"), (result.Failed, Assert.Single(result.Errors).Kind));
         Assert.Equal(["Hello 2", "Hello 4"], pages);
         Assert.Equal((1, 2), (result.Step("login").Ok, result.Step("home").Ok));
         Assert.Equal((200, 2), (result.Step("home").Http!.Statuses[0].Status, result.Step("home").Http!.Requests));
