@@ -32,6 +32,11 @@ internal static class Rules
         "A step is not awaited",
         "'{0}' is not awaited, so the iteration may end first, and a failure is lost. Await it.");
 
+    public static readonly DiagnosticDescriptor TimeWithoutUnit = Rule(
+        "ORCA006",
+        "A time has no unit",
+        "'{1}' means hours here. Name the unit, such as {0}(seconds: {1}) or {0}(hours: {1}).");
+
     private static DiagnosticDescriptor Rule(string id, string title, string message) =>
         new(id, title, message, Category, DiagnosticSeverity.Warning, isEnabledByDefault: true);
 }

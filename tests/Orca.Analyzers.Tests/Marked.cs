@@ -37,10 +37,10 @@ internal static partial class Marked
     public static async Task SourceAsync(string source)
     {
         source = Usings + source;
-        var compilation = TestCompiler.Parse("Marked", source);
+        var compilation = TestCompiler.Parse("Marked", source).AddReferences(MetadataReference.CreateFromFile(typeof(Load).Assembly.Location));
         Assert.DoesNotContain(compilation.GetDiagnostics(TestContext.Current.CancellationToken), diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
 
-        var found = await compilation.WithAnalyzers([new LoadTestAnalyzer(), new StepNotAwaitedAnalyzer()]).GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
+        var found = await compilation.WithAnalyzers([new LoadTestAnalyzer(), new StepNotAwaitedAnalyzer(), new TimeWithoutUnitAnalyzer()]).GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(
             Marks().Matches(source).Select(mark => Place(source, mark.Index + mark.Length, mark.Groups["id"].Value)),
