@@ -4,21 +4,24 @@ using System.Text;
 namespace Orca;
 
 /// <summary>Splits comma-separated values (RFC 4180) into records. A line ends with CR LF, LF or CR.</summary>
-internal sealed class CsvReader(string file, TextReader reader)
+internal sealed class CsvReader(string file, TextReader reader, char separator = ',', int firstLine = 1)
 {
     private const int EndOfFile = -1;
 
-    private static readonly SearchValues<char> PlainEnds = SearchValues.Create(",\"\r\n");
     private static readonly SearchValues<char> QuotedEnds = SearchValues.Create("\"\r\n");
 
+    private readonly SearchValues<char> _plainEnds = SearchValues.Create(separator, '\r', '\n');
     private readonly char[] _buffer = new char[4096];
     private readonly StringBuilder _field = new();
     private int _at;
     private int _end;
-    private int _line = 1;
+    private int _line = firstLine;
 
     /// <summary>The number of the line where the last record starts, from 1.</summary>
     public int Line { get; private set; } = 1;
+
+    /// <summary>Whether the last field was in double quotes.</summary>
+    public bool WasQuoted { get; private set; }
 
     /// <summary>Reads the fields of the next record, or null after the last one. Skips empty lines.</summary>
     public string[]? Read()
@@ -37,10 +40,10 @@ internal sealed class CsvReader(string file, TextReader reader)
         List<string> fields = [];
         while (true)
         {
-            fields.Add(Peek() == '"' ? Quoted(fields.Count + 1) : Plain(fields.Count + 1));
+            fields.Add(Field(fields.Count + 1));
             switch (Peek())
             {
-                case ',':
+                case var next when next == separator:
                     _at++;
                     continue;
                 case EndOfFile:
@@ -52,15 +55,33 @@ internal sealed class CsvReader(string file, TextReader reader)
         }
     }
 
-    private string Plain(int number)
+    // A quote later in a field is text, as in: 27" monitor.
+    private string Field(int number)
     {
-        while (!TakeUpTo(PlainEnds))
+        var spaces = SkipSpaces();
+        WasQuoted = Peek() == '"';
+        if (WasQuoted)
+        {
+            return Quoted(number);
+        }
+
+        _field.Append(' ', spaces);
+        while (!TakeUpTo(_plainEnds))
         {
         }
 
-        return Peek() == '"'
-            ? throw Malformed(_line, $"Field {number} contains a double quote but does not start with one. Put the whole field in double quotes, and double the quotes inside it.")
-            : TakeField();
+        return TakeField();
+    }
+
+    private int SkipSpaces()
+    {
+        var count = 0;
+        for (; separator != ' ' && Peek() == ' '; _at++)
+        {
+            count++;
+        }
+
+        return count;
     }
 
     private string Quoted(int number)
@@ -86,9 +107,10 @@ internal sealed class CsvReader(string file, TextReader reader)
                         break;
                     }
 
-                    return Peek() is ',' or '\r' or '\n' or EndOfFile
+                    SkipSpaces();
+                    return Peek() == separator || Peek() is '\r' or '\n' or EndOfFile
                         ? TakeField()
-                        : throw Malformed(_line, $"The closing double quote of field {number} is followed by '{(char)Peek()}', not by a comma or the end of the line. Double a quote inside a field.");
+                        : throw Malformed(_line, $"The closing double quote of field {number} is followed by '{(char)Peek()}', not by the separator or the end of the line. Double a quote inside a field.");
                 default:
                     KeepLineEnd();
                     break;

@@ -1,4 +1,4 @@
-using System.Globalization;
+using System.Collections.Concurrent;
 
 namespace Orca;
 
@@ -11,64 +11,104 @@ public sealed class CsvRow
     internal CsvRow(CsvHeader header, int line, string[] fields)
     {
         (_header, Line, _fields) = (header, line, fields);
-        if (fields.Length != header.Count)
-        {
-            throw new DataFileException(header.File, line, $"The row has {Count(fields.Length)}, but the header has {Count(header.Count)}. Put a field that contains commas in double quotes.");
-        }
 
-        static string Count(int fields) => fields == 1 ? "1 field" : $"{fields} fields";
+        // With another separator, the test may still read the file as one column.
+        if (header.Separator == ',')
+        {
+            header.CheckWidth(fields.Length, line);
+        }
     }
 
     /// <summary>Gets the number of the line where the record starts, from 1.</summary>
     public int Line { get; }
 
     /// <summary>Gets the field in a column as text, without its quotes.</summary>
-    /// <param name="column">The column's name in the header, case-sensitive.</param>
+    /// <param name="column">The column's name in the header. Case, spaces, underscores, and hyphens don't matter.</param>
     /// <exception cref="DataFileException">The column does not exist.</exception>
-    public string this[string column] => _fields[_header.IndexOf(column, Line)];
+    public string this[string column] => Find(column).Text;
 
-    /// <summary>Parses the field in a column, using the invariant culture: <c>row.Parse&lt;decimal&gt;("price")</c>.</summary>
+    /// <summary>Parses the field in a column, in the notation that the file shows: <c>row.Parse&lt;decimal&gt;("price")</c>.</summary>
     /// <typeparam name="T">A number, a date, a <see cref="Guid"/>, or any other type that can be parsed.</typeparam>
-    /// <param name="column">The column's name in the header, case-sensitive.</param>
+    /// <param name="column">The column's name in the header. Case, spaces, underscores, and hyphens don't matter.</param>
     /// <exception cref="DataFileException">The column does not exist, or its field is not a valid value.</exception>
     public T Parse<T>(string column)
         where T : IParsable<T>
     {
-        var text = this[column];
-        return T.TryParse(text, CultureInfo.InvariantCulture, out var value)
+        var (text, notation) = Find(column);
+        return ValueText.TryParse<T>(text, notation, out var value, out var fault)
             ? value
-            : throw new DataFileException(_header.File, Line, $"'{text}' in column '{column}' is not a valid {typeof(T).Name}.");
+            : throw new DataFileException(_header.File, Line, $"'{DataText.Shorten(text)}' in column '{column}' {fault}") { IsAboutValue = true };
+    }
+
+    private (string Text, Notation Notation) Find(string column)
+    {
+        var (index, isPadded) = _header.Find(column, Line);
+        if (index == CsvHeader.WholeLine)
+        {
+            return (string.Join(_header.Separator, _fields), default);
+        }
+
+        _header.CheckWidth(_fields.Length, Line);
+        return (isPadded ? _fields[index].Trim() : _fields[index], _header.Notations[index]);
     }
 }
 
 /// <summary>The column names of a file.</summary>
 internal sealed class CsvHeader
 {
-    private readonly Dictionary<string, int> _columns;
+    /// <summary>The index of the only column, if its name contains what looked like a separator.</summary>
+    public const int WholeLine = -1;
+
+    private readonly ConcurrentDictionary<string, (int Index, bool IsPadded)> _columns = new(StringComparer.Ordinal);
     private readonly string[] _names;
+    private readonly int[] _named;
 
-    public CsvHeader(string file, int line, string[] names)
+    public CsvHeader(string file, int line, string[] names, char separator)
     {
-        (File, _names) = (file, names);
-        _columns = new(StringComparer.Ordinal);
-        for (var i = 0; i < names.Length; i++)
+        (File, _names, Separator) = (file, names, separator);
+        _named = [.. Enumerable.Range(0, names.Length).Where(i => !string.IsNullOrWhiteSpace(names[i]))];
+        foreach (var i in _named)
         {
-            if (names[i].Length == 0)
+            if (!_columns.TryAdd(names[i], (i, false)))
             {
-                throw new DataFileException(file, line, $"The header has no name for column {i + 1}.");
+                throw new DataFileException(file, line, $"Columns {_columns[names[i]].Index + 1} and {i + 1} have the same name, '{DataText.Shorten(names[i])}'.");
             }
+        }
 
-            if (!_columns.TryAdd(names[i], i))
-            {
-                throw new DataFileException(file, line, $"Columns {_columns[names[i]] + 1} and {i + 1} have the same name, '{names[i]}'.");
-            }
+        if (separator != ',')
+        {
+            _columns.TryAdd(string.Join(separator, names), (WholeLine, false));
         }
     }
 
     public string File { get; }
 
-    public int Count => _names.Length;
+    public char Separator { get; }
 
-    public int IndexOf(string column, int line) =>
-        _columns.TryGetValue(column, out var index) ? index : throw new DataFileException(File, line, $"No column '{column}' found. The columns are {string.Join(", ", _names)}.");
+    public required Notation[] Notations { get; init; }
+
+    /// <summary>Finds a column. If its name has spaces around it that the test didn't write, its values have them too.</summary>
+    public (int Index, bool IsPadded) Find(string column, int line) => _columns.TryGetValue(column, out var found) ? found : _columns[column] = FindSimilar(column, line);
+
+    public void CheckWidth(int fields, int line)
+    {
+        if (fields > _names.Length || (_named is [.., var last] && fields <= last))
+        {
+            var advice = fields < _names.Length
+                ? "Write the separators of empty fields too, and remove notes and totals."
+                : "Put a field that contains the separator in double quotes, or name another separator in a first line, such as 'sep=;'.";
+            throw new DataFileException(File, line, $"The row has {Count(fields)}, but the header has {Count(_names.Length)}. {advice}");
+        }
+
+        static string Count(int fields) => fields == 1 ? "1 field" : $"{fields} fields";
+    }
+
+    private (int Index, bool IsPadded) FindSimilar(string column, int line) => Array.FindAll(_named, i => DataText.Fold(_names[i]) == DataText.Fold(column)) switch
+    {
+        [var i] => (i, _names[i] != _names[i].Trim()),
+        [] => throw new DataFileException(File, line, $"No column '{column}' found. The columns are {List(_named)}. If that is a title, remove the lines above the header."),
+        var several => throw new DataFileException(File, line, $"'{column}' fits the columns {List(several)}. Write the exact name."),
+    };
+
+    private string List(int[] columns) => DataText.List([.. columns.Select(i => _names[i])]);
 }

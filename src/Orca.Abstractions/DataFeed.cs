@@ -51,7 +51,8 @@ public abstract partial class DataFeed<T>
         Rows = [.. rows];
         if (Rows.Length == 0)
         {
-            throw new ArgumentException("A data feed needs at least one row.", nameof(rows));
+            var cause = rows is DataRows<T> read ? new DataFileException(read.File, null, "The file has no rows. A data feed needs at least one.") : null;
+            throw new ArgumentException(cause?.Message ?? "A data feed needs at least one row.", nameof(rows), cause);
         }
     }
 

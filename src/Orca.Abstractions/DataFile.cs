@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Orca;
 
-/// <summary>A file of test data, as UTF-8 text.</summary>
+/// <summary>A file of test data, as Unicode text.</summary>
 /// <remarks>
 /// Put the file into the folder <c>data</c> beside the test, and open it with <see cref="LoadTestContext.Data"/>: the package carries that
 /// folder. Read it before the iterations, not in each of them.
@@ -12,8 +12,7 @@ namespace Orca;
 /// <param name="path">The file's path.</param>
 public sealed partial class DataFile(string path)
 {
-    // Invalid bytes are an error. Otherwise the test would send question marks to the target.
-    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    private Notation? _culture;
 
     /// <summary>Gets the file's name.</summary>
     public string Name { get; private init; } = System.IO.Path.GetFileName(path);
@@ -21,78 +20,46 @@ public sealed partial class DataFile(string path)
     /// <summary>Gets the file's path.</summary>
     public string Path { get; } = path;
 
-    /// <summary>Reads comma-separated values (RFC 4180): a header line with the column names, then one row per record.</summary>
+    /// <summary>Returns this file with the culture of its numbers and dates. Default: what the values of the file show.</summary>
+    /// <param name="culture">The culture's name, such as <c>de-DE</c>.</param>
+    /// <exception cref="DataFileException">Orca doesn't know the culture.</exception>
+    public DataFile WithCulture(string culture)
+    {
+        ArgumentNullException.ThrowIfNull(culture);
+        var file = (DataFile)MemberwiseClone();
+        file._culture = DataCultures.Find(culture)
+            ?? throw new DataFileException(Name, null, $"Orca doesn't know the culture '{culture}'. Use en-US (1.5, month first), en-GB (1.5, day first), or de-DE (1,5, day first).");
+        return file;
+    }
+
+    /// <summary>Reads values separated by commas, semicolons, tabs, or bars: a header line with the column names, then one row per record.</summary>
     /// <remarks>
-    /// A field in double quotes may contain commas, line breaks, and doubled quotes. Spaces are part of a field. Empty lines are
-    /// skipped. Each record must have as many fields as the header.
+    /// A field in double quotes may contain separators, line breaks, and doubled quotes. Spaces are part of a field. Empty rows are
+    /// skipped. Each record must have a field for each named column.
     /// </remarks>
     /// <param name="map">Converts a row to a value, for example <c>row => new Login(row["user"], row["password"])</c>.</param>
     /// <exception cref="DataFileException">The file is missing or malformed, or <paramref name="map"/> threw.</exception>
     public IReadOnlyList<T> ReadCsv<T>(Func<CsvRow, T> map)
     {
         ArgumentNullException.ThrowIfNull(map);
-        return Read(reader => Csv(Name, reader, map));
+        return Read(() => new CsvFile(Name, () => DataText.Open(Path), _culture).Read(map));
     }
 
-    /// <summary>Reads JSON lines: one JSON value per line. Empty lines are skipped.</summary>
+    /// <summary>Reads JSON lines: one JSON value per line, or one array of them. Empty lines are skipped.</summary>
     /// <param name="type">How to read a value, from a source-generated <c>JsonSerializerContext</c>. Default: by reflection, with names in camel case.</param>
     /// <exception cref="DataFileException">The file is missing or malformed.</exception>
     public IReadOnlyList<T> ReadJsonLines<T>(JsonTypeInfo<T>? type = null) =>
-        Read(reader => JsonLines(Name, reader, type ?? (JsonTypeInfo<T>)JsonSerializerOptions.Web.GetTypeInfo(typeof(T))));
-
-    internal static List<T> Csv<T>(string name, TextReader reader, Func<CsvRow, T> map)
-    {
-        var csv = new CsvReader(name, reader);
-        var names = csv.Read() ?? throw new DataFileException(name, null, "The file is empty. Its first line must name the columns.");
-        var header = new CsvHeader(name, csv.Line, names);
-        List<T> rows = [];
-        while (csv.Read() is { } fields)
+        Read(() =>
         {
-            var row = new CsvRow(header, csv.Line, fields);
-            try
-            {
-                rows.Add(map(row));
-            }
-            catch (Exception e) when (e is not DataFileException)
-            {
-                throw new DataFileException(name, row.Line, $"The row can't be converted: {e.Message}", e);
-            }
-        }
+            using var reader = DataText.Open(Path);
+            return new JsonRows<T>(Name, reader, type ?? (JsonTypeInfo<T>)JsonSerializerOptions.Web.GetTypeInfo(typeof(T)), _culture).Read();
+        });
 
-        return rows;
-    }
-
-    internal static List<T> JsonLines<T>(string name, TextReader reader, JsonTypeInfo<T> type)
-    {
-        List<T> rows = [];
-        for (var line = 1; reader.ReadLine() is { } text; line++)
-        {
-            if (string.IsNullOrWhiteSpace(text))
-            {
-                continue;
-            }
-
-            try
-            {
-                rows.Add(JsonSerializer.Deserialize(text, type) ?? throw new DataFileException(name, line, $"The line is null, not a {typeof(T).Name}."));
-            }
-            catch (JsonException e)
-            {
-                // The rest of the message has line numbers within this line.
-                var what = e.Message.Split(" Path: ", 2)[0];
-                throw new DataFileException(name, line, e.BytePositionInLine is { } at ? $"The JSON is not a valid {typeof(T).Name}, at byte {at + 1}: {what}" : what, e);
-            }
-        }
-
-        return rows;
-    }
-
-    private List<T> Read<T>(Func<TextReader, List<T>> read)
+    private DataRows<T> Read<T>(Func<DataRows<T>> read)
     {
         try
         {
-            using var reader = new StreamReader(Path, Utf8, detectEncodingFromByteOrderMarks: true);
-            return read(reader);
+            return read();
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -109,6 +76,12 @@ public sealed partial class DataFile(string path)
     }
 }
 
+/// <summary>The rows of a file. A feed names the file if it has none.</summary>
+internal sealed class DataRows<T>(string file) : List<T>
+{
+    public string File => file;
+}
+
 /// <summary>Thrown when a data file is missing or malformed. The message names the file and the line.</summary>
 public sealed class DataFileException : Exception
 {
@@ -121,4 +94,7 @@ public sealed class DataFileException : Exception
 
     /// <summary>Gets the line, from 1, or <see langword="null"/> if the problem concerns the whole file.</summary>
     public int? Line { get; }
+
+    /// <summary>Whether the row and its column were found.</summary>
+    internal bool IsAboutValue { get; init; }
 }

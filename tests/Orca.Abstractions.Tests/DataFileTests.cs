@@ -34,15 +34,13 @@ public sealed partial class DataFileTests : IDisposable
 
     [Theory]
     [InlineData("", null, "The file is empty. Its first line must name the columns.")]
-    [InlineData("a,,c\n", 1, "The header has no name for column 2.")]
     [InlineData("a,b,a\n", 1, "Columns 1 and 3 have the same name, 'a'.")]
     [InlineData("a,b\n1,2\n\n1,2,3\n", 4, "The row has 3 fields, but the header has 2 fields.")]
     [InlineData("a,b\n1\n", 2, "The row has 1 field, but the header has 2 fields.")]
     [InlineData("a,b\n\"1\n2\",3\n4,\"5\n6\n", 4, "The double quote at the start of field 2 is never closed.")]
-    [InlineData("a,b\n1,2\"3\n", 2, "Field 2 contains a double quote")]
-    [InlineData("a,b\n\"1\" ,2\n", 2, "The closing double quote of field 1 is followed by ' '")]
+    [InlineData("a,b\n\"1\"x,2\n", 2, "The closing double quote of field 1 is followed by 'x'")]
     [InlineData("a,c\n1,2\n", 2, "No column 'b' found. The columns are a, c.")]
-    [InlineData("a,b\n1,x\n", 2, "'x' in column 'b' is not a valid Int32.")]
+    [InlineData("a,b\n1,x\n", 2, "'x' in column 'b' isn't a whole number.")]
     [InlineData("a,b\n9,1\n", 2, "The row can't be converted: nine")]
     public void ReadCsv_MalformedFile_NamesFileAndLine(string text, int? line, string what)
     {
@@ -63,6 +61,29 @@ public sealed partial class DataFileTests : IDisposable
         Assert.Contains("not UTF-8", Assert.Throws<DataFileException>(() => Data.ReadCsv(row => row["a"])).Message);
     }
 
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    [InlineData("utf-32")]
+    public void ReadCsv_WithAByteOrderMark_ReadsOnlyValidText(string encoding)
+    {
+        File.WriteAllText(FullPath, "a\nMüller", Encoding.GetEncoding(encoding));
+        Assert.Equal(["Müller"], Data.ReadCsv(row => row["a"]));
+
+        File.AppendAllBytes(FullPath, [0xDC, 0xDC, 0xDC, 0xDC]);
+        Assert.Contains("Save it as UTF-8", Assert.Throws<DataFileException>(() => Data.ReadCsv(row => row["a"])).Message);
+    }
+
+    [Fact]
+    public void WithCulture_ByName_DecidesOrIsRejected()
+    {
+        Write("a\n1.250");
+
+        Assert.Equal([1250], Data.WithCulture("de-DE").ReadCsv(row => row.Parse<int>("a")));
+        Assert.Contains("culture 'German'", Assert.Throws<DataFileException>(() => Data.WithCulture("German")).Message);
+    }
+
     [Fact]
     public void ReadJsonLines_SkipsEmptyLines()
     {
@@ -73,7 +94,7 @@ public sealed partial class DataFileTests : IDisposable
 
     [Theory]
     [InlineData("{\"user\":\"ann\",\"age\":7}\n\n{\"user\":", "line 3: The JSON is not a valid Person, at byte")]
-    [InlineData("{\"user\":\"ann\",\"age\":\"x\"}", "line 1: The JSON is not a valid Person, at byte")]
+    [InlineData("{\"user\":\"ann\",\"age\":\"x\"}", "line 1: 'x' in the field 'age' isn't a whole number.")]
     [InlineData("\nnull\n", "line 2: The line is null, not a Person.")]
     public void ReadJsonLines_MalformedFile_NamesFileAndLine(string text, string what)
     {

@@ -18,6 +18,6 @@ internal static class DataFolder
         ArgumentException.ThrowIfNullOrWhiteSpace(file);
         return Path.IsPathRooted(file) || file.Split('/', '\\').Contains("..")
             ? throw new ArgumentException($"'{file}' isn't in the folder 'data' beside the test. Write its path in that folder, such as users.csv.", nameof(file))
-            : new DataFile(Path.Combine(folder, file));
+            : new DataFile(Path.Combine(folder, file.Replace('\\', Path.DirectorySeparatorChar)));
     }
 }

@@ -46,7 +46,8 @@ internal static class PlanFile
     }
 
     /// <summary>Writes a plan as JSON. Reading the JSON gives the same plan.</summary>
-    public static string Write(RunPlan plan) => PlanWriter.Write(plan).ToJsonString(PlanWriter.Options);
+    public static string Write(RunPlan plan) => PlanWriter.Write(plan).ToJsonString(PlanWriter.Options)
+        .Replace("\uFFFD", @"\uFFFD", StringComparison.Ordinal); // Without the escape, the reader takes it for a wrong encoding.
 
     /// <summary>Writes a plan as JSON, but hides credentials in URLs.</summary>
     public static string WriteRedacted(RunPlan plan) => Write(Redaction.HideCredentials(plan));

@@ -72,7 +72,7 @@ public sealed partial class SourceTests
     private static string NamespaceOf(string file)
     {
         var parts = file.Split('/');
-        var root = parts[1] is "Orca.Abstractions" or "Orca.Runtime" ? "Orca" : parts[1];
+        var root = parts[1] is "Orca.Abstractions" or "Orca.Runtime" or "Shared" ? "Orca" : parts[1];
         return string.Join('.', [root, .. parts[2..^1]]);
     }
 

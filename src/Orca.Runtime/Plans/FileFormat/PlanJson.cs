@@ -24,6 +24,12 @@ internal static class PlanJson
             return null;
         }
 
+        if (json is [0, ..] or [_, 0, ..])
+        {
+            problems.AddUnreadable(layer.Name, "The plan isn't UTF-8", "Save the file as UTF-8.");
+            return null;
+        }
+
         try
         {
             var root = new Parser(layer, order, json, problems).Root();
@@ -143,6 +149,12 @@ internal static class PlanJson
 
         private readonly string Text(string path, PlanSource source)
         {
+            // Decoding has put this character in place of invalid bytes. In a comment, they do no harm.
+            if (_reader.ValueSpan.IndexOf("\uFFFD"u8) >= 0)
+            {
+                problems.Add(path, source, "The text isn't UTF-8", "Save the file as UTF-8.");
+            }
+
             try
             {
                 return _reader.GetString() ?? "";

@@ -71,7 +71,7 @@ internal sealed class PlanSection(PlanNode node, string path, PlanProblems probl
         {
             AddWrongType(value, PathOf(key), "a duration", DurationText.Advice);
         }
-        else if (!DurationText.TryParse(value.Text == "0" ? "0s" : value.Text, out var time))
+        else if (!ValueText.TryParse(value.Text, out TimeSpan time, out _) || time < TimeSpan.Zero)
         {
             Problems.Add(PathOf(key), value.Source, $"'{Redaction.ForDisplay(value.Text)}' isn't a duration", DurationText.Advice);
         }
@@ -99,7 +99,7 @@ internal sealed class PlanSection(PlanNode node, string path, PlanProblems probl
     public long? ParseLong(PlanNode value, string path, long min, long max)
     {
         var advice = string.Create(CultureInfo.InvariantCulture, $"Write a whole number from {min} to {max}.");
-        if (NumberOf(value, path, "a whole number", advice) is not { } number)
+        if ((value.Kind == JsonValueKind.String && ValueText.TryParse(value.Text, out long whole, out _) ? whole : NumberOf(value, path, "a whole number", advice)) is not { } number)
         {
             return null;
         }
@@ -115,13 +115,19 @@ internal sealed class PlanSection(PlanNode node, string path, PlanProblems probl
 
     public decimal? Rate(string key)
     {
-        var advice = $"Write arrivals per second from 0 to {PlanLimits.MaxRate:0}, with at most six decimals.";
-        if (Node.Find(key) is not { } value || NumberOf(value, PathOf(key), "a rate", advice) is not { } rate)
+        var advice = $"Write arrivals per second from 0 to {PlanLimits.MaxRate:0}, with at most six decimals, or a text such as \"100/min\".";
+        if (Node.Find(key) is not { } value)
         {
             return null;
         }
 
-        if (rate is >= 0 and <= PlanLimits.MaxRate && decimal.Round(rate, 6) == rate)
+        if (value.Kind is not (JsonValueKind.Number or JsonValueKind.String))
+        {
+            AddWrongType(value, PathOf(key), "a rate", advice);
+            return null;
+        }
+
+        if (ValueText.TryParseRate(value.Text, out var rate, out _) && rate <= PlanLimits.MaxRate)
         {
             return rate;
         }
@@ -133,14 +139,14 @@ internal sealed class PlanSection(PlanNode node, string path, PlanProblems probl
     public double? Fraction(string key, int max)
     {
         var advice = $"Write a share from 0 to {max}, such as 0.01 for 1%.";
-        if (Node.Find(key) is not { } value || NumberOf(value, PathOf(key), "a share", advice) is not { } share)
+        if (Node.Find(key) is not { } value || (ShareInText(value) ?? NumberOf(value, PathOf(key), "a share", advice)) is not { } share)
         {
             return null;
         }
 
         if (share >= 0 && share <= max)
         {
-            return double.Parse(value.Text, NumberStyles.Float, CultureInfo.InvariantCulture);
+            return double.Parse(value.Kind == JsonValueKind.Number ? value.Text : ValueText.Format(share), NumberStyles.Float, CultureInfo.InvariantCulture);
         }
 
         Problems.Add(PathOf(key), value.Source, $"{Redaction.ForDisplay(value.Text)} is out of range", advice);
@@ -154,9 +160,9 @@ internal sealed class PlanSection(PlanNode node, string path, PlanProblems probl
             return null;
         }
 
-        if (value.Kind is JsonValueKind.True or JsonValueKind.False)
+        if (ValueText.TryParse(value.Text, out bool isOn, out _))
         {
-            return value.Kind == JsonValueKind.True;
+            return isOn;
         }
 
         AddWrongType(value, PathOf(key), "true or false", null);
@@ -179,7 +185,7 @@ internal sealed class PlanSection(PlanNode node, string path, PlanProblems probl
 
         foreach (var (word, meaning) in words)
         {
-            if (word == value.Text)
+            if (word.Equals(value.Text.Trim(), StringComparison.OrdinalIgnoreCase))
             {
                 return meaning;
             }
@@ -228,6 +234,12 @@ internal sealed class PlanSection(PlanNode node, string path, PlanProblems probl
 
     public void AddWrongType(PlanNode value, string path, string wanted, string? advice) =>
         Problems.Add(path, value.Source, $"Expected {wanted}, found {value.Describe()}", value.Kind == JsonValueKind.Null ? "Remove the key to use its default." : advice);
+
+    private static decimal? ShareInText(PlanNode value)
+    {
+        var (digits, whole) = value.Text.TrimEnd() is [.. var percent, '%'] ? (percent, 100) : (value.Text, 1);
+        return value.Kind == JsonValueKind.String && ValueText.TryParse(digits, out decimal number, out _) ? number / whole : null;
+    }
 
     private decimal? NumberOf(PlanNode value, string path, string wanted, string advice)
     {

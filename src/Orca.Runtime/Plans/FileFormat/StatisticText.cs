@@ -38,12 +38,12 @@ internal static partial class StatisticText
     public static Statistic? Parse(string text, bool forStep, out (string What, string? Advice) error)
     {
         error = ($"'{Redaction.ForDisplay(text)}' isn't a statistic", NearestName.Advice(text, Known));
-        if (text.StartsWith(ChecksPrefix, StringComparison.Ordinal))
+        if (text.StartsWith(ChecksPrefix, StringComparison.OrdinalIgnoreCase))
         {
             return RejectForStep(Named(StatisticKind.Checks, text[ChecksPrefix.Length..], null), forStep, ref error);
         }
 
-        if (text.StartsWith(MetricPrefix, StringComparison.Ordinal))
+        if (text.StartsWith(MetricPrefix, StringComparison.OrdinalIgnoreCase))
         {
             var match = MetricStatistic().Match(text, MetricPrefix.Length);
             if (!match.Success)
@@ -52,11 +52,11 @@ internal static partial class StatisticText
                 return null;
             }
 
-            return RejectForStep(Named(StatisticKind.Metric, text[MetricPrefix.Length..match.Index], match.Value[1..]), forStep, ref error);
+            return RejectForStep(Named(StatisticKind.Metric, text[MetricPrefix.Length..match.Index], UsualSpelling(match.Value[1..])), forStep, ref error);
         }
 
         var (service, ok, figure) = Prefixes(text);
-        if (Plain(figure) is not { } plain || (service && !IsTime(plain)) || (ok is not null && !IsTime(plain) && plain.Kind is not (StatisticKind.Rate or StatisticKind.Count)))
+        if (Plain(UsualSpelling(figure)) is not { } plain || (service && !IsTime(plain)) || (ok is not null && !IsTime(plain) && plain.Kind is not (StatisticKind.Rate or StatisticKind.Count)))
         {
             return null;
         }
@@ -75,15 +75,15 @@ internal static partial class StatisticText
         var (service, ok) = (false, (bool?)null);
         while (true)
         {
-            if (!service && text.StartsWith(ServicePrefix, StringComparison.Ordinal))
+            if (!service && text.StartsWith(ServicePrefix, StringComparison.OrdinalIgnoreCase))
             {
                 (service, text) = (true, text[ServicePrefix.Length..]);
             }
-            else if (ok is null && text.StartsWith(OkPrefix, StringComparison.Ordinal))
+            else if (ok is null && text.StartsWith(OkPrefix, StringComparison.OrdinalIgnoreCase))
             {
                 (ok, text) = (true, text[OkPrefix.Length..]);
             }
-            else if (ok is null && text.StartsWith(FailedPrefix, StringComparison.Ordinal))
+            else if (ok is null && text.StartsWith(FailedPrefix, StringComparison.OrdinalIgnoreCase))
             {
                 (ok, text) = (false, text[FailedPrefix.Length..]);
             }
@@ -93,6 +93,16 @@ internal static partial class StatisticText
             }
         }
     }
+
+    private static string UsualSpelling(string text) => text.ToLowerInvariant().Replace(',', '.') switch
+    {
+        "median" or "med" => "p50",
+        "average" or "avg" => "mean",
+        "p999" => "p99.9",
+        "p9999" => "p99.99",
+        ['p', '(', .. var digits, ')'] => $"p{digits}",
+        var other => other,
+    };
 
     private static Statistic? Plain(string text) => text switch
     {
@@ -133,6 +143,6 @@ internal static partial class StatisticText
     }
 
     // The regex finds the leftmost match, so 'queue.depth.p99.9' ends in p99.9, not in 9, and names can contain dots.
-    [GeneratedRegex(@"\.(count|sum|rate|last|min|max|mean|p[0-9]{1,3}(\.[0-9]{1,6})?)\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"\.(count|sum|rate|last|min|max|mean|average|avg|median|med|p\(?[0-9]{1,4}([.,][0-9]{1,6})?\)?)\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex MetricStatistic();
 }

@@ -52,7 +52,7 @@ internal sealed class ThresholdText
 
     private Threshold? Read()
     {
-        if (Token("a scenario name, or 'swarm' for all scenarios", endsAtSlash: true) is not { } scenario)
+        if ((StartsWithStatistic() ? ScenarioReader.AllScenarios : Token("a scenario name, or 'swarm' for all scenarios", endsAtSlash: true)) is not { } scenario)
         {
             return null;
         }
@@ -83,20 +83,27 @@ internal sealed class ThresholdText
         if (StatisticText.Parse(word, step is not null, out var error) is not { } statistic)
         {
             // Another word before the operator means that the name has spaces.
-            var isName = step is not null && SkipBlanks() < _text.Length && char.IsLetter(_text[_at]);
-            return Fail(column, error.What, isName ? "Put a step name that contains spaces in single quotes: shop/'POST /cart' p95 < 1s." : error.Advice);
+            var isName = SkipBlanks() < _text.Length && char.IsLetter(_text[_at]);
+            return Fail(column, error.What, isName && step is not null ? "Put a step name that contains spaces in single quotes: shop/'POST /cart' p95 < 1s." : QuoteAdvice(scenario) ?? (isName ? QuoteAdvice(word) : null) ?? error.Advice);
         }
 
         var comparison = Array.Find(Operators, candidate => string.CompareOrdinal(_text, SkipBlanks(), candidate, 0, candidate.Length) == 0);
         if (comparison is null)
         {
-            return Fail(_at, $"expected <, <=, >, >=, == or !=, found {Rest()}");
+            return Fail(_at, $"expected <, <=, >, >=, == or !=, found {Rest()}", _at < _text.Length && char.IsLetterOrDigit(_text[_at]) ? QuoteAdvice(word) : null);
         }
 
         _at += comparison.Length;
         column = SkipBlanks();
         var limit = _text[_at..].TrimEnd();
-        var isMetricTime = StatisticText.CanBeTime(statistic) && limit.Any(char.IsLetter);
+        var isNumber = ValueText.TryParse(limit, out decimal _, out _);
+        if (isNumber && statistic.Kind == StatisticKind.Percentile && word.EndsWith(')'))
+        {
+            // p(95)<500 comes from k6, where times are milliseconds.
+            limit += "ms";
+        }
+
+        var isMetricTime = StatisticText.CanBeTime(statistic) && !isNumber;
         if (Value(statistic, limit, isMetricTime) is not { } value)
         {
             return Fail(column, $"expected {StatisticText.DescribeValue(statistic)}, found {Rest()}");
@@ -114,6 +121,20 @@ internal sealed class ThresholdText
             IsMetricTime = isMetricTime,
         };
     }
+
+    private bool StartsWithStatistic()
+    {
+        var starts = Token("", endsAtSlash: false) is { } word && _text.AsSpan(SkipBlanks()) is ['<' or '>' or '=' or '!', ..] && StatisticText.Parse(word, forStep: false, out _) is not null;
+        _at = 0;
+        return starts;
+    }
+
+    private static string? QuoteAdvice(string word) => word.ToLowerInvariant().Split('.') switch
+    {
+        ["checks", _, ..] => "Put a name that contains spaces in single quotes: checks.'has title' > 99%.",
+        ["metric", _, ..] => "Put a name that contains spaces in single quotes: metric.'queue depth'.max < 10.",
+        _ => null,
+    };
 
     // Reads up to a space, a comparison operator, or, in a scenario name, a slash. Quoted text can contain any of them.
     private string? Token(string wanted, bool endsAtSlash)
@@ -155,24 +176,21 @@ internal sealed class ThresholdText
             return DurationText.TryParse(text, out var time) ? (time.TotalMilliseconds, false) : null;
         }
 
-        var (digits, unit) = text switch
+        if (text.Contains('/'))
         {
-            [.. var share, '%'] => (share, '%'),
-            [.. var rate, '/', 's'] => (rate, '/'),
-            _ => (text, ' '),
-        };
-        var style = NumberStyles.AllowDecimalPoint | (statistic.Kind == StatisticKind.Metric ? NumberStyles.AllowLeadingSign : NumberStyles.None);
-        if (digits.Length > 28 || !decimal.TryParse(digits, style, CultureInfo.InvariantCulture, out var amount))
+            var (sign, size) = statistic.Kind == StatisticKind.Metric && text is ['-', .. var rest] ? (-1, rest) : (1, text);
+            return StatisticText.IsRate(statistic) && ValueText.TryParseRate(size, out var rate, out _) ? ((double)(sign * rate), false) : null;
+        }
+
+        var inPercent = text.EndsWith('%');
+        if (!ValueText.TryParse(inPercent ? text[..^1] : text, out decimal amount, out _) || (amount < 0 && statistic.Kind != StatisticKind.Metric))
         {
             return null;
         }
 
-        return unit switch
-        {
-            '%' => StatisticText.IsShare(statistic) && amount <= 100 ? ((double)(amount / 100), true) : null,
-            '/' => StatisticText.IsRate(statistic) ? ((double)amount, false) : null,
-            _ => ((double)amount, IsFraction(statistic, amount)),
-        };
+        return !inPercent ? ((double)amount, IsFraction(statistic, amount))
+            : StatisticText.IsShare(statistic) && amount <= 100 ? ((double)(amount / 100), true)
+            : null;
     }
 
     // Nobody means a count by 0.99, or by 1.0 of the checks.

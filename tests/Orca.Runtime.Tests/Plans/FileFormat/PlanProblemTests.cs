@@ -58,7 +58,7 @@ public sealed class PlanProblemTests
         { "\"thresholds\": [ \"browse p99 < 1s\", \"browse p99 250ms\" ]", "thresholds[1]", "at column 12, expected <, <=, >, >=, == or !=, found '250ms'" },
         { "\"thresholds\": [ \"brwose p99 < 1s\" ]", "thresholds[0]", "The plan has no scenario 'brwose' (orca.json). Did you mean 'browse'?" },
         { "\"thresholds\": [ { \"after\": \"1s\" } ]", "thresholds[0].expect", "'expect' is missing" },
-        { "\"thresholds\": [ { \"that\": \"browse p99 < 1s\", \"abort\": \"yes\" } ]", "thresholds[0].abort", "Expected true or false" },
+        { "\"thresholds\": [ { \"that\": \"browse p99 < 1s\", \"abort\": 2 } ]", "thresholds[0].abort", "Expected true or false" },
         { "\"thresholds\": [ { \"that\": \"browse p99 < 1s\", \"until\": \"1s\" } ]", "thresholds[0].until", "Use one of: expect, that, after, abort" },
     };
 
@@ -70,7 +70,7 @@ public sealed class PlanProblemTests
         { "{ \"users\": 5 }", ".for", "'for' is missing" },
         { "{ \"users\": 5, \"for\": \"0s\" }", ".for", "out of range" },
         { "{ \"users\": -5, \"for\": \"1m\" }", ".users", "from 0 to 1000000" },
-        { "{ \"users\": \"5\", \"for\": \"1m\" }", ".users", "Expected a whole number, found the text '5'" },
+        { "{ \"users\": \"five\", \"for\": \"1m\" }", ".users", "Expected a whole number, found the text 'five'" },
         { "{ \"users\": 5, \"to\": 1000001, \"for\": \"1m\" }", ".to", "out of range" },
         { "{ \"users\": 5, \"for\": \"1m\", \"arrivals\": \"poisson\" }", ".arrivals", "isn't a key of users stages" },
         { "{ \"rate\": 5, \"iterations\": 3, \"for\": \"1m\" }", "", "both 'rate' and 'iterations'" },
@@ -119,7 +119,7 @@ public sealed class PlanProblemTests
     [InlineData("{ \"scenarios\": { \"\": { \"load\": [ { \"users\": 1, \"for\": \"1s\" } ] } } }", "scenarios['']", "isn't a valid scenario name")]
     [InlineData("{ \"scenarios\": { \"a\": { \"load\": [ { \"users\": 0, \"for\": \"1s\" } ] } } }", "scenarios.a.load", "has no load")]
     [InlineData("{ \"scenarios\": { \"a\": { \"load\": [ { \"users\": 1, \"for\": \"100h\" }, { \"pause\": \"100h\" } ] } } }", "scenarios.a.load", "longer than 7 days")]
-    [InlineData("{ \"scenarios\": { \"a\": { \"load\": [ { \"users\": 1, \"for\": \"1s\" } ], \"connections\": \"peruser\" } } }", "scenarios.a.connections", "Did you mean 'perUser'?")]
+    [InlineData("{ \"scenarios\": { \"a\": { \"load\": [ { \"users\": 1, \"for\": \"1s\" } ], \"connections\": \"per-user\" } } }", "scenarios.a.connections", "Did you mean 'perUser'?")]
     [InlineData("{ \"scenarios\": { \"a\": { \"load\": [ { \"users\": 1, \"for\": \"1s\" } ], \"maxUsers\": 0 } } }", "scenarios.a.maxUsers", "from 1 to 2000000")]
     public void Read_BadScenarios_ReturnsOneProblem(string json, string where, string words)
     {

@@ -1,0 +1,112 @@
+using System.Globalization;
+using Orca.TestKit;
+
+namespace Orca.Tests;
+
+public sealed class CsvFileTests
+{
+    [Theory]
+    [InlineData("name;price\nA;19,99")]
+    [InlineData("\"name\";\"price\";\"a,\nb\"\r\"A\";\"19,99\";")]
+    [InlineData("name\tprice\nA\t1.999E+01")]
+    [InlineData("name|price\nA|19.99")]
+    [InlineData("sep=;\nname;price;a,b\nA;19,99;c")]
+    [InlineData("name,price,a;b;c;d\nA,\"19,99\",")]
+    [InlineData("PRICE, Name\n19.99, A")]
+    [InlineData("price, \"name\"\n19.99, \"A\" ")]
+    [InlineData("Name,name,price\nB,A,19.99")]
+    [InlineData(",name,price,,\n0,A,19.99,")]
+    [InlineData("\n,\nname,price\n  \nA,19.99\n,\n\"\",\"\"")]
+    [InlineData("Prices\n\nname;price\nA;19,99")]
+    [InlineData("Prices,\nname,price\nA,19.99")]
+    public void Read_OrdinaryForm_GivesTheSameRow(string text) => Assert.Equal([("A", 19.99m)], Read(text, row => (row["name"], row.Parse<decimal>("price"))));
+
+    [Theory]
+    [InlineData("name\n27\" monitor\n24\" monitor", "name", "27\" monitor", "24\" monitor")]
+    [InlineData("name\na;b\n   \n\"\"", "name", "a;b", "")]
+    [InlineData("a;b\n1;2\n3", "a;b", "1;2", "3")]
+    [InlineData("id, name\n1, A", " name", " A")]
+    [InlineData("User Name,\nA,note", "user_name", "A")]
+    public void Read_Text_StaysAsWritten(string text, string column, params string[] expected) => Assert.Equal(expected, Read(text, row => row[column]));
+
+    [Theory]
+    [InlineData("a\n\"1,250\"", null, 1250)]
+    [InlineData("a\n1.250", null, 1.25)]
+    [InlineData("a\n\"1,250\"\n\"2,5\"", null, 1.25)]
+    [InlineData("a;b\n1.250;2,5", null, 1250)]
+    [InlineData("a;b\n1.250;2.5", null, 1.25)]
+    [InlineData("a,b\n1.250,\"1,2\"\n2.5,3", null, 1.25)]
+    [InlineData("a\n1.250", "de", 1250)]
+    [InlineData("a;b\n1,250;x", "en-US", 1250)]
+    public void Parse_NumberWithTwoReadings_FollowsTheFile(string text, string? culture, double expected) => Assert.Equal(expected, Read(text, row => row.Parse<double>("a"), culture)[0]);
+
+    [Theory]
+    [InlineData("a\n03/04/2026", null)]
+    [InlineData("a\n04/03/2026\n25/03/2026", null)]
+    [InlineData("a\n03.04.2026\n03.25.2026", null)]
+    [InlineData("a\n04/03/2026", "en-GB")]
+    public void Parse_DateWithTwoReadings_FollowsTheFile(string text, string? culture) => Assert.Equal(new(2026, 3, 4), Read(text, row => row.Parse<DateOnly>("a"), culture)[0]);
+
+    [Theory]
+    [InlineData("a;b\n1,250;x", "line 2: '1,250' in column 'a' can have a decimal mark or a thousands separator. Name the file's culture")]
+    [InlineData("a,b\n1.250,\"2,5\"", "line 2: '1.250' in column 'a' can have a decimal mark")]
+    [InlineData("a,b\n1,04/03/2026\n1,25/03/2026\n1,03/25/2026", "line 2: '04/03/2026' in column 'b' can begin with the day or with the month.")]
+    [InlineData("Title\na;b\nx;y", "line 3: 'x' in column 'a' isn't a whole number.")]
+    [InlineData("Title\na\n1", "line 2: No column 'a' found. The columns are Title. If that is a title, remove")]
+    [InlineData("a\n19,99\n20,99", "line 2: The row has 2 fields")]
+    [InlineData("a;b\n1;2;3", "line 2: The row has 3 fields")]
+    [InlineData("A,a_\n1,2", "line 2: 'a' fits the columns A, a_.")]
+    public void Read_UnclearFile_NamesPlaceAndCause(string text, string message) =>
+        Assert.StartsWith($"f.csv, {message}", Assert.Throws<DataFileException>(() => Read(text, row => (row.Parse<int>("a"), row.Parse<DateOnly>("b")))).Message);
+
+    [Fact]
+    public void Feed_OfAFileWithoutRows_NamesTheFile() =>
+        Assert.StartsWith("f.csv: The file has no rows.", Assert.Throws<ArgumentException>(() => DataFeed.Circular(Read("a\n", row => row["a"]))).InnerException?.Message);
+
+    [Fact]
+    public void Cultures_AsDotNetWritesThem_AreRead()
+    {
+        Assert.SkipWhen(CultureInfo.GetCultures(CultureTypes.SpecificCultures).Length < 2, "This machine has no culture data.");
+        var row = (Small: 1.234m, Large: 12345, Day: new DateOnly(2026, 3, 4));
+        Assert.All(DataCultures.All, culture => Assert.Equal(row, Read(
+            string.Create(CultureInfo.GetCultureInfo(culture.Name), $"a;b;c\n{row.Small};{row.Large:N0};{row.Day}").TrimEnd('.', 'г'),
+            read => (read.Parse<decimal>("a"), read.Parse<int>("b"), read.Parse<DateOnly>("c")),
+            culture.Name)[0]));
+    }
+
+    [Fact]
+    public void Fuzz_TableSavedInAnyWay_IsReadBack() => Fuzz.Run(500, random =>
+    {
+        var (separator, end, dates) = (Fuzz.OneOf(random, ",", ";", "\t", "|"), Fuzz.OneOf(random, "\n", "\r\n", "\r"), Fuzz.OneOf(random, "O", "dd.MM.yyyy", "d/M/yyyy", "M/d/yyyy"));
+        var numbers = Fuzz.OneOf(random, NumberFormatInfo.InvariantInfo, new() { NumberDecimalSeparator = ",", NumberGroupSeparator = "." });
+        List<(string Name, decimal Price, DateOnly Day)> rows =
+        [
+            .. Enumerable.Range(0, random.Next(5)).Select(_ => (random.GetString("ab ,;|\t\"\né", random.Next(6)), random.Next(9999) / Fuzz.OneOf(random, 1m, 1000m), new DateOnly(2026, 1, 1).AddDays(random.Next(365)))),
+            ("shows the notation", 2.5m, new(2026, 3, 25)),
+        ];
+        var text = Fuzz.OneOf(random, "", $"sep={separator}{end}") + Fuzz.OneOf(random, "", Line("Title"), Line("Title", "", "")) + Line("NAME", " Price", "day")
+            + string.Concat(rows.Select(row => Line(row.Name, row.Price.ToString("#,0.###", numbers), row.Day.ToString(dates, CultureInfo.InvariantCulture))));
+
+        Assert.Equal(rows, Read(text, Product));
+
+        string Line(params string[] fields) => string.Join(separator, fields.Select(Field)) + end + Fuzz.OneOf(random, "", end, separator + end);
+
+        string Field(string field) => field.AsSpan().ContainsAny(separator + "\"\n") || random.Next(3) == 0 ? $"\"{field.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : field;
+    });
+
+    [Fact]
+    public void Fuzz_MutatedFile_IsReadOrExplainedInOneLine() => Fuzz.Run(2000, random =>
+    {
+        var text = Fuzz.Mutate(random, "sep=;\nTitle;;\nname;price;day\nA;1,5;04.03.2026\n", "name,\"price\",day,\r\n\"a\"\"\nb\",\"1,000\",3/4/2026,\r\n,,", "name\tprice|day");
+        if (Record.Exception(() => Read(text, Product)) is { } error)
+        {
+            Assert.Null(Assert.IsType<DataFileException>(error).InnerException);
+            Assert.DoesNotContain('\n', error.Message);
+        }
+    });
+
+    private static (string, decimal, DateOnly) Product(CsvRow row) => (row["name"], row.Parse<decimal>("price"), row.Parse<DateOnly>("day"));
+
+    private static List<T> Read<T>(string text, Func<CsvRow, T> map, string? culture = null) =>
+        new CsvFile("f.csv", () => new StringReader(text), culture is null ? null : DataCultures.Find(culture)).Read(map);
+}
