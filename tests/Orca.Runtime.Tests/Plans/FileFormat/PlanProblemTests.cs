@@ -9,7 +9,7 @@ public sealed class PlanProblemTests
     {
         { "\"scenario\": {}", "scenario", "Did you mean 'scenarios'?" },
         { "\"warmup\": \"5s\"", "warmup", "Did you mean 'warmUp'?" },
-        { "\"fooBarBaz\": 1", "fooBarBaz", "Use one of: $schema, name" },
+        { "\"fooBarBaz\": 1", "fooBarBaz", "Use one of: $schema, format, name" },
         { "\"name\": 5", "name", "Expected text, found the number 5" },
         { "\"name\": \"  \"", "name", "empty" },
         { "\"name\": null", "name", "Remove the key" },
