@@ -84,7 +84,7 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
             Add(report);
 
             // The queue was too full for these.
-            foreach (var interval in report.Intervals)
+            foreach (var interval in report.Intervals.Where(interval => interval.Merged == 0))
             {
                 Add(interval);
             }

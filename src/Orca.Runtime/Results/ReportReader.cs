@@ -54,6 +54,19 @@ internal static class ReportReader
         return await ReadAsync(utf8, ct);
     }
 
+    /// <summary>Reads one interval; null if it is damaged.</summary>
+    public static RunInterval? ReadInterval(string json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<RunInterval>(json, Options);
+        }
+        catch (Exception error) when (Describe(error) is not null)
+        {
+            return null;
+        }
+    }
+
     private static Outcome<RunReport> Complete(RunReport? report) => report is null ? new Problem("The report is empty.") : LegacyReport.Complete(report);
 
     private static Problem? Describe(Exception error) => error switch

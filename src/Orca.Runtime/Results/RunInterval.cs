@@ -19,6 +19,11 @@ public sealed record RunInterval
     /// <summary>Gets whether this interval replaces several regular ones, because a drone's measurements were missing between them, or the run had no leader at that time.</summary>
     public bool Wide { get; init; }
 
+    /// <summary>Gets how many intervals, from <see cref="Number"/> on, this one replaces in the report of a run of more than an hour; otherwise 0.</summary>
+    /// <remarks>The delays in <see cref="Drones"/> are then the highest among those intervals.</remarks>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Merged { get; init; }
+
     /// <summary>Gets whether this interval contains measurements that arrived after their own intervals had closed. Each leader adds at most one, at the end.</summary>
     public bool Correction { get; init; }
 

@@ -33,6 +33,8 @@ public static class RunReportJson
     /// <param name="ct">Cancels the reading.</param>
     /// <returns>The report, or the problem if the JSON is invalid or has another schema.</returns>
     public static Task<Outcome<RunReport>> ReadAsync(Stream source, CancellationToken ct) => ReportReader.ReadAsync(source, ct);
+
+    internal static void Write(RunInterval interval, Utf8JsonWriter target) => JsonSerializer.Serialize(target, interval, Json.RunInterval);
 }
 
 /// <summary>The JSON options for reports, schema <c>orca.report/1</c>.</summary>

@@ -61,7 +61,7 @@ public sealed record WorkStatistics
     public ImmutableArray<StepStatistics> Steps { get; init; } = [];
 
     /// <summary>Gets the endpoints, by name; empty for all scenarios together, and for an interval.</summary>
-    public ImmutableArray<EndpointStatistics> Endpoints { get; init => field = value.IsDefault ? [] : value; } = [];
+    public ImmutableArray<EndpointStatistics> Endpoints { get; init; } = [];
 
     /// <summary>Gets the new connections; <see langword="null"/> if there were none.</summary>
     public ConnectionStatistics? Connections { get; init; }

@@ -47,7 +47,7 @@ internal sealed class ReportCommand : ToolCommand
         Outcome<RunReport> read;
         try
         {
-            read = await ReportReader.ReadFileAsync(file, ct).ConfigureAwait(false);
+            read = await ReportFolder.ReadAsync(file, ct).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -62,18 +62,18 @@ internal sealed class ReportCommand : ToolCommand
         var folder = Path.GetDirectoryName(Path.GetFullPath(file))!;
         if (parsed.GetValue(_rebuild))
         {
-            if (Path.GetFileName(file) != ReportSearch.Name)
+            if (Path.GetFileName(file) is not (ReportSearch.Name or UnfinishedReport.Name))
             {
                 return output.Problem(new($"Can't rebuild the report from '{file}': the file must be named {ReportSearch.Name}.") { Advice = "Pass the run's folder." });
             }
 
-            if (!(await ReportFolder.RebuildAsync(folder, ct).ConfigureAwait(false)).TryGet(out _, out problems))
+            if (!(await ReportFolder.RenderAsync(report, file, ct).ConfigureAwait(false)).TryGet(out _, out problems))
             {
                 return output.Problems(problems);
             }
         }
-        else if (Directory.Exists(parsed.GetValue(_folder)) && !File.Exists(Path.Combine(folder, "report.html"))
-            && !(await ReportFolder.RebuildAsync(folder, ct).ConfigureAwait(false)).TryGet(out _, out problems))
+        else if (Directory.Exists(parsed.GetValue(_folder)) && (Path.GetFileName(file) == UnfinishedReport.Name || !File.Exists(Path.Combine(folder, "report.html")))
+            && !(await ReportFolder.RenderAsync(report, file, ct).ConfigureAwait(false)).TryGet(out _, out problems))
         {
             // The report can still be shown.
             await Console.Error.WriteLineAsync(problems[0].ToString()).ConfigureAwait(false);
@@ -82,7 +82,7 @@ internal sealed class ReportCommand : ToolCommand
         if (output.Json)
         {
             // A pipe has no length, and can't be read twice.
-            using var again = new FileInfo(file) is { Length: > 0, LinkTarget: null } ? File.OpenText(file) : (TextReader)new StringReader(RunReportJson.Write(report));
+            using var again = new FileInfo(file) is { Length: > 0, LinkTarget: null, Name: not UnfinishedReport.Name } ? File.OpenText(file) : (TextReader)new StringReader(RunReportJson.Write(report));
             output.Text(again);
         }
         else

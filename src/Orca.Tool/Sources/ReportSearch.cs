@@ -1,3 +1,5 @@
+using Orca.Results.Files;
+
 namespace Orca.Tool.Sources;
 
 /// <summary>Finds a report: the file itself, the report in a run's folder, or the latest in a folder of runs.</summary>
@@ -17,15 +19,15 @@ internal static class ReportSearch
             return new Problem($"No report found at '{Path.GetFullPath(path)}'.") { Advice = "Pass a run's folder, which 'orca run' shows at its end." };
         }
 
-        if (File.Exists(Path.Combine(path, Name)))
+        if (ReportFolder.FindReport(path) is var own && File.Exists(own))
         {
-            return Path.Combine(path, Name);
+            return own;
         }
 
         var newest = Directory.EnumerateDirectories(path)
-            .Select(folder => Path.Combine(folder, Name))
+            .Select(ReportFolder.FindReport)
             .Where(File.Exists)
             .MaxBy(File.GetLastWriteTimeUtc);
-        return newest is not null ? newest : new Problem($"No {Name} found in the subfolders of '{Path.GetFullPath(path)}'.") { Advice = "Pass a run's folder." };
+        return newest is not null ? newest : new Problem($"No {Name} found in the subfolders of '{Path.GetFullPath(path)}'.") { Advice = "Pass a run's folder. A run that was killed in its first 10 s has no report." };
     }
 }

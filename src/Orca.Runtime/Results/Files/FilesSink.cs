@@ -6,8 +6,10 @@ public sealed class FilesSink(string folder) : IRunSink
 {
     // The leader stores the report while the sink's loop may still be writing.
     private readonly Lock _creating = new();
+    private readonly List<RunInterval> _unwritten = [];
     private (string RunId, string Folder)? _created;
     private HdrLogs? _logs;
+    private UnfinishedReport? _unfinished;
     private RunReport? _stored;
 
     /// <summary>Gets the parent folder of the runs' folders.</summary>
@@ -25,6 +27,8 @@ public sealed class FilesSink(string folder) : IRunSink
         ArgumentNullException.ThrowIfNull(started);
         var runFolder = GetOrCreateFolder(started.RunId, started.Plan.Name, started.StartTime);
         _logs = new(runFolder, started.Plan.Scenarios.Select(scenario => scenario.Name), started.StartTime);
+        _unfinished = new(runFolder);
+        _unwritten.Clear();
         return default;
     }
 
@@ -35,6 +39,17 @@ public sealed class FilesSink(string folder) : IRunSink
         if (_logs is { } logs)
         {
             await logs.AppendAsync(interval, ct);
+            _unwritten.Add(interval with { Detail = null });
+            try
+            {
+                await _unfinished!.AddAsync(interval, ct);
+                await IntervalsFile.AppendAsync(_unwritten, Path.Combine(_created!.Value.Folder, ReportFiles.IntervalsName), ct);
+                _unwritten.Clear();
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                // On Windows, a program such as Excel locks the file that it shows. The next interval tries again.
+            }
         }
     }
 
@@ -48,11 +63,17 @@ public sealed class FilesSink(string folder) : IRunSink
             throw new IOException(problems[0].ToString());
         }
 
+        _unfinished?.Delete();
         await ReportFiles.RenderAsync(report, stored!.Folder!, ct);
         if (report.StartTime is { } start)
         {
             var logs = _logs ?? new(stored.Folder!, report.Scenarios.Select(scenario => scenario.Name), start);
             await logs.CompleteAsync(report, ct);
+        }
+
+        if (_unwritten.Count > 0 && report.Intervals.Any(interval => interval.Merged > 0))
+        {
+            await IntervalsFile.AppendAsync(_unwritten, Path.Combine(stored.Folder!, ReportFiles.IntervalsName), ct);
         }
     }
 

@@ -19,6 +19,8 @@ internal sealed class HdrLogs
     private readonly DateTimeOffset _start;
     private readonly ImmutableArray<string> _files;
     private readonly Dictionary<(string File, string Step), Histogram> _logged = [];
+    private readonly Dictionary<string, string> _tagOfStep = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _tags = new(StringComparer.Ordinal);
 
     public HdrLogs(string folder, IEnumerable<string> scenarios, DateTimeOffset start)
     {
@@ -64,7 +66,7 @@ internal sealed class HdrLogs
             }
 
             logged.Add(times);
-            var tag = step.Length > 0 ? $"Tag={Tag(step)}," : "";
+            var tag = step.Length > 0 ? $"Tag={_tagOfStep.GetOrAdd(step, () => Unique(Tag(step), _tags))}," : "";
             lines.Append(Plain, $"{tag}{from.TotalSeconds:0.000},{(to - from).TotalSeconds:0.000},{times.Max / 1e6:0.000},{Convert.ToBase64String(HdrEncoding.EncodeCompressed(times))}\n");
         }
 

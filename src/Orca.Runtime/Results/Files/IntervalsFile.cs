@@ -15,11 +15,23 @@ internal static class IntervalsFile
         "dropped", "missed", "interrupted", "rate", .. TimeColumns("response"), .. TimeColumns("service"), "lateness_p99_ms", "bytes_sent", "bytes_received",
     ];
 
-    public static async Task WriteAsync(RunReport report, Stream target, CancellationToken ct)
+    public static Task WriteAsync(RunReport report, Stream target, CancellationToken ct) => WriteAsync(report.Intervals, target, withHeader: true, ct);
+
+    public static async Task AppendAsync(IEnumerable<RunInterval> intervals, string path, CancellationToken ct)
+    {
+        await using var file = new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.Read);
+        await WriteAsync(intervals, file, withHeader: file.Position == 0, ct);
+    }
+
+    private static async Task WriteAsync(IEnumerable<RunInterval> intervals, Stream target, bool withHeader, CancellationToken ct)
     {
         await using var writer = new StreamWriter(target, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), leaveOpen: true) { NewLine = "\r\n" };
-        await writer.WriteLineAsync(string.Join(',', Columns).AsMemory(), ct);
-        foreach (var interval in report.Intervals)
+        if (withHeader)
+        {
+            await writer.WriteLineAsync(string.Join(',', Columns).AsMemory(), ct);
+        }
+
+        foreach (var interval in intervals)
         {
             await WriteAsync(writer, interval, "total", interval.Total, ct);
             foreach (var figures in interval.WarmUp)
@@ -62,7 +74,7 @@ internal static class IntervalsFile
     private static string[] Bounds(RunInterval interval, string part) =>
     [
         Text(interval.Number), Text(interval.From.TotalSeconds), Text(interval.To.TotalSeconds),
-        interval.Correction ? "correction" : interval.Wide ? "wide" : interval.Missing.IsEmpty ? "" : "missing", part,
+        interval.Correction ? "correction" : interval.Merged > 0 ? "merged" : interval.Wide ? "wide" : interval.Missing.IsEmpty ? "" : "missing", part,
     ];
 
     private static IEnumerable<string> TimeColumns(string of) => ((string[])["min", "mean", "p50", "p90", "p95", "p99", "max"]).Select(figure => $"{of}_{figure}_ms");

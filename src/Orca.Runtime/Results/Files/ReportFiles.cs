@@ -34,13 +34,17 @@ internal static class ReportFiles
         }
     }
 
-    /// <summary>Writes all files that are created from the report.</summary>
-    public static async Task RenderAsync(RunReport report, string folder, CancellationToken ct)
+    /// <summary>Writes all files that are created from the report, but keeps an <c>intervals.csv</c> that has more intervals.</summary>
+    public static async Task RenderAsync(RunReport report, string folder, CancellationToken ct, bool isUnfinished = false)
     {
         await WriteAsync(Path.Combine(folder, PageName), target => ReportPage.WriteAsync(report, target, ct), ct);
         await WriteAsync(Path.Combine(folder, SummaryName), target => WriteTextAsync(target, SummaryFile.Write(report), ct), ct);
         await WriteAsync(Path.Combine(folder, JUnitName), target => JUnitFile.WriteAsync(report, target, ct), ct);
-        await WriteAsync(Path.Combine(folder, IntervalsName), target => IntervalsFile.WriteAsync(report, target, ct), ct);
+        var intervals = Path.Combine(folder, IntervalsName);
+        if (!File.Exists(intervals) || !(isUnfinished || report.Intervals.Any(interval => interval.Merged > 0)))
+        {
+            await WriteAsync(intervals, target => IntervalsFile.WriteAsync(report, target, ct), ct);
+        }
     }
 
     /// <summary>Checks whether results can be written below <paramref name="root"/>, without changing anything.</summary>
@@ -116,7 +120,7 @@ internal static class ReportFiles
     private static async Task WriteTextAsync(Stream target, string text, CancellationToken ct) => await target.WriteAsync(Encoding.UTF8.GetBytes(text), ct);
 
     /// <summary>Writes a temporary file, and renames it when it is complete.</summary>
-    private static async Task WriteAsync(string path, Func<Stream, Task> write, CancellationToken ct)
+    public static async Task WriteAsync(string path, Func<Stream, Task> write, CancellationToken ct)
     {
         var unfinished = path + ".tmp";
         try

@@ -9,11 +9,11 @@ public static class ReportFolder
     /// <returns>The report, or a problem if the report can't be read or the folder can't be written to.</returns>
     public static async Task<Outcome<RunReport>> RebuildAsync(string folder, CancellationToken ct)
     {
-        var path = Path.Combine(Path.GetFullPath(folder), ReportFiles.ReportName);
+        var path = FindReport(Path.GetFullPath(folder));
         Outcome<RunReport> read;
         try
         {
-            read = await ReportReader.ReadFileAsync(path, ct);
+            read = await ReadAsync(path, ct);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -25,10 +25,29 @@ public static class ReportFolder
             return new Problem($"'{path}': {problems[0].What}");
         }
 
-        report = report with { Folder = Path.GetDirectoryName(path) };
+        return await RenderAsync(report, path, ct);
+    }
+
+    /// <summary>Returns the path of a folder's report, or of the one so far if the run hasn't ended.</summary>
+    internal static string FindReport(string folder)
+    {
+        var (finished, unfinished) = (Path.Combine(folder, ReportFiles.ReportName), Path.Combine(folder, UnfinishedReport.Name));
+        return !File.Exists(finished) && File.Exists(unfinished) ? unfinished : finished;
+    }
+
+    internal static async Task<Outcome<RunReport>> ReadAsync(string path, CancellationToken ct)
+    {
+        var read = await ReportReader.ReadFileAsync(path, ct);
+        return Path.GetFileName(path) == UnfinishedReport.Name && read.TryGet(out var report, out _) ? await UnfinishedReport.AddIntervalsAsync(report, Path.GetDirectoryName(path)!, ct) : read;
+    }
+
+    /// <summary>Writes the other files beside the one that a report was read from.</summary>
+    internal static async Task<Outcome<RunReport>> RenderAsync(RunReport report, string path, CancellationToken ct)
+    {
+        report = report with { Folder = Path.GetDirectoryName(Path.GetFullPath(path)) };
         try
         {
-            await ReportFiles.RenderAsync(report, report.Folder!, ct);
+            await ReportFiles.RenderAsync(report, report.Folder!, ct, isUnfinished: Path.GetFileName(path) == UnfinishedReport.Name);
             return report;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

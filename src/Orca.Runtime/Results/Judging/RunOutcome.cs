@@ -40,7 +40,7 @@ internal sealed class RunOutcome(
     /// <summary>The drones whose final measurements didn't arrive.</summary>
     public ImmutableArray<string> Unfinished { get; } =
     [
-        .. members.Where(member => member.Newest is not { Header.Final: true }).Select(member => member.Key.Drone)
+        .. members.Where(member => !ending.IsProvisional && member.Newest is not { Header.Final: true }).Select(member => member.Key.Drone)
             .Concat(ending.Unfinished.Select(member => member.Drone)).Distinct().Order(StringComparer.Ordinal),
     ];
 

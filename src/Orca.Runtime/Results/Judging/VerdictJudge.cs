@@ -22,7 +22,8 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
 
     private readonly List<VerdictReason> _reasons = [];
     private readonly DroneDelays _delays = run.Judged.Delays;
-    private readonly Dictionary<TimeSpan, RunInterval> _intervals = run.Series.Closed.Where(interval => !interval.Correction).DistinctBy(interval => interval.From).ToDictionary(interval => interval.From);
+
+    private Dictionary<TimeSpan, RunInterval> Intervals => field ??= run.Series.Closed.Where(interval => !interval.Correction).DistinctBy(interval => interval.From).ToDictionary(interval => interval.From);
 
     private bool EndedEarly => run.Ending is { AbortedByThreshold: true } or { Interrupted: true } or { Aborted: not null };
 
@@ -371,7 +372,7 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
 
     /// <summary>Whether the next interval contains the arrivals missing in this one, because they started just after its end.</summary>
     private bool StartedInNext(RunInterval interval, int scenario) =>
-        _intervals.GetValueOrDefault(interval.To)?.Scenarios[scenario] is { } after
+        Intervals.GetValueOrDefault(interval.To)?.Scenarios[scenario] is { } after
         && interval.Scenarios[scenario] is var figures
         && figures.Arrivals + after.Arrivals >= Limits.Delivered * (figures.ArrivalsAsked + after.ArrivalsAsked);
 }

@@ -15,7 +15,6 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     private const int IntervalsWaited = 2;
 
     private readonly IntervalBuilder _builder = new(started);
-    private readonly List<RunInterval> _closed = [];
     private readonly List<SnapshotDelta> _deltas = [];
     private readonly TimeSpan[] _lastFinished = new TimeSpan[started.Plan.Scenarios.Length];
     private RestoredWork? _restored;
@@ -24,8 +23,10 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     private TimeSpan _correctionFrom = TimeSpan.MaxValue;
     private TimeSpan _correctionTo;
 
+    public IntervalHistory History => field ??= new(started, _builder);
+
     /// <summary>The closed intervals, without detail.</summary>
-    public IReadOnlyList<RunInterval> Closed => _closed;
+    public IReadOnlyList<RunInterval> Closed => History.Kept;
 
     public TimeSpan ClosedTo { get; private set; }
 
@@ -49,7 +50,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     /// <summary>Adds the next interval that an earlier leader closed, and returns it with its figures. Returns null if it isn't the next one, or doesn't match the plan.</summary>
     public RunInterval? Restore(RunInterval interval, Snapshot measured)
     {
-        if (interval.Number != _closed.Count
+        if (interval.Number != History.NextNumber
             || (!interval.Correction && (interval.From != ClosedTo || interval.To <= interval.From))
             || !measured.Scenarios.Select(scenario => scenario.Name).SequenceEqual(started.Plan.Scenarios.Select(scenario => scenario.Name), StringComparer.Ordinal)
             || measured.Scenarios.Any(scenario => scenario.Measured.Precision != started.Plan.Precision || scenario.WarmUp.Precision != started.Plan.Precision))
@@ -62,7 +63,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
         try
         {
             restored = _builder.Build(interval, work, [.. measured.Scenarios.Select(scenario => scenario.Users)]);
-            _closed.Add(restored with { Detail = null });
+            History.Add(restored, work);
         }
         catch (OverflowException)
         {
@@ -131,8 +132,8 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
         }
 
         var interval = _builder.Build(
-            new() { Number = _closed.Count, From = _correctionFrom, To = _correctionTo, Correction = true }, work, _builder.CountUsers(work, members));
-        _closed.Add(interval with { Detail = null });
+            new() { Number = History.NextNumber, From = _correctionFrom, To = _correctionTo, Correction = true }, work, _builder.CountUsers(work, members));
+        History.Add(interval, work);
         return interval;
     }
 
@@ -235,7 +236,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
         var interval = _builder.Build(
             new()
             {
-                Number = _closed.Count,
+                Number = History.NextNumber,
                 From = from,
                 To = to,
                 Wide = to - from > 1.5 * Length || isFirst,
@@ -246,7 +247,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
             _builder.CountUsers(work, members));
         _resuming = false;
         CountClosed(interval, work);
-        _closed.Add(interval with { Detail = null, Thresholds = [] });
+        History.Add(interval, work);
         return from < started.Plan.WarmUp && to >= started.Plan.WarmUp ? interval with { Detail = interval.Detail! with { DelaysAtWarmUp = DelaysAtWarmUp() } } : interval;
     }
 

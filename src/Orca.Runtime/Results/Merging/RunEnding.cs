@@ -11,6 +11,9 @@ internal sealed record RunEnding
     /// <summary>Whether all work was done before the plan's end. The verdict then expects the iterations of all stages.</summary>
     public bool IsDone { get; init; }
 
+    /// <summary>Whether the run goes on, so that no final snapshot is due.</summary>
+    public bool IsProvisional { get; init; }
+
     /// <summary>Whether the load began.</summary>
     public bool Started { get; init; } = true;
 

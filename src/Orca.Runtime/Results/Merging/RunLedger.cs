@@ -15,6 +15,8 @@ namespace Orca.Results.Merging;
 /// </remarks>
 internal sealed class RunLedger
 {
+    private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(5);
+
     private readonly RunStarted _started;
     private readonly Dictionary<MemberKey, LedgerMember> _members = [];
     private readonly List<RunEvent> _events = [];
@@ -23,6 +25,7 @@ internal sealed class RunLedger
     private readonly Dictionary<Threshold, TimeSpan> _firstFailed = new(ReferenceEqualityComparer.Instance);
     private readonly ImmutableArray<PlannedLoad> _planned;
     private readonly IntervalSeries _series;
+    private TimeSpan _reportedTo;
 
     public RunLedger(RunStarted started)
     {
@@ -72,6 +75,7 @@ internal sealed class RunLedger
                 return new($"Interval {stored.Interval.Number} of an earlier leader doesn't match the plan or the intervals before it.");
             }
 
+            _series.History.Shorten();
             restored?.Invoke(interval);
             foreach (var (member, delay) in stored.DelaysAtWarmUp)
             {
@@ -120,9 +124,10 @@ internal sealed class RunLedger
         List<RunInterval> closed = [];
         while (_series.CloseNext(runTime) is { } interval)
         {
-            closed.Add(interval with { Thresholds = CheckThresholds() });
+            closed.Add(interval with { Thresholds = CheckThresholds(), Detail = interval.Detail! with { ReportSoFar = ReportIfDue() } });
         }
 
+        _series.History.Shorten();
         return closed;
     }
 
@@ -174,6 +179,26 @@ internal sealed class RunLedger
                 string.Create(CultureInfo.InvariantCulture, $"{iterations:N0} iterations from before the change of leader are missing in the drones' measurements. The totals include them, but no drone's figures do.")));
         }
 
+        return Report(ending, totals, last);
+    }
+
+    /// <summary>Creates the report that remains if this process is killed. A short run is spared the work, which could delay its load.</summary>
+    private RunReport? ReportIfDue()
+    {
+        var (at, whole) = (_series.ClosedTo, _started.Plan.Duration);
+        if (whole <= 2 * ReportPeriod || at < _reportedTo + ReportPeriod)
+        {
+            return null;
+        }
+
+        _reportedTo = at;
+        var unfinished = new Problem($"The run is unfinished: these figures end at {Figures.Clock(at)} of {Figures.Clock(whole)}.") { Advice = "Its process was killed, or is still running." };
+        var ending = new RunEnding { EndTime = _started.StartTime + at, RunTime = at < whole ? at : whole, Aborted = unfinished, IsProvisional = true };
+        return Report(ending, _series.ClosedWork, []) with { Intervals = [], Detail = null };
+    }
+
+    private RunReport Report(RunEnding ending, MeasuredWork totals, List<RunInterval> last)
+    {
         var ranks = _started.Drones.ToDictionary(drone => new MemberKey(drone.Id, drone.Life), drone => drone.Rank);
         var members = _members.Values
             .OrderBy(member => ranks.GetValueOrDefault(member.Key, int.MaxValue)).ThenBy(member => member.Key.Drone, StringComparer.Ordinal)
