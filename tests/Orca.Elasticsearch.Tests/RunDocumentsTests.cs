@@ -40,6 +40,23 @@ public sealed class RunDocumentsTests
         Assert.Equal(report.Totals.Response!.P99, Find(run, "orca.latency.p99_ms")!.Value.GetDouble());
         Assert.Equal(report.Thresholds.Count(threshold => !threshold.Passed), Number(run, "orca.thresholds.failed"));
         Assert.Equal("main", Text(run, "labels.branch"));
+        Assert.Equal(2, Number(run, "orca.http.failed"));
+        Assert.Equal(2, Sum([.. documents.Where(document => Text(document, "orca.scope") == "failed-requests")], "orca.failed_requests.count"));
+    }
+
+    [Fact]
+    public void CreateEndpoints_Report_HasADocumentWithMappedFieldsForEach()
+    {
+        var (report, times) = (SampleReport.Make(), new TimeStatistics { Count = 30, P95 = 12 });
+        var endpoint = new EndpointStatistics { Name = "GET /posts/{id}", Http = new() { Requests = 30, Failed = 5, Total = times, FirstByte = times } };
+        report = report with { Scenarios = [report.Scenarios[0] with { Measured = new() { Endpoints = [endpoint] } }] };
+
+        var lines = Assert.Single(new RunDocuments(report).CreateEndpoints(report));
+
+        var document = JsonElement.Parse(lines.AsSpan(Array.IndexOf(lines, (byte)'\n')));
+        using var templates = JsonDocument.Parse(StoreFiles.Read(StoreFiles.Templates));
+        Assert.Equal((endpoint.Name, 30, 5), (Text(document, "orca.endpoint.name"), Number(document, "orca.endpoint.requests"), Number(document, "orca.endpoint.failed")));
+        Assert.All(Find(document, "orca.endpoint")!.Value.EnumerateObject(), field => Assert.Contains($"\"orca.endpoint.{field.Name}\"", templates.RootElement.GetRawText(), StringComparison.Ordinal));
     }
 
     [Fact]

@@ -40,6 +40,57 @@ public sealed class LoadTestTests
         Assert.Equal((exitCode, ""), (Environment.ExitCode, TestContext.Current.TestOutputHelper!.Output));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(100)]
+    public async Task RunAsync_UsersLogInBeforeTheLoad_ReportAndThresholdsHaveIt(int warmUp)
+    {
+        await using var server = new LoopbackServer();
+        using var folder = new TempFolder();
+
+        var result = await LoadTest.Create()
+            .Target(server.Address.ToString())
+            .Scenario(
+                "admin",
+                Load.Users(5).For(seconds: 2),
+                async (user, _) => await user.StepAsync("login", ct => user.Http.GetStringAsync("/", ct)),
+                (user, _, _) => user.ThinkAsync(TimeSpan.FromMilliseconds(50)))
+            .Threshold("admin/login p95 < 1m")
+            .Plan(plan => plan.Limits(WideLimits).WarmUp(TimeSpan.FromMilliseconds(warmUp)))
+            .Results(ReportsIn(folder))
+            .RunAsync(Ct);
+
+        var scenario = result.EnsurePassed().Report!.Scenarios[0];
+        Assert.Equal([("(start user)", 5L), ("login", 5)], (scenario.WarmUp ?? scenario.Measured).Steps.Select(step => (step.Name, step.Ok)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task RunAsync_OneIteration_HasATranscriptInOrder(bool isVerbose)
+    {
+        await using var server = new LoopbackServer();
+        using var folder = new TempFolder();
+        using var text = new StringWriter { NewLine = "\n" };
+        var result = await LoadTest.Create()
+            .Target(server.Address.ToString())
+            .Scenario("order", Load.Iterations(1, users: 1).For(minutes: 1), async (user, _) =>
+            {
+                user.Http.DefaultRequestHeaders.Authorization = new("Bearer", "S3cretT0ken");
+                await user.StepAsync("list", ct => user.Http.GetStringAsync("/?page=2", ct));
+                user.Check("listed", true);
+                await user.StepAsync("form", ct => user.Http.GetStringAsync("/", ct));
+            })
+            .Results(ReportsIn(folder))
+            .RunAsync(Ct);
+
+        await new OnceSink(text, new(false), isVerbose).EndAsync(result.Report!, Ct);
+
+        Assert.Matches(@"^✓ order .*\n  list .*\n    GET \S+/\?page=2 → 200 .*\n( {6}.*\n)*  ✓ listed\n  form .*\n    GET \S+/ → 200 ", text.ToString());
+        Assert.Equal(isVerbose, text.ToString().Contains("> Authorization: ", StringComparison.Ordinal));
+        Assert.DoesNotContain("S3cretT0ken", text.ToString(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task EnsurePassed_FailedThreshold_ThrowsWithTheThreshold()
     {

@@ -113,7 +113,7 @@ internal static class RichReport
             Users = (int)(due * (frozen ? 1 : 0.4)),
             Errors = [new($"Timeout{name}", failed / 2, null), new("HTTP 503", failed - (failed / 2), null)],
             Steps = [.. steps.Select((step, i) => new StepStatistics { Name = step, Ok = due, Failed = i % 3, Service = IntervalTimesOf(6 + i + (frozen ? 300 : random.NextDouble() * 4)) })],
-            Http = new() { Requests = due, BytesSent = due * 300, BytesReceived = due * 4000, BytesDecompressed = due * 4000 },
+            Http = new() { Requests = due, BytesSent = due * 300, BytesReceived = due * 4000, BytesDecompressed = due * 4000, Statuses = [new(200, due)] },
         };
         var echo = Figures("echo", 270, 0, frozen ? 400 : 101, random) with { UsersAsked = 30, Users = 30 };
         var isGap = second == seconds / 2;

@@ -117,13 +117,11 @@ public static class LoadTestHost
         result.Add(await engine.TearDownAsync(tearDown.Token), tearDown.Token);
         var snapshot = engineOptions.Recorder.Cut(new("once", "once", 0, 1, span, true), new() { SchedulingDelay = new(engineOptions.Plan.Precision) });
 
-        // The start of a user counts as warm-up.
-        snapshot.Scenarios[0].Measured.Add(snapshot.Scenarios[0].WarmUp);
         var work = WorkStatistics.Create(snapshot.Scenarios[0].Measured, span, withSteps: true);
         result.Work = work with
         {
             Errors = RemoveLocations(work.Errors),
-            Steps = [.. work.Steps.Where(step => step.Ok + step.Failed > 0 || step.Http is not null).Select(step => step with { Errors = RemoveLocations(step.Errors) })],
+            Steps = [.. work.Steps.Where(step => (step.Ok + step.Failed > 0 && step.Name != StepMeasurement.StartUser) || step.Http is not null).Select(step => step with { Errors = RemoveLocations(step.Errors) })],
         };
         result.Attachments = snapshot.Attachments.ToImmutableSortedDictionary(attachment => attachment.Name, attachment => JsonElement.Parse(attachment.Json), StringComparer.Ordinal);
         if (work.Finished < options.Iterations && result.Problems.IsEmpty)

@@ -29,25 +29,21 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
     private async Task<Problem?> StartUserAsync(SimulatedUser user, CancellationToken ct)
     {
         user.BeginStart(load.Run.Clock.Now);
+        user.BeginStartStep();
         try
         {
             await WaitAsync(load.Test.StartUserAsync(user, ct), ct);
+            user.EndStartStep(null);
             user.IsStarted = true;
             load.Recorder.UsersStarted();
             return null;
         }
-        catch (HttpRequestException e) when (HttpMeasurement.IsUnreachable(ErrorKind.From(e)))
-        {
-            // The user starts again with the load. If the target still doesn't answer then, the run fails, and the report says why.
-            return null;
-        }
         catch (Exception e)
         {
-            return Failed(nameof(ILoadTest.StartUserAsync), e, ct);
-        }
-        finally
-        {
-            user.StartedBeforeLoad();
+            user.EndStartStep(e);
+
+            // The user starts again with the load. If the target still doesn't answer then, the run fails, and the report says why.
+            return e is HttpRequestException && HttpMeasurement.IsUnreachable(ErrorKind.From(e)) ? null : Failed(nameof(ILoadTest.StartUserAsync), e, ct);
         }
     }
 

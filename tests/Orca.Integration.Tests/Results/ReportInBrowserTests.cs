@@ -22,7 +22,7 @@ public sealed class ReportInBrowserTests(OneBrowser shared) : IClassFixture<OneB
         await browser.OpenAsync(await WriteAsync(RichReport.Make()), Ready);
 
         // Every chart has drawn something.
-        Assert.Equal(7, await browser.EvaluateAsync<int>("document.querySelectorAll('.plot canvas').length"));
+        Assert.Equal(8, await browser.EvaluateAsync<int>("document.querySelectorAll('.plot canvas').length"));
 
         // Dragging across one chart zooms them all, and the figures follow.
         Assert.Equal("0s – 2m 00s", await browser.EvaluateAsync<string>("document.querySelector('#window b').textContent"));

@@ -205,7 +205,7 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
 
     protected override void Reset() => Interlocked.Exchange(ref _http, null)?.Dispose();
 
-    protected override void BeginStartStep()
+    public override void BeginStartStep()
     {
         if (Load.StartsUsers)
         {
@@ -213,7 +213,7 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
         }
     }
 
-    protected override void EndStartStep(Exception? failure)
+    public override void EndStartStep(Exception? failure)
     {
         _steps?.Start?.End(failure);
         FailByStatus(_http?.StartEnded(), failure);

@@ -168,10 +168,10 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     public abstract void AddThinkTime(long since);
 
     /// <summary>Begins the step that times the user's start, if the test has something to do there.</summary>
-    protected abstract void BeginStartStep();
+    public abstract void BeginStartStep();
 
     /// <summary>Ends that step.</summary>
-    protected abstract void EndStartStep(Exception? failure);
+    public abstract void EndStartStep(Exception? failure);
 
     /// <summary>Called when an iteration has ended, before the next one begins.</summary>
     protected abstract void IterationEnded(Exception? failure);
