@@ -24,8 +24,8 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
         catch (DataFileException) when (rows.Count == 0)
         {
             // Only the columns that the test asks for can tell a title from a header.
-            var widest = starts.MaxBy(start => start.Names);
-            if (widest == starts[0] || !TryRead(widest, map, rows))
+            var wider = starts.Where((start, i) => i > 0 && start.Names > starts.Take(i).Max(above => above.Names));
+            if (!wider.Any(start => TryRead(start, map, rows)))
             {
                 throw;
             }

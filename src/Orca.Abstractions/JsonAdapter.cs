@@ -55,7 +55,7 @@ internal sealed class JsonAdapter(Utf8JsonWriter writer, Lazy<Dictionary<string,
             case JsonValueKind.String when Readers.TryGetValue(type.Type, out var read) && !IsIsoTime(value, type.Type):
                 WriteValue(value, read(value.GetString()!, key, notations.Value[key]));
                 break;
-            case JsonValueKind.Number when Readers.TryGetValue(type.Type, out var read):
+            case JsonValueKind.Number when !IsUsualNumber(value, type.Type) && Readers.TryGetValue(type.Type, out var read):
                 WriteValue(value, read(value.GetRawText(), key, new(Evidence.No)));
                 break;
             default:
@@ -130,7 +130,11 @@ internal sealed class JsonAdapter(Utf8JsonWriter writer, Lazy<Dictionary<string,
 
     private void Copy(JsonElement value) => writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
 
-    private static bool IsIsoTime(JsonElement value, Type type) => (type == typeof(DateTime) || type == typeof(DateTimeOffset)) && value.TryGetDateTime(out _);
+    private static bool IsUsualNumber(JsonElement value, Type type) =>
+        type == typeof(decimal) || type == typeof(double) || ((type == typeof(int) || type == typeof(long)) && value.TryGetInt32(out _));
+
+    private static bool IsIsoTime(JsonElement value, Type type) =>
+        (type == typeof(DateTime) || type == typeof(DateTimeOffset) || (type == typeof(DateOnly) && !JsonMarshal.GetRawUtf8Value(value).Contains((byte)'T'))) && value.TryGetDateTime(out _);
 
     private static bool CanBeSet(JsonPropertyInfo property) => property.Set is not null || property is { Get: not null, AssociatedParameter: not null };
 

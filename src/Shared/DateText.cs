@@ -11,7 +11,7 @@ internal static partial class DateText
     /// <summary>Returns what a text shows about the order of day and month.</summary>
     public static Notation Examine(string text)
     {
-        if (YearLast().Match(text) is not { Success: true, Index: 0 } date)
+        if (IsIso(text) || YearLast().Match(text) is not { Success: true, Index: 0 } date)
         {
             return default;
         }
@@ -27,6 +27,11 @@ internal static partial class DateText
         where T : IParsable<T>
     {
         value = default!;
+        if (IsIso(text) && T.TryParse(text, CultureInfo.InvariantCulture, out value!))
+        {
+            return null;
+        }
+
         if (YearLast().Match(text) is { Success: true } date)
         {
             var (first, second, hasDots) = Split(date);
@@ -53,6 +58,8 @@ internal static partial class DateText
             ? null
             : $"isn't a date. Write it as {(typeof(T) == typeof(DateOnly) ? "2026-03-04" : "2026-03-04 15:30")}.";
     }
+
+    private static bool IsIso(string text) => text is [_, _, _, _, '-', _, _, '-', ..] && !text.AsSpan(0, 4).ContainsAnyExceptInRange('0', '9');
 
     private static (int First, int Second, bool HasDots) Split(Match date) => (
         int.Parse(date.Groups["first"].ValueSpan, CultureInfo.InvariantCulture),

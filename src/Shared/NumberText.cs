@@ -13,13 +13,15 @@ internal static partial class NumberText
     private const string Exponent = @"([eE][-+]?[0-9]+)?\z";
 
     /// <summary>Returns whether a text shows that the comma is the decimal mark, or null if it isn't a number.</summary>
-    public static Evidence? Examine(ReadOnlySpan<char> text) => (WithPoint().IsMatch(text), WithComma().IsMatch(text)) switch
-    {
-        (true, true) => Evidence.None,
-        (true, false) => Evidence.No,
-        (false, true) => Evidence.Yes,
-        _ => null,
-    };
+    public static Evidence? Examine(ReadOnlySpan<char> text) => IsPlain(text)
+        ? text.Contains('.') ? Evidence.No : Evidence.None
+        : (WithPoint().IsMatch(text), WithComma().IsMatch(text)) switch
+        {
+            (true, true) => Evidence.None,
+            (true, false) => Evidence.No,
+            (false, true) => Evidence.Yes,
+            _ => null,
+        };
 
     /// <summary>Reads a number. Returns the fault, or null.</summary>
     public static string? Read<T>(string text, Evidence decimalComma, bool isWhole, out T value)
@@ -39,7 +41,7 @@ internal static partial class NumberText
         }
 
         // .NET knows more forms, such as NaN, but would skip a comma anywhere.
-        var plain = own is null ? text : ToInvariant(text, (hasTwoReadings ? decimalComma : own) == Evidence.Yes ? ',' : '.');
+        var plain = own is null || IsPlain(text) ? text : ToInvariant(text, (hasTwoReadings ? decimalComma : own) == Evidence.Yes ? ',' : '.');
         if (!plain.Contains(',') && T.TryParse(plain, CultureInfo.InvariantCulture, out value!))
         {
             return null;
@@ -56,6 +58,14 @@ internal static partial class NumberText
             : fits && T.TryParse(number.ToString(isWhole ? "0" : null, CultureInfo.InvariantCulture), CultureInfo.InvariantCulture, out value!) ? null
             : $"is out of range for {typeof(T).Name}.";
     }
+
+    // Most numbers of a large file are like 12 or 19.99, and need no pattern.
+    private static bool IsPlain(ReadOnlySpan<char> text) => text.IndexOfAnyExceptInRange('0', '9') switch
+    {
+        < 0 => !text.IsEmpty,
+        0 => false,
+        var end => text[end..] is ['.', .. { Length: not 3 } decimals] && !decimals.ContainsAnyExceptInRange('0', '9'),
+    };
 
     private static string ToInvariant(string text, char mark) =>
         Groups().Replace(mark == ',' ? text.Replace('.', ' ').Replace(',', '.') : text, "").Replace('\u2212', '-');

@@ -19,6 +19,7 @@ public sealed class CsvFileTests
     [InlineData("\n,\nname,price\n  \nA,19.99\n,\n\"\",\"\"")]
     [InlineData("Prices\n\nname;price\nA;19,99")]
     [InlineData("Prices,\nname,price\nA,19.99")]
+    [InlineData("Prices\nname;price;tags\nA;19,99;a,b,c,d")]
     public void Read_OrdinaryForm_GivesTheSameRow(string text) => Assert.Equal([("A", 19.99m)], Read(text, row => (row["name"], row.Parse<decimal>("price"))));
 
     [Theory]
