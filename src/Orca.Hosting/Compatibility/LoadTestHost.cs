@@ -7,6 +7,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Orca.Execution;
 using Orca.Isolation;
+using Orca.Measurement;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Plans.Schedule;
