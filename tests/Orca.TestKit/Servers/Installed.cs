@@ -5,9 +5,11 @@ namespace Orca.TestKit.Servers;
 /// <summary>Finds installed servers. If one is missing, the test is skipped.</summary>
 internal static class Installed
 {
-    public static string RedisServer() =>
-        Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator).Select(folder => Path.Combine(folder, "redis-server")).FirstOrDefault(File.Exists)
-        ?? Missing("redis-server isn't installed. Run 'apt-get install redis-server'.");
+    public static string RedisServer() => Program("redis-server");
+
+    public static string Program(string name) =>
+        Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator).Append("/usr/sbin").Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists)
+        ?? Missing($"{name} isn't installed. Run 'apt-get install {name}'.");
 
     /// <summary>Finds the server itself. The tool's command would start it as a child process, which gets no signals.</summary>
     public static string Garnet()

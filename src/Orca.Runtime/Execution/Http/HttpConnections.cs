@@ -13,14 +13,12 @@ internal sealed class HttpConnections : IDisposable
     private readonly Lazy<Outcome<SslClientAuthenticationOptions>> _ssl;
     private readonly HostAddresses _hosts;
     private readonly Lazy<HttpMessageInvoker> _shared;
-    private readonly Lazy<HttpMessageInvoker> _fresh;
     private readonly ConcurrentDictionary<(string, int), KeepAlive> _keepAlive = new();
     private long _lastOpened;
 
     public HttpConnections(HttpSettings settings, string dataFolder, TimeProvider time, string? certificatePassword = null)
     {
-        (_settings, _time) = (settings, time);
-        (_shared, _fresh) = (new(() => Open(Timeout.InfiniteTimeSpan)), new(() => Open(TimeSpan.Zero)));
+        (_settings, _time, _shared) = (settings, time, new(Open));
         _ssl = new(() => TlsFiles.Read(settings, dataFolder, certificatePassword));
         _hosts = new(time, Dns.GetHostAddressesAsync);
         Proxy = Uri.TryCreate(settings.Proxy, UriKind.Absolute, out var proxy) ? proxy : null;
@@ -32,11 +30,16 @@ internal sealed class HttpConnections : IDisposable
     /// <summary>Gets what records each new connection.</summary>
     public Action<Opening>? Record { get; init; }
 
-    /// <summary>Gets an invoker that keeps no connections, so that a request can't cross a close again.</summary>
-    public HttpMessageInvoker Fresh => _fresh.Value;
+    /// <summary>Sends a request as the only one on a new connection, where it can't meet an orderly end again.</summary>
+    public async Task<HttpResponseMessage> SendAloneAsync(HttpRequestMessage request, CancellationToken ct)
+    {
+        // The connection stays open until the body is read.
+        using var alone = Open();
+        return await alone.SendAsync(request, ct);
+    }
 
     /// <summary>Gets the invoker that sends a user's requests. Give it back with <see cref="Return"/>.</summary>
-    public HttpMessageInvoker Take() => _settings.Connections == ConnectionMode.Shared ? _shared.Value : Open(Timeout.InfiniteTimeSpan);
+    public HttpMessageInvoker Take() => _settings.Connections == ConnectionMode.Shared ? _shared.Value : Open();
 
     public void Return(HttpMessageInvoker connections)
     {
@@ -61,16 +64,16 @@ internal sealed class HttpConnections : IDisposable
 
     public void Dispose()
     {
-        foreach (var invoker in new[] { _shared, _fresh }.Where(invoker => invoker.IsValueCreated))
+        if (_shared.IsValueCreated)
         {
-            invoker.Value.Dispose();
+            _shared.Value.Dispose();
         }
     }
 
     /// <summary>Returns why the files with certificates can't be used, or null.</summary>
     public Problem? CheckCertificates() => _ssl.Value.TryGet(out _, out var problems) ? null : problems[0];
 
-    private HttpMessageInvoker Open(TimeSpan lifetime) => new(new ConnectionOpener(_time, _hosts, this).Observe(new()
+    private HttpMessageInvoker Open() => new(new ConnectionOpener(_time, _hosts, this).Observe(new()
     {
         SslOptions = _ssl.Value.TryGet(out var ssl, out var problems) ? ssl : throw new InvalidOperationException(problems[0].ToString()),
         UseProxy = _settings.Proxy != HttpSettings.ProxyNone,
@@ -82,7 +85,7 @@ internal sealed class HttpConnections : IDisposable
 
         // Headers that the test didn't set would cost time.
         ActivityHeadersPropagator = null,
-        PooledConnectionLifetime = lifetime,
+        PooledConnectionLifetime = Timeout.InfiniteTimeSpan,
 
         // With one connection, requests beyond the server's stream limit would wait until others end.
         EnableMultipleHttp2Connections = true,

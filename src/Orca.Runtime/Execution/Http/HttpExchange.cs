@@ -89,7 +89,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     {
         try
         {
-            _sending = (_scenario.Transport ?? (_hasResent ? _scenario.Connections.Fresh : http.Connections())).SendAsync(_request!, _ct);
+            _sending = _hasResent ? _scenario.Connections.SendAloneAsync(_request!, _ct) : (_scenario.Transport ?? http.Connections()).SendAsync(_request!, _ct);
         }
         catch (Exception e)
         {
@@ -218,9 +218,11 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     private void ResendOrFail(Exception failure)
     {
         var close = failure.GetBaseException() as KeepAliveException;
-        var hasMetClose = _response is null && !_hasResent && !_ct.IsCancellationRequested && (close is not null || (_meter.IsOnUsedHttp2 && KeepAlive.IsEndOfHttp2(failure)));
+        var isUnprocessed = _request!.Version.Major > 1 && KeepAlive.IsUnprocessed(failure);
+        var hasMetClose = _scenario.Transport is null && _response is null && !_hasResent && !_ct.IsCancellationRequested
+            && (close is not null || isUnprocessed || KeepAlive.IsGoAway(failure) || (_meter.IsOnUsedHttp2 && KeepAlive.IsEndOfHttp2(failure)));
         var wasSent = close?.WasSent ?? true;
-        if (!hasMetClose || !KeepAlive.CanRepeat(_request!.Content) || (wasSent && !KeepAlive.IsIdempotent(_request.Method)))
+        if (!hasMetClose || !KeepAlive.CanRepeat(_request!.Content) || (wasSent && !isUnprocessed && !KeepAlive.IsIdempotent(_request.Method)))
         {
             Fail(failure, hasMetClose);
             return;

@@ -47,7 +47,7 @@ public sealed class FailedRequestTests : IAsyncDisposable
         var measured = await RunAsync(_server.Address, iterations: 2, start: (user, ct) =>
         {
             user.Expect(404);
-            return user.Http.GetAsync("/500", ct);
+            return user.StepAsync("start", ct => user.Http.GetAsync("/500", ct)).AsTask();
         }, run: async (user, ct) =>
         {
             await user.StepAsync("expects", (step, ct) =>

@@ -96,7 +96,7 @@ public sealed class SentRequestTests
     [InlineData("POST", 1, 0, "KeepAlive×1")]
     public async Task Request_CrossesCloseOfUsedConnection_IsResentOnceIfIdempotent(string method, int closes, int resent, string errors)
     {
-        await using var server = new LoopbackServer(request => request.Path == "/second" && closes-- > 0 ? null : LoopbackServer.Ok(""));
+        await using var server = new LoopbackServer(request => request.Path == "/second" && closes-- > 0 ? null : LoopbackServer.Ok(new('x', 200_000)));
 
         var measured = await RunAsync(server.Address, async (user, ct) =>
         {

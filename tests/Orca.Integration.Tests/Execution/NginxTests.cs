@@ -1,0 +1,126 @@
+using System.Diagnostics;
+using System.Net.Http.Json;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Orca.Execution.Http;
+using Orca.Plans;
+using Orca.TestKit;
+using Orca.TestKit.Servers;
+using static Orca.Tests.Execution.Http.HttpRun;
+
+namespace Orca.Tests.Execution;
+
+/// <summary>Compares <c>user.Http</c> with nginx's log, and with curl.</summary>
+public sealed class NginxTests
+{
+    [Theory]
+    [InlineData("GET", "1.1", ConnectionMode.PerUser)]
+    [InlineData("GET", "1.1", ConnectionMode.Shared)]
+    [InlineData("GET", "2.0", ConnectionMode.PerUser)]
+    [InlineData("POST", "1.1", ConnectionMode.PerUser)]
+    public async Task Requests_DistantServerClosesIdleConnections_AreAnsweredOnce(string method, string version, ConnectionMode mode)
+    {
+        await using var nginx = await NginxServer.StartAsync("keepalive_timeout 1s; return 200 ok;", version == "2.0" ? "http2" : "");
+        await using var distance = new TcpProxy(nginx.Port) { Latency = TimeSpan.FromMilliseconds(20) };
+
+        var measured = await RunAsync(new($"http://{distance.Endpoint}/"), http: new() { Version = new(version), Connections = mode }, iterations: 1000, users: 100, run: async (user, ct) =>
+        {
+            await user.Http.SendAsync(new(new(method), "/") { Content = method == "POST" ? JsonContent.Create(1) : null }, ct);
+            await user.ThinkAsync(TimeSpan.FromSeconds(0.8), TimeSpan.FromSeconds(1.2));
+        });
+
+        // A POST can fail until the server has shown its timeout. About a tenth of these requests would cross the close.
+        var http = measured.Requests();
+        var crossed = method == "POST" && http.Errors.TryGetValue("KeepAlive", out var error) ? error.Count : 0;
+        TestContext.Current.TestOutputHelper!.WriteLine($"{http.Resent} resent, {http.Failed} failed");
+        Assert.InRange(crossed, 0, 30);
+        Assert.Equal((1000L, crossed, 1000 - crossed), (http.Requests, http.Failed, (await nginx.StopAsync()).Length));
+    }
+
+    [Theory]
+    [InlineData("POST", "1.1")]
+    [InlineData("GET", "2.0")]
+    public async Task Requests_ServerEndsConnectionsAfterSomeRequests_AreAnsweredOnce(string method, string version)
+    {
+        // As a proxy, nginx reads a request's body before it answers.
+        await using var application = await NginxServer.StartAsync("return 200 ok;");
+        await using var nginx = await NginxServer.StartAsync($"keepalive_requests 10; location / {{ proxy_pass http://127.0.0.1:{application.Port}; }}", version == "2.0" ? "http2" : "");
+
+        var measured = await RunAsync(new($"http://127.0.0.1:{nginx.Port}/"), http: new() { Version = new(version) }, iterations: 1000, users: 100, run: (user, ct) =>
+            user.Http.SendAsync(new(new(method), "/") { Content = method == "POST" ? new StringContent("x") : null }, ct));
+
+        Assert.Empty(measured.Requests().Errors);
+        Assert.Equal((1000, 1000), (measured.Requests().Requests, (await nginx.StopAsync()).Length));
+    }
+
+    [Theory]
+    [InlineData("1.1")]
+    [InlineData("2.0")]
+    public async Task Requests_ServerDropsThem_AreSentOnce(string version)
+    {
+        await using var nginx = await NginxServer.StartAsync("return 444;", version == "2.0" ? "http2" : "");
+
+        var measured = await RunAsync(new($"http://127.0.0.1:{nginx.Port}/"), (user, ct) => user.Http.GetAsync("/", ct), new() { Version = new(version) }, iterations: 100, users: 5);
+
+        Assert.Equal((100, 0, 100), (measured.Requests().Failed, measured.Requests().Resent, (await nginx.StopAsync()).Length));
+    }
+
+    [Fact]
+    public async Task Post_RedirectsAndCookies_ArrivesAsFromCurl()
+    {
+        const string Echo = "gzip on; gzip_types *; location /echo { return 200 '$request_method $content_length|$http_authorization|$http_x_key|$http_accept|$http_cookie'; }";
+        string[] cookies =
+        [
+            "a=1,2,3", "a=Köln", "a=\"x y\"", "a=", "a=1; Secure", "a=1; Path=/ech", "a=1; Domain=shop.test", "a=1; Max-Age=0", "__Host-a=1",
+            "a=1; Expires=Wed, 01 Jan 2070 00:00:00 UTC", "a=1; Expires=Sun Nov  6 08:49:37 1994",
+        ];
+        await using var other = await NginxServer.StartAsync(Echo);
+        string[] cases =
+        [
+            .. cookies.Select(cookie => $"add_header Set-Cookie '{cookie}'; return 302 /echo;"),
+            .. ((int[])[301, 302, 303, 307, 308]).SelectMany(status => (string[])[$"return {status} /echo;", $"return {status} http://127.0.0.1:{other.Port}/echo;"]),
+        ];
+        await using var nginx = await NginxServer.StartAsync(Echo + string.Concat(cases.Select((directives, i) => $"location = /{i} {{ {directives} }}")));
+        var (program, target) = (Installed.Program("curl"), $"http://me:p%40w@127.0.0.1:{nginx.Port}/");
+
+        await PassAsync(new(target), async (user, ct) =>
+        {
+            user.Http.DefaultRequestHeaders.Add("X-Key", "é");
+            foreach (var (i, directives) in cases.Index())
+            {
+                user.Cookies.Clear();
+                string[] arguments = ["-sL", "--noproxy", "*", "--compressed", "-b", "", "-u", "me:p@w", "-H", "X-Key: é", "-d", "x=1", $"{target}{i}"];
+                using var curl = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
+                using var response = await user.Http.PostAsync($"{i}", new StringContent("x=1"), ct);
+                Assert.Equal((directives, await curl.StandardOutput.ReadToEndAsync(ct)), (directives, await response.Content.ReadAsStringAsync(ct)));
+            }
+        });
+    }
+
+    [Theory]
+    [InlineData("both.pem", null, null, true)]
+    [InlineData("me.pem", "me.key", null, true)]
+    [InlineData("me.pfx", null, "pw", true)]
+    [InlineData("me.pfx", null, "wrong", false)]
+    [InlineData("me.pem", null, null, false)]
+    [InlineData("missing.pem", null, null, false)]
+    public async Task Certificate_EachFormat_IsPresentedOrExplained(string file, string? keyFile, string? password, bool isUsable)
+    {
+        using var data = new TempFolder();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=me", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        var ct = TestContext.Current.CancellationToken;
+        data.Write("me.pem", certificate.ExportCertificatePem());
+        data.Write("me.key", key.ExportPkcs8PrivateKeyPem());
+        data.Write("both.pem", $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}");
+        await File.WriteAllBytesAsync(Path.Combine(data.Path, "me.pfx"), certificate.Export(X509ContentType.Pkcs12, "pw"), ct);
+        await using var nginx = await NginxServer.StartAsync(
+            $"ssl_certificate {data.Path}/me.pem; ssl_certificate_key {data.Path}/me.key; ssl_client_certificate {data.Path}/me.pem; ssl_verify_client on; return 200 $ssl_client_s_dn;", "ssl");
+        using var connections = new HttpConnections(new() { Trust = HttpSettings.TrustAny, Certificate = file, CertificateKey = keyFile }, data.Path, TimeProvider.System, password);
+
+        var outcome = connections.CheckCertificates()?.What
+            ?? await (await connections.Take().SendAsync(new(HttpMethod.Get, $"https://127.0.0.1:{nginx.Port}/"), ct)).Content.ReadAsStringAsync(ct);
+
+        Assert.StartsWith(isUsable ? "CN=me" : $"The client certificate '{file}' can't be read", outcome);
+    }
+}

@@ -1,0 +1,65 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using Xunit;
+
+namespace Orca.TestKit.Servers;
+
+/// <summary>An nginx process with one server on loopback.</summary>
+internal sealed class NginxServer : IAsyncDisposable
+{
+    private readonly TempFolder _folder = new();
+    private readonly Process _process;
+
+    private NginxServer(string program, string directives, string listen)
+    {
+        var temporary = string.Concat(((string[])["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]).Select(kind => $"{kind}_temp_path temp; "));
+        _folder.Write("nginx.conf", $$"""
+            daemon off; master_process off; pid nginx.pid;
+            events { worker_connections 1000; }
+            http {
+              {{temporary}}
+              log_format short '$request_method $uri $status';
+              access_log access.log short;
+              server { listen 127.0.0.1:{{Port}} {{listen}}; {{directives}} }
+            }
+            """);
+        _process = Process.Start(program, ["-p", _folder.Path, "-c", "nginx.conf", "-e", "error.log"]);
+    }
+
+    public int Port { get; } = Ports.Free();
+
+    public static async Task<NginxServer> StartAsync(string directives, string listen = "")
+    {
+        var server = new NginxServer(Installed.Program("nginx"), directives, listen);
+        while (true)
+        {
+            try
+            {
+                using var client = new TcpClient();
+                await client.ConnectAsync(IPAddress.Loopback, server.Port);
+                return server;
+            }
+            catch (SocketException) when (!server._process.HasExited)
+            {
+                await Task.Delay(20, TestContext.Current.CancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Stops the server, and returns its log, with lines such as <c>GET /cart 200</c>.</summary>
+    public async Task<string[]> StopAsync()
+    {
+        Signals.Send(_process.Id, Signals.Terminate);
+        await _process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        return await File.ReadAllLinesAsync(Path.Combine(_folder.Path, "access.log"));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _process.Kill();
+        await _process.WaitForExitAsync();
+        _process.Dispose();
+        _folder.Dispose();
+    }
+}
