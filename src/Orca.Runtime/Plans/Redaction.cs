@@ -25,18 +25,24 @@ internal static class Redaction
         return ForDisplay(at < 0 ? text : text[..start] + Credentials.Hidden + text[at..]);
     }
 
-    /// <summary>Hides credentials in the target, parameters, and tags of a plan.</summary>
+    /// <summary>Hides credentials in the target, headers, proxy, parameters, and tags of a plan.</summary>
     public static RunPlan HideCredentials(RunPlan plan) => plan with
     {
         Target = plan.Target is null ? null : HideCredentials(plan.Target),
         Parameters = HideCredentials(plan.Parameters),
         Tags = plan.Tags.ToImmutableSortedDictionary(pair => pair.Key, pair => HideCredentials(pair.Value), plan.Tags.KeyComparer),
-        Scenarios = [.. plan.Scenarios.Select(scenario => scenario with { Parameters = HideCredentials(scenario.Parameters) })],
+        Scenarios = [.. plan.Scenarios.Select(scenario => scenario with { Http = HideCredentials(scenario.Http), Parameters = HideCredentials(scenario.Parameters) })],
     };
 
     /// <summary>Hides the whole value of a setting whose name is that of a credential, or else the credentials in it.</summary>
     public static string HideCredentials(string name, string value) =>
         value.Length > 0 && Credentials.IsName(name) && !bool.TryParse(value, out _) ? Credentials.Hidden : HideCredentials(value);
+
+    private static HttpSettings HideCredentials(HttpSettings http) => http with
+    {
+        Headers = http.Headers.ToImmutableSortedDictionary(pair => pair.Key, pair => HideCredentials(pair.Key, pair.Value), StringComparer.OrdinalIgnoreCase),
+        Proxy = HideCredentials(http.Proxy),
+    };
 
     // A user name such as "token=x" takes the host with it.
     private static Uri HideCredentials(Uri address) =>

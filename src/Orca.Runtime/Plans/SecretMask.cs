@@ -30,7 +30,8 @@ internal sealed partial class SecretMask
         var settings = plan.Parameters.Concat(plan.Scenarios.SelectMany(scenario => scenario.Parameters)).ToList();
         var secrets = settings.Select(pair => pair.Value.Secret).OfType<string>().Select(findSecret).OfType<string>().ToList();
         var named = settings.Where(pair => Credentials.IsName(pair.Key)).Select(pair => pair.Value.Text).OfType<string>();
-        var embedded = settings.Select(pair => pair.Value.Text).Append(plan.Target?.OriginalString).OfType<string>().Concat(secrets)
+        var sent = plan.Scenarios.SelectMany(scenario => scenario.Http.Headers.Select(header => $"> {header.Key}: {header.Value}").Append(scenario.Http.Proxy));
+        var embedded = settings.Select(pair => pair.Value.Text).Append(plan.Target?.OriginalString).OfType<string>().Concat(sent).Concat(secrets)
             .SelectMany(text => Credentials.Find(text).Select(part => text[part]));
         return new(
             secrets.Concat(secrets.Concat(named).Concat(embedded).SelectMany(PartsOf).Where(IsDistinctive)),

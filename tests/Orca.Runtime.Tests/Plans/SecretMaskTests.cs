@@ -93,15 +93,17 @@ public sealed class SecretMaskTests
     public void For_Plan_KnowsItsCredentialsButKeepsWordsAndNamesOfThresholds()
     {
         var builder = new RunPlanBuilder("plan").Scenario("a", Load.Users(1).For(seconds: 1)).Target("http://u:One%231@host/?code=Second2").Threshold("a/shop p95 < 1s")
-            .Parameter("db", "Host=x;Password=Third3").Parameter("login:password", "Fourth4").Parameter("pwd", "admin").Secret("user", "user");
+            .Parameter("db", "Host=x;Password=Third3").Parameter("login:password", "Fourth4").Parameter("pwd", "admin").Secret("user", "user")
+            .Http(new() { Proxy = "http://u:Fifth5@proxy:1", Headers = new Dictionary<string, string> { ["Authorization"] = "Bearer Sixth6", ["X-Tenant"] = "Acme-1" } });
         Assert.True(builder.Build().TryGet(out var plan, out _));
 
         var mask = SecretMask.For(plan, _ => "shop");
 
         Assert.Equal("*** *** *** *** *** /admin", mask.Hide("u:One#1 Second2 Third3 Fourth4 shop /admin"));
+        Assert.Equal("*** *** Acme-1", mask.Hide("Fifth5 Sixth6 Acme-1"));
         Assert.Equal("shop", mask.Hide("shop"));
         Assert.Equal("""{"***":["***",1.50,null],"token":"***"}""", mask.HideInJson("""{"Third3":["Fourth4",1.50,null],"token":"t"}"""));
-        Assert.DoesNotMatch("One%|Second2|Third3|Fourth4|admin", PlanFile.WriteRedacted(plan));
+        Assert.DoesNotMatch("One%|Second2|Third3|Fourth4|Fifth5|Sixth6|admin", PlanFile.WriteRedacted(plan));
     }
 
     [Theory]

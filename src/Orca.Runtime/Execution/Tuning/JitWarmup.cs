@@ -50,6 +50,8 @@ internal static class JitWarmup
     {
         try
         {
+            // The first failure of the load is masked on a thread that others wait for.
+            _ = new SecretMask(["warm-up"]).Hide("> Cookie: a=b\n> http://a:b@host/?token=warm%2Dup <a> bearer …");
             await using var server = new JitWarmupServer();
             await RunLoadAsync(server.Address);
             return null;
