@@ -30,12 +30,30 @@ await LoadTest.Create(args)
         },
         run: async (user, socket, ct) =>
         {
-            await user.StepAsync("message", async ct =>
+            try
             {
                 await socket.SendAsync(Encoding.UTF8.GetBytes($"hello {user.Iteration}"), WebSocketMessageType.Text, endOfMessage: true, ct);
-                await socket.ReceiveAsync(new byte[1024], ct);
-            });
-            await user.ThinkAsync(TimeSpan.FromSeconds(0.1));
+                var buffer = new byte[1024];
+                WebSocketReceiveResult part;
+                do
+                {
+                    part = await socket.ReceiveAsync(buffer, ct);
+                }
+                while (!part.EndOfMessage);
+
+                if (part.MessageType == WebSocketMessageType.Close)
+                {
+                    throw new WebSocketException($"The server closed the connection: {part.CloseStatus}.");
+                }
+            }
+            catch (WebSocketException)
+            {
+                user.Restart();
+                throw;
+            }
         })
-    .Threshold("chat/message p99 < 100ms")
+    .Pace("chat", TimeSpan.FromSeconds(0.1))
+    .Threshold("chat p99 < 100ms")
+    .Threshold("chat errors < 1%")
+    .Threshold("chat http.errors < 1%")
     .RunAsync();

@@ -28,4 +28,5 @@ await LoadTest.Create(args)
     })
     .Threshold("health p99 < 100ms")
     .Threshold("health errors < 1%")
+    .Threshold("health http.errors < 1%")
     .RunAsync();

@@ -27,6 +27,7 @@ await LoadTest.Create(args)
         })
     .Threshold("orders/orders p95 < 100ms")
     .Threshold("orders errors < 1%")
+    .Threshold("orders http.errors < 1%")
     .RunAsync();
 
 internal sealed record Login(string User, string Password);

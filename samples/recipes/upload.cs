@@ -20,5 +20,6 @@ await LoadTest.Create(args)
         user.Check("complete", await answer.Content.ReadAsStringAsync(ct) == "200000");
     })
     .Threshold("upload p95 < 500ms")
+    .Threshold("upload http.errors < 1%")
     .Threshold("upload checks.complete > 99%")
     .RunAsync();

@@ -13,6 +13,7 @@ internal static class Snippets
             .Scenario("browse", Load.Rate(100).For(seconds: 10), async (user, ct) => await user.Http.GetStringAsync("/", ct))
             .Threshold("browse p99 < 250ms")
             .Threshold("browse errors < 1%")
+            .Threshold("browse http.errors < 1%")
             .RunAsync();
     }
 
@@ -28,6 +29,7 @@ internal static class Snippets
             })
             .Threshold("visit p99 < 250ms")
             .Threshold("visit errors < 1%")
+            .Threshold("visit http.errors < 1%")
             .Threshold("visit checks.finds-something > 99%")
             .RunAsync();
     }
@@ -56,6 +58,7 @@ internal static class Snippets
             .Target("https://localhost:5001/")
             .Scenario("browse", Load.Rate(100).For(seconds: 10), async (user, ct) => await user.Http.GetStringAsync("/", ct))
             .Threshold("browse p99 < 250ms")
+            .Threshold("browse http.errors < 1%")
             .RunAsync();
 
         result.EnsurePassed();
