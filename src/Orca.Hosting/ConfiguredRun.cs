@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Runs;
@@ -29,15 +30,19 @@ internal sealed class ConfiguredRun
     /// <summary>Gets the text, or null if it is empty or white space.</summary>
     public static string? NullIfBlank(string? text) => string.IsNullOrWhiteSpace(text) ? null : text;
 
+    /// <summary>Reads the layers with which options override a plan.</summary>
+    public static Outcome<PlanLayer[]> ReadOverrides(OrcaOptions options) => options.Set.Count == 0 ? options.Load.ToLayers()
+        : PlanLayer.FromSettings("settings", options.Set.AsReadOnly()).TryGet(out var settings, out var problems) ? options.Load.ToLayers().Append(settings).ToArray()
+        : problems;
+
     /// <summary>Reads the plan, and downloads, locks, and checks its package.</summary>
     /// <param name="drones">How many drones there can be, or null if others can join.</param>
-    /// <param name="newSeed">Creates a seed for a plan that has none.</param>
     /// <param name="ct">Cancelled to give up.</param>
     /// <param name="writesLock">Whether to write a lock file beside the plan.</param>
     /// <param name="plan">The plan to use instead of the package's own. Default: none.</param>
-    public async Task<Outcome<PreparedRun>> PrepareAsync(int? drones, Func<long> newSeed, CancellationToken ct, bool writesLock = false, PlanLayer? plan = null) =>
+    public async Task<Outcome<PreparedRun>> PrepareAsync(int? drones, CancellationToken ct, bool writesLock = false, PlanLayer? plan = null) =>
         CreateRequest(drones).TryGet(out var request, out var problems)
-            ? await new RunPreparation(_resolver, _installer, newSeed).PrepareAsync(request with { WritesLock = writesLock, Plan = plan }, ct).ConfigureAwait(false)
+            ? await new RunPreparation(_resolver, _installer, static () => RandomNumberGenerator.GetInt32(int.MaxValue)).PrepareAsync(request with { WritesLock = writesLock, Plan = plan }, ct).ConfigureAwait(false)
             : problems;
 
     /// <summary>Reads the plan as a leader would run it. If the plan file names no package, only the file is checked.</summary>
@@ -57,7 +62,7 @@ internal sealed class ConfiguredRun
             }
         }
 
-        return (await PrepareAsync(drones: null, static () => 1, ct, writesLock).ConfigureAwait(false)).TryGet(out var prepared, out problems) ? prepared.Plan : problems;
+        return (await PrepareAsync(drones: null, ct, writesLock).ConfigureAwait(false)).TryGet(out var prepared, out problems) ? prepared.Plan : problems;
     }
 
     /// <summary>Lists the package's tests without running its code.</summary>
@@ -70,8 +75,7 @@ internal sealed class ConfiguredRun
 
     private Outcome<RunRequest> CreateRequest(int? drones)
     {
-        PlanLayer? settings = null;
-        if (_options.Set.Count > 0 && !PlanLayer.FromSettings("settings", _options.Set.AsReadOnly()).TryGet(out settings, out var problems))
+        if (!ReadOverrides(_options).TryGet(out var overrides, out var problems))
         {
             return problems;
         }
@@ -81,7 +85,7 @@ internal sealed class ConfiguredRun
             Package = NullIfBlank(_options.Package) is { } id ? new PackageRequest(id, NullIfBlank(_options.Version)) : null,
             PlanFile = NullIfBlank(_options.Plan),
             Environment = NullIfBlank(_options.Environment),
-            Overrides = settings is null ? [] : [settings],
+            Overrides = overrides,
             Drones = drones,
         };
     }

@@ -14,6 +14,23 @@ internal sealed class OptionsCheck(IServiceProvider services)
 
     public IReadOnlyList<Problem> Problems => _problems.Value;
 
+    /// <summary>Finds the problems of Orca's options, and of all others that a host validates at its start.</summary>
+    public static List<Problem> FindAll(IServiceProvider services)
+    {
+        List<Problem> problems = [.. services.GetService<OptionsCheck>()?.Problems ?? []];
+        try
+        {
+            // Validates other options before the start of the host, which would log invalid ones as a crash.
+            services.GetService<IStartupValidator>()?.Validate();
+        }
+        catch (Exception e) when (GetProblems(e) is { Length: > 0 } more)
+        {
+            problems.AddRange(more);
+        }
+
+        return problems;
+    }
+
     // A value of the wrong type causes an InvalidOperationException, whose message names the option.
     public static Problem[] GetProblems(Exception exception) => exception switch
     {

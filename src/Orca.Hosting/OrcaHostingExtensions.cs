@@ -27,7 +27,7 @@ public static partial class OrcaHostingExtensions
         var services = AddOrca(builder, configure);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<OrcaOptions>, LeaderOptionsRules>());
         services.TryAddSingleton(static _ => new OrcaRun());
-        services.TryAddSingleton<TelemetrySink>();
+        services.TryAddSingleton<RunLauncher>();
         services.AddHostedService<LeaderService>();
         return new(services);
     }
@@ -70,17 +70,7 @@ public static partial class OrcaHostingExtensions
     {
         var run = host.Services.GetService<OrcaRun>();
         run?.SetsExitCode = false;
-        List<Problem> problems = [.. host.Services.GetService<OptionsCheck>()?.Problems ?? []];
-        try
-        {
-            // Validates other options before the start of the host, which would log invalid ones as a crash.
-            host.Services.GetService<IStartupValidator>()?.Validate();
-        }
-        catch (Exception e) when (OptionsCheck.GetProblems(e) is { Length: > 0 } more)
-        {
-            problems.AddRange(more);
-        }
-
+        var problems = OptionsCheck.FindAll(host.Services);
         if (problems.Count > 0)
         {
             if (host is IAsyncDisposable disposable)
@@ -109,6 +99,7 @@ public static partial class OrcaHostingExtensions
             services.AddSingleton<IValidateOptions<OrcaOptions>, OrcaOptionsRules>();
             services.TryAddSingleton(TimeProvider.System);
             services.AddSingleton<MemberLoops>();
+            services.AddSingleton<DroneGroup>();
             services.AddMetrics();
             services.AddSingleton<OrcaTelemetry>();
             services.AddHealthChecks()

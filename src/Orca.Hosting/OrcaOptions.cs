@@ -82,6 +82,9 @@ public sealed partial class OrcaOptions
 
     /// <summary>Gets the secrets that plans refer to, by name; case doesn't matter. Default: none.</summary>
     public IDictionary<string, string> Secrets { get; } = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Gets or sets the load and the thresholds of the command line. <see cref="Set"/> overrides them.</summary>
+    internal Commands.LoadOverride Load { get; set; } = new();
 }
 
 /// <summary>How a leader gets its run.</summary>

@@ -64,14 +64,6 @@ internal sealed partial class DroneOptionsRules(IEnumerable<ISwarmConnector> con
 
     private const long LeastMemory = 16 << 20;
 
-    /// <summary>Returns what is wrong with a number of drones on the command line, or null.</summary>
-    /// <param name="given">The option as it was given, such as <c>--drones two</c>.</param>
-    /// <param name="number">The number, or null if it isn't one.</param>
-    /// <param name="most">The highest number.</param>
-    public static Problem? CheckNumber(string given, int? number, int most) => number > 0 && number <= most
-        ? null
-        : new Problem($"'{given}' isn't a number of drones.") { Advice = most == MostDrones ? $"Write 1 to {most}." : "Write a whole number, 1 or more." };
-
     public ValidateOptionsResult Validate(string? name, OrcaOptions options)
     {
         var checks = new OptionsChecks();

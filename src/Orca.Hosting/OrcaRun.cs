@@ -31,6 +31,10 @@ public sealed class OrcaRun
     /// <summary>Cancelled when the run is abandoned.</summary>
     internal CancellationToken Abandoned => _abandoned.Token;
 
+    internal int StoppedExitCode => StopRequest is { Interrupted: true } ? ExitCode.Interrupted : ExitCode.Aborted;
+
+    internal LoadTestResult AbandonedResult => new(StoppedExitCode, null, [new("The run was abandoned before it ended, so its measurements are lost.")]);
+
     /// <summary>Stops the load. The run ends as <see cref="Verdict.Aborted"/>, with a report of the load until that time. Only the first reason counts.</summary>
     /// <param name="reason">Who stops the run, and why. Shown in the report.</param>
     public void Stop(string reason)

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using Orca.Hosting.Leaders;
 using Orca.Isolation;
 using Orca.Packages;
 using Orca.Plans;
@@ -8,7 +9,7 @@ using Orca.Runs;
 namespace Orca.Hosting;
 
 /// <summary>The run of a program: its plan, and its tests by scenario.</summary>
-internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<string, TestRegistration> Tests)
+internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<string, TestRegistration> Tests) : ITestSource
 {
     /// <summary>Gets the plan of the program's package: all scenarios use the test that runs the program to find theirs.</summary>
     public string PackagePlan => PlanFile.Write(Plan with { Scenarios = [.. Plan.Scenarios.Select(scenario => scenario with { Test = TestPackageContents.ProgramTest })] });
@@ -17,8 +18,12 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
     public static string GetPackageId(string name) =>
         string.Join('-', NonIdCharacters().Split(name).Where(word => word.Length > 0)) is { Length: > 0 } id ? id : "load-test";
 
+    public async Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) => drones is { } local
+        ? Prepare(options.Package ?? GetPackageId(Plan.Name), local)
+        : await new ConfiguredRun(options, clock).PrepareAsync(drones, ct, plan: new("program", PackagePlan)).ConfigureAwait(false);
+
     /// <summary>Prepares a run in this process. It needs no package, so the report names the program instead.</summary>
-    public PreparedRun Prepare(string package, int drones)
+    private PreparedRun Prepare(string package, int drones)
     {
         var root = new PackageVersion(package, "1.0.0");
         return new(

@@ -9,6 +9,12 @@ internal static class Program
     private static Task<int> Main(string[] args)
     {
         ExtraThreads.Allow();
+        if (args is ["run", var source, ..] && (source.Contains("://", StringComparison.Ordinal) || source.EndsWith(".http", StringComparison.Ordinal)))
+        {
+            // Compiles the engine's code while the options are read. The drone waits for the end of this.
+            _ = JitWarmup.Begin();
+        }
+
         return OrcaCommand.InvokeAsync(args, CancellationToken.None);
     }
 }

@@ -25,6 +25,9 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
     /// <summary>Gets the startup class of the package, as the full name of its type and the assembly's name, or null.</summary>
     public TypeName? Startup { get; init; }
 
+    /// <summary>Gets the methods of <c>LoadTest</c> that the package calls, but that take effect only if the program leads the run itself.</summary>
+    public ImmutableArray<string> LeaderCalls { get; init; } = [];
+
     /// <summary>Reads an installed package; a problem if it has no tests, two tests with one name, or references that can't be satisfied here.</summary>
     public static Outcome<TestPackageContents> Read(InstalledPackage package)
     {
@@ -51,6 +54,7 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
             return new TestPackageContents(PlanText(package), [.. tests], contract.ToNormalizedString())
             {
                 Startup = startups is [var startup] ? startup : null,
+                LeaderCalls = [.. types.Own.SelectMany(FindLeaderCalls).Distinct()],
             };
         }
         catch (Exception e) when (e is BadImageFormatException or IOException or UnauthorizedAccessException or XmlException or PackagingException or InvalidDataException)
@@ -94,6 +98,12 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
             .ToImmutableArray();
         return problems.IsEmpty ? tests : problems;
     }
+
+    private static IEnumerable<string> FindLeaderCalls(AssemblyMetadata assembly) =>
+        from member in assembly.Reader.MemberReferences.Select(assembly.Reader.GetMemberReference)
+        let name = assembly.Reader.GetString(member.Name)
+        where name is "SetUp" or "Results" && member.Parent.Kind == HandleKind.TypeReference && assembly.Resolve(member.Parent)?.FullName == "Orca.LoadTest"
+        select name;
 
     private static TestDescription Describe(AssemblyMetadata assembly, TypeDefinitionHandle handle)
     {

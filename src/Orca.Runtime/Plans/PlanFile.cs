@@ -10,6 +10,13 @@ internal static class PlanFile
     /// <returns>The plan, or all its problems.</returns>
     public static Outcome<RunPlan> Read(IReadOnlyList<PlanLayer> layers, PlanReadOptions options)
     {
+        if (layers.FirstOrDefault(layer => layer.Derive is not null) is { } open)
+        {
+            return Read([.. layers.TakeWhile(layer => layer != open)], options with { PackageRequired = false }).TryGet(out var below, out var faults) && open.Derive!(below).TryGet(out var derived, out faults)
+                ? Read([.. layers.Select(layer => layer == open ? derived : layer)], options)
+                : faults;
+        }
+
         var problems = new PlanProblems();
         var merged = new PlanNode(JsonValueKind.Object, new PlanSource("the plan", -1, 0));
         foreach (var (order, layer) in layers.Index())

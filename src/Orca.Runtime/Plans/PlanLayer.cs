@@ -14,6 +14,9 @@ internal sealed record PlanLayer(string Name, string Json)
     /// <summary>Whether the layer only changes settings of the layers below it.</summary>
     public bool IsOverride { get; private init; }
 
+    /// <summary>Creates the layer that takes the place of this one, from the plan of the layers below it. Default: none.</summary>
+    public Func<RunPlan, Outcome<PlanLayer>>? Derive { get; init; }
+
     /// <summary>Creates a layer from <c>path=value</c> settings, such as <c>scenarios.browse.load[0].for=10s</c>.</summary>
     /// <remarks>
     /// Values that are valid JSON are read as JSON: numbers, true, false, null, quoted texts, arrays, and objects. All other values are texts.

@@ -5,6 +5,9 @@ namespace Orca.Plans;
 /// <summary>Hides credentials in plans and rejected input: <c>https://user:password@host</c> becomes <c>https://***@host</c>.</summary>
 internal static class Redaction
 {
+    /// <summary>How the names of parameters begin that only drones may see.</summary>
+    public const string PrivatePrefix = "orca.private:";
+
     private const int MaxDisplayLength = 60;
 
     public static string HideCredentials(string text) => Credentials.Hide(text);
@@ -49,7 +52,7 @@ internal static class Redaction
         Uri.TryCreate(HideCredentials(address.OriginalString), UriKind.Absolute, out var hidden) ? hidden : new($"{address.Scheme}://{address.Authority}/");
 
     private static ImmutableSortedDictionary<string, ParameterValue> HideCredentials(ImmutableSortedDictionary<string, ParameterValue> parameters) =>
-        parameters.ToImmutableSortedDictionary(
+        parameters.Where(pair => !pair.Key.StartsWith(PrivatePrefix, StringComparison.Ordinal)).ToImmutableSortedDictionary(
             pair => pair.Key,
             pair => pair.Value.Text is null ? pair.Value : pair.Value with { Text = HideCredentials(pair.Key, pair.Value.Text) },
             parameters.KeyComparer);

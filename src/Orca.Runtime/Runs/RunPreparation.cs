@@ -84,7 +84,8 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
         }
 
         var unknown = UnknownTests(plan, contents, pinned.Root);
-        return unknown.IsEmpty ? Finish(plan, pinned, request.Drones) : unknown;
+        var skipped = request.Plan is null && plan.Scenarios.Any(scenario => scenario.Test == contents.Program?.Name) ? contents.LeaderCalls : [];
+        return unknown.IsEmpty ? Finish(plan, pinned, request.Drones, skipped) : unknown;
     }
 
     // Finds mistakes that don't depend on the package's plan, before downloading the package.
@@ -148,7 +149,8 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
         return environment is null ? null : ReadEnvironment(file, environment, layers);
     }
 
-    private static Problem? ReadEnvironment(string planFile, string environment, List<PlanLayer> layers)
+    /// <summary>Adds the layer of an environment, from its file beside a plan file.</summary>
+    public static Problem? ReadEnvironment(string planFile, string environment, List<PlanLayer> layers)
     {
         var file = Path.ChangeExtension(planFile, $".{environment}.json");
         if (File.Exists(file))
@@ -193,12 +195,13 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
         ];
     }
 
-    private PreparedRun Finish(RunPlan plan, PackageLock pinned, int? drones)
+    private PreparedRun Finish(RunPlan plan, PackageLock pinned, int? drones, ImmutableArray<string> skipped)
     {
-        var warnings = ImmutableArray<string>.Empty;
+        ImmutableArray<string> warnings = skipped.IsEmpty ? []
+            : [$"This run skips {string.Join(" and ", skipped)} of {pinned.Root.Id}, because it was started from the package. Run the program's file or project instead."];
         if (drones is { } all && plan.Quorum.Max > all)
         {
-            warnings = plan.Quorum.Min > all ? [$"The plan needs {plan.Quorum.Min} drones, but only {all} can join: the run needs {all}."] : [];
+            warnings = plan.Quorum.Min > all ? [.. warnings, $"The plan needs {plan.Quorum.Min} drones, but only {all} can join: the run needs {all}."] : warnings;
             plan = plan with { Quorum = plan.Quorum with { Min = Math.Min(plan.Quorum.Min, all), Max = all } };
         }
 

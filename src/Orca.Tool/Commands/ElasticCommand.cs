@@ -1,7 +1,11 @@
+using System.Collections.Immutable;
 using System.CommandLine;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Orca.Elasticsearch;
-using Orca.Tool.Arguments;
-using Orca.Tool.Output;
+using Orca.Hosting;
+using Orca.Hosting.Commands;
 
 namespace Orca.Tool.Commands;
 
@@ -19,29 +23,45 @@ internal static class ElasticCommand
         new ElasticFilesCommand(),
         new ElasticDashboardsCommand(),
     };
+
+    /// <summary>Reads the store's options for a command that runs no test.</summary>
+    public static Outcome<ElasticsearchOptions> ReadOptions(ParseResult parsed, Action<ElasticsearchOptions>? configure = null)
+    {
+        var builder = CommandHost.Create(LogLevel.Warning);
+        var leader = builder.AddOrcaLeader();
+        CommandHost.TryAddElasticsearch(parsed, leader);
+        leader.AddElasticsearch(configure);
+        using var host = builder.Build();
+        try
+        {
+            return host.Services.GetRequiredService<IOptions<ElasticsearchOptions>>().Value;
+        }
+        catch (Exception e) when (OptionsCheck.GetProblems(e) is { Length: > 0 } problems)
+        {
+            return problems.ToImmutableArray();
+        }
+    }
 }
 
 /// <summary><c>orca elastic setup</c>: creates templates, data streams, index, and dashboards.</summary>
 internal sealed class ElasticSetUpCommand : ToolCommand
 {
-    private readonly ElasticArguments _elastic = new();
     private readonly Option<string> _swarm = new("--swarm") { Description = "The swarm whose runs will be stored.", HelpName = "name", DefaultValueFactory = _ => "default" };
 
     public ElasticSetUpCommand()
         : base("setup", "Creates the templates and data streams for runs, and with --kibana the dashboards. Repeating it changes nothing.", "orca elastic setup --elastic https://elastic.internal:9200 --swarm nightly")
     {
-        _elastic.AddTo(this);
+        this.AddOptions(RunOptions.Elastic, RunOptions.Kibana);
         Options.Add(_swarm);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) => new CommandOutput(json: false).Text(
-        _elastic.Options(parsed).TryGet(out var options, out var problems) ? await ElasticsearchStore.SetUpAsync(options, parsed.GetValue(_swarm)!, ct).ConfigureAwait(false) : problems);
+        ElasticCommand.ReadOptions(parsed).TryGet(out var options, out var problems) ? await ElasticsearchStore.SetUpAsync(options, parsed.GetValue(_swarm)!, ct).ConfigureAwait(false) : problems);
 }
 
 /// <summary><c>orca elastic replay</c>: stores the documents that runs have left.</summary>
 internal sealed class ElasticReplayCommand : ToolCommand
 {
-    private readonly ElasticArguments _elastic = new();
     private readonly LegacyReplay _legacy = new();
     private readonly Argument<string> _folder = new("folder") { Description = "The folder with the documents. Default: the one for reports, orca-reports.", DefaultValueFactory = _ => new Orca.Hosting.OrcaOptions().Out };
 
@@ -49,12 +69,12 @@ internal sealed class ElasticReplayCommand : ToolCommand
         : base("replay", "Stores documents that runs couldn't store, because Elasticsearch was unavailable.", "orca elastic replay --elastic https://elastic.internal:9200", "orca elastic replay /var/lib/orca/reports")
     {
         Arguments.Add(_folder);
-        _elastic.AddTo(this);
+        this.AddOptions(RunOptions.Elastic, RunOptions.Kibana);
         _legacy.AddTo(this);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) => new CommandOutput(json: false).Text(
-        _elastic.Options(parsed).TryGet(out var options, out var problems) ? await _legacy.ReplayAsync(options, parsed, _folder, ct).ConfigureAwait(false) : problems);
+        ElasticCommand.ReadOptions(parsed).TryGet(out var options, out var problems) ? await _legacy.ReplayAsync(options, parsed, _folder, ct).ConfigureAwait(false) : problems);
 }
 
 /// <summary><c>orca elastic files</c>: writes the templates and dashboards to a folder.</summary>

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Orca.Hosting;
-using Orca.Tool.Arguments;
+using Orca.Hosting.Commands;
 using Orca.Tool.Output;
 using Orca.Tool.Sources;
 
@@ -9,9 +9,7 @@ namespace Orca.Tool.Commands;
 /// <summary><c>orca list</c>: lists the tests in a package.</summary>
 internal sealed class ListCommand : ToolCommand
 {
-    private readonly RunSourceArgument _source = new();
-    private readonly FeedArguments _feeds = new();
-    private readonly OutputArguments _output = new();
+    private readonly Argument<string> _source = RunSource.CreateArgument();
 
     public ListCommand()
         : base(
@@ -20,27 +18,25 @@ internal sealed class ListCommand : ToolCommand
             "orca list .",
             "orca list Acme.Shop.LoadTests@1.4.* --feed ./packages --json")
     {
-        _source.AddTo(this);
-        _feeds.AddTo(this);
-        _output.AddTo(this);
+        Arguments.Add(_source);
+        this.AddOptions([.. RunOptions.Packages, RunOptions.Json]);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
-        var output = new CommandOutput(_output.Json(parsed));
-        if (!(await _source.ReadAsync(parsed, ct).ConfigureAwait(false)).TryGet(out var source, out var problems))
+        var output = new CommandOutput(parsed.Has(RunOptions.Json));
+        if (!RunSource.Read(parsed.GetValue(_source)!, parsed).TryGet(out var source, out var problems)
+            || !(await source.PackAsync(isRelease: false, ct).ConfigureAwait(false)).TryGet(out source, out problems))
         {
             return output.Problems(problems);
         }
 
-        if (source.Source.Kind == RunSourceKind.Plan)
+        if (source.Kind == RunSourceKind.Plan || source.Requests is not null)
         {
-            return output.Problem(new($"'{source.Source.Name}' is a plan, not a package, so it contains no tests.") { Advice = "Name the package or its project." });
+            return output.Problem(new($"'{source.Name}' is {(source.Requests is null ? "a plan" : "a list of requests")}, not a package, so it contains no tests.") { Advice = "Name the package or its project." });
         }
 
-        var options = new OrcaOptions();
-        source.Apply(options);
-        _feeds.Apply(parsed, options);
+        var options = source.Apply(parsed.Apply(new()));
         if (!(await new ConfiguredRun(options, TimeProvider.System).ListTestsAsync(ct).ConfigureAwait(false)).TryGet(out var tests, out problems))
         {
             return output.Problems(problems);
@@ -52,7 +48,7 @@ internal sealed class ListCommand : ToolCommand
         }
         else
         {
-            output.Table(["test", "class", "description"], tests.Select(test => (IReadOnlyList<string>)[test.Name, test.TypeName, test.Description ?? ""]));
+            Table.Write(Console.Out, ["test", "class", "description"], tests.Select(test => (IReadOnlyList<string>)[test.Name, test.TypeName, test.Description ?? ""]));
         }
 
         return ExitCode.Passed;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Orca.Hosting;
+using Orca.Hosting.Commands;
 using Orca.Packages;
-using Orca.Tool.Arguments;
 using Orca.Tool.Output;
 using Orca.Tool.Sources;
 
@@ -11,8 +11,6 @@ namespace Orca.Tool.Commands;
 internal sealed class LockCommand : ToolCommand
 {
     private readonly Argument<string> _plan = new("plan") { Description = "The plan file, which names the package." };
-    private readonly FeedArguments _feeds = new();
-    private readonly OutputArguments _output = new();
 
     public LockCommand()
         : base(
@@ -22,13 +20,12 @@ internal sealed class LockCommand : ToolCommand
             "orca lock nightly.json --feed ./packages")
     {
         Arguments.Add(_plan);
-        _feeds.AddTo(this);
-        _output.AddTo(this);
+        this.AddOptions([.. RunOptions.Packages, RunOptions.Json]);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
-        var output = new CommandOutput(_output.Json(parsed));
+        var output = new CommandOutput(parsed.Has(RunOptions.Json));
         if (!RunSource.Read(parsed.GetValue(_plan)!).TryGet(out var source, out var problems))
         {
             return output.Problems(problems);
@@ -39,8 +36,7 @@ internal sealed class LockCommand : ToolCommand
             return output.Problem(new($"Can't lock '{parsed.GetValue(_plan)}': it isn't a plan file.") { Advice = "Pass a plan file that names a package." });
         }
 
-        var options = new OrcaOptions { Plan = source.Name };
-        _feeds.Apply(parsed, options);
+        var options = source.Apply(parsed.Apply(new()));
         if (!(await new ConfiguredRun(options, TimeProvider.System).ReadPlanAsync(ct, writesLock: true).ConfigureAwait(false)).TryGet(out var plan, out problems))
         {
             return output.Problems(problems);

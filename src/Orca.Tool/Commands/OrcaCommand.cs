@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
+using Orca.Hosting.Commands;
 using Orca.Plans;
-using Orca.Tool.Arguments;
 using Orca.Tool.Output;
 
 namespace Orca.Tool.Commands;
@@ -15,6 +15,7 @@ internal static class OrcaCommand
         var root = new RootCommand("Distributed load tests for .NET. A test is a NuGet package.")
         {
             new RunCommand(),
+            new NewCommand(),
             new ValidateCommand(),
             new ListCommand(),
             new LockCommand(),
@@ -28,27 +29,39 @@ internal static class OrcaCommand
             ElasticCommand.CreateGroup(),
         };
         var help = root.Options.OfType<HelpOption>().Single();
-        help.Action = new ExampleHelp((HelpAction)help.Action!, ["orca run .", "orca run Acme.Shop.LoadTests@1.* --target https://staging.example/ --drones 3", "orca run Acme.Shop.LoadTests --redis redis.internal:6379 --quorum 10"]);
+        help.Action = new ExampleHelp((HelpAction)help.Action!, ["orca run https://localhost:5001/products --rate 50 --for 10s", "orca run .", "orca run Acme.Shop.LoadTests@1.* --target https://staging.example/ --drones 3", "orca run Acme.Shop.LoadTests --redis redis.internal:6379 --quorum 10"]);
         return root;
+    }
+
+    /// <summary>Parses a command line. <c>@file</c> stands for the arguments in a file, except after <c>--body</c>.</summary>
+    public static ParseResult Parse(IReadOnlyList<string> args)
+    {
+        List<string> joined = [];
+        for (var i = 0; i < args.Count; i++)
+        {
+            joined.Add(args[i] == "--body" && args.ElementAtOrDefault(i + 1) is ['@', ..] ? $"--body={args[++i]}" : args[i]);
+        }
+
+        return Build().Parse(joined);
     }
 
     public static async Task<int> InvokeAsync(string[] args, CancellationToken ct)
     {
-        args = MoveSourceFirst(args);
-        if (ProgramCommand.Find(args) is { } program)
+        var ordered = MoveSourceFirst(args);
+        if (ProgramCommand.Find(ordered) is { } program)
         {
-            return await ProgramCommand.RunAsync(program, args, ct).ConfigureAwait(false);
+            return await ProgramCommand.RunAsync(program, ordered, ct).ConfigureAwait(false);
         }
 
-        var parsed = Build().Parse(args.Length == 0 ? ["--help"] : args);
+        var parsed = Parse(args.Length == 0 ? ["--help"] : args);
         // What follows an unknown option or command belongs to it.
         var unknown = parsed.UnmatchedTokens.Where(token => token.StartsWith('-')).Concat(FindMisreadOptions(parsed.CommandResult)).ToList();
-        var problems = (unknown.Count > 0 ? unknown : parsed.UnmatchedTokens.Take(1)).Select(token => Unknown(parsed.CommandResult.Command, token))
+        var problems = (unknown.Count > 0 ? unknown : parsed.UnmatchedTokens.Take(1)).Select(token => Unknown(parsed.CommandResult.Command, token.StartsWith('-') ? token.Split('=')[0] : token))
             .Concat(parsed.UnmatchedTokens.Count > 0 ? [] : parsed.Errors.Select(Describe)).ToList();
         if (problems.Count > 0 && parsed.Action is not ExampleHelp)
         {
             var help = $"'{GetFullName(parsed.CommandResult.Command)} --help' lists the options and shows examples.";
-            return new CommandOutput(args.Contains(OutputArguments.JsonName)).Problems([.. problems.Select(problem => problem.Advice is null ? problem with { Advice = help } : problem)]);
+            return new CommandOutput(args.Contains(RunOptions.Json.Name)).Problems([.. problems.Select(problem => problem.Advice is null ? problem with { Advice = help } : problem)]);
         }
 
         // The host handles Ctrl-C and lets the run drain. Without a host, Ctrl-C ends the process.
@@ -63,7 +76,7 @@ internal static class OrcaCommand
             return args;
         }
 
-        var parsed = Build().Parse(args);
+        var parsed = Parse(args);
         return parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens).FirstOrDefault() is { Value: not ['-', ..] } source
             ? ["run", source.Value, .. parsed.Tokens.Skip(1).Where(token => !ReferenceEquals(token, source)).Select(GetLongName)]
             : args;
@@ -81,7 +94,7 @@ internal static class OrcaCommand
 
     private static Problem Unknown(Command command, string token)
     {
-        var isOption = token[0] == '-';
+        var isOption = token.StartsWith('-');
         var known = isOption ? command.Options.SelectMany(option => option.Aliases.Prepend(option.Name)) : command.Subcommands.Select(subcommand => subcommand.Name);
         var name = GetFullName(command);
         return new($"'{name}' has no {(isOption ? "option" : command.Subcommands.Count > 0 ? "command" : "argument")} '{token}'.") { Advice = NearestName.Find(token, known) is { } near ? $"Did you mean '{near}'?" : null };
@@ -95,8 +108,7 @@ internal static class OrcaCommand
             return new(error.Message);
         }
 
-        var (type, given) = (Nullable.GetUnderlyingType(option.Option.ValueType) ?? option.Option.ValueType, $"'{option.Option.Name} {string.Join(' ', option.Tokens.Select(token => token.Value))}'");
-        return type.IsEnum ? new($"{given} isn't valid.") { Advice = $"Use {string.Join(" or ", Enum.GetNames(type))}." } : new($"{given} isn't a whole number.");
+        return new($"'{option.Option.Name} {string.Join(' ', option.Tokens.Select(token => token.Value))}' isn't a whole number.");
     }
 
     private static string GetFullName(Symbol command) => command is RootCommand ? "orca" : $"{GetFullName(command.Parents.First())} {command.Name}";

@@ -1,9 +1,10 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Orca.Hosting.Commands;
 using Orca.Runs.Workers.Child;
 using Orca.Swarm.Redis;
-using Orca.Tool.Arguments;
-using Orca.Tool.Output;
 using Orca.Tool.Sources;
 
 namespace Orca.Tool.Commands;
@@ -21,25 +22,33 @@ internal static class ProgramCommand
     /// <summary>Runs the program with the arguments that follow it. On a swarm, packs and pushes it first, for the drones.</summary>
     public static async Task<int> RunAsync(RunSource program, IReadOnlyList<string> args, CancellationToken ct)
     {
-        var output = new CommandOutput(json: false);
         var arguments = args.Skip(NamesSource(args) ? 2 : 1).ToList();
-        if (!Take(arguments, "--push", keep: false, out var push) || !Take(arguments, "--redis", keep: true, out var redis))
+
+        // Only the program knows its parameters, so only it can judge the other arguments.
+        var parsed = new Command("load-test").AddOptions(RunOptions.Redis, RunOptions.Json, ProgramArguments.Help).Parse(arguments, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+        var output = new CommandOutput(parsed.Has(RunOptions.Json));
+        var push = ProgramArguments.Take(arguments, RunOptions.Push.Name);
+        if (await CheckAsync(program, parsed, push, ct).ConfigureAwait(false) is { } problem)
         {
-            return output.Problem(new($"'--{(push is null ? "push" : "redis")}' has no value."));
+            return output.Problem(problem);
         }
 
-        var environment = new Dictionary<string, string>();
-        if (redis is not null)
+        var isFile = program.Name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase);
+        if (isFile && output.Json && await PackedProject.DotnetAsync(["build", program.Name, "--nologo", "--verbosity", "quiet"], ct).ConfigureAwait(false) is ( > 0, var errors))
         {
-            if (!ProjectSearch.IsProgram(program.Name))
-            {
-                return output.Problem(new($"{Path.GetFileName(program.Name)} can't run on a swarm, because it doesn't use Orca.Sdk.") { Advice = $"Begin the file with '#:sdk Orca.Sdk@{OrcaVersion.Number}'." });
-            }
+            return output.Problem(new($"Building {program.Name} failed: {PackedProject.Errors(errors)}"));
+        }
 
-            // Before packing, because this takes less time.
-            if (await SwarmArguments.ReachAsync(options => SwarmArguments.SetEndpoints(options, redis), ct).ConfigureAwait(false) is { } unreachable)
+        // 'dotnet run' would write the compiler's warnings into the JSON.
+        string[] command = isFile ? ["run", "--file", program.Name, .. output.Json ? (string[])["--no-build"] : [], "--", .. arguments]
+            : await BuiltProgram.GetAsync(program.Name, ct).ConfigureAwait(false) is { } built ? [built, .. arguments]
+            : ["run", "--project", program.Name, "--", .. arguments];
+        var environment = new Dictionary<string, string> { [CommandHost.ElasticVariable] = Path.Combine(AppContext.BaseDirectory, "Orca.Elasticsearch.dll") };
+        if (parsed.Has(RunOptions.Redis) && !parsed.Has(ProgramArguments.Help))
+        {
+            if (await CheckArgumentsAsync(command, environment, ct).ConfigureAwait(false) is not ExitCode.Passed and var exitCode)
             {
-                return output.Problem(unreachable);
+                return exitCode == ExitCode.Interrupted ? exitCode : ExitCode.BadInput;
             }
 
             if (!(await PackedProject.PackAsync(program.Name, isRelease: true, ct).ConfigureAwait(false)).TryGet(out var packed, out var problems))
@@ -52,58 +61,45 @@ internal static class ProgramCommand
                 return output.Problem(unpushed);
             }
 
-            environment = new()
-            {
-                ["Orca__Package"] = packed.Id,
-                ["Orca__Version"] = packed.Version,
-                ["Orca__Feeds__packed"] = packed.Feed,
-            };
-            var options = new RedisOptions();
-            SwarmArguments.SetEndpoints(options, redis);
-            foreach (var (i, endpoint) in options.Endpoints.Index())
+            (environment["Orca__Package"], environment["Orca__Version"], environment["Orca__Feeds__packed"]) = (packed.Id, packed.Version, packed.Feed);
+
+            // A program that is built with Orca 2.0 reads the servers only from here.
+            var redis = new RedisOptions();
+            CommandHost.Apply(parsed, redis);
+            foreach (var (i, endpoint) in redis.Endpoints.Index())
             {
                 environment[$"Orca__Redis__Endpoints__{i}"] = endpoint;
             }
         }
-        else if (push is not null)
-        {
-            return output.Problem(new("'--push' is for the drones of a swarm.") { Advice = "Add --redis host:port." });
-        }
 
-        string[] command = program.Name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase) ? ["run", "--file", program.Name, "--"]
-            : await BuiltProgram.GetAsync(program.Name, ct).ConfigureAwait(false) is { } built ? [built]
-            : ["run", "--project", program.Name, "--"];
-        return await RunAsync(new ProcessStartInfo("dotnet", [.. command, .. arguments]), environment, ct).ConfigureAwait(false);
+        return await RunAsync(new("dotnet", command), environment, ct).ConfigureAwait(false);
+    }
+
+    private static async Task<Problem?> CheckAsync(RunSource program, ParseResult parsed, string? push, CancellationToken ct) =>
+        push is "" ? new("'--push' has no value.")
+        : parsed.Has(ProgramArguments.Help) ? null
+        : !parsed.Has(RunOptions.Redis) ? push is null ? null : new("'--push' is for the drones of a swarm.") { Advice = "Add --redis host:port." }
+        : parsed.Errors.FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid ? new(invalid.Message)
+        : !ProjectSearch.IsProgram(program.Name) ? new($"{Path.GetFileName(program.Name)} can't run on a swarm, because it doesn't use Orca.Sdk.") { Advice = $"Begin the file with '#:sdk Orca.Sdk@{OrcaVersion.Number}'." }
+        : await CommandHost.ReachAsync(parsed, ct).ConfigureAwait(false);
+
+    // To write its plan, the program checks all arguments, and reports what is wrong with them.
+    private static async Task<int> CheckArgumentsAsync(string[] command, Dictionary<string, string> environment, CancellationToken ct)
+    {
+        var plan = Path.GetTempFileName();
+        try
+        {
+            return await RunAsync(new("dotnet", [.. command, ProgramArguments.WritePlan.Name, plan]), environment, ct).ConfigureAwait(false);
+        }
+        finally
+        {
+            File.Delete(plan);
+        }
     }
 
     private static bool NamesSource(IReadOnlyList<string> args) => args.Count > 1 && !args[1].StartsWith('-');
 
-    // Gets the value of an option, as the next argument or after an equals sign. Returns false if it has none.
-    private static bool Take(List<string> arguments, string name, bool keep, out string? value)
-    {
-        value = null;
-        var at = arguments.FindIndex(argument => argument == name || argument.StartsWith(name + "=", StringComparison.Ordinal));
-        if (at < 0)
-        {
-            return true;
-        }
-
-        var length = arguments[at] == name ? 2 : 1;
-        value = length == 1 ? arguments[at][(name.Length + 1)..] : arguments.ElementAtOrDefault(at + 1);
-        if (string.IsNullOrEmpty(value) || value.StartsWith("--", StringComparison.Ordinal))
-        {
-            return false;
-        }
-
-        if (!keep)
-        {
-            arguments.RemoveRange(at, length);
-        }
-
-        return true;
-    }
-
-    // Ctrl-C reaches the program too, which drains the run. SIGTERM reaches only this process, so pass it on.
+    // Ctrl-C reaches the program too, which drains the run. SIGTERM and SIGHUP may reach only this process, so pass them on.
     private static async Task<int> RunAsync(ProcessStartInfo start, Dictionary<string, string> environment, CancellationToken ct)
     {
         foreach (var (name, value) in environment)
@@ -113,13 +109,16 @@ internal static class ProgramCommand
 
         using var process = Process.Start(start)!;
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
-        {
-            signal.Cancel = true;
-            ProcessGroup.Terminate(process);
-        });
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, PassOn);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, PassOn);
         await using var canceled = ct.Register(() => ProcessGroup.Terminate(process)).ConfigureAwait(false);
         await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
         return process.ExitCode;
+
+        void PassOn(PosixSignalContext signal)
+        {
+            signal.Cancel = true;
+            ProcessGroup.Terminate(process);
+        }
     }
 }

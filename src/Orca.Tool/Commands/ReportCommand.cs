@@ -1,9 +1,8 @@
 using System.CommandLine;
+using Orca.Hosting.Commands;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;
-using Orca.Tool.Arguments;
-using Orca.Tool.Output;
 using Orca.Tool.Sources;
 
 namespace Orca.Tool.Commands;
@@ -19,7 +18,6 @@ internal sealed class ReportCommand : ToolCommand
 
     private readonly Option<bool> _exitCode = new("--exit-code") { Description = "End with the exit code of the run's verdict instead of 0." };
     private readonly Option<bool> _rebuild = new("--rebuild") { Description = "Write report.html, summary.md, junit.xml, and intervals.csv again from report.json. Default: only if report.html is missing." };
-    private readonly OutputArguments _output = new();
 
     public ReportCommand()
         : base(
@@ -33,12 +31,12 @@ internal sealed class ReportCommand : ToolCommand
         Arguments.Add(_folder);
         Options.Add(_exitCode);
         Options.Add(_rebuild);
-        _output.AddTo(this);
+        this.AddOptions(RunOptions.Json);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
-        var output = new CommandOutput(_output.Json(parsed));
+        var output = new CommandOutput(parsed.Has(RunOptions.Json));
         if (!ReportSearch.Find(parsed.GetValue(_folder)!).TryGet(out var file, out var problems))
         {
             return output.Problems(problems);

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Orca.Hosting;
-using Orca.Tool.Arguments;
-using Orca.Tool.Output;
+using Orca.Hosting.Commands;
 
 namespace Orca.Tool.Commands;
 
@@ -9,10 +8,6 @@ namespace Orca.Tool.Commands;
 internal sealed class ResumeCommand : ToolCommand
 {
     private readonly Argument<string> _run = new("run") { Description = "The run ID, as listed by 'orca runs'." };
-    private readonly SwarmArguments _swarm = new();
-    private readonly ElasticArguments _elastic = new();
-    private readonly ViewArguments _view = new();
-    private readonly OutputArguments _output = new();
 
     public ResumeCommand()
         : base(
@@ -21,30 +16,19 @@ internal sealed class ResumeCommand : ToolCommand
             "orca resume 20260102-030405-a1b2 --redis redis.internal:6379")
     {
         Arguments.Add(_run);
-        _swarm.AddTo(this);
-        _view.AddTo(this);
-        _elastic.AddTo(this);
-        _output.AddTo(this);
+        this.AddOptions([.. RunOptions.Connection, .. RunOptions.Output]);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
-        var output = new CommandOutput(_output.Json(parsed));
-        if (await _swarm.ReachAsync(parsed, ct).ConfigureAwait(false) is { } unreachable)
+        var output = new CommandOutput(parsed.Has(RunOptions.Json));
+        if (await CommandHost.ReachAsync(parsed, ct).ConfigureAwait(false) is { } unreachable)
         {
             return output.Problem(unreachable);
         }
 
-        var builder = ToolHost.Create(_view.Level(parsed));
-        var leader = builder.AddOrcaLeader(options =>
-        {
-            options.Mode = LeaderMode.Resume;
-            options.RunId = parsed.GetValue(_run);
-            options.Swarm = _swarm.Swarm(parsed) ?? options.Swarm;
-            _view.Apply(parsed, options);
-        }).UseRedis(redis => _swarm.Apply(parsed, redis));
-        _elastic.Apply(parsed, builder.Configuration, leader);
-        _view.AddLiveView(parsed, builder.Configuration, leader);
-        return await ToolHost.RunAsync(builder.Build(), output, _view.Opens(parsed), ct).ConfigureAwait(false);
+        return CommandHost.BuildLeader(parsed, isSwarm: true, options => (options.Mode, options.RunId) = (LeaderMode.Resume, parsed.GetValue(_run))).TryGet(out var host, out var problems)
+            ? (await CommandHost.RunAsync(host, parsed, output, ct).ConfigureAwait(false)).ExitCode
+            : output.Problems(problems);
     }
 }

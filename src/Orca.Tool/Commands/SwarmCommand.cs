@@ -3,11 +3,11 @@ using System.Globalization;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Orca.Hosting.Commands;
 using Orca.Hosting.Connectors;
 using Orca.Results.Console;
 using Orca.Runs;
 using Orca.Swarm;
-using Orca.Tool.Arguments;
 using Orca.Tool.Output;
 using RunDocument = Orca.Tool.Output.RunDocument;
 
@@ -16,22 +16,18 @@ namespace Orca.Tool.Commands;
 /// <summary>A command that inspects a swarm without joining it.</summary>
 internal abstract class SwarmCommand : ToolCommand
 {
-    private readonly SwarmArguments _swarm = new();
-    private readonly OutputArguments _output = new();
-
     protected SwarmCommand(string name, string description, params IReadOnlyList<string> examples)
         : base(name, description, examples)
     {
-        _swarm.AddTo(this);
-        _output.AddTo(this);
+        this.AddOptions([.. RunOptions.Connection, RunOptions.Json]);
     }
 
     protected abstract Task<int> InspectAsync(SwarmOverview swarm, ParseResult parsed, CommandOutput output, CancellationToken ct);
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
-        var output = new CommandOutput(_output.Json(parsed));
-        using var host = _swarm.Build(parsed);
+        var output = new CommandOutput(parsed.Has(RunOptions.Json));
+        using var host = CommandHost.BuildObserver(parsed);
         if (!string.IsNullOrWhiteSpace(host.Services.GetRequiredService<IConfiguration>()["Orca:SwarmKey"]))
         {
             await Console.Error.WriteLineAsync(Hosting.LegacyOptions.SwarmKeyRefusal).ConfigureAwait(false);
@@ -39,7 +35,7 @@ internal abstract class SwarmCommand : ToolCommand
 
         try
         {
-            var swarm = _swarm.Swarm(parsed) ?? host.Services.GetRequiredService<IConfiguration>()["Orca:Swarm"] ?? "default";
+            var swarm = parsed.Get(RunOptions.Swarm) ?? host.Services.GetRequiredService<IConfiguration>()["Orca:Swarm"] ?? "default";
             var connector = host.Services.GetRequiredService<ISwarmConnector>();
             if (!SwarmNames.Of(connector.Tenant, swarm).TryGet(out var names, out var problems))
             {
@@ -85,7 +81,7 @@ internal sealed class DronesCommand() : SwarmCommand(
         }
         else
         {
-            output.Table(["drone", "host", "version", "run"], drones.Select(drone => (IReadOnlyList<string>)[drone.Drone, drone.Host, drone.Version, drone.Run ?? "idle"]));
+            Table.Write(Console.Out, ["drone", "host", "version", "run"], drones.Select(drone => (IReadOnlyList<string>)[drone.Drone, drone.Host, drone.Version, drone.Run ?? "idle"]));
             if (drones.Select(drone => drone.Mismatch).OfType<string>().ToList() is [_, ..] mismatches)
             {
                 mismatches.ForEach(mismatch => output.Text(PlainText.OneLine(mismatch)));
@@ -121,7 +117,8 @@ internal sealed class RunsCommand() : SwarmCommand(
         }
         else
         {
-            output.Table(
+            Table.Write(
+                Console.Out,
                 ["run", "phase", "verdict", "took", "changed", "leader", "plan"],
                 runs.Select(run => (IReadOnlyList<string>)[
                     run.Run, GetPhase(run), run.Verdict ?? "", run.Verdict is null ? "" : Figures.Clock(run.Changed - run.Announced), run.Changed.ToString("u", CultureInfo.InvariantCulture), run.Leader, run.Name]));

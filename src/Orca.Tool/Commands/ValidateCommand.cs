@@ -1,19 +1,17 @@
 using System.CommandLine;
 using Orca.Hosting;
+using Orca.Hosting.Commands;
 using Orca.Plans;
 using Orca.Results.Console;
-using Orca.Tool.Arguments;
 using Orca.Tool.Output;
+using Orca.Tool.Sources;
 
 namespace Orca.Tool.Commands;
 
 /// <summary><c>orca validate</c>: checks a plan without running it.</summary>
 internal sealed class ValidateCommand : ToolCommand
 {
-    private readonly RunSourceArgument _source = new();
-    private readonly PlanArguments _plan = new();
-    private readonly FeedArguments _feeds = new();
-    private readonly OutputArguments _output = new();
+    private readonly Argument<string> _source = RunSource.CreateArgument("A URL, a .http file, a load.cs, a");
 
     public ValidateCommand()
         : base(
@@ -23,26 +21,21 @@ internal sealed class ValidateCommand : ToolCommand
             "orca validate orca.json --environment staging",
             "orca validate Acme.Shop.LoadTests@1.4.* --set quorum=10 --json")
     {
-        _source.AddTo(this);
-        _plan.AddTo(this);
-        _feeds.AddTo(this);
-        _output.AddTo(this);
+        Arguments.Add(_source);
+        this.AddOptions([.. RunOptions.Plan, .. RunOptions.Packages, RunOptions.Json]);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
-        var output = new CommandOutput(_output.Json(parsed));
-        if (!(await _source.ReadAsync(parsed, ct).ConfigureAwait(false)).TryGet(out var source, out var problems))
+        var output = new CommandOutput(parsed.Has(RunOptions.Json));
+        if (!RunSource.Read(parsed.GetValue(_source)!, parsed).TryGet(out var source, out var problems)
+            || !(await source.PackAsync(isRelease: false, ct).ConfigureAwait(false)).TryGet(out source, out problems))
         {
             return output.Problems(problems);
         }
 
-        var options = new OrcaOptions();
-        source.Apply(options);
-        _plan.Apply(parsed, options.Set);
-        options.Environment = _plan.Environment(parsed);
-        _feeds.Apply(parsed, options);
-        if (!(await new ConfiguredRun(options, TimeProvider.System).ReadPlanAsync(ct).ConfigureAwait(false)).TryGet(out var plan, out problems))
+        var options = source.Apply(parsed.Apply(new()));
+        if (!(source.Requests?.BuildPlan(options) ?? await new ConfiguredRun(options, TimeProvider.System).ReadPlanAsync(ct).ConfigureAwait(false)).TryGet(out var plan, out problems))
         {
             return output.Problems(problems);
         }

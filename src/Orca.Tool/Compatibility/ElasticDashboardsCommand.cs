@@ -1,14 +1,12 @@
 using System.CommandLine;
+using Orca.Hosting.Commands;
 using Orca.Results.Elasticsearch;
-using Orca.Tool.Arguments;
-using Orca.Tool.Output;
 
 namespace Orca.Tool.Commands;
 
 /// <summary><c>orca elastic dashboards</c>, a command of Orca 1.0.</summary>
 internal sealed class ElasticDashboardsCommand : ToolCommand
 {
-    private readonly ElasticArguments _elastic = new();
     private readonly Argument<string> _file = new("file") { Description = "The file to write.", DefaultValueFactory = _ => "orca.ndjson" };
     private readonly Option<string?> _space = new("--space") { Description = "The Kibana space to import into.", HelpName = "name" };
 
@@ -18,18 +16,18 @@ internal sealed class ElasticDashboardsCommand : ToolCommand
         Hidden = true;
         Arguments.Add(_file);
         Options.Add(_space);
-        _elastic.AddTo(this);
+        this.AddOptions(RunOptions.Elastic, RunOptions.Kibana);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) => new CommandOutput(json: false).Text(
-        await (parsed.GetValue<string?>("--kibana") is { } kibana ? ImportAsync(parsed, kibana, ct) : WriteAsync(parsed.GetValue(_file)!, ct)).ConfigureAwait(false));
+        await (parsed.Get(RunOptions.Kibana) is { } kibana ? ImportAsync(parsed, kibana, ct) : WriteAsync(parsed.GetValue(_file)!, ct)).ConfigureAwait(false));
 
     private static async Task<Outcome<string>> WriteAsync(string file, CancellationToken ct) =>
         await ElasticsearchStore.WriteDashboardsAsync(file, ct).ConfigureAwait(false) is { } problem ? problem : $"Created {file}.";
 
     // Only Kibana gets requests, but valid options have a Url.
     private async Task<Outcome<string>> ImportAsync(ParseResult parsed, string kibana, CancellationToken ct) =>
-        _elastic.Options(parsed, options => (options.Url, options.KibanaSpace) = (kibana, parsed.GetValue(_space) ?? options.KibanaSpace)).TryGet(out var options, out var problems)
+        ElasticCommand.ReadOptions(parsed, options => (options.Url, options.KibanaSpace) = (kibana, parsed.GetValue(_space) ?? options.KibanaSpace)).TryGet(out var options, out var problems)
         && ElasticsearchStore.Of((ElasticsearchOptions)options).TryGet(out var store, out problems)
         && (await store.ImportDashboardsAsync(ct).ConfigureAwait(false)).TryGet(out var imported, out problems)
             ? string.Join(Environment.NewLine, imported.Dashboards.Prepend($"Imported: {imported.Objects} objects."))

@@ -2,9 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace Orca.Tool.Output;
 
-/// <summary>Writes every JSON output except reports.</summary>
+/// <summary>Writes every JSON output except reports and problems.</summary>
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, UseStringEnumConverter = true)]
-[JsonSerializable(typeof(ProblemsDocument))]
 [JsonSerializable(typeof(IReadOnlyList<TestDocument>))]
 [JsonSerializable(typeof(IReadOnlyList<DroneDocument>))]
 [JsonSerializable(typeof(IReadOnlyList<RunDocument>))]
@@ -17,16 +16,6 @@ internal sealed record DroneDocument(string Drone, string Host, string Version, 
 
 /// <summary>A lock that was written, in JSON.</summary>
 internal sealed record LockDocument(string File);
-
-/// <summary>A problem in JSON.</summary>
-internal sealed record ProblemDocument(string What, string? Where, string? Advice, string? File, int? Line)
-{
-    public static ProblemDocument From(Problem problem) =>
-        new(problem.What, problem.Where, problem.Advice, problem.File, problem.Line > 0 ? problem.Line : null);
-}
-
-/// <summary>The problems that stopped a command, in JSON.</summary>
-internal sealed record ProblemsDocument(int ExitCode, IReadOnlyList<ProblemDocument> Problems);
 
 /// <summary>A run of a swarm, in JSON.</summary>
 internal sealed record RunDocument(string Run, string Name, string Phase, string? Verdict, string Leader, DateTimeOffset Announced, DateTimeOffset Changed);

@@ -159,7 +159,7 @@ internal sealed partial record PackedProject(string Id, string Version, string F
     }
 
     // One error is part of the sentence, more follow on their own lines.
-    private static string Errors(string text)
+    public static string Errors(string text)
     {
         var errors = text.Split('\n').Select(line => line.Trim()).Where(line => ErrorLine().IsMatch(line)).Distinct().ToList();
         return errors is [var only] ? only : Environment.NewLine + (errors.Count > 0 ? string.Join(Environment.NewLine, errors) : text.Trim());

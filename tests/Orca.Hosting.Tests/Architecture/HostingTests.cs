@@ -39,8 +39,8 @@ public sealed class HostingTests
             from type in AssemblyDefinition.ReadAssembly(library.Location).MainModule.GetTypes()
             where !type.FullName.StartsWith("Orca.Runs.Workers.Child.", StringComparison.Ordinal)
 
-            // Only programs whose console is Orca's show the live view: the orca command, and LoadTest.Create(args).
-            where !type.FullName.StartsWith("Orca.Hosting.Live.", StringComparison.Ordinal)
+            // Only programs whose console is Orca's show the live view or write JSON: the orca command, and LoadTest.Create(args).
+            where !type.FullName.StartsWith("Orca.Hosting.Live.", StringComparison.Ordinal) && type.FullName != "Orca.Hosting.Commands.CommandOutput"
 
             // LoadTest.Create(args) allows extra threads; ExtraThreads does nothing before that.
             where !type.FullName.StartsWith("Orca.LoadTest/", StringComparison.Ordinal) && type.FullName != "Orca.Execution.Tuning.ExtraThreads"

@@ -10,7 +10,7 @@ public sealed class DroneCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("--memory-limit 1", "Orca:MemoryLimit is 1048576; it is a number of bytes")]
+    [InlineData("--memory-limit 1", "'--memory-limit 1' isn't a number of MiB")]
     [InlineData("--allow-target ~", "Orca:AllowedTargets has an empty entry")]
     public async Task Drone_OptionOutOfRange_ExitsWithTwoAndNamesIt(string options, string words)
     {

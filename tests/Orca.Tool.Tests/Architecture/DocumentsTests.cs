@@ -1,7 +1,7 @@
 using System.CommandLine.Parsing;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Orca.Hosting;
+using Orca.Hosting.Commands;
 using Orca.Plans;
 using Orca.TestKit;
 using Orca.Tool.Commands;
@@ -76,8 +76,8 @@ public sealed partial class DocumentsTests
             select $"{document} links to {target}, which does not exist");
 
     [Theory]
-    [InlineData("orca run load.cs --cache packages")]
-    [InlineData("dotnet run load.cs --push feed")]
+    [InlineData("orca run load.cs --method POST")]
+    [InlineData("dotnet run load.cs --body text")]
     public void Commands_WithAnOptionThatOnlyTheToolHas_AreFaults(string command) => Assert.StartsWith("Unknown option", FaultOf(command));
 
     [Fact]
@@ -106,10 +106,9 @@ public sealed partial class DocumentsTests
         var line = Environments().Replace(command, "");
         if (ProgramLine().Match(line) is { Success: true } program)
         {
-            // The program reads its options itself, except for --push, which the tool takes.
-            var options = program.Groups["tool"].Success ? Regex.Replace(program.Groups["options"].Value, @"--push[ =]\S+", "") : program.Groups["options"].Value;
+            var options = program.Groups["options"].Value;
             var arguments = new ProgramArguments([.. CommandLineParser.SplitCommandLine(options.Split(" > ")[0].Replace('\'', '"')).Where(word => word is not ("--" or "&"))]);
-            return arguments.Check().Concat(arguments.ReadSettings().Problems).FirstOrDefault()?.ToString();
+            return arguments.Check().Concat(arguments.ReadOverrides().Problems).FirstOrDefault()?.ToString();
         }
 
         if (!line.StartsWith("orca ", StringComparison.Ordinal))
@@ -117,7 +116,7 @@ public sealed partial class DocumentsTests
             return OtherCommands.Any(other => line.StartsWith(other, StringComparison.Ordinal)) ? null : "no test knows this command";
         }
 
-        var parsed = OrcaCommand.Build().Parse(Placeholders().Replace(line.Split(" > ")[0].TrimEnd('&', ' '), "x")["orca ".Length..]);
+        var parsed = OrcaCommand.Parse([.. CommandLineParser.SplitCommandLine(Placeholders().Replace(line.Split(" > ")[0].TrimEnd('&', ' '), "x")["orca ".Length..])]);
         return parsed.Errors.Count == 0 ? null : string.Join(" ", parsed.Errors.Select(error => error.Message));
     }
 
@@ -139,7 +138,7 @@ public sealed partial class DocumentsTests
     [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.1\.0\n")]
     private static partial Regex SdkLine();
 
-    [GeneratedRegex(@"^((?<tool>orca)|dotnet) run (\S*load|samples/\S+)\.cs(?<options>( .*)?)$")]
+    [GeneratedRegex(@"^(orca|dotnet) run (\S*load|samples/\S+)\.cs(?<options>( .*)?)$")]
     private static partial Regex ProgramLine();
 
     [GeneratedRegex(@"(^|\s)#.*$")]

@@ -61,12 +61,13 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
 
         _watchingExit = WatchExitAsync(_child);
         var installer = new PackageInstaller(options.Packages, options.Loggers.CreateLogger<PackageInstaller>(), options.Clock);
-        if (!(await installer.InstallAsync(assignment.Lock, ct)).TryGet(out _, out problems))
+        var isBuiltIn = BuiltInPackage.IsIn(assignment.Lock);
+        if (!isBuiltIn && !(await installer.InstallAsync(assignment.Lock, ct)).TryGet(out _, out problems))
         {
             return problems[0];
         }
 
-        _packageLease = installer.Hold(assignment.Lock);
+        _packageLease = isBuiltIn ? null : installer.Hold(assignment.Lock);
         var outcome = await TimeLimit.RunAsync<ResponseBody>(
             "Loading the test package and constructing its tests (setUpTimeout)",
             Plan.SetUpTimeout,

@@ -1,12 +1,13 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Orca.Tool.Output;
+namespace Orca.Hosting.Commands;
 
 /// <summary>Writes results to standard output and problems to standard error. With JSON, standard output contains nothing else.</summary>
 internal sealed class CommandOutput
 {
-    private readonly TextWriter _output = Console.Out;
+    private readonly TextWriter _output = Console.IsOutputRedirected ? Console.Out : new Live.TerminalWriter(Console.Out);
 
     public CommandOutput(bool json)
     {
@@ -39,7 +40,7 @@ internal sealed class CommandOutput
     {
         if (Json)
         {
-            Value(new ProblemsDocument(exitCode, [.. problems.Select(ProblemDocument.From)]), ToolJsonContext.Default.ProblemsDocument);
+            Value(new ProblemsDocument(exitCode, [.. problems.Select(ProblemDocument.From)]), ProblemsJsonContext.Default.ProblemsDocument);
         }
     }
 
@@ -72,11 +73,23 @@ internal sealed class CommandOutput
         return ExitCode.Passed;
     }
 
-    public void Table(IReadOnlyList<string> head, IEnumerable<IReadOnlyList<string>> rows) => Output.Table.Write(_output, head, rows);
-
     // Begins with file(line), which editors and terminals turn into a link.
     private static string Line(Problem problem) =>
         problem is { File: { } file, Line: > 0 and var line }
             ? $"{file}({line}): {problem with { What = problem.What.Replace($" ({file}, line {line})", "", StringComparison.Ordinal) }}"
             : problem.ToString();
 }
+
+/// <summary>A problem in JSON.</summary>
+internal sealed record ProblemDocument(string What, string? Where, string? Advice, string? File, int? Line)
+{
+    public static ProblemDocument From(Problem problem) =>
+        new(problem.What, problem.Where, problem.Advice, problem.File, problem.Line > 0 ? problem.Line : null);
+}
+
+/// <summary>The problems that stopped a command, in JSON.</summary>
+internal sealed record ProblemsDocument(int ExitCode, IReadOnlyList<ProblemDocument> Problems);
+
+[JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(ProblemsDocument))]
+internal sealed partial class ProblemsJsonContext : JsonSerializerContext;

@@ -1,0 +1,144 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using System.Reflection;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Orca.Hosting.Connectors;
+using Orca.Hosting.Live;
+using Orca.Results;
+using Orca.Runs;
+using Orca.Swarm.Redis;
+
+namespace Orca.Hosting.Commands;
+
+/// <summary>Builds and runs the host for a command line of the tool or of a program. Options override the environment, and the log goes to standard error.</summary>
+internal static class CommandHost
+{
+    /// <summary>The environment variable in which the tool tells a program where its own Orca.Elasticsearch is.</summary>
+    public const string ElasticVariable = "ORCA_ELASTICSEARCH_ASSEMBLY";
+
+    // A server that doesn't answer is reported within five seconds.
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(4);
+
+    public static HostApplicationBuilder Create(LogLevel lowest, bool isOnce = false)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new());
+        builder.Configuration.AddEnvironmentVariables();
+        ConsoleLogging.Configure(builder.Logging, lowest, isOnce);
+        return builder;
+    }
+
+    /// <summary>Builds the host of a leader, and checks all its options.</summary>
+    /// <param name="parsed">A valid command line, or null for a run without a console.</param>
+    /// <param name="isSwarm">Whether the drones are on Redis instead of in this process.</param>
+    /// <param name="configure">Sets further options.</param>
+    /// <param name="add">Adds tests or sinks.</param>
+    public static Outcome<IHost> BuildLeader(ParseResult? parsed, bool isSwarm, Action<OrcaOptions>? configure = null, Action<OrcaLeaderBuilder>? add = null)
+    {
+        if (parsed is not null)
+        {
+            TerminalWriter.Install();
+        }
+
+        var (isOnce, isVerbose) = (parsed?.Has(RunOptions.Once) == true, parsed?.Has(RunOptions.Verbose) == true);
+        var builder = Create(isVerbose ? LogLevel.Information : LogLevel.Warning, isOnce);
+        configure = (options => parsed?.Apply(options)) + configure;
+        var leader = isSwarm ? builder.AddOrcaLeader(configure).UseRedis(redis => Apply(parsed!, redis)) : builder.AddOrcaSwarm(configure);
+        if (parsed is not null && !isOnce)
+        {
+            // What leader and drones warn about is an event of the run, which the console shows anyway.
+            builder.Logging.AddFilter("Orca.Runs", isVerbose ? LogLevel.Information : LogLevel.Error);
+            if (!parsed.Has(RunOptions.Quiet))
+            {
+                LiveSink.AddTo(leader, builder.Configuration);
+            }
+        }
+
+        add?.Invoke(leader);
+        var wantsStore = parsed is not null && (parsed.Has(RunOptions.Elastic) || !string.IsNullOrWhiteSpace(builder.Configuration["Orca:Elasticsearch:Url"])
+            || builder.Services.Any(service => service.ImplementationType?.Namespace == "Orca.Elasticsearch"));
+        if (wantsStore && !TryAddElasticsearch(parsed!, leader) && parsed!.Has(RunOptions.Elastic))
+        {
+            return new Problem("'--elastic' needs the package Orca.Elasticsearch.") { Advice = $"Start the test with 'orca run', or add '#:package Orca.Elasticsearch@{OrcaVersion.Number}'." };
+        }
+
+        var host = builder.Build();
+        if (OptionsCheck.FindAll(host.Services) is [_, ..] problems)
+        {
+            host.Dispose();
+            return problems.ToImmutableArray();
+        }
+
+        return Wrap(host);
+
+        // C# converts no interface implicitly.
+        static Outcome<T> Wrap<T>(T value)
+            where T : class => value;
+    }
+
+    /// <summary>Runs a host to its end, and shows the result as the options ask.</summary>
+    public static async Task<LoadTestResult> RunAsync(IHost host, ParseResult? parsed, CommandOutput output, CancellationToken ct)
+    {
+        var result = await host.RunOrcaAsync(ct).ConfigureAwait(false);
+        if (parsed?.Has(RunOptions.Open) == true)
+        {
+            ReportPage.Open(result.Report);
+        }
+
+        if (output.Json && result.Report is { } report)
+        {
+            output.Text(RunReportJson.Write(report));
+        }
+        else
+        {
+            output.ProblemsAsJson(result.Problems, result.ExitCode);
+        }
+
+        return result;
+    }
+
+    public static void Apply(ParseResult parsed, RedisOptions options)
+    {
+        options.Tenant = parsed.Get(RunOptions.Tenant) ?? options.Tenant;
+        options.ConnectTimeout = options.ConnectTimeout < ConnectTimeout ? options.ConnectTimeout : ConnectTimeout;
+        if (parsed.Get(RunOptions.Redis) is { } address)
+        {
+            RedisAddress.Read(address, options);
+        }
+    }
+
+    /// <summary>Creates a leader's services without its run and its log, to inspect a swarm. Don't start the host.</summary>
+    public static IHost BuildObserver(ParseResult parsed)
+    {
+        var builder = Create(LogLevel.None);
+        builder.AddOrcaLeader().UseRedis(redis => Apply(parsed, redis));
+        return builder.Build();
+    }
+
+    /// <summary>Checks that the Redis server answers. Returns a problem that names it, or null. The host reports invalid options.</summary>
+    public static async Task<Problem?> ReachAsync(ParseResult parsed, CancellationToken ct)
+    {
+        using var host = BuildObserver(parsed);
+        try
+        {
+            await using var connector = host.Services.GetRequiredService<ISwarmConnector>();
+            return await new SwarmOverview(connector.Store, connector.GetNames("default")).ReachAsync(ct).ConfigureAwait(false);
+        }
+        catch (Exception e) when (OptionsCheck.GetProblems(e).Length > 0)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Adds the sink by its name, so that a program doesn't have to carry Elastic's client. Returns false if neither the program nor the tool has it.</summary>
+    public static bool TryAddElasticsearch(ParseResult parsed, OrcaLeaderBuilder leader)
+    {
+        const string Extensions = "Orca.Hosting.OrcaElasticsearchExtensions";
+        var type = Type.GetType($"{Extensions}, Orca.Elasticsearch") ?? (Environment.GetEnvironmentVariable(ElasticVariable) is { } file && File.Exists(file) ? Assembly.LoadFrom(file).GetType(Extensions) : null);
+        var given = new Dictionary<string, string?> { ["Url"] = parsed.Get(RunOptions.Elastic), ["Kibana"] = parsed.Get(RunOptions.Kibana) };
+        Action<object> configure = new ConfigurationBuilder().AddInMemoryCollection(given.Where(option => option.Value is not null)).Build().Bind;
+        return type?.GetMethod("AddElasticsearch", [typeof(OrcaLeaderBuilder), typeof(Action<>).MakeGenericType(type.Assembly.GetType("Orca.Elasticsearch.ElasticsearchOptions")!)])?.Invoke(null, [leader, configure]) is not null;
+    }
+}

@@ -1,0 +1,107 @@
+using System.CommandLine;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Runs;
+
+namespace Orca.Hosting.Commands;
+
+/// <summary>The arguments of a program that is a load test. Its parameters take their values first; the rest are <see cref="RunOptions"/>.</summary>
+internal sealed class ProgramArguments(string[] args, string folder = ".")
+{
+    public static readonly CommandOption Help = new("--help -h -?", null, "Show this help.");
+    public static readonly CommandOption WritePlan = new("--write-plan", "file", "Check the options, and write the plan to a file instead of running it.");
+
+    private const string HelpAdvice = "'-- --help' lists the options.";
+
+    // A parameter wins over any other option of its name. Never add to this list: existing programs may use the name.
+    private static readonly string[] Reserved = ["target", "once", "drones", "set", "out", "open", "quiet", "redis", "quorum", "help", "write-plan"];
+
+    private static readonly CommandOption[] Options = [.. RunOptions.All, WritePlan, Help];
+
+    private readonly List<string> _rest = [.. args];
+    private readonly OrderedDictionary<string, (string Default, string? Given)> _declared = [];
+    private readonly List<Problem> _problems = [];
+
+    /// <summary>Removes an option from a list of arguments. Returns its last value, an empty text if it has none, or null if it isn't there.</summary>
+    public static string? Take(List<string> arguments, string name, bool isSwitch = false)
+    {
+        string? value = null;
+        while (arguments.FindIndex(argument => argument.Split('=')[0] == name) is >= 0 and var at)
+        {
+            var takesNext = arguments[at] == name && arguments.ElementAtOrDefault(at + 1)?.StartsWith(isSwitch ? "-" : "--", StringComparison.Ordinal) == false;
+            value = takesNext ? arguments[at + 1] : arguments[at] != name ? arguments[at][(name.Length + 1)..] : isSwitch ? "true" : "";
+            arguments.RemoveRange(at, takesNext ? 2 : 1);
+        }
+
+        return value;
+    }
+
+    public ParseResult Parse() => new Command("load-test").AddOptions(Options).Parse(_rest, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+
+    /// <summary>Declares a parameter of the test, and gets its value: from its option, or from a setting of the plan.</summary>
+    public T Declare<T>(string name, T defaultValue)
+        where T : IParsable<T>
+    {
+        if (Reserved.Contains(name))
+        {
+            _problems.Add(new Problem($"The parameter '{name}' has the name of an option.") { Advice = "Rename it." });
+            return defaultValue;
+        }
+
+        var (shown, given) = _declared[$"--{name}"] =
+            (Redaction.HideCredentials(name, ValueText.Format(defaultValue)), Take(_rest, $"--{name}", defaultValue is bool) ?? _declared.GetValueOrDefault($"--{name}").Given);
+        if ((given ?? FindSetting(name)) is not { } text)
+        {
+            return defaultValue;
+        }
+
+        if (ValueText.TryParse<T>(text, out var value, out var fault))
+        {
+            return value;
+        }
+
+        _problems.Add(new Problem(text.Length == 0 ? $"'--{name}' has no value." : $"'{(given is null ? $"{name}=" : $"--{name} ")}{text}' {fault}") { Advice = $"The default is {shown}." });
+        return defaultValue;
+    }
+
+    /// <summary>Finds all problems of the arguments. Call it after all parameters are declared.</summary>
+    public IReadOnlyList<Problem> Check()
+    {
+        var parsed = Parse();
+        string[] names = [.. _declared.Keys, .. Options.Select(option => option.Name)];
+        var unknown = parsed.UnmatchedTokens.Where(token => token.StartsWith("--", StringComparison.Ordinal)).Select(token => token.Split('=')[0]).Distinct().ToList();
+        IEnumerable<Problem> problems =
+            unknown.Count > 0 ? unknown.Select(name => new Problem($"Unknown option '{name}'.") { Advice = NearestName.Find(name[2..], names.Select(known => known[2..])) is { } nearest ? $"Did you mean '--{nearest}'?" : HelpAdvice })
+            : parsed.UnmatchedTokens is [var stray, ..] ? [new Problem($"'{stray}' isn't an option.") { Advice = HelpAdvice }]
+            : parsed.Errors.Count > 0 ? parsed.Errors.Select(error => new Problem(error.Message) { Advice = error.Message.EndsWith("has no value.", StringComparison.Ordinal) ? HelpAdvice : null })
+            : RunOptions.CheckPlace(parsed) is { } misplaced ? [misplaced] : [];
+        return [.. _problems, .. problems];
+    }
+
+    /// <summary>Reads the layers that override the plan: the environment's file, then the options.</summary>
+    public Outcome<PlanLayer[]> ReadOverrides()
+    {
+        var options = Parse().Apply(new());
+        List<PlanLayer> layers = [];
+        return options.Environment is { } environment && RunPreparation.ReadEnvironment(Path.Combine(folder, "orca.json"), environment, layers) is { } unreadable ? unreadable
+            : ConfiguredRun.ReadOverrides(options).TryGet(out var overrides, out var problems) ? layers.Concat(overrides).ToArray()
+            : problems;
+    }
+
+    /// <summary>Returns whether a parameter got its value from an argument.</summary>
+    public bool Sets(string name) => (_declared.GetValueOrDefault($"--{name}").Given ?? FindSetting(name)) is not null;
+
+    public string FormatHelp(string program) => string.Join(Environment.NewLine,
+    [
+        $"Usage: dotnet run {(program == "." ? "" : $"{program} ")}-- [options]",
+        "",
+        .. _declared.Select(parameter => new CommandOption(parameter.Key, "value", $"Default: {parameter.Value.Default}"))
+            .Concat(Options.Where(option => !_declared.ContainsKey(option.Name)))
+            .Select(option => $"  {option.Names.Replace(" ", ", ") + (option.Value is null ? "" : $" <{option.Value}>"),-27}{option.Help}"),
+    ]);
+
+    private string? FindSetting(string name) => _rest.Count > 0 && ReadOverrides().TryGet(out var layers, out _)
+        ? layers.Select(layer => PlanJson.Parse(layer, 0, new()) is { Kind: System.Text.Json.JsonValueKind.Object } root ? ParameterReader.Read(new(root, "", new())).GetValueOrDefault(name) : null)
+            .LastOrDefault(value => value is not null)?.Text
+        : null;
+}

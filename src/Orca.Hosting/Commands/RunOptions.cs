@@ -1,0 +1,105 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Orca.Hosting.Connectors;
+using Orca.Plans;
+using static Orca.Hosting.Commands.CommandOption;
+
+namespace Orca.Hosting.Commands;
+
+/// <summary>The options of a run. They mean the same for the orca command and for a program.</summary>
+internal static class RunOptions
+{
+    public static readonly CommandOption Rate = new("--rate", "n", "Start this many iterations per second in each scenario, such as 50 or 100/min.", (options, text) => options.Load.Rate = text)
+    {
+        Check = text => ValueText.TryParseRate(text, out var rate, out var fault) && rate is 0 or > PlanLimits.MaxRate ? "isn't a valid rate. Write more than 0, and at most 1,000,000/s." : fault,
+    };
+
+    public static readonly CommandOption Users = new("--users", "n", "Run this many users in each scenario.", (options, text) => options.Load.Users = Read<int>(text))
+    {
+        Check = Between(1, PlanLimits.MaxUsers, "isn't a number of users. Write 1 to 1,000,000."),
+    };
+
+    public static readonly CommandOption For = new("--for", "time", "How long each scenario runs, such as 30s or 5m.", (options, text) => options.Load.For = Read<TimeSpan>(text))
+    {
+        Check = text => ValueText.TryParse(text, out TimeSpan time, out var fault) && (time <= TimeSpan.Zero || time > PlanLimits.MaxScenarioDuration) ? "isn't a valid length. Write more than 0, and at most 7 days." : fault,
+    };
+
+    public static readonly CommandOption Threshold = new("--threshold", "condition", "Add a threshold, such as \"p99 < 250ms\". Can be repeated.", (options, text) => options.Load.Thresholds.Add(text));
+
+    public static readonly CommandOption Set = new("--set", "path=value", "Any setting of the plan, such as scenarios.browse.load[0].for=10s. Can be repeated.", (options, text) => options.Set[Key(text)] = Rest(text))
+    {
+        Check = text => text.IndexOf('=') > 0 ? null : "has no value. Write it as path=value.",
+    };
+
+    public static readonly CommandOption Param = new("--param -p", "name=value", "A parameter of the tests. Can be repeated.", (options, text) => options.Set[$"parameters['{Key(text)}']"] = Quote(Rest(text)))
+    {
+        Check = text => text.IndexOf('=') > 0 ? null : "has no value. Write it as name=value.",
+    };
+
+    public static readonly CommandOption Quorum = new("--quorum -q", "n", "How many drones the run needs.", (options, text) => options.Set["quorum"] = $"{Read<int>(text)}")
+    {
+        Check = Between(1, int.MaxValue, "isn't a number of drones. Write a whole number, 1 or more."),
+    };
+
+    public static readonly CommandOption Drones = new("--drones -d", "n", "How many drones to start in this process, 1 to 100. Default: 1.", (options, text) => options.Drones = Read<int>(text))
+    {
+        Check = Between(1, DroneOptionsRules.MostDrones, "isn't a number of drones. Write 1 to 100."),
+    };
+
+    public static readonly CommandOption Redis = new("--redis -r", "address", "The swarm's Redis server: host:port, redis://…, rediss://…, or a connection string.")
+    {
+        Check = text => RedisAddress.Read(text, new()),
+        IsPrivate = true,
+    };
+
+    public static readonly CommandOption Feed = new("--feed -f", "feed", "A package feed in addition to those of nuget.config: a folder or a v3 address. Can be repeated.", (options, text) => options.Feeds.Add(Absolute(text)))
+    {
+        Check = text => string.IsNullOrWhiteSpace(text) || text.Contains('\0') ? "names no feed. Write a folder or an address." : null,
+    };
+
+    public static readonly CommandOption Target = new("--target -t", "url", "The address of the system under load.", (options, text) => options.Set["target"] = Quote(text));
+    public static readonly CommandOption Environment = new("--environment -e", "name", "The environment to use: orca.<name>.json, or an entry of http-client.env.json.", (options, text) => options.Environment = text);
+    public static readonly CommandOption Once = new("--once", null, "Run one iteration of each scenario, and show each step.", (options, _) => options.Once = true);
+    public static readonly CommandOption Swarm = new("--swarm", "name", "The swarm's name. Default: default.", (options, text) => options.Swarm = text);
+    public static readonly CommandOption Tenant = new("--tenant", "name", "Keeps teams that share a server apart. Default: none.");
+    public static readonly CommandOption Push = new("--push", "feed", "The feed to push a test to, for the drones of a swarm. Default: the defaultPushSource of nuget.config.");
+    public static readonly CommandOption Cache = new("--cache", "folder", "The folder that packages are kept in. Default: ~/.orca/packages.", (options, text) => options.Cache = text);
+    public static readonly CommandOption Out = new("--out -o", "folder", "The folder for reports; each run gets a subfolder. Default: orca-reports.", (options, text) => options.Out = text);
+    public static readonly CommandOption Quiet = new("--quiet", null, "Show only the verdict.", (options, _) => options.Console = ConsoleOutput.Verdict);
+    public static readonly CommandOption Open = new("--open", null, "Open the report at the end of the run.");
+    public static readonly CommandOption Verbose = new("--verbose -v", null, "Show the log and, with --once, the headers and bodies of all requests.", (options, _) => options.Verbose = true);
+    public static readonly CommandOption Json = new("--json", null, "Write only JSON to standard output. Messages for people go to standard error.");
+    public static readonly CommandOption Elastic = new("--elastic", "url", "The address of Elasticsearch or OpenSearch. Separate several nodes with commas. Set credentials in the environment, such as Orca__Elasticsearch__ApiKey.");
+    public static readonly CommandOption Kibana = new("--kibana", "url", "The address of Kibana, for dashboards and a link to the run. To use a space, add /s/ and its name.");
+
+    public static readonly CommandOption[] Load = [Rate, Users, For, Threshold];
+    public static readonly CommandOption[] Plan = [.. Load, Set, Target, Quorum, Param, Environment];
+    public static readonly CommandOption[] Connection = [Redis, Swarm, Tenant];
+    public static readonly CommandOption[] Packages = [Feed, Cache];
+    public static readonly CommandOption[] Output = [Out, Quiet, Open, Verbose, Json, Elastic, Kibana];
+    public static readonly CommandOption[] All = [.. Plan, Once, Drones, .. Connection, Push, .. Packages, .. Output];
+
+    /// <summary>Checks that valid options agree on where a run takes place: in this process, or on a swarm.</summary>
+    public static Problem? CheckPlace(ParseResult parsed)
+    {
+        if (parsed.Has(Redis))
+        {
+            return Array.Find([Once, Drones], parsed.Has) is { } local ? new($"'{local.Name}' runs in this process, and '--redis' on a swarm: use only one of them.") : null;
+        }
+
+        return parsed.Has(Tenant) ? new("'--tenant' is for a swarm: add --redis host:port.")
+            : parsed.Get(Quorum) is { } quorum && Read<int>(quorum) > Read<int>(parsed.Get(Drones) ?? "1")
+                ? new($"'--quorum {quorum}' asks for more drones than this process starts.") { Advice = $"Add --drones {quorum}, or --redis to run on a swarm." }
+            : null;
+    }
+
+    /// <summary>Quotes a text, because a setting that looks like a number is read as one.</summary>
+    public static string Quote(string text) => JsonValue.Create(text).ToJsonString();
+
+    private static string Key(string pair) => pair.Split('=', 2)[0];
+
+    private static string Rest(string pair) => pair.Split('=', 2)[1];
+
+    // A folder is relative to the current one, not to nuget.config.
+    private static string Absolute(string feed) => Uri.TryCreate(feed, UriKind.Absolute, out var uri) && !uri.IsFile ? feed : Path.GetFullPath(feed);
+}

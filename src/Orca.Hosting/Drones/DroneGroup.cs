@@ -1,0 +1,69 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using Orca.Execution.Tuning;
+using Orca.Hosting.Connectors;
+using Orca.Isolation;
+using Orca.Runs;
+
+namespace Orca.Hosting.Drones;
+
+/// <summary>Runs the drones that options ask for: those of a host, or those of one run in memory.</summary>
+internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, TimeProvider clock)
+{
+    private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);
+
+    public Task RunAsync(OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests, CancellationToken ct)
+    {
+        if (options.Profile == OrcaProfile.Performance)
+        {
+            PerformanceProfile.Enable();
+        }
+
+        return Task.WhenAll(DroneIds(options, connector).Select(id => Task.Run(() => RunDroneAsync(id, () => CreateOptions(id, options, connector, tests), ct), CancellationToken.None)));
+    }
+
+    private static IEnumerable<string> DroneIds(OrcaOptions options, ISwarmConnector connector)
+    {
+        var name = ConfiguredRun.NullIfBlank(options.Name);
+        return name is not null && options.Drones == 1 && connector.AcceptsOtherProcesses
+            ? [name]
+            : Enumerable.Range(1, options.Drones).Select(number => $"{name ?? (connector.AcceptsOtherProcesses ? $"{Environment.MachineName}-{Environment.ProcessId}" : "drone")}-{number}");
+    }
+
+    // If a drone's loop fails, the drone restarts.
+    private async Task RunDroneAsync(string id, Func<DroneOptions> create, CancellationToken ct)
+    {
+        while (!ct.IsCancellationRequested)
+        {
+            loops.Start(id);
+            try
+            {
+                await new Drone(create()).RunAsync(ct).ConfigureAwait(false);
+            }
+            catch (Exception e) when (!ct.IsCancellationRequested)
+            {
+                HostingLog.DroneFailed(loggers.CreateLogger<DroneService>(), id, e);
+                loops.Fail(id, e.Message);
+                await Task.Delay(RestartDelay, clock, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+
+        loops.End(id);
+    }
+
+    private DroneOptions CreateOptions(string id, OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests) => new()
+    {
+        Drone = id,
+        Host = Environment.MachineName,
+        Names = connector.GetNames(options.Swarm),
+        Store = connector.Store,
+        Workers = DroneWorkers.Create(options, connector.AcceptsOtherProcesses, clock, loggers, tests),
+        Policy = (connector.AcceptsOtherProcesses || options.AllowedPackages.Count > 0 ? new DronePolicy([.. options.AllowedPackages]) : DronePolicy.Any) with
+        {
+            AllowedTargets = new([.. options.AllowedTargets]),
+        },
+        Clock = clock,
+        Life = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4)),
+        Logger = loggers.CreateLogger<Drone>(),
+    };
+}

@@ -1,0 +1,141 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using Orca.Hosting.Connectors;
+using Orca.Hosting.Drones;
+using Orca.Hosting.Telemetry;
+using Orca.Isolation;
+using Orca.Plans;
+using Orca.Results;
+using Orca.Results.Console;
+using Orca.Results.Files;
+using Orca.Runs;
+
+namespace Orca.Hosting.Leaders;
+
+/// <summary>Starts runs, one after another or side by side. Signals, the exit code, and the end of the process are up to the caller.</summary>
+/// <remarks>On Redis, the runs use the drones of the swarm. In memory, each run gets its own store and drones.</remarks>
+internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, OrcaTelemetry telemetry, ILoggerFactory loggers, TimeProvider clock)
+{
+    private static readonly TimeSpan DronesTimeout = TimeSpan.FromMinutes(5);
+
+    /// <summary>Starts a run, and returns at once.</summary>
+    /// <param name="options">Valid options. Don't change them during the run.</param>
+    /// <param name="tests">The plan and its tests, or null for the plan file or package that the options name.</param>
+    /// <param name="sinks">Get the progress and the report, in addition to console and files. Use each for one run only.</param>
+    public OrcaRun Start(OrcaOptions options, ITestSource? tests, params IEnumerable<IRunSink> sinks)
+    {
+        var run = new OrcaRun();
+        _ = Task.Run(async () => run.Complete(await RunAsync(run, options, tests, sinks).ConfigureAwait(false)));
+        return run;
+    }
+
+    /// <summary>Leads a run whose handle already exists, such as that of a host. The caller completes it. Never throws.</summary>
+    public async Task<LoadTestResult> RunAsync(OrcaRun run, OrcaOptions options, ITestSource? tests, IEnumerable<IRunSink> sinks)
+    {
+        using var ended = new CancellationTokenSource();
+        var working = Task.CompletedTask;
+        try
+        {
+            var connector = shared.AcceptsOtherProcesses ? shared : new InMemoryConnector(clock);
+            var leading = CreateOptions(options, connector, sinks);
+            working = connector == shared ? working : drones.RunAsync(options, connector, tests?.Tests, ended.Token);
+            if (options.Mode != LeaderMode.Start)
+            {
+                HostingLog.Waiting(loggers.CreateLogger<LeaderService>(), leading.Leader, leading.RunId);
+                return await LeadAsync(run, leading, prepared: null).ConfigureAwait(false);
+            }
+
+            var preparing = tests?.PrepareAsync(options, leading.LocalDrones, clock, run.Stopping) ?? new ConfiguredRun(options, clock).PrepareAsync(leading.LocalDrones, run.Stopping);
+            return (await preparing.ConfigureAwait(false)).TryGet(out var prepared, out var problems)
+                ? await LeadAsync(run, leading, options.Once ? prepared with { Plan = TakeOnce(prepared.Plan) } : prepared).ConfigureAwait(false)
+                : new(ExitCode.BadInput, null, problems);
+        }
+        catch (OperationCanceledException) when (run.Abandoned.IsCancellationRequested)
+        {
+            return run.AbandonedResult;
+        }
+        catch (OperationCanceledException) when (run.StopRequest is { } stop)
+        {
+            return new(run.StoppedExitCode, null, [new($"The run was stopped before it started: {stop.Reason}")]);
+        }
+        catch (Exception e)
+        {
+            HostingLog.Broken(loggers.CreateLogger<LeaderService>(), e);
+            return new(ExitCode.Aborted, null, [new($"Orca itself failed: {e.Message}") { Advice = "Please report this with the details from the log." }]);
+        }
+        finally
+        {
+            await ended.CancelAsync().ConfigureAwait(false);
+            await working.WaitAsync(DronesTimeout, clock, run.Abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // Fixed iterations end the run as soon as they have finished. There is time to debug them.
+    private static RunPlan TakeOnce(RunPlan plan) => plan with
+    {
+        Thresholds = [],
+        WarmUp = TimeSpan.Zero,
+        Scenarios = [.. plan.Scenarios.Select(scenario => scenario with { Load = [new IterationsStage(1, 1, TimeSpan.FromHours(1))], StartAfter = TimeSpan.Zero })],
+    };
+
+    private static async Task<LoadTestResult> LeadAsync(OrcaRun run, LeaderOptions options, PreparedRun? prepared)
+    {
+        var leader = new Leader(options, prepared);
+        await using var stopping = run.Stopping.Register(() =>
+        {
+            if (run.StopRequest is { } stop)
+            {
+                leader.RequestStop(stop.Reason, stop.Interrupted);
+            }
+        }).ConfigureAwait(false);
+        using var activity = OrcaTelemetry.Activities.StartActivity("orca.run");
+        activity?.SetTag("orca.swarm", options.Names.Swarm);
+        var result = await leader.RunAsync(run.Abandoned).ConfigureAwait(false);
+        activity?.SetTag("orca.run.id", result.Report?.RunId);
+        activity?.SetTag("orca.run.verdict", result.Report?.Verdict.ToString());
+        activity?.SetStatus(result.ExitCode == ExitCode.Passed ? ActivityStatusCode.Ok : ActivityStatusCode.Error);
+        return new(result.ExitCode, result.Report, result.Problems);
+    }
+
+    // Run IDs sort by time.
+    private string CreateRunId() =>
+        clock.GetUtcNow().ToString("yyyyMMdd-HHmmss-", CultureInfo.InvariantCulture) + RandomNumberGenerator.GetString("abcdefghjkmnpqrstuvwxyz23456789", 4);
+
+    private LeaderOptions CreateOptions(OrcaOptions options, ISwarmConnector connector, IEnumerable<IRunSink> sinks) => new()
+    {
+        // Changes with every restart, even if the process ID is the same.
+        Leader = $"{Environment.MachineName}-{Environment.ProcessId}-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(2))}",
+        RunId = ConfiguredRun.NullIfBlank(options.RunId) ?? CreateRunId(),
+        StandsBy = options.Mode == LeaderMode.StandBy,
+        Names = connector.GetNames(options.Swarm),
+        Store = connector.Store,
+        LocalDrones = connector.AcceptsOtherProcesses ? null : options.Drones,
+        Sinks = [.. CreateOutputs(options), new TelemetrySink(telemetry), .. sinks],
+        Clock = clock,
+        Random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
+        Logger = loggers.CreateLogger<Leader>(),
+    };
+
+    private static IEnumerable<IRunSink> CreateOutputs(OrcaOptions options)
+    {
+        if (options.Once)
+        {
+            return [OnceSink.ForStandardOutput(options.Verbose)];
+        }
+
+        var files = new FilesSink(options.Out);
+        return options.Console == ConsoleOutput.None ? [files] : [ConsoleSink.ForStandardOutput(options.Console == ConsoleOutput.Verdict), files];
+    }
+}
+
+/// <summary>A plan whose tests are compiled into a program, or built into Orca.</summary>
+internal interface ITestSource
+{
+    /// <summary>Gets the tests that are compiled in, by scenario, or null.</summary>
+    IReadOnlyDictionary<string, TestRegistration>? Tests => null;
+
+    /// <summary>Prepares a run for a number of drones in this process, or for a swarm if that is null.</summary>
+    Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct);
+}

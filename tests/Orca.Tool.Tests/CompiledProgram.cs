@@ -1,0 +1,28 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Orca.TestKit;
+
+namespace Orca.Tests.Tool;
+
+/// <summary>Compiles a load.cs without MSBuild, into the project 'program' that looks as if it was just built. It has no client for Elasticsearch.</summary>
+internal static class CompiledProgram
+{
+    public static string Create(TempFolder folder, string source)
+    {
+        folder.Write("program/load.csproj", """<Project Sdk="Orca.Sdk" />""");
+        var output = Path.GetDirectoryName(folder.Write("program/bin/Debug/load.runtimeconfig.json", File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Orca.Tool.Tests.runtimeconfig.json"))))!;
+        foreach (var library in new DirectoryInfo(AppContext.BaseDirectory).GetFiles("*.dll").Where(file => !file.Name.Contains("Elastic") && !file.Name.Contains("CodeAnalysis")))
+        {
+            library.CopyTo(Path.Combine(output, library.Name));
+        }
+
+        var program = Path.Combine(output, "load.dll");
+        using var image = File.Create(program);
+        var result = TestCompiler.Parse("load", $"using System; using System.Net.Http; using System.Threading.Tasks; using Orca;\n{source.Replace("#:sdk", "//")}")
+            .AddReferences(MetadataReference.CreateFromFile(typeof(LoadTest).Assembly.Location), MetadataReference.CreateFromFile(typeof(Problem).Assembly.Location))
+            .WithOptions(new CSharpCompilationOptions(OutputKind.ConsoleApplication, nullableContextOptions: NullableContextOptions.Enable))
+            .Emit(image);
+        Assert.DoesNotContain(result.Diagnostics, found => found.Severity >= DiagnosticSeverity.Warning);
+        return program;
+    }
+}

@@ -1,0 +1,106 @@
+using System.Text.RegularExpressions;
+using Orca.TestKit;
+
+namespace Orca.Tests.Tool;
+
+public sealed class RequestRunTests : IDisposable
+{
+    internal const string Shop = """
+        @host = http://localhost:5001
+
+        # @name login
+        POST {{host}}/login HTTP/1.1
+        Authorization: Basic ann pw
+        Content-Type: application/x-www-form-urlencoded
+
+        user = ann &
+        shop = 1
+
+        ### Order
+        // A comment.
+        POST {{host}}/orders
+            ?n={{$randomInt 5 6}}
+            &at={{$timestamp -1 h}}
+        Authorization: Bearer {{login.response.body.$.token}}
+        Content-Type: application/json
+
+        {"id":"{{$guid}}","by":"Müller\\",
+         "item":{{login.response.body.$.items[0].id}}}
+
+        ###
+        PUT {{login.response.headers.Location}}
+
+        < ./note.txt
+        """;
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Run_HttpFileOrTheProgramFromIt_SendsItsRequestsInOrder(bool asProgram)
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        _folder.Write("Shop.http", Shop.Replace("http://localhost:5001", target.Url));
+        _folder.Write("note.txt", "# {{kept}}\r\n");
+
+        var ended = await OrcaHere.RunAsync(_folder.Path, asProgram ? ["new", "--from", "Shop.http"] : ["run", "Shop.http", "--once"]);
+        ended = asProgram ? await OrcaProcess.RunProgramAsync(CompiledProgram.Create(_folder, File.ReadAllText(_folder.At("load.cs"))), _folder.Path, ["--once"]) : ended;
+
+        Assert.True(ended.ExitCode == ExitCode.Passed, ended.ToString());
+        Assert.Equal(
+            [
+                "POST /login|application/x-www-form-urlencoded|Basic YW5uOnB3|user=ann&shop=1",
+                "POST /orders?n=5&at=*|application/json|Bearer abc|{\"id\":\"*\",\"by\":\"Müller\\\\\",\n \"item\":42}",
+                "PUT /orders/7|||# {{kept}}\r\n",
+            ],
+            target.Requests.Select(request => Regex.Replace(request, @"[\da-f-]{36}|\d{10}", "*")));
+        Assert.Contains("Order", ended.Output);
+    }
+
+    [Fact]
+    public async Task Run_UrlThatFails_SendsTheBodyAndShowsNoCredential()
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        var body = $"[\"{new string('x', 200_000)}\"]";
+        _folder.Write("order.json", body);
+
+        var ended = await OrcaHere.RunAsync(_folder.Path, [.. $"run {target.Url}/fail --for 1s -X put --body @order.json {RunOptionsTests.AnySpeed} -H".Split(' '), "Authorization: Bearer S3cret-S3cret"]);
+
+        Assert.True(ended.ExitCode == ExitCode.Failed, ended.ToString());
+        Assert.Equal([$"PUT /fail|application/json|Bearer S3cret-S3cret|{body}"], target.Requests.Distinct());
+        Assert.All(
+            Directory.GetFiles(_folder.At("orca-reports"), "*", SearchOption.AllDirectories).Select(File.ReadAllText).Append(ended.ToString()),
+            text => Assert.DoesNotMatch("S3cret|orca.private", text));
+    }
+
+    [Fact]
+    public async Task Run_ResponseWithoutAValue_FailsAndSendsNothingWrong()
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        _folder.Write("a.http", "### a\nGET /\n###\nGET /{{a.response.body.$.nope}}");
+
+        var ended = await OrcaHere.RunAsync(_folder.Path, $"run a.http --for 1s -t {target.Url} {RunOptionsTests.AnySpeed}".Split(' '));
+
+        Assert.True(ended.ExitCode == ExitCode.Failed, ended.ToString());
+        Assert.Contains("has no $.nope", ended.Output);
+        Assert.Equal(["GET /|||"], target.Requests.Distinct());
+    }
+
+    [Fact]
+    public async Task New_PrivateValue_StaysOutOfTheProgram()
+    {
+        _folder.Write("a.http", "GET http://localhost/{{$dotenv KEY}}");
+        _folder.Write(".env", "KEY='S3cret'");
+
+        var ended = await OrcaHere.RunAsync(_folder.Path, "new", "--from", "a.http", "--rate", "1,5");
+
+        var program = File.ReadAllText(_folder.At("load.cs"));
+        Assert.Contains("Orca__Secrets__KEY", ended.Output);
+        Assert.Contains("Load.Rate(1.5m).For(seconds: 10)", program);
+        Assert.DoesNotContain("S3cret", program);
+        CompiledProgram.Create(_folder, program);
+    }
+}
