@@ -38,19 +38,37 @@ public sealed class NginxTests
     }
 
     [Theory]
-    [InlineData("POST", "1.1")]
-    [InlineData("GET", "2.0")]
-    public async Task Requests_ServerEndsConnectionsAfterSomeRequests_AreAnsweredOnce(string method, string version)
+    [InlineData("text", "1.1", false)]
+    [InlineData("none", "2.0", false)]
+    [InlineData("text", "2.0", false)]
+    [InlineData("text", "2.0", true)]
+    [InlineData("json", "2.0", false)]
+    [InlineData("json", "2.0", true)]
+    [InlineData("file", "2.0", false)]
+    [InlineData("file", "2.0", true)]
+    public async Task Requests_ServerEndsConnectionsAfterSomeRequests_AreAnsweredOnce(string body, string version, bool answersEarly)
     {
         // As a proxy, nginx reads a request's body before it answers.
         await using var application = await NginxServer.StartAsync("return 200 ok;");
-        await using var nginx = await NginxServer.StartAsync($"keepalive_requests 10; location / {{ proxy_pass http://127.0.0.1:{application.Port}; }}", version == "2.0" ? "http2" : "");
+        var answer = answersEarly ? "return 200 ok;" : $"proxy_pass http://127.0.0.1:{application.Port};";
+        await using var nginx = await NginxServer.StartAsync(
+            $"keepalive_requests 10; client_body_buffer_size 128k; location / {{ {answer} }}", version == "2.0" ? "http2" : "");
+        var (method, sent) = (body == "none" ? HttpMethod.Get : HttpMethod.Post, 0);
 
         var measured = await RunAsync(new($"http://127.0.0.1:{nginx.Port}/"), http: new() { Version = new(version) }, iterations: 1000, users: 100, run: (user, ct) =>
-            user.Http.SendAsync(new(new(method), "/") { Content = method == "POST" ? new StringContent("x") : null }, ct));
+            user.Http.SendAsync(new(method, $"/{Interlocked.Increment(ref sent):0000}") { Content = Content() }, ct));
 
         Assert.Empty(measured.Requests().Errors);
-        Assert.Equal((1000, 1000), (measured.Requests().Requests, (await nginx.StopAsync()).Length));
+        Assert.Equal(1000, measured.Requests().Requests);
+        Assert.Equal(Enumerable.Range(1, 1000).Select(i => $"{method} /{i:0000} 200"), (await nginx.StopAsync()).Order());
+
+        HttpContent? Content() => body switch
+        {
+            "text" => new StringContent("x"),
+            "json" => JsonContent.Create(1),
+            "file" => new MultipartFormDataContent { new StreamContent(new MemoryStream(new byte[70_000])) },
+            _ => null,
+        };
     }
 
     [Theory]
@@ -63,6 +81,35 @@ public sealed class NginxTests
         var measured = await RunAsync(new($"http://127.0.0.1:{nginx.Port}/"), (user, ct) => user.Http.GetAsync("/", ct), new() { Version = new(version) }, iterations: 100, users: 5);
 
         Assert.Equal((100, 0, 100), (measured.Requests().Failed, measured.Requests().Resent, (await nginx.StopAsync()).Length));
+    }
+
+    [Theory]
+    [InlineData("GET")]
+    [InlineData("POST")]
+    public async Task Requests_ServerTakesThemWithGoAwayAndDropsThem_AreSentOnce(string method)
+    {
+        await using var nginx = await NginxServer.StartAsync("keepalive_requests 1; return 444;", "http2");
+
+        var measured = await RunAsync(
+            new($"http://127.0.0.1:{nginx.Port}/"), (user, ct) => user.Http.SendAsync(new(new(method), "/"), ct), new() { Version = new(2, 0) }, iterations: 50, users: 10);
+
+        Assert.Equal((50, 50), (measured.Requests().Failed, (await nginx.StopAsync()).Length));
+    }
+
+    [Fact]
+    public async Task Post_ServerResetsBusyConnections_IsNeverProcessedTwice()
+    {
+        // The reset discards what nginx's socket hasn't sent yet, so some responses in its log reach no client.
+        await using var application = await NginxServer.StartAsync("return 200 ok;");
+        await using var nginx = await NginxServer.StartAsync($"keepalive_requests 10; lingering_close off; location / {{ proxy_pass http://127.0.0.1:{application.Port}; }}", "http2");
+        var sent = 0;
+
+        var measured = await RunAsync(new($"http://127.0.0.1:{nginx.Port}/"), http: new() { Version = new(2, 0) }, iterations: 1000, users: 100, run: (user, ct) =>
+            user.Http.PostAsync($"/{Interlocked.Increment(ref sent)}", new StringContent("x"), ct));
+
+        var log = await application.StopAsync();
+        Assert.Distinct(log);
+        Assert.InRange(measured.Requests().Statuses[200], 1, log.Length);
     }
 
     [Fact]

@@ -78,7 +78,7 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
         if (context.NegotiatedHttpVersion.Major > 1)
         {
             _lastHttp2[HostOf(request)] = opening;
-            return new(stream);
+            return new(new GoAwayStream(stream, time));
         }
 
         return new(request.Method == HttpMethod.Connect ? stream : new SingleSendStream(stream, connections.KeepAliveOf(request.RequestUri!), time));

@@ -87,14 +87,19 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
 
     private void Transmit()
     {
+        _meter.Transmitting(isAlone: _hasResent);
         try
         {
+            if (_scenario.Transport is null && _request is { Version.Major: 2, Content: StreamContent or MultipartContent })
+            {
+                _request.Content = new Http2Upload(_request.Content, _ct);
+            }
+
             _sending = _hasResent ? _scenario.Connections.SendAloneAsync(_request!, _ct) : (_scenario.Transport ?? http.Connections()).SendAsync(_request!, _ct);
         }
         catch (Exception e)
         {
-            Fail(e);
-            return;
+            _sending = Task.FromException<HttpResponseMessage>(e);
         }
 
         ContinueAfter(_sending, _onHeaders ??= OnHeaders);
@@ -105,6 +110,11 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     {
         try
         {
+            if (_request!.Content is Http2Upload upload)
+            {
+                _request.Content = upload.Inner;
+            }
+
 #pragma warning disable RS0030 // It has completed.
             _response = _sending!.GetAwaiter().GetResult();
 #pragma warning restore RS0030
@@ -218,11 +228,11 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     private void ResendOrFail(Exception failure)
     {
         var close = failure.GetBaseException() as KeepAliveException;
-        var isUnprocessed = _request!.Version.Major > 1 && KeepAlive.IsUnprocessed(failure);
         var hasMetClose = _scenario.Transport is null && _response is null && !_hasResent && !_ct.IsCancellationRequested
-            && (close is not null || isUnprocessed || KeepAlive.IsGoAway(failure) || (_meter.IsOnUsedHttp2 && KeepAlive.IsEndOfHttp2(failure)));
+            && (close is not null || (_meter.IsOnUsedHttp2 && KeepAlive.IsEndOfHttp2(failure)));
         var wasSent = close?.WasSent ?? true;
-        if (!hasMetClose || !KeepAlive.CanRepeat(_request!.Content) || (wasSent && !isUnprocessed && !KeepAlive.IsIdempotent(_request.Method)))
+        var isSafe = hasMetClose && KeepAlive.CanRepeat(_request!.Content) && (!wasSent || KeepAlive.IsIdempotent(_request.Method));
+        if (!isSafe && failure.GetBaseException() is not UnprocessedException)
         {
             Fail(failure, hasMetClose);
             return;

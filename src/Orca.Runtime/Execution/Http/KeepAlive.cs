@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Net.Sockets;
-using System.Reflection;
 
 namespace Orca.Execution.Http;
 
@@ -23,9 +22,6 @@ internal sealed class KeepAlive
     // A server that closes sooner has another reason than an idle timeout.
     private static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(400);
 
-    // Nothing public tells a stream that GOAWAY excluded from one that the server took and then dropped. Without this, both fail.
-    private static readonly PropertyInfo? AllowRetry = typeof(HttpRequestException).GetProperty("AllowRetry", BindingFlags.Instance | BindingFlags.NonPublic);
-
     private TimeSpan _survived;
     private TimeSpan _closed = TimeSpan.MaxValue;
     private volatile bool _isOff;
@@ -44,14 +40,6 @@ internal sealed class KeepAlive
     /// <summary>Returns whether an HTTP/2 request failed because its connection ended or didn't take it, without an error of the protocol.</summary>
     public static bool IsEndOfHttp2(Exception failure) => failure is HttpRequestException { HttpRequestError: not (HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError) }
         && failure.GetBaseException() is HttpProtocolException { ErrorCode: Http2NoError or Http2RefusedStream } or HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } or SocketException;
-
-    /// <summary>Returns whether an HTTP/2 server has said that it didn't process a request. .NET gives up when four connections in a row end that way.</summary>
-    public static bool IsUnprocessed(Exception failure) =>
-        failure is HttpRequestException && failure.GetBaseException() is HttpRequestException or HttpProtocolException { ErrorCode: Http2NoError or Http2RefusedStream }
-        && AllowRetry?.GetValue(failure)?.ToString() == "RetryOnConnectionFailure";
-
-    /// <summary>Returns whether the server has ended an HTTP/2 connection in order, with GOAWAY.</summary>
-    public static bool IsGoAway(Exception failure) => failure.GetBaseException() is HttpProtocolException { ErrorCode: Http2NoError };
 
     public bool IsAboutToClose(TimeSpan idle) => !_isOff && idle.Ticks >= _closed.Ticks * Margin;
 
@@ -83,3 +71,6 @@ internal sealed class KeepAliveException(bool wasSent) : HttpIOException(HttpReq
     /// <summary>Gets whether any byte of the request has left this machine.</summary>
     public bool WasSent { get; } = wasSent;
 }
+
+/// <summary>Takes a request away from .NET before its last attempt. No server has processed it.</summary>
+internal sealed class UnprocessedException() : IOException("The server turned the request away several times without processing it.");

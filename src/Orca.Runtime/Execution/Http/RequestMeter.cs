@@ -10,6 +10,9 @@ namespace Orca.Execution.Http;
 /// <summary>Times the requests of an exchange, decides whether each has failed, and records it once.</summary>
 internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
 {
+    // .NET makes one more attempt. If that fails, its exception doesn't tell whether the server has processed the request.
+    private const int MaxAttempts = 3;
+
     private readonly RunClock _clock = user.Load.Run.Clock;
     private HttpRequestMessage? _request;
     private HttpResponseMessage? _response;
@@ -20,11 +23,14 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     private CancellationToken _ct;
     private int _step;
     private int _isRecorded;
+    private int _attempts;
+    private bool _isAlone;
     private bool _wasHttp2Used;
 
     // HTTP times begin when the request is sent, also in open load. Only an iteration's response time begins when the arrival was due.
     private long _began;
 
+    private long _sent;
     private long _waited;
     private long _connecting;
     private long _firstByte;
@@ -47,7 +53,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     public bool IsTrailersOnly => IsGrpc && Header(_response!.Headers, "grpc-status") is not null;
 
     /// <summary>Gets whether the request was just sent over HTTP/2, to a host that had answered others since the last new connection.</summary>
-    public bool IsOnUsedHttp2 => _wasHttp2Used && _clock.Duration(_clock.Now - _began - _waited) < KeepAlive.MaxCrossing;
+    public bool IsOnUsedHttp2 => _wasHttp2Used && _clock.Duration(_clock.Now - _sent) < KeepAlive.MaxCrossing;
 
     private bool IsGrpc => ContentType.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase);
 
@@ -72,13 +78,24 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         _began = _clock.Now;
     }
 
+    /// <summary>Called each time .NET gets the request, with whether it will be alone on its connection.</summary>
+    public void Transmitting(bool isAlone) => (_attempts, _isAlone) = (0, isAlone);
+
     /// <summary>Called each time an HTTP/2 request has its stream, with the connection to its host that was opened last.</summary>
+    /// <exception cref="UnprocessedException">The request needs a connection for itself.</exception>
     public void Sending(Opening? last)
     {
-        // .NET itself sends a request again that the server has refused, or excluded with GOAWAY.
+        // .NET itself sends a request again, but only one that the server has refused, or excluded with GOAWAY.
+        if (++_attempts > MaxAttempts && !_isAlone)
+        {
+            throw new UnprocessedException();
+        }
+
+        (_http2, _wasHttp2Used, _connecting, _sent) = (last, last?.IsUsed ?? false, last?.After(_began) ?? 0, _clock.Now);
         IsResent |= _waited >= 0;
-        (_http2, _wasHttp2Used, _connecting) = (last, last?.IsUsed ?? false, last?.After(_began) ?? 0);
-        _waited = Math.Max(0, _clock.Now - _began - _connecting);
+
+        // A request that is alone waits for no stream. Its last attempt was the target's time.
+        _waited = _isAlone ? _waited : Math.Max(0, _sent - _began - _connecting);
     }
 
     public void Answered(HttpResponseMessage response)
