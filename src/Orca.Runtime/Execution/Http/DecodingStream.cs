@@ -12,12 +12,16 @@ internal sealed class DecodingStream : ForwardStream
 
     private readonly string _encoding;
     private Stream? _decoder;
+    private bool _hasEnded;
 
     public DecodingStream(Stream encoded, string encoding)
         : base(new Source(encoded)) => _encoding = encoding;
 
     /// <summary>Gets how many encoded bytes were read.</summary>
     public long EncodedBytes => Encoded.Bytes;
+
+    /// <summary>Gets whether the body is a part of the encoded data, and so may lack its end.</summary>
+    public bool IsRange { get; init; }
 
     private Source Encoded => (Source)Inner;
 
@@ -46,6 +50,11 @@ internal sealed class DecodingStream : ForwardStream
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
     {
+        if (_hasEnded)
+        {
+            return 0;
+        }
+
         _decoder ??= _encoding switch
         {
             "br" => new BrotliStream(Encoded, CompressionMode.Decompress),
@@ -58,6 +67,7 @@ internal sealed class DecodingStream : ForwardStream
         int read;
         try
         {
+            Encoded.HasRunOut = false;
             read = await _decoder.ReadAsync(buffer, ct);
         }
         catch (Exception e) when (e is InvalidDataException or (InvalidOperationException and not ObjectDisposedException))
@@ -65,12 +75,24 @@ internal sealed class DecodingStream : ForwardStream
             throw new InvalidDataException($"The body isn't valid {_encoding}, although its header Content-Encoding says so.");
         }
 
-        while (read == 0 && !buffer.IsEmpty && await Encoded.ReadAsync(buffer, ct) > 0)
+        if (read > 0 || buffer.IsEmpty)
+        {
+            return read;
+        }
+
+        // .NET's decoders end silently when they ask for more and get nothing.
+        if (Encoded is { HasRunOut: true, Bytes: > 0 } && !IsRange && !(_decoder is GZipStream gzip && await IsCompleteAsync(gzip, buffer, ct)))
+        {
+            throw new InvalidDataException($"The body ends in the middle of its {_encoding} data.");
+        }
+
+        while (await Encoded.ReadAsync(buffer, ct) > 0)
         {
             // A decoder stops at the end of its data, but the response is complete only at the end of the body.
         }
 
-        return read;
+        _hasEnded = true;
+        return 0;
     }
 
     protected override void Dispose(bool disposing)
@@ -83,28 +105,47 @@ internal sealed class DecodingStream : ForwardStream
         base.Dispose(disposing);
     }
 
+    // This decoder asks for more even at its end, because another member may follow. Only there does a byte of padding make it stop.
+    private async ValueTask<bool> IsCompleteAsync(GZipStream gzip, Memory<byte> buffer, CancellationToken ct)
+    {
+        (Encoded.Next, Encoded.HasRunOut) = (0, false);
+        try
+        {
+            return await gzip.ReadAsync(buffer, ct) == 0 && !Encoded.HasRunOut;
+        }
+        catch (InvalidDataException)
+        {
+            return false;
+        }
+    }
+
     private sealed class Source(Stream inner) : ForwardStream(inner)
     {
-        private byte? _peeked;
+        /// <summary>Gets or sets a byte that the next read returns.</summary>
+        public byte? Next { get; set; }
+
+        /// <summary>Gets or sets whether the last read found the end.</summary>
+        public bool HasRunOut { get; set; }
 
         public long Bytes { get; private set; }
 
         public async ValueTask<byte?> PeekAsync(CancellationToken ct)
         {
             var first = new byte[1];
-            return _peeked = await ReadAsync(first, ct) == 1 ? first[0] : null;
+            return Next = await ReadAsync(first, ct) == 1 ? first[0] : null;
         }
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
         {
-            if (_peeked is { } first && !buffer.IsEmpty)
+            if (Next is { } first && !buffer.IsEmpty)
             {
-                (buffer.Span[0], _peeked) = (first, null);
+                (buffer.Span[0], Next) = (first, null);
                 return 1;
             }
 
             var read = await Inner.ReadAsync(buffer, ct);
             Bytes += read;
+            HasRunOut = read == 0 && !buffer.IsEmpty;
             return read;
         }
     }

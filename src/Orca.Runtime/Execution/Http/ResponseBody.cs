@@ -95,7 +95,7 @@ internal sealed class ResponseBody : HttpContent
     {
         foreach (var encoding in _encodings)
         {
-            var decoded = new DecodingStream(body, encoding);
+            var decoded = new DecodingStream(body, encoding) { IsRange = Headers.NonValidated.Contains("Content-Range") };
             (body, _outermost) = (decoded, _outermost ?? decoded);
         }
 

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -61,6 +62,24 @@ internal static class HttpRun
         app.UseWebSockets().Run(answer);
         await app.StartAsync(TestContext.Current.CancellationToken);
         return app;
+    }
+
+    /// <summary>Compresses as gzip, zlib, raw deflate, or Brotli, by the first letter.</summary>
+    public static byte[] Compress(byte[] bytes, char format)
+    {
+        var result = new MemoryStream();
+        using (Stream stream = format switch
+        {
+            'g' => new GZipStream(result, CompressionMode.Compress),
+            'z' => new ZLibStream(result, CompressionMode.Compress),
+            'd' => new DeflateStream(result, CompressionMode.Compress),
+            _ => new BrotliStream(result, CompressionMode.Compress),
+        })
+        {
+            stream.Write(bytes);
+        }
+
+        return result.ToArray();
     }
 
     public static Uri Address(this WebApplication server) => new(server.Urls.Single());

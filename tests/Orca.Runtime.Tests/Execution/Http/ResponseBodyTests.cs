@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Net.Http.Json;
 using System.Text;
 using Microsoft.AspNetCore.Http;
@@ -125,22 +124,5 @@ public sealed class ResponseBodyTests
         });
 
         Assert.Equal((1, 0), (measured.Requests().Statuses[200], measured.Requests().Failed));
-    }
-
-    private static byte[] Compress(byte[] bytes, char format)
-    {
-        var result = new MemoryStream();
-        using (Stream stream = format switch
-        {
-            'g' => new GZipStream(result, CompressionMode.Compress),
-            'z' => new ZLibStream(result, CompressionMode.Compress),
-            'd' => new DeflateStream(result, CompressionMode.Compress),
-            _ => new BrotliStream(result, CompressionMode.Compress),
-        })
-        {
-            stream.Write(bytes);
-        }
-
-        return result.ToArray();
     }
 }
