@@ -34,6 +34,20 @@ internal static class Snippets
             .RunAsync();
     }
 
+    public static async Task RunOrdersAsync(string[] args)
+    {
+        await LoadTest.Create(args)
+            .Target("http://localhost:5000/")
+            .Scenario("orders", Load.Rate(20).For(seconds: 30), async (user, ct) =>
+            {
+                await user.Http.DeleteAsync("orders/9", ct);
+                user.Expect(404);
+                await user.Http.GetAsync("orders/9", ct);
+            })
+            .Threshold("orders http.errors < 1%")
+            .RunAsync();
+    }
+
     public static async Task RunShopAsync(string[] args)
     {
         var test = LoadTest.Create(args).Target("https://localhost:5001/");
