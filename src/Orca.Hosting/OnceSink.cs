@@ -36,7 +36,8 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
     private IEnumerable<string> FormatScenario(ScenarioReport scenario)
     {
         var work = scenario.Measured;
-        yield return $"{ink.Mark(work.Ok > 0)} {ink.Strong(Column.Left(scenario.Name, NameWidth))} {(work.Service is null ? "didn't run" : Figures.Time(work.Service.Max))}";
+        var mark = work.Ok > 0 && work.Steps.Any(step => step.Http?.Failed > 0) ? ink.Doubtful("!") : ink.Mark(work.Ok > 0);
+        yield return $"{mark} {ink.Strong(Column.Left(scenario.Name, NameWidth))} {(work.Service is null ? "didn't run" : Figures.Time(work.Service.Max))}";
         foreach (var line in PutStepsFirst(scenario.Transcript).SelectMany(FormatEntry))
         {
             yield return line;

@@ -374,6 +374,7 @@ string Normal(string text)
     text = Regex.Replace(text, @"127\.0\.0\.1:\d+", "127.0.0.1:PORT");
     text = Regex.Replace(text, @"\d{8}-\d{6}-[a-z0-9]{4}(?!-?[a-z])(-\d+)?\b", "RUN");
     text = Regex.Replace(text, @"\d{8}-\d{6}", "DATE");
+    text = Regex.Replace(text, @"(DATE-[a-z-]+)-[a-z0-9]{4}(-\d+)?(?=[/:])", "$1-RUN");
     return Regex.Replace(text, $@"(\b{Environment.UserName} on )?\b{Environment.MachineName}(-[0-9a-f]+)*\b", match => match.Groups[1].Success ? "USER on MACHINE" : "MACHINE");
 }
 
@@ -382,6 +383,9 @@ static string WithoutTimes(string text)
 {
     text = Regex.Replace(text, @"^ +(time|[\d.]+m?s) +(users|\d).*\n", "", RegexOptions.Multiline);
     text = Regex.Replace(text, @"^\d\d:\d\d:\d\d (\w+: )[\w.]+(?=\[)", "$1", RegexOptions.Multiline);
+    text = Regex.Replace(text, @"^ +! \d+ of \d+ requests? failed.*\n", "", RegexOptions.Multiline);
+    text = Regex.Replace(text, @"\d+ new connections?", "# new connections");
+    text = Regex.Replace(text, @"[\d.]+%\s+of\s+its\s+time\s+was\s+[^.]+", "# of its time was PHASE");
     text = Regex.Replace(text, @" +at [\w.]+\(.*", "");
     text = Regex.Replace(text, @"\b\d\d:\d\d:\d\d\.\d+|\b\d+(\.\d+)?( ?(ms|µs|s|m)\b|/s)( \d\ds)?", "#");
     return Regex.Replace(text, @"(?<=\S) {2,}", "  ");

@@ -79,7 +79,11 @@ internal sealed class ScenarioLoad : IDisposable
     public MeasuredPart PartAt(long intended) => intended < _measuredFrom ? MeasuredPart.WarmUp : MeasuredPart.Measured;
 
     /// <summary>Called when the start of the run is known.</summary>
-    public void Begin() => _measuredFrom = Run.Clock.TimestampAt(_warmUp);
+    public void Begin()
+    {
+        _measuredFrom = Run.Clock.TimestampAt(_warmUp);
+        Recorder.LoadBegins();
+    }
 
     /// <summary>Records user time from one run time to another, divided between warm-up and the rest.</summary>
     public void RecordUserTime(long users, TimeSpan from, TimeSpan to)

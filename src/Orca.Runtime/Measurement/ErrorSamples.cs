@@ -21,6 +21,7 @@ internal sealed class ErrorSamples(Func<string, string> mask, int maxCharacters 
     public const int Iterations = -1;
 
     private readonly ConcurrentDictionary<long, string> _samples = new();
+    private readonly ConcurrentDictionary<long, string> _firstRequests = new();
     private int _taken;
 
     /// <summary>Returns whether a message would be kept.</summary>
@@ -42,15 +43,15 @@ internal sealed class ErrorSamples(Func<string, string> mask, int maxCharacters 
         {
             if (Wants(part, step, kind))
             {
+                _firstRequests.TryAdd(Key(part, step, kind), request);
                 Offer(part, step, kind, $"{NameTable.Shorten(mask(request), MaxRequest)}\n{detail()}");
             }
 
             return;
         }
 
-        // Masking is slow, and most requests have what is shared already.
         var line = sample[..Math.Max(0, sample.IndexOf('\n', StringComparison.Ordinal))];
-        if (line != request && Share(line, request) is var shared && shared != line && line != NameTable.Shorten(mask(request), MaxRequest))
+        if (_firstRequests.GetValueOrDefault(Key(part, step, kind)) != request && Share(line, request) is var shared && shared != line)
         {
             _samples[Key(part, step, kind)] = shared + sample[line.Length..];
         }

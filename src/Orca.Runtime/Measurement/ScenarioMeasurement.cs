@@ -37,6 +37,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>Unexpected responses from 400 to 499 after which a check passed, before the user's next request.</summary>
     public long CheckedRejections;
 
+    /// <summary>Requests that succeeded while users started before the load.</summary>
+    public long AnsweredBeforeLoad;
+
     /// <summary>The new connections, or null if there were none.</summary>
     public ConnectionMeasurement? Connections;
 
@@ -54,7 +57,8 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Parts(16, static set => set.Endpoints, inSeries: false)
         .Part(17, static set => ref set.Connections)
         .Count(18, static set => ref set.CheckedRejections)
-        .Parts(19, static set => set.Notes);
+        .Parts(19, static set => set.Notes)
+        .Count(20, static set => ref set.AnsweredBeforeLoad);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()
@@ -97,8 +101,8 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     public static ScenarioMeasurement Create(int precision) => new(precision);
 
-    /// <summary>Returns whether a step or endpoint occurred.</summary>
-    public bool Has(string name) => Steps.ContainsKey(name) || Endpoints.ContainsKey(name);
+    /// <summary>Returns how often a step or endpoint occurred.</summary>
+    public long CountOf(string name) => Steps.TryGetValue(name, out var step) ? step.Ok + step.Failed : Endpoints.GetValueOrDefault(name)?.Http.Requests ?? 0;
 
     /// <summary>Returns the requests of the step or endpoint with a name, or all for null.</summary>
     public IEnumerable<HttpMeasurement> RequestsOf(string? name) =>

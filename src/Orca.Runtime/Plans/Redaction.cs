@@ -44,7 +44,7 @@ internal static class Redaction
     private static HttpSettings HideCredentials(HttpSettings http) => http with
     {
         Headers = http.Headers.ToImmutableSortedDictionary(pair => pair.Key, pair => HideCredentials(pair.Key, pair.Value), StringComparer.OrdinalIgnoreCase),
-        Proxy = HideCredentials(http.Proxy),
+        Proxy = Uri.TryCreate(http.Proxy, UriKind.Absolute, out var proxy) && proxy.UserInfo.Length > 0 ? $"{proxy.Scheme}://{Credentials.Hidden}@{proxy.Authority}" : http.Proxy,
     };
 
     // A user name such as "token=x" takes the host with it.

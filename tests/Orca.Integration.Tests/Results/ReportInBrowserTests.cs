@@ -101,7 +101,7 @@ public sealed class ReportInBrowserTests(OneBrowser shared) : IClassFixture<OneB
         var (open, drawn) = (await MarkAsync("orca-open"), await MarkAsync("orca-drawn"));
         Assert.InRange(open, 1, drawn);
         TestContext.Current.TestOutputHelper!.WriteLine($"Open, with tables and what is in view, after {open:0} ms; all charts drawn after {drawn:0} ms.");
-        Assert.Equal(7, await browser.EvaluateAsync<int>("document.querySelectorAll('.plot canvas').length"));
+        Assert.Equal(8, await browser.EvaluateAsync<int>("document.querySelectorAll('.plot canvas').length"));
         await ChooseAsync(browser, "scope", "t49");
         await browser.UntilAsync("document.getElementById('chart-heat').hidden");
         Assert.Empty(browser.Complaints);
@@ -121,13 +121,13 @@ public sealed class ReportInBrowserTests(OneBrowser shared) : IClassFixture<OneB
         await browser.UntilAsync("document.documentElement.dataset.theme === 'light'");
 
         // Charts take the width of the page, whatever it is, and are drawn finer than a screen shows.
-        await browser.UntilAsync("[...document.querySelectorAll('.plot canvas')].length === 7");
+        await browser.UntilAsync("[...document.querySelectorAll('.plot canvas')].length === 8");
         Assert.True(await browser.EvaluateAsync<bool>("[...document.querySelectorAll('.plot canvas')].every(c => Math.abs(c.getBoundingClientRect().width - c.closest('.plot').clientWidth) < 1 && c.width >= 1440)"));
         Assert.Equal(0, await browser.EvaluateAsync<int>("document.querySelectorAll('details.fold:not([open])').length"));
 
         await browser.EmulateAsync("", "dark");
         await browser.UntilAsync("document.documentElement.dataset.theme === 'dark'");
-        await browser.UntilAsync("[...document.querySelectorAll('.plot canvas')].length === 7 && [...document.querySelectorAll('.plot canvas')].every(c => c.width === c.closest('.plot').clientWidth)");
+        await browser.UntilAsync("[...document.querySelectorAll('.plot canvas')].length === 8 && [...document.querySelectorAll('.plot canvas')].every(c => c.width === c.closest('.plot').clientWidth)");
         Assert.Empty(browser.Complaints);
     }
 

@@ -26,7 +26,7 @@ public sealed class SecretMaskTests
     [Theory]
     [InlineData("> Authorization: Bearer «x»\n> Proxy-Authorization: «abc»\n> Accept: */*")]
     [InlineData("> Cookie: a=«b»; csrftoken=«c=»; d=«e»\n< Set-Cookie: sessionid=«b»; Path=/; HttpOnly")]
-    [InlineData("> X-Api-Key: «k»\n> X-CSRFToken: «t»\n< Access-Control-Allow-Credentials: true\n< Vary: Cookie")]
+    [InlineData("> X-Auth-Key: «k»\n> DD-APPLICATION-KEY: «k»\n> Authentication: «k»\n> X-Api-Key: «k»\n> X-CSRFToken: «t»\n< Access-Control-Allow-Credentials: true\n< Vary: Cookie")]
     [InlineData("GET http://«u:p@ss»@host/a@b?code=«c»&page=2&access_token=«t» → 302 /login?next=/")]
     [InlineData("postgres://«u:pa/s#s»@db/x and http://host:80/a@b and '«u:pw»@host'")]
     [InlineData("> username=me&password=«a%26b+c»&user%5Bpassword%5D=«d»&password2=«e»")]

@@ -72,6 +72,30 @@ public sealed class FailedRequestsTests
         Assert.DoesNotContain("<p>None.</p>", page, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(200, 401)]
+    [InlineData(200, 503)]
+    [InlineData(301, 404)]
+    public void Finish_OnlyLoginsOrRedirectsSucceed_Fails(int first, int then)
+    {
+        Send(first == 200 ? 200 : 0, "POST /login", first);
+        Api.LoadBegins();
+        Send(first == 200 ? 0 : 100, "GET /old", first);
+        Send(100, "GET /", then);
+
+        Assert.Equal(Verdict.Failed, Finish().Verdict);
+    }
+
+    [Fact]
+    public void Finish_LimitOnAnotherEndpointHolds_ExcusesNoIteration()
+    {
+        Send(80, "GET /search", 200);
+        Send(20, "GET /search", 404);
+        Send(20, "POST /save", 500);
+
+        Assert.Equal(Verdict.Failed, Finish("api/'GET /search' http.errors < 30%", failed: 20, "HTTP 500").Verdict);
+    }
+
     [Fact]
     public void Finish_ExpectedStatuses_AreNoFailures()
     {

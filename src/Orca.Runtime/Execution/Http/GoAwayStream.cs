@@ -66,7 +66,7 @@ internal sealed class GoAwayStream(Stream inner, TimeProvider time) : ForwardStr
         base.Dispose(disposing);
     }
 
-    private async Task HoldAsync(CancellationToken ct) => await _disposed.Task.WaitAsync(MaxHold, time, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    private async Task HoldAsync(CancellationToken ct) => await Task.WhenAny(_disposed.Task, Task.Delay(MaxHold, time, ct));
 
     private void FindGoAway(ReadOnlySpan<byte> bytes)
     {

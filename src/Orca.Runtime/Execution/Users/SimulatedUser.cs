@@ -197,13 +197,15 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
         }
     }
 
-    /// <summary>Called after a start before the load, so that its statuses and expectations don't reach the first iteration.</summary>
-    public void StartedBeforeLoad() => _http?.StartEnded();
-
     /// <summary>Closes the user's connections after it has stopped.</summary>
     public void Release() => _http?.Dispose();
 
-    protected override void Reset() => Interlocked.Exchange(ref _http, null)?.Dispose();
+    protected override void Reset()
+    {
+        // Spare steps have clients with the old cookies and connections.
+        _steps = _steps is { IsEmpty: false } ? _steps : null;
+        Interlocked.Exchange(ref _http, null)?.Dispose();
+    }
 
     public override void BeginStartStep()
     {

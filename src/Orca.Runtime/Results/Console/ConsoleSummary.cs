@@ -128,7 +128,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
 
         _lines.Add("");
         WriteRow(ink.Faint, " responses");
-        WriteSome(steps, MostRows, step => WriteRow(step.Http.Failed > 0 ? ink.Bad : Same, $" {Column.Left(Column.OneLine(step.Name), Math.Min(30, width / 3))} {RequestText.ListResponses([step.Http])}"));
+        WriteSome(steps, MostRows, step => WriteWrapped($" {Column.Left(Column.OneLine(step.Name), Math.Min(30, width / 3))} ", RequestText.ListResponses([step.Http]), step.Http.Failed > 0 ? ink.Bad : Same));
     }
 
     private void WriteEndpoints()

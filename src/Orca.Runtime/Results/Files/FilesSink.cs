@@ -63,7 +63,6 @@ public sealed class FilesSink(string folder) : IRunSink
             throw new IOException(problems[0].ToString());
         }
 
-        _unfinished?.Delete();
         await ReportFiles.RenderAsync(report, stored!.Folder!, ct);
         if (report.StartTime is { } start)
         {
@@ -71,6 +70,7 @@ public sealed class FilesSink(string folder) : IRunSink
             await logs.CompleteAsync(report, ct);
         }
 
+        _unfinished?.Delete();
         if (_unwritten.Count > 0 && report.Intervals.Any(interval => interval.Merged > 0))
         {
             await IntervalsFile.AppendAsync(_unwritten, Path.Combine(stored.Folder!, ReportFiles.IntervalsName), ct);

@@ -81,7 +81,7 @@ internal sealed record FailureCause(string What, string Advice)
         // If most failures had no failed request, the test itself failed.
         return candidates is [var first, ..] && (Names(thrown, first.Error.Kind) || first.Error.Count * 2 >= failed)
             ? FromRequest(first.Http, first.Error, isDown, work)
-            : new(FromTest(thrown!), "Run it with --once to see each step.") { Count = thrown!.Count };
+            : new(thrown is null ? "for a reason that wasn't recorded" : FromTest(thrown), "Run it with --once to see each step.") { Count = thrown?.Count ?? failed };
     }
 
     /// <summary>Whether the error of an iteration is that of a failed request of one kind.</summary>

@@ -20,7 +20,7 @@ internal static class ThresholdEvaluator
         }
 
         // All users can have logged in by the end of the warm-up. A rate or count must still be that of the measured time.
-        if (threshold.Step is { } named && statistic.Kind is not (StatisticKind.Rate or StatisticKind.Count) && !set.Has(named))
+        if (threshold.Step is { } named && statistic.Kind is not (StatisticKind.Rate or StatisticKind.Count) && set.CountOf(named) == 0)
         {
             set = work.FindStartingIn(threshold.Scenario, named) ?? set;
         }
@@ -46,7 +46,7 @@ internal static class ThresholdEvaluator
 
         var (ok, failed, times) = threshold.Step is not { } name ? (set.ResponseOk.Count, set.ResponseFailed.Count, IterationTimes(set, statistic))
             : set.Steps.GetValueOrDefault(name) is { } step ? (step.Ok, step.Failed, StepTimes(step, statistic))
-            : set.Endpoints.GetValueOrDefault(name)?.Http is { } http ? (http.Requests - http.Failed, http.Failed, http.Total.Count > 0 ? http.Total : http.FirstByte)
+            : set.Endpoints.GetValueOrDefault(name)?.Http is { } http ? (http.Requests - http.CountErrors(_ => true), http.Failed, http.Total.Count > 0 ? http.Total : http.FirstByte)
             : (0, 0, null);
         if (ok + failed == 0)
         {

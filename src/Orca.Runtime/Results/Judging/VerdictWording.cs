@@ -74,6 +74,7 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
         var text = cause.Request is null ? $"{char.ToUpperInvariant(iterations[0])}{iterations[1..]} of '{name}' failed{since} {cause.What}"
             : group.All(found => found.Cause.IsOnlyResponse) ? $"{cause.What} to {All(count, "request")}"
             : failed == 0 ? $"{cause.What}, and no request succeeded"
+            : count < failed && failed < finished ? $"{cause.What}{since}: {Figures.Count(failed)} of {Figures.Count(finished, "iteration")} failed, {Figures.Count(count)} for this reason"
             : $"{cause.What}{since}: {iterations} failed";
         return Remember($"{text}.", cause, count);
     }
@@ -165,6 +166,7 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
             var value = Figures.InUnit(closest.Value!.Value, closest.Unit);
             return new(thresholds.Length == 1
                 ? $"The threshold '{closest.Text}' held at {rate}, with {value}."
+                : closest.Margin == 1 ? $"{AllThresholds} held at {rate}."
                 : $"{AllThresholds} held at {rate}. The closest was '{closest.Text}', with {value}.");
         }
 
@@ -198,6 +200,11 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
             yield return $"During the warm-up of '{name}', {DescribeFailures(warmUp.Requests, cause)}";
         }
 
+        if (run.Members.Any(member => member.Newest is { } newest && run.Totals.FindScenario(newest, scenario)?.Measured is { Endpoints.Count: 0 } own && own.Requests.Any()) && work.Endpoints.Count > 0)
+        {
+            yield return $"The endpoints of '{name}' lack the requests of drones that run Orca 2.0. Update these drones.";
+        }
+
         if (work.Endpoints.Count > EndpointTable.Cap || work.Endpoints.ContainsKey(NameTable.OtherName))
         {
             yield return $"'{name}' requested more than {EndpointTable.Cap} endpoints, and the rest is counted as '{NameTable.OtherName}'. If its paths contain data, name the endpoints in the test.";
@@ -225,7 +232,7 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
     private static string CountFailures(IEnumerable<HttpMeasurement> requests, string of = "")
     {
         var (failed, all) = (requests.Sum(http => http.Failed), requests.Sum(http => http.Requests));
-        return $"{Part(failed, all, all == 1 ? "request" : "requests")}{of} failed";
+        return $"{(all == 1 ? "1 request" : Part(failed, all, "requests"))}{of} failed";
     }
 
     private static string AdviseToExpect(FailureCause cause) =>
