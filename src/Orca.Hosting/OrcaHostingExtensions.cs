@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
-using Orca.Execution.Tuning;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Drones;
 using Orca.Hosting.Leaders;
@@ -89,7 +88,6 @@ public static partial class OrcaHostingExtensions
     private static IServiceCollection AddOrca(IHostApplicationBuilder builder, Action<OrcaOptions>? configure)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        EnableBuildProfile();
         var services = builder.Services;
         if (services.All(service => service.ServiceType != typeof(MemberLoops)))
         {
@@ -111,15 +109,6 @@ public static partial class OrcaHostingExtensions
         }
 
         return configure is null ? services : services.Configure(configure);
-    }
-
-    // The host's project can set <OrcaProfile>. It takes effect only if enabled before the first socket is opened.
-    private static void EnableBuildProfile()
-    {
-        if (AppContext.GetData("Orca.Profile") is "performance")
-        {
-            PerformanceProfile.Enable();
-        }
     }
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;

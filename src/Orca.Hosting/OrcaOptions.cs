@@ -23,7 +23,7 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the size limit of that folder in bytes. Past it, Orca removes the packages that were unused for longest and that no run needs. Default: 10 GiB.</summary>
     public long CacheLimit { get; set; } = 10L << 30;
 
-    /// <summary>Gets or sets how a process with drones is tuned. To tune the whole process, set <c>&lt;OrcaProfile&gt;performance&lt;/OrcaProfile&gt;</c> in its project instead. Default: <see cref="OrcaProfile.Default"/>.</summary>
+    /// <summary>Gets or sets a profile, which has no effect: the reactor does by default what it did.</summary>
     public OrcaProfile Profile { get; set; }
 
     /// <summary>Gets or sets whether the leader starts a run or takes one over. Default: <see cref="LeaderMode.Start"/>.</summary>
@@ -129,7 +129,7 @@ public enum OrcaProfile
     /// <summary>The default settings of .NET. A test may block.</summary>
     Default,
 
-    /// <summary>For the most requests per processor: tests continue on the threads that receive responses, and idle threads don't spin. A test must never block; if one does, Orca warns once and runs it with the default settings.</summary>
+    /// <summary>The same as <see cref="Default"/>.</summary>
     Performance,
 
     /// <summary>Use <see cref="Default"/>.</summary>

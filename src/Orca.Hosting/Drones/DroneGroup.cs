@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using Orca.Execution.Tuning;
 using Orca.Hosting.Connectors;
 using Orca.Isolation;
 using Orca.Runs;
@@ -14,11 +13,6 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
 
     public Task RunAsync(OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests, CancellationToken ct)
     {
-        if (options.Profile == OrcaProfile.Performance)
-        {
-            PerformanceProfile.Enable();
-        }
-
         return Task.WhenAll(DroneIds(options, connector).Select(id => Task.Run(() => RunDroneAsync(id, () => CreateOptions(id, options, connector, tests), ct), CancellationToken.None)));
     }
 

@@ -1,8 +1,9 @@
+using Orca.Execution.Sockets;
 using Orca.Execution.Tuning;
 
 namespace Orca.Execution;
 
-/// <summary>Calls the engine when something is due, from its own thread, and runs ready users on the thread pool.</summary>
+/// <summary>Calls the engine when something is due, from its own thread, and runs ready users on the thread pool or the reactors.</summary>
 /// <remarks>
 /// The thread sleeps at least 100 µs at a time, so that events close together are handled in one call. Tests derive from this class
 /// to run an engine on the thread that advances their clock.
@@ -16,6 +17,10 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
     private long _wakeAt = long.MaxValue;
     private bool _isStarted;
     private volatile bool _isStopping;
+    private volatile bool _usesReactors;
+
+    /// <summary>Gets how much work waits for the thread pool, where .NET opens connections and hands them to waiting requests.</summary>
+    public virtual long Backlog => ThreadPool.PendingWorkItemCount;
 
     /// <summary>Starts the calls.</summary>
     /// <param name="advance">Handles everything that is due at a timestamp, and returns the timestamp of the next call.</param>
@@ -38,8 +43,21 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
     /// <summary>Requests a call now. Thread-safe.</summary>
     public void WakeNow() => WakeBy(long.MinValue);
 
-    /// <summary>Runs work on the thread pool.</summary>
-    public virtual void Run(IThreadPoolWorkItem work) => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+    /// <summary>Runs all users on the reactors from now on. Called when one has a connection there, so that responses and new work take turns on the same threads.</summary>
+    public void UseReactors() => _usesReactors = true;
+
+    /// <summary>Runs work on a thread for users.</summary>
+    public virtual void Run(IThreadPoolWorkItem work)
+    {
+        if (_usesReactors)
+        {
+            Reactor.Next().Post(work);
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+        }
+    }
 
     public virtual async ValueTask DisposeAsync()
     {
@@ -58,6 +76,7 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
         try
         {
             PreciseSleep.PrepareThread();
+            using var timer = WindowsTimer.TryCreate(_wake);
             for (var due = clock.Now; !_isStopping;)
             {
                 // From here on, any request sets the event and so ends the sleep below.
@@ -67,7 +86,7 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
                 // A late wake-up means that users keep the processors busy. Sleeping as long again leaves them that time.
                 var sleep = Math.Clamp(began - due, _shortestSleep, _millisecond);
                 due = Math.Max(advance(began), began + sleep);
-                SleepUntil(due);
+                SleepUntil(due, timer);
             }
         }
         catch (Exception e)
@@ -80,10 +99,15 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
         }
     }
 
-    private void SleepUntil(long due)
+    private void SleepUntil(long due, WindowsTimer? timer)
     {
         TryLower(due);
         var left = due - clock.Now;
+        if (left > 0 && timer?.TrySleep(clock.Duration(Math.Min(left, 1000 * _millisecond))) == true)
+        {
+            return;
+        }
+
         if (left > 2 * _millisecond)
         {
             // The event can end this sleep but is coarse, so the sleep ends early and the loop sleeps the rest precisely.

@@ -32,9 +32,6 @@ internal static partial class ExecutionLog
     [LoggerMessage(1508, LogLevel.Debug, "Warming up the engine failed; the first second of load may be slower")]
     public static partial void RehearsalFailed(ILogger logger, Exception exception);
 
-    [LoggerMessage(1509, LogLevel.Warning, "A test blocked a thread that receives responses for {Milliseconds} ms. Under the performance profile, tests must await and never block. They now run on the thread pool, which is slower")]
-    public static partial void IoThreadBlocked(ILogger logger, double milliseconds);
-
     [LoggerMessage(1510, LogLevel.Information, "An iteration of scenario {Scenario} failed")]
     public static partial void IterationFailed(ILogger logger, Exception exception, string scenario);
 

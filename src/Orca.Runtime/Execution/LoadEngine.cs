@@ -23,7 +23,6 @@ internal sealed class LoadEngine : IAsyncDisposable
     private readonly ImmutableArray<ScenarioEngine> _scenarios;
     private ShareTimeline? _timeline;
     private Task _cutting = Task.CompletedTask;
-    private IoThreadWatch? _ioWatch;
     private int _newestEpoch;
     private long _startAt = long.MaxValue;
     private long _endsAt = long.MaxValue;
@@ -79,16 +78,14 @@ internal sealed class LoadEngine : IAsyncDisposable
             scenario.Begin(_timeline);
         }
 
-        if (PerformanceProfile.RunsInline)
-        {
-            _ioWatch = new IoThreadWatch(_run.LeaveIoThreads, _options.Clock, _options.Logger);
-        }
-
         ExecutionLog.LoadBegins(_options.Logger, _clock.Duration(start - _clock.Now), share.Slots.Count, share.Slots.Total);
         Volatile.Write(ref _startAt, start);
         BeginDispatching();
         _dispatcher.WakeNow();
     }
+
+    /// <summary>Runs work where the users run, to see how long they wait.</summary>
+    public void Run(IThreadPoolWorkItem work) => _dispatcher.Run(work);
 
     /// <summary>Takes a share of a higher epoch, which applies from its own run time on.</summary>
     public void Update(Share share)
@@ -147,11 +144,6 @@ internal sealed class LoadEngine : IAsyncDisposable
         _run.Stop();
         await _dispatcher.DisposeAsync();
         await _cutting;
-        if (_ioWatch is not null)
-        {
-            await _ioWatch.DisposeAsync();
-        }
-
         await CancelAsync();
         _run.Wheel.Cancel();
         _run.Close();

@@ -8,7 +8,6 @@ internal sealed class RunState
     private volatile bool _isStopped;
     private volatile bool _isDraining;
     private volatile bool _isClosed;
-    private volatile bool _leavesIoThreads;
     private long _busy;
 
     /// <param name="clock">The engine's clock.</param>
@@ -45,12 +44,6 @@ internal sealed class RunState
 
     /// <summary>Gets how many users are queued, starting, or in an iteration.</summary>
     public long Busy => Interlocked.Read(ref _busy);
-
-    /// <summary>Gets whether the caller must continue on the thread pool: it is on a thread that receives responses, and tests have blocked one.</summary>
-    public bool MustLeaveThread => _leavesIoThreads && !Thread.CurrentThread.IsThreadPoolThread;
-
-    /// <summary>Makes tests continue on the thread pool from now on, as one has blocked a thread that receives responses.</summary>
-    public void LeaveIoThreads() => _leavesIoThreads = true;
 
     public void Stop() => _isStopped = true;
 

@@ -14,6 +14,12 @@ internal sealed record DroneHealth
     /// <summary>Gets how many processors the process may use.</summary>
     public int Processors { get; init; }
 
+    /// <summary>Gets the limit of the process's container, in processors; 0 without one.</summary>
+    public double Quota { get; init; }
+
+    /// <summary>Gets how much processor time the process may use, in processors.</summary>
+    public double Allowed => Quota > 0 ? Math.Min(Quota, Processors) : Processors;
+
     /// <summary>Gets the processor time of all programs on the machine; zero if unknown.</summary>
     public TimeSpan MachineBusy { get; init; }
 
@@ -25,11 +31,11 @@ internal sealed record DroneHealth
     /// <summary>Gets the memory of the process, in bytes.</summary>
     public long WorkingSet { get; init; }
 
-    /// <summary>Gets how long work items waited for the thread pool, in nanoseconds, measured every 20 ms.</summary>
+    /// <summary>Gets how long work items waited for a thread, in nanoseconds, measured every 20 ms.</summary>
     public required Histogram SchedulingDelay { get; init; }
 
     /// <summary>Gets the share of its processors that the process used, 0 to 1.</summary>
-    public double ProcessorShare => Elapsed > TimeSpan.Zero && Processors > 0 ? Processor / Elapsed / Processors : 0;
+    public double ProcessorShare => Elapsed > TimeSpan.Zero && Processors > 0 ? Processor / Elapsed / Allowed : 0;
 
     /// <summary>Gets the share of the machine's processors that all programs used, 0 to 1; null if unknown.</summary>
     public double? MachineShare => MachineTotal > TimeSpan.Zero ? MachineBusy / MachineTotal : null;

@@ -62,6 +62,7 @@ internal sealed class DroneHealthProbe : IAsyncDisposable
                 Processor = Environment.CpuUsage.TotalTime - _processor,
                 Elapsed = _clock.GetElapsedTime(_started),
                 Processors = Environment.ProcessorCount,
+                Quota = ProcessorQuota.Current,
                 MachineBusy = machine.Busy - _machine.Busy,
                 MachineTotal = machine.Total - _machine.Total,
                 GcPause = GC.GetTotalPauseDuration() - _gcPause,

@@ -39,6 +39,9 @@ public sealed record HttpSettings
     /// <summary>Gets the headers for requests that don't have them. An empty value removes a usual header, such as <c>User-Agent</c>. Default: none.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = ImmutableDictionary<string, string>.Empty;
 
+    /// <summary>Gets whether Orca waits for sockets itself on Linux, and runs users on the threads that wait. Otherwise, .NET's thread pool does both. Default: yes.</summary>
+    public bool Reactor { get; init; } = true;
+
     /// <summary>Gets whether to follow redirects. Default: yes.</summary>
     public bool Redirects { get; init; } = true;
 
@@ -54,7 +57,7 @@ public sealed record HttpSettings
     /// <summary>Gets the PEM file with the key of <see cref="Certificate"/>. Default: the certificate's file.</summary>
     public string? CertificateKey { get; init; }
 
-    private object Scalars => (Version, Compression, Timeout, Trust, Connections, Redirects, Cookies, Proxy, Certificate, CertificateKey);
+    private object Scalars => (Version, Compression, Timeout, Trust, Connections, Reactor, Redirects, Cookies, Proxy, Certificate, CertificateKey);
 
     /// <inheritdoc/>
     public bool Equals(HttpSettings? other) => other is not null && Scalars.Equals(other.Scalars) && Expect.SequenceEqual(other.Expect)

@@ -8,7 +8,7 @@ using static Orca.Tests.Execution.Http.HttpRun;
 namespace Orca.Tests.Execution;
 
 /// <summary>Compares <c>user.Http</c> with curl, against Kestrel.</summary>
-public sealed class KestrelTests
+public class KestrelTests
 {
     private const int CurlTimeout = 28;
     private const int CurlBadEncoding = 61;

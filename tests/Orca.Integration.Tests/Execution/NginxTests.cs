@@ -11,7 +11,7 @@ using static Orca.Tests.Execution.Http.HttpRun;
 namespace Orca.Tests.Execution;
 
 /// <summary>Compares <c>user.Http</c> with nginx's log, and with curl.</summary>
-public sealed class NginxTests
+public class NginxTests
 {
     [Theory]
     [InlineData("GET", "1.1", ConnectionMode.PerUser)]

@@ -27,6 +27,8 @@ internal sealed class DrivenDispatcher : Dispatcher
         _timer = time.CreateTimer(_ => WakeBy(long.MinValue), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
+    public override long Backlog => 0;
+
     public override void Start(Func<long, long> advance, Action<Exception> failed)
     {
         (_failed, _advance) = (failed, advance);

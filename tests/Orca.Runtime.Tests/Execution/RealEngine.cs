@@ -20,6 +20,7 @@ internal sealed class RealEngine : IAsyncDisposable
 
     public static RealEngine Of(FakeLoadTest test, Setting setting, params LoadStage[] load)
     {
+        setting = TestContext.Current.TestClassInstance is IWithoutReactor ? setting with { Http = setting.Http with { Reactor = false } } : setting;
         var plan = DrivenEngine.PlanOf(setting, load);
         var recorder = new Recorder(3, [DrivenEngine.Scenario]);
         return new(new LoadEngine(DrivenEngine.OptionsOf(plan, test, setting, recorder, TimeProvider.System)), recorder);
@@ -55,3 +56,6 @@ internal sealed class RealEngine : IAsyncDisposable
         Engine.Start(share, TimeProvider.System.GetTimestamp());
     }
 }
+
+/// <summary>Marks a test class whose engines use .NET's own sockets.</summary>
+internal interface IWithoutReactor;

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Orca.Execution.Sockets;
 
 namespace Orca.Execution.Http;
 
@@ -48,17 +49,35 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
         var (host, began) = (context.DnsEndPoint.Host, time.GetTimestamp());
         var addresses = await hosts.GetAsync(host, ct);
         var resolved = time.GetTimestamp();
-        var stream = await OpenSocketAsync(addresses, context.DnsEndPoint.Port, ct);
+        var stream = await OpenFirstAsync(context.DnsEndPoint, addresses, ct);
         ByRequest.AddOrUpdate(context.InitialRequestMessage, new(began, IPAddress.IsValid(host) ? null : resolved, time.GetTimestamp()));
         return stream;
     }
 
-    private static async ValueTask<Stream> OpenSocketAsync(IPAddress[] addresses, int port, CancellationToken ct)
+    private async ValueTask<Stream> OpenFirstAsync(DnsEndPoint host, IPAddress[] addresses, CancellationToken ct)
+    {
+        for (var i = 0; ; i++)
+        {
+            try
+            {
+                var address = new IPEndPoint(addresses[i], host.Port);
+                var stream = await (connections.UsesReactor ? ReactorStream.ConnectAsync(address, ct) : OpenSocketAsync(address, ct));
+                hosts.Connected(host.Host, address.AddressFamily);
+                return stream;
+            }
+            catch (SocketException) when (i + 1 < addresses.Length)
+            {
+                // The next address may work.
+            }
+        }
+    }
+
+    private static async ValueTask<Stream> OpenSocketAsync(IPEndPoint address, CancellationToken ct)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(addresses, port, ct);
+            await socket.ConnectAsync(address, ct);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

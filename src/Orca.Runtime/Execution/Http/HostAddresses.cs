@@ -33,11 +33,15 @@ internal sealed class HostAddresses(TimeProvider time, Func<string, Task<IPAddre
 
         var addresses = host.Addresses ?? await lookup.WaitAsync(ct);
 
-        // The system puts the family that works best first.
-        var first = addresses.TakeWhile(address => address.AddressFamily == addresses[0].AddressFamily).Count();
-        var start = (int)((uint)turn % first);
-        return [.. addresses[start..first], .. addresses[..start], .. addresses[first..]];
+        // The system puts the family first that should work best.
+        var family = Array.Exists(addresses, address => address.AddressFamily == host.Family) ? host.Family : addresses[0].AddressFamily;
+        var first = Array.FindAll(addresses, address => address.AddressFamily == family);
+        var start = (int)((uint)turn % Math.Max(1, first.Length));
+        return [.. first[start..], .. first[..start], .. addresses.Where(address => address.AddressFamily != family)];
     }
+
+    /// <summary>Makes later connections try a family first. Windows takes 2 s to refuse IPv6 for a <c>localhost</c> that listens only on IPv4.</summary>
+    public void Connected(string name, AddressFamily family) => _hosts[name].Family = family;
 
     private async Task<IPAddress[]> LookUpAsync(string name, Host host)
     {
@@ -56,6 +60,8 @@ internal sealed class HostAddresses(TimeProvider time, Func<string, Task<IPAddre
         public volatile IPAddress[]? Addresses;
 
         public Task<IPAddress[]>? Lookup;
+
+        public volatile AddressFamily Family;
 
         public long Began;
 

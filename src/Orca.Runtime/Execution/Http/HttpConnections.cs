@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
+using Orca.Execution.Sockets;
 using Orca.Plans;
 
 namespace Orca.Execution.Http;
@@ -26,6 +27,8 @@ internal sealed class HttpConnections : IDisposable
 
     /// <summary>Gets the proxy that the plan names, with its credentials.</summary>
     public Uri? Proxy { get; }
+
+    public bool UsesReactor => _settings.Reactor && Epoll.IsSupported;
 
     /// <summary>Gets what records each new connection.</summary>
     public Action<Opening>? Record { get; init; }

@@ -172,10 +172,6 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
         {
             Send();
         }
-        else if (user.Load.Run.MustLeaveThread)
-        {
-            ThreadPool.UnsafeQueueUserWorkItem(static exchange => exchange.Complete(), this, preferLocal: false);
-        }
         else
         {
             Complete();

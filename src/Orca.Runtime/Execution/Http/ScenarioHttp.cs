@@ -137,6 +137,11 @@ internal sealed class ScenarioHttp : IDisposable
 
     private void RecordConnection(Opening opening)
     {
+        if (Connections.UsesReactor)
+        {
+            _load.Run.Dispatcher.UseReactors();
+        }
+
         if (_load.Run is { IsClosed: false, Clock: var clock })
         {
             _load.Recorder.Connection(

@@ -5,9 +5,18 @@ using Orca.Plans.Schedule;
 namespace Orca.Execution.Schedulers;
 
 /// <summary>Open load of a scenario. Each arrival of this drone's share takes an idle user or creates one; else it is dropped, or missed if the drone is too late.</summary>
+/// <remarks>
+/// While users wait for a thread, more of them would only open connections and slow the drone further. So arrivals then wait without
+/// a user. Users that wait for a slow target don't count for this.
+/// </remarks>
 internal sealed class OpenLoadScheduler
 {
     private static readonly TimeSpan MaxLateness = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(1);
+
+    // An arrival that waited without a user must have time left to reach a thread.
+    private static readonly TimeSpan MaxWait = MaxLateness - TimeSpan.FromMilliseconds(50);
+    private static readonly int LeastQueue = 64 * Environment.ProcessorCount;
 
     private readonly ScenarioLoad _load;
     private readonly RunState _run;
@@ -18,6 +27,9 @@ internal sealed class OpenLoadScheduler
     private int _maxUsers;
     private int _users;
     private int _atWork;
+    private int _queued;
+    private int _queuedBefore;
+    private bool _isBehind;
     private long _nextId;
 
     public OpenLoadScheduler(ScenarioLoad load)
@@ -51,6 +63,20 @@ internal sealed class OpenLoadScheduler
     /// <summary>Starts the arrivals that are due, and returns the timestamp of the next call.</summary>
     public long Advance(long now)
     {
+        // The threads get enough to stay busy until the next call, and to speed up.
+        var left = Volatile.Read(ref _queued);
+        var taken = _queuedBefore - left;
+        var next = StartArrivals(now, !IsOver && _run.Dispatcher.Backlog > LeastQueue / 2 ? 0 : LeastQueue + (2 * taken));
+        _queuedBefore = Volatile.Read(ref _queued);
+
+        // While users are still waiting, an earlier call would only interrupt the threads that run them.
+        return left > 1 ? Math.Max(next, now + _run.Clock.Units(RetryAfter / 2)) : next;
+    }
+
+    private long StartArrivals(long now, int maxQueued)
+    {
+        var maxLateness = _isBehind ? _run.Clock.Units(MaxWait) : _maxLateness;
+        _isBehind = false;
         var at = _run.Clock.At(now);
         while (!IsOver)
         {
@@ -74,9 +100,14 @@ internal sealed class OpenLoadScheduler
             var due = _run.Clock.TimestampAt(arrival.Due);
             if (_run.Lease.Holds(now))
             {
-                if (now - due > _maxLateness || _run.IsStopped)
+                if (now - due > maxLateness || _run.IsStopped)
                 {
                     _load.Recorder.Missed(_load.PartAt(due));
+                }
+                else if (Volatile.Read(ref _queued) >= maxQueued)
+                {
+                    _isBehind = true;
+                    return now + _run.Clock.Units(RetryAfter);
                 }
                 else
                 {
@@ -139,6 +170,7 @@ internal sealed class OpenLoadScheduler
         if (number >= 0)
         {
             user.Arrival = -1;
+            Interlocked.Decrement(ref _queued);
             var due = user.Due;
             var part = _load.PartAt(due);
             if (now - due <= _maxLateness && !_run.IsStopped && _run.Lease.Holds(now))
@@ -199,6 +231,7 @@ internal sealed class OpenLoadScheduler
 
         (user.Arrival, user.Due) = (number, due);
         Interlocked.Increment(ref _atWork);
+        Interlocked.Increment(ref _queued);
         user.TryQueue();
     }
 

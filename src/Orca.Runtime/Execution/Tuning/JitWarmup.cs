@@ -1,3 +1,4 @@
+using System.Runtime;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -16,16 +17,19 @@ namespace Orca.Execution.Tuning;
 internal static class JitWarmup
 {
     private static readonly TimeSpan Length = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan LongestForHeavyLoad = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(250);
     private static readonly Lock _lock = new();
     private static Task<Exception?>? _run;
     private static Task? _loggedRun;
+    private static Task? _longRun;
 
     /// <summary>Starts the warm-up, or returns the running one. The result is its failure, if any.</summary>
     public static Task<Exception?> Begin()
     {
         lock (_lock)
         {
-            return _run ??= Task.Run(RunAsync);
+            return _run ??= Task.Run(() => RunAsync(Length));
         }
     }
 
@@ -38,6 +42,26 @@ internal static class JitWarmup
         }
     }
 
+    /// <summary>Warms up for a plan. Heavy load would share its processors with the optimizing compiler for seconds, so it also waits for that.</summary>
+    public static async Task ForAsync(RunPlan plan, Func<RunPlan, Snapshot, Task>? warmUpResults, ILogger logger)
+    {
+        await OnceAsync(logger);
+        var isHeavy = plan.Scenarios.Any(scenario => scenario.Load[0] is RateStage(>= 1_000, _, { TotalSeconds: >= 5 }) or UsersStage(>= 16, _, { TotalSeconds: >= 5 }));
+        if (isHeavy && plan is { Target: not null, WarmUp.Ticks: 0 })
+        {
+            lock (_lock)
+            {
+                _longRun ??= LogFailureAsync(Task.Run(() => RunAsync(LongestForHeavyLoad, warmUpResults)), logger);
+            }
+
+            await _longRun;
+
+            // Otherwise, the first collections of the load would copy all that the start has left.
+            GC.Collect(1);
+            GC.Collect(1);
+        }
+    }
+
     private static async Task LogFailureAsync(Task<Exception?> run, ILogger logger)
     {
         if (await run is { } failure)
@@ -46,14 +70,14 @@ internal static class JitWarmup
         }
     }
 
-    private static async Task<Exception?> RunAsync()
+    private static async Task<Exception?> RunAsync(TimeSpan length, Func<RunPlan, Snapshot, Task>? warmUpResults = null)
     {
         try
         {
             // The first failure of the load is masked on a thread that others wait for.
             _ = new SecretMask(["warm-up"]).Hide("> Cookie: a=b\n> http://a:b@host/?token=warm%2Dup <a> bearer …");
             await using var server = new JitWarmupServer();
-            await RunLoadAsync(server.Address);
+            await RunLoadAsync(server.Address, length, warmUpResults);
             return null;
         }
         catch (Exception e)
@@ -62,8 +86,10 @@ internal static class JitWarmup
         }
     }
 
-    private static async Task RunLoadAsync(Uri target)
+    private static async Task RunLoadAsync(Uri target, TimeSpan length, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
+        // The long warm-up is light, to leave the processor to the compiler.
+        var (rate, pause) = length > Length ? (80, 20) : (200, 4);
         var plan = new RunPlan
         {
             Name = "warm-up",
@@ -72,12 +98,12 @@ internal static class JitWarmup
             Grace = TimeSpan.FromSeconds(1),
             Scenarios =
             [
-                new() { Name = "closed", Test = "warm-up", MaxUsers = 4, Load = [new UsersStage(4, 4, Length)] },
-                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(200, 500, Length)] },
+                new() { Name = "closed", Test = "warm-up", MaxUsers = 4, Load = [new UsersStage(4, 4, length)] },
+                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(rate, rate, length)], Http = new() { Connections = length > Length ? ConnectionMode.PerIteration : ConnectionMode.Shared } },
             ],
         };
         var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);
-        var test = new WarmupLoadTest();
+        var test = new WarmupLoadTest(TimeSpan.FromMilliseconds(pause));
         var parameters = new ConfigurationBuilder().Build();
         await using var engine = new LoadEngine(new LoadEngineOptions
         {
@@ -94,17 +120,34 @@ internal static class JitWarmup
         {
             engine.ExtendLease(long.MaxValue);
             engine.Start(share, TimeProvider.System.GetTimestamp());
+            if (warmUpResults is not null)
+            {
+                await Task.Delay(QuietFor, TimeProvider.System);
+                await warmUpResults(plan, Cut(recorder));
+            }
+
+            for (var compiled = TimeSpan.Zero; length > Length && !engine.Completion.IsCompleted; compiled = JitInfo.GetCompilationTime())
+            {
+                await Task.Delay(QuietFor, TimeProvider.System);
+                if (JitInfo.GetCompilationTime() - compiled < QuietFor / 10)
+                {
+                    engine.Stop();
+                    break;
+                }
+            }
+
             await engine.Completion;
             await engine.TearDownAsync(CancellationToken.None);
             ProcessSnapshot(recorder);
         }
     }
 
+    private static Snapshot Cut(Recorder recorder) => recorder.Cut(new("warm-up", "1", 0, 1, Length, Final: true), new() { SchedulingDelay = new(recorder.Precision) });
+
     // Does what a drone and its leader do with a snapshot.
     private static void ProcessSnapshot(Recorder recorder)
     {
-        var header = new SnapshotHeader("warm-up", "1", 0, 1, Length, Final: true);
-        var bytes = SnapshotCodec.Encode(recorder.Cut(header, new DroneHealth { SchedulingDelay = new(recorder.Precision) }));
+        var bytes = SnapshotCodec.Encode(Cut(recorder));
         if (SnapshotCodec.Decode(bytes).TryGet(out var snapshot, out _))
         {
             var sum = new ScenarioMeasurement(recorder.Precision);
@@ -119,18 +162,17 @@ internal static class JitWarmup
     }
 
     /// <summary>Does once what most tests do all the time.</summary>
-    private sealed class WarmupLoadTest : ILoadTest
+    private sealed class WarmupLoadTest(TimeSpan pause) : ILoadTest
     {
-        private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
-
         public async ValueTask RunAsync(VirtualUser user, CancellationToken ct)
         {
             await user.StepAsync("get", user, static (user, _, ct) => GetAsync(user, ct));
             var text = await user.StepAsync("read", async ct => await user.Http.GetStringAsync("/", ct));
+            await Task.WhenAll(user.Http.GetStringAsync("/", ct), user.Http.GetStringAsync("/items/1", ct));
             user.Check("answered", text.Length > 0);
             user.Count("answers");
             user.Record("length", text.Length);
-            await user.ThinkAsync(Pause, 2 * Pause);
+            await user.ThinkAsync(pause, 2 * pause);
             _ = user.Random.Next();
         }
 

@@ -6,7 +6,7 @@ namespace Orca.Execution.Tuning;
 /// <summary>A local server for <see cref="JitWarmup"/>. It sends the same response to every request.</summary>
 internal sealed class JitWarmupServer : IAsyncDisposable
 {
-    private static readonly byte[] Answer = "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: 2\r\n\r\nok"u8.ToArray();
+    private static readonly byte[] Answer = "HTTP/1.1 200 OK\r\nServer: orca\r\nDate: Thu, 01 Jan 2026 00:00:00 GMT\r\nConnection: keep-alive\r\nContent-Type: text/plain\r\nContent-Length: 2\r\n\r\nok"u8.ToArray();
 
     private readonly CancellationTokenSource _stop = new();
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Orca.Execution.Tuning;
 
-/// <summary>Users that are ready to run. A few runners on the thread pool take them in turn, so other work of the process isn't starved.</summary>
+/// <summary>Users that are ready to run. A few runners take them in turn, so other work of the process isn't starved.</summary>
 /// <remarks>Measured at 10,000 arrivals per second: 0.14 ms late at p99, where one work item for each user is 0.6 ms late.</remarks>
 internal sealed class RunQueue : IThreadPoolWorkItem
 {
@@ -19,6 +19,7 @@ internal sealed class RunQueue : IThreadPoolWorkItem
     private readonly int _usualRunners = Environment.ProcessorCount;
     private int _maxRunners;
     private int _runners;
+    private int _runnersWaiting;
     private long _progress;
     private long _progressSeen;
     private long _seenAt;
@@ -27,7 +28,7 @@ internal sealed class RunQueue : IThreadPoolWorkItem
     {
         (_clock, _dispatcher) = (clock, dispatcher);
         _slice = clock.Units(TimeSpan.FromMilliseconds(1));
-        _blockedAfter = clock.Units(TimeSpan.FromMilliseconds(20));
+        _blockedAfter = clock.Units(TimeSpan.FromMilliseconds(4));
         _maxRunners = _usualRunners;
     }
 
@@ -68,7 +69,7 @@ internal sealed class RunQueue : IThreadPoolWorkItem
         {
             (_progressSeen, _seenAt) = (progress, now);
         }
-        else if (now - _seenAt >= _blockedAfter)
+        else if (now - _seenAt >= _blockedAfter && Volatile.Read(ref _runnersWaiting) == 0)
         {
             Volatile.Write(ref _maxRunners, Math.Max(_maxRunners, Volatile.Read(ref _runners)) + 1);
             _seenAt = now;
@@ -80,6 +81,7 @@ internal sealed class RunQueue : IThreadPoolWorkItem
 
     void IThreadPoolWorkItem.Execute()
     {
+        Interlocked.Decrement(ref _runnersWaiting);
         if (!_isPrepared)
         {
             _isPrepared = true;
@@ -96,7 +98,7 @@ internal sealed class RunQueue : IThreadPoolWorkItem
                 Volatile.Write(ref _progress, _progress + 1);
                 if (_clock.Now >= until)
                 {
-                    _dispatcher.Run(this);
+                    StartRunner();
                     return;
                 }
             }
@@ -109,6 +111,13 @@ internal sealed class RunQueue : IThreadPoolWorkItem
         }
     }
 
+    // A runner that waits for a thread isn't blocked. More of them would start new work faster than responses are handled.
+    private void StartRunner()
+    {
+        Interlocked.Increment(ref _runnersWaiting);
+        _dispatcher.Run(this);
+    }
+
     private bool TryAddRunner()
     {
         var runners = Volatile.Read(ref _runners);
@@ -117,7 +126,7 @@ internal sealed class RunQueue : IThreadPoolWorkItem
             var found = Interlocked.CompareExchange(ref _runners, runners + 1, runners);
             if (found == runners)
             {
-                _dispatcher.Run(this);
+                StartRunner();
                 return true;
             }
 

@@ -138,6 +138,7 @@ internal sealed class SnapshotReader
     {
         var (processor, elapsed, processors, gcPause, workingSet, precision, machineBusy, machineTotal) = (0L, 0L, 0, 0L, 0L, 0, 0L, 0L);
         Histogram? delay = null;
+        var quota = 0.0;
         while (!Failed && fields.Next())
         {
             switch (fields.Field)
@@ -151,6 +152,7 @@ internal sealed class SnapshotReader
                 case SnapshotFields.OfHealth.SchedulingDelay: delay = HistogramWire.Read(new(fields.Bytes()), _budget); FailIf(delay is null); break;
                 case SnapshotFields.OfHealth.MachineBusy: machineBusy = fields.Count(MostTicks); break;
                 case SnapshotFields.OfHealth.MachineTotal: machineTotal = fields.Count(MostTicks); break;
+                case SnapshotFields.OfHealth.Quota: quota = fields.Count(int.MaxValue) / 1e3; break;
             }
         }
 
@@ -162,6 +164,7 @@ internal sealed class SnapshotReader
                 Processor = new(processor),
                 Elapsed = new(elapsed),
                 Processors = processors,
+                Quota = quota,
                 GcPause = new(gcPause),
                 WorkingSet = workingSet,
                 MachineBusy = new(machineBusy),

@@ -85,6 +85,7 @@ internal sealed class SnapshotWriter : IDisposable
         HistogramWire.Write(SnapshotFields.OfHealth.SchedulingDelay, health.SchedulingDelay, Body);
         Body.Number(SnapshotFields.OfHealth.MachineBusy, health.MachineBusy.Ticks);
         Body.Number(SnapshotFields.OfHealth.MachineTotal, health.MachineTotal.Ticks);
+        Body.Number(SnapshotFields.OfHealth.Quota, (long)Math.Round(health.Quota * 1e3));
         Body.End(start);
     }
 

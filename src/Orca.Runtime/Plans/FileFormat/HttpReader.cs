@@ -31,6 +31,7 @@ internal static class HttpReader
             Connections = section.Word("connections", PlanKeys.Connections) ?? defaults.Connections,
             Expect = ReadExpect(section) ?? defaults.Expect,
             Headers = ReadHeaders(section, defaults.Headers),
+            Reactor = section.Flag("reactor") ?? defaults.Reactor,
             Redirects = section.Flag("redirects") ?? defaults.Redirects,
             Cookies = section.Word("cookies", PlanKeys.Cookies) ?? defaults.Cookies,
             Proxy = ReadProxy(section) ?? defaults.Proxy,

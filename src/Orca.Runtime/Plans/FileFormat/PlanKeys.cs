@@ -29,7 +29,7 @@ internal static class PlanKeys
     public static ImmutableArray<string> Limits { get; } = ["notStarted", "lateness", "latenessOfService", "delivered"];
 
     public static ImmutableArray<string> Http { get; } =
-        ["version", "compression", "timeout", "trust", "connections", "expect", "headers", "redirects", "cookies", "proxy", "certificate", "certificateKey"];
+        ["version", "compression", "timeout", "trust", "connections", "expect", "headers", "reactor", "redirects", "cookies", "proxy", "certificate", "certificateKey"];
 
     public static ImmutableArray<(string Word, CookieMode Value)> Cookies { get; } = [("perUser", CookieMode.PerUser), ("perIteration", CookieMode.PerIteration)];
 

@@ -96,6 +96,7 @@ internal static class PlanWriter
         // Version 2.0 rejects these keys, so their defaults are left out.
         Set(json, "expect", http.Expect.IsDefaultOrEmpty ? null : new JsonArray([.. http.Expect.Select(status => (JsonNode)status)]));
         Set(json, "headers", http.Headers.Count == 0 ? null : new JsonObject(http.Headers.Select(header => KeyValuePair.Create(header.Key, (JsonNode?)header.Value))));
+        Set(json, "reactor", http.Reactor ? null : false);
         Set(json, "redirects", http.Redirects ? null : false);
         Set(json, "cookies", http.Cookies == CookieMode.PerUser ? null : Word(http.Cookies, PlanKeys.Cookies));
         Set(json, "proxy", http.Proxy == HttpSettings.ProxyMachine ? null : http.Proxy);
@@ -109,6 +110,7 @@ internal static class PlanWriter
     {
         Expect = first.Expect.SequenceEqual(other.Expect) ? first.Expect : [],
         Headers = first.Headers.Where(other.Headers.Contains).ToDictionary(),
+        Reactor = first.Reactor || other.Reactor,
         Redirects = first.Redirects || other.Redirects,
         Cookies = first.Cookies == other.Cookies ? first.Cookies : CookieMode.PerUser,
         Proxy = first.Proxy == other.Proxy ? first.Proxy : HttpSettings.ProxyMachine,

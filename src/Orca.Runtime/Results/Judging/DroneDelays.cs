@@ -14,6 +14,9 @@ internal sealed class DroneDelays
 
     private const double BusyMachine = 0.8;
 
+    /// <summary>The share of its processors at which a drone still starts arrivals on time.</summary>
+    private const double HealthyShare = 0.6;
+
     private readonly RunStarted _run;
     private readonly IReadOnlyList<LedgerMember> _members;
     private readonly Lazy<Histogram> _schedulingDelay;
@@ -59,6 +62,12 @@ internal sealed class DroneDelays
     /// <summary>Explains why the drones didn't keep up with the work of all scenarios, and what to do about it.</summary>
     public (string What, string Advice) Diagnose(ScenarioMeasurement work)
     {
+        if (_members.MaxBy(member => member.BusiestShare) is { BusiestShare: >= BusyMachine, Newest.Health: var full } fullest)
+        {
+            var processors = full.Allowed == 1 ? "one processor" : $"{Figures.Number(full.Allowed)} processors";
+            return ($"{(_run.IsLocal ? "Orca" : $"Drone {fullest.Key.Drone}")} used {WholePercent(fullest.BusiestShare)} of the {processors} that it may use.", AdviseDrones(work));
+        }
+
         var busiest = _members.MaxBy(member => member.Newest!.Health.MachineShare);
         if (busiest?.Newest!.Health.MachineShare is not >= BusyMachine && IsOver(MergeWaits(work), work))
         {
@@ -81,6 +90,15 @@ internal sealed class DroneDelays
         return (
             $"{char.ToUpperInvariant(machine[0])}{machine[1..]} was busy: {WholePercent(inUse)} of its processors were in use, {WholePercent(own)} of that by Orca.",
             own < 0.5 ? "Close other programs, or run the drones on other machines." : "Run the drones on more machines, or lower the load.");
+    }
+
+    // Local drones share one process. Closed load has no planned rate to calculate with.
+    private string AdviseDrones(ScenarioMeasurement work)
+    {
+        var shares = _members.Select(member => member.BusiestShare).ToList();
+        var (drones, used) = _run.IsLocal ? (1, shares.Max()) : (shares.Count, shares.Sum());
+        var needed = Math.Max(drones + 1, (long)Math.Ceiling(used * (work.Started + work.Missed + work.Dropped) / Math.Max(1, work.Started) / HealthyShare));
+        return $"This plan needs {(work.Lateness.Count > 0 ? "about" : "at least")} {Figures.Count(needed)} drones of this size, each with separate processors. Or allow more processors, or lower the load.";
     }
 
     private static string WholePercent(double share) => Figures.Percent(Math.Round(share, 2));

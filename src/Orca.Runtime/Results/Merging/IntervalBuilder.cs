@@ -154,7 +154,7 @@ internal sealed class IntervalBuilder(RunStarted started)
             Failed = Change(delta, set => set.ResponseFailed.Count),
             Dropped = Change(delta, set => set.Dropped),
             Missed = Change(delta, set => set.Missed),
-            Cpu = elapsed > TimeSpan.Zero && now.Processors > 0 ? processor / elapsed / now.Processors : 0,
+            Cpu = elapsed > TimeSpan.Zero && now.Processors > 0 ? processor / elapsed / now.Allowed : 0,
             GcPause = now.GcPause - (before?.GcPause ?? TimeSpan.Zero),
             WorkingSet = now.WorkingSet,
             LatenessP99 = P99(MergeLateness(delta)),

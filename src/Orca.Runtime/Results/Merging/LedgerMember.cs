@@ -7,6 +7,8 @@ namespace Orca.Results.Merging;
 internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
 {
     private readonly List<Snapshot> _pending = [];
+    private double _lastShare;
+    private double _peakShare;
 
     public MemberKey Key => key;
 
@@ -27,6 +29,9 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
             return DelayAtWarmUp is { } before && !ReferenceEquals(before, delay) ? delay.Since(before) : delay;
         }
     }
+
+    /// <summary>The share of its processors that the drone used over the whole run or, if that is more, in two snapshots in a row, as at the top of a ramp.</summary>
+    public double BusiestShare => Math.Min(1, Math.Max(_peakShare, Newest?.Health.ProcessorShare ?? 0));
 
     /// <summary>The run time of the newest snapshot.</summary>
     public TimeSpan MeasuredTo => Newest?.Header.RunTime ?? TimeSpan.Zero;
@@ -53,6 +58,8 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
                 snapshot = snapshot with { Header = snapshot.Header with { RunTime = newest.Header.RunTime } };
             }
 
+            var share = (snapshot.Health with { Processor = snapshot.Health.Processor - newest.Health.Processor, Elapsed = snapshot.Health.Elapsed - newest.Health.Elapsed }).ProcessorShare;
+            (_peakShare, _lastShare) = (Math.Max(_peakShare, Math.Min(share, _lastShare)), share);
             if (_pending.Count > 0 && _pending[^1].Header.RunTime == snapshot.Header.RunTime)
             {
                 _pending.RemoveAt(_pending.Count - 1);

@@ -5,7 +5,7 @@ using Orca.Plans;
 
 namespace Orca.Tests.Execution.Http;
 
-public sealed class CookieJarTests
+public class CookieJarTests
 {
     private static readonly Uri Page = new("https://www.shop.test/cart/items");
 

@@ -6,7 +6,7 @@ using static Orca.Tests.Execution.Http.HttpRun;
 
 namespace Orca.Tests.Execution.Http;
 
-public sealed class FailedRequestTests : IAsyncDisposable
+public class FailedRequestTests : IAsyncDisposable
 {
     private readonly LoopbackServer _server = new(request => $"HTTP/1.1 {request.Path[1..]} X\r\nLocation: /302\r\nContent-Length: 3\r\n\r\nwhy");
 

@@ -23,6 +23,18 @@ public sealed class HostAddressesTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task Get_OnlyTheSecondFamilyConnected_PutsItFirst()
+    {
+        var first = _hosts.GetAsync("localhost", Ct);
+        _lookups[0].SetResult([IPAddress.IPv6Loopback, IPAddress.Loopback]);
+        Assert.Equal([IPAddress.IPv6Loopback, IPAddress.Loopback], await first);
+
+        _hosts.Connected("localhost", AddressFamily.InterNetwork);
+
+        Assert.Equal([IPAddress.Loopback, IPAddress.IPv6Loopback], await _hosts.GetAsync("localhost", Ct));
+    }
+
+    [Fact]
     public async Task Get_SeveralConnections_ShareOneLookup()
     {
         var connections = Enumerable.Range(0, 3).Select(_ => _hosts.GetAsync("shop.test", Ct).AsTask()).ToList();

@@ -20,7 +20,7 @@ using Orca.Plans;
 namespace Orca.Tests.Execution.Http;
 
 /// <summary>Checks how <c>user.Http</c> uses connections, with real servers.</summary>
-public sealed class HttpConnectionTests
+public class HttpConnectionTests
 {
     [Fact]
     public async Task Request_ServerClosesWithoutAnswer_IsSentAndCountedOnce()

@@ -6,7 +6,7 @@ using Orca.Plans;
 
 namespace Orca.Tests.Execution.Http;
 
-public sealed class HttpRedirectTests
+public class HttpRedirectTests
 {
     [Fact]
     public async Task Redirect_ToAnotherAddress_DropsTheAuthorizationHeader()

@@ -7,7 +7,7 @@ using static Orca.Tests.Execution.Http.HttpRun;
 
 namespace Orca.Tests.Execution.Http;
 
-public sealed class ResponseBodyTests
+public class ResponseBodyTests
 {
     private static readonly HttpSettings ShortTimeout = new() { Timeout = TimeSpan.FromSeconds(3) };
 

@@ -9,7 +9,7 @@ using static Orca.Tests.Execution.Http.HttpRun;
 namespace Orca.Tests.Execution.Http;
 
 /// <summary>Checks what a server receives.</summary>
-public sealed class SentRequestTests
+public class SentRequestTests
 {
     [Fact]
     public async Task Headers_OfTestPlanAndOrca_ApplyInThatOrder()

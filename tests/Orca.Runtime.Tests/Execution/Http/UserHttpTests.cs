@@ -5,7 +5,7 @@ using Orca.Plans;
 
 namespace Orca.Tests.Execution.Http;
 
-public sealed class UserHttpTests
+public class UserHttpTests
 {
     [Fact]
     public async Task Request_InAStep_CountsStatusAndBytes()

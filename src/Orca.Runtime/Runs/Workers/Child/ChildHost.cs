@@ -14,11 +14,11 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
     [
         ("DOTNET_gcServer", "0"),
         ("DOTNET_gcConcurrent", "0"),
-        ("DOTNET_TieredPGO", "0"),
         ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0"),
+        ("DOTNET_TC_CallCountingDelayMs", "1"),
 
-        // On one processor .NET otherwise waits ten times as long before it optimizes code that runs often.
-        ("DOTNET_TC_DelaySingleProcMultiplier", "1"),
+        // 200, as .NET reads these variables in hexadecimal.
+        ("DOTNET_TC_CallCountThreshold", "C8"),
     ];
 
     /// <summary>Finds the files of this host; a problem if it's a single file or self-contained.</summary>

@@ -1,0 +1,235 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+
+namespace Orca.Execution.Sockets;
+
+/// <summary>Waits for sockets, and runs the users that they wake on the same thread, so that a response needs no second one. There is one for each processor.</summary>
+/// <remarks>
+/// One thread leads a reactor at a time. If a user blocks it, <see cref="ReactorWatch"/> gives the lead to a spare thread, and the
+/// blocked one becomes a spare when it returns.
+/// </remarks>
+internal sealed class Reactor
+{
+    /// <summary>How many threads of one reactor can be blocked. The last one leaves all work to the thread pool, so that it goes on serving the sockets.</summary>
+    public const int MaxBlocked = 128;
+
+    // The most work that a request waits for before it is sent, in nanoseconds.
+    private const long MaxSendDelay = 200_000;
+
+    private static readonly TimeSpan SpareLifetime = TimeSpan.FromSeconds(20);
+    private static readonly Reactor?[] Started = new Reactor?[Environment.ProcessorCount];
+    private static readonly Lock Starting = new();
+    private static int _next;
+
+    [ThreadStatic]
+    private static Reactor? _current;
+
+    private readonly Epoll _epoll = new();
+    private readonly ConcurrentDictionary<int, ReactorStream.Anchor> _streams = new();
+    private readonly ConcurrentQueue<IThreadPoolWorkItem> _posted = new();
+    private readonly ConcurrentQueue<ReactorStream> _unsent = new();
+    private readonly Queue<IThreadPoolWorkItem> _ready = new();
+    private readonly SemaphoreSlim _call = new(0);
+    private readonly Lock _lock = new();
+
+    // The timestamp at which the leader began its current work, or 0. Whoever resets it leads from then on.
+    private long _workingSince;
+    private long _lastBegan;
+    private long _sentAt;
+    private int _sleeps;
+    private int _spares;
+    private int _blocked;
+    private volatile int _leader;
+
+    private Reactor() => StartThread();
+
+    /// <summary>Gets the reactors of this process. They start with the first connection.</summary>
+    public static ReadOnlySpan<Reactor?> All => Started;
+
+    /// <summary>Gets the timestamp at which the current work began, or 0 without any.</summary>
+    public long WorkingSince => Volatile.Read(ref _workingSince);
+
+    /// <summary>Gets the timestamp at which the latest work began.</summary>
+    public long LastBegan => Volatile.Read(ref _lastBegan);
+
+    /// <summary>Gets the system's ID of the thread that leads.</summary>
+    public int Leader => _leader;
+
+    /// <summary>Gets how many threads have lost the lead, and haven't returned from their work.</summary>
+    public int Blocked => Volatile.Read(ref _blocked);
+
+    /// <summary>Gets the reactor of this thread, if more work is waiting there.</summary>
+    public static Reactor? CurrentIfBusy => _current is { _ready.Count: > 0, _blocked: 0 } busy ? busy : null;
+
+    /// <summary>Returns the reactors in turn.</summary>
+    public static Reactor Next()
+    {
+        ref var place = ref Started[(uint)Interlocked.Increment(ref _next) % (uint)Started.Length];
+        if (Volatile.Read(ref place) is null)
+        {
+            // All start together: later, the process may have no descriptors left.
+            lock (Starting)
+            {
+                foreach (ref var reactor in Started.AsSpan())
+                {
+                    reactor ??= new();
+                }
+            }
+        }
+
+        return place!;
+    }
+
+    /// <summary>Runs work after the next look at the sockets. Thread-safe.</summary>
+    public void Post(IThreadPoolWorkItem work)
+    {
+        _posted.Enqueue(work);
+        Wake();
+    }
+
+    /// <summary>Sends what a stream has kept, together with that of the other users that run now. Thread-safe.</summary>
+    /// <remarks>System calls in a row keep the kernel's code in the processor's caches.</remarks>
+    public void SendSoon(ReactorStream stream)
+    {
+        _unsent.Enqueue(stream);
+        Wake();
+    }
+
+    /// <summary>Adds a socket, in place of a closed one with the same descriptor. A late event of that one wakes the new one in vain, which is harmless.</summary>
+    public void Add(int descriptor, ReactorStream.Anchor stream)
+    {
+        _streams[descriptor] = stream;
+        _epoll.Add(descriptor, SocketEvents.Readable | SocketEvents.Writable | SocketEvents.Ended);
+    }
+
+    /// <summary>Gives the lead to another thread, unless the work that began at a timestamp has ended.</summary>
+    public void TakeOver(long workingSince)
+    {
+        lock (_lock)
+        {
+            if (_blocked == MaxBlocked || Interlocked.CompareExchange(ref _workingSince, 0, workingSince) != workingSince)
+            {
+                return;
+            }
+
+            _blocked++;
+            if (_spares > 0)
+            {
+                _spares--;
+                _call.Release();
+                return;
+            }
+        }
+
+        StartThread();
+    }
+
+    private void Wake()
+    {
+        if (Interlocked.Exchange(ref _sleeps, 0) == 1)
+        {
+            _epoll.Wake();
+        }
+    }
+
+    private void StartThread() => new Thread(Serve) { IsBackground = true, Name = "Orca reactor" }.UnsafeStart();
+
+    private void Serve()
+    {
+        var (id, context) = (ReactorWatch.CurrentThreadId(), ExecutionContext.Capture()!);
+        _current = this;
+        do
+        {
+            _leader = id;
+            while (RunNext(context))
+            {
+            }
+        }
+        while (WaitAsSpare());
+    }
+
+    /// <summary>Runs one piece of work, or waits for some. Returns whether this thread still leads.</summary>
+    /// <remarks>Not inlined, so that no variable of a waiting thread keeps a test's package loaded.</remarks>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private bool RunNext(ExecutionContext context)
+    {
+        var now = TimeProvider.System.GetTimestamp();
+        if (_unsent.IsEmpty)
+        {
+            _sentAt = now;
+        }
+        else if (_ready.Count == 0 || now - _sentAt > MaxSendDelay)
+        {
+            while (_unsent.TryDequeue(out var stream))
+            {
+                stream.SendKept();
+            }
+
+            return true;
+        }
+
+        if (!_ready.TryDequeue(out var work))
+        {
+            Poll();
+            return true;
+        }
+
+        if (Blocked == MaxBlocked)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+            return true;
+        }
+
+        var began = _lastBegan = Math.Max(_lastBegan + 1, now);
+        Interlocked.Exchange(ref _workingSince, began);
+        ReactorWatch.Wake();
+        work.Execute();
+
+        // As on the thread pool, nothing that one user has set reaches the next.
+        ExecutionContext.Restore(context);
+        SynchronizationContext.SetSynchronizationContext(null);
+        return Interlocked.CompareExchange(ref _workingSince, 0, began) == began;
+    }
+
+    private void Poll()
+    {
+        // In this order: either this thread sees the posted work, or the thread that posts sees that it sleeps.
+        Interlocked.Exchange(ref _sleeps, 1);
+        var count = _epoll.Wait(blocks: _posted.IsEmpty && _unsent.IsEmpty);
+        Volatile.Write(ref _sleeps, 0);
+        for (var i = 0; i < count; i++)
+        {
+            var (descriptor, events) = _epoll[i];
+            if (_streams.TryGetValue(descriptor, out var anchor))
+            {
+                anchor.Stream?.Signal(events, _ready);
+            }
+        }
+
+        while (_posted.TryDequeue(out var work))
+        {
+            _ready.Enqueue(work);
+        }
+    }
+
+    private bool WaitAsSpare()
+    {
+        lock (_lock)
+        {
+            _blocked--;
+            _spares++;
+        }
+
+        if (_call.Wait(SpareLifetime))
+        {
+            return true;
+        }
+
+        lock (_lock)
+        {
+            var isCalled = _call.Wait(0);
+            _spares -= isCalled ? 0 : 1;
+            return isCalled;
+        }
+    }
+}

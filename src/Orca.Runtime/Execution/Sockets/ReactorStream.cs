@@ -1,0 +1,368 @@
+using System.Buffers;
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Threading.Tasks.Sources;
+using Orca.Execution.Http;
+
+namespace Orca.Execution.Sockets;
+
+/// <summary>A TCP connection on a <see cref="Reactor"/>. It acts and throws as <see cref="NetworkStream"/> does, with one read and one write at a time.</summary>
+/// <remarks>
+/// A <see cref="Socket"/> owns the descriptor, but never waits, or .NET's own threads would wake for each event too. No system call
+/// blocks, so all are made under one lock, and none can meet a descriptor that was closed.
+/// </remarks>
+internal sealed partial class ReactorStream : ForwardStream
+{
+    // errno(3) and send(2).
+    private const int WouldBlock = 11, IsConnected = 106, AlreadyConnecting = 114, Connecting = 115;
+    private const int Peek = 0x2, NoSignal = 0x4000;
+
+    // After so many reads without a wait, a fast download gives way to the other users.
+    private const int MaxReadsInARow = 32;
+
+    private const int MaxKept = 4096;
+
+    private readonly Lock _lock = new();
+    private readonly Reactor _reactor = Reactor.Next();
+    private readonly Socket _socket;
+    private readonly int _descriptor;
+    private readonly Anchor _anchor;
+    private readonly Operation _read;
+    private readonly Operation _write;
+    private SocketAddress? _connectsTo;
+    private ArraySegment<byte> _kept;
+    private SocketException? _sendFailure;
+    private int _readsInARow;
+    private bool _mayHaveData;
+    private bool _isAnswered;
+    private bool _hasEnded;
+    private bool _isDisposed;
+
+    private ReactorStream(IPEndPoint address)
+        : base(Null)
+    {
+        _socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, Blocking = false };
+        (_descriptor, _connectsTo) = ((int)_socket.Handle, address.Serialize());
+        (_anchor, _read, _write) = (new(this), new(this), new(this));
+    }
+
+    public override bool CanRead => !_isDisposed;
+
+    public override bool CanWrite => !_isDisposed;
+
+    public static async ValueTask<Stream> ConnectAsync(IPEndPoint address, CancellationToken ct)
+    {
+        var stream = new ReactorStream(address.Address.IsIPv4MappedToIPv6 ? new(address.Address.MapToIPv4(), address.Port) : address);
+        try
+        {
+            // In this order, because epoll reports a socket as hung up until it begins to connect.
+            var connected = stream.WriteAsync(default, ct);
+            stream._reactor.Add(stream._descriptor, stream._anchor);
+            await connected;
+            return stream;
+        }
+        catch
+        {
+            await stream.DisposeAsync();
+            throw;
+        }
+    }
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default) =>
+        Begin(_read, buffer, ct) is not { } result ? new(_read, _read.Version)
+        : result.Failure is null ? new(result.Count)
+        : ValueTask.FromException<int>(result.Failure);
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken ct = default) =>
+        Begin(_write, MemoryMarshal.AsMemory(buffer), ct) is not { } result ? new(_write, _write.Version)
+        : result.Failure is null ? default
+        : ValueTask.FromException(result.Failure);
+
+#pragma warning disable RS0030, VSTHRD002 // The test has chosen to block.
+    public override int Read(Span<byte> buffer)
+    {
+        var copy = new byte[buffer.Length];
+        var count = ReadAsync(copy).AsTask().GetAwaiter().GetResult();
+        copy.AsSpan(0, count).CopyTo(buffer);
+        return count;
+    }
+
+    public override void Write(ReadOnlySpan<byte> buffer) => WriteAsync(buffer.ToArray()).AsTask().GetAwaiter().GetResult();
+#pragma warning restore RS0030, VSTHRD002
+
+    /// <summary>Adds the operations that can go on after an event. Called by the reactor.</summary>
+    public void Signal(SocketEvents events, Queue<IThreadPoolWorkItem> ready)
+    {
+        lock (_lock)
+        {
+            _hasEnded |= (events & SocketEvents.Ended) != 0;
+            _mayHaveData |= events != SocketEvents.Writable;
+            TrySendKept();
+            if (_read.IsWaiting && (_read.Early ??= Try(_read)) is not null)
+            {
+                ready.Enqueue(_read);
+            }
+
+            if (_write.IsWaiting && events != SocketEvents.Readable)
+            {
+                ready.Enqueue(_write);
+            }
+        }
+    }
+
+    /// <summary>Sends a short write that was kept. Called by the reactor.</summary>
+    public void SendKept()
+    {
+        lock (_lock)
+        {
+            TrySendKept();
+        }
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        lock (_lock)
+        {
+            TrySendKept();
+            (_isDisposed, _kept) = (true, default);
+            _socket.Dispose();
+            foreach (var operation in (ReadOnlySpan<Operation>)[_read, _write])
+            {
+                if (operation.IsWaiting)
+                {
+                    _reactor.Post(operation);
+                }
+            }
+        }
+
+        base.Dispose(disposing);
+    }
+
+    /// <summary>Returns the result of an operation, or null if it waits.</summary>
+    private Result? Begin(Operation operation, Memory<byte> buffer, CancellationToken ct)
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            if (operation.IsWaiting)
+            {
+                throw new InvalidOperationException("A connection allows one read and one write at a time.");
+            }
+
+            (operation.Buffer, operation.Token) = (buffer, ct);
+            var givesWay = operation == _read && ++_readsInARow > MaxReadsInARow;
+            if (!givesWay && Try(operation) is { } result)
+            {
+                (operation.Buffer, operation.Token) = (default, default);
+                return result;
+            }
+
+            (_anchor.Waiting, _readsInARow) = (this, 0);
+            operation.BeginWait();
+            if (givesWay)
+            {
+                _reactor.Post(operation);
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>Tries a waiting operation again, and runs the code that awaits it. Events, cancellation, and disposal all lead here.</summary>
+    private void Continue(Operation operation)
+    {
+        Result? result;
+        lock (_lock)
+        {
+            if (!operation.IsWaiting || (result = operation.Early ?? Try(operation)) is null)
+            {
+                return;
+            }
+
+            operation.EndWait();
+            _anchor.Waiting = _read.IsWaiting || _write.IsWaiting ? this : null;
+        }
+
+        operation.Complete(result.Value);
+    }
+
+    private Result? Try(Operation operation) =>
+        operation.Token.IsCancellationRequested ? new(0, new OperationCanceledException(operation.Token))
+        : _isDisposed ? Failed(operation, new((int)SocketError.OperationAborted))
+        : operation == _read ? TryRead()
+        : _connectsTo is null ? TryWrite()
+        : TryConnect(_connectsTo);
+
+    private Result? TryRead()
+    {
+        if (!_mayHaveData)
+        {
+            return null;
+        }
+
+        // A read of no bytes waits until there are some.
+        var buffer = _read.Buffer.Span;
+        var count = (int)(buffer.IsEmpty ? Receive(_descriptor, [0], 1, Peek) : Receive(_descriptor, buffer, buffer.Length, 0));
+        if (count < 0)
+        {
+            _mayHaveData = Marshal.GetLastPInvokeError() != WouldBlock;
+            return _mayHaveData ? Failed(_read, new()) : null;
+        }
+
+        // The kernel reports a reset only once, and that may have been to a write that had already returned.
+        if (count == 0 && _sendFailure is { SocketErrorCode: SocketError.ConnectionReset })
+        {
+            return Failed(_read, _sendFailure);
+        }
+
+        // A short read has emptied the socket, so the next one needs no system call to find that out. But the end comes with no further event.
+        _mayHaveData = count >= buffer.Length || count == 0 || _hasEnded;
+        _isAnswered = true;
+        return new(Math.Min(count, buffer.Length), null);
+    }
+
+    private Result? TryWrite()
+    {
+        // Only the start of a request is kept, which is the first write after a read.
+        if (_isAnswered && !_hasEnded && _kept.Count == 0 && _write.Buffer.Length is > 0 and <= MaxKept && Reactor.CurrentIfBusy is { } reactor)
+        {
+            (_kept, _isAnswered) = (new(ArrayPool<byte>.Shared.Rent(_write.Buffer.Length), 0, _write.Buffer.Length), false);
+            _write.Buffer.CopyTo(_kept);
+            reactor.SendSoon(this);
+            return default(Result);
+        }
+
+        _isAnswered = false;
+        if (TrySendKept())
+        {
+            _write.Buffer = _write.Buffer[Send(_write.Buffer.Span)..];
+        }
+
+        return _sendFailure is not null ? Failed(_write, _sendFailure) : _write.Buffer.IsEmpty ? default(Result) : null;
+    }
+
+    private bool TrySendKept()
+    {
+        if (_kept.Count > 0 && (_kept = _kept[Send(_kept)..]).Count == 0)
+        {
+            ArrayPool<byte>.Shared.Return(_kept.Array!);
+            _kept = default;
+        }
+
+        return _kept.Count == 0;
+    }
+
+    /// <summary>Returns how many bytes the socket took before it was full, or failed.</summary>
+    private int Send(ReadOnlySpan<byte> bytes)
+    {
+        var sent = 0;
+        while (sent < bytes.Length && _sendFailure is null)
+        {
+            var count = (int)Send(_descriptor, bytes[sent..], bytes.Length - sent, NoSignal);
+            if (count < 0)
+            {
+                _sendFailure = Marshal.GetLastPInvokeError() == WouldBlock ? null : new();
+                break;
+            }
+
+            sent += count;
+        }
+
+        return sent;
+    }
+
+    // A second connect(2) returns the result of the first.
+    private Result? TryConnect(SocketAddress address)
+    {
+        switch (Connect(_descriptor, address.Buffer.Span, address.Size) == 0 ? IsConnected : Marshal.GetLastPInvokeError())
+        {
+            case Connecting or AlreadyConnecting:
+                return null;
+            case IsConnected:
+                _connectsTo = null;
+                return default(Result);
+            default:
+                return new(0, new SocketException());
+        }
+    }
+
+    private Result Failed(Operation operation, SocketException cause) =>
+        new(0, new IOException($"Unable to {(operation == _read ? "read data from" : "write data to")} the transport connection: {cause.Message}.", cause));
+
+    [LibraryImport("libc", EntryPoint = "connect", SetLastError = true)]
+    private static partial int Connect(int socket, ReadOnlySpan<byte> address, int length);
+
+    [LibraryImport("libc", EntryPoint = "recv", SetLastError = true)]
+    private static partial nint Receive(int socket, Span<byte> buffer, nint length, int flags);
+
+    [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
+    private static partial nint Send(int socket, ReadOnlySpan<byte> buffer, nint length, int flags);
+
+    /// <summary>The reactor's hold on a stream. It is weak while nothing waits, so that the socket of a response that nobody disposed is finalized.</summary>
+    internal sealed class Anchor(ReactorStream stream)
+    {
+        private readonly WeakReference<ReactorStream> _weak = new(stream);
+
+        public ReactorStream? Waiting { get; set; }
+
+        public ReactorStream? Stream => Waiting ?? (_weak.TryGetTarget(out var alive) ? alive : null);
+    }
+
+    private readonly record struct Result(int Count, Exception? Failure);
+
+    /// <summary>The read or the write of a stream, and the task that its caller awaits.</summary>
+    private sealed class Operation(ReactorStream stream) : IValueTaskSource<int>, IValueTaskSource, IThreadPoolWorkItem
+    {
+        private ManualResetValueTaskSourceCore<int> _task;
+        private CancellationTokenRegistration _cancellation;
+
+        public Memory<byte> Buffer { get; set; }
+
+        public CancellationToken Token { get; set; }
+
+        /// <summary>Gets or sets the result, if the reactor has read it before the operation's turn.</summary>
+        public Result? Early { get; set; }
+
+        public bool IsWaiting { get; private set; }
+
+        public short Version => _task.Version;
+
+        public void BeginWait()
+        {
+            _task.Reset();
+            IsWaiting = true;
+            _cancellation = Token.UnsafeRegister(static operation => ((Operation)operation!).Post(), this);
+        }
+
+        public void EndWait()
+        {
+            _cancellation.Unregister();
+            (IsWaiting, Early, Buffer, Token, _cancellation) = (false, null, default, default, default);
+        }
+
+        public void Complete(Result result)
+        {
+            if (result.Failure is null)
+            {
+                _task.SetResult(result.Count);
+            }
+            else
+            {
+                _task.SetException(result.Failure);
+            }
+        }
+
+        public void Execute() => stream.Continue(this);
+
+        public int GetResult(short token) => _task.GetResult(token);
+
+        void IValueTaskSource.GetResult(short token) => _task.GetResult(token);
+
+        public ValueTaskSourceStatus GetStatus(short token) => _task.GetStatus(token);
+
+        public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) => _task.OnCompleted(continuation, state, token, flags);
+
+        private void Post() => stream._reactor.Post(this);
+    }
+}

@@ -1,0 +1,188 @@
+using System.Net;
+using System.Net.Sockets;
+using Orca.Execution.Sockets;
+
+namespace Orca.Tests.Execution.Sockets;
+
+/// <summary>What .NET's own stream does, the reactor's must do too.</summary>
+public abstract class SocketStreamTests : IDisposable
+{
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly CancellationTokenSource _limit = new(TimeSpan.FromMinutes(2));
+    private readonly List<IDisposable> _opened = [];
+
+    private CancellationToken Limit => _limit.Token;
+
+    public void Dispose()
+    {
+        _opened.ForEach(opened => opened.Dispose());
+        _listener.Dispose();
+        _limit.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    [Fact]
+    public async Task ReadAndWrite_MoreThanTheBuffersHold_ArrivesWhole()
+    {
+        var (stream, peer) = await OpenAsync();
+        var (sent, echoed) = (new byte[24 << 20], new byte[24 << 20]);
+        new Random(1).NextBytes(sent);
+        await using var other = new NetworkStream(peer);
+
+        var writing = stream.WriteAsync(sent, Limit).AsTask();
+        var echo = other.CopyToAsync(other, Limit);
+        await stream.ReadExactlyAsync(echoed, Limit);
+        await writing;
+        await stream.DisposeAsync();
+        await echo;
+
+        Assert.True(sent.AsSpan().SequenceEqual(echoed));
+    }
+
+    [Fact]
+    public async Task Read_DataAndEndAtOnce_ReturnsBothAndStillWrites()
+    {
+        for (var i = 0; i < 100; i++)
+        {
+            var (stream, peer) = await OpenAsync();
+            await peer.SendAsync("abc"u8.ToArray(), Limit);
+            peer.Shutdown(SocketShutdown.Send);
+
+            Assert.Equal((3, 0, 0), (await stream.ReadAsync(new byte[9], Limit), await stream.ReadAsync(new byte[9], Limit), await stream.ReadAsync(new byte[9], Limit)));
+            await stream.WriteAsync("x"u8.ToArray(), Limit);
+            Assert.Equal(1, await peer.ReceiveAsync(new byte[9], Limit));
+        }
+    }
+
+    [Fact]
+    public async Task Read_NoBytes_WaitsForDataAndLeavesIt()
+    {
+        var (stream, peer) = await OpenAsync();
+
+        var waiting = stream.ReadAsync(Memory<byte>.Empty, Limit).AsTask();
+        Assert.False(waiting.IsCompleted);
+        await peer.SendAsync("a"u8.ToArray(), Limit);
+
+        Assert.Equal((0, 1), (await waiting, await stream.ReadAsync(new byte[1], Limit)));
+        Assert.False(stream.ReadAsync(Memory<byte>.Empty, Limit).AsTask().IsCompleted);
+    }
+
+    [Fact]
+    public async Task Read_Reset_Throws()
+    {
+        var (stream, peer) = await OpenAsync();
+        var reading = stream.ReadAsync(new byte[9], Limit).AsTask();
+
+        peer.Close(0);
+
+        Assert.Equal(SocketError.ConnectionReset, Assert.IsType<SocketException>((await Assert.ThrowsAsync<IOException>(() => reading)).InnerException).SocketErrorCode);
+        await Assert.ThrowsAsync<IOException>(async () => await stream.WriteAsync(new byte[9], Limit));
+    }
+
+    [Fact]
+    public async Task Read_CanceledAsDataArrives_LosesNothing()
+    {
+        var (stream, peer) = await OpenAsync();
+        var buffer = new byte[1];
+        for (var i = 0; i < 200; i++)
+        {
+            using var cancel = new CancellationTokenSource();
+            var reading = stream.ReadAsync(buffer, cancel.Token).AsTask();
+            await Task.WhenAll(cancel.CancelAsync(), peer.SendAsync(new[] { (byte)i }, Limit).AsTask());
+            if (await Record.ExceptionAsync(() => reading.WaitAsync(Limit)) is { } thrown)
+            {
+                Assert.Equal(cancel.Token, Assert.IsAssignableFrom<OperationCanceledException>(thrown).CancellationToken);
+                await stream.ReadExactlyAsync(buffer, Limit);
+            }
+
+            Assert.Equal(i, buffer[0]);
+        }
+    }
+
+    [Fact]
+    public async Task Dispose_WhileAWriteWaits_EndsIt()
+    {
+        var (stream, _) = await OpenAsync();
+        var writing = Task.Run(
+            async () =>
+            {
+                while (true)
+                {
+                    var pending = stream.WriteAsync(new byte[16 << 20], Limit).AsTask();
+                    await (pending.IsCompleted ? default : stream.DisposeAsync());
+                    await pending;
+                }
+            },
+            Limit);
+
+        await Assert.ThrowsAsync<IOException>(() => writing);
+        await Assert.ThrowsAsync<ObjectDisposedException>(async () => await stream.ReadExactlyAsync(new byte[1], Limit));
+    }
+
+    [Fact]
+    public async Task Connect_NobodyListens_IsRefused()
+    {
+        using var taken = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        taken.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+
+        Assert.Equal(SocketError.ConnectionRefused, (await Assert.ThrowsAsync<SocketException>(async () => await ConnectAsync((IPEndPoint)taken.LocalEndPoint!))).SocketErrorCode);
+    }
+
+    protected abstract ValueTask<Stream> ConnectAsync(IPEndPoint address);
+
+    private async Task<(Stream Stream, Socket Peer)> OpenAsync()
+    {
+        _listener.Start();
+        var (stream, peer) = (await ConnectAsync((IPEndPoint)_listener.LocalEndpoint), await _listener.AcceptSocketAsync(Limit));
+        peer.NoDelay = true;
+        _opened.AddRange([stream, peer]);
+        return (stream, peer);
+    }
+
+    public sealed class OfDotNet : SocketStreamTests
+    {
+        protected override async ValueTask<Stream> ConnectAsync(IPEndPoint address)
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            _opened.Add(socket);
+            await socket.ConnectAsync(address, Limit);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+    }
+
+    public sealed class OfReactor : SocketStreamTests
+    {
+        public OfReactor() => Assert.SkipUnless(Epoll.IsSupported, "The reactor needs Linux.");
+
+        [Theory]
+        [InlineData(false)]
+        [InlineData(true)]
+        public async Task Read_OthersHoldEveryReactorsThread_StillCompletes(bool computes)
+        {
+            using var release = new ManualResetEventSlim();
+            List<Task> holders = [];
+            for (var i = 0; i <= 2 * Environment.ProcessorCount; i++)
+            {
+                var (stream, peer) = await OpenAsync();
+                var holding = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+                holders.Add(HoldAsync(stream, holding));
+                await peer.SendAsync(new byte[1], Limit);
+                Assert.Equal("Orca reactor", await holding.Task.WaitAsync(Limit));
+            }
+
+            release.Set();
+            await Task.WhenAll(holders);
+
+            async Task HoldAsync(Stream stream, TaskCompletionSource<string?> holding)
+            {
+                await stream.ReadExactlyAsync(new byte[1], Limit).ConfigureAwait(false);
+                holding.SetResult(Thread.CurrentThread.Name);
+                while (!release.Wait(computes ? 0 : Timeout.Infinite, Limit))
+                {
+                }
+            }
+        }
+
+        protected override ValueTask<Stream> ConnectAsync(IPEndPoint address) => ReactorStream.ConnectAsync(address, Limit);
+    }
+}

@@ -1,0 +1,42 @@
+using Orca.Measurement;
+using Orca.Measurement.Wire;
+using Orca.TestKit;
+
+namespace Orca.Tests.Results;
+
+public sealed class ProcessorLimitTests
+{
+    [Theory]
+    [InlineData(0, 0.98, "one processor")]
+    [InlineData(0.5, 0.49, "0.5 processors")]
+    public void Finish_DroneAtItsLimitOnAnIdleMachine_SaysHowManyAreNeeded(double quota, double used, string limit)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 2_000, 1)));
+        run.Drones[0].Iterate(1_000).MachineShare = 0.06;
+        run.Drones[0][0].Missed = 1_000;
+        var snapshot = run.Drones[0].Cut(1, final: true);
+        snapshot = snapshot with { Health = snapshot.Health with { Processors = 1, Quota = quota, Processor = TimeSpan.FromSeconds(used) } };
+        Assert.True(SnapshotCodec.Decode(SnapshotCodec.Encode(snapshot)).TryGet(out var received, out _));
+        run.Ledger.Add(received);
+
+        var sentence = run.Complete(1).Sentence;
+
+        Assert.Equal($"Drone d1 used 98% of the {limit} that it may use.", sentence.Text);
+        Assert.StartsWith("This plan needs about 4 drones", sentence.Advice, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("cpu.max", "50000 100000\n", 0.5)]
+    [InlineData("cpu.max", "max 100000\n", 0)]
+    [InlineData("cpu/cpu.cfs_quota_us", "150000\n", 1.5)]
+    [InlineData("cpu/cpu.cfs_quota_us", "-1\n", 0)]
+    public void Read_ControlGroup_ReturnsItsLimit(string file, string text, double processors)
+    {
+        using var folder = new TempFolder();
+        Directory.CreateDirectory(Path.Combine(folder.Path, "cpu"));
+        File.WriteAllText(Path.Combine(folder.Path, "cpu/cpu.cfs_period_us"), "100000\n");
+        File.WriteAllText(Path.Combine(folder.Path, file), text);
+
+        Assert.Equal(processors, ProcessorQuota.Read(folder.Path));
+    }
+}
