@@ -10,10 +10,12 @@ namespace Orca.Compare;
 internal sealed class Comparison(Options options)
 {
     public const string Usage = """
-        Usage: bench/compare/run [--rows a,b] [--rounds 5] [--seconds 3] [--json results.jsonl]
+        Usage: bench/compare/run [--rows cost,rate] [--rounds 5] [--seconds 3] [--json results.jsonl]
           --rows     the rows to run, by their names in docs/performance.md. Default: all
           --rounds   how often to run each subject
-          --seconds  how long to measure each subject in a round
+          --seconds  how long to measure the rows without a target, and the soak
+          --packages a folder with Orca's packages. Default: packs the repository
+          --before   a folder with the packages of another version, to compare with
           --json     a file to append each figure to, as a line {"name","figure","unit","yardstick","ratio"}
         """;
 
@@ -22,8 +24,8 @@ internal sealed class Comparison(Options options)
     public async Task<int> RunAsync()
     {
         var asked = options.Text("rows").Split(',', StringSplitOptions.RemoveEmptyEntries);
-        var settings = new RowSettings(options.Number("rounds", 5), options.Number("seconds", 3));
-        Console.WriteLine($"{Machine.Describe()}; {settings.Rounds} rounds of {settings.Seconds} s");
+        using var settings = new RowSettings(options);
+        Console.WriteLine($"{Machine.Describe()}; {settings.Rounds} rounds");
         Console.WriteLine();
         Console.WriteLine("| figure | median | unit | goal | yardstick | ratio |");
         Console.WriteLine("|---|---|---|---|---|---|");

@@ -1,106 +1,89 @@
+using System.Diagnostics;
 using Orca.Compare.Tools;
+using Subject = (string Name, System.Func<System.Threading.Tasks.Task<Orca.Compare.Reading>> RunAsync);
 
 namespace Orca.Compare.Rows;
 
-/// <summary>Contains the rows that load nginx on the other processor.</summary>
+/// <summary>Contains the rows on the cost of a request. Every tool is measured alike: the processor time of its processes, by the requests that nginx counts.</summary>
 internal static class HttpRows
 {
-    // The limit for open load. Without it, each late arrival opens another connection, which makes more arrivals late.
-    private const int Users = 512;
+    private const int First = 10;
+    private const int WarmFrom = 20;
 
-    public static async Task<IReadOnlyList<Figure>> ClosedAsync(RowSettings settings)
+    // Compiled tools cost the same from their first second on.
+    private const int Short = 4;
+
+    public static async Task<IReadOnlyList<Figure>> CostAsync(RowSettings settings)
     {
+        var (orca, before) = (await settings.InstallAsync(), await settings.InstallBeforeAsync());
         await using var target = await Nginx.StartAsync();
-        var seconds = settings.Seconds + 2;
-        var rounds = await Rounds.RunAsync(
-            settings.Rounds,
-            [
-                ("orca", () => Own.RunAsync($"orca-http --url {target.Url} --seconds {seconds}")),
-                ("bare", () => Own.RunAsync($"bare-http --url {target.Url} --seconds {seconds}")),
-                ("orca, profile", () => Own.RunAsync($"orca-http --url {target.Url} --seconds {seconds}", Own.Profile)),
-                ("bare, profile", () => Own.RunAsync($"bare-http --url {target.Url} --seconds {seconds}", Own.Profile)),
-                .. Yardstick.All.Where(tool => tool.IsThere).Select(tool => (tool.Name, (Func<Task<Reading>>)(() => tool.RunAsync(target.Url, settings.Seconds)))),
-            ]);
+        var load = $"--target {target.Url} --seconds 60";
+        Subject[] subjects =
+        [
+            ("load.cs", () => MeasureAsync(target, $"{orca.Program} {load}", First, orca.Folder, alsoWarm: true)),
+            .. Yardstick.All.Where(tool => tool.IsThere).Select(tool => new Subject(tool.Name, () => MeasureAsync(target, tool.Line(target.Url, 60), tool.Name == "k6" ? First : Short))),
+            ("url", () => MeasureAsync(target, $"{orca.Tool} run {target.Url} --users 64 --for 60s", First, orca.Folder)),
+            ("drone", () => MeasureDroneAsync(target, orca, load)),
+            ("no-reactor", () => MeasureAsync(target, $"{orca.Program} {load} --set http.reactor=false", First, orca.Folder)),
+            .. before is null ? [] : (Subject[])[("before", () => MeasureAsync(target, $"{before.Program} {load}", First, before.Folder))],
+        ];
+        var rounds = await Rounds.RunAsync(settings.Rounds, subjects);
         return
         [
-            new("e.cpu", rounds.Median("orca", Cpu), "µs/request", "bare loop", rounds.Ratio("orca", "bare", Cpu)) { Goal = "≤ 1.05" },
-            new("e.allocated", rounds.Median("orca", Bytes) - rounds.Median("bare", Bytes), "B/request beyond the bare loop's") { Goal = "≤ 64" },
-            new("e.profile.cpu", rounds.Median("orca, profile", Cpu), "µs/request", "bare loop in the profile", rounds.Ratio("orca, profile", "bare, profile", Cpu)) { Goal = "≤ 1.05" },
-            .. Yardstick.All.Where(tool => rounds.Has(tool.Name)).Select(tool =>
-                new Figure($"e.{tool.Name}", rounds.Median(tool.Name, Cpu), "µs/request", "orca, profile", rounds.Ratio(tool.Name, "orca, profile", Cpu))),
+            .. subjects.Select(subject => Cost(rounds, subject.Name, "wrk", "first")),
+            Cost(rounds, "load.cs", "wrk", "warm"),
+            .. ((string[])["k6", "no-reactor", "before"]).Where(rounds.Has).Select(other => Cost(rounds, "load.cs", other, "first")),
         ];
     }
 
-    public static async Task<IReadOnlyList<Figure>> RatesAsync(RowSettings settings)
+    public static async Task<IReadOnlyList<Figure>> TlsAsync(RowSettings settings)
     {
+        var orca = await settings.InstallAsync();
         await using var target = await Nginx.StartAsync();
-        List<Figure> figures = [];
-        foreach (var rate in (int[])[10_000, 20_000, 30_000])
+        var rounds = await Rounds.RunAsync(
+            settings.Rounds,
+            ("tls", () => MeasureAsync(target, $"{orca.Program} --target {target.TlsUrl} --seconds 60 --set http.trust=any", First, orca.Folder, alsoWarm: true)),
+            ("wrk", () => MeasureWrkAsync(target, target.TlsUrl)));
+        return [Cost(rounds, "tls", "wrk", "first"), Cost(rounds, "tls", "wrk", "warm")];
+    }
+
+    public static Task<Reading> MeasureWrkAsync(Nginx target, Uri url) => MeasureAsync(target, Yardstick.Wrk.Line(url, 60), Short);
+
+    private static Figure Cost(Rounds rounds, string name, string yardstick, string when) =>
+        new($"cost.{name}.{when}", rounds.Median(name, r => r[when]), "µs/request", yardstick, rounds.Ratio(name, yardstick, r => r[when]));
+
+    private static async Task<Reading> MeasureAsync(Nginx target, string line, int seconds, string? folder = null, bool alsoWarm = false)
+    {
+        var before = await target.SettleAsync();
+        using var generator = new Observed(line, folder: folder);
+        await generator.WaitForLoadAsync(target, before);
+        var reading = await SampleAsync(target, generator, seconds);
+        if (alsoWarm)
         {
-            var rounds = await Rounds.RunAsync(
-                settings.Rounds,
-                ("orca", () => Own.RunAsync($"orca-rate --url {target.Url} --rate {rate} --users {Users} --warm 4 --seconds {settings.Seconds + 4}")),
-                ("orca, profile", () => Own.RunAsync($"orca-rate --url {target.Url} --rate {rate} --users {Users} --warm 4 --seconds {settings.Seconds + 4}", Own.Profile)),
-                ("bare, profile", () => Own.RunAsync($"bare-rate --url {target.Url} --rate {rate} --warm 4 --seconds {settings.Seconds + 4}", Own.Profile)));
-            foreach (var name in (string[])["orca", "orca, profile"])
-            {
-                figures.Add(new($"g.{rate}.{name}.p99", rounds.Median(name, r => r["p99"]), "ms"));
-                figures.Add(new($"g.{rate}.{name}.lost", rounds.Median(name, r => r["dropped"] + r["missed"]), "arrivals"));
-                figures.Add(new($"g.{rate}.{name}.cpu", rounds.Median(name, Cpu), "µs/request", "a bare open loop in the profile", rounds.Ratio(name, "bare, profile", Cpu)));
-                figures.Add(new($"j.{rate}.{name}", rounds.Worst(name, r => Math.Abs(r["planned"] - r["started"] - r["dropped"] - r["missed"])), "arrivals unaccounted for, at worst") { Goal = "0" });
-            }
+            await Task.Delay(TimeSpan.FromSeconds(WarmFrom - seconds));
+            reading["warm"] = (await SampleAsync(target, generator, Short))["first"];
         }
 
-        return figures;
+        return reading;
     }
 
-    public static async Task<IReadOnlyList<Figure>> LowRateAsync(RowSettings settings)
+    // Redis and the leader share the target's processor.
+    private static async Task<Reading> MeasureDroneAsync(Nginx target, Installation orca, string load)
     {
-        await using var target = await Nginx.StartAsync();
-        var rounds = await Rounds.RunAsync(
-            settings.Rounds,
-            ("orca", () => Own.RunAsync($"orca-rate --url {target.Url} --rate 2000 --warm 4 --seconds {settings.Seconds + 4}")),
-            ("bare", () => Own.RunAsync($"bare-rate --url {target.Url} --rate 2000 --warm 4 --seconds {settings.Seconds + 4}")),
-            ("orca, profile", () => Own.RunAsync($"orca-rate --url {target.Url} --rate 2000 --warm 4 --seconds {settings.Seconds + 4}", Own.Profile)),
-            ("bare, profile", () => Own.RunAsync($"bare-rate --url {target.Url} --rate 2000 --warm 4 --seconds {settings.Seconds + 4}", Own.Profile)));
-        return
-        [
-            new("h.cpu", rounds.Median("orca, profile", Cpu), "µs/request, in the profile", "a bare open loop in it", rounds.Ratio("orca, profile", "bare, profile", Cpu)) { Goal = "≤ 130" },
-            new("h.usual.cpu", rounds.Median("orca", Cpu), "µs/request", "a bare open loop", rounds.Ratio("orca", "bare", Cpu)),
-            new("h.p99", rounds.Median("orca, profile", r => r["p99"]), "ms"),
-        ];
+        var (port, before) = (Nginx.FreePort(), await target.SettleAsync());
+        using var redis = new Observed($"redis-server --bind 127.0.0.1 --port {port} --save ''", Machine.Target, orca.Folder);
+        using var drone = new Observed($"{orca.Tool} drone --redis 127.0.0.1:{port} --allow load --feed {orca.Folder}/feed --cache {orca.Folder}/drone", folder: orca.Folder);
+        using var leader = new Observed($"{orca.Tool} run load.cs --redis 127.0.0.1:{port} --push {orca.Folder}/feed {load}", Machine.Target, orca.Folder);
+        await leader.WaitForLoadAsync(target, before);
+        return await SampleAsync(target, drone, First);
     }
 
-    public static async Task<IReadOnlyList<Figure>> FirstSecondAsync(RowSettings settings)
+    private static async Task<Reading> SampleAsync(Nginx target, Observed generator, int seconds)
     {
-        await using var target = await Nginx.StartAsync();
-        var rounds = await Rounds.RunAsync(
-            settings.Rounds,
-            ("orca", () => Own.RunAsync($"orca-first --url {target.Url}")),
-            ("cold", () => Own.RunAsync($"orca-first --url {target.Url} --rehearsed 0")));
-        return
-        [
-            new("m.first", rounds.Median("orca", r => r["p99.1"]), "ms, p99 of the first second", "p99 of the tenth", rounds.Median("orca", r => r["p99.1"] / r["p99.10"])) { Goal = "no difference" },
-            new("m.first.max", rounds.Median("orca", r => r["max.1"]), "ms", "max of the tenth", rounds.Median("orca", r => r["max.1"] / r["max.10"])),
-            new("m.cold", rounds.Median("cold", r => r["p99.1"]), "ms, p99 of the first second, not rehearsed", "p99 of the tenth", rounds.Median("cold", r => r["p99.1"] / r["p99.10"])),
-        ];
+        var (requests, cpu, began) = (await target.CountRequestsAsync(), generator.Cpu, Stopwatch.GetTimestamp());
+        await Task.Delay(TimeSpan.FromSeconds(seconds));
+        requests = await target.CountRequestsAsync() - requests;
+        var cost = (generator.Cpu - cpu) * 1e6 / requests;
+        return new() { ["first"] = cost, ["warm"] = cost, ["rate"] = requests / Stopwatch.GetElapsedTime(began).TotalSeconds };
     }
-
-    public static async Task<IReadOnlyList<Figure>> SoakAsync(RowSettings settings)
-    {
-        await using var target = await Nginx.StartAsync();
-        var reading = await Own.RunAsync($"orca-soak --url {target.Url} --seconds {settings.Seconds}");
-        return
-        [
-            .. Enumerable.Range(1, 10).Select(look => new Figure($"soak.rss.{look}", reading[$"rss.{look}"] / (1 << 20), $"MiB after {look} tenths")),
-            .. Enumerable.Range(1, 10).Select(look => new Figure($"soak.heap.{look}", reading[$"heap.{look}"] / (1 << 20), $"MiB after {look} tenths")),
-            new("soak.growth", reading["rss.10"] / reading["rss.2"], "memory at the end by that after two tenths") { Goal = "flat" },
-            new("soak.p99", reading["p99"], "ms"),
-            new("soak.lost", reading["dropped"] + reading["missed"], $"arrivals of {reading["started"] + reading["dropped"] + reading["missed"]:N0}"),
-        ];
-    }
-
-    private static double Cpu(Reading reading) => reading.CpuMicroseconds;
-
-    private static double Bytes(Reading reading) => reading["allocated"] / reading["count"];
 }

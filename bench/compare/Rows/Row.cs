@@ -8,18 +8,18 @@ internal sealed record Row(string Name, string Work, Func<RowSettings, Task<IRea
 
     public static IReadOnlyList<Row> All { get; } =
     [
-        new("a", "empty iterations, timed and recorded in full, on one core", EngineRows.EmptyAsync),
-        new("b", "users that sleep", EngineRows.SleepAsync),
-        new("c", "100,000 users that think 1 s in a loop, on one core", EngineRows.ThinkAsync),
-        new("d", "arrivals until the user's code runs, on one core", EngineRows.ArrivalsAsync),
-        new("e", "closed load over HTTP, 64 users, keep-alive, 13 bytes", HttpRows.ClosedAsync),
-        new("g", "open load over HTTP, one core", HttpRows.RatesAsync),
-        new("h", "open load over HTTP at 2,000/s", HttpRows.LowRateAsync),
-        new("i", "a target that stands still for 1 s in 10 s at 2,000/s", FaultRows.FreezeAsync),
-        new("k", "asked for four times what it can do", FaultRows.OverloadAsync),
-        new("m", "the first second of a load beside its tenth", HttpRows.FirstSecondAsync),
-        new("start", "from the start of a process with leader and drone to its first request", FaultRows.StartAsync),
-        new("soak", "ten minutes at 5,000/s", HttpRows.SoakAsync) { IsLong = true },
-        new("l", "recording, snapshots, merging", EngineRows.MeasureAsync),
+        new("empty", "empty iterations, timed and recorded in full, on one core", EngineRows.EmptyAsync),
+        new("sleeping", "users that sleep", EngineRows.SleepAsync),
+        new("thinking", "100,000 users that think 1 s in a loop, on one core", EngineRows.ThinkAsync),
+        new("arrivals", "arrivals until the user's code runs, on one core", EngineRows.ArrivalsAsync),
+        new("cost", "64 users request 13 bytes, from the first second on", HttpRows.CostAsync),
+        new("tls", "the same with TLS", HttpRows.TlsAsync),
+        new("rate", "the highest rate that it keeps, and twice what it can do", FaultRows.RateAsync),
+        new("freeze", "a target that stands still for 1 s in 10 s at 2,000/s", FaultRows.FreezeAsync),
+        new("blocking", "one user in 17 blocks its thread for 100 ms", FaultRows.BlockingAsync),
+        new("connections", "10,000 open connections", FaultRows.ConnectionsAsync),
+        new("addresses", "every request has another address", FaultRows.AddressesAsync),
+        new("soak", "resets, cancellations, and half-closed connections, for --seconds", FaultRows.SoakAsync) { IsLong = true },
+        new("recording", "recording, snapshots, merging", EngineRows.MeasureAsync),
     ];
 }

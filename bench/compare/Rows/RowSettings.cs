@@ -1,4 +1,25 @@
+using Orca.Compare.Tools;
+
 namespace Orca.Compare.Rows;
 
-/// <summary>How often and for how long a row runs, in rounds and seconds.</summary>
-internal sealed record RowSettings(int Rounds, int Seconds);
+/// <summary>How often and for how long a row runs, and with which Orca.</summary>
+internal sealed class RowSettings(Options options) : IDisposable
+{
+    private Installation? _orca;
+    private Installation? _before;
+
+    public int Rounds { get; } = options.Number("rounds", 5);
+
+    public int Seconds { get; } = options.Number("seconds", 3);
+
+    public async Task<Installation> InstallAsync() => _orca ??= await Installation.CreateAsync(options.Text("packages"));
+
+    /// <summary>Installs the version to compare with, if the options name one.</summary>
+    public async Task<Installation?> InstallBeforeAsync() => options.Text("before") is { Length: > 0 } packages ? _before ??= await Installation.CreateAsync(packages) : null;
+
+    public void Dispose()
+    {
+        _orca?.Dispose();
+        _before?.Dispose();
+    }
+}

@@ -6,7 +6,7 @@ namespace Orca.Compare.Tools;
 /// <summary>Runs a process on the load generator's processor, and returns its output and its processor time.</summary>
 internal sealed record Command(string Output, double CpuSeconds, double Seconds)
 {
-    public static async Task<Command> RunAsync(string line, string processor, IReadOnlyDictionary<string, string>? environment = null)
+    public static async Task<Command> RunAsync(string line, string processor)
     {
         // The shell's 'time' prints the processor time of the command after it has ended.
         var info = new ProcessStartInfo("bash", ["-c", $"TIMEFORMAT='times %U %S %R'; time taskset -c {processor} {line}"])
@@ -14,11 +14,6 @@ internal sealed record Command(string Output, double CpuSeconds, double Seconds)
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        foreach (var (name, value) in environment ?? new Dictionary<string, string>())
-        {
-            info.Environment[name] = value;
-        }
-
         using var process = Process.Start(info)!;
         var errors = process.StandardError.ReadToEndAsync();
         var output = await process.StandardOutput.ReadToEndAsync();

@@ -7,6 +7,8 @@ internal static class Machine
 
     public const string Generator = "1";
 
+    public const string All = "0,1";
+
     public static string Describe()
     {
         var model = File.ReadLines("/proc/cpuinfo").FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal))?.Split(':')[^1].Trim() ?? "unknown processor";

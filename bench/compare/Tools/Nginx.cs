@@ -10,10 +10,14 @@ internal sealed class Nginx : IAsyncDisposable
 {
     private readonly Process _process;
     private readonly string _folder;
+    private readonly HttpClient _client = new();
+    private long _ownRequests;
 
     private Nginx(Process process, string folder, Uri url) => (_process, _folder, Url) = (process, folder, url);
 
     public Uri Url { get; }
+
+    public required Uri TlsUrl { get; init; }
 
     /// <summary>Gets the ID of the worker process, which handles the requests.</summary>
     public int Worker => int.Parse(File.ReadAllText($"/proc/{_process.Id}/task/{_process.Id}/children").Split(' ')[0], CultureInfo.InvariantCulture);
@@ -21,32 +25,42 @@ internal sealed class Nginx : IAsyncDisposable
     public static async Task<Nginx> StartAsync()
     {
         var folder = Directory.CreateTempSubdirectory("orca-compare-").FullName;
-        var port = FreePort();
+        var (port, tlsPort) = (FreePort(), FreePort());
+        await Command.RunAsync($"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost -keyout {folder}/key.pem -out {folder}/cert.pem", Machine.All);
         await File.WriteAllTextAsync(Path.Combine(folder, "nginx.conf"), $$"""
             daemon off;
             worker_processes 1;
             pid {{folder}}/nginx.pid;
             error_log {{folder}}/error.log;
+            worker_rlimit_nofile 20000;
             events { worker_connections 16384; }
             http {
               access_log off;
               keepalive_requests 1000000000;
               keepalive_timeout 600s;
               client_body_temp_path {{folder}}; proxy_temp_path {{folder}}; fastcgi_temp_path {{folder}}; uwsgi_temp_path {{folder}}; scgi_temp_path {{folder}};
-              server { listen 127.0.0.1:{{port}} backlog=4096; location / { default_type text/plain; return 200 "Hello, World!"; } }
+              server {
+                listen 127.0.0.1:{{port}} backlog=4096;
+                listen 127.0.0.1:{{tlsPort}} ssl backlog=4096;
+                ssl_certificate {{folder}}/cert.pem; ssl_certificate_key {{folder}}/key.pem;
+                location / { default_type text/plain; return 200 "Hello, World!"; }
+                location = /status { stub_status; }
+                location = /reset { reset_timedout_connection on; return 444; }
+                location = /slow { limit_rate 20; return 200 "Hello, World!"; }
+                location = /half-close { keepalive_timeout 0; lingering_close always; return 200 "Hello, World!"; }
+              }
             }
             """);
         var info = new ProcessStartInfo("taskset", ["-c", Machine.Target, "nginx", "-c", Path.Combine(folder, "nginx.conf"), "-e", Path.Combine(folder, "error.log")])
         {
             RedirectStandardError = true,
         };
-        var nginx = new Nginx(Process.Start(info)!, folder, new Uri($"http://127.0.0.1:{port}/"));
-        using var client = new HttpClient();
+        var nginx = new Nginx(Process.Start(info)!, folder, new Uri($"http://127.0.0.1:{port}/")) { TlsUrl = new($"https://127.0.0.1:{tlsPort}/") };
         for (var tries = 0; ; tries++)
         {
             try
             {
-                await client.GetStringAsync(nginx.Url);
+                await nginx.CountRequestsAsync();
                 return nginx;
             }
             catch (HttpRequestException) when (tries < 100)
@@ -56,8 +70,21 @@ internal sealed class Nginx : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns how many requests nginx has counted, without those that ask for this number.</summary>
+    public async Task<long> CountRequestsAsync() =>
+        long.Parse((await _client.GetStringAsync(new Uri(Url, "status"))).Split('\n')[2].Trim().Split(' ')[2], CultureInfo.InvariantCulture) - ++_ownRequests;
+
+    /// <summary>Waits for the last requests of a tool that has ended, and returns the count.</summary>
+    public async Task<long> SettleAsync()
+    {
+        await Task.Delay(300);
+        return await CountRequestsAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
+        _client.Dispose();
+
         // Don't kill the master process, because its worker would keep running.
         using (var quit = Process.Start("kill", ["-QUIT", $"{_process.Id}"]))
         {
@@ -69,7 +96,7 @@ internal sealed class Nginx : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static int FreePort()
+    public static int FreePort()
     {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace Orca.Compare.Loads;
+namespace Orca.Compare.Tools;
 
 /// <summary>Freezes a target for a second during a load, like a pause of its garbage collector or disk.</summary>
 internal static partial class Freeze

@@ -1,0 +1,38 @@
+namespace Orca.Compare.Tools;
+
+/// <summary>Orca as a user has it: the tool and a <c>load.cs</c>, from packages, in an empty folder with an empty package cache.</summary>
+internal sealed class Installation(string folder) : IDisposable
+{
+    public string Folder => folder;
+
+    public string Tool => $"{folder}/tool/orca";
+
+    public string Program => $"{folder}/out/load";
+
+    /// <summary>Installs from a folder of packages or, without one, from the packed repository.</summary>
+    public static async Task<Installation> CreateAsync(string packages)
+    {
+        var folder = Directory.CreateTempSubdirectory("orca-compare-").FullName;
+        var here = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../.."));
+        if (packages.Length == 0)
+        {
+            packages = $"{folder}/packages";
+            await Command.RunAsync($"dotnet pack '{here}/../../Orca.sln' --output {packages}", Machine.All);
+        }
+
+        var version = Path.GetFileNameWithoutExtension(Directory.GetFiles(packages, "Orca.Sdk.*.nupkg").Single())["Orca.Sdk.".Length..];
+        await File.WriteAllTextAsync($"{folder}/load.cs", $"#:sdk Orca.Sdk@{version}\n{await File.ReadAllTextAsync($"{here}/load.cs")}");
+        await File.WriteAllTextAsync($"{folder}/nuget.config", $"""
+            <configuration>
+              <config><add key="globalPackagesFolder" value="{folder}/cache" /></config>
+              <packageSources><add key="orca" value="{Path.GetFullPath(packages)}" /></packageSources>
+            </configuration>
+            """);
+        await Command.RunAsync($"env -C {folder} dotnet build load.cs --output out", Machine.All);
+        await Command.RunAsync($"env -C {folder} dotnet tool install Orca.Tool --version {version} --tool-path tool", Machine.All);
+        Directory.CreateDirectory($"{folder}/feed");
+        return new(folder);
+    }
+
+    public void Dispose() => Directory.Delete(folder, recursive: true);
+}

@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace Orca.Compare.Tools;
+
+/// <summary>A running program, measured from outside, together with its child processes.</summary>
+internal sealed class Observed : IDisposable
+{
+    private readonly Process _process;
+    private readonly Task<string> _output;
+
+    public Observed(string line, string processor = Machine.Generator, string? folder = null)
+    {
+        _process = Process.Start(new ProcessStartInfo("bash", ["-c", $"exec taskset -c {processor} {line} 2>&1"]) { RedirectStandardOutput = true, WorkingDirectory = folder })!;
+        _output = _process.StandardOutput.ReadToEndAsync();
+    }
+
+    /// <summary>Gets the processor time so far, in seconds, from the fields utime and stime of proc_pid_stat(5).</summary>
+    public double Cpu => Family(_process.Id).Sum(id => File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1].Split(' ')[11..13].Sum(Parse)) / 100;
+
+    public double Megabytes => Parse(File.ReadAllText($"/proc/{_process.Id}/statm").Split(' ')[1]) * Environment.SystemPageSize / 1e6;
+
+    public int Descriptors => Directory.GetFileSystemEntries($"/proc/{_process.Id}/fd").Length;
+
+    public int Threads => Directory.GetDirectories($"/proc/{_process.Id}/task").Length;
+
+    /// <summary>Waits until the target has more requests than before.</summary>
+    public async Task WaitForLoadAsync(Nginx target, long before)
+    {
+        while (await target.CountRequestsAsync() == before)
+        {
+            if (_process.HasExited)
+            {
+                throw new InvalidOperationException($"The program sent no request: {await _output}");
+            }
+
+            await Task.Delay(10);
+        }
+    }
+
+    public Task<string> WaitForEndAsync() => _output;
+
+    public void Dispose()
+    {
+        _process.Kill(entireProcessTree: true);
+        _process.WaitForExit();
+        _process.Dispose();
+    }
+
+    private static double Parse(string number) => double.Parse(number, CultureInfo.InvariantCulture);
+
+    private static IEnumerable<int> Family(int id) => Directory.GetDirectories($"/proc/{id}/task").SelectMany(Children).SelectMany(Family).Append(id);
+
+    private static IEnumerable<int> Children(string thread)
+    {
+        try
+        {
+            return File.ReadAllText($"{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(child => (int)Parse(child));
+        }
+        catch (IOException)
+        {
+            // The thread has ended.
+            return [];
+        }
+    }
+}
