@@ -17,6 +17,11 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
         }
 
         var rows = new DataRows<T>(name);
+        if (starts[0].Names == 1 && starts.Find(start => start.Names > 1) is { Line: > 0 } table && RepeatsTitle(starts[0], table) && TryRead(table, map, rows))
+        {
+            return rows;
+        }
+
         try
         {
             Read(starts[0], map, rows);
@@ -32,6 +37,23 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
         }
 
         return rows;
+    }
+
+    // A title that is also the name of a column would pass for the header of a file with one column.
+    private bool RepeatsTitle(Start title, Start table)
+    {
+        try
+        {
+            var text = Letters(string.Concat(Records(title).FirstOrDefault().Fields ?? []));
+            return Records(table).FirstOrDefault().Fields is { } names && names.Select(Letters).Contains(text, StringComparer.OrdinalIgnoreCase)
+                && Records(table).All(record => record.Fields.Length > 1);
+        }
+        catch (DataFileException)
+        {
+            return false;
+        }
+
+        static string Letters(string text) => string.Concat(text.Where(c => c is not (' ' or '_' or '-')));
     }
 
     private bool TryRead<T>(Start start, Func<CsvRow, T> map, List<T> rows)

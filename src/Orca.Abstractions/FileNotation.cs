@@ -31,8 +31,15 @@ internal sealed class FileNotation(Notation? culture, char separator)
     {
         var file = _columns.Values.Where(column => !column.HasText).Aggregate(default(Notation), (all, column) => all | column.Shown);
 
-        // Spreadsheets write semicolons where the comma is the decimal mark, but other programs write them anywhere.
-        var mark = file.DecimalComma == Evidence.None && separator == ';' ? Evidence.Unclear : file.DecimalComma;
+        var mark = (file.DecimalComma, separator) switch
+        {
+            // Spreadsheets write semicolons where the comma is the decimal mark, but other programs write them anywhere.
+            (Evidence.None, ';') => Evidence.Unclear,
+
+            // Tabs and bars are often chosen because fields hold lists, such as 1,2.
+            (Evidence.Yes, not (';' or ',')) => Evidence.Unclear,
+            _ => file.DecimalComma,
+        };
         return _columns.ToDictionary(column => column.Key, column => culture
             ?? new Notation(Decide(column.Value.Shown.DecimalComma, mark), Decide(column.Value.Shown.DayFirst, file.DayFirst), column.Value.Shown.DottedMonthFirst));
     }

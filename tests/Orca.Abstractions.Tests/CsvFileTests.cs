@@ -28,6 +28,9 @@ public sealed class CsvFileTests
     [InlineData("a;b\n1;2\n3", "a;b", "1;2", "3")]
     [InlineData("id, name\n1, A", " name", " A")]
     [InlineData("User Name,\nA,note", "user_name", "A")]
+    [InlineData("Product\nproduct;price\nA;1", "product", "A")]
+    [InlineData("Product,\nMarch,\nprice,product\n1,A", "product", "A")]
+    [InlineData("tag\ntag|a\nb", "tag", "tag|a", "b")]
     public void Read_Text_StaysAsWritten(string text, string column, params string[] expected) => Assert.Equal(expected, Read(text, row => row[column]));
 
     [Theory]
@@ -57,6 +60,8 @@ public sealed class CsvFileTests
     [InlineData("a\n19,99\n20,99", "line 2: The row has 2 fields")]
     [InlineData("a;b\n1;2;3", "line 2: The row has 3 fields")]
     [InlineData("A,a_\n1,2", "line 2: 'a' fits the columns A, a_.")]
+    [InlineData("b|a\n1,2|1.250", "line 2: '1.250' in column 'a' can have a decimal mark")]
+    [InlineData("b\ta\n1,2\t1.250", "line 2: '1.250' in column 'a' can have a decimal mark")]
     public void Read_UnclearFile_NamesPlaceAndCause(string text, string message) =>
         Assert.StartsWith($"f.csv, {message}", Assert.Throws<DataFileException>(() => Read(text, row => (row.Parse<int>("a"), row.Parse<DateOnly>("b")))).Message);
 
