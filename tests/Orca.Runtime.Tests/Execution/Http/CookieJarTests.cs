@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Time.Testing;
 using Orca.Execution.Http;
 using Orca.Plans;
+using Orca.TestKit;
 
 namespace Orca.Tests.Execution.Http;
 
@@ -50,12 +51,11 @@ public class CookieJarTests
     }
 
     [Fact]
-    public void Keep_RandomAttributes_NeverChangesTheValueOrReachesAnotherSite()
+    public void Fuzz_Attributes_NeverChangeTheValueOrReachAnotherSite()
     {
-        var random = new Random(6265);
         string[] pieces = [";", "=", " ", ",", "\"", ".", "/", "-", ":", "\r", "ö", ";Domain=", ";Path=", ";Expires=", ";Max-Age=", "test", "shop.test", "0", "31 ", "9999 ", "feb ", "1:2:3 "];
-        var kept = 0;
-        for (var i = 0; i < 10_000; i++)
+        var (kept, all) = (0, 0);
+        Fuzz.Run(10_000, random =>
         {
             var pair = $"a={random.GetString("x=,\"\\ö%", random.Next(8))}";
             _jar.Clear();
@@ -64,10 +64,26 @@ public class CookieJarTests
             Assert.Equal(pair, _jar.HeaderFor(Page) ?? pair);
             Assert.Null(_jar.HeaderFor(new("https://myshop.test/cart/items")));
             kept += _jar.HeaderFor(Page) is null ? 0 : 1;
-        }
+            all++;
+        });
 
-        Assert.InRange(kept, 5000, 9999);
+        Assert.InRange(kept, all / 2, all - 1);
     }
+
+    [Fact]
+    public void Fuzz_MutatedHeader_IsIgnoredOrSentOnlyToItsSite() => Fuzz.Run(5000, random =>
+    {
+        var header = Fuzz.Mutate(random, "id=a1; Domain=.shop.test; Path=/cart; Secure", "a=\"x y\"; Expires=Wed, 09 Jun 2021 10:18:14 GMT", "__Host-b=2; Max-Age=60; Path=/; Secure; HttpOnly");
+        _jar.Clear();
+        _jar.Keep(header, Page);
+
+        Assert.Null(_jar.HeaderFor(new("https://myshop.test/cart/items")));
+        if (_jar.HeaderFor(Page) is { } sent)
+        {
+            Assert.Equal(header.Split(';')[0].Split('=', 2).Select(part => part.Trim(' ', '\t')), sent.Split('=', 2));
+            Assert.DoesNotMatch("[\r\n\0]", sent);
+        }
+    });
 
     [Fact]
     public void Keep_BeyondLimitsOrLifetime_ForgetsCookies()
