@@ -31,9 +31,7 @@ internal sealed class ConfiguredRun
     public static string? NullIfBlank(string? text) => string.IsNullOrWhiteSpace(text) ? null : text;
 
     /// <summary>Reads the layers with which options override a plan.</summary>
-    public static Outcome<PlanLayer[]> ReadOverrides(OrcaOptions options) => options.Set.Count == 0 ? options.Load.ToLayers()
-        : PlanLayer.FromSettings("settings", options.Set.AsReadOnly()).TryGet(out var settings, out var problems) ? options.Load.ToLayers().Append(settings).ToArray()
-        : problems;
+    public static Outcome<PlanLayer[]> ReadOverrides(OrcaOptions options) => options.Load.ToLayers(options.Set.AsReadOnly());
 
     /// <summary>Reads the plan, and downloads, locks, and checks its package.</summary>
     /// <param name="drones">How many drones there can be, or null if others can join.</param>

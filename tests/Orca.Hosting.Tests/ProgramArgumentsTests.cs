@@ -65,10 +65,11 @@ public sealed class ProgramArgumentsTests
     }
 
     [Theory]
-    [InlineData("seed")]
-    [InlineData("=5")]
-    public void Check_SetWithoutAPathOrValue_IsAProblem(string set) =>
-        Assert.Equal($"'--set {set}' has no value. Write it as path=value.", Assert.Single(new ProgramArguments(["--set", set]).Check()).ToString());
+    [InlineData("seed", "seed")]
+    [InlineData("=5", "…")]
+    [InlineData("parameters.password:S3cret", "parameters.password…")]
+    public void Check_SetWithoutAPathOrValue_IsAProblem(string set, string shown) =>
+        Assert.Equal($"'--set {shown}' has no value. Write it as path=value.", Assert.Single(new ProgramArguments(["--set", set]).Check()).ToString());
 
     [Theory]
     [InlineData("--rate 1,5 --wait 30s --json")]

@@ -35,6 +35,64 @@ public sealed class RunOptionsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Theory]
+    [InlineData("""--threshold count>1 --set thresholds=["count>2"]""", "10 s, pace 0, 2 thresholds")]
+    [InlineData("--users 2 --for 1m --set scenarios.a.pace=1s --set warmUp=30s", "60 s, pace 1, 0 thresholds")]
+    [InlineData("""--for 3s --set scenarios.b.load=[{"users":1,"for":"1h"}]""", "3 s, pace 0, 0 thresholds")]
+    [InlineData("""--for 3s --set scenarios.a={"load":[{"users":1,"for":"1h"}]}""", "3 s, pace 0, 0 thresholds")]
+    [InlineData("--rate 100/min --set scenarios.a.load[0].for=4s", "4 s, pace 0, 0 thresholds")]
+    [InlineData("--rate 5 --set scenarios.a.load[0].rate=9", "'--rate' and a setting give 'a' different loads.")]
+    [InlineData("--users 5 --set scenarios.a.load.0.users=9", "'--users' and a setting give 'a' different loads.")]
+    [InlineData("--for 5s --set scenarios.a.load[0].for=9s", "'--for' and a setting give 'a' different loads.")]
+    public void Options_WithSettings_ApplyOrAreRefused(string line, string expected)
+    {
+        var built = new Orca.Plans.RunPlanBuilder("load").Scenario("a", Load.Rate(1).For(seconds: 10)).Build(Workshop.Good(new ProgramArguments(line.Split(' ')).ReadOverrides()));
+
+        Assert.Equal(expected, built.TryGet(out var plan, out var problems) ? $"{plan.Duration.TotalSeconds} s, pace {plan.Scenarios[0].Pace.TotalSeconds}, {plan.Thresholds.Length} thresholds" : problems[0].What);
+    }
+
+    [Fact]
+    public void Options_ThatAProgramApplied_AreNeitherRepeatedNorUndone()
+    {
+        var load = new LoadOverride { Users = 2, Thresholds = { " P99<1s" }, IsApplied = true };
+        var builder = new Orca.Plans.RunPlanBuilder("load").Scenario("a", Load.Users(2).For(seconds: 1)).Threshold(" P99<1s");
+
+        Assert.Single(Workshop.Good(Build("seed", "1")).Thresholds);
+        Assert.Single(Workshop.Good(Build("thresholds", "[]")).Thresholds);
+        Assert.Contains("different loads", Workshop.OnlyProblem(Build("scenarios.a.load[0].users", "3")).What);
+
+        Outcome<Orca.Plans.RunPlan> Build(string path, string value) => builder.Build(Workshop.Good(load.ToLayers(new Dictionary<string, string> { [path] = value })));
+    }
+
+    [Theory]
+    [InlineData("localhost:1", "Endpoints__0=localhost:1")]
+    [InlineData("rediss://ann:p%40w@localhost:1/0", "Endpoints__0=localhost:1 User=ann Password=p@w Tls=True Database=0")]
+    public void Redis_ForAnOlderProgram_IsExportedWithAllThatItNames(string address, string expected) => Assert.Equal(
+        expected.Split(' ').Select(setting => $"Orca__Redis__{setting}"),
+        Orca.Hosting.Connectors.RedisAddress.ToEnvironment(address).Select(setting => $"{setting.Key}={setting.Value}"));
+
+    [Theory]
+    [InlineData("other")]
+    [InlineData("json")]
+    public async Task Program_ThatPrintsAndHasTimes_KeepsJsonAndValuesWhole(string parameter)
+    {
+        var program = CompiledProgram.Create(_folder, $"""
+            var test = LoadTest.Create(args);
+            test.Parameter("{parameter}", false);
+            test.Parameter("at", TimeOnly.MinValue);
+            test.Parameter("since", DateTime.UnixEpoch.AddMilliseconds(5));
+            Console.WriteLine("Hello");
+            await test.Scenario("a", Load.Rate(5).For(seconds: 1), (user, ct) => Task.CompletedTask).RunAsync();
+            """);
+
+        var ended = await OrcaProcess.RunProgramAsync(program, _folder.Path, $"--json --set parameters.at=10:15:45 {AnySpeed}".Split(' '));
+
+        Assert.StartsWith("Hello", parameter == "json" ? ended.Output : ended.Error);
+        var report = parameter == "json" ? File.ReadAllText(Directory.GetFiles(_folder.At("orca-reports"), "report.json", SearchOption.AllDirectories)[0]) : ended.Output;
+        var values = JsonNode.Parse(report)!["plan"]!["parameters"]!;
+        Assert.Equal(("10:15:45.0000000", "1970-01-01T00:00:00.0050000Z"), ((string)values["at"]!, (string)values["since"]!));
+    }
+
     [Fact]
     public void Parse_EachNameOfEachOption_IsReadByToolAndProgram() => Assert.All(RunOptions.All, option =>
     {

@@ -15,7 +15,7 @@ internal sealed record CommandOption(string Names, string? Value, string Help, A
     /// <summary>Gets a function that returns what is wrong with a value, as the rest of a sentence that begins with it, or null.</summary>
     public Func<string, string?>? Check { get; init; }
 
-    /// <summary>Gets whether messages leave out the value, because it may contain a password.</summary>
+    /// <summary>Gets whether messages leave out the value, because it may contain a password. Of a pair, they show the name.</summary>
     public bool IsPrivate { get; init; }
 
     /// <summary>Reads a value that was checked.</summary>
@@ -43,9 +43,15 @@ internal sealed record CommandOption(string Names, string? Value, string Help, A
         {
             if (Check?.Invoke(token.Value) is { } fault)
             {
-                result.AddError($"'{Name}{(IsPrivate ? "" : $" {token.Value}")}' {fault}");
+                result.AddError($"'{Name}{Show(token.Value)}' {fault}");
             }
         }
+    }
+
+    private string Show(string text)
+    {
+        var name = string.Concat(text.TakeWhile(c => char.IsLetterOrDigit(c) || "._-[]".Contains(c)));
+        return !IsPrivate ? $" {text}" : Value?.Contains('=') == true ? $" {name}{(name == text ? "" : "…")}" : "";
     }
 
     private sealed class Defined<T>(CommandOption definition) : Option<T>(definition.Name, definition.Names.Split(' ')[1..])
@@ -74,6 +80,23 @@ internal static class CommandOptionExtensions
     public static string? Get(this ParseResult parsed, CommandOption option) => parsed.GetAll(option).LastOrDefault();
 
     public static bool Has(this ParseResult parsed, CommandOption option) => parsed.GetAll(option).Any();
+
+    /// <summary>Finds a private value that the shell split at a space. Other messages would show its second half.</summary>
+    public static Problem? FindSplitValue(this ParseResult parsed)
+    {
+        var hasStray = parsed.UnmatchedTokens.Count > 0 && !parsed.UnmatchedTokens.Any(token => token.StartsWith("--", StringComparison.Ordinal));
+        var options = parsed.CommandResult.Command.Options.Select(CommandOption.Of).OfType<CommandOption>().Where(option => option.IsPrivate).ToList();
+        foreach (var (name, value, next) in parsed.Tokens.Zip(parsed.Tokens.Skip(1), parsed.Tokens.Skip(2)))
+        {
+            if (next.Type == TokenType.Argument && options.Find(option => option.Names.Split(' ').Contains(name.Value)) is { } split
+                && (hasStray || (value.Value is [.. var key, ':'] && Credentials.IsName(key))))
+            {
+                return new($"'{split.Name}' takes one value, but more follow it.") { Advice = $"Write it in quotes, as {split.Name} \"{split.Value}\"." };
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Sets all valid values, in the order in which the command lists its options.</summary>
     public static OrcaOptions Apply(this ParseResult parsed, OrcaOptions options)

@@ -14,7 +14,59 @@ internal sealed class LoadOverride
 
     public List<string> Thresholds { get; } = [];
 
-    public PlanLayer[] ToLayers() => this is { Rate: null, Users: null, For: null, Thresholds: [] } ? [] : [new("command line", "{}") { Derive = Derive }];
+    /// <summary>Gets or sets whether the plan already has these options, so that they only have to outlast further settings.</summary>
+    public bool IsApplied { get; set; }
+
+    private bool SetsLoad => this is not { Rate: null, Users: null, For: null };
+
+    /// <summary>Combines the options with settings. A setting of a whole load comes before them, and all others after them, because a pace or a warm-up must fit the new load.</summary>
+    public Outcome<PlanLayer[]> ToLayers(IReadOnlyDictionary<string, string> settings)
+    {
+        var derives = SetsLoad && !IsApplied;
+        var isEarly = settings.ToLookup(setting => derives && IsWholeLoad(setting.Key, setting.Value));
+        if (!PlanLayer.FromSettings("settings", isEarly[true].ToDictionary()).TryGet(out var early, out var problems)
+            || !PlanLayer.FromSettings("settings", isEarly[false].ToDictionary()).TryGet(out var late, out problems))
+        {
+            return problems;
+        }
+
+        PlanLayer?[] layers =
+        [
+            isEarly.Contains(true) ? early : null,
+            derives ? new("command line", "{}") { Derive = Derive } : null,
+            isEarly.Contains(false) ? late : null,
+            SetsLoad || Thresholds.Count > 0 ? new("command line", "{}") { Derive = Finish } : null,
+        ];
+        return layers.OfType<PlanLayer>().ToArray();
+    }
+
+    private static bool IsWholeLoad(string path, string value) => PlanPath.Split(path) switch
+    {
+        ["scenarios", _, "load"] => true,
+        ["scenarios"] or ["scenarios", _] => value.Contains("\"load\"", StringComparison.Ordinal),
+        _ => false,
+    };
+
+    // Checks that no setting undid an option, and adds the thresholds.
+    private Outcome<PlanLayer> Finish(RunPlan plan)
+    {
+        foreach (var scenario in plan.Scenarios)
+        {
+            if (FindUndone(scenario) is { } option)
+            {
+                return new Problem($"'{option.Name}' and a setting give '{scenario.Name}' different loads.") { Advice = "Remove the option, or the setting in --set or Orca__Set__." };
+            }
+        }
+
+        var missing = Thresholds.Where(text => !IsApplied || !plan.Thresholds.Any(threshold => threshold.Text.Trim() == text.Trim()));
+        return PlanLayer.FromSettings("command line", missing.Index().ToDictionary(added => $"thresholds[{plan.Thresholds.Length + added.Index}]", added => RunOptions.Quote(added.Item)));
+    }
+
+    private CommandOption? FindUndone(Scenario scenario) =>
+        ValueText.TryParseRate(Rate ?? "", out var rate, out _) && !scenario.Load.All(stage => stage is RateStage(var first, var last, _) && first == rate && last == rate) ? RunOptions.Rate
+        : Users is not null && !scenario.Load.All(stage => stage is UsersStage(var first, var last, _) && first == Users && last == Users) ? RunOptions.Users
+        : For is not null && scenario.End - scenario.StartAfter != For ? RunOptions.For
+        : null;
 
     private Outcome<PlanLayer> Derive(RunPlan plan)
     {
@@ -23,7 +75,7 @@ internal sealed class LoadOverride
             return new Problem("'--rate' and '--users' both set the load.") { Advice = "Use only one of them." };
         }
 
-        var settings = Thresholds.Index().ToDictionary(added => $"thresholds[{plan.Thresholds.Length + added.Index}]", added => RunOptions.Quote(added.Item));
+        Dictionary<string, string> settings = [];
         foreach (var scenario in plan.Scenarios)
         {
             var (path, time) = ($"scenarios['{scenario.Name}']", DurationText.Format(For ?? scenario.End - scenario.StartAfter));

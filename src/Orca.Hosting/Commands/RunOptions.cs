@@ -29,11 +29,13 @@ internal static class RunOptions
     public static readonly CommandOption Set = new("--set", "path=value", "Any setting of the plan, such as scenarios.browse.load[0].for=10s. Can be repeated.", (options, text) => options.Set[Key(text)] = Rest(text))
     {
         Check = text => text.IndexOf('=') > 0 ? null : "has no value. Write it as path=value.",
+        IsPrivate = true,
     };
 
     public static readonly CommandOption Param = new("--param -p", "name=value", "A parameter of the tests. Can be repeated.", (options, text) => options.Set[$"parameters['{Key(text)}']"] = Quote(Rest(text)))
     {
         Check = text => text.IndexOf('=') > 0 ? null : "has no value. Write it as name=value.",
+        IsPrivate = true,
     };
 
     public static readonly CommandOption Quorum = new("--quorum -q", "n", "How many drones the run needs.", (options, text) => options.Set["quorum"] = $"{Read<int>(text)}")

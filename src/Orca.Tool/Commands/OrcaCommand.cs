@@ -58,6 +58,7 @@ internal static class OrcaCommand
         var unknown = parsed.UnmatchedTokens.Where(token => token.StartsWith('-')).Concat(FindMisreadOptions(parsed.CommandResult)).ToList();
         var problems = (unknown.Count > 0 ? unknown : parsed.UnmatchedTokens.Take(1)).Select(token => Unknown(parsed.CommandResult.Command, token.StartsWith('-') ? token.Split('=')[0] : token))
             .Concat(parsed.UnmatchedTokens.Count > 0 ? [] : parsed.Errors.Select(Describe)).ToList();
+        problems = parsed.FindSplitValue() is { } split ? [split] : problems;
         if (problems.Count > 0 && parsed.Action is not ExampleHelp)
         {
             var help = $"'{GetFullName(parsed.CommandResult.Command)} --help' lists the options and shows examples.";

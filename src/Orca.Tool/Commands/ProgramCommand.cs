@@ -3,8 +3,8 @@ using System.CommandLine.Parsing;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Orca.Hosting.Commands;
+using Orca.Hosting.Connectors;
 using Orca.Runs.Workers.Child;
-using Orca.Swarm.Redis;
 using Orca.Tool.Sources;
 
 namespace Orca.Tool.Commands;
@@ -63,12 +63,10 @@ internal static class ProgramCommand
 
             (environment["Orca__Package"], environment["Orca__Version"], environment["Orca__Feeds__packed"]) = (packed.Id, packed.Version, packed.Feed);
 
-            // A program that is built with Orca 2.0 reads the servers only from here.
-            var redis = new RedisOptions();
-            CommandHost.Apply(parsed, redis);
-            foreach (var (i, endpoint) in redis.Endpoints.Index())
+            // A program that is built with Orca 2.0 reads the address only from here.
+            foreach (var (name, value) in RedisAddress.ToEnvironment(parsed.Get(RunOptions.Redis)!))
             {
-                environment[$"Orca__Redis__Endpoints__{i}"] = endpoint;
+                environment[name] = value;
             }
         }
 

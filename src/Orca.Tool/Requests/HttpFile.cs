@@ -12,6 +12,7 @@ internal sealed partial class HttpFile(string file)
     private readonly string _folder = Path.GetDirectoryName(Path.GetFullPath(file))!;
     private readonly List<Block> _blocks = [new("")];
     private readonly List<(string Name, int Line, string Value)> _defined = [];
+    private readonly List<(string Name, int Line)> _afterText = [];
     private int _line;
 
     /// <summary>Reads the file. Call it once.</summary>
@@ -35,6 +36,11 @@ internal sealed partial class HttpFile(string file)
             {
                 list.Add(ReadRequest(block, variables, headers));
                 variables.Requests[block.Name] = list.Requests.Count - 1;
+            }
+
+            if (_afterText.Find(variable => !variables.Used.Contains(variable.Name)) is { Line: > 0 } stray)
+            {
+                throw RefuseInBody(stray);
             }
 
             _line = 0;
@@ -71,6 +77,7 @@ internal sealed partial class HttpFile(string file)
         else if (Variable().Match(text) is { Success: true } variable)
         {
             _defined.Add((variable.Groups["name"].Value, _line, variable.Groups["value"].Value));
+            block.Variables.Add((variable.Groups["name"].Value, _line));
         }
         else if (text is not (['#', ..] or ['/', '/', ..]) && (text.Length > 0 || block.Lines.Count > 0))
         {
@@ -94,6 +101,12 @@ internal sealed partial class HttpFile(string file)
         }
 
         var url = variables.Expand(start.Groups["url"].Value.TrimEnd(), _line);
+        if (url.Any(part => part.Kind == PartKind.Text && AfterAddress().IsMatch(part.Text))
+            || (!start.Value.Contains('#') && url.SkipLast(1).Any(part => part.Kind == PartKind.Text && part.Text.Contains('#'))))
+        {
+            throw new FormatException("A variable puts a comment or a # into this address. Move the comment to a separate line, or write # as %23.");
+        }
+
         List<HeaderTemplate> headers = [];
         while (block.Lines.Count > 0 && Take(block).Trim() is { Length: > 0 } line)
         {
@@ -117,6 +130,8 @@ internal sealed partial class HttpFile(string file)
         var (isForm, isMultipart) = (type.Contains("x-www-form-urlencoded", StringComparison.Ordinal), type.StartsWith("multipart/", StringComparison.Ordinal));
         var lineEnd = new RequestPart(PartKind.Text, isForm ? "" : isMultipart ? "\r\n" : "\n");
         var lines = block.Lines.SkipWhile(line => string.IsNullOrWhiteSpace(line.Text)).Reverse().SkipWhile(line => string.IsNullOrWhiteSpace(line.Text)).Reverse().ToList();
+        CheckVariables(block, lines is [.., var last] ? last.Number : 0, type);
+        var above = "&";
         List<RequestPart> body = [];
         foreach (var (number, text) in lines)
         {
@@ -131,6 +146,12 @@ internal sealed partial class HttpFile(string file)
                 throw new FormatException("This header would be sent as a body. Remove the empty line above it, or give the body its Content-Type.");
             }
 
+            if (isForm && text.Trim() is { Length: > 0 } fields)
+            {
+                above = above[^1] == '&' || fields[0] == '&' ? fields
+                    : throw new FormatException("This line would become part of the form field above. Begin it with &, or join the lines.");
+            }
+
             body.AddRange(Include().Match(text.Trim()) is { Success: true } include ? ReadInclude(include, variables)
                 : variables.Expand(isForm ? TrimFields(text) : number == lines[^1].Number ? text.TrimEnd() : text, number));
             body.Add(lineEnd);
@@ -138,6 +159,29 @@ internal sealed partial class HttpFile(string file)
 
         // Only these formats end their last line.
         return isMultipart || type.Contains("ndjson", StringComparison.Ordinal) ? body : [.. body.SkipLast(1)];
+    }
+
+    // Files often define variables below a request. That is clear after JSON, or if a request uses them. Call this at the end of the headers.
+    private void CheckVariables(Block block, int lastOfBody, string type)
+    {
+        foreach (var variable in block.Variables.Where(variable => variable.Line > _line))
+        {
+            if (variable.Line < lastOfBody)
+            {
+                throw RefuseInBody(variable);
+            }
+
+            if ((lastOfBody > 0 || type.Length > 0) && !type.Contains("json", StringComparison.Ordinal))
+            {
+                _afterText.Add(variable);
+            }
+        }
+    }
+
+    private FormatException RefuseInBody((string Name, int Line) variable)
+    {
+        _line = variable.Line;
+        return new($"'@{variable.Name}' can be a variable or a line of the body. Put a variable after a line with ###, or send the body with '< ./file'.");
     }
 
     private List<RequestPart> ReadInclude(Match include, HttpVariables variables)
@@ -199,5 +243,7 @@ internal sealed partial class HttpFile(string file)
         public string Name { get; set; } = title;
 
         public Queue<(int Number, string Text)> Lines { get; } = [];
+
+        public List<(string Name, int Line)> Variables { get; } = [];
     }
 }

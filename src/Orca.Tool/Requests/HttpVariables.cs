@@ -68,7 +68,8 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
         var text = parameters.GetValueOrDefault(name) ?? defined[name].LastOrDefault(variable => variable.Line < line, defined[name].FirstOrDefault()).Value;
         var value = (text is null ? environment.Find(name) : new(PartKind.Text, text)) ?? throw Refuse(name, $"isn't defined. {Advise(name)}");
         var parts = Expand(value.Text, line, depth);
-        return parts is [{ Kind: PartKind.Text, Secret: null } only] && (value.Secret is not null || Credentials.IsName(name)) ? [only with { Secret = name }] : parts;
+        return value.Secret is null && !Credentials.IsName(name) ? parts
+            : [.. RequestList.Join([.. parts]).Select(part => part is { Kind: PartKind.Text, Secret: null, Text: not ("Bearer " or "Basic " or "/" or ":" or " ") } ? part with { Secret = name } : part)];
     }
 
     private string Advise(string name) =>

@@ -31,7 +31,7 @@ internal sealed partial class RequestList
         if (name.Equals("Authorization", StringComparison.OrdinalIgnoreCase) && Login().Match(Show(value)) is { Success: true } login)
         {
             return login.Groups["scheme"].Value.Equals("Basic", StringComparison.OrdinalIgnoreCase)
-                ? new(name, [.. Slice(value, login.Groups["user"].Index, login.Groups["user"].Length), new(PartKind.Text, ":"), .. Slice(value, login.Length)], IsBasic: true)
+                ? new(name, [.. Slice(value, "user", login.Groups["user"].Index, login.Groups["user"].Length), new(PartKind.Text, ":"), .. Slice(value, "password", login.Length)], IsBasic: true)
                 : throw new FormatException($"Orca can't sign in with {login.Groups["scheme"]}. Use Basic or Bearer, or an HTTP handler in a load.cs.");
         }
 
@@ -85,7 +85,7 @@ internal sealed partial class RequestList
         var (server, login) = (start.Groups["server"].Value, start.Groups["login"].Value);
         var scheme = start.Groups["scheme"].Success ? start.Groups["scheme"].Value : server.EndsWith(":443", StringComparison.Ordinal) ? "https" : "http";
         if (!Uri.TryCreate($"{scheme}://{server}", UriKind.Absolute, out var address) || address is not { Scheme: "http" or "https", AbsolutePath: "/" } || server.EndsWith(':')
-            || Slice(request.Url, 0, start.Length).Any(part => part.Kind != PartKind.Text))
+            || Slice(request.Url, "server", 0, start.Length).Any(part => part.Kind != PartKind.Text))
         {
             var shown = Show(request.Url.Select(part => part.Secret is null ? part : part with { Text = Credentials.Hidden }));
             throw new FormatException($"'{Redaction.ForDisplayOfAddress(shown)}' isn't an HTTP address. Write it as https://localhost:5001/path, and escape special characters in a password.");
@@ -95,7 +95,7 @@ internal sealed partial class RequestList
         Target = _requests.Count == 0 ? origin : Target;
         return request with
         {
-            Url = [new(PartKind.Text, (origin == Target ? "" : origin) + (text[start.Length..].StartsWith('/') ? "" : "/")), .. Slice(request.Url, start.Length)],
+            Url = [new(PartKind.Text, origin == Target ? "/" : $"{origin}/"), .. Slice(request.Url, "path", start.Length + (text[start.Length..].StartsWith('/') ? 1 : 0))],
             Headers = login.Length == 0 || Find(request.Headers, "Authorization") is not null
                 ? request.Headers
                 : [.. request.Headers, new("Authorization", [new(PartKind.Text, Uri.UnescapeDataString(login.Contains(':') ? login : $"{login}:")) { Secret = "login" }], IsBasic: true)],
@@ -105,7 +105,7 @@ internal sealed partial class RequestList
     // An open value counts as one character, here and in Slice.
     private static string Show(IEnumerable<RequestPart> parts) => string.Concat(parts.Select(part => part.Kind == PartKind.Text ? part.Text : "*"));
 
-    private static IEnumerable<RequestPart> Slice(RequestPart[] parts, int start, int length = int.MaxValue / 2)
+    private static IEnumerable<RequestPart> Slice(RequestPart[] parts, string role, int start, int length = int.MaxValue / 2)
     {
         foreach (var part in parts)
         {
@@ -114,14 +114,13 @@ internal sealed partial class RequestList
             start -= size;
             if (from < to)
             {
-                // The path of a private base address isn't a secret.
-                yield return to - from == size ? part : new(PartKind.Text, part.Text[from..to]) { Secret = part.Secret is null || part.Text[from] == '/' ? null : $"{part.Secret}_from_{from}" };
+                yield return to - from == size ? part : new(PartKind.Text, part.Text[from..to]) { Secret = part.Secret is null ? null : $"{part.Secret}_{role}" };
             }
         }
     }
 
-    // Joins neighboring texts.
-    private static RequestPart[] Join(RequestPart[] parts)
+    /// <summary>Joins neighboring texts.</summary>
+    public static RequestPart[] Join(RequestPart[] parts)
     {
         List<RequestPart> joined = [];
         for (var i = 0; i < parts.Length; i++)

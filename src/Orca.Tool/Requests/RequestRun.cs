@@ -23,8 +23,8 @@ internal sealed partial record RequestRun(string Name, RequestList List) : ITest
         Check = text => RequestList.IsToken(text) ? null : "isn't an HTTP method. Write one such as POST.",
     };
 
-    private static readonly CommandOption Header = new("--header -H", "name: value", "A header for a URL, or for all requests of a .http file. Can be repeated.");
-    private static readonly CommandOption Body = new("--body", "text|@file", "The body of the request to a URL.");
+    private static readonly CommandOption Header = new("--header -H", "name: value", "A header for a URL, or for all requests of a .http file. Can be repeated.") { IsPrivate = true };
+    private static readonly CommandOption Body = new("--body", "text|@file", "The body of the request to a URL.") { IsPrivate = true };
 
     public static CommandOption[] Options { get; } = [Method, Header, Body];
 
@@ -71,12 +71,15 @@ internal sealed partial record RequestRun(string Name, RequestList List) : ITest
             builder.Target(target);
         }
 
-        if (!options.Load.Thresholds.Any(AllErrors().IsMatch))
+        if (!options.Load.Thresholds.Any(AllHttpErrors().IsMatch))
         {
             builder.Threshold("http.errors < 1%");
         }
 
-        var parameters = RequestsTest.ToParameters([.. List.Requests]).ToList();
+        // The name of an endpoint has only pieces of an address, so each piece of a private one is masked.
+        var pieces = List.Requests.SelectMany(request => request.Url).Where(part => part.Secret is not null).SelectMany(part => part.Text.Split('/', '?', '&', '=').Append(part.Text.Split('?')[0]))
+            .Where(piece => piece.Length is > 0 and <= PlanLimits.MaxTextLength).Distinct().Take(PlanLimits.MaxParameters / 8);
+        List<(string Key, string Value)> parameters = [.. RequestsTest.ToParameters([.. List.Requests]), .. pieces.Select((piece, i) => ($"{Redaction.PrivatePrefix}{i}-path-secret", piece))];
         parameters.ForEach(parameter => builder.Parameter(parameter.Key, parameter.Value));
         return parameters.Sum(parameter => parameter.Value.Length) > PlanLimits.MaxLayerLength - PlanLimits.MaxTextLength * 4 ? new Problem(RequestFiles.TooLarge)
             : !ConfiguredRun.ReadOverrides(options).TryGet(out var overrides, out var problems) || !builder.Build(overrides).TryGet(out var plan, out problems) ? problems
@@ -114,6 +117,6 @@ internal sealed partial record RequestRun(string Name, RequestList List) : ITest
     private static partial Regex Form();
 
     // Such a threshold replaces the default.
-    [GeneratedRegex($@"^\s*((swarm|{Scenario})\s+)?(http\.)?errors\s*[<>=]", RegexOptions.IgnoreCase)]
-    private static partial Regex AllErrors();
+    [GeneratedRegex($@"^\s*((swarm|{Scenario})\s+)?http\.errors\s*[<>=]", RegexOptions.IgnoreCase)]
+    private static partial Regex AllHttpErrors();
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Orca.Hosting;
+using Orca.Plans;
 using Orca.Tool.Requests;
 
 namespace Orca.Tool.Sources;
@@ -54,6 +55,11 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
                 : new Problem($"'{text}' is neither a plan nor a project.") { Advice = "Name a URL, a .http file, a program (.cs), a plan file (.json), a project (.csproj), its folder, or a package such as Acme.Shop.LoadTests@1.4.*." };
         }
 
+        if (Login().IsMatch(text))
+        {
+            return new Problem($"'{Redaction.ForDisplayOfAddress(text)}' isn't an HTTP address.") { Advice = "Begin it with https://, and escape special characters in a password." };
+        }
+
         // Acme.Http can be a package.
         if (extension is ".http" || extension.ToLowerInvariant() is ".json" or ".cs" or ".csproj" or ".fsproj" or ".vbproj" || text.AsSpan().IndexOfAny('/', '\\') >= 0)
         {
@@ -95,8 +101,12 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
     [GeneratedRegex(@"\A\w+([.-]\w+)*\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex PackageId();
 
-    [GeneratedRegex(@"^([A-Za-z]+://|([\w.-]+|\[[\w:]+\]):\d+([/?]|$))")]
+    [GeneratedRegex(@"^([A-Za-z]+://|([^/\\?#]*@)?([\w.-]+|\[[\w:]+\]):\d+([/?]|$))")]
     private static partial Regex Url();
+
+    // Not a path on a drive, such as C:\a@b.
+    [GeneratedRegex(@"^(?![A-Za-z]:[/\\])[^:]*:.*@")]
+    private static partial Regex Login();
 }
 
 /// <summary>The kinds of sources.</summary>

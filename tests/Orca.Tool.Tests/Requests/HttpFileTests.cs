@@ -29,6 +29,8 @@ public sealed class HttpFileTests : IDisposable
     [InlineData("@a=1\n# @a = 0\nGET /{{a}}\n###\n@a=2\nGET /{{a}}", "GET /1, GET /2")]
     [InlineData("POST /\n\n<@ .\\note.txt\n\n# The end", "POST / dev")]
     [InlineData("POST /\nContent-Type: multipart/form-data; boundary=b\n\n--b\nA: 1\n\nx\n--b--", "POST / --b\r\nA: 1\r\n\r\nx\r\n--b--")]
+    [InlineData("POST /\n\ntext\n\n@id = 5\n###\nGET /{{id}}", "POST / text, GET /5")]
+    [InlineData("POST /\nContent-Type: application/json\n\n{}\n\n@id = 5", "POST / {}")]
     public void Read_OrdinaryForm_GivesItsRequests(string text, string expected)
     {
         var list = Workshop.Good(Read(text, "dev"));
@@ -56,6 +58,12 @@ public sealed class HttpFileTests : IDisposable
     [InlineData("GET /\nAuthorization: Digest ann pw", 2, "can't sign in with Digest")]
     [InlineData("POST /\n\n< ./nope.json", 3, "No file found")]
     [InlineData("# Nothing", 0, "has no request")]
+    [InlineData("@host = http://localhost:5 # dev\nGET {{host}}/a", 2, "puts a comment")]
+    [InlineData("@host = http://localhost:5/v1 // dev\nGET {{host}}/a", 2, "puts a comment")]
+    [InlineData("@host = http://localhost:5#dev\nGET {{host}}/a", 2, "puts a comment")]
+    [InlineData("POST /\nContent-Type: application/x-www-form-urlencoded\n\na=1\nb=2", 5, "Begin it with &")]
+    [InlineData("POST /\n\nEXEC find\n@id = 5", 4, "a line of the body")]
+    [InlineData("POST /{{id}}\n\n@id = 5\ntext", 3, "a line of the body")]
     public void Read_WhatOrcaCannotDo_IsRefusedWithItsLine(string text, int line, string expected)
     {
         var problem = Workshop.OnlyProblem(Read(text));

@@ -60,6 +60,51 @@ public sealed class RequestRunTests : IDisposable
         Assert.Contains("Order", ended.Output);
     }
 
+    [Theory]
+    [InlineData("{{$dotenv HOOK}}")]
+    [InlineData("{{hook}}")]
+    public async Task RunAndNew_PrivateAddress_IsSentButNeverWritten(string address)
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        _folder.Write("a.http", $"@host = {target.Url}\nPOST {address}");
+        _folder.Write(".env", $"HOOK={target.Url}/hooks/7/S3cret?k=S3cret2");
+        _folder.Write("http-client.private.env.json", """{ "$shared": { "hook": "{{host}}/hooks/{{$randomInt 7 8}}/S3cret?k=S3cret2" } }""");
+
+        var ended = await OrcaHere.RunAsync(_folder.Path, $"run a.http --for 1s -o out {RunOptionsTests.AnySpeed}".Split(' '));
+        var created = await OrcaHere.RunAsync(_folder.Path, "new", "out/load.cs", "--from", "a.http");
+
+        Assert.Equal(["POST /hooks/7/S3cret?k=S3cret2|||"], target.Requests.Distinct());
+        Assert.Contains("Orca__Secrets__hook_path", created.Output, StringComparison.OrdinalIgnoreCase);
+        Assert.All(Directory.GetFiles(_folder.At("out"), "*", SearchOption.AllDirectories).Select(File.ReadAllText).Append(ended.ToString()), text => Assert.DoesNotContain("S3cret", text));
+    }
+
+    [Theory]
+    [InlineData("errors < 0.1%", true)]
+    [InlineData("http.errors < 5%", false)]
+    public async Task New_Threshold_ReplacesTheDefaultOnlyForHttpErrors(string threshold, bool keepsDefault)
+    {
+        await OrcaHere.RunAsync(_folder.Path, "new", "--threshold", threshold);
+
+        Assert.Equal(keepsDefault, File.ReadAllText(_folder.At("load.cs")).Contains("http.errors < 1%"));
+    }
+
+    [Theory]
+    [InlineData("new --from bob:S3cret@localhost:1/products", "Created")]
+    [InlineData("run bob:S3cret@localhost/products", "'***@localhost/products' isn't an HTTP address")]
+    [InlineData("run bob:a/S3cret@localhost:1", "isn't an HTTP address")]
+    [InlineData("run . -p password:S3cret", "'--param password…' has no value")]
+    [InlineData("run . -p password S3cret", "in quotes")]
+    [InlineData("run . -H X-Api-Key: S3cret", "in quotes")]
+    [InlineData("run -H Authorization: Bearer S3cret .", "in quotes")]
+    [InlineData("new -H X-Api-Key: S3cret", "in quotes")]
+    public async Task Command_PasswordInAnOddPlace_IsNotShown(string line, string expected)
+    {
+        var ended = await OrcaHere.RunAsync(_folder.Path, line.Split(' '));
+
+        Assert.Contains(expected, ended.Output + ended.Error);
+        Assert.DoesNotContain("S3cret", ended.Output + ended.Error);
+    }
+
     [Fact]
     public async Task Run_UrlThatFails_SendsTheBodyAndShowsNoCredential()
     {
