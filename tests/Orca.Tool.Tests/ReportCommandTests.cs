@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Orca.Results;
 using Orca.TestKit;
 
@@ -11,6 +12,21 @@ public sealed class ReportCommandTests : IDisposable
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Report_WithAnEscapeCodeInAnyText_PrintsNone()
+    {
+        var json = RunReportJson.Write(RichReport.Make(10));
+        var texts = Regex.Matches(json, @"""\w+"":[\s\[{]*""").Select(start => start.Value).Distinct().ToList();
+
+        Assert.Contains(texts, start => start.Contains("unit"));
+        foreach (var start in texts)
+        {
+            var shown = await OrcaHere.RunAsync(_folder.Path, "report", _folder.Write("odd.json", json.Replace(start, start + @"\u001b[2J")));
+
+            Assert.False((shown.Output + shown.Error).Contains("\e[2J", StringComparison.Ordinal), start);
+        }
+    }
 
     [Fact]
     public async Task Report_OfAFolderWithoutAPage_ShowsItAndWritesThePage()

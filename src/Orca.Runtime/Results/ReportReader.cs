@@ -78,6 +78,12 @@ internal static class ReportReader
 
     private static void AddChecks(JsonTypeInfo type)
     {
+        // A constructor would get null for a missing text.
+        foreach (var property in type.Properties.Where(property => property.PropertyType == typeof(string) && property.AssociatedParameter is { IsNullable: false, HasDefaultValue: false }))
+        {
+            property.IsRequired = true;
+        }
+
         if (type.Kind == JsonTypeInfoKind.Enumerable)
         {
             type.OnDeserialized = static list =>

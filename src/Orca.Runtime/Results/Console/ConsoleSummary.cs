@@ -40,7 +40,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
             WriteWrapped(" ", report.Sentence.ToString(), ink.Strong);
         }
 
-        _lines.AddRange(report.Links.Select(link => $" {link}"));
+        _lines.AddRange(report.Links.Select(link => $" {Column.OneLine(link)}"));
         _lines.Add($" {ink.Verdict(report.Verdict)}  {ink.Faint(Column.Fit(Column.OneLine(report.Name), width - 11))}");
         if (report.Folder is { } folder)
         {
@@ -254,7 +254,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
                 : threshold is { Margin: { } margin, Passed: true } ? $"{Figures.Percent(margin)} to spare"
                 : "";
             note += threshold.Few ? (note.Length > 0 ? ", few samples" : "few samples") : "";
-            _lines.Add($" {ink.Mark(threshold.Passed)} {Column.Left(Column.OneLine(threshold.Text), text)} {Column.Right(value, 12)}{(withNotes && note.Length > 0 ? "  " + ink.Faint(Column.Fit(note, width - text - 18)) : "")}");
+            _lines.Add($" {ink.Mark(threshold.Passed)} {Column.Left(Column.OneLine(threshold.Text), text)} {Column.Right(Column.OneLine(value), 12)}{(withNotes && note.Length > 0 ? "  " + ink.Faint(Column.Fit(note, width - text - 18)) : "")}");
         }
     }
 
@@ -276,7 +276,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         }
     }
 
-    private void WriteRow(Func<string, string> paint, string row) => _lines.Add(paint(Column.Fit(row.TrimEnd(), width)));
+    private void WriteRow(Func<string, string> paint, string row) => _lines.Add(paint(Column.Fit(Column.OneLine(row).TrimEnd(), width)));
 
     private static string Same(string text) => text;
 
