@@ -15,11 +15,21 @@ internal sealed class CommandOutput
         if (json)
         {
             // Everything else that writes to the console goes to standard error, the console sink included.
-            Console.SetOut(Console.Error);
+            DivertConsole();
         }
     }
 
     public bool Json { get; }
+
+    /// <summary>Sends what is written to the console to standard error, and returns what undoes that.</summary>
+    public static Action DivertConsole()
+    {
+        var before = Console.Out;
+        UseForConsole(Console.Error);
+        return () => UseForConsole(before);
+
+        static void UseForConsole(TextWriter writer) => Console.SetOut(writer);
+    }
 
     /// <summary>Reports problems and returns the exit code.</summary>
     public int Problems(IReadOnlyCollection<Problem> problems, int exitCode = ExitCode.BadInput)
