@@ -10,13 +10,15 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership)
 {
     private bool _hasSetUpSwarm;
     private Task<Problem?>? _setUp;
+    private Share? _expectedShare;
     private bool _hasFailed;
 
     private RunDocument Document => membership.Document;
 
     private DroneInfo Place => new(membership.Entry!.Index, Document.Roster.Length);
 
-    private Share ExpectedShare => new(0, TimeSpan.Zero, SlotSet.ForRank(Place.Index, Place.Count));
+    // Kept from the setup: after Redis has lost data, the roster may no longer have this drone when it tears down.
+    private Share ExpectedShare => _expectedShare ??= new(0, TimeSpan.Zero, SlotSet.ForRank(Place.Index, Place.Count));
 
     public async Task RunAsync(CancellationToken ct)
     {

@@ -18,6 +18,15 @@ public sealed class SimulationTests
     [Fact]
     public void Seeds_OneAfterAnother_BreakNoPromise() => RunSeeds(1, Seeds.Count(few: 30, many: 10_000));
 
+    [Fact]
+    public void Drone_MissingFromTheRosterAfterItsSetup_LeavesWithoutBreaking()
+    {
+        var (violations, trace) = new SimulatedRun(1724).Run();
+
+        Assert.Contains("drone-2 takes no part in run run-1: it was not armed in time", trace);
+        Assert.Empty(violations);
+    }
+
     [Theory]
     [MemberData(nameof(Mutations))]
     public void Seeds_OfAMutatedProtocol_CatchIt(Mutation mutation)
