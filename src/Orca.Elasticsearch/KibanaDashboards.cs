@@ -8,11 +8,13 @@ internal sealed class KibanaDashboards(ElasticsearchOptions options, TimeProvide
 {
     private const string Boundary = "orca-dashboards";
 
+    public string GetLink(string dashboard) => $"{ElasticsearchOptions.Split(options.KibanaAddress)[0].TrimEnd('/')}/app/dashboards#/view/{dashboard}";
+
     /// <summary>Returns the address of the dashboard for one run, over the time of that run.</summary>
     public string GetLink(RunReport report)
     {
         var (from, to) = ((report.StartTime ?? report.EndTime).AddSeconds(-5).UtcDateTime, report.EndTime.AddSeconds(5).UtcDateTime);
-        return $"{ElasticsearchOptions.Split(options.KibanaAddress)[0].TrimEnd('/')}/app/dashboards#/view/orca-run"
+        return GetLink("orca-run")
             + $"?_g=(time:(from:'{from:s}Z',to:'{to:s}Z'))&_a=(query:(language:kuery,query:'orca.run.id:%22{Uri.EscapeDataString(report.RunId)}%22'))";
     }
 

@@ -79,8 +79,9 @@ public sealed class ElasticsearchStore
         }
 
         var objects = StoreFiles.Read(StoreFiles.Dashboards).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!).Where(saved => saved["type"] is not null).ToList();
-        var links = objects.Where(saved => saved["type"]!.ToString() == "dashboard").Select(saved => $"{ElasticsearchOptions.Split(_options.KibanaAddress)[0].TrimEnd('/')}/app/dashboards#/view/{saved["id"]}");
-        return await new KibanaDashboards(_options, Clock).ImportAsync(update: true, ct) is { } problem ? problem : new DashboardImport(objects.Count, [.. links]);
+        var dashboards = new KibanaDashboards(_options, Clock);
+        var links = objects.Where(saved => saved["type"]!.ToString() == "dashboard").Select(saved => dashboards.GetLink($"{saved["id"]}"));
+        return await dashboards.ImportAsync(update: true, ct) is { } problem ? problem : new DashboardImport(objects.Count, [.. links]);
     }
 
     /// <summary>Creates a client with the credentials and the trusted certificates of the options.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Orca.Execution.Requests;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 
 namespace Orca.Tool.Requests;
 
@@ -133,7 +134,7 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
         var path = reference.Groups["path"].Value;
         return reference.Groups["place"].Value.ToLowerInvariant() switch
         {
-            "response.headers" when RequestList.IsToken(path) => new(PartKind.ResponseHeader, path) { Request = request },
+            "response.headers" when HttpReader.IsToken(path) => new(PartKind.ResponseHeader, path) { Request = request },
             "response.body" when path is "*" or "" => new(PartKind.ResponseBody) { Request = request },
             "response.body" when JsonPath().Match(path[0] is '$' or '[' ? path : $".{path}") is { Success: true } json =>
                 new(PartKind.ResponseJson, path) { Request = request, Path = [.. json.Groups["step"].Captures.Select(step => ReadStep(step.Value))] },

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Orca.Execution.Requests;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 
 namespace Orca.Tool.Requests;
 
@@ -17,12 +18,10 @@ internal sealed partial class RequestList
     /// <summary>Gets the scheme, host, and port that paths continue, or null if the first request has only a path.</summary>
     public string? Target { get; private set; }
 
-    public static bool IsToken(string text) => text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || "!#$%&'*+-.^_`|~".Contains(c));
-
     /// <summary>Reads <c>Name: value</c>. Messages leave out the value, which may be a credential.</summary>
     public static HeaderTemplate ReadHeader(string line, Func<string, IEnumerable<RequestPart>> expand)
     {
-        if (line.Split(':', 2, StringSplitOptions.TrimEntries) is not [var name, var text] || !IsToken(name) || text.StartsWith("//", StringComparison.Ordinal))
+        if (line.Split(':', 2, StringSplitOptions.TrimEntries) is not [var name, var text] || !HttpReader.IsToken(name) || text.StartsWith("//", StringComparison.Ordinal))
         {
             throw new FormatException($"'{Redaction.ForDisplay(line.Trim().Split(' ', '=', ':')[0])} …' isn't a header. Write it as 'Name: value'. In a file, put an empty line before a body, and ### before a request.");
         }

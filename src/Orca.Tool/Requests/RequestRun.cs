@@ -2,12 +2,14 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Orca.Execution.Http;
 using Orca.Execution.Requests;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Leaders;
 using Orca.Packages;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 using Orca.Runs;
 using Orca.Tool.Sources;
 
@@ -20,7 +22,7 @@ internal sealed partial record RequestRun(string Name, RequestList List) : ITest
 
     private static readonly CommandOption Method = new("--method -X", "method", "The method of the request to a URL. Default: GET, or POST with --body.")
     {
-        Check = text => RequestList.IsToken(text) ? null : "isn't an HTTP method. Write one such as POST.",
+        Check = text => HttpReader.IsToken(text) ? null : "isn't an HTTP method. Write one such as POST.",
     };
 
     private static readonly CommandOption Header = new("--header -H", "name: value", "A header for a URL, or for all requests of a .http file. Can be repeated.") { IsPrivate = true };
@@ -51,7 +53,7 @@ internal sealed partial record RequestRun(string Name, RequestList List) : ITest
             }
 
             // The HTTP settings read the password of a client certificate.
-            var parameters = parsed.GetAll(RunOptions.Param).Select(pair => pair.Split('=', 2)).Where(pair => pair[0] != "certificatePassword")
+            var parameters = parsed.GetAll(RunOptions.Param).Select(pair => pair.Split('=', 2)).Where(pair => pair[0] != TlsFiles.PasswordParameter)
                 .GroupBy(pair => pair[0]).ToDictionary(same => same.Key, same => same.Last()[1]);
             return new HttpFile(source.Name).Read(parsed.Get(RunOptions.Environment), parameters, headers).TryGet(out var list, out var problems)
                 ? new RequestRun(Path.GetFileNameWithoutExtension(source.Name) is { Length: > 0 } name ? name : Scenario, list)

@@ -10,10 +10,7 @@ internal sealed class CountingContent : HttpContent
     public CountingContent(HttpContent inner)
     {
         Inner = inner;
-        foreach (var (name, values) in inner.Headers.NonValidated)
-        {
-            Headers.TryAddWithoutValidation(name, values);
-        }
+        ContentHeaders.Copy(inner, this);
     }
 
     public HttpContent Inner { get; }

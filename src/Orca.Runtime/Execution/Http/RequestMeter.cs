@@ -128,7 +128,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         }
         else if (TryClaim())
         {
-            var (kind, message) = hasMetClose ? ("KeepAlive", KeepAliveException.Explanation) : Explain(failure);
+            var (kind, message) = hasMetClose ? (HttpMeasurement.KeepAlive, KeepAliveException.Explanation) : Explain(failure);
             Record(Measure() with { Total = Elapsed, Failure = Failure(kind, message) }, $"{kind}: {message}");
         }
     }
@@ -236,9 +236,9 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         OperationCanceledException => (
             user.Cut.IsCancellationRequested ? HttpMeasurement.Interrupted : nameof(TimeoutException),
             string.Create(CultureInfo.InvariantCulture, $"no {(_response is null ? "" : "complete ")}response within {Elapsed / 1e9:0.#} s")),
-        InvalidDataException when _response is not null => ("UndecodableBody", failure.Message),
+        InvalidDataException when _response is not null => (HttpMeasurement.UndecodableBody, failure.Message),
         HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } when Body is not null =>
-            ("BodyTooLarge", $"The body didn't fit into the client's buffer after {Body.Bytes / (1024 * 1024)} MiB."),
+            (HttpMeasurement.BodyTooLarge, $"The body didn't fit into the client's buffer after {Body.Bytes / (1024 * 1024)} MiB."),
         _ => (ErrorKind.From(failure), ErrorKind.GetMessage(failure)),
     };
 

@@ -18,7 +18,7 @@ internal static class RequestText
     /// <summary>Returns a line such as <c>GET http://shop.test/cart → 302 /login</c>.</summary>
     public static string Line(HttpRequestMessage request, HttpResponseMessage? response, string outcome) =>
         $"{Name(request)}{request.RequestUri!.Query} → {outcome}"
-        + (response is not null && response.Headers.NonValidated.TryGetValues("Location", out var location) ? $" {Printable(location.ToString())}" : "");
+        + (response is not null && response.Headers.NonValidated.TryGetValues("Location", out var location) ? $" {PlainText.OneLine(location.ToString())}" : "");
 
     /// <summary>Returns the headers and the start of both bodies. Lines of the request begin with <c>&gt;</c>, those of the response with <c>&lt;</c>.</summary>
     public static string Exchange(HttpRequestMessage request, HttpResponseMessage? response, string responseBody)
@@ -75,8 +75,6 @@ internal static class RequestText
         var fields = headers.OfType<HttpHeaders>().SelectMany(group => group.NonValidated).SelectMany(field =>
             field.Key == "Set-Cookie" ? field.Value.Select(cookie => $"{field.Key}: {cookie}") : [$"{field.Key}: {field.Value}"]);
         string[] bodyLines = body.Length == 0 ? [] : ["", .. body.TrimEnd().ReplaceLineEndings("\n").Split('\n')];
-        return fields.Prepend(first).Concat(bodyLines).Select(line => $"{mark} {Printable(line)}".TrimEnd());
+        return fields.Prepend(first).Concat(bodyLines).Select(line => $"{mark} {PlainText.OneLine(line)}".TrimEnd());
     }
-
-    private static string Printable(string line) => string.Concat(line.Select(c => char.IsControl(c) ? ' ' : c));
 }

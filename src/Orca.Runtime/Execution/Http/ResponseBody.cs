@@ -20,7 +20,7 @@ internal sealed class ResponseBody : HttpContent
     public ResponseBody(HttpContent inner, string[] encodings, bool keepsStart)
     {
         (_inner, _encodings, Start) = (inner, encodings, keepsStart ? [] : null);
-        CopyHeaders(inner, this);
+        ContentHeaders.Copy(inner, this);
         if (encodings.Length > 0)
         {
             Headers.Remove("Content-Length");
@@ -46,7 +46,7 @@ internal sealed class ResponseBody : HttpContent
         await CopyAsync(await CreateContentReadStreamAsync(ct), start, maxLength, ct);
         response.Content = new ByteArrayContent(start.GetBuffer(), 0, (int)start.Length);
         Headers.Remove("Content-Length");
-        CopyHeaders(this, response.Content);
+        ContentHeaders.Copy(this, response.Content);
         Dispose();
     }
 
@@ -81,14 +81,6 @@ internal sealed class ResponseBody : HttpContent
         }
 
         base.Dispose(disposing);
-    }
-
-    private static void CopyHeaders(HttpContent from, HttpContent to)
-    {
-        foreach (var (name, values) in from.Headers.NonValidated)
-        {
-            _ = values.Count == 1 ? to.Headers.TryAddWithoutValidation(name, values.ToString()) : to.Headers.TryAddWithoutValidation(name, values);
-        }
     }
 
     private BodyStream Open(Stream body)

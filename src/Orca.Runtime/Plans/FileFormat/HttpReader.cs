@@ -8,6 +8,9 @@ internal static class HttpReader
 {
     private const int MaxItems = 100;
 
+    /// <summary>Returns whether a text can name a header or a method (RFC 9110, section 5.6.2).</summary>
+    public static bool IsToken(string text) => text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || "!#$%&'*+-.^_`|~".Contains(c));
+
     /// <summary>Reads the section <c>http</c>. Its keys override those of the plan.</summary>
     public static HttpSettings Read(PlanSection parent, HttpSettings defaults)
     {
@@ -79,7 +82,7 @@ internal static class HttpReader
         foreach (var (name, value) in section.Node.Members)
         {
             var path = section.PathOf(name);
-            if (name.Length == 0 || !name.All(c => char.IsAsciiLetterOrDigit(c) || "!#$%&'*+-.^_`|~".Contains(c, StringComparison.Ordinal)))
+            if (!IsToken(name))
             {
                 section.Problems.Add(path, value.Source, "This isn't a valid header name", "Write a name such as X-Tenant, without spaces or a colon.");
             }

@@ -35,7 +35,7 @@ internal sealed record FailureCause(string What, string Advice)
     /// <summary>Whether the error kind of an iteration says that a request failed.</summary>
     public static bool IsOfRequest(string kind) => kind.StartsWith(HttpMeasurement.StatusPrefix, StringComparison.Ordinal)
         || kind.Split('.')[0] is nameof(TimeoutException) or nameof(HttpRequestException) or nameof(HttpIOException) or GrpcError or "ApiException"
-            or HttpMeasurement.TooManyRedirects or "KeepAlive" or "UndecodableBody" or "BodyTooLarge";
+            or HttpMeasurement.TooManyRedirects or HttpMeasurement.KeepAlive or HttpMeasurement.UndecodableBody or HttpMeasurement.BodyTooLarge;
 
     /// <summary>Explains why a step failed that belongs to no iteration.</summary>
     public static FailureCause Find(StepMeasurement step) => Find(step.Errors, [step], step.Failed, isDown: step.Ok == 0);
@@ -152,9 +152,9 @@ internal sealed record FailureCause(string What, string Advice)
         "HttpRequestException.NameResolutionError" => ($"The host name '{hostName}' is unknown", "Correct the target's address, or check DNS."),
         "HttpRequestException.SecureConnectionError" => (ExplainCertificate(detail, host), "To accept any certificate, set http.trust to any, for example with --set http.trust=any."),
         "HttpRequestException.ResponseEnded" => ($"{host} closed connections without a response", "Check the target's log."),
-        "KeepAlive" => ($"{host} closed idle keep-alive connections just as {request} was sent", "Orca can't safely send such a request again. Raise the target's keep-alive timeout, or let it send a Keep-Alive header."),
-        "UndecodableBody" => ($"{request} answered with a body that can't be decoded ({detail})", "Check the Content-Encoding that the target sends."),
-        "BodyTooLarge" => ($"{request} answered with a body that is too large to keep in memory", "Read it as a stream, for example with GetStreamAsync."),
+        HttpMeasurement.KeepAlive => ($"{host} closed idle keep-alive connections just as {request} was sent", "Orca can't safely send such a request again. Raise the target's keep-alive timeout, or let it send a Keep-Alive header."),
+        HttpMeasurement.UndecodableBody => ($"{request} answered with a body that can't be decoded ({detail})", "Check the Content-Encoding that the target sends."),
+        HttpMeasurement.BodyTooLarge => ($"{request} answered with a body that is too large to keep in memory", "Read it as a stream, for example with GetStreamAsync."),
         HttpMeasurement.TooManyRedirects => ($"{request} redirected without end", "Run it with --once to see each redirect, and check the login and its cookies."),
         nameof(TimeoutException) => ($"{request} gave {detail}", "Make the target faster, lower the load, or raise the timeout."),
         HttpMeasurement.Interrupted => ($"{request} gave {detail}", "Check the target's log, or raise the plan's grace."),

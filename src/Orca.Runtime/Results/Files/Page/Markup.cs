@@ -41,6 +41,8 @@ internal readonly ref struct MarkupHandler(int literalLength, int formattedCount
 
     public void AppendFormatted(string? text) => markup.AppendEscaped(text);
 
+    public void AppendFormatted(double? value) => markup.AppendEscaped(value?.ToString("R", CultureInfo.InvariantCulture));
+
     public void AppendFormatted(Trusted part) => markup.AppendMarkup(part.Markup);
 
     public void AppendFormatted<T>(T value)

@@ -124,7 +124,7 @@ internal static class RequestsPart
     {
         foreach (var time in times)
         {
-            page.Add($"<td class=\"n\" data-v=\"{time?.ToString("R", CultureInfo.InvariantCulture)}\">{Figures.Time(time)}</td>");
+            page.Add($"<td class=\"n\" data-v=\"{time}\">{Figures.Time(time)}</td>");
         }
     }
 

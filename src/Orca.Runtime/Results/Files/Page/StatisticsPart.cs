@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orca.Results.Console;
 
 namespace Orca.Results.Files.Page;
@@ -68,16 +67,14 @@ internal static class StatisticsPart
         void Row(string kind, string name, long count, long failed, double rate, TimeStatistics? times, double known)
         {
             var share = count == 0 ? 0 : (double)failed / count;
-            page.Add($"<tr class=\"{kind}\"><th scope=\"row\">{name}</th><td class=\"n\" data-v=\"{count}\">{Figures.Count(count)}</td><td class=\"n{Trusted.If(failed > 0, " is-bad")}{Trusted.If(failed == 0, " zero")}\" data-v=\"{failed}\">{Figures.Count(failed)}</td><td class=\"n{Trusted.If(failed > 0, " is-bad")}{Trusted.If(failed == 0, " zero")}\" data-v=\"{Sortable(share)}\">{Figures.Percent(share)}</td><td class=\"n\" data-v=\"{Sortable(rate)}\">{Figures.Rate(rate)}</td><td class=\"range\">{(times is null ? Trusted.None : plot!.Draw(times))}</td>");
+            page.Add($"<tr class=\"{kind}\"><th scope=\"row\">{name}</th><td class=\"n\" data-v=\"{count}\">{Figures.Count(count)}</td><td class=\"n{Trusted.If(failed > 0, " is-bad")}{Trusted.If(failed == 0, " zero")}\" data-v=\"{failed}\">{Figures.Count(failed)}</td><td class=\"n{Trusted.If(failed > 0, " is-bad")}{Trusted.If(failed == 0, " zero")}\" data-v=\"{share}\">{Figures.Percent(share)}</td><td class=\"n\" data-v=\"{rate}\">{Figures.Rate(rate)}</td><td class=\"range\">{(times is null ? Trusted.None : plot!.Draw(times))}</td>");
             foreach (var (column, percentile, of) in Columns)
             {
                 var value = times is null ? (double?)null : of(times);
-                page.Add($"<td class=\"n\" data-v=\"{Sortable(value)}\">{Figures.Time(value)}{(value is not null && percentile > known + 1e-9 && column != "mean" ? "?" : "")}</td>");
+                page.Add($"<td class=\"n\" data-v=\"{value}\">{Figures.Time(value)}{(value is not null && percentile > known + 1e-9 && column != "mean" ? "?" : "")}</td>");
             }
 
             page.Add($"</tr>");
         }
     }
-
-    private static string Sortable(double? value) => value?.ToString("R", CultureInfo.InvariantCulture) ?? "";
 }
