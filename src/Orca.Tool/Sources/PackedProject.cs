@@ -72,15 +72,6 @@ internal sealed partial record PackedProject(string Id, string Version, string F
         }
     }
 
-    /// <summary>Pushes the packages to a feed. Default: the <c>defaultPushSource</c> of <c>nuget.config</c>.</summary>
-    public async Task<Problem?> PushAsync(string? feed, CancellationToken ct)
-    {
-        var (exitCode, text) = await DotnetAsync(["nuget", "push", Path.Combine(Feed, $"*.{Version}.nupkg"), "--skip-duplicate", .. feed is null ? [] : (string[])["--source", feed]], ct).ConfigureAwait(false);
-        return exitCode == 0 ? null
-            : feed is null && text.Contains("Source parameter", StringComparison.OrdinalIgnoreCase) ? new Problem($"The drones can't fetch {Id}, because there is no feed to push it to.") { Advice = "Add --push FEED, or set defaultPushSource in nuget.config." }
-            : new Problem($"Pushing {Id} {Version} to {feed ?? "the defaultPushSource"} failed: {Errors(text)}");
-    }
-
     private static PackedProject? Find(string feed, ProjectInputs inputs)
     {
         try
