@@ -1,7 +1,7 @@
 namespace Orca;
 
 /// <summary>How cultures write numbers and dates.</summary>
-/// <remarks>Drones run without .NET's culture data, and must read a file as the author's machine does.</remarks>
+/// <remarks>Drones may run without .NET's culture data, and must read a file as the author's machine does.</remarks>
 internal static class DataCultures
 {
     // A language alone stands for its first entry.

@@ -39,6 +39,7 @@ public static partial class OrcaHostingExtensions
     {
         var services = AddOrca(builder, configure);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<OrcaOptions>, DroneOptionsRules>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<OrcaOptions>, AcceptFromLeaderRules>());
         services.AddHostedService<DroneService>();
         return new(services);
     }

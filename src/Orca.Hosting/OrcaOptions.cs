@@ -38,6 +38,9 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the package's version, floating version, or range. Default: the latest stable version.</summary>
     public string? Version { get; set; }
 
+    /// <summary>Gets or sets whether the leader sends the packages to the drones through Redis, so that they need no feed. Only drones with <see cref="AcceptFromLeader"/> take part. Default: no.</summary>
+    public bool SendPackages { get; set; }
+
     /// <summary>Gets or sets the path of a plan file. Default: the package's own <c>orca.json</c>.</summary>
     public string? Plan { get; set; }
 
@@ -65,8 +68,14 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the drone's name, unique in its swarm, 1 to 60 letters, digits, <c>.</c>, <c>_</c> and <c>-</c>. Several drones in one host get a number appended. Default: machine and process.</summary>
     public string? Name { get; set; }
 
-    /// <summary>Gets the IDs of packages that drones may load, as patterns with <c>*</c> and <c>?</c>. Required on Redis. Default: none; an in-memory swarm then loads any package.</summary>
+    /// <summary>Gets the IDs of packages that drones may load, as patterns with <c>*</c> and <c>?</c>. Required on Redis, except with <see cref="AcceptFromLeader"/>. Default: none; an in-memory swarm then loads any package.</summary>
     public IList<string> AllowedPackages { get; } = [];
+
+    /// <summary>Gets the only feeds from which drones take the packages of <see cref="AllowedPackages"/>: folders or v3 addresses. Default: none, which allows all feeds.</summary>
+    public IList<string> AllowedFeeds { get; } = [];
+
+    /// <summary>Gets or sets whether drones run packages that a leader sends through Redis. Anyone who can write to Redis can then run any code on them. Default: no.</summary>
+    public bool AcceptFromLeader { get; set; }
 
     /// <summary>Gets the hosts that drones may put under load, as patterns: <c>*.staging.example</c>, <c>localhost:8080</c>. A drone declines a plan for another target, and a request of <c>user.Http</c> to another host fails. Default: none, which allows all.</summary>
     public IList<string> AllowedTargets { get; } = [];

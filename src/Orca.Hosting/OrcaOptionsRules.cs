@@ -72,8 +72,9 @@ internal sealed partial class DroneOptionsRules(IEnumerable<ISwarmConnector> con
             string.IsNullOrWhiteSpace(options.Name) || DroneName().IsMatch(options.Name),
             $"Orca:Name is '{options.Name}'; use 1 to 60 letters, digits, '.', '_' and '-'.");
         checks.Require(
-            options.AllowedPackages.Any(pattern => !string.IsNullOrWhiteSpace(pattern)) || !connectors.Any(connector => connector.AcceptsOtherProcesses),
-            $"Orca:AllowedPackages is empty: name the packages that this drone may load, such as Acme.*. Without it, anyone who reaches the Redis server could make it load any package. * allows all.");
+            options.AcceptFromLeader || options.AllowedPackages.Any(pattern => !string.IsNullOrWhiteSpace(pattern)) || !connectors.Any(connector => connector.AcceptsOtherProcesses),
+            $"Orca:AllowedPackages is empty: name the packages that this drone may load, such as Acme.*. Without it, anyone who reaches the Redis server could make it load any package. * allows all. To run tests without a feed, set Orca:AcceptFromLeader (--accept-from-leader).");
+        checks.Require(options.AllowedFeeds.All(feed => !string.IsNullOrWhiteSpace(feed)), $"Orca:AllowedFeeds has an empty entry: write a folder or the address of a feed.");
         checks.Require(
             options.AllowedTargets.All(pattern => !string.IsNullOrWhiteSpace(pattern)),
             $"Orca:AllowedTargets has an empty entry: write hosts, such as *.staging.example or localhost:8080.");

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Orca.Hosting.Leaders;
@@ -20,7 +21,9 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
 
     public async Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) => drones is { } local
         ? Prepare(options.Package ?? GetPackageId(Plan.Name), local)
-        : await new ConfiguredRun(options, clock).PrepareAsync(drones, ct, plan: new("program", PackagePlan)).ConfigureAwait(false);
+        : (await new ConfiguredRun(options, clock).PrepareAsync(drones, ct, plan: new("program", PackagePlan)).ConfigureAwait(false)).TryGet(out var prepared, out var problems)
+            ? prepared with { Culture = CultureInfo.CurrentCulture.Name }
+            : problems;
 
     /// <summary>Prepares a run in this process. It needs no package, so the report names the program instead.</summary>
     private PreparedRun Prepare(string package, int drones)

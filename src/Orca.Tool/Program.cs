@@ -1,4 +1,5 @@
 using Orca.Execution.Tuning;
+using Orca.Isolation;
 using Orca.Tool.Commands;
 
 namespace Orca.Tool;
@@ -8,8 +9,15 @@ internal static class Program
 {
     private static Task<int> Main(string[] args)
     {
+        var runsRequests = args is ["run", var source, ..] && (source.Contains("://", StringComparison.Ordinal) || source.EndsWith(".http", StringComparison.Ordinal));
+        if (!runsRequests)
+        {
+            // A test may run in this process.
+            Cultures.Enable();
+        }
+
         ExtraThreads.Allow();
-        if (args is ["run", var source, ..] && (source.Contains("://", StringComparison.Ordinal) || source.EndsWith(".http", StringComparison.Ordinal)))
+        if (runsRequests)
         {
             // Compiles the engine's code while the options are read. The drone waits for the end of this.
             _ = JitWarmup.Begin();

@@ -12,6 +12,7 @@ public sealed class PackedProjectTests : IDisposable
             <TargetFramework>net10.0</TargetFramework>
             <IsPackable>false</IsPackable>
             <UseArtifactsOutput>true</UseArtifactsOutput>
+            <RestorePackagesPath>$(MSBuildThisFileDirectory)restored</RestorePackagesPath>
           </PropertyGroup>
           <Target Name="SetVersionAsMinVerDoes" BeforeTargets="CoreCompile">
             <PropertyGroup><PackageVersion>1.2.3</PackageVersion></PropertyGroup>
@@ -24,21 +25,45 @@ public sealed class PackedProjectTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Pack_ProjectWithReference_PacksBothWithSameVersion()
+    public async Task Pack_ProjectWithReferences_PutsThemIntoOnePackage()
     {
-        _folder.Write("nuget.config", "<configuration><packageSources><clear /></packageSources></configuration>");
-        _folder.Write("Directory.Build.props", Properties);
-        _folder.Write("Shop/Shop.csproj", "<Project Sdk=\"Microsoft.NET.Sdk\" />");
-        var project = _folder.Write("Load/Load.csproj", "<Project Sdk=\"Microsoft.NET.Sdk\"><ItemGroup><ProjectReference Include=\"../Shop/Shop.csproj\" /></ItemGroup></Project>");
+        TestPackage.Library("Library").WriteTo(_folder.At("feed"));
+        _folder.Write("all users.csv", "name");
+        _folder.Write("Shop/secrets.json", "{}");
+        WriteProject("Core", """<PackageReference Include="Library" Version="1.0.0" />""");
+        WriteProject("Shop", """<ProjectReference Include="../Core/Core.csproj" /><Content Include="secrets.json" CopyToOutputDirectory="Always" />""");
+        var project = WriteTest("true", """<ProjectReference Include="../Shop/Shop.csproj" /><None Include="../*.csv" LinkBase="data" CopyToOutputDirectory="Always" />""");
 
         var packed = Workshop.Good(await PackedProject.PackAsync(project, isRelease: false, TestContext.Current.CancellationToken));
         try
         {
-            Assert.Equal([$"Load.{packed.Version}.nupkg", $"Shop.{packed.Version}.nupkg"], Directory.GetFiles(packed.Feed, "*.nupkg").Select(Path.GetFileName).Order(StringComparer.Ordinal));
+            using var shop = new Workshop();
+            var pinned = await shop.ResolveAsync("Load", packed.Version, shop.Options with { ExtraFeeds = [packed.Feed, _folder.At("feed")] });
+
+            Assert.Equal([packed.Package], Directory.GetFiles(packed.Feed, "*.nupkg"));
+            Assert.Equal(["Load", "Library"], pinned.Packages.Select(package => package.Id));
+            Assert.Equal(["Core.dll", "Load.dll", "Shop.dll", "Vendor.dll", "data/all users.csv", "orca.references.txt"], pinned.Packages[0].Assets.Select(asset => asset.Path["lib/net10.0/".Length..]));
         }
         finally
         {
             Directory.Delete(packed.Feed, recursive: true);
         }
     }
+
+    [Fact]
+    public async Task Pack_AssemblyThatTheBuildDoesNotCopy_IsRefused() => Assert.StartsWith(
+        "Load uses the assembly Vendor, which drones can't get",
+        Workshop.OnlyProblem(await PackedProject.PackAsync(WriteTest("false", ""), isRelease: false, TestContext.Current.CancellationToken)).What);
+
+    private string WriteTest(string copiesVendor, string items)
+    {
+        Directory.CreateDirectory(_folder.At("feed"));
+        _folder.Write("nuget.config", """<configuration><packageSources><clear /><add key="feed" value="feed" /></packageSources></configuration>""");
+        _folder.Write("Directory.Build.props", Properties);
+        _folder.Write("Load/Test.cs", "public class Test { public string Kind => typeof(Vendor.Told).Name; }");
+        File.WriteAllBytes(_folder.At("Vendor.dll"), TestPackage.LibraryImage("Vendor", "1.0.0"));
+        return WriteProject("Load", $"""<Reference Include="Vendor" HintPath="../Vendor.dll" Private="{copiesVendor}" />{items}""");
+    }
+
+    private string WriteProject(string name, string items) => _folder.Write($"{name}/{name}.csproj", $"""<Project Sdk="Microsoft.NET.Sdk"><ItemGroup>{items}</ItemGroup></Project>""");
 }

@@ -64,7 +64,8 @@ internal static class RunOptions
     public static readonly CommandOption Once = new("--once", null, "Run one iteration of each scenario, and show each step.", (options, _) => options.Once = true);
     public static readonly CommandOption Swarm = new("--swarm", "name", "The swarm's name. Default: default.", (options, text) => options.Swarm = text);
     public static readonly CommandOption Tenant = new("--tenant", "name", "Keeps teams that share a server apart. Default: none.");
-    public static readonly CommandOption Push = new("--push", "feed", "The feed to push a test to, for the drones of a swarm. Default: the defaultPushSource of nuget.config.");
+    public static readonly CommandOption Push = new("--push", "feed", "The feed to push a test to, for the drones of a swarm. Default: the defaultPushSource of nuget.config; without one, the leader sends the test.");
+    public static readonly CommandOption NoPush = new("--no-push", null, "Use no feed: send the test through Redis, to drones with --accept-from-leader.", (options, _) => options.SendPackages = true);
     public static readonly CommandOption Cache = new("--cache", "folder", "The folder that packages are kept in. Default: ~/.orca/packages.", (options, text) => options.Cache = text);
     public static readonly CommandOption Out = new("--out -o", "folder", "The folder for reports; each run gets a subfolder. Default: orca-reports.", (options, text) => options.Out = text);
     public static readonly CommandOption Quiet = new("--quiet", null, "Show only the verdict.", (options, _) => options.Console = ConsoleOutput.Verdict);
@@ -79,17 +80,21 @@ internal static class RunOptions
     public static readonly CommandOption[] Connection = [Redis, Swarm, Tenant];
     public static readonly CommandOption[] Packages = [Feed, Cache];
     public static readonly CommandOption[] Output = [Out, Quiet, Open, Verbose, Json, Elastic, Kibana];
-    public static readonly CommandOption[] All = [.. Plan, Once, Drones, .. Connection, Push, .. Packages, .. Output];
+    public static readonly CommandOption[] All = [.. Plan, Once, Drones, .. Connection, Push, NoPush, .. Packages, .. Output];
+
+    public static Problem BothPushOptions => new("'--push' uses a feed, and '--no-push' doesn't: use only one of them.");
 
     /// <summary>Checks that valid options agree on where a run takes place: in this process, or on a swarm.</summary>
     public static Problem? CheckPlace(ParseResult parsed)
     {
         if (parsed.Has(Redis))
         {
-            return Array.Find([Once, Drones], parsed.Has) is { } local ? new($"'{local.Name}' runs in this process, and '--redis' on a swarm: use only one of them.") : null;
+            return Array.Find([Once, Drones], parsed.Has) is { } local ? new($"'{local.Name}' runs in this process, and '--redis' on a swarm: use only one of them.")
+                : parsed.Has(Push) && parsed.Has(NoPush) ? BothPushOptions
+                : null;
         }
 
-        return parsed.Has(Tenant) ? new("'--tenant' is for a swarm: add --redis host:port.")
+        return Array.Find([Tenant, NoPush], parsed.Has) is { } remote ? new($"'{remote.Name}' is for a swarm: add --redis host:port.")
             : parsed.Get(Quorum) is { } quorum && Read<int>(quorum) > Read<int>(parsed.Get(Drones) ?? "1")
                 ? new($"'--quorum {quorum}' asks for more drones than this process starts.") { Advice = $"Add --drones {quorum}, or --redis to run on a swarm." }
             : null;
@@ -103,5 +108,5 @@ internal static class RunOptions
     private static string Rest(string pair) => pair.Split('=', 2)[1];
 
     // A folder is relative to the current one, not to nuget.config.
-    private static string Absolute(string feed) => Uri.TryCreate(feed, UriKind.Absolute, out var uri) && !uri.IsFile ? feed : Path.GetFullPath(feed);
+    public static string Absolute(string feed) => Uri.TryCreate(feed, UriKind.Absolute, out var uri) && !uri.IsFile ? feed : Path.GetFullPath(feed);
 }

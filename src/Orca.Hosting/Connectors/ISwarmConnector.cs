@@ -1,4 +1,5 @@
 using Orca.Swarm;
+using Orca.Swarm.Redis;
 
 namespace Orca.Hosting.Connectors;
 
@@ -20,6 +21,9 @@ internal interface ISwarmConnector : IAsyncDisposable
 
     /// <summary>Gets the store that the leader and drones of this host use. The first call connects.</summary>
     ISwarmStore Store { get; }
+
+    /// <summary>Gets where a leader puts packages for its drones, or null if they share its cache.</summary>
+    PackageChunks? Chunks => null;
 }
 
 /// <summary>Keeps the state of a swarm in the memory of this process.</summary>

@@ -34,8 +34,15 @@ internal sealed class RedisConnector : ISwarmConnector
 
     public ISwarmStore Store => new RedisSwarmStore(_connection.Value);
 
+    public PackageChunks Chunks => new(_connection.Value);
+
     public ValueTask DisposeAsync() => _connection.IsValueCreated ? _connection.Value.DisposeAsync() : default;
 }
 
 /// <summary>Gets the Redis connection of the host, which also disposes it.</summary>
-internal sealed record HostConnection(Func<IConnectionMultiplexer> Get);
+internal sealed class HostConnection(Func<IConnectionMultiplexer> get)
+{
+    private readonly Lazy<IConnectionMultiplexer> _connection = new(get);
+
+    public IConnectionMultiplexer Get() => _connection.Value;
+}

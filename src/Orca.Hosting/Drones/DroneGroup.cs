@@ -11,9 +11,9 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
 {
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);
 
-    public Task RunAsync(OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests, CancellationToken ct)
+    public Task RunAsync(OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests, Func<bool>? needsProcess, CancellationToken ct)
     {
-        return Task.WhenAll(DroneIds(options, connector).Select(id => Task.Run(() => RunDroneAsync(id, () => CreateOptions(id, options, connector, tests), ct), CancellationToken.None)));
+        return Task.WhenAll(DroneIds(options, connector).Select(id => Task.Run(() => RunDroneAsync(id, () => CreateOptions(id, options, connector, tests, needsProcess), ct), CancellationToken.None)));
     }
 
     private static IEnumerable<string> DroneIds(OrcaOptions options, ISwarmConnector connector)
@@ -45,15 +45,17 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
         loops.End(id);
     }
 
-    private DroneOptions CreateOptions(string id, OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests) => new()
+    private DroneOptions CreateOptions(string id, OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests, Func<bool>? needsProcess) => new()
     {
         Drone = id,
         Host = Environment.MachineName,
         Names = connector.GetNames(options.Swarm),
         Store = connector.Store,
-        Workers = DroneWorkers.Create(options, connector.AcceptsOtherProcesses, clock, loggers, tests),
-        Policy = (connector.AcceptsOtherProcesses || options.AllowedPackages.Count > 0 ? new DronePolicy([.. options.AllowedPackages]) : DronePolicy.Any) with
+        Chunks = connector.Chunks,
+        Workers = DroneWorkers.Create(options, connector.AcceptsOtherProcesses, clock, loggers, tests, needsProcess),
+        Policy = ((connector.AcceptsOtherProcesses && !options.AcceptFromLeader) || options.AllowedPackages.Count > 0 ? new DronePolicy([.. options.AllowedPackages]) : DronePolicy.Any) with
         {
+            AcceptsFromLeader = options.AcceptFromLeader || !connector.AcceptsOtherProcesses,
             AllowedTargets = new([.. options.AllowedTargets]),
         },
         Clock = clock,

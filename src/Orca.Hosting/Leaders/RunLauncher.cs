@@ -40,7 +40,8 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
         {
             var connector = shared.AcceptsOtherProcesses ? shared : new InMemoryConnector(clock);
             var leading = CreateOptions(options, connector, sinks);
-            working = connector == shared ? working : drones.RunAsync(options, connector, tests?.Tests, ended.Token);
+            PreparedRun? prepared = null;
+            working = connector == shared ? working : drones.RunAsync(options, connector, tests?.Tests, () => prepared is { NeedsProcess: true }, ended.Token);
             if (options.Mode != LeaderMode.Start)
             {
                 HostingLog.Waiting(loggers.CreateLogger<LeaderService>(), leading.Leader, leading.RunId);
@@ -48,9 +49,15 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
             }
 
             var preparing = tests?.PrepareAsync(options, leading.LocalDrones, clock, run.Stopping) ?? new ConfiguredRun(options, clock).PrepareAsync(leading.LocalDrones, run.Stopping);
-            return (await preparing.ConfigureAwait(false)).TryGet(out var prepared, out var problems)
-                ? await LeadAsync(run, leading, options.Once ? prepared with { Plan = TakeOnce(prepared.Plan) } : prepared).ConfigureAwait(false)
-                : new(ExitCode.BadInput, null, problems);
+            if (!(await preparing.ConfigureAwait(false)).TryGet(out prepared, out var problems))
+            {
+                return new(ExitCode.BadInput, null, problems);
+            }
+
+            prepared = prepared with { Plan = options.Once ? TakeOnce(prepared.Plan) : prepared.Plan, LeaderSendsPackages = options.SendPackages && leading.Sender is not null };
+            return prepared.LeaderSendsPackages && leading.Sender!.Check(prepared.Lock) is { } tooLarge
+                ? new(ExitCode.BadInput, null, [tooLarge])
+                : await LeadAsync(run, leading, prepared).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (run.Abandoned.IsCancellationRequested)
         {
@@ -111,6 +118,7 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
         StandsBy = options.Mode == LeaderMode.StandBy,
         Names = connector.GetNames(options.Swarm),
         Store = connector.Store,
+        Sender = connector.Chunks is { } chunks ? new(chunks, new(ConfiguredRun.GetPackageOptions(options).CacheFolder)) : null,
         LocalDrones = connector.AcceptsOtherProcesses ? null : options.Drones,
         Sinks = [.. CreateOutputs(options), new TelemetrySink(telemetry), .. sinks],
         Clock = clock,

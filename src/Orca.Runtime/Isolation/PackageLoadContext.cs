@@ -9,7 +9,7 @@ namespace Orca.Isolation;
 /// <summary>Creates the load context of a test package from the files that its lock pins.</summary>
 internal static class PackageLoadContext
 {
-    public static AssemblyLoadContext Create(InstalledPackage package, bool isCollectible)
+    public static AssemblyLoadContext Create(InstalledPackage package, ProcessNeeds needs, bool isCollectible)
     {
         foreach (var asset in package.Assets)
         {
@@ -26,7 +26,7 @@ internal static class PackageLoadContext
 
         foreach (var copies in assemblies.GroupBy(asset => Path.GetFileNameWithoutExtension(asset.File), StringComparer.OrdinalIgnoreCase))
         {
-            AddAssembly(builder, copies.Key, [.. copies]);
+            AddAssembly(builder, copies.Key, [.. copies], needs.Common.Any(common => common.Name == copies.Key && HostHas(common)));
         }
 
         foreach (var native in package.Assets.Where(asset => asset.Asset.Kind == AssetKind.Native).DistinctBy(asset => Path.GetFileNameWithoutExtension(asset.File)))
@@ -43,10 +43,10 @@ internal static class PackageLoadContext
     }
 
     /// <summary>Adds the newest copy, as NuGet and the SDK do, unless the host shares its own, or the framework has one that's as new.</summary>
-    private static void AddAssembly(AssemblyLoadContextBuilder builder, string name, InstalledAsset[] copies)
+    private static void AddAssembly(AssemblyLoadContextBuilder builder, string name, InstalledAsset[] copies, bool isCommon)
     {
         var newest = copies.Length == 1 ? copies[0] : copies.MaxBy(GetVersion)!;
-        if (SharedAssemblies.All.ContainsKey(name) || (FrameworkPackages.Assemblies.TryGetValue(name, out var framework) && framework >= GetVersion(newest)))
+        if (isCommon || SharedAssemblies.All.ContainsKey(name) || (FrameworkPackages.Assemblies.TryGetValue(name, out var framework) && framework >= GetVersion(newest)))
         {
             builder.PreferDefaultLoadContextAssembly(new AssemblyName(name));
         }
@@ -57,6 +57,9 @@ internal static class PackageLoadContext
                 .AddManagedLibrary(ManagedLibrary.CreateFromPackage(newest.Package.Id, newest.Package.Version.ToLowerInvariant(), newest.Asset.Path));
         }
     }
+
+    private static bool HostHas(PackagedAssembly assembly) =>
+        Array.Exists(FrameworkPackages.HostFiles, file => Path.GetFileNameWithoutExtension(file) == assembly.Name && AssemblyName.GetAssemblyName(file).Version >= assembly.Version);
 
     private static Version GetVersion(InstalledAsset assembly) => AssemblyName.GetAssemblyName(assembly.File).Version!;
 

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Reflection.Metadata;
+using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
 
 namespace Orca.Packages;
@@ -96,6 +97,15 @@ internal sealed class AssemblyMetadata : IDisposable
     public IEnumerable<(string Name, Version Version)> References => Reader.AssemblyReferences
         .Select(handle => Reader.GetAssemblyReference(handle))
         .Select(reference => (Reader.GetString(reference.Name), reference.Version));
+
+    /// <summary>The string literals of its code.</summary>
+    public IEnumerable<string> GetLiterals()
+    {
+        for (var handle = Reader.GetNextHandle(default(UserStringHandle)); !handle.IsNil; handle = Reader.GetNextHandle(handle))
+        {
+            yield return Reader.GetUserString(handle);
+        }
+    }
 
     public void Dispose() => _file.Dispose();
 

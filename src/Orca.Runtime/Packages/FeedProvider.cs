@@ -71,7 +71,8 @@ internal sealed class FeedProvider(PackageFeed? feed, PackageFeeds feeds, Packag
     public async Task<IEnumerable<NuGetVersion>?> GetAllVersionsAsync(string id, SourceCacheContext cacheContext, ILogger logger, CancellationToken token) =>
         feed is not null && feeds.Serves(feed, id) ? await feed.VersionsAsync(id, ct) : [];
 
-    private static bool IsShared(PackageDependency dependency) => SharedAssemblies.All.ContainsKey(dependency.Id);
+    private static bool IsShared(PackageDependency dependency) =>
+        SharedAssemblies.All.ContainsKey(dependency.Id) && !SharedAssemblies.IsReplaced(dependency.Id, dependency.VersionRange.MinVersion?.Major ?? 0);
 
     private static LibraryDependency Dependency(PackageDependency dependency)
     {

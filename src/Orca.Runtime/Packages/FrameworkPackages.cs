@@ -13,7 +13,8 @@ internal static class FrameworkPackages
 {
     private static readonly Lazy<FrozenDictionary<string, NuGetVersion>> Pruned = new(ReadPruned);
     private static readonly Lazy<RuntimeGraph> Graph = new(ReadGraph);
-    private static readonly Lazy<FrozenDictionary<string, Version>> Versions = new(ReadAssemblies);
+    private static readonly Lazy<FrozenDictionary<string, Version>> Versions = new(() => ReadAssemblies("framework.xml"));
+    private static readonly Lazy<FrozenDictionary<string, Version>> WebVersions = new(() => ReadAssemblies("aspnetcore.xml"));
     private static readonly Lazy<FrozenSet<string>> OtherFrameworks = new(FindOtherFrameworks);
 
     public static NuGetFramework Framework { get; } = NuGetFramework.ParseFolder($"net{Environment.Version.Major}.{Environment.Version.Minor}");
@@ -31,6 +32,12 @@ internal static class FrameworkPackages
 
     /// <summary>The versions of the framework's assemblies, by simple name. A host may contain newer copies.</summary>
     public static FrozenDictionary<string, Version> Assemblies => Versions.Value;
+
+    /// <summary>The assemblies of ASP.NET Core's shared framework, whether this process has it or not.</summary>
+    public static FrozenDictionary<string, Version> AspNetCore => WebVersions.Value;
+
+    /// <summary>The paths of the assemblies that this process was started with.</summary>
+    public static string[] HostFiles => (AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") as string ?? "").Split(Path.PathSeparator);
 
     /// <summary>Whether the framework has an assembly, or ASP.NET Core or Windows Desktop where this process runs on them.</summary>
     public static bool HasAssembly(string name) =>
@@ -61,17 +68,16 @@ internal static class FrameworkPackages
         return JsonRuntimeFormat.ReadRuntimeGraph(stream);
     }
 
-    private static FrozenDictionary<string, Version> ReadAssemblies()
+    private static FrozenDictionary<string, Version> ReadAssemblies(string list)
     {
-        using var stream = Resource("framework.xml");
+        using var stream = Resource(list);
         return XDocument.Load(stream).Root!.Elements()
             .Where(file => (string?)file.Attribute("Type") == "Managed")
             .ToFrozenDictionary(file => (string)file.Attribute("AssemblyName")!, file => Version.Parse((string)file.Attribute("AssemblyVersion")!), StringComparer.OrdinalIgnoreCase);
     }
 
     // …/shared/Microsoft.AspNetCore.App/10.0.0/Microsoft.AspNetCore.dll
-    private static FrozenSet<string> FindOtherFrameworks() => (AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") as string ?? "")
-        .Split(Path.PathSeparator)
+    private static FrozenSet<string> FindOtherFrameworks() => HostFiles
         .Where(file => file.Contains("Microsoft.AspNetCore.App", StringComparison.Ordinal) || file.Contains("Microsoft.WindowsDesktop.App", StringComparison.Ordinal))
         .Select(file => Path.GetFileNameWithoutExtension(file))
         .ToFrozenSet(StringComparer.OrdinalIgnoreCase);

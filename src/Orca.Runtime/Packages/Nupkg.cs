@@ -33,7 +33,7 @@ internal static class Nupkg
                 return new Problem($"The package file of {expected.Id} {expected.Version} holds {identity.Id} {identity.Version} instead.");
             }
 
-            if (!AssetSelection.ForAnyRuntime(Name(identity), [.. reader.GetFiles()], isRoot).TryGet(out var selected, out var problems))
+            if (!AssetSelection.ForAnyRuntime(Name(identity), [.. reader.GetFiles().Where(path => !path.EndsWith('/'))], isRoot).TryGet(out var selected, out var problems))
             {
                 return problems;
             }

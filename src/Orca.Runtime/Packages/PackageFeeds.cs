@@ -13,9 +13,10 @@ internal sealed class PackageFeeds
 {
     private readonly PackageSourceMapping _mapping;
     private readonly int _extra;
+    private readonly AllowedFeeds? _allowed;
 
-    private PackageFeeds(ImmutableArray<PackageFeed> all, int extra, PackageSourceMapping mapping, ClientPolicyContext signatures) =>
-        (All, _extra, _mapping, Signatures) = (all, extra, mapping, signatures);
+    private PackageFeeds(ImmutableArray<PackageFeed> all, int extra, AllowedFeeds? allowed, PackageSourceMapping mapping, ClientPolicyContext signatures) =>
+        (All, _extra, _allowed, _mapping, Signatures) = (all, extra, allowed, mapping, signatures);
 
     /// <summary>All feeds, the extra ones first.</summary>
     public ImmutableArray<PackageFeed> All { get; }
@@ -50,6 +51,7 @@ internal sealed class PackageFeeds
             return new PackageFeeds(
                 [.. sources.Select(source => new PackageFeed(source) { Retries = options.Retries })],
                 extra.Count,
+                options.Allowed,
                 PackageSourceMapping.GetPackageSourceMapping(settings),
                 ClientPolicyContext.GetClientPolicy(settings, NullLogger.Instance));
         }
@@ -64,7 +66,8 @@ internal sealed class PackageFeeds
 
     /// <summary>Whether a feed may serve a package. Source mapping doesn't apply to extra feeds.</summary>
     public bool Serves(PackageFeed feed, string id) =>
-        All.IndexOf(feed) < _extra
+        _allowed?.Covers(id) == true ? All.IndexOf(feed) < _allowed.Feeds.Count
+        : All.IndexOf(feed) < _extra
         || !_mapping.IsEnabled
         || _mapping.GetConfiguredPackageSources(id).Contains(feed.Source.Name, StringComparer.OrdinalIgnoreCase);
 
@@ -72,7 +75,7 @@ internal sealed class PackageFeeds
 
     /// <summary>The feeds that may serve a package, for messages.</summary>
     public string Asked(string id) => For(id) is { IsEmpty: false } feeds
-        ? string.Join(", ", feeds)
+        ? string.Join(", ", feeds) + (feeds.Length == All.Length ? "" : $"; {(_allowed?.Covers(id) == true ? "--allow-from" : "<packageSourceMapping> of nuget.config")} excludes the others")
         : "none: <packageSourceMapping> of nuget.config lets no feed serve it";
 
     private static PackageSource Extra(string feed, string root)

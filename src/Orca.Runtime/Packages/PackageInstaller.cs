@@ -37,7 +37,7 @@ internal sealed class PackageInstaller(PackageOptions options, ILogger? logger =
             {
                 StagingFolder.Sweep(_cache.Folder);
             }
-            else if (await FetchAsync(missing, ct) is { IsEmpty: false } problems)
+            else if (await (options.Receive is null ? FetchAsync(missing, ct) : new LeaderPackages(options, _logger, _clock).FetchAsync(missing, ct)) is { IsEmpty: false } problems)
             {
                 return problems;
             }

@@ -12,6 +12,12 @@ internal sealed record PackageOptions
     /// <summary>Whether <see cref="ExtraFeeds"/> replaces the configured feeds.</summary>
     public bool OnlyExtraFeeds { get; init; }
 
+    /// <summary>Reserves IDs for the first of the extra feeds. Default: none.</summary>
+    public AllowedFeeds? Allowed { get; init; }
+
+    /// <summary>Gets packages from the leader instead of the feeds. Default: none.</summary>
+    public ReceivePackage? Receive { get; init; }
+
     /// <summary>The cache: a NuGet-style versioned folder.</summary>
     public required string CacheFolder { get; init; }
 

@@ -11,6 +11,9 @@ internal static partial class PackagesLog
     [LoggerMessage(1301, LogLevel.Debug, "Installed {Id} {Version}")]
     public static partial void PackageInstalled(ILogger logger, string id, string version);
 
+    [LoggerMessage(1310, LogLevel.Information, "Received {Id} {Version} from the leader ({Bytes} bytes)")]
+    public static partial void PackageReceived(ILogger logger, string id, string version, long bytes);
+
     [LoggerMessage(1302, LogLevel.Warning, "Replaced {Id} {Version} in the cache: its files weren't those that the lock pins")]
     public static partial void CacheEntryReplaced(ILogger logger, string id, string version);
 

@@ -22,6 +22,9 @@ internal static class SharedAssemblies
     /// <summary>Whether a package is one of Orca's that test packages use; all of them have one version.</summary>
     public static bool IsOrca(string id) => id.ToUpperInvariant() is "ORCA.ABSTRACTIONS" or "ORCA.HOSTING" or "ORCA.RUNTIME";
 
+    /// <summary>Whether a test must bring a shared assembly itself, because it needs a later major version than every host has.</summary>
+    public static bool IsReplaced(string name, int major) => major > Environment.Version.Major && All.ContainsKey(name) && !IsOrca(name);
+
     /// <summary>A problem if a package needs a version of a shared assembly that the host doesn't provide; else null.</summary>
     public static Problem? Check(string package, string name, NuGetVersion needed)
     {
@@ -40,7 +43,7 @@ internal static class SharedAssemblies
         return All.TryGetValue(name, out var host) && needed.Major > host.Major
             ? new Problem($"{package} needs {name} {needed.Major}, but this Orca shares its own {name} {host.ToString(3)} with the packages that it loads.")
             {
-                Advice = $"Depend on a version of {name} below {host.Major + 1}, or update the host.",
+                Advice = $"Let the test reference the package {name} {needed.Major}, and lead the run with Orca 2.1 or later.",
             }
             : null;
     }

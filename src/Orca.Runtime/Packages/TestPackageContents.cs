@@ -22,6 +22,9 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
     /// <summary>Gets the test that stands for the scenarios of the package's program, or null if the package isn't a program that calls <c>LoadTest.RunAsync</c>.</summary>
     public TestDescription? Program => Tests.FirstOrDefault(test => test.TypeName.Length == 0);
 
+    /// <summary>Gets what the package needs from the process that loads it.</summary>
+    public required ProcessNeeds Needs { get; init; }
+
     /// <summary>Gets the startup class of the package, as the full name of its type and the assembly's name, or null.</summary>
     public TypeName? Startup { get; init; }
 
@@ -41,9 +44,9 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
                 return declined;
             }
 
-            if (CheckReferences(package) is { IsEmpty: false } needs)
+            if (!ProcessNeeds.Read(package).TryGet(out var needs, out var unmet))
             {
-                return needs;
+                return unmet;
             }
 
             if (!FindTests(name, types).TryGet(out var tests, out var problems) || !FindStartups(name, types).TryGet(out var startups, out problems))
@@ -53,6 +56,7 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
 
             return new TestPackageContents(PlanText(package), [.. tests], contract.ToNormalizedString())
             {
+                Needs = needs,
                 Startup = startups is [var startup] ? startup : null,
                 LeaderCalls = [.. types.Own.SelectMany(FindLeaderCalls).Distinct()],
             };
@@ -134,29 +138,6 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
         return asked
             ?? types.Own.SelectMany(assembly => assembly.References).Where(reference => reference.Name == SharedAssemblies.ContractName).Select(reference => new NuGetVersion(reference.Version)).Max()
             ?? new NuGetVersion(SharedAssemblies.Contract.Major, 0, 0);
-    }
-
-    /// <summary>Compares the references of all assemblies with what they'll find: each other, the framework, and what the host shares.</summary>
-    private static ImmutableArray<Problem> CheckReferences(InstalledPackage package)
-    {
-        var assemblies = package.Assets.Where(asset => asset.Asset.Kind == AssetKind.Assembly).ToList();
-        var names = assemblies.Select(asset => Path.GetFileNameWithoutExtension(asset.File)).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var problems = new List<Problem?>();
-        foreach (var asset in assemblies)
-        {
-            using var assembly = AssemblyMetadata.Open(asset.File);
-            foreach (var (reference, version) in assembly?.References ?? [])
-            {
-                problems.Add(SharedAssemblies.All.ContainsKey(reference) ? SharedAssemblies.Check(asset.Package.ToString(), reference, new NuGetVersion(version))
-                    : names.Contains(reference) || FrameworkPackages.HasAssembly(reference) ? null
-                    : new Problem($"{asset.Package} uses the assembly {reference}, which is neither in the package nor in its dependencies.")
-                    {
-                        Advice = $"Let the test project reference the package that contains {reference}, without PrivateAssets, and pack it again.",
-                    });
-            }
-        }
-
-        return [.. problems.OfType<Problem>().Distinct()];
     }
 
     private static string? PlanText(InstalledPackage package)

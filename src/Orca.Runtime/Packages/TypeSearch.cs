@@ -6,6 +6,9 @@ namespace Orca.Packages;
 /// <summary>Finds the classes of a package that implement an interface of the contract, without loading them.</summary>
 internal sealed class TypeSearch : IDisposable
 {
+    /// <summary>The file in which the tool lists the assemblies of referenced projects. Like those of dependencies, they aren't searched.</summary>
+    public const string ReferencesFile = "orca.references.txt";
+
     private const int DeepestHierarchy = 64;
 
     private readonly Dictionary<string, AssemblyMetadata?> _open = new(StringComparer.OrdinalIgnoreCase);
@@ -16,7 +19,8 @@ internal sealed class TypeSearch : IDisposable
     {
         var assemblies = package.Assets.Where(asset => asset.Asset.Kind == AssetKind.Assembly).ToList();
         _files = assemblies.ToLookup(asset => Path.GetFileNameWithoutExtension(asset.File), asset => asset.File, StringComparer.OrdinalIgnoreCase);
-        foreach (var asset in assemblies.Where(asset => asset.Package == package.Lock.Root))
+        var referenced = package.Assets.Where(asset => Path.GetFileName(asset.File) == ReferencesFile).SelectMany(asset => File.ReadLines(asset.File)).ToList();
+        foreach (var asset in assemblies.Where(asset => asset.Package == package.Lock.Root && !referenced.Contains(Path.GetFileNameWithoutExtension(asset.File))))
         {
             if (Open(Path.GetFileNameWithoutExtension(asset.File)) is { } assembly)
             {

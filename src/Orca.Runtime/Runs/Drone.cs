@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orca.Runs.Workers;
 using Orca.Swarm;
+using Orca.Swarm.Redis;
 
 namespace Orca.Runs;
 
@@ -151,6 +152,9 @@ internal sealed record DroneOptions
     public required SwarmNames Names { get; init; }
 
     public required ISwarmStore Store { get; init; }
+
+    /// <summary>Where leaders put packages, or null if the store can't carry them.</summary>
+    public PackageChunks? Chunks { get; init; }
 
     public required ITestWorkerFactory Workers { get; init; }
 

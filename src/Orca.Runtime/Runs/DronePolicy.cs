@@ -9,10 +9,30 @@ namespace Orca.Runs;
 internal sealed record DronePolicy(IReadOnlyList<string> AllowedPackages)
 {
     /// <summary>Allows any package, for swarms that no other machine can reach.</summary>
-    public static DronePolicy Any { get; } = new(["*"]);
+    public static DronePolicy Any { get; } = new(["*"]) { AcceptsFromLeader = true };
 
     /// <summary>The hosts that a test may send requests to. Default: all.</summary>
     public TargetRules AllowedTargets { get; init; } = TargetRules.Any;
+
+    /// <summary>Whether it runs packages and requests that come from the leader. Default: no.</summary>
+    public bool AcceptsFromLeader { get; init; }
+
+    /// <summary>Returns why the drone declines the test of a run, or null.</summary>
+    public Problem? Refuse(PackageLock pinned, bool isFromLeader)
+    {
+        if (BuiltInPackage.IsIn(pinned))
+        {
+            return AcceptsFromLeader || (!AllowedTargets.Patterns.IsEmpty && Refuse(pinned.Root) is null) ? null : new("This drone doesn't accept a URL or a .http file from a leader.")
+            {
+                Advice = $"Start it with --accept-from-leader, or with --allow {BuiltInPackage.Id} and an --allow-target.",
+            };
+        }
+
+        return AcceptsFromLeader || !isFromLeader ? Refuse(pinned.Root) : new($"{pinned.Root.Id} comes from the leader, and this drone takes packages only from its feeds.")
+        {
+            Advice = "Start it with --accept-from-leader (Orca:AcceptFromLeader), or run the test with --push FEED.",
+        };
+    }
 
     /// <summary>Returns why the drone declines a package, or null.</summary>
     public Problem? Refuse(PackageVersion package) =>

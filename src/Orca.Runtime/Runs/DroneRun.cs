@@ -1,5 +1,6 @@
 using Orca.Plans;
 using Orca.Plans.Schedule;
+using Orca.Runs.Transfer;
 using Orca.Runs.Workers;
 using Orca.Swarm;
 
@@ -68,7 +69,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership)
 
     private async Task<Problem?> PrepareAsync(ITestWorker worker, CancellationToken ct)
     {
-        if (options.Policy.Refuse(Document.Lock.Root) is { } refusal)
+        if (options.Policy.Refuse(Document.Lock, Document.LeaderSendsPackages) is { } refusal)
         {
             return refusal;
         }
@@ -80,8 +81,15 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership)
 
         membership.Plan = plan;
         return options.Policy.Refuse(plan)
-            ?? await worker.PrepareAsync(new(Document.Run, options.Drone, options.Life, plan, Document.Lock) { Targets = options.Policy.AllowedTargets }, ct);
+            ?? await worker.PrepareAsync(CreateAssignment(plan), ct);
     }
+
+    private WorkerAssignment CreateAssignment(RunPlan plan) => new(Document.Run, options.Drone, options.Life, plan, Document.Lock)
+    {
+        Targets = options.Policy.AllowedTargets,
+        Culture = Document.Culture,
+        Receive = Document.LeaderSendsPackages && options is { Policy.AcceptsFromLeader: true, Chunks: { } chunks } ? new PackageReceiver(options, chunks, Document.Run).ReceiveAsync : null,
+    };
 
     private async Task<Share?> GetReadyAsync(ITestWorker worker, CancellationToken ct)
     {

@@ -5,6 +5,7 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Merging;
+using Orca.Runs.Transfer;
 using Orca.Swarm;
 
 namespace Orca.Runs;
@@ -80,6 +81,7 @@ internal sealed class Leader
         ListRun();
         await using var beating = new OwnedLoop(BeatAsync);
         await using var searching = new OwnedLoop(FindMismatchedDronesAsync);
+        await using var sending = _options.Sender is { } sender ? new OwnedLoop(over => sender.RunAsync(_options, () => Document, reason => RequestStop(reason, false), over)) : null;
         await _results.OpenAsync(_version, ct);
         foreach (var warning in _prepared?.Warnings ?? [])
         {
@@ -110,6 +112,8 @@ internal sealed class Leader
             Phase = RunPhase.Announcing,
             Plan = PlanFile.Write(prepared.Plan),
             Lock = prepared.Lock,
+            LeaderSendsPackages = prepared.LeaderSendsPackages,
+            Culture = prepared.Culture,
         };
         _version = RunVersion.NextTerm(0, _options.Random);
         var began = _options.Clock.GetTimestamp();
@@ -463,6 +467,9 @@ internal sealed record LeaderOptions
     public required SwarmNames Names { get; init; }
 
     public required ISwarmStore Store { get; init; }
+
+    /// <summary>Sends packages to the drones of a run without a feed, or null if the store can't carry them.</summary>
+    public PackageSender? Sender { get; init; }
 
     /// <summary>The number of drones if all are in this process, or null if others can join. The leader waits for no more than these.</summary>
     public int? LocalDrones { get; init; }

@@ -9,6 +9,9 @@ internal static partial class LeaderLog
     [LoggerMessage(1000, LogLevel.Information, "Run {Run} is announced, and waits for {Drones}")]
     public static partial void Announced(ILogger logger, string run, string drones);
 
+    [LoggerMessage(1030, LogLevel.Information, "Run {Run}: the leader sends {Id} {Version}, from chunk {Chunk} on")]
+    public static partial void SendsPackage(ILogger logger, string run, string id, string version, int chunk);
+
     /// <summary>Everything that the report also says.</summary>
     [LoggerMessage(EventId = 1021, Message = "Run {Run}: {What}")]
     public static partial void Happened(ILogger logger, LogLevel level, string run, string what);

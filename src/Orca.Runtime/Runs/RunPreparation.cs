@@ -85,7 +85,7 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
 
         var unknown = UnknownTests(plan, contents, pinned.Root);
         var skipped = request.Plan is null && plan.Scenarios.Any(scenario => scenario.Test == contents.Program?.Name) ? contents.LeaderCalls : [];
-        return unknown.IsEmpty ? Finish(plan, pinned, request.Drones, skipped) : unknown;
+        return unknown.IsEmpty ? Finish(plan, pinned, request.Drones, skipped) with { NeedsProcess = contents.Needs.Unmet is not null } : unknown;
     }
 
     // Finds mistakes that don't depend on the package's plan, before downloading the package.
@@ -238,4 +238,14 @@ internal sealed record RunRequest
 /// <param name="Plan">The plan, with a seed.</param>
 /// <param name="Lock">The package with its dependencies.</param>
 /// <param name="Warnings">Warnings for the report.</param>
-internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArray<string> Warnings);
+internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArray<string> Warnings)
+{
+    /// <summary>Whether the package needs a framework or library that this process wasn't started with.</summary>
+    public bool NeedsProcess { get; init; }
+
+    /// <summary>Whether the drones get the packages from the leader instead of a feed.</summary>
+    public bool LeaderSendsPackages { get; init; }
+
+    /// <summary>The name of the current culture for the tests. Default: each drone's own.</summary>
+    public string? Culture { get; init; }
+}

@@ -81,6 +81,11 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     /// <summary>Adds everything that has happened in a run.</summary>
     public void Note(RunStatus run)
     {
+        if (options.Sender?.Status is { } transfer)
+        {
+            Note(RunEventKind.Phase, transfer);
+        }
+
         foreach (var (kind, text, drone) in RunEvents.GetAll(run))
         {
             Note(kind, text, drone);

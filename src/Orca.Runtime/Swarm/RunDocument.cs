@@ -26,6 +26,13 @@ internal sealed record RunDocument
 
     public required PackageLock Lock { get; init; }
 
+    /// <summary>Whether the packages come from the leader instead of a feed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LeaderSendsPackages { get; init; }
+
+    /// <summary>The name of the current culture of the program that started the run, or null.</summary>
+    public string? Culture { get; init; }
+
     /// <summary>The members, once the quorum has joined.</summary>
     public ImmutableArray<RosterEntry> Roster { get; init; } = [];
 

@@ -9,7 +9,13 @@ namespace Orca.Tool.Commands;
 internal sealed class DroneCommand : ToolCommand
 {
     private static readonly CommandOption DroneName = new("--name -n", "name", "The drone's name, unique in its swarm. Default: machine and process.", (options, text) => options.Name = text);
-    private static readonly CommandOption Allow = new("--allow -a", "pattern", "The IDs of packages that the drone may load, with * and ?. Required. Can be repeated.", (options, text) => options.AllowedPackages.Add(text));
+    private static readonly CommandOption Allow = new("--allow -a", "pattern", "The IDs of packages that the drone may load, with * and ?. Required without --accept-from-leader. Can be repeated.", (options, text) => options.AllowedPackages.Add(text));
+    private static readonly CommandOption AcceptFromLeader = new("--accept-from-leader", null, "Run tests that a leader sends through Redis, without a feed. Anyone who can write to Redis can then run any code here.", (options, _) => options.AcceptFromLeader = true);
+    private static readonly CommandOption AllowFrom = new("--allow-from", "feed", "Take the packages of --allow only from this feed. Can be repeated. Default: any feed.", (options, text) => options.AllowedFeeds.Add(RunOptions.Absolute(text)))
+    {
+        Check = RunOptions.Feed.Check,
+    };
+
     private static readonly CommandOption AllowTarget = new("--allow-target", "host", "The hosts that the drone may put under load, such as *.staging.example or localhost:8080. Can be repeated. Default: all.", (options, text) => options.AllowedTargets.Add(text));
     private static readonly CommandOption Isolation = new("--isolation", "where", "Where tests run: each in a separate process (Process, the default) or in the drone's process (InProcess).", (options, text) => options.Isolation = Enum.Parse<TestIsolation>(text, ignoreCase: true))
     {
@@ -27,11 +33,12 @@ internal sealed class DroneCommand : ToolCommand
         : base(
             "drone",
             "Starts a drone. It takes part in the runs of its swarm, one after the other, until you stop it.",
+            "orca drone --redis localhost:6379 --accept-from-leader",
             "orca drone --redis redis.internal:6379 --allow \"Acme.*\"",
             "orca drone --redis localhost:6379 --allow \"*.LoadTests\" --feed ./packages --drones 3",
             "orca drone --redis redis.internal:6379 --allow \"Acme.*\" --allow-target \"*.staging.example\" --memory-limit 2048")
     {
-        this.AddOptions([.. RunOptions.Connection, Allow, AllowTarget, Isolation, Memory, DroneName, RunOptions.Drones, .. RunOptions.Packages, Quiet]);
+        this.AddOptions([.. RunOptions.Connection, AcceptFromLeader, Allow, AllowFrom, AllowTarget, Isolation, Memory, DroneName, RunOptions.Drones, .. RunOptions.Packages, Quiet]);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Connectors;
+using Orca.Packages;
 using Orca.Runs.Workers.Child;
 using Orca.Tool.Sources;
 
@@ -19,13 +20,13 @@ internal static class ProgramCommand
             ? source
             : null;
 
-    /// <summary>Runs the program with the arguments that follow it. On a swarm, packs and pushes it first, for the drones.</summary>
+    /// <summary>Runs the program with the arguments that follow it. On a swarm, packs it first, for the drones.</summary>
     public static async Task<int> RunAsync(RunSource program, IReadOnlyList<string> args, CancellationToken ct)
     {
         var arguments = args.Skip(NamesSource(args) ? 2 : 1).ToList();
 
         // Only the program knows its parameters, so only it can judge the other arguments.
-        var parsed = new Command("load-test").AddOptions(RunOptions.Redis, RunOptions.Json, ProgramArguments.Help).Parse(arguments, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+        var parsed = new Command("load-test").AddOptions(RunOptions.Redis, RunOptions.Json, RunOptions.NoPush, ProgramArguments.Help).Parse(arguments, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
         var output = new CommandOutput(parsed.Has(RunOptions.Json));
         var push = ProgramArguments.Take(arguments, RunOptions.Push.Name);
         if (await CheckAsync(program, parsed, push, ct).ConfigureAwait(false) is { } problem)
@@ -56,9 +57,15 @@ internal static class ProgramCommand
                 return output.Problems(problems);
             }
 
-            if (await packed.PushAsync(push, ct).ConfigureAwait(false) is { } unpushed)
+            var isPushed = program.IsPushed(push, parsed.Has(RunOptions.NoPush));
+            if ((isPushed ? await packed.PushAsync(push, ct).ConfigureAwait(false) : CheckSending(packed)) is { } undelivered)
             {
-                return output.Problem(unpushed);
+                return output.Problem(undelivered);
+            }
+
+            if (!isPushed)
+            {
+                environment["Orca__SendPackages"] = "true";
             }
 
             (environment["Orca__Package"], environment["Orca__Version"], environment["Orca__Feeds__packed"]) = (packed.Id, packed.Version, packed.Feed);
@@ -77,9 +84,15 @@ internal static class ProgramCommand
         push is "" ? new("'--push' has no value.")
         : parsed.Has(ProgramArguments.Help) ? null
         : !parsed.Has(RunOptions.Redis) ? push is null ? null : new("'--push' is for the drones of a swarm.") { Advice = "Add --redis host:port." }
+        : push is not null && parsed.Has(RunOptions.NoPush) ? RunOptions.BothPushOptions
         : parsed.Errors.FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid ? new(invalid.Message)
         : !ProjectSearch.IsProgram(program.Name) ? new($"{Path.GetFileName(program.Name)} can't run on a swarm, because it doesn't use Orca.Sdk.") { Advice = $"Begin the file with '#:sdk Orca.Sdk@{OrcaVersion.Number}'." }
         : await CommandHost.ReachAsync(parsed, ct).ConfigureAwait(false);
+
+    // A program leads with the version of Orca that it's built with.
+    private static Problem? CheckSending(PackedProject packed) => PackageFile.Read(packed.Package).TryGet(out var file, out _) && file.Orca is { Major: 2, Minor: 0 }
+        ? new($"{packed.Id} is built with Orca 2.0, which needs a feed for a swarm.") { Advice = $"Add --push FEED, or update it to Orca.Sdk {OrcaVersion.Number}." }
+        : null;
 
     // To write its plan, the program checks all arguments, and reports what is wrong with them.
     private static async Task<int> CheckArgumentsAsync(string[] command, Dictionary<string, string> environment, CancellationToken ct)

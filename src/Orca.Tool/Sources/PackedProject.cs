@@ -3,27 +3,41 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Orca.Packages;
 
 namespace Orca.Tool.Sources;
 
-/// <summary>The packages of a project and of the projects that it references, in a folder feed. They are kept until the project changes.</summary>
+/// <summary>The package of a project, which contains the projects that it references, in a folder feed. It is kept until the project changes.</summary>
 /// <param name="Id">The ID of the test package.</param>
-/// <param name="Version">The version of all packages.</param>
+/// <param name="Version">Its version.</param>
 /// <param name="Feed">The folder feed.</param>
 internal sealed partial record PackedProject(string Id, string Version, string Feed)
 {
     private const string Described = "packed.txt";
+    private const string Targets = "Pack.targets";
 
-    // Tools such as MinVer and Nerdbank.GitVersioning change the version while the project is built. This changes it back.
-    private const string VersionFile = "version.targets";
-    private const string KeepVersion = """
-        <Project>
-          <PropertyGroup><_PackedVersion>$(PackageVersion)</_PackedVersion></PropertyGroup>
-          <Target Name="KeepPackedVersion" BeforeTargets="_GetOutputItemsFromPack;_GetProjectVersion">
-            <PropertyGroup><PackageVersion>$(_PackedVersion)</PackageVersion></PropertyGroup>
-          </Target>
-        </Project>
-        """;
+    /// <summary>The path of the package file.</summary>
+    public string Package => Path.Combine(Feed, $"{Id}.{Version}.nupkg");
+
+    /// <summary>Copies a package file into a separate feed, so that neither its name nor the files beside it matter.</summary>
+    public static Outcome<PackedProject> Copy(string file)
+    {
+        if (!PackageFile.Read(file).TryGet(out var package, out var problems))
+        {
+            return problems;
+        }
+
+        var packed = new PackedProject(package.Name.Id, package.Name.Version, GetFeed(package.Name.Id, "file", Path.GetDirectoryName(file)!));
+        try
+        {
+            packed.Keep(file);
+            return packed;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new Problem($"Copying '{file}' to '{packed.Feed}' failed: {e.Message}") { Advice = "Make that folder writable." };
+        }
+    }
 
     /// <summary>Packs a project, unless it hasn't changed since it was packed.</summary>
     /// <param name="project">The path of the project, or of a program in one file.</param>
@@ -31,9 +45,7 @@ internal sealed partial record PackedProject(string Id, string Version, string F
     /// <param name="ct">Canceled to give up.</param>
     public static async Task<Outcome<PackedProject>> PackAsync(string project, bool isRelease, CancellationToken ct)
     {
-        var feed = Path.Combine(
-            Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".orca", "packed",
-            $"{Path.GetFileNameWithoutExtension(project)}-{(isRelease ? "release" : "debug")}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(project)))[..8]}");
+        var feed = GetFeed(Path.GetFileNameWithoutExtension(project), isRelease ? "release" : "debug", project);
         var inputs = ProjectInputs.Find(project);
         if (Find(feed, inputs) is { } kept)
         {
@@ -44,26 +56,29 @@ internal sealed partial record PackedProject(string Id, string Version, string F
         var folder = Directory.CreateTempSubdirectory("orca-").FullName;
         try
         {
-            // A new version each time, because caches keep the contents of a version. The major version is Orca's own, because projects that reference Orca.Abstractions as a project pack it too.
+            // A new version each time, because caches keep the contents of a version. The major version is Orca's own, because projects that reference Orca.Abstractions as a project depend on it in this version.
             var version = OrcaVersion.Number + "-local." + TimeProvider.System.GetUtcNow().ToString("yyyyMMddHHmmssfff", CultureInfo.InvariantCulture);
-            await File.WriteAllTextAsync(Path.Combine(folder, VersionFile), KeepVersion, ct).ConfigureAwait(false);
             if (await PackAsync(project, folder, version, isRelease, ct).ConfigureAwait(false) is { } problem)
             {
                 return problem;
             }
 
-            if (Directory.GetFiles(folder, $"*.{version}.nupkg") is not [var package])
+            // A referenced project may pack itself in each build. The test is the last one.
+            if (Directory.GetFiles(folder, $"*.{version}.nupkg").MaxBy(File.GetLastWriteTimeUtc) is not { } package)
             {
                 return new Problem($"Packing {project} created no package.") { Advice = "Reference Orca.Abstractions from it, and put an orca.json beside it." };
             }
 
-            if (await PackReferencesAsync(project, folder, version, isRelease, ct).ConfigureAwait(false) is { } unpacked)
+            var packed = new PackedProject(Path.GetFileName(package)[..^$".{version}.nupkg".Length], version, feed);
+            var builds = Directory.GetFiles(folder, $"{packed.Id}@*.output").Select(BuildOutput.Read).ToList();
+            if (builds.Select(build => Complete(package, project, new(build))).FirstOrDefault(found => found is not null) is { } incomplete)
             {
-                return unpacked;
+                return incomplete;
             }
 
-            var packed = new PackedProject(Path.GetFileName(package)[..^$".{version}.nupkg".Length], version, feed);
-            packed.Keep(folder, inputs);
+            packed.Keep(package);
+            var added = builds.SelectMany(build => build.References.Concat(build.Data)).Select(file => file.Source);
+            await File.WriteAllLinesAsync(Path.Combine(feed, Described), [inputs.Fingerprint, packed.Id, version, .. added], ct).ConfigureAwait(false);
             return packed;
         }
         finally
@@ -76,8 +91,10 @@ internal sealed partial record PackedProject(string Id, string Version, string F
     {
         try
         {
-            return File.ReadAllLines(Path.Combine(feed, Described)) is [var fingerprint, var id, var version] && fingerprint == inputs.Fingerprint && File.Exists(Path.Combine(feed, $"{id}.{version}.nupkg"))
-                ? new PackedProject(id, version, feed)
+            return File.ReadAllLines(Path.Combine(feed, Described)) is [var fingerprint, var id, var version, .. var added] && fingerprint == inputs.Fingerprint
+                && new PackedProject(id, version, feed) is var kept && new FileInfo(kept.Package) is { Exists: true } package
+                && Array.TrueForAll(added, file => File.GetLastWriteTimeUtc(file) <= package.LastWriteTimeUtc)
+                ? kept
                 : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -86,49 +103,49 @@ internal sealed partial record PackedProject(string Id, string Version, string F
         }
     }
 
-    private void Keep(string folder, ProjectInputs inputs)
+    private void Keep(string package)
     {
         Directory.CreateDirectory(Feed);
 
         // Another run may still use the packages of today.
-        var old = TimeProvider.System.GetUtcNow().UtcDateTime.AddDays(-1);
-        foreach (var file in Directory.GetFiles(Feed, "*.nupkg").Where(file => File.GetLastWriteTimeUtc(file) < old))
+        var now = TimeProvider.System.GetUtcNow().UtcDateTime;
+        foreach (var file in Directory.GetFiles(Feed, "*.nupkg").Where(file => File.GetLastWriteTimeUtc(file) < now.AddDays(-1)))
         {
             File.Delete(file);
         }
 
-        foreach (var file in Directory.GetFiles(folder, "*.nupkg"))
-        {
-            File.Copy(file, Path.Combine(Feed, Path.GetFileName(file)), overwrite: true);
-        }
-
-        File.WriteAllLines(Path.Combine(Feed, Described), [inputs.Fingerprint, Id, Version]);
+        // One rename, because another run may be reading this version.
+        var copy = Path.Combine(Feed, Path.GetRandomFileName());
+        File.Copy(package, copy);
+        File.SetLastWriteTimeUtc(copy, now);
+        File.Move(copy, Package, overwrite: true);
     }
 
     private static async Task<Problem?> PackAsync(string project, string folder, string version, bool isRelease, CancellationToken ct)
     {
+        using var targets = new StreamReader(typeof(PackedProject).Assembly.GetManifestResourceStream(Targets)!);
+        await File.WriteAllTextAsync(Path.Combine(folder, Targets), await targets.ReadToEndAsync(ct).ConfigureAwait(false), ct).ConfigureAwait(false);
         string[] command =
         [
             "pack", project, "--output", folder, "--configuration", isRelease ? "Release" : "Debug", "--nologo", "--verbosity", "quiet",
-            $"-p:PackageVersion={version}", $"-p:CustomAfterMicrosoftCommonTargets={Path.Combine(folder, VersionFile)}", "-p:IsPackable=true",
+            $"-p:PackageVersion={version}", $"-p:CustomAfterMicrosoftCommonTargets={Path.Combine(folder, Targets)}", "-p:IsPackable=true",
         ];
         var (exitCode, text) = await DotnetAsync(command, ct).ConfigureAwait(false);
         return exitCode == 0 ? null : new Problem($"Packing {project} failed: {Errors(text)}") { Advice = $"'dotnet pack {project}' shows the same." };
     }
 
-    // Referenced projects become dependencies of the package, with the same version.
-    private static async Task<Problem?> PackReferencesAsync(string project, string folder, string version, bool isRelease, CancellationToken ct)
+    private static Problem? Complete(string package, string project, PackageCompletion completion)
     {
-        foreach (var reference in ProjectInputs.FindReferences(project))
+        foreach (var file in completion.FindUnpackedFiles(package, Path.GetDirectoryName(project)!))
         {
-            if (await PackAsync(reference, folder, version, isRelease, ct).ConfigureAwait(false) is { } problem)
-            {
-                return problem;
-            }
+            Console.Error.WriteLine($"The code names the file {file}, which drones don't get. If they need it, move it into the folder 'data'.");
         }
 
-        return null;
+        return completion.Apply(package);
     }
+
+    private static string GetFeed(string name, string kind, string source) => Path.Combine(
+        Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".orca", "packed", $"{name}-{kind}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(source)))[..8]}");
 
     /// <summary>Runs <c>dotnet</c> and returns all that it writes.</summary>
     public static async Task<(int ExitCode, string Text)> DotnetAsync(IReadOnlyList<string> arguments, CancellationToken ct)

@@ -62,7 +62,7 @@ internal sealed partial class ProjectInputs
     }
 
     /// <summary>Finds the projects that a restored project references, also indirectly.</summary>
-    public static IReadOnlyList<string> FindReferences(string project)
+    private static IReadOnlyList<string> FindReferences(string project)
     {
         var folder = Path.GetDirectoryName(project)!;
         if (project.EndsWith(".cs", StringComparison.OrdinalIgnoreCase))

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Orca.Hosting;
+using Orca.Packages;
 using Orca.Plans;
 using Orca.Tool.Requests;
 
@@ -20,7 +21,7 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
 
     public static Argument<string> CreateArgument(string start = "A") => new("source")
     {
-        Description = $"{start} plan file, a package (Id or Id@1.4.*), a project, or its folder. Write ./Acme.Shop for a folder whose name looks like a package ID.",
+        Description = $"{start} plan file, a package (Id, Id@1.4.*, or a .nupkg file), a project, or its folder. Write ./Acme.Shop for a folder whose name looks like a package ID.",
         DefaultValueFactory = _ => ".",
     };
 
@@ -50,9 +51,10 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
         {
             return extension.Equals(".cs", StringComparison.OrdinalIgnoreCase) ? new RunSource(RunSourceKind.Program, Path.GetFullPath(text))
                 : extension.EndsWith("proj", StringComparison.OrdinalIgnoreCase) ? FromProject(Path.GetFullPath(text))
+                : extension.Equals(".nupkg", StringComparison.OrdinalIgnoreCase) ? new RunSource(RunSourceKind.PackageFile, Path.GetFullPath(text))
                 : extension.Equals(".json", StringComparison.OrdinalIgnoreCase) ? new RunSource(RunSourceKind.Plan, text)
                 : extension.ToLowerInvariant() is ".http" or ".rest" ? new RunSource(RunSourceKind.HttpFile, text)
-                : new Problem($"'{text}' is neither a plan nor a project.") { Advice = "Name a URL, a .http file, a program (.cs), a plan file (.json), a project (.csproj), its folder, or a package such as Acme.Shop.LoadTests@1.4.*." };
+                : new Problem($"'{text}' is neither a plan nor a project.") { Advice = "Name a URL, a .http file, a program (.cs), a plan file (.json), a project (.csproj), its folder, a .nupkg file, or a package such as Acme.Shop.LoadTests@1.4.*." };
         }
 
         if (Login().IsMatch(text))
@@ -61,7 +63,7 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
         }
 
         // Acme.Http can be a package.
-        if (extension is ".http" || extension.ToLowerInvariant() is ".json" or ".cs" or ".csproj" or ".fsproj" or ".vbproj" || text.AsSpan().IndexOfAny('/', '\\') >= 0)
+        if (extension is ".http" or ".nupkg" || extension.ToLowerInvariant() is ".json" or ".cs" or ".csproj" or ".fsproj" or ".vbproj" || text.AsSpan().IndexOfAny('/', '\\') >= 0)
         {
             return new Problem($"No file or folder found at '{Path.GetFullPath(text)}'.") { Advice = "Correct the path, begin a URL with https://, or name a package such as Acme.Shop.LoadTests@1.4.*." };
         }
@@ -77,11 +79,16 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
     public static RunSource FromProject(string project) =>
         new(!ProjectSearch.HasPlan(project) && ProjectSearch.IsProgram(project) ? RunSourceKind.Program : RunSourceKind.Project, project);
 
-    /// <summary>Packs a project or a program. Other sources stay as they are.</summary>
+    /// <summary>Packs a project or a program, or copies a package file, into a folder feed. Other sources stay as they are.</summary>
     public async Task<Outcome<RunSource>> PackAsync(bool isRelease, CancellationToken ct) =>
-        Kind is not (RunSourceKind.Project or RunSourceKind.Program) ? this
-        : (await PackedProject.PackAsync(Name, isRelease, ct).ConfigureAwait(false)).TryGet(out var packed, out var problems) ? this with { Packed = packed }
+        Kind is not (RunSourceKind.Project or RunSourceKind.Program or RunSourceKind.PackageFile) ? this
+        : (Kind == RunSourceKind.PackageFile ? PackedProject.Copy(Name) : await PackedProject.PackAsync(Name, isRelease, ct).ConfigureAwait(false))
+            .TryGet(out var packed, out var problems) ? this with { Packed = packed }
         : problems;
+
+    /// <summary>Whether the drones get its package from a feed, not from the leader. A package file has a real version, so only <c>--push</c> publishes it.</summary>
+    public bool IsPushed(string? feed, bool noPush) =>
+        feed is not null || (!noPush && Kind != RunSourceKind.PackageFile && PackageFile.HasDefaultPushSource(Environment.CurrentDirectory));
 
     /// <summary>Sets the plan or package that a leader runs.</summary>
     public OrcaOptions Apply(OrcaOptions options)
@@ -116,6 +123,7 @@ internal enum RunSourceKind
     HttpFile,
     Plan,
     Package,
+    PackageFile,
     Project,
 
     /// <summary>A load test that runs itself: a C# file, or a project with <c>Orca.Sdk</c>.</summary>

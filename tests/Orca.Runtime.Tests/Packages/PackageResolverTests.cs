@@ -207,11 +207,12 @@ public sealed class PackageResolverTests : IDisposable
     }
 
     [Fact]
-    public async Task ResolveAsync_NewerMajorOfASharedAssembly_IsRefused()
+    public async Task ResolveAsync_NewerMajorOfASharedAssembly_PinsIt()
     {
         _shop.Add(TestPackage.WithTest("Acme.Tests").Depends("Mid", "1.0.0"), new TestPackage("Mid").Depends("Microsoft.Extensions.Primitives", "99.0.0"));
+        _shop.Add(new TestPackage("Microsoft.Extensions.Primitives", "99.0.0"));
 
-        Assert.Contains("Mid 1.0.0 needs Microsoft.Extensions.Primitives 99, but this Orca shares its own", (await _shop.ProblemOfResolvingAsync("Acme.Tests")).What);
+        Assert.Equal(["Acme.Tests", "Microsoft.Extensions.Primitives", "Mid"], (await _shop.ResolveAsync("Acme.Tests")).Packages.Select(package => package.Id));
     }
 
     [Fact]

@@ -16,6 +16,22 @@ public sealed class DronePolicyTests
     public void Refuse_Package_GoesByTheIdsPattern(string pattern, string id, bool allowed) =>
         Assert.Equal(allowed, new DronePolicy([pattern]).Refuse(new PackageVersion(id, "1.0.0")) is null);
 
+    [Theory]
+    [InlineData(true, "Acme.*", null, true)]
+    [InlineData(false, "Orca.Http", "shop.example", true)]
+    [InlineData(false, "*", null, false)]
+    [InlineData(false, "Acme.*", "shop.example", false)]
+    public void Refuse_Requests_NeedTheOptionOrTestAndTarget(bool accepts, string pattern, string? target, bool allowed) => Assert.Equal(
+        allowed,
+        new DronePolicy([pattern]) { AcceptsFromLeader = accepts, AllowedTargets = new(target is null ? [] : [target]) }.Refuse(BuiltInPackage.CreateLock(), isFromLeader: false) is null);
+
+    [Theory]
+    [InlineData(true, "Acme.*", true)]
+    [InlineData(true, "Other.*", false)]
+    [InlineData(false, "*", false)]
+    public void Refuse_PackageFromLeader_NeedsTheOptionAndItsId(bool accepts, string pattern, bool allowed) =>
+        Assert.Equal(allowed, new DronePolicy([pattern]) { AcceptsFromLeader = accepts }.Refuse(LockHash.Seal(new("Acme.Shop", "1.0.0"), []), isFromLeader: true) is null);
+
     [Fact]
     public void Refuse_NothingAllowed_NamesTheRule() =>
         Assert.Contains("AllowedPackages (empty) does not allow Acme", new DronePolicy([]).Refuse(new PackageVersion("Acme", "1.0.0"))!.What, StringComparison.Ordinal);

@@ -68,6 +68,12 @@ internal sealed record WorkerAssignment(string RunId, string Drone, string Life,
 {
     /// <summary>The hosts that tests may send requests to. Default: all.</summary>
     public TargetRules Targets { get; init; } = TargetRules.Any;
+
+    /// <summary>Gets packages from the leader. Default: none, so they come from the feeds.</summary>
+    public ReceivePackage? Receive { get; init; }
+
+    /// <summary>The name of the current culture in a separate process. Default: the drone's.</summary>
+    public string? Culture { get; init; }
 }
 
 /// <summary>The place of a drone among the drones of a run.</summary>

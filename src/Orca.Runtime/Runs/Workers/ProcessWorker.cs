@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
+using Orca.Isolation;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Plans.Schedule;
@@ -46,28 +48,27 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
 
     private RunPlan Plan => _assignment!.Plan;
 
+    private PackageOptions Packages => LeaderPackages.Configure(options.Packages, _assignment!.Receive);
+
     public async Task<Problem?> PrepareAsync(WorkerAssignment assignment, CancellationToken ct)
     {
         _assignment = assignment;
         _mask = SecretMask.For(Plan, options.Secrets.GetValueOrDefault);
 
-        // Start the child while the package is being installed: it has to compile the engine's code.
         var began = options.Clock.GetTimestamp();
+        using var runtime = new ChildRuntime();
+        if (!(BuiltInPackage.IsIn(assignment.Lock) ? options.Host : await InstallAsync(assignment, runtime, ct)).TryGet(out var host, out var problems))
+        {
+            return problems[0];
+        }
+
         _output = new TestOutput(assignment.RunId, _logger) { Mask = _mask };
-        if (!ChildProcess.Start(options.Host, options.Environment, options.MemoryLimit, _output, options.Clock, Receive).TryGet(out _child, out var problems))
+        if (!ChildProcess.Start(host, options.Environment, options.MemoryLimit, _output, options.Clock, Receive).TryGet(out _child, out problems))
         {
             return problems[0];
         }
 
         _watchingExit = WatchExitAsync(_child);
-        var installer = new PackageInstaller(options.Packages, options.Loggers.CreateLogger<PackageInstaller>(), options.Clock);
-        var isBuiltIn = BuiltInPackage.IsIn(assignment.Lock);
-        if (!isBuiltIn && !(await installer.InstallAsync(assignment.Lock, ct)).TryGet(out _, out problems))
-        {
-            return problems[0];
-        }
-
-        _packageLease = isBuiltIn ? null : installer.Hold(assignment.Lock);
         var outcome = await TimeLimit.RunAsync<ResponseBody>(
             "Loading the test package and constructing its tests (setUpTimeout)",
             Plan.SetUpTimeout,
@@ -160,6 +161,24 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         _completion.TrySetResult(null);
     }
 
+    // Returns the host for the child, which depends on what the package needs.
+    private async Task<Outcome<ChildHost>> InstallAsync(WorkerAssignment assignment, ChildRuntime runtime, CancellationToken ct)
+    {
+        var installer = new PackageInstaller(Packages, options.Loggers.CreateLogger<PackageInstaller>(), options.Clock);
+        if (!(await installer.InstallAsync(assignment.Lock, ct)).TryGet(out var installed, out var problems))
+        {
+            return problems;
+        }
+
+        _packageLease = installer.Hold(assignment.Lock);
+        if (!Cultures.AreInstalled)
+        {
+            WorkerLog.NoCultures(_logger, assignment.RunId);
+        }
+
+        return TestPackageContents.Read(installed).TryGet(out var contents, out problems) ? runtime.Configure(options.Host, installed, contents) : problems;
+    }
+
     private PrepareBody CreatePrepareBody(int request) => new()
     {
         Request = request,
@@ -168,7 +187,8 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         Life = _assignment.Life,
         Plan = PlanFile.Write(Plan),
         Lock = PackageLockJson.Write(_assignment.Lock),
-        CacheFolder = Path.GetFullPath(options.Packages.CacheFolder),
+        CacheFolder = Path.GetFullPath(Packages.CacheFolder),
+        Culture = _assignment.Culture ?? CultureInfo.CurrentCulture.Name,
         Secrets = NamedSecrets(),
         Targets = _assignment.Targets.Patterns,
         LogLevel = Enum.GetValues<LogLevel>().First(level => level == LogLevel.None || _logger.IsEnabled(level)),

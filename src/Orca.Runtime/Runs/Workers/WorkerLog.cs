@@ -10,6 +10,9 @@ internal static partial class WorkerLog
     [LoggerMessage(1121, LogLevel.Debug, "Run {Run} has process {Process} for its test, ready after {Ms:0} ms")]
     public static partial void ChildReady(ILogger logger, string run, int process, double ms);
 
+    [LoggerMessage(1130, LogLevel.Warning, "The test of run {Run} has only the invariant culture, and can't use SqlClient, because ICU (libicu) isn't installed")]
+    public static partial void NoCultures(ILogger logger, string run);
+
     [LoggerMessage(1122, LogLevel.Information, "The test of run {Run} wrote: {Line}")]
     public static partial void TestWrote(ILogger logger, string run, string line);
 

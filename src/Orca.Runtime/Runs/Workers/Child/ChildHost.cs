@@ -21,6 +21,9 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
         ("DOTNET_TC_CallCountThreshold", "C8"),
     ];
 
+    /// <summary>A .deps.json file with assemblies to use in addition to the host's. Default: none.</summary>
+    public string? AdditionalDeps { get; init; }
+
     /// <summary>Finds the files of this host; a problem if it's a single file or self-contained.</summary>
     public static Outcome<ChildHost> Find()
     {
@@ -40,7 +43,7 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
     /// <summary>Creates the command that starts a child, with the handles of its two pipes.</summary>
     public ProcessStartInfo CreateStartInfo(string reads, string writes, ChildEnvironment environment, long? memoryLimit)
     {
-        var start = new ProcessStartInfo(Dotnet, ["exec", "--depsfile", Deps, "--runtimeconfig", RuntimeConfig, Worker, reads, writes])
+        var start = new ProcessStartInfo(Dotnet, ["exec", "--depsfile", Deps, "--runtimeconfig", RuntimeConfig, .. AdditionalDeps is null ? [] : (string[])["--additional-deps", AdditionalDeps], Worker, reads, writes])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

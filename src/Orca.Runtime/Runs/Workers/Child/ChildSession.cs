@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics;
+using Orca.Isolation;
 using Orca.Packages;
 using Orca.Plans;
 
@@ -127,6 +128,7 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
             return Task.FromResult<Problem?>(problems[0]);
         }
 
+        Cultures.Use(body.Culture);
         _loggers = new ForwardedLoggers(body.LogLevel, log => Send(FrameCodec.EncodeJson(FrameKind.Log, log)));
         _worker = new InProcessWorker(new InProcessWorkerOptions
         {

@@ -88,6 +88,9 @@ internal sealed record PrepareBody
 
     public required string CacheFolder { get; init; }
 
+    /// <summary>The name of the test's current culture. Default: the invariant one.</summary>
+    public string Culture { get; init; } = "";
+
     /// <summary>The secrets that the plan names, and no others.</summary>
     public required IReadOnlyDictionary<string, string> Secrets { get; init; }
 

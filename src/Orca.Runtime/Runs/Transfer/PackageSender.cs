@@ -1,0 +1,132 @@
+using NuGet.Versioning;
+using Orca.Packages;
+using Orca.Results.Console;
+using Orca.Swarm;
+using Orca.Swarm.Redis;
+
+namespace Orca.Runs.Transfer;
+
+/// <summary>Writes the packages that drones request from the leader's cache to Redis, while a run is announced. Then it removes them.</summary>
+/// <remarks>A drone repeats its request until it finds the chunk, so a failed write and a Redis that has lost its data need no other handling.</remarks>
+internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
+{
+    /// <summary>The most bytes that the package files of a run may have together.</summary>
+    public const long MostBytes = 256 << 20;
+
+    /// <summary>How often the leader looks for requests, and a drone for its next chunk.</summary>
+    public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
+
+    private const string FeedAdvice = "Put the test on a feed that the drones use, with --push FEED.";
+
+    // What must stay free in Redis for the state of all runs.
+    private const long Reserve = 16 << 20;
+
+    private readonly HashSet<string> _written = new(StringComparer.Ordinal);
+    private volatile string? _status;
+
+    /// <summary>The latest news of the transfer, or null if no drone has requested a package. Thread-safe.</summary>
+    public string? Status => _status;
+
+    /// <summary>Returns a problem if the packages of a lock are too large to send.</summary>
+    public Problem? Check(PackageLock pinned) => pinned.Packages.Sum(GetLength) is > MostBytes and var bytes
+        ? new($"{pinned.Root.Id} and its dependencies have {Math.Ceiling(bytes / 1048576.0):0} MiB, and a leader sends at most {MostBytes >> 20} MiB through Redis. The largest is {pinned.Packages.MaxBy(GetLength)!.Id}.")
+        {
+            Advice = FeedAdvice,
+        }
+        : null;
+
+    /// <summary>Answers requests until the roster is closed. Calls <paramref name="stop"/> with the reason if a package can't be sent.</summary>
+    public async Task RunAsync(LeaderOptions leader, Func<RunDocument> document, Action<string> stop, CancellationToken ct)
+    {
+        // A leader that takes over has read the lock from Redis.
+        if (!document().LeaderSendsPackages || !LockRules.Check(document().Lock).IsEmpty)
+        {
+            return;
+        }
+
+        try
+        {
+            while (IsAnnounced())
+            {
+                if (await AnswerAsync(leader, document().Lock, IsAnnounced, ct) is { } problem && IsAnnounced())
+                {
+                    stop(problem.ToString());
+                    return;
+                }
+
+                await Task.Delay(Period, leader.Clock, ct);
+            }
+        }
+        finally
+        {
+            if (_written.Count > 0)
+            {
+                await chunks.RemoveAsync(_written, CancellationToken.None);
+            }
+        }
+
+        bool IsAnnounced() => document().Phase == RunPhase.Announcing;
+    }
+
+    private async Task<Problem?> AnswerAsync(LeaderOptions leader, PackageLock pinned, Func<bool> isAnnounced, CancellationToken ct)
+    {
+        var names = new ChunkNames(leader.Names, leader.RunId);
+        if (!(await leader.Store.ReadAsync(names.Requests, null, ct)).TryGet(out var requests, out _) || requests.Count == 0)
+        {
+            return null;
+        }
+
+        await leader.Store.PutAsync(names.Requests, [.. requests.Values.Select(request => request with { Version = request.Version + 1, Value = default })], [], null, ct);
+        foreach (var (package, key) in pinned.Packages.SelectMany(_ => requests.Keys, (package, key) => (package, key)))
+        {
+            if (names.FindIndex(package, key) is { } first && await chunks.LacksAsync(key, ct))
+            {
+                _status ??= $"The leader sends packages to the drones through Redis, at most {Figures.Bytes(pinned.Packages.Sum(GetLength))}.";
+                LeaderLog.SendsPackage(leader.Logger, leader.RunId, package.Id, package.Version, first);
+                if (await SendAsync(package, first, names, isAnnounced, ct) is { } problem)
+                {
+                    return problem;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    // One chunk at a time, because the leader's heartbeats use the same connection.
+    private async Task<Problem?> SendAsync(LockedPackage package, int first, ChunkNames names, Func<bool> isAnnounced, CancellationToken ct)
+    {
+        try
+        {
+            await using var file = File.OpenRead(GetPath(package));
+            file.Position = Math.Min(file.Length, (long)first * PackageChunks.Size);
+            var needed = file.Length - file.Position + Reserve;
+            if (await chunks.GetFreeMemoryAsync(names.Requests, ct) is { } free && free < needed)
+            {
+                return new($"Redis has {Figures.Bytes(free)} free (maxmemory), but sending {package.Id} needs {Figures.Bytes(needed)}.") { Advice = FeedAdvice };
+            }
+
+            var buffer = new byte[PackageChunks.Size];
+            for (var index = first; file.Position < file.Length && isAnnounced(); index++)
+            {
+                var (key, count) = (names.Key(package, index), await file.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, ct));
+                _written.Add(key);
+                if (await chunks.WriteAsync(key, new(file.Length, buffer.AsMemory(0, count)), ct) is { } failure)
+                {
+                    _status = failure.What;
+                    break;
+                }
+            }
+
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new($"The leader can't send {package.Id} {package.Version} from its cache: {e.Message}") { Advice = FeedAdvice };
+        }
+    }
+
+    private string GetPath(LockedPackage package) => cache.Paths.GetPackageFilePath(package.Id, NuGetVersion.Parse(package.Version));
+
+    private long GetLength(LockedPackage package) => new FileInfo(GetPath(package)) is { Exists: true } file ? file.Length : 0;
+}

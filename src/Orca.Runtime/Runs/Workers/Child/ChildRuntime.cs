@@ -1,0 +1,123 @@
+using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Orca.Isolation;
+using Orca.Packages;
+
+namespace Orca.Runs.Workers.Child;
+
+/// <summary>Configures the process of a test as the test's own program would be: with its frameworks, libraries, runtime settings, and culture data.</summary>
+/// <remarks>.NET reads the files only when the process starts. Disposing removes them.</remarks>
+internal sealed class ChildRuntime : IDisposable
+{
+    private const string AspNetCore = "Microsoft.AspNetCore.App";
+
+    // These belong to the machine that runs the test, or to the one that built it.
+    private static readonly string[] IgnoredSettings = ["System.GC.", "System.Globalization.AppLocalIcu", "EntryPointFile"];
+
+    private static readonly JsonDocumentOptions Lenient = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
+
+    private DirectoryInfo? _folder;
+
+    /// <summary>Returns a host whose children can load a package, or why this machine can't.</summary>
+    public Outcome<ChildHost> Configure(ChildHost host, InstalledPackage package, TestPackageContents contents)
+    {
+        var (needs, major) = (contents.Needs, Environment.Version.Major);
+        var framework = new DirectoryInfo(Path.Combine(Path.GetDirectoryName(host.Dotnet)!, "shared", AspNetCore));
+        if (needs.UsesAspNetCore && !(framework.Exists && framework.EnumerateDirectories($"{major}.*").Any()))
+        {
+            return new Problem($"{package.Lock.Root} uses ASP.NET Core, which isn't installed on this drone.") { Advice = $"Install the ASP.NET Core Runtime {major}.0 there." };
+        }
+
+        try
+        {
+            var options = ReadOptions(host.RuntimeConfig);
+            if (needs.UsesAspNetCore)
+            {
+                AddAspNetCore(options);
+            }
+
+            var own = package.Assets.FirstOrDefault(asset => asset.Package == package.Lock.Root && Path.GetFileName(asset.File) == $"{contents.Program?.Assembly}.runtimeconfig.json");
+            AddSettings((options["configProperties"] ??= new JsonObject()).AsObject(), own is null ? null : ReadOptions(own.File)["configProperties"]?.AsObject());
+            return host with
+            {
+                RuntimeConfig = Write("test.runtimeconfig.json", new() { ["runtimeOptions"] = options }),
+                AdditionalDeps = needs.Common.IsEmpty ? null : Write("test.deps.json", ListAssemblies(needs.Common, Path.GetDirectoryName(host.Deps)!)),
+            };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or ArgumentException)
+        {
+            // A drone without a folder for temporary files still runs the tests that fit its own process.
+            return needs.Unmet is { } unmet ? new Problem($"Configuring a process with {unmet} for {package.Lock.Root} failed: {e.Message}") : host;
+        }
+    }
+
+    public void Dispose()
+    {
+        try
+        {
+            _folder?.Delete(recursive: true);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // They are only temporary files.
+        }
+    }
+
+    private static JsonObject ReadOptions(string file) => JsonNode.Parse(File.ReadAllText(file), null, Lenient)?["runtimeOptions"]?.DeepClone().AsObject() ?? [];
+
+    private static void AddAspNetCore(JsonObject options)
+    {
+        JsonNode?[] listed = [options["framework"], .. options["frameworks"]?.AsArray() ?? [], new JsonObject { ["name"] = AspNetCore, ["version"] = $"{Environment.Version.Major}.0.0" }];
+        options.Remove("framework");
+        options["frameworks"] = new JsonArray([.. listed.OfType<JsonNode>().DistinctBy(framework => (string?)framework["name"]).Select(framework => framework.DeepClone())]);
+    }
+
+    // A program can turn culture data off, but only the machine can turn it on.
+    private static void AddSettings(JsonObject settings, JsonObject? own)
+    {
+        if (Cultures.AreInstalled)
+        {
+            Array.ForEach(Cultures.InvariantSwitches, name => settings.Remove(name));
+        }
+
+        foreach (var (name, value) in own ?? [])
+        {
+            if (!Array.Exists(IgnoredSettings, prefix => name.StartsWith(prefix, StringComparison.Ordinal)) && (Cultures.AreInstalled || name != Cultures.InvariantSwitches[0]))
+            {
+                settings[name] = value?.DeepClone();
+            }
+        }
+    }
+
+    // In the format of a .deps.json file. Of several assemblies with one name, .NET takes the latest.
+    private static JsonObject ListAssemblies(IEnumerable<PackagedAssembly> assemblies, string hostFolder)
+    {
+        const string Library = "Orca.Test/1.0.0";
+        var (target, files) = (FrameworkPackages.Framework.DotNetFrameworkName, new JsonObject());
+        foreach (var assembly in assemblies)
+        {
+            var file = FileVersionInfo.GetVersionInfo(assembly.File);
+            files[Path.GetFileName(assembly.File)] = new JsonObject
+            {
+                ["assemblyVersion"] = assembly.Version.ToString(),
+                ["fileVersion"] = $"{file.FileMajorPart}.{file.FileMinorPart}.{file.FileBuildPart}.{file.FilePrivatePart}",
+                ["localPath"] = Path.GetRelativePath(hostFolder, assembly.File),
+            };
+        }
+
+        return new()
+        {
+            ["runtimeTarget"] = new JsonObject { ["name"] = target },
+            ["targets"] = new JsonObject { [target] = new JsonObject { [Library] = new JsonObject { ["runtime"] = files } } },
+            ["libraries"] = new JsonObject { [Library] = new JsonObject { ["type"] = "project", ["serviceable"] = false, ["sha512"] = "" } },
+        };
+    }
+
+    private string Write(string name, JsonObject json)
+    {
+        var file = Path.Combine((_folder ??= Directory.CreateTempSubdirectory("orca-")).FullName, name);
+        File.WriteAllText(file, json.ToJsonString());
+        return file;
+    }
+}
