@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
 using Orca.Measurement;
+using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Runs.Workers;
 
@@ -43,6 +44,10 @@ internal sealed class SyntheticWorker(SyntheticMeasurements measurements) : ITes
     {
         _epoch = share.Epoch;
         Completion = RunAsync(start);
+    }
+
+    public void Follow(ImmutableArray<LoadChange> changes)
+    {
     }
 
     public void Update(Share share) => _epoch = share.Epoch;

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using Orca.Plans;
 using Orca.Results;
+using Orca.Runs;
 using Orca.Swarm;
 
 namespace Orca.Hosting;
 
-/// <summary>The run that a host leads. Use it to wait for the end of the run, or to stop it. Safe for use from any thread.</summary>
+/// <summary>The run that a host leads. Use it to wait for the end of the run, to change its load, or to stop it. Safe for use from any thread.</summary>
 public sealed class OrcaRun
 {
     private readonly TaskCompletionSource<LoadTestResult> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -21,6 +23,9 @@ public sealed class OrcaRun
 
     /// <summary>Whether the leader sets the exit code of the process. False if <see cref="OrcaHostingExtensions.RunOrcaAsync"/> returns it instead.</summary>
     internal bool SetsExitCode { get; set; } = true;
+
+    /// <summary>Sends changes of the load to the run's leader. Null until the run has one.</summary>
+    internal LoadChangeSender? Changes { get; set; }
 
     /// <summary>The first request to stop, or null.</summary>
     internal StopRequest? StopRequest => Volatile.Read(ref _stop);
@@ -41,6 +46,22 @@ public sealed class OrcaRun
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(reason);
         Stop(new StopRequest(reason, Interrupted: false));
+    }
+
+    /// <summary>Changes the load of a scenario on all drones at the same run time, a few seconds from now. The report shows the change.</summary>
+    /// <param name="scenario">The scenario's name, or <c>swarm</c> for all scenarios.</param>
+    /// <param name="load">The load of the whole swarm, such as <c>800/s</c>, <c>200 users</c>, <c>pause</c>, or <c>planned</c>.</param>
+    /// <param name="by">Who changes the load, and why.</param>
+    /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
+    /// <returns>The change with its run time, or why the load can't be changed.</returns>
+    public async Task<Outcome<LoadChange>> ChangeLoadAsync(string scenario, string load, string by, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(scenario);
+        ArgumentNullException.ThrowIfNull(load);
+        ArgumentException.ThrowIfNullOrWhiteSpace(by);
+        return Completion.IsCompleted ? new Problem("The run has ended.")
+            : Changes is { } changes ? await changes.SendAsync(scenario, load, by, cancellationToken).ConfigureAwait(false)
+            : new Problem("The run hasn't started yet.") { Advice = "Try again when its drones are ready." };
     }
 
     internal void Stop(StopRequest request)

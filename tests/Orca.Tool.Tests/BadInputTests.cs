@@ -29,6 +29,7 @@ public sealed class BadInputTests : IDisposable
     public static TheoryData<string, string> Lines => new()
     {
         { "rnu", "'orca' has no command 'rnu'. Did you mean 'run'?" },
+        { "load run-1 browse 800", "'800' isn't a valid load. Write '800/s', '200 users'" },
         { "run --nope", "'orca run' has no option '--nope'" },
         { "run --dones 3", "Did you mean '--drones'?" },
         { "run orca.json --drones two", "'--drones two' isn't a number of drones. Write 1 to 100." },

@@ -90,6 +90,7 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
     private static async Task<LoadTestResult> LeadAsync(OrcaRun run, LeaderOptions options, PreparedRun? prepared)
     {
         var leader = new Leader(options, prepared);
+        run.Changes = new(options.Store, options.Names, options.RunId, options.Clock);
         await using var stopping = run.Stopping.Register(() =>
         {
             if (run.StopRequest is { } stop)

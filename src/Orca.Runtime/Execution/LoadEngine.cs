@@ -17,6 +17,7 @@ internal sealed class LoadEngine : IAsyncDisposable
     private readonly CancellationTokenSource _cut = new();
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentQueue<Share> _updates = new();
+    private readonly ConcurrentQueue<ImmutableArray<LoadChange>> _changes = new();
     private readonly Dispatcher _dispatcher;
     private readonly RunState _run;
     private readonly LoadDrain _drain;
@@ -92,6 +93,13 @@ internal sealed class LoadEngine : IAsyncDisposable
     {
         _newestEpoch = Math.Max(_newestEpoch, share.Epoch);
         _updates.Enqueue(share);
+        _dispatcher.WakeNow();
+    }
+
+    /// <summary>Takes all changes of the load so far, each of which applies from its own run time on.</summary>
+    public void Follow(ImmutableArray<LoadChange> changes)
+    {
+        _changes.Enqueue(changes);
         _dispatcher.WakeNow();
     }
 
@@ -216,6 +224,14 @@ internal sealed class LoadEngine : IAsyncDisposable
 
     private void TakeUpdates(long now)
     {
+        while (_changes.TryDequeue(out var changes))
+        {
+            foreach (var scenario in _scenarios)
+            {
+                scenario.Follow(changes);
+            }
+        }
+
         while (_updates.TryDequeue(out var share))
         {
             if (share.Epoch <= _timeline!.Current.Epoch)

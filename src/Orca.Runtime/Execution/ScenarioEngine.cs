@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orca.Execution.Schedulers;
 using Orca.Execution.Users;
+using Orca.Plans;
 using Orca.Plans.Schedule;
 
 namespace Orca.Execution;
@@ -15,6 +16,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     private readonly ClosedLoadScheduler _users;
     private bool _isSetUp;
     private long _dismissAt = long.MaxValue;
+    private Task _canceling = Task.CompletedTask;
     private Task<Problem?> _stoppingLost = Task.FromResult<Problem?>(null);
 
     public ScenarioEngine(ScenarioLoad load, ILogger logger)
@@ -24,9 +26,9 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         _hooks = new TestLifecycle(load, logger);
         _arrivals = new OpenLoadScheduler(load);
         _users = new ClosedLoadScheduler(load);
-        if (load.Dismissals.ArePlanned)
+        if (load.Dismissals.ArePossible)
         {
-            load.Run.Cut.Register(() => AllUsers().ForEach(user => _ = user.CancelAsync()));
+            load.Run.Cut.Register(() => _canceling = Task.WhenAll(AllUsers().Select(user => user.CancelAsync(logger))));
         }
     }
 
@@ -60,6 +62,14 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         }
 
         return Math.Min(Math.Min(next, _dismissAt), _load.Dismissals.Advance(now));
+    }
+
+    /// <summary>Takes all changes of the load so far.</summary>
+    public void Follow(IEnumerable<LoadChange> changes)
+    {
+        _load.Schedule = _load.Schedule.With(changes);
+        _arrivals.Follow(_load.Schedule);
+        _users.Follow(_load.Schedule);
     }
 
     public void Stop(long now)
@@ -101,6 +111,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await _canceling;
         await _stoppingLost;
         foreach (var user in AllUsers())
         {

@@ -65,7 +65,8 @@ internal sealed class ScenarioLoad : IDisposable
 
     public DroneInfo Drone { get; }
 
-    public ScenarioSchedule Schedule { get; }
+    /// <summary>Gets or sets the schedule. The dispatcher replaces it when the load is changed.</summary>
+    public ScenarioSchedule Schedule { get; set; }
 
     public ScenarioHttp Http { get; }
 

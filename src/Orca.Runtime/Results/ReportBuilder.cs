@@ -39,6 +39,7 @@ internal static class ReportBuilder
             WarmUp = plan.WarmUp,
             Interval = run.Started.Interval,
             Plan = BuildPlan(plan),
+            LoadChanges = run.Changes,
             Packages = run.Started.Packages,
             Tags = Redaction.HideCredentials(plan).Tags,
             Thresholds = thresholds,

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Orca.Measurement;
+using Orca.Plans;
 using Orca.Results.Merging;
 
 namespace Orca.Results;
@@ -56,6 +57,9 @@ public sealed record RunReport
 
     /// <summary>Gets the plan in the format of a plan file, including the seed. Secrets appear by name only, and credentials in URLs are redacted.</summary>
     public JsonElement Plan { get; init; } = JsonElement.Parse("{}");
+
+    /// <summary>Gets the changes of the load during the run, in order. The planned load in this report includes them.</summary>
+    public ImmutableArray<LoadChange> LoadChanges { get; init; } = [];
 
     /// <summary>Gets the packages that all drones loaded, the test package first.</summary>
     public ImmutableArray<ReportedPackage> Packages { get; init; } = [];

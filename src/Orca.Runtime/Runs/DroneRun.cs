@@ -252,7 +252,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership)
             DroneLog.Failed(options.Logger, options.Drone, Document.Run, problem);
         }
 
-        while (!await membership.SendAsync(newest, own => own with { State = MemberState.Finished, Reason = problem?.ToString() }, ct))
+        while (!await membership.SendAsync(newest, own => own with { State = MemberState.Finished, Reason = problem?.ToString() ?? membership.UnknownChanges }, ct))
         {
             await Task.Delay(RunTimings.HeartbeatPeriod, options.Clock, ct);
         }

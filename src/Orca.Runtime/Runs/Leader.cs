@@ -114,6 +114,7 @@ internal sealed class Leader
             Lock = prepared.Lock,
             LeaderSendsPackages = prepared.LeaderSendsPackages,
             Culture = prepared.Culture,
+            Changes = [],
         };
         _version = RunVersion.NextTerm(0, _options.Random);
         var began = _options.Clock.GetTimestamp();
@@ -195,7 +196,7 @@ internal sealed class Leader
         if (Document.StartTime is { } startTime && _results.RunTime is null)
         {
             var start = GetStart(startTime);
-            _results.Begin(Describe(Document, _options.Clock.GetUtcNow() - _options.Clock.GetElapsedTime(start)), start);
+            _results.Begin(Describe(Document, _options.Clock.GetUtcNow() - _options.Clock.GetElapsedTime(start)), start, Document.Changes);
         }
 
         if (_prepared is null)
@@ -274,6 +275,7 @@ internal sealed class Leader
             LocalDrones = _options.LocalDrones,
             Mismatched = _mismatched,
             Stop = Stop,
+            LoadRequests = _view.LoadRequests,
             FailedThreshold = _results.FailedThreshold,
         };
     }

@@ -23,6 +23,9 @@ internal sealed class LeaderView(LeaderOptions options)
     /// <summary>The first request from another process to end the load, or null.</summary>
     public StopRequest? Stop { get; private set; }
 
+    /// <summary>All requests to change the load, whether they were obeyed or not.</summary>
+    public List<LoadRequest> LoadRequests { get; } = [];
+
     /// <summary>Why the store didn't answer the last time, or null.</summary>
     public Problem? Problem { get; private set; }
 
@@ -147,6 +150,10 @@ internal sealed class LeaderView(LeaderOptions options)
         else if (register.Name.StartsWith(StopRequest.Prefix, StringComparison.Ordinal))
         {
             Stop ??= SwarmJson.Read<StopRequest>(register);
+        }
+        else if (register.Name.StartsWith(LoadRequest.Prefix, StringComparison.Ordinal) && SwarmJson.Read<LoadRequest>(register) is { } request)
+        {
+            LoadRequests.Add(request);
         }
         else if (register.Name != "leader")
         {

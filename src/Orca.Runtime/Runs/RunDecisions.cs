@@ -15,7 +15,7 @@ internal static class RunDecisions
         RunPhase.Announcing => CloseRoster(run),
         RunPhase.Starting when !run.Document.SwarmIsSetUp => SetUpSwarm(run),
         RunPhase.Starting => StartLoad(run),
-        RunPhase.Running or RunPhase.Draining => ReassignSlots(run) ?? EndLoad(run) ?? Complete(run),
+        RunPhase.Running or RunPhase.Draining => ReassignSlots(run) ?? EndLoad(run) ?? LoadChangeRules.Decide(run) ?? Complete(run),
         _ => null,
     };
 
@@ -261,6 +261,8 @@ internal sealed record RunStatus
     public IReadOnlyList<ListedDrone> Mismatched { get; init; } = [];
 
     public StopRequest? Stop { get; init; }
+
+    public IReadOnlyList<LoadRequest> LoadRequests { get; init; } = [];
 
     /// <summary>The threshold that ends the load because it failed, or null.</summary>
     public string? FailedThreshold { get; init; }

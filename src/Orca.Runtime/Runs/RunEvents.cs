@@ -66,6 +66,12 @@ internal static class RunEvents
             yield return (RunEventKind.EpochChanged, $"The lost slots go to {drones} from run time {from:0.0} s on (epoch {shares.Key}).", null);
         }
 
+        // Orca 2.0 couldn't read a report with another kind of event.
+        foreach (var (index, change) in (document.Changes ?? []).Index())
+        {
+            yield return (RunEventKind.Phase, $"{change} Change {index + 1}, by {change.By.TrimEnd('.')}.", null);
+        }
+
         if (document.Ended is { IsDone: true } done)
         {
             yield return (RunEventKind.Phase, done.Reason, null);

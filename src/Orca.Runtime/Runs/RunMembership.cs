@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Runs.Workers;
@@ -19,6 +20,7 @@ internal sealed class RunMembership
     private long _version;
     private Register _snapshot;
     private ITestWorker? _worker;
+    private ImmutableArray<LoadChange> _changes = [];
     private bool _isLoading;
     private long _aliveAt;
     private long? _inTouch;
@@ -36,7 +38,7 @@ internal sealed class RunMembership
     {
         (_options, _run, _document) = (options, run, document);
         _hash = options.Names.Run(document.Run);
-        _own = new() { Drone = options.Drone, Life = options.Life, Since = since, Host = options.Host, State = MemberState.Joined };
+        _own = new() { Drone = options.Drone, Life = options.Life, Since = since, Host = options.Host, State = MemberState.Joined, FollowsChanges = true };
         Name = MemberRecord.NameOf(options.Drone, options.Life);
         Clock = new(options.Clock);
         Changed = new(options.Clock);
@@ -65,6 +67,11 @@ internal sealed class RunMembership
 
     /// <summary>Whether there was no sign of a leader for longer than the plan's <c>leaderTimeout</c>.</summary>
     public bool LeaderIsGone => Plan is not null && _options.Clock.GetElapsedTime(Interlocked.Read(ref _leaderSeen)) > Plan.LeaderTimeout;
+
+    /// <summary>What the report must say if a leader of Orca 2.0 has taken over after a change of the load, or null.</summary>
+    public string? UnknownChanges => Document.Changes is null && !_changes.IsEmpty
+        ? "It ran a load that was changed by hand, but this leader runs Orca 2.0 and compares it with the plan's load."
+        : null;
 
     private bool MayLoad => Document is { Phase: RunPhase.Running or RunPhase.Draining, Ended: null } && Entry is { State: RosterState.Active };
 
@@ -284,6 +291,12 @@ internal sealed class RunMembership
 
     private void ObeyLocked()
     {
+        // A leader of Orca 2.0 drops the changes. They still hold, so that a paused load doesn't return.
+        if (_isLoading && Document.Changes is { } changes && !changes.SequenceEqual(_changes))
+        {
+            _worker!.Follow(_changes = changes);
+        }
+
         if (!_isLoading || (Leaves && Document.Ended is null))
         {
             return;

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Orca.Measurement.Wire;
+using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Merging;
@@ -62,9 +64,10 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     }
 
     /// <summary>Begins the report. The load starts at a timestamp, or never if it's null.</summary>
-    public void Begin(RunStarted started, long? start)
+    public void Begin(RunStarted started, long? start, ImmutableArray<LoadChange>? changes = null)
     {
         (_ledger, _start) = (new RunLedger(started), start);
+        _ledger.Follow(changes ?? []);
         if (start is not null)
         {
             _sinks.Begin(started);
@@ -86,6 +89,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             Note(RunEventKind.Phase, transfer);
         }
 
+        _ledger?.Follow(run.Document.Changes ?? []);
         foreach (var (kind, text, drone) in RunEvents.GetAll(run))
         {
             Note(kind, text, drone);

@@ -47,6 +47,15 @@ internal static class RunTimings
     /// <summary>The same if all members are in the leader's process, which read it at once.</summary>
     public static readonly TimeSpan StartAheadInProcess = TimeSpan.FromSeconds(0.1);
 
+    /// <summary>How long before a change of the load the leader announces it, at least. By then, each drone has read it or has lost its lease.</summary>
+    public static readonly TimeSpan ChangeAhead = LoadLease + TimeSpan.FromSeconds(1);
+
+    /// <summary>The same if all members are in the leader's process, which read it at once.</summary>
+    public static readonly TimeSpan ChangeAheadInProcess = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a request to change the load is valid. Long enough for another leader to take over.</summary>
+    public static readonly TimeSpan ChangeExpiresAfter = TimeSpan.FromSeconds(10);
+
     /// <summary>How long the leader waits for final snapshots after the grace periods of load and teardown.</summary>
     public static readonly TimeSpan FinalWait = TimeSpan.FromSeconds(10);
 

@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
+using Orca.Plans;
 using Orca.Swarm;
 
 namespace Orca.Runs;
 
-/// <summary>Shows a swarm from outside, and stops its runs.</summary>
+/// <summary>Shows a swarm from outside, and changes or stops its runs.</summary>
 internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
 {
     /// <summary>Checks whether the store answers. Returns a problem, or null.</summary>
@@ -48,6 +49,21 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
     /// <summary>Asks a run's leader to end the load. Returns a problem if there's no such run, or if it's over.</summary>
     public async Task<Problem?> StopAsync(string run, string by, CancellationToken ct)
     {
+        if (await CheckRunAsync(run, ct) is { } problem)
+        {
+            return problem;
+        }
+
+        var request = new Register(StopRequest.Prefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8)), 1, SwarmJson.Write(new StopRequest(by)));
+        return (await store.PutAsync(names.Run(run), [request], [], names.LeaderChannel(run), ct)).TryGet(out _, out var problems) ? null : problems[0];
+    }
+
+    /// <summary>Asks a run's leader to change the load of a scenario. Returns the change once the leader has announced it.</summary>
+    public async Task<Outcome<LoadChange>> ChangeLoadAsync(string run, string scenario, string load, string by, TimeProvider clock, CancellationToken ct) =>
+        await CheckRunAsync(run, ct) is { } problem ? problem : await new LoadChangeSender(store, names, run, clock).SendAsync(scenario, load, by, ct);
+
+    private async Task<Problem?> CheckRunAsync(string run, CancellationToken ct)
+    {
         if (!(await GetRunsAsync(ct)).TryGet(out var runs, out var problems))
         {
             return problems[0];
@@ -63,7 +79,6 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
             return new Problem($"Run '{run}' is over: it is {found.Phase.ToString().ToLowerInvariant()} since {found.Changed:u}.");
         }
 
-        var request = new Register(StopRequest.Prefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8)), 1, SwarmJson.Write(new StopRequest(by)));
-        return (await store.PutAsync(names.Run(run), [request], [], names.LeaderChannel(run), ct)).TryGet(out _, out problems) ? null : problems[0];
+        return null;
     }
 }

@@ -28,6 +28,9 @@ internal sealed record MemberRecord
     /// <summary>Whether any test has a setup, and so a teardown, for the swarm.</summary>
     public bool SwarmHasSetUp { get; init; }
 
+    /// <summary>Whether it obeys changes of the load. Drones of Orca 2.0 don't.</summary>
+    public bool FollowsChanges { get; init; }
+
     /// <summary>The run time at this heartbeat, once the start is known.</summary>
     public double? RunTimeMs { get; init; }
 
@@ -99,4 +102,15 @@ internal sealed record RunEntry(string Run, string Name, string Leader, RunPhase
 internal sealed record StopRequest(string Reason, bool Interrupted = false)
 {
     public const string Prefix = "request/";
+}
+
+/// <summary>Asks a run's leader to change the load: the register <c>load/{ID}</c>. A leader of Orca 2.0 takes each <c>request/</c> for a stop.</summary>
+/// <param name="Id">A random ID, which the change in the run document repeats.</param>
+/// <param name="Scenario">The scenario's name, or <c>swarm</c> for all.</param>
+/// <param name="Load">The load, as the user wrote it.</param>
+/// <param name="By">Who asks, and why.</param>
+/// <param name="Asked">The time of the request on the store's clock.</param>
+internal sealed record LoadRequest(string Id, string Scenario, string Load, string By, DateTimeOffset Asked)
+{
+    public const string Prefix = "load/";
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Orca.Packages;
+using Orca.Plans;
 using Orca.Plans.Schedule;
 
 namespace Orca.Swarm;
@@ -50,6 +51,9 @@ internal sealed record RunDocument
 
     /// <summary>All assignments of slots so far, by epoch.</summary>
     public ImmutableArray<ShareEntry> Shares { get; init; } = [];
+
+    /// <summary>All changes of the load so far, in order. Null if Orca 2.0 has led the run, which doesn't write them.</summary>
+    public ImmutableArray<LoadChange>? Changes { get; init; }
 
     /// <summary>When the load starts, on the store's clock.</summary>
     public DateTimeOffset? StartTime { get; init; }

@@ -84,4 +84,5 @@ internal sealed class SlotSetConverter : JsonConverter<SlotSet>
 [JsonSerializable(typeof(RunHeader))]
 [JsonSerializable(typeof(RunEntry))]
 [JsonSerializable(typeof(StopRequest))]
+[JsonSerializable(typeof(LoadRequest))]
 internal sealed partial class SwarmJsonContext : JsonSerializerContext;

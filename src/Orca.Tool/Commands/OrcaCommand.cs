@@ -24,6 +24,7 @@ internal static class OrcaCommand
             new LeaderCommand(),
             new DronesCommand(),
             new RunsCommand(),
+            new LoadCommand(),
             new StopCommand(),
             new ResumeCommand(),
             ElasticCommand.CreateGroup(),

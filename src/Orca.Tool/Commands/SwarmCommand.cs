@@ -130,27 +130,34 @@ internal sealed class RunsCommand() : SwarmCommand(
     private static string GetPhase(RunEntry run) => run.Phase.ToString().ToLowerInvariant();
 }
 
-/// <summary><c>orca stop</c>: asks a run's leader to end it.</summary>
-internal sealed class StopCommand : SwarmCommand
+/// <summary>A command that sends a request to the leader of a run.</summary>
+internal abstract class RunRequestCommand : SwarmCommand
 {
-    private readonly Argument<string> _run = new("run") { Description = "The run ID, as listed by 'orca runs'." };
     private readonly Option<string?> _reason = new("--reason") { Description = "The reason, shown in the report.", HelpName = "text" };
 
-    public StopCommand()
-        : base(
-            "stop",
-            "Asks a run's leader to stop the load and to write the report.",
-            "orca stop 20260102-030405-a1b2 --redis redis.internal:6379 --reason \"the target is down\"")
+    protected RunRequestCommand(string name, string description, params IReadOnlyList<string> examples)
+        : base(name, description, examples)
     {
-        Arguments.Add(_run);
+        Arguments.Add(Run);
         Options.Add(_reason);
     }
 
+    protected Argument<string> Run { get; } = new("run") { Description = "The run ID, as listed by 'orca runs'." };
+
+    /// <summary>Says who sends the request, and why.</summary>
+    protected string GetSender(ParseResult parsed) => $"{Environment.UserName} on {Environment.MachineName}" + (parsed.GetValue(_reason) is { } reason ? $": {reason}" : "");
+}
+
+/// <summary><c>orca stop</c>: asks a run's leader to end it.</summary>
+internal sealed class StopCommand() : RunRequestCommand(
+    "stop",
+    "Asks a run's leader to stop the load and to write the report.",
+    "orca stop 20260102-030405-a1b2 --redis redis.internal:6379 --reason \"the target is down\"")
+{
     protected override async Task<int> InspectAsync(SwarmOverview swarm, ParseResult parsed, CommandOutput output, CancellationToken ct)
     {
-        var run = parsed.GetValue(_run)!;
-        var by = $"{Environment.UserName} on {Environment.MachineName}" + (parsed.GetValue(_reason) is { } reason ? $": {reason}" : "");
-        if (await swarm.StopAsync(run, by, ct).ConfigureAwait(false) is { } problem)
+        var run = parsed.GetValue(Run)!;
+        if (await swarm.StopAsync(run, GetSender(parsed), ct).ConfigureAwait(false) is { } problem)
         {
             return output.Problem(problem);
         }

@@ -7,9 +7,13 @@ namespace Orca.Tool.Output;
 [JsonSerializable(typeof(IReadOnlyList<TestDocument>))]
 [JsonSerializable(typeof(IReadOnlyList<DroneDocument>))]
 [JsonSerializable(typeof(IReadOnlyList<RunDocument>))]
+[JsonSerializable(typeof(ChangeDocument))]
 [JsonSerializable(typeof(LockDocument))]
 [JsonSerializable(typeof(ValidDocument))]
 internal sealed partial class ToolJsonContext : JsonSerializerContext;
+
+/// <summary>A change of the load, in JSON.</summary>
+internal sealed record ChangeDocument(string Scenario, string Load, double FromMs);
 
 /// <summary>A drone of a swarm, in JSON.</summary>
 internal sealed record DroneDocument(string Drone, string Host, string Version, string? Run, int Protocol);

@@ -48,7 +48,7 @@ internal sealed class HostedSwarm(Workshop shop, RedisServer? server, string ten
     }
 
     /// <summary>A host that leads one run on its own drones, in memory.</summary>
-    public IHost Alone(string plan, int drones)
+    public IHost Alone(string plan, int drones, Action<HostApplicationBuilder>? more = null)
     {
         var builder = Builder();
         builder.AddOrcaSwarm(options =>
@@ -56,6 +56,7 @@ internal sealed class HostedSwarm(Workshop shop, RedisServer? server, string ten
             Lead(options, plan, null);
             options.Drones = drones;
         });
+        more?.Invoke(builder);
         return builder.Build();
     }
 

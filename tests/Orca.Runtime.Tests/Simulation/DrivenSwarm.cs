@@ -53,6 +53,12 @@ internal sealed class DrivenSwarm
     /// <summary>The processes that ended with an exception.</summary>
     public List<string> Broken { get; } = [];
 
+    /// <summary>Rewrites each register on its way to the store.</summary>
+    public Func<Register, Register> Rewrite { get; set; } = register => register;
+
+    /// <summary>Called when a run document was sent to the store.</summary>
+    public Action? DocumentPut { get; set; }
+
     public bool IsAnnounced => ReadRun() is not null;
 
     public RunDocument Document => ReadRun() is { } run && SwarmJson.ReadRun(run).TryGet(out var document, out _) ? document : throw new InvalidOperationException("There is no run document.");
@@ -112,6 +118,13 @@ internal sealed class DrivenSwarm
         _ = person.Start(() => new SwarmOverview(Connect(person), Names).StopAsync("run-1", by, CancellationToken.None));
     }
 
+    /// <summary>Asks the run's leader to change the load, as <c>orca load</c> does.</summary>
+    public Task<Outcome<LoadChange>> ChangeLoadAsync(string scenario, string load, string by = "ada")
+    {
+        var person = World.NewProcess(by);
+        return person.Start(() => new SwarmOverview(Connect(person), Names).ChangeLoadAsync("run-1", scenario, load, by, World.Time, CancellationToken.None));
+    }
+
     /// <summary>Removes all data, as when Redis restarts without persistence.</summary>
     public void Wipe() => SetBackTo([]);
 
@@ -151,7 +164,12 @@ internal sealed class DrivenSwarm
             Now(Store.PutAsync(hash, [.. registers.Select(register => register with { Version = long.MaxValue, Value = default })], [], null, default));
         }
 
-        var reply = Now(Store.PutAsync(hash, registers, guards, null, default));
+        var reply = Now(Store.PutAsync(hash, [.. registers.Select(Rewrite)], guards, null, default));
+        if (registers.Any(register => register.Name == "run") && IsAnnounced)
+        {
+            DocumentPut?.Invoke();
+        }
+
         if (hash == Names.Snapshots("run-1"))
         {
             foreach (var register in registers)

@@ -1,5 +1,8 @@
+using System.Collections.Immutable;
 using System.Threading.Channels;
+using Orca.Plans;
 using Orca.Plans.Schedule;
+using Orca.Runs;
 using Orca.Runs.Workers;
 
 namespace Orca.Tests.Simulation;
@@ -28,6 +31,9 @@ internal sealed class MutatedWorkers(ITestWorkerFactory inner, Mutation mutation
         }
 
         public void Start(Share share, long start) => inner.Start(share, start);
+
+        public void Follow(ImmutableArray<LoadChange> changes) =>
+            inner.Follow(mutation == Mutation.ChangesTakenAtOnce ? [.. changes.Select(change => change with { From = change.From - RunTimings.ChangeAhead })] : changes);
 
         public void Update(Share share) => inner.Update(share.Epoch == 0 ? share : mutation switch
         {

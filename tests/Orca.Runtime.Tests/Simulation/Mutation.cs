@@ -25,4 +25,7 @@ public enum Mutation
 
     /// <summary>A drone is declared lost although it has sent another heartbeat.</summary>
     SilenceNotCompared,
+
+    /// <summary>A drone changes its load when the change is announced, instead of at its run time.</summary>
+    ChangesTakenAtOnce,
 }

@@ -13,6 +13,7 @@ internal sealed class SimulatedRun
     private readonly Trace _trace = new();
     private readonly DrivenSwarm _swarm;
     private readonly RunPlan _plan;
+    private readonly SimulatedOperator _operator;
     private readonly List<string> _violations = [];
     private RunReport? _report;
 
@@ -34,6 +35,12 @@ internal sealed class SimulatedRun
         _trace.Note($"seed {seed}: {drones} drones, {weather}");
         _trace.Note(PlanFile.Write(_plan).ReplaceLineEndings(""));
         DrawSetups();
+        _operator = new(_swarm, _plan, new(~seed), _trace);
+        if (seed % 2 == 1)
+        {
+            _operator.Plan();
+        }
+
         for (var i = 1; i <= drones; i++)
         {
             _swarm.AddDrone($"drone-{i}");
@@ -134,6 +141,7 @@ internal sealed class SimulatedRun
         CheckArrivals();
         CheckUsers();
         CheckTotals();
+        _violations.AddRange(_operator.Check(_report));
     }
 
     // No arrival and no iteration is started twice, no arrival before it is due.

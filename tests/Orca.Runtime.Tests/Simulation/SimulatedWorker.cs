@@ -80,6 +80,15 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
         _running = RunAsync(_disposed.Token);
     }
 
+    public void Follow(ImmutableArray<LoadChange> changes)
+    {
+        for (var i = 0; i < _schedules.Count; i++)
+        {
+            _schedules[i] = _schedules[i] with { Schedule = _schedules[i].Schedule.With(changes) };
+            _schedules[i].Cursor.Follow(_schedules[i].Schedule);
+        }
+    }
+
     public void Update(Share share) => _shares!.Apply(share);
 
     public WorkerHeartbeat Heartbeat => swarm.IsStandingStill(_assignment!.Drone) ? _heartbeat : _heartbeat = new(swarm.Clock.GetTimestamp(), IsDone);

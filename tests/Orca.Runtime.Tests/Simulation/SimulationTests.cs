@@ -11,7 +11,7 @@ public sealed class SimulationTests
     /// <summary>The mutations that one of the first seeds catches and, in a long run, those that take hundreds.</summary>
     public static TheoryData<Mutation> Mutations =>
     [
-        Mutation.SlotsByCount, Mutation.SharesTakenAtOnce, Mutation.NoLease,
+        Mutation.SlotsByCount, Mutation.SharesTakenAtOnce, Mutation.NoLease, Mutation.ChangesTakenAtOnce,
         .. Seeds.AreMany ? (Mutation[])[Mutation.LeaseTooLong, Mutation.SilenceNotCompared, Mutation.VersionsNotCompared, Mutation.LeadersNotCompared] : [],
     ];
 

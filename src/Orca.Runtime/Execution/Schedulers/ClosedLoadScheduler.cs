@@ -10,7 +10,6 @@ internal sealed class ClosedLoadScheduler
     private static readonly TimeSpan AccountEvery = TimeSpan.FromMilliseconds(10);
 
     private readonly RunState _run;
-    private readonly ScenarioSchedule _schedule;
     private readonly EndlessIterationSource _endless;
     private readonly UserTimeAccount _account;
     private readonly Dismissals _dismissals;
@@ -19,6 +18,7 @@ internal sealed class ClosedLoadScheduler
     // Users that are held back: any thread adds to the first queue, and the dispatcher moves them to the second.
     private readonly ConcurrentQueue<Hold> _newHolds = new();
     private readonly PriorityQueue<Hold, long> _holds = new();
+    private ScenarioSchedule _schedule;
     private ShareTimeline? _timeline;
     private Share? _share;
     private TimeSpan? _nextChange = TimeSpan.Zero;
@@ -64,6 +64,13 @@ internal sealed class ClosedLoadScheduler
         _endsAt = _run.Clock.TimestampAt(_schedule.End);
         Blocks.Take(timeline.At(TimeSpan.Zero), TimeSpan.Zero);
         return Users.RemoveAll(user => !timeline.Owns(user.Id, TimeSpan.Zero));
+    }
+
+    /// <summary>Continues in a changed schedule. A change whose time has passed applies at once.</summary>
+    public void Follow(ScenarioSchedule changed)
+    {
+        _schedule = changed;
+        _nextChange = _share is null || changed.UsersAt(_account.UpTo) != _wanted ? _account.UpTo : changed.NextUserChange(_account.UpTo);
     }
 
     /// <summary>Starts and stops users as planned, and returns the timestamp of the next call.</summary>

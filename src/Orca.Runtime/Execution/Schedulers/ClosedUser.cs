@@ -52,20 +52,26 @@ internal sealed class ClosedUser(ScenarioLoad load, long id, IterationSource sou
 /// <remarks>Only the dispatcher adds and removes users, or the caller that prepares the load before. Reading is thread-safe.</remarks>
 internal sealed class ClosedUsers(ScenarioLoad load)
 {
-    private readonly ClosedUser?[] _users = new ClosedUser?[load.Schedule.PeakUsers];
+    private volatile ClosedUser?[] _users = new ClosedUser?[load.Schedule.PeakUsers];
 
     public IEnumerable<ClosedUser> All => _users.OfType<ClosedUser>();
 
     /// <summary>Gets the users that the load wants to iterate.</summary>
     public IEnumerable<ClosedUser> Active => All.Where(user => user.IsActive);
 
-    public ClosedUser? this[int number] => _users[number];
+    public ClosedUser? this[int number] => number < _users.Length ? _users[number] : null;
 
     public ClosedUser GetOrAdd(int number, IterationSource source)
     {
-        if (_users[number] is { } user)
+        if (this[number] is { } user)
         {
             return user;
+        }
+
+        if (number >= _users.Length)
+        {
+            // A change of the load asks for more users than the plan.
+            _users = [.. _users, .. new ClosedUser?[number + 1]];
         }
 
         user = new ClosedUser(load, number, source);

@@ -16,21 +16,19 @@ internal sealed class Dismissals
     {
         (_plan, _clock, _runEnd) = (plan, clock, plan.Duration);
         EndsEarly = scenario.End < _runEnd;
-        ArePlanned = EndsEarly
-            || scenario.Load.Any(stage => stage is UsersStage users && users.To < users.From)
-            || scenario.Load.Zip(scenario.Load.Skip(1), LosesUsers).Contains(true);
+        ArePossible = EndsEarly || scenario.Load.Any(stage => stage is UsersStage) || scenario.Load.SkipLast(1).Any(stage => stage is IterationsStage);
     }
 
     /// <summary>Gets whether the scenario ends before the run.</summary>
     public bool EndsEarly { get; }
 
-    /// <summary>Gets whether any user leaves before the run ends. Only then does each user need a separate token.</summary>
-    public bool ArePlanned { get; }
+    /// <summary>Gets whether a user can leave before the run ends, as planned or by a change of the load. Only then does each user need a separate token.</summary>
+    public bool ArePossible { get; }
 
     /// <summary>Begins a user's grace, if it is at work. From the end of the run on, <see cref="LoadDrain"/> does that for all.</summary>
     public void Add(SimulatedUser user)
     {
-        if (!ArePlanned || user.IsIdle)
+        if (!ArePossible || user.IsIdle)
         {
             return;
         }
@@ -65,7 +63,4 @@ internal sealed class Dismissals
 
         return long.MaxValue;
     }
-
-    private static bool LosesUsers(LoadStage stage, LoadStage next) =>
-        stage is IterationsStage || (stage is UsersStage users && users.To > ((next as UsersStage)?.From ?? 0));
 }

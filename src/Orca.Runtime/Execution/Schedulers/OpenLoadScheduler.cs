@@ -60,6 +60,13 @@ internal sealed class OpenLoadScheduler
 
     public void Begin(ShareTimeline timeline) => _timeline = timeline;
 
+    /// <summary>Continues in a changed schedule, which can have further arrivals and allow more users.</summary>
+    public void Follow(ScenarioSchedule changed)
+    {
+        _arrivals.Follow(changed);
+        (IsOver, _share) = (_run.IsStopped, null);
+    }
+
     /// <summary>Starts the arrivals that are due, and returns the timestamp of the next call.</summary>
     public long Advance(long now)
     {
@@ -213,7 +220,7 @@ internal sealed class OpenLoadScheduler
         if (!ReferenceEquals(share, _share))
         {
             _share = share;
-            _maxUsers = (int)share.Slots.CountBelow(_load.Scenario.MaxUsers);
+            _maxUsers = (int)share.Slots.CountBelow(_load.Schedule.MaxUsers);
         }
 
         // If the share became smaller, more users can be idle than may work.

@@ -190,7 +190,7 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
     /// <summary>Cancels the user's work and its waits. Called by the dispatcher.</summary>
     public void CutShort()
     {
-        _ = CancelAsync();
+        _ = CancelAsync(Context.Logger);
         if (Volatile.Read(ref _think) is { } think)
         {
             Load.Run.Wheel.CancelUserOf(think);

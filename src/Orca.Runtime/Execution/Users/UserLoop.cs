@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Logging;
 using Orca.Measurement;
 
 namespace Orca.Execution.Users;
@@ -46,7 +47,7 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     public bool IsIdle => Volatile.Read(ref _phase) == (int)UserPhase.Idle;
 
     /// <summary>Gets the token of the user's work, canceled when its grace or that of the run is over. What fails afterwards counts as interrupted.</summary>
-    public CancellationToken Cut => Load.Dismissals.ArePlanned ? OwnCut() : Load.Run.Cut;
+    public CancellationToken Cut => Load.Dismissals.ArePossible ? OwnCut() : Load.Run.Cut;
 
     /// <summary>Gets whether the user was given up during an iteration, which may still be running.</summary>
     protected bool IsInterrupted { get; private set; }
@@ -139,7 +140,7 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     public sealed override void Restart() => _restarts = IsStarted;
 
     /// <summary>Cancels the token that only this user has. The test's callbacks run on the thread pool. Never throws.</summary>
-    public async Task CancelAsync()
+    public async Task CancelAsync(ILogger logger)
     {
         try
         {
@@ -147,7 +148,7 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
         }
         catch (AggregateException e)
         {
-            ExecutionLog.CallbackFailed(Context.Logger, e);
+            ExecutionLog.CallbackFailed(logger, e);
         }
     }
 

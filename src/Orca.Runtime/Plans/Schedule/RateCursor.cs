@@ -1,7 +1,7 @@
 namespace Orca.Plans.Schedule;
 
 /// <summary>Steps through the arrivals of a <see cref="RateTimeline"/>. A constant rate needs only additions; a ramp needs a square root per arrival.</summary>
-internal sealed class RateCursor : ArrivalCursor
+internal sealed class RateCursor
 {
     private readonly RateTimeline _timeline;
     private int _index = -1;
@@ -32,13 +32,13 @@ internal sealed class RateCursor : ArrivalCursor
         EnterNext();
     }
 
-    public override bool TryPeek(out Arrival arrival)
+    public bool TryPeek(out Arrival arrival)
     {
         arrival = new Arrival(_number, new TimeSpan(_due));
         return _segment is not null;
     }
 
-    public override void Advance()
+    public void Advance()
     {
         if (_segment is null)
         {
@@ -147,13 +147,3 @@ internal sealed class RateCursor : ArrivalCursor
 /// <param name="Number">Its number in the scenario, from 0.</param>
 /// <param name="Due">The run time at which it starts.</param>
 internal readonly record struct Arrival(long Number, TimeSpan Due);
-
-/// <summary>Steps through the arrivals of a scenario without allocating. Not thread-safe.</summary>
-internal abstract class ArrivalCursor
-{
-    /// <summary>Gets the current arrival. Returns false after the last one.</summary>
-    public abstract bool TryPeek(out Arrival arrival);
-
-    /// <summary>Moves to the next arrival.</summary>
-    public abstract void Advance();
-}

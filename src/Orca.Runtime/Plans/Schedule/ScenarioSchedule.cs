@@ -6,15 +6,15 @@ namespace Orca.Plans.Schedule;
 /// <remarks>Uses exact integer arithmetic, so every drone computes the same times. Immutable and thread-safe.</remarks>
 internal sealed class ScenarioSchedule
 {
-    private readonly RateTimeline _rates;
-    private readonly UserTimeline _users;
+    private readonly Scenario _scenario;
+    private readonly long _seed;
 
-    private ScenarioSchedule(Scenario scenario, long seed)
+    private ScenarioSchedule(Scenario scenario, long seed, ImmutableArray<ScheduleStretch> stretches)
     {
+        (_scenario, _seed, Stretches) = (scenario, seed, stretches);
         End = scenario.End;
         TimedEnd = TimedEndOf(scenario);
-        _rates = new RateTimeline(scenario, seed);
-        _users = new UserTimeline(scenario);
+        MaxUsers = stretches.Max(stretch => stretch.MaxUsers);
         IterationBlocks = GetIterationBlocks(scenario);
         TotalIterations = IterationBlocks.Sum(block => block.Count);
         PeakUsers = scenario.Load.Max(stage => stage switch
@@ -27,7 +27,7 @@ internal sealed class ScenarioSchedule
 
     /// <summary>Creates the schedule for a scenario of a valid plan.</summary>
     public static ScenarioSchedule Create(Scenario scenario, long seed) => scenario.End <= PlanLimits.MaxScenarioDuration
-        ? new ScenarioSchedule(scenario, seed)
+        ? new ScenarioSchedule(scenario, seed, [new(null, new(scenario, seed), new(scenario), scenario.MaxUsers)])
         : throw new ArgumentException($"Scenario '{scenario.Name}' takes longer than {PlanLimits.MaxScenarioDuration}. Validate its plan first.", nameof(scenario));
 
     /// <summary>Gets one block for each iterations stage of a scenario, in order.</summary>
@@ -59,30 +59,74 @@ internal sealed class ScenarioSchedule
     /// <summary>The number of iterations in all iterations stages.</summary>
     public long TotalIterations { get; }
 
-    /// <summary>The highest number of users in users and iterations stages at any time.</summary>
+    /// <summary>The highest number of users in the plan's users and iterations stages at any time.</summary>
     public int PeakUsers { get; }
+
+    /// <summary>The most users that arrivals can take. The plan's default grows with a changed rate.</summary>
+    public int MaxUsers { get; }
+
+    /// <summary>The plan's load, and then one stretch for each change, in order of time.</summary>
+    public ImmutableArray<ScheduleStretch> Stretches { get; }
 
     /// <summary>One block for each iterations stage, in order.</summary>
     public IReadOnlyList<IterationBlock> IterationBlocks { get; }
 
+    /// <summary>Returns the schedule that follows from the plan and all changes of a run. Of two changes for the same time, the later one holds.</summary>
+    public ScenarioSchedule With(IEnumerable<LoadChange> changes) => new(_scenario, _seed,
+    [
+        Stretches[0],
+        .. changes.Where(change => change.AppliesTo(_scenario.Name) && change.From >= TimeSpan.Zero && change.From < End).OrderBy(change => change.From)
+            .Select((change, i) => i + 1 < Stretches.Length && Stretches[i + 1].Change == change ? Stretches[i + 1] : ScheduleStretch.Create(_scenario, _seed, change)),
+    ]);
+
+    /// <summary>Gets the run time in ticks at which the next stretch replaces a stretch.</summary>
+    public long EndOf(int stretch) => stretch + 1 < Stretches.Length ? Stretches[stretch + 1].From : long.MaxValue;
+
     /// <summary>Counts the arrivals due before a run time. Reports compare them with the delivered ones.</summary>
     /// <remarks>The first count of Poisson arrivals takes about 30 ns for each.</remarks>
-    public long ArrivalsBefore(TimeSpan at) => _rates.ArrivalsBefore(at.Ticks);
+    public long ArrivalsBefore(TimeSpan at) => SumBefore(at, static (stretch, to) => stretch.Rates.ArrivalsBefore(to));
 
     /// <summary>Gets the planned user time in users stages before a run time: two users for 3 s are 6 s.</summary>
-    public TimeSpan UserTimeBefore(TimeSpan at) => new(_users.UserTimeBefore(at.Ticks));
+    public TimeSpan UserTimeBefore(TimeSpan at) => new(SumBefore(at, static (stretch, to) => stretch.Users.UserTimeBefore(to) - stretch.Users.UserTimeBefore(stretch.From)));
 
     /// <summary>Gets the planned arrivals per second at a run time, or 0 outside rate stages.</summary>
-    public double RateAt(TimeSpan at) => _rates.RateAt(at.Ticks);
+    public double RateAt(TimeSpan at) => Stretches[IndexAt(at)].Rates.RateAt(at.Ticks);
 
     /// <summary>Gets the number of users that users stages have active at a run time. Active users have the lowest numbers.</summary>
-    public int UsersAt(TimeSpan at) => _users.UsersAt(at.Ticks);
+    public int UsersAt(TimeSpan at) => Stretches[IndexAt(at)].Users.UsersAt(at.Ticks);
 
-    /// <summary>Gets the first run time after <paramref name="at"/> at which <see cref="UsersAt"/> changes, or null if it never does.</summary>
-    public TimeSpan? NextUserChange(TimeSpan at) => _users.NextChange(at.Ticks) is { } ticks ? new TimeSpan(ticks) : null;
+    /// <summary>Gets the first run time after <paramref name="at"/> at which <see cref="UsersAt"/> or the stretch changes, or null if neither does.</summary>
+    public TimeSpan? NextUserChange(TimeSpan at)
+    {
+        var index = IndexAt(at);
+        var next = Math.Min(Stretches[index].Users.NextChange(at.Ticks) ?? long.MaxValue, EndOf(index));
+        return next < long.MaxValue ? new TimeSpan(next) : null;
+    }
 
     /// <summary>Creates a cursor over all arrivals, in order of time.</summary>
-    public ArrivalCursor Arrivals() => new RateCursor(_rates);
+    public ArrivalCursor Arrivals() => new(this);
+
+    private int IndexAt(TimeSpan at)
+    {
+        var index = Stretches.Length - 1;
+        while (index > 0 && Stretches[index].From > at.Ticks)
+        {
+            index--;
+        }
+
+        return index;
+    }
+
+    private long SumBefore(TimeSpan at, Func<ScheduleStretch, long, long> countBefore)
+    {
+        var sum = 0L;
+        for (var i = IndexAt(at); i >= 0; i--)
+        {
+            sum += countBefore(Stretches[i], Math.Min(at.Ticks, EndOf(i)));
+        }
+
+        return sum;
+    }
 
     private static TimeSpan TimedEndOf(Scenario scenario)
     {

@@ -26,6 +26,8 @@ internal sealed class RunOutcome(
 
     public ImmutableArray<PlannedLoad> Planned => planned;
 
+    public ImmutableArray<LoadChange> Changes { get; init; } = [];
+
     public IntervalSeries Series => series;
 
     /// <summary>The members by rank. Those without a rank are last.</summary>

@@ -166,7 +166,7 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
             AddUnlessDronesCaused(
                 scenario,
                 InvalidCause.UsersExhausted,
-                $"{Part(load.Dropped, due, "arrivals")} of '{load.Name}' found none of its {Figures.Count(run.Plan.Scenarios[scenario].MaxUsers)} users free",
+                $"{Part(load.Dropped, due, "arrivals")} of '{load.Name}' found none of its {Figures.Count(run.Planned[scenario].MaxUsers)} users free",
                 "Make the target faster, lower the rate, or raise 'maxUsers'.",
                 WindowsWhere(interval => interval.Scenarios[scenario] is var figures && figures.Dropped > Limits.NotStarted * (figures.Arrivals + figures.Dropped + figures.Missed)));
         }

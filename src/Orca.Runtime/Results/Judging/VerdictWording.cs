@@ -51,6 +51,7 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
     /// <summary>Returns notes that help to read the figures, such as how much of a scenario's times was the drones' own delay.</summary>
     public ImmutableArray<string> Notes() =>
     [
+        .. run.Changes.IsEmpty ? [] : (string[])[DescribeChanges()],
         .. from scenario in Enumerable.Range(0, run.Plan.Scenarios.Length)
            let work = run.Totals.Measured[scenario]
            where work.Finished > 0 && !_delays.KeptUp(work)
@@ -64,6 +65,14 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
         .. run.Judged.Swarm.Notes.OrderBy(note => note.Key, StringComparer.Ordinal).Select(note => note.Value.Sample).OfType<string>(),
         .. Enumerable.Range(0, run.Plan.Scenarios.Length).SelectMany(NotesOf),
     ];
+
+    private string DescribeChanges()
+    {
+        const int Most = 4;
+        var shown = run.Changes.Take(Most).Select(change => $"{(run.Plan.Scenarios.Length > 1 ? $"{change.Scenario} " : "")}{change.Load} from {Figures.Clock(change.From)}");
+        var more = run.Changes.Length > Most ? $", and {run.Changes.Length - Most} more" : "";
+        return $"The load was changed by hand: {string.Join(", ", shown)}{more}. All figures and thresholds cover the changed load.";
+    }
 
     /// <summary>Describes scenarios whose iterations failed with the same cause.</summary>
     public string FailedIterations(List<FailedScenario> group)

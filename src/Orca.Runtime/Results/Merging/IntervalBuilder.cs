@@ -8,7 +8,7 @@ namespace Orca.Results.Merging;
 /// <summary>Computes the figures of an interval from its merged measurements.</summary>
 internal sealed class IntervalBuilder(RunStarted started)
 {
-    private readonly ImmutableArray<PlannedLoad> _planned = PlannedLoad.CreateAll(started.Plan);
+    public ImmutableArray<PlannedLoad> Planned { get; } = PlannedLoad.CreateAll(started.Plan);
 
     private RunPlan Plan => started.Plan;
 
@@ -56,7 +56,7 @@ internal sealed class IntervalBuilder(RunStarted started)
         all.Lateness.Add(set.Lateness);
         var http = HttpMeasurement.Sum(set.Requests, Plan.Precision);
         HttpMeasurement.Figures.AddSince(all.Http, http, null, Plan.Precision);
-        var planned = _planned[scenario];
+        var planned = Planned[scenario];
         var (from, to) = part == MeasuredPart.WarmUp
             ? (bounds.From, Min(bounds.To, Plan.WarmUp))
             : (Max(bounds.From, Plan.WarmUp), bounds.To);

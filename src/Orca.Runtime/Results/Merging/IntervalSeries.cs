@@ -25,6 +25,8 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
 
     public IntervalHistory History => field ??= new(started, _builder);
 
+    public ImmutableArray<PlannedLoad> Planned => _builder.Planned;
+
     /// <summary>The closed intervals, without detail.</summary>
     public IReadOnlyList<RunInterval> Closed => History.Kept;
 

@@ -4,10 +4,10 @@ using Orca.Plans.Schedule;
 
 namespace Orca.Results.Merging;
 
-/// <summary>The load that the plan asks for in one scenario, by run time.</summary>
+/// <summary>The load that the plan and its changes ask for in one scenario, by run time.</summary>
 internal sealed class PlannedLoad
 {
-    private readonly ScenarioSchedule _schedule;
+    private ScenarioSchedule _schedule;
 
     private PlannedLoad(Scenario scenario, long seed)
     {
@@ -29,7 +29,11 @@ internal sealed class PlannedLoad
 
     public long Iterations => _schedule.TotalIterations;
 
+    public int MaxUsers => _schedule.MaxUsers;
+
     public static ImmutableArray<PlannedLoad> CreateAll(RunPlan plan) => [.. plan.Scenarios.Select(scenario => new PlannedLoad(scenario, plan.Seed ?? 0))];
+
+    public void Follow(IEnumerable<LoadChange> changes) => _schedule = _schedule.With(changes);
 
     /// <summary>Counts the planned arrivals between two run times.</summary>
     public long Arrivals(TimeSpan from, TimeSpan to) => IsOpen ? _schedule.ArrivalsBefore(to) - _schedule.ArrivalsBefore(from) : 0;

@@ -25,13 +25,14 @@ internal sealed class RunLedger
     private readonly Dictionary<Threshold, TimeSpan> _firstFailed = new(ReferenceEqualityComparer.Instance);
     private readonly ImmutableArray<PlannedLoad> _planned;
     private readonly IntervalSeries _series;
+    private ImmutableArray<LoadChange> _changes = [];
     private TimeSpan _reportedTo;
 
     public RunLedger(RunStarted started)
     {
         _started = started;
-        _planned = PlannedLoad.CreateAll(started.Plan);
         _series = new(started, _members.Values);
+        _planned = _series.Planned;
         foreach (var drone in started.Drones)
         {
             GetMember(new(drone.Id, drone.Life));
@@ -41,7 +42,7 @@ internal sealed class RunLedger
     /// <summary>The intervals closed so far.</summary>
     public IReadOnlyList<RunInterval> Intervals => _series.Closed;
 
-    /// <summary>Restores the intervals and events that earlier leaders stored in Redis. Call this before any other method.</summary>
+    /// <summary>Restores the intervals and events that earlier leaders stored in Redis. Call this before any other method except <see cref="Follow"/>.</summary>
     /// <remarks>
     /// Add the newest snapshots before you close intervals. The next interval is a wide one, with all work that is in the snapshots but not in the
     /// restored intervals. If an interval can't be read, it's ignored, and so are all intervals after it. They are decoded one at a time, because
@@ -96,6 +97,19 @@ internal sealed class RunLedger
 
     /// <summary>Adds a snapshot. Returns false if the same or a newer one of that life exists.</summary>
     public bool Add(Snapshot snapshot) => GetMember(new(snapshot.Header.Drone, snapshot.Header.Life)).Add(snapshot);
+
+    /// <summary>Takes all changes of the load so far. Intervals and the verdict then expect the changed load.</summary>
+    public void Follow(ImmutableArray<LoadChange> changes)
+    {
+        if (!changes.SequenceEqual(_changes))
+        {
+            _changes = changes;
+            foreach (var load in _planned)
+            {
+                load.Follow(changes);
+            }
+        }
+    }
 
     /// <summary>Adds an event to the report.</summary>
     public void Note(RunEvent happened) => _events.Add(happened);
@@ -203,7 +217,10 @@ internal sealed class RunLedger
         var members = _members.Values
             .OrderBy(member => ranks.GetValueOrDefault(member.Key, int.MaxValue)).ThenBy(member => member.Key.Drone, StringComparer.Ordinal)
             .ThenBy(member => member.Key.Life, StringComparer.Ordinal).ToList();
-        var outcome = new RunOutcome(_started, ending, totals, _planned, _series, members, _events);
+        var outcome = new RunOutcome(_started, ending, totals, _planned, _series, members, _events)
+        {
+            Changes = [.. _changes.Where(change => ending.IsProvisional || change.From < ending.RunTime)],
+        };
         return ReportBuilder.Build(outcome, CheckThresholdsAtEnd(outcome), last);
     }
 

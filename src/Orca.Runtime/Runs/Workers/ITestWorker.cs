@@ -28,6 +28,9 @@ internal interface ITestWorker : IAsyncDisposable
     /// <summary>Replaces the share of the load.</summary>
     void Update(Share share);
 
+    /// <summary>Takes all changes of the load so far, at any time after <see cref="Start"/>.</summary>
+    void Follow(ImmutableArray<LoadChange> changes);
+
     /// <summary>Gets the latest heartbeat of the process that runs the tests, after <see cref="Start"/>.</summary>
     WorkerHeartbeat Heartbeat { get; }
 

@@ -110,6 +110,8 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         _child!.Send(FrameCodec.EncodeJson(FrameKind.Start, ShareBody.Create(share, start)));
     }
 
+    public void Follow(ImmutableArray<LoadChange> changes) => _child!.Send(FrameCodec.EncodeJson(FrameKind.Follow, changes));
+
     public void Update(Share share)
     {
         Volatile.Write(ref _epoch, Math.Max(_epoch, share.Epoch));

@@ -18,21 +18,21 @@ internal static class PageTimeline
         WriteBands(report, intervals, json);
         json.WriteEndArray();
         json.WriteStartArray("marks");
-        foreach (var happened in report.Events)
+        var marks = report.Events.Where(happened => happened.RunTime >= TimeSpan.Zero)
+            .Select(happened => (At: happened.RunTime!.Value, Kind: JsonNamingPolicy.CamelCase.ConvertName(happened.Kind.ToString()), happened.Text))
+            .Concat(report.LoadChanges.Select(change => (At: change.From, Kind: "loadChanged", Text: change.ToString())));
+        foreach (var (at, kind, text) in marks.OrderBy(mark => mark.At))
         {
-            if (happened.RunTime is { } at && at >= TimeSpan.Zero)
-            {
-                json.WriteStartObject();
-                json.WriteNumber("at", at.TotalSeconds);
-                json.WriteString("kind", JsonNamingPolicy.CamelCase.ConvertName(happened.Kind.ToString()));
-                json.WriteString("text", happened.Text);
-                json.WriteEndObject();
-            }
+            json.WriteStartObject();
+            json.WriteNumber("at", at.TotalSeconds);
+            json.WriteString("kind", kind);
+            json.WriteString("text", text);
+            json.WriteEndObject();
         }
 
         json.WriteEndArray();
         json.WriteStartArray("stages");
-        WriteStages(report.Plan, json);
+        WriteStages(report.Plan, report.LoadChanges, json);
         json.WriteEndArray();
 
         void Column(string name, Func<RunInterval, TimeSpan> value)
@@ -82,8 +82,8 @@ internal static class PageTimeline
         }
     }
 
-    /// <summary>Writes the stages of the plan in the report, and ignores what it can't read.</summary>
-    private static void WriteStages(JsonElement plan, Utf8JsonWriter json)
+    /// <summary>Writes the stages of the plan in the report with the changes below them, and ignores what it can't read.</summary>
+    private static void WriteStages(JsonElement plan, IReadOnlyList<LoadChange> changes, Utf8JsonWriter json)
     {
         if (plan.ValueKind != JsonValueKind.Object || !plan.TryGetProperty("scenarios", out var scenarios) || scenarios.ValueKind != JsonValueKind.Object)
         {
@@ -97,26 +97,43 @@ internal static class PageTimeline
                 continue;
             }
 
-            json.WriteStartObject();
-            json.WriteString("scenario", scenario.Name);
-            json.WriteStartArray("items");
+            List<LaneItem> stages = [];
             var at = GetDuration(scenario.Value, "startAfter") ?? TimeSpan.Zero;
             foreach (var stage in load.EnumerateArray())
             {
                 var length = GetDuration(stage, "for") ?? GetDuration(stage, "pause") ?? TimeSpan.Zero;
                 var (kind, label) = GetLabel(stage);
-                json.WriteStartObject();
-                json.WriteString("kind", kind);
-                json.WriteString("label", label);
-                json.WriteNumber("from", at.TotalSeconds);
-                json.WriteNumber("to", (at + length).TotalSeconds);
-                json.WriteEndObject();
+                stages.Add(new(kind, label, at, at + length));
                 at += length;
             }
 
-            json.WriteEndArray();
+            WriteLane(scenario.Name, stages, json);
+            if (stages is [var first, ..] && changes.Where(change => change.AppliesTo(scenario.Name) && change.From < at).ToList() is [_, ..] own)
+            {
+                var held = own.Select((change, i) => new LaneItem(
+                    change.Load == ManualLoad.Pause ? "pause" : "changed", change.Load, change.From > first.From ? change.From : first.From, i + 1 < own.Count ? own[i + 1].From : at));
+                WriteLane("by hand", held.Where(item => item.From < item.To), json);
+            }
+        }
+    }
+
+    private static void WriteLane(string name, IEnumerable<LaneItem> items, Utf8JsonWriter json)
+    {
+        json.WriteStartObject();
+        json.WriteString("scenario", name);
+        json.WriteStartArray("items");
+        foreach (var item in items)
+        {
+            json.WriteStartObject();
+            json.WriteString("kind", item.Kind);
+            json.WriteString("label", item.Label);
+            json.WriteNumber("from", item.From.TotalSeconds);
+            json.WriteNumber("to", item.To.TotalSeconds);
             json.WriteEndObject();
         }
+
+        json.WriteEndArray();
+        json.WriteEndObject();
     }
 
     private static (string Kind, string Label) GetLabel(JsonElement stage)
@@ -157,4 +174,6 @@ internal static class PageTimeline
         stage.ValueKind == JsonValueKind.Object && stage.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String && DurationText.TryParse(value.GetString(), out var length)
             ? length
             : null;
+
+    private sealed record LaneItem(string Kind, string Label, TimeSpan From, TimeSpan To);
 }

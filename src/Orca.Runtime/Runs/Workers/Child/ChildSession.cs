@@ -85,6 +85,9 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
                 _worker!.Update(body.ToShare());
                 Volatile.Write(ref _epoch, Math.Max(_epoch, body.Epoch));
                 break;
+            case FrameKind.Follow:
+                _worker!.Follow(FrameCodec.Body<ImmutableArray<LoadChange>>(frame));
+                break;
             case FrameKind.ExtendLease:
                 _worker!.ExtendLease(FrameCodec.Body<LeaseBody>(frame).Until);
                 break;

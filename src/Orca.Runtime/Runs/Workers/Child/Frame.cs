@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -25,6 +26,7 @@ internal enum FrameKind : byte
     TearDownSwarm,
     Cancel,
     End,
+    Follow,
 
     // From the child.
     Response = 65,
@@ -191,6 +193,7 @@ internal static class FrameCodec
 [JsonSerializable(typeof(PrepareBody))]
 [JsonSerializable(typeof(PlaceBody))]
 [JsonSerializable(typeof(ShareBody))]
+[JsonSerializable(typeof(ImmutableArray<LoadChange>))]
 [JsonSerializable(typeof(RequestBody))]
 [JsonSerializable(typeof(LeaseBody))]
 [JsonSerializable(typeof(HeartbeatBody))]

@@ -1,0 +1,66 @@
+using System.Globalization;
+
+namespace Orca.Plans;
+
+/// <summary>A change of the load during a run. It holds until the next change, or until the scenario ends.</summary>
+/// <param name="Id">The ID of the request for the change.</param>
+/// <param name="Scenario">The scenario's name, or <c>swarm</c> for all scenarios.</param>
+/// <param name="Load">The load of the whole swarm, such as <c>800/s</c>, <c>200 users</c>, <c>pause</c>, or <c>planned</c>.</param>
+/// <param name="From">The run time from which the change holds.</param>
+/// <param name="By">Who asked for the change, and why.</param>
+public sealed record LoadChange(string Id, string Scenario, string Load, TimeSpan From, string By)
+{
+    internal const string AllScenarios = "swarm";
+
+    internal bool AppliesTo(string scenario) => Scenario == scenario || Scenario == AllScenarios;
+
+    /// <summary>Returns the change as a sentence.</summary>
+    public override string ToString()
+    {
+        var who = Scenario == AllScenarios ? "Each scenario" : $"'{Scenario}'";
+        var what = Load switch
+        {
+            ManualLoad.Pause => "pauses",
+            ManualLoad.Planned => "runs as planned",
+            _ => $"runs with {Load}",
+        };
+        return string.Create(CultureInfo.InvariantCulture, $"{who} {what} from run time {From.TotalSeconds:0.#} s on.");
+    }
+}
+
+/// <summary>The load that a change asks for: a rate, a number of users, a pause, or the plan's load.</summary>
+/// <param name="Text">The load as <see cref="LoadChange.Load"/> has it.</param>
+/// <param name="Rate">The arrivals per second, or 0.</param>
+/// <param name="Users">The number of users, or 0.</param>
+internal sealed record ManualLoad(string Text, decimal Rate = 0, int Users = 0)
+{
+    public const string Pause = "pause";
+    public const string Planned = "planned";
+
+    private const int MaxLength = 40;
+
+    public static Outcome<ManualLoad> Parse(string text)
+    {
+        var words = text.Length > MaxLength ? "" : text.Trim().ToLowerInvariant();
+        if (words is Pause or Planned)
+        {
+            return new ManualLoad(words);
+        }
+
+        if (words.Split("user") is [var number, "" or "s"] && ValueText.TryParse(number, out int users, out _) && users is >= 0 and <= PlanLimits.MaxUsers)
+        {
+            return new ManualLoad(users == 0 ? Pause : users == 1 ? "1 user" : $"{users} users", Users: users);
+        }
+
+        // A number alone could mean either.
+        if (words.Contains('/', StringComparison.Ordinal) && ValueText.TryParseRate(words, out var rate, out _) && rate <= PlanLimits.MaxRate)
+        {
+            return new ManualLoad(rate == 0 ? Pause : string.Create(CultureInfo.InvariantCulture, $"{rate:0.######}/s"), rate);
+        }
+
+        return new Problem($"'{(text.Length > MaxLength ? text[..MaxLength] + "…" : text)}' isn't a valid load.")
+        {
+            Advice = "Write '800/s', '200 users', 'pause', or 'planned', with at most 1,000,000 users or arrivals per second.",
+        };
+    }
+}

@@ -1,0 +1,53 @@
+using System.CommandLine;
+using Orca.Hosting.Commands;
+using Orca.Plans;
+using Orca.Runs;
+using Orca.Tool.Output;
+
+namespace Orca.Tool.Commands;
+
+/// <summary><c>orca load</c>: changes the load of a scenario during a run.</summary>
+internal sealed class LoadCommand : RunRequestCommand
+{
+    private readonly Argument<string> _scenario = new("scenario") { Description = "The scenario's name, or 'swarm' for all scenarios." };
+    private readonly Argument<string[]> _load = new("load") { Description = "The load of the whole swarm: 800/s, 200 users, pause, or planned.", Arity = new(1, 2) };
+
+    public LoadCommand()
+        : base(
+            "load",
+            "Changes the load of a run on a swarm. All drones follow at the same time, about 5 seconds later.",
+            "orca load 20260102-030405-a1b2 checkout 800/s --redis redis.internal:6379",
+            "orca load 20260102-030405-a1b2 browse 200 users --redis redis.internal:6379",
+            "orca load 20260102-030405-a1b2 swarm pause --redis redis.internal:6379 --reason \"the database restarts\"",
+            "orca load 20260102-030405-a1b2 swarm planned --redis redis.internal:6379")
+    {
+        Arguments.Add(_scenario);
+        Arguments.Add(_load);
+    }
+
+    protected override Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) => ManualLoad.Parse(GetLoad(parsed)).TryGet(out _, out var problems)
+        ? base.InvokeAsync(parsed, ct)
+        : Task.FromResult(new CommandOutput(parsed.Has(RunOptions.Json)).Problems(problems));
+
+    protected override async Task<int> InspectAsync(SwarmOverview swarm, ParseResult parsed, CommandOutput output, CancellationToken ct)
+    {
+        var changing = swarm.ChangeLoadAsync(parsed.GetValue(Run)!, parsed.GetValue(_scenario)!, GetLoad(parsed), GetSender(parsed), TimeProvider.System, ct);
+        if (!(await changing.ConfigureAwait(false)).TryGet(out var change, out var problems))
+        {
+            return output.Problems(problems);
+        }
+
+        if (output.Json)
+        {
+            output.Value(new(change.Scenario, change.Load, change.From.TotalMilliseconds), ToolJsonContext.Default.ChangeDocument);
+        }
+        else
+        {
+            output.Text(change.ToString());
+        }
+
+        return ExitCode.Passed;
+    }
+
+    private string GetLoad(ParseResult parsed) => string.Join(' ', parsed.GetValue(_load)!);
+}
