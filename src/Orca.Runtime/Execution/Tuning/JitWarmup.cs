@@ -51,7 +51,7 @@ internal static class JitWarmup
         {
             lock (_lock)
             {
-                _longRun ??= LogFailureAsync(Task.Run(() => RunAsync(LongestForHeavyLoad, warmUpResults)), logger);
+                _longRun ??= LogFailureAsync(Task.Run(() => RunAsync(LongestForHeavyLoad, plan.Target.Scheme == Uri.UriSchemeHttps, warmUpResults)), logger);
             }
 
             await _longRun;
@@ -70,13 +70,14 @@ internal static class JitWarmup
         }
     }
 
-    private static async Task<Exception?> RunAsync(TimeSpan length, Func<RunPlan, Snapshot, Task>? warmUpResults = null)
+    /// <summary>Warms up for at most a time, and returns the failure, if any.</summary>
+    internal static async Task<Exception?> RunAsync(TimeSpan length, bool usesTls = false, Func<RunPlan, Snapshot, Task>? warmUpResults = null)
     {
         try
         {
             // The first failure of the load is masked on a thread that others wait for.
             _ = new SecretMask(["warm-up"]).Hide("> Cookie: a=b\n> http://a:b@host/?token=warm%2Dup <a> bearer …");
-            await using var server = new JitWarmupServer();
+            await using var server = new JitWarmupServer(usesTls);
             await RunLoadAsync(server.Address, length, warmUpResults);
             return null;
         }
@@ -89,7 +90,11 @@ internal static class JitWarmup
     private static async Task RunLoadAsync(Uri target, TimeSpan length, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
         // The long warm-up is light, to leave the processor to the compiler.
-        var (rate, pause) = length > Length ? (80, 20) : (200, 4);
+        var (rate, pause) = length > Length ? (200, 25) : (200, 4);
+        var shared = new HttpSettings { Trust = HttpSettings.TrustAny };
+
+        // Handshakes would take the processor from the compiler.
+        var opening = length > Length && target.Scheme == Uri.UriSchemeHttp ? shared with { Connections = ConnectionMode.PerIteration } : shared;
         var plan = new RunPlan
         {
             Name = "warm-up",
@@ -98,8 +103,8 @@ internal static class JitWarmup
             Grace = TimeSpan.FromSeconds(1),
             Scenarios =
             [
-                new() { Name = "closed", Test = "warm-up", MaxUsers = 4, Load = [new UsersStage(4, 4, length)] },
-                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(rate, rate, length)], Http = new() { Connections = length > Length ? ConnectionMode.PerIteration : ConnectionMode.Shared } },
+                new() { Name = "closed", Test = "warm-up", MaxUsers = 4, Load = [new UsersStage(4, 4, length)], Http = shared },
+                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(rate, rate, length)], Http = opening },
             ],
         };
         var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);
@@ -109,7 +114,7 @@ internal static class JitWarmup
         {
             RunId = plan.Name,
             Plan = plan,
-            Tests = [.. plan.Scenarios.Select(scenario => new ScenarioTest(scenario, test, parameters, NullLogger.Instance))],
+            Tests = [.. plan.Scenarios.Select(scenario => new ScenarioTest(scenario, scenario.Name == "open" ? new OneRequestTest() : test, parameters, NullLogger.Instance))],
             Drone = new DroneInfo(0, 1),
             Recorder = recorder,
             Clock = TimeProvider.System,
@@ -161,6 +166,11 @@ internal static class JitWarmup
         }
     }
 
+    private sealed class OneRequestTest : ILoadTest
+    {
+        public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) => await user.Http.GetStringAsync("/", ct);
+    }
+
     /// <summary>Does once what most tests do all the time.</summary>
     private sealed class WarmupLoadTest(TimeSpan pause) : ILoadTest
     {
@@ -168,12 +178,22 @@ internal static class JitWarmup
         {
             await user.StepAsync("get", user, static (user, _, ct) => GetAsync(user, ct));
             var text = await user.StepAsync("read", async ct => await user.Http.GetStringAsync("/", ct));
-            await Task.WhenAll(user.Http.GetStringAsync("/", ct), user.Http.GetStringAsync("/items/1", ct));
+            Task[] together = [.. Enumerable.Range(0, 4).Select(_ => GetTwiceAsync(user, ct))];
+
+            // The responses then arrive together, as under heavy load. The compiler optimizes for the paths that it has seen.
+            Thread.Yield();
+            await Task.WhenAll(together);
             user.Check("answered", text.Length > 0);
             user.Count("answers");
             user.Record("length", text.Length);
             await user.ThinkAsync(pause, 2 * pause);
             _ = user.Random.Next();
+        }
+
+        private static async Task GetTwiceAsync(VirtualUser user, CancellationToken ct)
+        {
+            await user.Http.GetStringAsync("/", ct);
+            await user.Http.GetStringAsync("/items/1", ct);
         }
 
         private static async ValueTask GetAsync(VirtualUser user, CancellationToken ct)

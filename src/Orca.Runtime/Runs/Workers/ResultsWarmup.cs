@@ -15,10 +15,31 @@ internal static class ResultsWarmup
     {
         var (drone, life) = (snapshot.Header.Drone, snapshot.Header.Life);
         var ledger = new RunLedger(new() { RunId = plan.Name, Swarm = plan.Name, Plan = plan, Packages = [], Drones = [new(drone, life, 0, drone)], StartTime = default });
-        ledger.Add(snapshot);
-        _ = ledger.CloseIntervals([new(drone, life)], plan.Duration).SelectMany(new ConsoleProgress(new(false)).Interval).ToList();
-        var report = ledger.Complete(new() { EndTime = default, RunTime = plan.Duration });
-        await IntervalsFile.WriteAsync(report, Stream.Null, CancellationToken.None);
-        await RunReportJson.WriteAsync(report, Stream.Null, CancellationToken.None);
+        ledger.Add(snapshot with { Header = snapshot.Header with { RunTime = plan.Interval, Final = false } });
+        var intervals = ledger.CloseIntervals([new(drone, life)], plan.Duration);
+        _ = intervals.SelectMany(new ConsoleProgress(new(false)).Interval).ToList();
+        try
+        {
+            await WriteFilesAsync(intervals[0], ledger.Complete(new() { EndTime = default, RunTime = plan.Duration }));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Without a temporary folder, the first interval is only slower.
+        }
+    }
+
+    private static async Task WriteFilesAsync(RunInterval interval, RunReport report)
+    {
+        var folder = Directory.CreateTempSubdirectory("orca-warm-up-").FullName;
+        try
+        {
+            await new HdrLogs(folder, report.Scenarios.Select(scenario => scenario.Name), report.EndTime).AppendAsync(interval, CancellationToken.None);
+            await new UnfinishedReport(folder).AddAsync(interval with { Detail = interval.Detail! with { ReportSoFar = report } }, CancellationToken.None);
+            await IntervalsFile.AppendAsync([interval], Path.Combine(folder, ReportFiles.IntervalsName), CancellationToken.None);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
     }
 }
