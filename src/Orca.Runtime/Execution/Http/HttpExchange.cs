@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Runtime.CompilerServices;
+using Orca.Execution.Sockets;
 using Orca.Execution.Users;
 
 namespace Orca.Execution.Http;
@@ -25,6 +26,9 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
 
     private readonly ScenarioHttp _scenario = user.Load.Http;
     private readonly RequestMeter _meter = new(user, http);
+    private readonly Turn _turn = new();
+    private Action? _start;
+    private Action? _complete;
     private Action? _onHeaders;
     private Action? _onBody;
     private AsyncTaskMethodBuilder<HttpResponseMessage> _result;
@@ -54,17 +58,31 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
     private void Send()
     {
         (_response, _hasResent) = (null, false);
-        _meter.Begin();
         try
         {
             Prepare(_request!);
         }
         catch (Exception e)
         {
+            _meter.Begin();
             Fail(e);
             return;
         }
 
+        // A transport of the test may need the caller's context.
+        if (_scenario.Transport is null)
+        {
+            _turn.Take(_start ??= Start);
+        }
+        else
+        {
+            Start();
+        }
+    }
+
+    private void Start()
+    {
+        _meter.Begin();
         Transmit();
     }
 
@@ -174,7 +192,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
         }
         else
         {
-            Complete();
+            _turn.Take(_complete ??= Complete);
         }
     }
 

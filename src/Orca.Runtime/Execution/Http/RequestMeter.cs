@@ -17,6 +17,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     private HttpRequestMessage? _request;
     private HttpResponseMessage? _response;
     private Opening? _http2;
+    private KnownAddress? _known;
     private string? _endpoint;
     private RequestOwner _owner;
     private StatusSet _expected;
@@ -66,6 +67,8 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     public void Open(HttpRequestMessage request, UserStep? step, string? endpoint, CancellationToken ct)
     {
         (_request, _endpoint, _ct, _step) = (request, endpoint, ct, step?.Number ?? user.Load.HttpStep);
+        _known = user.Load.Http.Addresses.Find(request);
+        request.RequestUri = _known?.Address ?? request.RequestUri;
         _owner = http.Outcomes.RequestBegins(step);
         _expected = user.Load.Http.Expected | http.Outcomes.Expected | (step?.Expected ?? default);
     }
@@ -207,13 +210,31 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         }
     }
 
+    private int FindEndpoint(HttpRequestMessage request)
+    {
+        var (endpoints, known) = (user.Load.Recorder.Endpoints, ReferenceEquals(_known?.Method, request.Method) ? _known : null);
+        if (_endpoint is not null)
+        {
+            return endpoints.NumberOf(_endpoint);
+        }
+
+        if (known is { Endpoint: >= 0 })
+        {
+            return known.Endpoint;
+        }
+
+        var number = endpoints.NumberOf(request.Method.Method, request.RequestUri!, user.Load.Http.Target);
+        known?.Endpoint = number;
+        return number;
+    }
+
     private RequestMeasurement Measure()
     {
-        var (endpoints, request, name) = (user.Load.Recorder.Endpoints, _request!, _endpoint);
+        var (request, endpoint) = (_request!, FindEndpoint(_request!));
 
         // A redirect leads to another endpoint.
-        _endpoint = null;
-        return new(_step, name is null ? endpoints.NumberOf(request.Method.Method, request.RequestUri!, user.Load.Http.Target) : endpoints.NumberOf(name))
+        (_endpoint, _known) = (null, null);
+        return new(_step, endpoint)
         {
             IsResent = IsResent,
             BytesSent = request.Content is CountingContent counted ? counted.Bytes : request.Content?.Headers.ContentLength ?? 0,

@@ -35,6 +35,8 @@ internal sealed class ScenarioHttp : IDisposable
 
     public RequestHeaders Headers { get; }
 
+    public KnownAddresses Addresses { get; } = new();
+
     public StatusSet Expected { get; }
 
     /// <summary>Gets what creates the test's handlers for a user, the outermost first.</summary>

@@ -14,14 +14,17 @@ internal sealed class RequestsTest : ILoadTest
 
     private readonly RequestTemplate[] _requests;
     private readonly byte[]?[] _fixedBodies;
-    private readonly ILookup<int?, RequestPart> _wanted;
+    private readonly Uri?[] _fixedAddresses;
+    private readonly RequestPart[][] _wanted;
     private string? _target;
 
     public RequestsTest(IConfiguration parameters)
     {
         var json = Base64Url.DecodeFromChars(string.Concat(parameters.GetSection(Key).GetChildren().Select(piece => piece.Value)));
         _requests = JsonSerializer.Deserialize(json, RequestJsonContext.Default.RequestTemplateArray)!;
-        _wanted = _requests.SelectMany(request => request.GetParts()).ToLookup(part => part.Request);
+        var wanted = _requests.SelectMany(request => request.GetParts()).ToLookup(part => part.Request);
+        _wanted = [.. _requests.Select((_, index) => wanted[index].ToArray())];
+        _fixedAddresses = new Uri?[_requests.Length];
         _fixedBodies = [.. _requests.Select(request => request.Body.All(part => part.Kind is PartKind.Text or PartKind.Bytes) ? Encode(request.Body, part => part.Text) : null)];
     }
 
@@ -76,10 +79,7 @@ internal sealed class RequestsTest : ILoadTest
     private HttpRequestMessage CreateRequest(int index, Func<RequestPart, string> getText)
     {
         var template = _requests[index];
-        var url = string.Concat(template.Url.Select(getText));
-
-        // A path from a response, such as its Location, already has the target's path.
-        var request = new HttpRequestMessage(HttpMethod.Parse(template.Method), template.Url[0] is { Kind: PartKind.Text, Text: ['/', ..] } ? _target + url : url)
+        var request = new HttpRequestMessage(HttpMethod.Parse(template.Method), _fixedAddresses[index] ?? CreateAddress(index, getText))
         {
             Content = template.Body.Length == 0 ? null : new ByteArrayContent(_fixedBodies[index] ?? Encode(template.Body, getText)),
         };
@@ -99,6 +99,17 @@ internal sealed class RequestsTest : ILoadTest
         }
 
         return request;
+    }
+
+    private Uri CreateAddress(int index, Func<RequestPart, string> getText)
+    {
+        var parts = _requests[index].Url;
+        var url = string.Concat(parts.Select(getText));
+
+        // A path from a response, such as its Location, already has the target's path.
+        var address = new Uri(parts[0] is { Kind: PartKind.Text, Text: ['/', ..] } ? _target + url : url, UriKind.RelativeOrAbsolute);
+        _fixedAddresses[index] = parts.All(part => part.Kind == PartKind.Text) ? address : null;
+        return address;
     }
 
     private static byte[] Encode(RequestPart[] body, Func<RequestPart, string> getText) => [.. body.SelectMany(part => part.Bytes ?? Encoding.UTF8.GetBytes(getText(part)))];

@@ -7,8 +7,9 @@ namespace Orca.Execution.Sockets;
 /// <remarks>It lasts as long as the process. The kernel removes a socket when it is closed.</remarks>
 internal sealed partial class Epoll
 {
+    public const int CloseOnExec = 0x80000;
+
     private const int MaxEvents = 1024;
-    private const int CloseOnExec = 0x80000;
     private const int NonBlocking = 0x800;
     private const int AddOperation = 1;
     private const int EdgeTriggered = 1 << 31;

@@ -61,6 +61,9 @@ internal sealed class Reactor
     /// <summary>Gets the reactor of this thread, if more work is waiting there.</summary>
     public static Reactor? CurrentIfBusy => _current is { _ready.Count: > 0, _blocked: 0 } busy ? busy : null;
 
+    /// <summary>Gets whether this thread is a reactor's.</summary>
+    public static bool IsCurrent => _current is not null;
+
     /// <summary>Returns the reactors in turn.</summary>
     public static Reactor Next()
     {

@@ -16,7 +16,7 @@ internal sealed partial class ReactorStream : ForwardStream
 {
     // errno(3) and send(2).
     private const int WouldBlock = 11, IsConnected = 106, AlreadyConnecting = 114, Connecting = 115;
-    private const int Peek = 0x2, NoSignal = 0x4000;
+    private const int NoSignal = 0x4000;
 
     // After so many reads without a wait, a fast download gives way to the other users.
     private const int MaxReadsInARow = 32;
@@ -32,6 +32,7 @@ internal sealed partial class ReactorStream : ForwardStream
     private readonly Operation _write;
     private SocketAddress? _connectsTo;
     private ArraySegment<byte> _kept;
+    private ArraySegment<byte> _ahead;
     private SocketException? _sendFailure;
     private int _readsInARow;
     private bool _mayHaveData;
@@ -125,7 +126,7 @@ internal sealed partial class ReactorStream : ForwardStream
         lock (_lock)
         {
             TrySendKept();
-            (_isDisposed, _kept) = (true, default);
+            (_isDisposed, _kept, _ahead) = (true, default, default);
             _socket.Dispose();
             foreach (var operation in (ReadOnlySpan<Operation>)[_read, _write])
             {
@@ -196,14 +197,30 @@ internal sealed partial class ReactorStream : ForwardStream
 
     private Result? TryRead()
     {
-        if (!_mayHaveData)
+        var buffer = _read.Buffer.Span;
+        if (_ahead.Count == 0)
         {
-            return null;
+            return !_mayHaveData ? null : buffer.IsEmpty ? TryReadAhead() : TryReceive(buffer);
         }
 
-        // A read of no bytes waits until there are some.
-        var buffer = _read.Buffer.Span;
-        var count = (int)(buffer.IsEmpty ? Receive(_descriptor, [0], 1, Peek) : Receive(_descriptor, buffer, buffer.Length, 0));
+        var count = Math.Min(_ahead.Count, buffer.Length);
+        _ahead.AsSpan(0, count).CopyTo(buffer);
+        _ahead = ReturnIfEmpty(_ahead[count..]);
+        return new(count, null);
+    }
+
+    // A read of no bytes waits until there are some. TLS makes one before each real read, which then needs no system call.
+    private Result? TryReadAhead()
+    {
+        var rented = ArrayPool<byte>.Shared.Rent(MaxKept);
+        var result = TryReceive(rented);
+        _ahead = ReturnIfEmpty(new(rented, 0, result?.Count ?? 0));
+        return result is null ? null : new(0, result.Value.Failure);
+    }
+
+    private Result? TryReceive(Span<byte> buffer)
+    {
+        var count = (int)Receive(_descriptor, buffer, buffer.Length, 0);
         if (count < 0)
         {
             _mayHaveData = Marshal.GetLastPInvokeError() != WouldBlock;
@@ -219,7 +236,7 @@ internal sealed partial class ReactorStream : ForwardStream
         // A short read has emptied the socket, so the next one needs no system call to find that out. But the end comes with no further event.
         _mayHaveData = count >= buffer.Length || count == 0 || _hasEnded;
         _isAnswered = true;
-        return new(Math.Min(count, buffer.Length), null);
+        return new(count, null);
     }
 
     private Result? TryWrite()
@@ -244,13 +261,23 @@ internal sealed partial class ReactorStream : ForwardStream
 
     private bool TrySendKept()
     {
-        if (_kept.Count > 0 && (_kept = _kept[Send(_kept)..]).Count == 0)
+        if (_kept.Count > 0)
         {
-            ArrayPool<byte>.Shared.Return(_kept.Array!);
-            _kept = default;
+            _kept = ReturnIfEmpty(_kept[Send(_kept)..]);
         }
 
         return _kept.Count == 0;
+    }
+
+    private static ArraySegment<byte> ReturnIfEmpty(ArraySegment<byte> rented)
+    {
+        if (rented.Count > 0)
+        {
+            return rented;
+        }
+
+        ArrayPool<byte>.Shared.Return(rented.Array!);
+        return default;
     }
 
     /// <summary>Returns how many bytes the socket took before it was full, or failed.</summary>

@@ -83,18 +83,28 @@ internal static partial class ReactorWatch
     // The file begins with "123 (name) R": see proc_pid_stat(5).
     private static bool IsRunnable(int thread)
     {
-        try
-        {
-            using var file = File.OpenHandle($"/proc/self/task/{thread}/stat");
-            Span<byte> start = stackalloc byte[64];
-            return start[..RandomAccess.Read(file, start, 0)].IndexOf(") R "u8) >= 0;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        // File's methods would make three more system calls, and give the compiler work during the load.
+        var file = Open($"/proc/self/task/{thread}/stat", Epoll.CloseOnExec);
+        if (file < 0)
         {
             return false;
         }
+
+        Span<byte> start = stackalloc byte[64];
+        var length = (int)Math.Max(0, Read(file, start, start.Length));
+        _ = Close(file);
+        return start[..length].IndexOf(") R "u8) >= 0;
     }
 
     [LibraryImport("libc", EntryPoint = "syscall")]
     private static partial nint SystemCall(nint number);
+
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "read")]
+    private static partial nint Read(int file, Span<byte> buffer, nint length);
+
+    [LibraryImport("libc", EntryPoint = "close")]
+    private static partial int Close(int file);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Orca.Execution.Sockets;
 
 namespace Orca.Execution.Tuning;
 
@@ -7,6 +8,9 @@ namespace Orca.Execution.Tuning;
 internal sealed class RunQueue : IThreadPoolWorkItem
 {
     private const int WorkBetweenChecks = 16;
+
+    // Responses are read between two turns. In a longer one, each user would need a connection of its own.
+    private const int MaxWorkOnReactor = 32;
 
     [ThreadStatic]
     private static bool _isPrepared;
@@ -96,7 +100,7 @@ internal sealed class RunQueue : IThreadPoolWorkItem
             {
                 // Any change shows progress, so a lost update does no harm.
                 Volatile.Write(ref _progress, _progress + 1);
-                if (_clock.Now >= until)
+                if (_clock.Now >= until || (done >= MaxWorkOnReactor && Reactor.IsCurrent))
                 {
                     StartRunner();
                     return;

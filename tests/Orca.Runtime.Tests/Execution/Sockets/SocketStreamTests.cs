@@ -68,6 +68,24 @@ public abstract class SocketStreamTests : IDisposable
     }
 
     [Fact]
+    public async Task Read_NoBytesBeforeEachRead_ReturnsAllInOrderAndThenTheEnd()
+    {
+        var (stream, peer) = await OpenAsync();
+        var (random, sent, received) = (new Random(1), new byte[30_000], new byte[40_000]);
+        random.NextBytes(sent);
+        await peer.SendAsync(sent, Limit);
+        peer.Shutdown(SocketShutdown.Send);
+
+        var length = 0;
+        while (await stream.ReadAsync(Memory<byte>.Empty, Limit) == 0 && await stream.ReadAsync(received.AsMemory(length, random.Next(1, 6000)), Limit) is > 0 and var read)
+        {
+            length += read;
+        }
+
+        Assert.Equal(sent, received[..length]);
+    }
+
+    [Fact]
     public async Task Read_Reset_Throws()
     {
         var (stream, peer) = await OpenAsync();
