@@ -34,7 +34,7 @@ internal static class RunOptions
 
     public static readonly CommandOption Param = new("--param -p", "name=value", "A parameter of the tests. Can be repeated.", (options, text) => options.Set[$"parameters['{Key(text)}']"] = Quote(Rest(text)))
     {
-        Check = text => text.IndexOf('=') > 0 ? null : "has no value. Write it as name=value.",
+        Check = text => text.IndexOf('=') > 0 && !IsPaddedCredential(text) ? null : "has no value. Write it as name=value.",
         IsPrivate = true,
     };
 
@@ -102,6 +102,10 @@ internal static class RunOptions
 
     /// <summary>Quotes a text, because a setting that looks like a number is read as one.</summary>
     public static string Quote(string text) => JsonValue.Create(text).ToJsonString();
+
+    // In 'token:c2VjcmV0Cg==', the only equals signs are Base64's padding. As a parameter's name, the token would be shown.
+    private static bool IsPaddedCredential(string pair) =>
+        Key(pair).Split([':', ' '], 2) is [var name, var rest] && Credentials.IsName(name) && (Rest(pair) == "=" || (Rest(pair).Length == 0 && rest.Length % 4 == 3 && rest.Any(char.IsAsciiDigit)));
 
     private static string Key(string pair) => pair.Split('=', 2)[0];
 

@@ -93,6 +93,8 @@ public sealed class RequestRunTests : IDisposable
     [InlineData("run bob:S3cret@localhost/products", "'***@localhost/products' isn't an HTTP address")]
     [InlineData("run bob:a/S3cret@localhost:1", "isn't an HTTP address")]
     [InlineData("run . -p password:S3cret", "'--param password…' has no value")]
+    [InlineData("run . -p password:S3cret==", "'--param password…' has no value")]
+    [InlineData("run . -p password:S3cretA=", "'--param password…' has no value")]
     [InlineData("run . -p password S3cret", "in quotes")]
     [InlineData("run . -H X-Api-Key: S3cret", "in quotes")]
     [InlineData("run -H Authorization: Bearer S3cret .", "in quotes")]
