@@ -92,7 +92,7 @@ public static partial class OrcaHostingExtensions
         var services = builder.Services;
         if (services.All(service => service.ServiceType != typeof(MemberLoops)))
         {
-            services.AddOptions<OrcaOptions>().BindConfiguration(OrcaOptions.Section);
+            services.AddOptions<OrcaOptions>().BindValues(OrcaOptions.Section);
             LegacyOptions.AddTo(services);
             services.AddSingleton<OptionsCheck>();
             services.AddSingleton<IValidateOptions<OrcaOptions>, OrcaOptionsRules>();

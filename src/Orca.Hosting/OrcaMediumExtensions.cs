@@ -22,7 +22,7 @@ public static class OrcaMediumExtensions
         var services = builder.Services;
         if (services.All(service => service.ImplementationType != typeof(RedisOptionsRules)))
         {
-            services.AddOptions<RedisOptions>().BindConfiguration(RedisOptions.Section);
+            services.AddOptions<RedisOptions>().BindValues(RedisOptions.Section);
             services.AddSingleton<IValidateOptions<RedisOptions>, RedisOptionsRules>();
         }
 
