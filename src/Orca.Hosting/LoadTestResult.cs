@@ -6,10 +6,22 @@ namespace Orca;
 
 /// <summary>The result of a load test.</summary>
 /// <param name="ExitCode">The exit code for the process, see <see cref="Orca.ExitCode"/>.</param>
-/// <param name="Report">The report, or <see langword="null"/> if the run didn't start.</param>
+/// <param name="Report">The report, or <see langword="null"/> if the run didn't start, or was a comparison or a search.</param>
 /// <param name="Problems">What prevented the run, or failed besides the load. Empty if nothing did.</param>
 public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableArray<Problem> Problems)
 {
+    /// <summary>Gets the comparison with a baseline, or <see langword="null"/> if none was asked for.</summary>
+    public RunComparison? Comparison { get; init; }
+
+    /// <summary>Gets the result of a search for the highest rate, or <see langword="null"/> if none was asked for.</summary>
+    public CapacityReport? Capacity { get; init; }
+
+    /// <summary>Gets the folder with <c>report.html</c> and <c>summary.md</c>, or <see langword="null"/>.</summary>
+    public string? Folder { get => field ?? Report?.Folder; internal init; }
+
+    /// <summary>Gets the comparison or the search, ready to be shown.</summary>
+    internal Results.Answers.Answer? Answer { get; init; }
+
     /// <summary>Gets the figures of a step, by its name (<c>home</c>) or its scenario and name (<c>browse/home</c>).</summary>
     /// <param name="name">The name.</param>
     /// <exception cref="KeyNotFoundException">The step never ran, or several scenarios have one with this name. The message lists the steps.</exception>
@@ -36,8 +48,8 @@ public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableAr
     public LoadTestResult EnsurePassed() => ExitCode == Orca.ExitCode.Passed
         ? this
         : throw new LoadTestFailedException(string.Join(Environment.NewLine, [
-            Report?.Sentence.ToString() ?? "The load test didn't start.",
+            Report?.Sentence.ToString() ?? Answer?.Sentence ?? "The load test didn't start.",
             .. Report?.FurtherReasons.Select(reason => reason.Text) ?? [],
             .. Problems.Select(problem => problem.ToString()),
-            .. Report?.Folder is { } folder ? [$"Report: {Path.Combine(folder, "report.html")}"] : Array.Empty<string>()]));
+            .. Folder is { } folder ? [$"Report: {Path.Combine(folder, "report.html")}"] : Array.Empty<string>()]));
 }

@@ -27,6 +27,7 @@ public static partial class OrcaHostingExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<OrcaOptions>, LeaderOptionsRules>());
         services.TryAddSingleton(static _ => new OrcaRun());
         services.TryAddSingleton<RunLauncher>();
+        services.TryAddSingleton(provider => new SinkFactory(services, provider));
         services.AddHostedService<LeaderService>();
         return new(services);
     }

@@ -94,6 +94,14 @@ public sealed partial class OrcaOptions
 
     /// <summary>Gets or sets the load and the thresholds of the command line. <see cref="Set"/> overrides them.</summary>
     internal Commands.LoadOverride Load { get; set; } = new();
+
+    /// <summary>Copies the options for one run of a series, which shows its own progress.</summary>
+    internal OrcaOptions ForSeries(string folder)
+    {
+        var copy = (OrcaOptions)MemberwiseClone();
+        (copy.Out, copy.Console, copy.Once) = (folder, ConsoleOutput.None, false);
+        return copy;
+    }
 }
 
 /// <summary>How a leader gets its run.</summary>

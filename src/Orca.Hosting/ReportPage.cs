@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using Orca.Results;
 
 namespace Orca.Hosting;
 
@@ -8,9 +7,9 @@ namespace Orca.Hosting;
 internal static class ReportPage
 {
     /// <summary>Opens the page in the browser if the run has a report on disk.</summary>
-    public static void Open(RunReport? report)
+    public static void Open(string? folder)
     {
-        if (report?.Folder is not { } folder)
+        if (folder is null)
         {
             return;
         }

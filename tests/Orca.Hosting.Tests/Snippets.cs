@@ -102,6 +102,18 @@ internal static class Snippets
         return result.ExitCode;
     }
 
+    public static async Task CompareAsync(LoadTest test)
+    {
+        var result = await test.Target("http://localhost:5000/").Against("http://localhost:5001/", rounds: 5).RunAsync();
+        result.EnsurePassed();
+    }
+
+    public static async Task FindAsync(LoadTest test)
+    {
+        var result = await test.Find("p99 < 200ms", max: 2000).RunAsync();
+        Assert.True(result.EnsurePassed().Capacity!.Rate >= 500);
+    }
+
     public static async Task<int> RunDroneAsync(string[] args)
     {
         var builder = Host.CreateApplicationBuilder(args);

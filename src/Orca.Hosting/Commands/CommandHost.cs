@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Live;
+using Orca.Hosting.Series;
 using Orca.Results;
 using Orca.Runs;
 using Orca.Swarm.Redis;
@@ -35,10 +36,17 @@ internal static class CommandHost
     /// <param name="isSwarm">Whether the drones are on Redis instead of in this process.</param>
     /// <param name="configure">Sets further options.</param>
     /// <param name="add">Adds tests or sinks.</param>
-    public static Outcome<IHost> BuildLeader(ParseResult? parsed, bool isSwarm, Action<OrcaOptions>? configure = null, Action<OrcaLeaderBuilder>? add = null)
+    /// <param name="series">The series that a program's code asks for.</param>
+    public static Outcome<IHost> BuildLeader(ParseResult? parsed, bool isSwarm, Action<OrcaOptions>? configure = null, Action<OrcaLeaderBuilder>? add = null, IRunSeries? series = null)
     {
         if (parsed is not null)
         {
+            if (SeriesOptions.Check(parsed, series) is { } unfit)
+            {
+                return unfit;
+            }
+
+            series = SeriesOptions.Read(parsed, series);
             TerminalWriter.Install();
         }
 
@@ -50,10 +58,15 @@ internal static class CommandHost
         {
             // What leader and drones warn about is an event of the run, which the console shows anyway.
             builder.Logging.AddFilter("Orca.Runs", isVerbose ? LogLevel.Information : LogLevel.Error);
-            if (!parsed.Has(RunOptions.Quiet))
+            if (!parsed.Has(RunOptions.Quiet) && series is null)
             {
                 LiveSink.AddTo(leader, builder.Configuration);
             }
+        }
+
+        if (series is not null)
+        {
+            builder.Services.AddSingleton(series).AddSingleton<SeriesLauncher>();
         }
 
         add?.Invoke(leader);
@@ -79,17 +92,24 @@ internal static class CommandHost
     }
 
     /// <summary>Runs a host to its end, and shows the result as the options ask.</summary>
-    public static async Task<LoadTestResult> RunAsync(IHost host, ParseResult? parsed, CommandOutput output, CancellationToken ct)
+    public static async Task<LoadTestResult> RunAsync(IHost host, ParseResult? parsed, CommandOutput output, CancellationToken ct) =>
+        Show(await host.RunOrcaAsync(ct).ConfigureAwait(false), parsed, output);
+
+    /// <summary>Reads where and how to show results, for a command without a host.</summary>
+    public static OrcaOptions ReadOutputOptions(ParseResult parsed) =>
+        parsed.Apply(new ConfigurationBuilder().AddEnvironmentVariables().Build()[$"{OrcaOptions.Section}:{nameof(OrcaOptions.Out)}"] is { Length: > 0 } folder ? new() { Out = folder } : new());
+
+    /// <summary>Opens the page and writes the JSON, if the options ask for that.</summary>
+    public static LoadTestResult Show(LoadTestResult result, ParseResult? parsed, CommandOutput output)
     {
-        var result = await host.RunOrcaAsync(ct).ConfigureAwait(false);
         if (parsed?.Has(RunOptions.Open) == true)
         {
-            ReportPage.Open(result.Report);
+            ReportPage.Open(result.Folder);
         }
 
-        if (output.Json && result.Report is { } report)
+        if (output.Json && (result.Report is { } report ? RunReportJson.Write(report) : result.Answer?.ToJson()) is { } json)
         {
-            output.Text(RunReportJson.Write(report));
+            output.Text(json);
         }
         else
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orca.Hosting.Series;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Runs;
@@ -16,11 +17,12 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
     // A parameter wins over any other option of its name. Never add to this list: existing programs may use the name.
     private static readonly string[] Reserved = ["target", "once", "drones", "set", "out", "open", "quiet", "redis", "quorum", "help", "write-plan"];
 
-    private static readonly CommandOption[] Options = [.. RunOptions.All, WritePlan, Help];
-
-    private readonly List<string> _rest = [.. args];
+    private readonly bool _isSearch = args is [SeriesOptions.Find, ..];
+    private readonly List<string> _rest = [.. args is [SeriesOptions.Find, .. var rest] ? rest : args];
     private readonly OrderedDictionary<string, (string Default, string? Given)> _declared = [];
     private readonly List<Problem> _problems = [];
+
+    private CommandOption[] Options => [.. SeriesOptions.List(_isSearch), WritePlan, Help];
 
     /// <summary>Removes an option from a list of arguments. Returns its last value, an empty text if it has none, or null if it isn't there.</summary>
     public static string? Take(List<string> arguments, string name, bool isSwitch = false)
@@ -36,7 +38,7 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
         return value;
     }
 
-    public ParseResult Parse() => new Command("load-test").AddOptions(Options).Parse(_rest, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+    public ParseResult Parse() => new Command(_isSearch ? SeriesOptions.Find : "load-test").AddOptions(Options).Parse(_rest, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
 
     /// <summary>Declares a parameter of the test, and gets its value: from its option, or from a setting of the plan.</summary>
     public T Declare<T>(string name, T defaultValue)
@@ -48,8 +50,10 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
             return defaultValue;
         }
 
+        // A search keeps its own options, so that a parameter can't take away its maximum.
+        var own = _isSearch && Array.Exists(SeriesOptions.Search, option => option.Name == $"--{name}") ? null : Take(_rest, $"--{name}", defaultValue is bool);
         var (shown, given) = _declared[$"--{name}"] =
-            (Redaction.HideCredentials(name, ValueText.Format(defaultValue)), Take(_rest, $"--{name}", defaultValue is bool) ?? _declared.GetValueOrDefault($"--{name}").Given);
+            (Redaction.HideCredentials(name, ValueText.Format(defaultValue)), own ?? _declared.GetValueOrDefault($"--{name}").Given);
         if ((given ?? FindSetting(name)) is not { } text)
         {
             return defaultValue;
@@ -94,7 +98,7 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
 
     public string FormatHelp(string program) => string.Join(Environment.NewLine,
     [
-        $"Usage: dotnet run {(program == "." ? "" : $"{program} ")}-- [options]",
+        $"Usage: dotnet run {(program == "." ? "" : $"{program} ")}-- {(_isSearch ? $"{SeriesOptions.Find} " : "")}[options]",
         "",
         .. _declared.Select(parameter => new CommandOption(parameter.Key, "value", $"Default: {parameter.Value.Default}"))
             .Concat(Options.Where(option => !_declared.ContainsKey(option.Name)))

@@ -8,6 +8,7 @@ using Orca.Hosting.Telemetry;
 using Orca.Isolation;
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Comparing;
 using Orca.Results.Console;
 using Orca.Results.Files;
 using Orca.Runs;
@@ -32,7 +33,7 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
     }
 
     /// <summary>Leads a run whose handle already exists, such as that of a host. The caller completes it. Never throws.</summary>
-    public async Task<LoadTestResult> RunAsync(OrcaRun run, OrcaOptions options, ITestSource? tests, IEnumerable<IRunSink> sinks)
+    public Task<LoadTestResult> RunAsync(OrcaRun run, OrcaOptions options, ITestSource? tests, IEnumerable<IRunSink> sinks) => GuardAsync(run, async () =>
     {
         using var ended = new CancellationTokenSource();
         var working = Task.CompletedTask;
@@ -48,8 +49,7 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
                 return await LeadAsync(run, leading, prepared: null).ConfigureAwait(false);
             }
 
-            var preparing = tests?.PrepareAsync(options, leading.LocalDrones, clock, run.Stopping) ?? new ConfiguredRun(options, clock).PrepareAsync(leading.LocalDrones, run.Stopping);
-            if (!(await preparing.ConfigureAwait(false)).TryGet(out prepared, out var problems))
+            if (!(await PrepareAsync(options, tests, run.Stopping).ConfigureAwait(false)).TryGet(out prepared, out var problems))
             {
                 return new(ExitCode.BadInput, null, problems);
             }
@@ -58,6 +58,27 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
             return prepared.LeaderSendsPackages && leading.Sender!.Check(prepared.Lock) is { } tooLarge
                 ? new(ExitCode.BadInput, null, [tooLarge])
                 : await LeadAsync(run, leading, prepared).ConfigureAwait(false);
+        }
+        finally
+        {
+            await ended.CancelAsync().ConfigureAwait(false);
+            await working.WaitAsync(DronesTimeout, clock, run.Abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    });
+
+    /// <summary>Reads the plan, and locks its package.</summary>
+    public Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, ITestSource? tests, CancellationToken ct)
+    {
+        int? local = shared.AcceptsOtherProcesses ? null : options.Drones;
+        return tests?.PrepareAsync(options, local, clock, ct) ?? new ConfiguredRun(options, clock).PrepareAsync(local, ct);
+    }
+
+    /// <summary>Turns each exception of a run into its result.</summary>
+    public async Task<LoadTestResult> GuardAsync(OrcaRun run, Func<Task<LoadTestResult>> lead)
+    {
+        try
+        {
+            return await lead().ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (run.Abandoned.IsCancellationRequested)
         {
@@ -71,11 +92,6 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
         {
             HostingLog.Broken(loggers.CreateLogger<LeaderService>(), e);
             return new(ExitCode.Aborted, null, [new($"Orca itself failed: {e.Message}") { Advice = "Please report this with the details from the log." }]);
-        }
-        finally
-        {
-            await ended.CancelAsync().ConfigureAwait(false);
-            await working.WaitAsync(DronesTimeout, clock, run.Abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -134,8 +150,8 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
             return [OnceSink.ForStandardOutput(options.Verbose)];
         }
 
-        var files = new FilesSink(options.Out);
-        return options.Console == ConsoleOutput.None ? [files] : [ConsoleSink.ForStandardOutput(options.Console == ConsoleOutput.Verdict), files];
+        IRunSink[] files = [new LastTimeSink(options.Out), new FilesSink(options.Out)];
+        return options.Console == ConsoleOutput.None ? files : [ConsoleSink.ForStandardOutput(options.Console == ConsoleOutput.Verdict), .. files];
     }
 }
 
@@ -144,6 +160,9 @@ internal interface ITestSource
 {
     /// <summary>Gets the tests that are compiled in, by scenario, or null.</summary>
     IReadOnlyDictionary<string, TestRegistration>? Tests => null;
+
+    /// <summary>Gets the target for the address of a baseline.</summary>
+    Uri ToTarget(Uri address) => address;
 
     /// <summary>Prepares a run for a number of drones in this process, or for a swarm if that is null.</summary>
     Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct);

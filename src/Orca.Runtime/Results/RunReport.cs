@@ -58,6 +58,9 @@ public sealed record RunReport
     /// <summary>Gets the plan in the format of a plan file, including the seed. Secrets appear by name only, and credentials in URLs are redacted.</summary>
     public JsonElement Plan { get; init; } = JsonElement.Parse("{}");
 
+    /// <summary>Gets a hash of the plan's name, scenarios, load, parameters, and HTTP settings. Target, seed, tags, and thresholds don't change it.</summary>
+    public string Fingerprint => PlanFingerprint.Of(Plan);
+
     /// <summary>Gets the changes of the load during the run, in order. The planned load in this report includes them.</summary>
     public ImmutableArray<LoadChange> LoadChanges { get; init; } = [];
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Orca.Hosting.Commands;
+using Orca.Hosting.Series;
 using Orca.Plans;
 using Orca.Tool.Output;
 
@@ -15,6 +16,8 @@ internal static class OrcaCommand
         var root = new RootCommand("Distributed load tests for .NET. A test is a NuGet package.")
         {
             new RunCommand(),
+            new FindCommand(),
+            new CompareCommand(),
             new NewCommand(),
             new ValidateCommand(),
             new ListCommand(),
@@ -49,6 +52,11 @@ internal static class OrcaCommand
     public static async Task<int> InvokeAsync(string[] args, CancellationToken ct)
     {
         var ordered = MoveSourceFirst(args);
+        if (CheckoutComparison.Find(ordered) is { } checkouts)
+        {
+            return await checkouts.RunAsync(ct).ConfigureAwait(false);
+        }
+
         if (ProgramCommand.Find(ordered) is { } program)
         {
             return await ProgramCommand.RunAsync(program, ordered, ct).ConfigureAwait(false);
@@ -73,14 +81,14 @@ internal static class OrcaCommand
     // A program is recognized as the first argument, but options can come before it: orca run --drones 3 load.cs.
     private static string[] MoveSourceFirst(string[] args)
     {
-        if (args is not ["run", ['-', ..], ..])
+        if (args is not ["run" or SeriesOptions.Find, ['-', ..], ..])
         {
             return args;
         }
 
         var parsed = Parse(args);
         return parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens).FirstOrDefault() is { Value: not ['-', ..] } source
-            ? ["run", source.Value, .. parsed.Tokens.Skip(1).Where(token => !ReferenceEquals(token, source)).Select(GetLongName)]
+            ? [args[0], source.Value, .. parsed.Tokens.Skip(1).Where(token => !ReferenceEquals(token, source)).Select(GetLongName)]
             : args;
 
         // A program doesn't know short names such as -d.

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Connectors;
+using Orca.Hosting.Series;
 using Orca.Packages;
 using Orca.Runs.Workers.Child;
 using Orca.Tool.Sources;
@@ -15,7 +16,7 @@ internal static class ProgramCommand
 {
     /// <summary>Finds the program that a command line runs: the first argument after <c>run</c>, or the project in the current folder. Returns null if it runs something else.</summary>
     public static RunSource? Find(IReadOnlyList<string> args) =>
-        args is ["run", ..] && args is not [_, "--help" or "-h" or "-?", ..]
+        args is ["run" or SeriesOptions.Find, ..] && args is not [_, "--help" or "-h" or "-?", ..]
         && RunSource.Read(NamesSource(args) ? args[1] : ".").TryGet(out var source, out _) && source.Kind == RunSourceKind.Program
             ? source
             : null;
@@ -23,7 +24,7 @@ internal static class ProgramCommand
     /// <summary>Runs the program with the arguments that follow it. On a swarm, packs it first, for the drones.</summary>
     public static async Task<int> RunAsync(RunSource program, IReadOnlyList<string> args, CancellationToken ct)
     {
-        var arguments = args.Skip(NamesSource(args) ? 2 : 1).ToList();
+        List<string> arguments = [.. args.Take(args[0] == SeriesOptions.Find ? 1 : 0), .. args.Skip(NamesSource(args) ? 2 : 1)];
 
         // Only the program knows its parameters, so only it can judge the other arguments.
         var parsed = new Command("load-test").AddOptions(RunOptions.Redis, RunOptions.Json, RunOptions.NoPush, ProgramArguments.Help).Parse(arguments, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
@@ -108,7 +109,7 @@ internal static class ProgramCommand
         }
     }
 
-    private static bool NamesSource(IReadOnlyList<string> args) => args.Count > 1 && !args[1].StartsWith('-');
+    public static bool NamesSource(IReadOnlyList<string> args) => args.Count > 1 && !args[1].StartsWith('-');
 
     // Ctrl-C reaches the program too, which drains the run. SIGTERM and SIGHUP may reach only this process, so pass them on.
     private static async Task<int> RunAsync(ProcessStartInfo start, Dictionary<string, string> environment, CancellationToken ct)

@@ -37,24 +37,9 @@ internal sealed class ReportCommand : ToolCommand
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
         var output = new CommandOutput(parsed.Has(RunOptions.Json));
-        if (!ReportSearch.Find(parsed.GetValue(_folder)!).TryGet(out var file, out var problems))
+        if (!ReportSearch.Find(parsed.GetValue(_folder)!).TryGet(out var file, out var problems) || !(await ReportSearch.ReadAsync(file, ct).ConfigureAwait(false)).TryGet(out var report, out problems))
         {
             return output.Problems(problems);
-        }
-
-        Outcome<RunReport> read;
-        try
-        {
-            read = await ReportFolder.ReadAsync(file, ct).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return output.Problem(new($"Can't read the report {file}: {e.Message}"));
-        }
-
-        if (!read.TryGet(out var report, out problems))
-        {
-            return output.Problems([.. problems.Select(problem => problem with { Where = file })]);
         }
 
         var folder = Path.GetDirectoryName(Path.GetFullPath(file))!;

@@ -10,6 +10,7 @@ using Orca.Hosting.Leaders;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
+using Orca.Results;
 using Orca.Runs;
 using Orca.Tool.Sources;
 
@@ -65,6 +66,10 @@ internal sealed partial record RequestRun(string Name, RequestList List) : ITest
         }
     }
 
+    /// <summary>The baseline of one request can be its whole address. The path is then left out, because the request adds it again.</summary>
+    public Uri ToTarget(Uri address) =>
+        List.Requests is [var only] && Uri.UnescapeDataString(string.Concat(only.Url.Select(part => part.Text)).Split('?')[0]) == Uri.UnescapeDataString(address.AbsolutePath) ? new(address, "/") : address;
+
     public Outcome<RunPlan> BuildPlan(OrcaOptions options, int? drones = null)
     {
         var builder = new RunPlanBuilder(Redaction.ForDisplay(Name)).Quorum(drones ?? 1).Scenario(Scenario, Load.Rate(10).For(seconds: 10));
@@ -82,6 +87,7 @@ internal sealed partial record RequestRun(string Name, RequestList List) : ITest
         var pieces = List.Requests.SelectMany(request => request.Url).Where(part => part.Secret is not null).SelectMany(part => part.Text.Split('/', '?', '&', '=').Append(part.Text.Split('?')[0]))
             .Where(piece => piece.Length is > 0 and <= PlanLimits.MaxTextLength).Distinct().Take(PlanLimits.MaxParameters / 8);
         List<(string Key, string Value)> parameters = [.. RequestsTest.ToParameters([.. List.Requests]), .. pieces.Select((piece, i) => ($"{Redaction.PrivatePrefix}{i}-path-secret", piece))];
+        parameters.Add((PlanFingerprint.RequestsParameter, PlanFingerprint.Hash(List.Requests.Select(request => request.Name))));
         parameters.ForEach(parameter => builder.Parameter(parameter.Key, parameter.Value));
         return parameters.Sum(parameter => parameter.Value.Length) > PlanLimits.MaxLayerLength - PlanLimits.MaxTextLength * 4 ? new Problem(RequestFiles.TooLarge)
             : !ConfiguredRun.ReadOverrides(options).TryGet(out var overrides, out var problems) || !builder.Build(overrides).TryGet(out var plan, out problems) ? problems

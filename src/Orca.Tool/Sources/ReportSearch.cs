@@ -1,3 +1,4 @@
+using Orca.Results;
 using Orca.Results.Files;
 
 namespace Orca.Tool.Sources;
@@ -6,6 +7,19 @@ namespace Orca.Tool.Sources;
 internal static class ReportSearch
 {
     public const string Name = "report.json";
+
+    /// <summary>Reads a report. A problem names the file.</summary>
+    public static async Task<Outcome<RunReport>> ReadAsync(string file, CancellationToken ct)
+    {
+        try
+        {
+            return (await ReportFolder.ReadAsync(file, ct).ConfigureAwait(false)).TryGet(out var report, out var problems) ? report : problems[0] with { Where = file };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new Problem($"Can't read the report {file}: {e.Message}");
+        }
+    }
 
     public static Outcome<string> Find(string path)
     {

@@ -281,7 +281,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
     private static string Same(string text) => text;
 
     // Relative if the folder is below the current one.
-    private static string Here(string folder)
+    public static string Here(string folder)
     {
         var relative = Path.GetRelativePath(Environment.CurrentDirectory, folder);
         return relative.StartsWith("..", StringComparison.Ordinal) ? folder : relative;

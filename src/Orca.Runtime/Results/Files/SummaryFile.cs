@@ -115,7 +115,7 @@ internal static partial class SummaryFile
         $"| {name} | {Figures.Count(count)} | {Figures.Count(failed)} | {Figures.Rate(rate)} | {Figures.Time(times?.P50)} | {Figures.Time(times?.P95)} | {Figures.Time(times?.P99)} | {Figures.Time(times?.Max)} |";
 
     // GitHub finds mentions and references to issues also after a backslash, but not across a word joiner.
-    private static string Escape(string text) => SpecialCharacters().Replace(PlainText.OneLine(text.ReplaceLineEndings(" ")), static found => found.Value switch
+    public static string Escape(string text) => SpecialCharacters().Replace(PlainText.OneLine(text.ReplaceLineEndings(" ")), static found => found.Value switch
     {
         "<" => "&lt;",
         "@" or "#" => $"\\{found.Value}&#8288;",

@@ -67,7 +67,7 @@ internal static class ThresholdJudge
     /// <summary>Whether a percentile is unknown because of work without a time, which could be slower than all other work.</summary>
     private static bool IsUnknown(double percentile, double unknownShare) => unknownShare > 0 && percentile / 100 > 1 - unknownShare + 1e-12;
 
-    private static bool IsAmount(Statistic statistic) =>
+    public static bool IsAmount(Statistic statistic) =>
         statistic.Kind is StatisticKind.Rate or StatisticKind.Count or StatisticKind.Checks
         || statistic is { Kind: StatisticKind.Metric, MetricStatistic: null or "count" or "sum" or "rate" };
 

@@ -1,0 +1,66 @@
+using Orca.Plans;
+using Orca.Results;
+using Orca.Results.Capacity;
+using Orca.Results.Console;
+
+namespace Orca.Hosting.Series;
+
+/// <summary>Runs the trials that find the highest rate of a scenario. What is null has its default.</summary>
+internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? From, decimal? Max, TimeSpan? Length) : IRunSeries
+{
+    private const decimal DefaultFrom = 10;
+    private const decimal DefaultMax = 10_000;
+    private const decimal LowestRate = 0.01m;
+
+    private static readonly TimeSpan DefaultLength = TimeSpan.FromSeconds(5);
+
+    public async Task<LoadTestResult> RunAsync(RunPlan plan, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output)
+    {
+        if (!CreateSearch().TryGet(out var search, out var problems) || !TrialRules.Create(plan, Scenario, Until).TryGet(out var rules, out problems)
+            || !output.CreateFolder(plan.Name, "find").TryGet(out var folder, out problems))
+        {
+            return new(ExitCode.BadInput, null, problems);
+        }
+
+        string[] conditions = [.. rules.Conditions.Select(condition => condition.Text)];
+        output.WriteLine($"Searching from {Show(search.From)} up to {Show(search.Max)} for the highest rate of '{rules.Scenario.Name}' with {string.Join(", ", conditions)}");
+        int? stopped = null;
+        while (search.Next is { } trial)
+        {
+            var title = $"{trial.Kind.ToString().ToLowerInvariant(),-7} {Show(trial.Rate),9} ";
+            var result = await output.WatchAsync(title, EstimateTimeLeft(), run(rules.CreatePlan(plan, search, trial), Path.Combine(folder, "trials"))).ConfigureAwait(false);
+            if (result.Report is not { Verdict: not Verdict.Aborted } report)
+            {
+                stopped = result.ExitCode;
+                break;
+            }
+
+            var judged = rules.Judge(trial, report);
+            search = search.After(judged);
+            output.WriteLine($"{title} {judged.Verdict.ToString().ToLowerInvariant(),-8} p99 {Figures.Time(judged.P99),-8} {Figures.Percent(judged.Failed),6} failed", EstimateTimeLeft());
+        }
+
+        var capacity = search.Conclude() with { Scenario = rules.Scenario.Name, Conditions = [.. conditions] };
+        return await output.FinishAsync(new CapacityAnswer(capacity, rules), folder, stopped ?? capacity.ExitCode).ConfigureAwait(false) with { Capacity = capacity };
+
+        // Each run also takes time to start, above all on a swarm.
+        TimeSpan EstimateTimeLeft()
+        {
+            var start = search.Trials is [_, .., var last] ? output.LastDuration - last.Duration : TimeSpan.Zero;
+            return search.Forecast().Aggregate(TimeSpan.Zero, (sum, next) => sum + start + rules.CreatePlan(plan, search, next).Duration);
+        }
+    }
+
+    private static string Show(decimal rate) => Figures.Rate((double)rate);
+
+    private Outcome<RateSearch> CreateSearch()
+    {
+        // A plan has rates with at most six decimals.
+        var max = decimal.Round(Max ?? DefaultMax, 6, MidpointRounding.ToZero);
+        var (from, length) = (decimal.Round(From ?? Math.Min(DefaultFrom, max), 6, MidpointRounding.ToZero), Length ?? DefaultLength);
+        return from > max ? new Problem($"The search would start at {Show(from)}, above its maximum of {Show(max)}.") { Advice = "Lower --from, or raise --max." }
+            : from < LowestRate || max > PlanLimits.MaxRate ? new Problem($"A search takes rates from {Show(LowestRate)} to {Show(PlanLimits.MaxRate)}.") { Advice = "Change --from or --max." }
+            : length < TimeSpan.FromMilliseconds(100) || length > TimeSpan.FromHours(1) ? new Problem("A trial must last from 100 ms to 1 hour.") { Advice = "Change --for." }
+            : new RateSearch(from, max, length);
+    }
+}

@@ -1,0 +1,84 @@
+using System.Collections.Concurrent;
+using Orca.Results;
+using Orca.Results.Answers;
+using Orca.Results.Console;
+
+namespace Orca.Hosting.Series;
+
+/// <summary>Shows the progress of a series, a line for each run, and stores and shows its answer.</summary>
+internal sealed class SeriesOutput(OrcaOptions options, TimeProvider clock) : IRunSink
+{
+    private const string ClearLine = "\r\u001b[K";
+
+    private readonly bool _redraws = options.Console == ConsoleOutput.Progress && !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("TERM") != "dumb";
+    private readonly ConcurrentDictionary<string, bool> _shown = [];
+    private readonly List<Problem> _problems = [];
+
+    public string Name => "progress";
+
+    /// <summary>Gets how long the last run took, with its start and its end.</summary>
+    public TimeSpan LastDuration { get; private set; }
+
+    public Outcome<string> CreateFolder(string name, string kind) => Answer.CreateFolder(options.Out, name, kind, clock);
+
+    public ValueTask EventAsync(RunEvent happened, CancellationToken ct)
+    {
+        if (happened.Kind is RunEventKind.Warning or RunEventKind.DroneDeclined or RunEventKind.DroneDropped or RunEventKind.DroneLost or RunEventKind.DroneFailed && _shown.TryAdd(happened.Text, true))
+        {
+            WriteLine(happened.Text);
+        }
+
+        return default;
+    }
+
+    /// <summary>Writes a line, with the time that the series still takes if that is more than 0.</summary>
+    public void WriteLine(string text, TimeSpan left = default)
+    {
+        if (options.Console == ConsoleOutput.Progress)
+        {
+            Console.Out.WriteLine((_redraws ? ClearLine : "") + Format(text, left));
+        }
+    }
+
+    /// <summary>Waits for a run. On a terminal, the time left counts down meanwhile.</summary>
+    public async Task<LoadTestResult> WatchAsync(string title, TimeSpan left, Task<LoadTestResult> running)
+    {
+        var start = clock.GetTimestamp();
+        while (_redraws && !running.IsCompleted)
+        {
+            await Console.Out.WriteAsync(ClearLine + Column.Fit(Format($"{title} running", left - clock.GetElapsedTime(start)), Math.Max(Column.LeastWidth, Console.WindowWidth - 1))).ConfigureAwait(false);
+            await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(1), clock)).ConfigureAwait(false);
+        }
+
+        var result = await running.ConfigureAwait(false);
+        await Console.Out.WriteAsync(_redraws ? ClearLine : "").ConfigureAwait(false);
+        LastDuration = clock.GetElapsedTime(start);
+        _problems.AddRange(result is { Problems.IsEmpty: true, Report: { ExitCode: ExitCode.Aborted } aborted } ? [new(aborted.Sentence.ToString())] : result.Problems);
+        return result;
+    }
+
+    /// <summary>Stores and shows the answer. The result has the problems of all runs.</summary>
+    public async Task<LoadTestResult> FinishAsync(Answer answer, string folder, int exitCode)
+    {
+        if (exitCode == ExitCode.BadInput && !Directory.EnumerateFileSystemEntries(folder).Any())
+        {
+            Directory.Delete(folder);
+            return new(exitCode, null, [.. _problems]);
+        }
+
+        if (await answer.SaveAsync(folder, CancellationToken.None).ConfigureAwait(false) is { } unsaved)
+        {
+            _problems.Add(unsaved);
+        }
+
+        if (options.Console != ConsoleOutput.None)
+        {
+            await ConsoleSink.ForStandardOutput(quiet: options.Console == ConsoleOutput.Verdict || !answer.ListsOnConsole).WriteAsync(answer, folder, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return new(exitCode, null, [.. _problems.Distinct()]) { Answer = answer, Folder = folder };
+    }
+
+    private static string Format(string text, TimeSpan left) =>
+        $" {PlainText.OneLine(text)}{(left > TimeSpan.Zero ? $"  about {Figures.Clock(TimeSpan.FromSeconds(Math.Ceiling(left.TotalSeconds)))} left" : "")}".TrimEnd();
+}

@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results.Comparing;
+using Orca.Results.Console;
+using Orca.Results.Judging;
+
+namespace Orca.Results.Capacity;
+
+/// <summary>Makes the plan of a trial from one scenario and some conditions, and judges its report.</summary>
+internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Threshold> Conditions)
+{
+    private const string DefaultTime = "p99 < 1s";
+    private const double WarmUpShare = 0.2;
+
+    // The share of a limit up to which the drones' own delay doesn't make them the bottleneck.
+    private const double SmallDelay = 0.1;
+
+    /// <summary>Chooses the scenario and the conditions. Without any, the plan's thresholds apply, as far as they hold at any rate.</summary>
+    public static Outcome<TrialRules> Create(RunPlan plan, string? name, string? until)
+    {
+        string[] names = [.. plan.Scenarios.Select(known => known.Name)];
+        if (plan.Scenarios.Where(known => known.Name == (name ?? known.Name)).ToList() is not [var scenario])
+        {
+            return name is null
+                ? new Problem($"A search needs one scenario, but the plan has {names.Length}: {string.Join(", ", names)}.") { Advice = "Choose one with --scenario." }
+                : new Problem($"The plan has no scenario '{Redaction.ForDisplay(name)}'.") { Advice = NearestName.Advice(name, names) };
+        }
+
+        List<Threshold> conditions = until is not null ? [] : [.. plan.Thresholds.Where(threshold => FindFault(threshold, scenario) is null).Select(threshold => threshold with { Abort = false, After = default })];
+        foreach (var text in until is not null ? Commas().Split(until) : conditions.Exists(condition => StatisticText.IsTime(condition.Statistic)) ? [] : [DefaultTime])
+        {
+            if (!ThresholdText.Parse(text.Trim()).TryGet(out var condition, out var problems))
+            {
+                return problems;
+            }
+
+            if (FindFault(condition, scenario) is { } fault)
+            {
+                return new Problem($"The condition '{condition.Text}' {fault}.") { Advice = "Write conditions such as \"p99 < 200ms, errors < 0.1%\"." };
+            }
+
+            conditions.Add(condition);
+        }
+
+        return new TrialRules(scenario, [.. conditions]);
+    }
+
+    public RunPlan CreatePlan(RunPlan plan, RateSearch search, CapacityTrial trial)
+    {
+        var warmUp = plan.WarmUp > TimeSpan.Zero ? plan.WarmUp : TimeSpan.FromMilliseconds(Math.Floor(WarmUpShare * search.Length.TotalMilliseconds));
+        ImmutableArray<LoadStage> load = [new RateStage(trial.Rate, trial.Rate, warmUp + search.LengthOf(trial))];
+        var users = Scenario.MaxUsers == ScenarioReader.DefaultMaxUsers(Scenario.Load) ? ScenarioReader.DefaultMaxUsers(load) : Scenario.MaxUsers;
+        return plan with { WarmUp = warmUp, Thresholds = Conditions, Scenarios = [Scenario with { Load = load, MaxUsers = users, StartAfter = default, Pace = default }] };
+    }
+
+    public CapacityTrial Judge(CapacityTrial trial, RunReport report)
+    {
+        var work = report.Scenarios[0].Measured;
+        var reason = report.Reasons.Select(found => Weigh(found, trial, report)).Append(FindRejections(report)).OfType<VerdictReason>().MaxBy(found => found.Verdict);
+        return trial with
+        {
+            Verdict = reason?.Verdict ?? Verdict.Passed,
+            Reason = reason?.Verdict == Verdict.Invalid ? $"{reason.Text} {reason.Advice}".TrimEnd() : reason?.Text,
+            P99 = work.Response?.P99,
+            Failed = Subject.FailuresOf(work).Share,
+            Duration = report.EndTime - report.StartTime is { } whole && whole > report.RunTime ? whole : report.RunTime,
+            RunId = report.RunId,
+        };
+    }
+
+    private static string? FindFault(Threshold condition, Scenario scenario) =>
+        condition.Scenario != scenario.Name && condition.Scenario != JudgedWork.SwarmName ? $"isn't about the scenario '{scenario.Name}'"
+        : condition is { Statistic: { Kind: StatisticKind.Rate or StatisticKind.Count, Ok: not false } } || (condition is { InPercent: false, Operator: ">" or ">=" } && ThresholdJudge.IsAmount(condition.Statistic))
+            ? "depends on the rate, which the search changes"
+        : condition.Operator is ">" or ">=" && (StatisticText.IsTime(condition.Statistic) || condition.Statistic.Kind is StatisticKind.Errors or StatisticKind.HttpErrors)
+            ? "must say what has to hold, not when to stop"
+        : null;
+
+    private static VerdictReason? Weigh(VerdictReason reason, CapacityTrial trial, RunReport report) => report.Thresholds.FirstOrDefault(threshold => threshold.Text == reason.Threshold) switch
+    {
+        // A rare step needn't occur in so short a trial.
+        { Value: null } when trial.Kind == TrialKind.Recover => null,
+
+        // A search closes in on the limit, where any delay of the drones leaves a threshold undecided.
+        { Undecided: true, Unknown: false, Unit: "ms", Margin: > -SmallDelay } close when report.Totals.Lateness?.P99 < SmallDelay * close.Limit =>
+            new() { Verdict = Verdict.Failed, Text = $"{close.Subject} was {Figures.Time(close.Value)}." },
+        _ => reason,
+    };
+
+    // A status such as 429 doesn't fail an iteration, but a target that rejects requests doesn't take them.
+    private VerdictReason? FindRejections(RunReport report)
+    {
+        var overall = Conditions.Where(condition => condition.Step is null).ToLookup(condition => condition.Statistic.Kind);
+        var requests = Subject.FailedRequestsOf(report.Scenarios[0].Measured);
+        var allowed = overall[StatisticKind.Errors].Select(limit => limit.InPercent ? limit.Value * requests.All : limit.Value).DefaultIfEmpty(VerdictJudge.DefaultErrors * requests.All).Min();
+        return overall.Contains(StatisticKind.HttpErrors) || requests.Failed <= allowed
+            ? null
+            : new() { Verdict = Verdict.Failed, Text = $"{Figures.Percent(requests.Share)} of the requests failed ({RequestText.ListResponses(RequestText.OfSteps(report))})." };
+    }
+
+    // Not those in a quoted name or in a number.
+    [GeneratedRegex(@"((?<!\d),|,(?!\d))(?=[^']*('[^']*'[^']*)*$)", RegexOptions.ExplicitCapture)]
+    private static partial Regex Commas();
+}

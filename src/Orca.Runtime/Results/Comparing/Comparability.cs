@@ -1,0 +1,39 @@
+using Orca.Results.Console;
+using Orca.Results.Statistics;
+
+namespace Orca.Results.Comparing;
+
+/// <summary>Finds reasons why runs can't be compared. Each method returns null if there is none.</summary>
+internal static class Comparability
+{
+    public static string? FindObstacle(IReadOnlyList<RunReport> baseline, IReadOnlyList<RunReport> candidate)
+    {
+        RunReport[] all = [.. baseline, .. candidate];
+        return baseline.Count == 0 || candidate.Count == 0 ? "Each side needs at least one complete run."
+            : all.GroupBy(run => (run.RunId, run.StartTime)).FirstOrDefault(same => same.Count() > 1) is { } twice ? $"Run {twice.Key.RunId} is given twice."
+            : all.Select(run => FindFlaw(run) ?? FindDifference(all[0], run)).FirstOrDefault(reason => reason is not null) ?? FindBrokenBaseline(baseline);
+    }
+
+    /// <summary>Finds why a run says nothing about its target.</summary>
+    public static string? FindFlaw(RunReport run) =>
+        run.Verdict is Verdict.Aborted or Verdict.Invalid ? $"Run {run.RunId} is {run.Verdict.ToString().ToLowerInvariant()}: {run.Sentence}"
+        : run.Reasons.FirstOrDefault(reason => reason is { Verdict: Verdict.Invalid, Threshold: null }) is { } gap ? $"Run {run.RunId} didn't deliver its load: {gap.Text}"
+        : !run.LoadChanges.IsEmpty ? $"The load of run {run.RunId} was changed by hand."
+        : run.Scenarios.All(scenario => Subject.FailuresOf(scenario.Measured).All == 0) ? $"Run {run.RunId} measured nothing."
+        : null;
+
+    /// <summary>Finds what differs between two runs, other than their target.</summary>
+    public static string? FindDifference(RunReport one, RunReport other) =>
+        PlanFingerprint.FindDifference(one.Plan, other.Plan) is { } setting ? $"Runs {one.RunId} and {other.RunId} have different plans: {setting}."
+        : DescribeDrones(one) != DescribeDrones(other) ? $"Run {one.RunId} had {DescribeDrones(one)}, but run {other.RunId} had {DescribeDrones(other)}."
+        : null;
+
+    /// <summary>Two targets that are both down must not pass as the same.</summary>
+    public static string? FindBrokenBaseline(IReadOnlyList<RunReport> baseline) =>
+        baseline.SelectMany(run => run.Scenarios).GroupBy(scenario => scenario.Name, scenario => Subject.FailuresOf(scenario.Measured)).Any(runs => FailureShare.Sum(runs).Share > 0.5)
+            ? $"The baseline mostly fails: {baseline.MaxBy(run => run.Verdict)!.Sentence.Text}"
+            : null;
+
+    private static string DescribeDrones(RunReport run) => string.Join(" and ", run.Drones.Where(drone => drone.Rank is not null).CountBy(drone => drone.Processors).OrderBy(kind => kind.Key)
+        .Select(kind => $"{Figures.Count(kind.Value, "drone")} with {Figures.Count(kind.Key, "processor")}").DefaultIfEmpty("no drones"));
+}

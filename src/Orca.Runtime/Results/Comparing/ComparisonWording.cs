@@ -1,0 +1,112 @@
+using System.Globalization;
+using Orca.Results.Console;
+using Orca.Results.Statistics;
+
+namespace Orca.Results.Comparing;
+
+/// <summary>Puts a comparison into words.</summary>
+internal static class ComparisonWording
+{
+    private const int MostNames = 3;
+
+    public static string Summarize(RunComparison comparison)
+    {
+        // A slow endpoint also slows its step and its scenario, so name the smallest parts.
+        var rows = comparison.Rows.Where(row => row.Finding == comparison.Finding).GroupBy(row => row.Scenario).SelectMany(all => all.Where(row => row.Kind == all.Last().Kind))
+            .OrderByDescending(row => Math.Abs(row.Decisive.Change ?? row.Decisive.Candidate - row.Decisive.Baseline)).ToList();
+        var (name, figure) = (Name(comparison, rows[0]), rows[0].Decisive);
+        var values = $"from {Value(figure, figure.Baseline)} to {Value(figure, figure.Candidate)}";
+        var others = rows.Count == 1 ? "" : $" This also holds for {List([.. rows.Skip(1).Select(row => Name(comparison, row))])}.";
+        return comparison.Finding switch
+        {
+            Finding.MoreFailures => $"{name} fails more often: its failures went {values}.{others}",
+            Finding.Slower or Finding.Faster => $"{name} is {Word(comparison.Finding)}: its {figure.Name} went {values}, {Change(figure)}.{others}",
+            Finding.Same => $"The new build is as fast as the baseline, within {Figures.Percent(comparison.Tolerance.Share)} or {Figures.Time(comparison.Tolerance.Time.TotalMilliseconds)}.",
+            _ => ExplainDoubt(comparison),
+        };
+    }
+
+    public static IEnumerable<string> ListNotes(RunComparison comparison, IReadOnlyList<Subject> leftOut, int earlier)
+    {
+        var (baseline, candidate) = (comparison.Baseline, comparison.Candidate);
+        foreach (var (side, runs) in new[] { ("baseline", baseline), ("new build", candidate) })
+        {
+            if (runs.Where(run => run.Verdict == Verdict.Failed || run.Sentence.IsWarning).ToList() is [var first, ..] troubled)
+            {
+                yield return $"The {side} had failures or broke a threshold in {troubled.Count} of {Figures.Count(runs.Length, "run")}: {first.Sentence.Text}";
+            }
+        }
+
+        if (comparison.Finding is Finding.Slower or Finding.Faster
+            && (baseline.Max(run => run.EndTime) < candidate.Min(run => run.EndTime) || candidate.Max(run => run.EndTime) < baseline.Min(run => run.EndTime)))
+        {
+            yield return "One side ran before the other, so the machine may have changed instead of the build. With --against, they run in turn.";
+        }
+
+        if (!Permutation.Suffices(baseline.Length, candidate.Length) && comparison.Rows.Any(row => row.Figures[0].Low is not null))
+        {
+            yield return $"With so few runs, the intervals are rough. They rest on the noise within the runs, and on {Figures.Count(earlier, "earlier run")} of the baseline.";
+        }
+
+        if (leftOut.Count > 0)
+        {
+            yield return $"Not compared, because some runs lack them: {List([.. leftOut.Select(subject => $"{subject.Kind} {subject.Name}")])}.";
+        }
+    }
+
+    public static string Name(RunComparison comparison, ComparedRow row) =>
+        row.Kind == Subject.ScenarioKind || comparison.Baseline[0].Scenarios.Length == 1 ? row.Name : $"{row.Scenario}: {row.Name}";
+
+    public static string Word(Finding finding) => finding switch
+    {
+        Finding.NotJudged => "side by side",
+        Finding.CannotTell => "cannot tell",
+        Finding.MoreFailures => "more failures",
+        Finding.NotComparable => "not comparable",
+        _ => finding.ToString().ToLowerInvariant(),
+    };
+
+    public static string Word(ComparedFigure figure, Tolerance tolerance) => figure switch
+    {
+        { Finding: Finding.NotJudged } => "",
+        { Finding: Finding.Same, Change: null } => "no more failures",
+        { Finding: Finding.Same } => $"same within {(tolerance.Share * Math.Min(figure.Baseline, figure.Candidate) < tolerance.Time.TotalMilliseconds ? Figures.Time(tolerance.Time.TotalMilliseconds) : Figures.Percent(tolerance.Share))}",
+        { MoreRuns: { } runs } => $"cannot tell ({MoreRuns(runs)})",
+        _ => Word(figure.Finding),
+    };
+
+    public static string Value(ComparedFigure figure, double value) => figure.Change is null ? Figures.Percent(value) : Figures.Time(value);
+
+    /// <summary>Such as <c>+20% (+18% to +22%)</c>; empty for failures.</summary>
+    public static string Change(ComparedFigure figure) => figure.Low is null ? Signed(figure.Change) : $"{Signed(figure.Change)} ({Signed(figure.Low)} to {Signed(figure.High)})";
+
+    private static string ExplainDoubt(RunComparison comparison)
+    {
+        var figures = comparison.Rows.SelectMany(row => row.Figures).ToList();
+        if (figures.Max(figure => figure.MoreRuns) is not { } more)
+        {
+            return "The times differ, but so do the failures, and a failure is often quick.";
+        }
+
+        if (!Permutation.Suffices(comparison.Baseline.Length, comparison.Candidate.Length))
+        {
+            return $"These are too few runs to tell a change from noise. It takes {Permutation.FewestRuns} on each side, which is {more} more.";
+        }
+
+        var isSame = figures.GroupBy(figure => figure.Name).ToLookup(named => named.All(figure => figure.Finding == Finding.Same), named => named.Key);
+        var same = isSame[true].Except([ComparedFigure.Failed]).ToList();
+        return $"Nothing is clearly slower{(same.Count == 0 ? "" : $", and {List(same)} stayed the same")}. "
+            + $"The runs vary too much in {List([.. isSame[false].Select(name => name == ComparedFigure.Failed ? "failures" : name)])}: to tell, it takes {(more < ComparisonJudge.MostRunsToAdvise ? "about " : "")}{MoreRuns(more)} on each side.";
+    }
+
+    private static string MoreRuns(int runs) => runs < ComparisonJudge.MostRunsToAdvise ? Figures.Count(runs, "more run") : $"{runs}+ more runs";
+
+    private static string Signed(double? share) => share?.ToString("+#,0%;-#,0%;0%", CultureInfo.InvariantCulture) ?? "";
+
+    private static string List(List<string> names) => names.Count switch
+    {
+        <= 2 => string.Join(" and ", names),
+        <= MostNames + 1 => $"{string.Join(", ", names[..^1])}, and {names[^1]}",
+        _ => $"{string.Join(", ", names[..MostNames])}, and {Figures.Count(names.Count - MostNames)} more",
+    };
+}

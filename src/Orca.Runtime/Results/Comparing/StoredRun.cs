@@ -1,0 +1,46 @@
+using System.Text.Json;
+using Orca.Results.Files;
+
+namespace Orca.Results.Comparing;
+
+/// <summary>What the start of a stored report says. Reading only that keeps a search among many long runs quick.</summary>
+internal sealed record StoredRun(string File, string RunId, DateTimeOffset EndTime, JsonElement Plan, bool IsAborted, double? P99)
+{
+    private const int HeadBytes = 256 * 1024;
+
+    /// <summary>Lists the runs in a folder of reports, the latest first. Skips those that can't be read.</summary>
+    public static IEnumerable<StoredRun> List(string root, int depth = 0) => !Directory.Exists(root) ? [] : Directory
+        .EnumerateDirectories(root, "*", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = depth }).OrderDescending(StringComparer.Ordinal)
+        .Select(folder => Path.Combine(folder, ReportFiles.ReportName)).Where(System.IO.File.Exists).Select(Read).OfType<StoredRun>();
+
+    /// <summary>Lists the complete runs of a report's plan among the latest 200 in a folder.</summary>
+    public static IEnumerable<StoredRun> ListAlike(string root, RunReport report)
+    {
+        var fingerprint = report.Fingerprint;
+        return List(root).Take(200).Where(run => !run.IsAborted && PlanFingerprint.Of(run.Plan) == fingerprint);
+    }
+
+    private static StoredRun? Read(string path)
+    {
+        try
+        {
+            using var file = System.IO.File.OpenRead(path);
+            var bytes = new byte[Math.Min(file.Length, HeadBytes)];
+            file.ReadExactly(bytes);
+            var reader = new Utf8JsonReader(bytes);
+            Dictionary<string, JsonElement> head = [];
+            reader.Read();
+            while (!head.ContainsKey("totals") && reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+            {
+                head[reader.GetString()!] = JsonElement.ParseValue(ref reader);
+            }
+
+            var p99 = head["totals"].Member("response").Member("p99");
+            return new(path, head["runId"].ToString(), head["endTime"].GetDateTimeOffset(), head["plan"], head["verdict"].ValueEquals("aborted"), p99.ValueKind == JsonValueKind.Number ? p99.GetDouble() : null);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+using Orca.Results.Comparing;
+
+namespace Orca.Results;
+
+/// <summary>Says whether the runs of a new build, the candidate, are slower than those of a baseline.</summary>
+public sealed record RunComparison
+{
+    internal RunComparison(ImmutableArray<RunReport> baseline, ImmutableArray<RunReport> candidate, Tolerance tolerance) => (Baseline, Candidate, Tolerance) = (baseline, candidate, tolerance);
+
+    /// <summary>Gets the schema of the JSON.</summary>
+    public string Schema { get; } = "orca.comparison/1";
+
+    /// <summary>Gets the finding for all scenarios, steps, and endpoints together.</summary>
+    public Finding Finding { get; internal init; }
+
+    /// <summary>Gets the finding in words, with its reason.</summary>
+    public string Sentence { get; internal init; } = "";
+
+    /// <summary>Gets the exit code: 1 if the candidate is slower or fails more often, 4 if the runs can't be compared, and otherwise 0.</summary>
+    public int ExitCode => Finding switch
+    {
+        Finding.Slower or Finding.MoreFailures => Orca.ExitCode.Failed,
+        Finding.NotComparable => Orca.ExitCode.Invalid,
+        _ => Orca.ExitCode.Passed,
+    };
+
+    /// <summary>Gets notes that didn't change the finding.</summary>
+    public ImmutableArray<string> Notes { get; internal init; } = [];
+
+    /// <summary>Gets the smallest difference that matters.</summary>
+    public Tolerance Tolerance { get; }
+
+    /// <summary>Gets the runs of the baseline. The JSON has only their IDs.</summary>
+    [JsonIgnore]
+    public ImmutableArray<RunReport> Baseline { get; }
+
+    /// <summary>Gets the runs of the candidate. The JSON has only their IDs.</summary>
+    [JsonIgnore]
+    public ImmutableArray<RunReport> Candidate { get; }
+
+    /// <summary>Gets the scenarios, each followed by its steps and endpoints, as far as all runs have them.</summary>
+    public ImmutableArray<ComparedRow> Rows { get; internal init; } = [];
+
+    [JsonInclude]
+    internal IEnumerable<string> BaselineRuns => Baseline.Select(run => run.RunId);
+
+    [JsonInclude]
+    internal IEnumerable<string> CandidateRuns => Candidate.Select(run => run.RunId);
+
+    /// <summary>Compares runs of one plan. A finding on times takes four runs on each side, best made in turn.</summary>
+    /// <param name="baseline">The runs of the baseline.</param>
+    /// <param name="candidate">The runs of the new build.</param>
+    /// <param name="tolerance">The smallest difference that matters. Default: 10% and 1 ms.</param>
+    public static RunComparison Of(IEnumerable<RunReport> baseline, IEnumerable<RunReport> candidate, Tolerance? tolerance = null) =>
+        ComparisonJudge.Judge(new([.. baseline], [.. candidate], tolerance ?? new()), earlier: []);
+
+    /// <summary>Puts the figures of any two runs side by side, without judging them.</summary>
+    /// <param name="first">The run that takes the place of the baseline.</param>
+    /// <param name="second">The other run.</param>
+    public static RunComparison SideBySide(RunReport first, RunReport second) => ComparisonJudge.Describe(new([first], [second], new()));
+
+    /// <summary>Writes the comparison as one page, with the charts of both sides over each other.</summary>
+    public string ToHtml() => new ComparisonAnswer(this).ToHtml();
+}
+
+/// <summary>What a comparison found. If several apply, the last one in this list wins.</summary>
+public enum Finding
+{
+    /// <summary>The figures only stand side by side.</summary>
+    NotJudged,
+
+    /// <summary>Any difference is within the tolerance.</summary>
+    Same,
+
+    /// <summary>The runs are too few, or vary too much.</summary>
+    CannotTell,
+
+    /// <summary>The candidate is faster, and doesn't fail more often.</summary>
+    Faster,
+
+    /// <summary>The candidate is slower.</summary>
+    Slower,
+
+    /// <summary>The candidate fails more often.</summary>
+    MoreFailures,
+
+    /// <summary>The runs differ in more than the build, or one of them says nothing about its target.</summary>
+    NotComparable,
+}
+
+/// <summary>The smallest difference between times that matters. A difference must reach both values.</summary>
+public sealed record Tolerance
+{
+    /// <summary>Gets the difference as a share of the shorter time, at least 0. Default: 0.1.</summary>
+    public double Share { get; init => field = value >= 0 && double.IsFinite(value) ? value : throw new ArgumentOutOfRangeException(nameof(value)); } = 0.1;
+
+    /// <summary>Gets the difference as a time. Default: 1 ms.</summary>
+    public TimeSpan Time { get; init; } = TimeSpan.FromMilliseconds(1);
+}
+
+/// <summary>The comparison of one scenario, step, or endpoint.</summary>
+/// <param name="Kind"><c>scenario</c>, <c>step</c>, or <c>endpoint</c>.</param>
+/// <param name="Scenario">The scenario's name.</param>
+/// <param name="Name">The name of the scenario, step, or endpoint.</param>
+/// <param name="Figures">The percentiles that have enough samples, and then the failures.</param>
+public sealed record ComparedRow(string Kind, string Scenario, string Name, ImmutableArray<ComparedFigure> Figures)
+{
+    /// <summary>Gets the finding for all figures together.</summary>
+    public Finding Finding => Decisive.Finding;
+
+    internal ComparedFigure Decisive => Figures.MaxBy(figure => figure.Finding)!;
+}
+
+/// <summary>One figure on both sides of a comparison.</summary>
+/// <param name="Name"><c>p50</c>, <c>p95</c>, <c>p99</c>, or <c>failed</c>.</param>
+/// <param name="Baseline">The time of a typical run of the baseline (the geometric mean) in milliseconds, or its share of failures from 0 to 1.</param>
+/// <param name="Candidate">The same for the candidate.</param>
+public sealed record ComparedFigure(string Name, double Baseline, double Candidate)
+{
+    internal const string Failed = "failed";
+
+    /// <summary>Gets the finding.</summary>
+    public Finding Finding { get; init; }
+
+    /// <summary>Gets the change of a time: 0.2 is 20% slower. <see langword="null"/> for failures.</summary>
+    public double? Change => Name == Failed ? null : (Candidate / Baseline) - 1;
+
+    /// <summary>Gets the lower end of the change's interval, or <see langword="null"/> if it has none.</summary>
+    public double? Low { get; init; }
+
+    /// <summary>Gets the upper end of the change's interval, or <see langword="null"/> if it has none.</summary>
+    public double? High { get; init; }
+
+    /// <summary>Gets about how many more runs on each side would decide, up to 100; <see langword="null"/> if more runs aren't needed, or wouldn't help.</summary>
+    public int? MoreRuns { get; init; }
+}

@@ -1,0 +1,113 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using Orca.Hosting.Commands;
+using Orca.Hosting.Series;
+using Orca.Runs.Workers.Child;
+using Orca.Tool.Sources;
+
+namespace Orca.Tool.Commands;
+
+/// <summary><c>orca run --against FOLDER</c>: runs the test of two checkouts in turn. Each run is a separate process, so the targets that they start never meet.</summary>
+internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, CheckoutComparison.Checkout candidate, List<string> arguments)
+{
+    private const int MostLinesShown = 5;
+
+    /// <summary>Finds the two tests that a command line compares. Returns null if it does something else.</summary>
+    public static CheckoutComparison? Find(IReadOnlyList<string> args)
+    {
+        var arguments = args.Skip(ProgramCommand.NamesSource(args) ? 2 : 1).ToList();
+        if (args is not ["run", ..] || args.Intersect(ProgramArguments.Help.Names.Split(' ').Append(RunOptions.Once.Name)).Any()
+            || ProgramArguments.Take(arguments, SeriesOptions.Against.Name) is not { } other || !Directory.Exists(other)
+            || !RunSource.Read(ProgramCommand.NamesSource(args) ? args[1] : ".").TryGet(out var source, out _) || !File.Exists(source.Name))
+        {
+            return null;
+        }
+
+        // The folder can stand for any folder above the test.
+        var (file, here) = (Path.GetFullPath(source.Name), Environment.CurrentDirectory);
+        for (var above = Path.GetDirectoryName(file); above is not null; above = Path.GetDirectoryName(above))
+        {
+            if (File.Exists(Mirror(file)))
+            {
+                var isInside = !Path.GetRelativePath(above, here).StartsWith("..", StringComparison.Ordinal);
+                return new(new(Mirror(file), isInside && Directory.Exists(Mirror(here)) ? Mirror(here) : here), new(file, here), arguments);
+            }
+
+            string Mirror(string path) => Path.GetFullPath(Path.Combine(other, Path.GetRelativePath(above, path)));
+        }
+
+        return null;
+    }
+
+    public async Task<int> RunAsync(CancellationToken ct)
+    {
+        // Only the tests know their parameters, so they judge all other arguments.
+        var parsed = new Command("load-test").AddOptions([SeriesOptions.Rounds, SeriesOptions.Within, RunOptions.Out, RunOptions.Quiet, RunOptions.Open, RunOptions.Json, RunOptions.Push, .. RunOptions.Packages])
+            .Parse(arguments, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+        var output = new CommandOutput(parsed.Has(RunOptions.Json));
+        if (parsed.Errors.FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid)
+        {
+            return output.Problem(new(invalid.Message));
+        }
+
+        // Both sides share these folders.
+        string[] rest = [.. parsed.UnmatchedTokens, .. RunOptions.Packages.Append(RunOptions.Push).SelectMany(option => parsed.GetAll(option).Select(value => $"{option.Name}={(Directory.Exists(value) ? Path.GetFullPath(value) : value)}"))];
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
+        var progress = new SeriesOutput(CommandHost.ReadOutputOptions(parsed), TimeProvider.System);
+        progress.WriteLine($"Comparing {candidate.File} with the baseline {baseline.File}");
+        var result = await SeriesOptions.ReadComparison(parsed, baseline.Folder)
+            .RunAsync(Path.GetFileNameWithoutExtension(candidate.File), expected: default, (isBaseline, folder) => RunOneAsync(isBaseline ? baseline : candidate, rest, folder, stopping.Token), progress).ConfigureAwait(false);
+        result.WriteProblems();
+        return CommandHost.Show(result, parsed, output).ExitCode;
+
+        void Stop(PosixSignalContext signal)
+        {
+            signal.Cancel = true;
+            stopping.Cancel();
+        }
+    }
+
+    private static async Task<LoadTestResult> RunOneAsync(Checkout side, string[] rest, string folder, CancellationToken ct)
+    {
+        var before = ListReports();
+        var (exitCode, text) = ct.IsCancellationRequested ? (ExitCode.Interrupted, "") : await RunToolAsync(side.Folder, ["run", side.File, .. rest, RunOptions.Quiet.Name, RunOptions.Out.Name, folder], ct).ConfigureAwait(false);
+        if (ListReports().Except(before).ToList() is not [var file])
+        {
+            var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Take(MostLinesShown);
+            return ct.IsCancellationRequested ? new(ExitCode.Interrupted, null, [])
+                : new(exitCode == ExitCode.BadInput ? exitCode : ExitCode.Aborted, null, [new($"{side.File} didn't make one run: {string.Join(' ', lines)}")]);
+        }
+
+        return (await ReportSearch.ReadAsync(file, CancellationToken.None).ConfigureAwait(false)).TryGet(out var report, out var problems)
+            ? new(ct.IsCancellationRequested ? ExitCode.Interrupted : report.ExitCode, report with { Folder = Path.GetDirectoryName(file) }, [])
+            : new(ExitCode.Aborted, null, problems);
+
+        string[] ListReports() => Directory.Exists(folder) ? Directory.GetFiles(folder, ReportSearch.Name, SearchOption.AllDirectories) : [];
+    }
+
+    private static async Task<(int ExitCode, string Text)> RunToolAsync(string folder, string[] args, CancellationToken ct)
+    {
+        using var process = Process.Start(new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, .. args]) { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        await using var stopping = ct.Register(() => ProcessGroup.Terminate(process)).ConfigureAwait(false);
+        var texts = await Task.WhenAll(ReadStartAsync(process.StandardError), ReadStartAsync(process.StandardOutput)).ConfigureAwait(false);
+        await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
+        return (process.ExitCode, string.Concat(texts));
+
+        // A target may log each request.
+        static async Task<string> ReadStartAsync(StreamReader reader)
+        {
+            var start = new char[2000];
+            var length = await reader.ReadBlockAsync(start, CancellationToken.None).ConfigureAwait(false);
+            await reader.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None).ConfigureAwait(false);
+            return new(start, 0, length);
+        }
+    }
+
+    /// <summary>A test's file or project, and the folder to run it in.</summary>
+    internal sealed record Checkout(string File, string Folder);
+}

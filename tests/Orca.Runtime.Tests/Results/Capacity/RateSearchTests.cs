@@ -1,0 +1,81 @@
+using Orca.Results;
+using Orca.Results.Capacity;
+using Orca.TestKit;
+
+namespace Orca.Tests.Results;
+
+public sealed class RateSearchTests
+{
+    private static readonly RateSearch Usual = new(10, 10_000, TimeSpan.FromSeconds(5));
+
+    // A queue lets short trials pass at up to three times the true limit.
+    [Fact]
+    public void Fuzz_AnyLimit_IsFoundWithinFivePercent() => Fuzz.Run(200, random =>
+    {
+        var (limit, queue, max) = ((decimal)Math.Pow(10, 1 + (3 * random.NextDouble())), Fuzz.OneOf(random, 1, 1.03m, 1.2m, 3), random.Next(10, 20_000));
+
+        var found = Search(Usual with { Max = max }, trial => trial.Rate <= limit * (trial.Kind == TrialKind.Search ? queue : 1) ? Verdict.Passed : Verdict.Failed);
+
+        Assert.InRange(found.Rate!.Value, Math.Min(max, limit / 1.05m), limit);
+        Assert.Equal((max <= limit ? CapacityLimit.Maximum : CapacityLimit.Target, true, 0), (found.Limit, found.Confirmed, found.ExitCode));
+    });
+
+    [Fact]
+    public void Fuzz_AnyVerdicts_EndTheSearchWithinItsBounds() => Fuzz.Run(100, random =>
+    {
+        var search = Usual with { From = Fuzz.OneOf(random, 0.016666m, 10, 777), Max = Fuzz.OneOf(random, 777, 777.5m, 5000) };
+
+        var found = Search(search, _ => Fuzz.OneOf(random, Verdict.Passed, Verdict.Passed, Verdict.Failed, Verdict.Failed, Verdict.Invalid));
+
+        Assert.All(found.Trials, trial => Assert.InRange(trial.Rate, search.From, search.Max));
+        Assert.False(found.Rate >= found.FailedRate);
+        var midway = found.Trials.Take(random.Next(found.Trials.Length)).Aggregate(search, (before, trial) => before.After(trial));
+        Assert.InRange(midway.Forecast().Take(200).Count(), 1, 199);
+        Assert.Equal(CapacityLimit.Stopped, midway.Conclude().Limit);
+    });
+
+    [Fact]
+    public void Conclude_OneHiccup_DoesNotLowerTheResult()
+    {
+        var count = 0;
+
+        var found = Search(Usual, trial => ++count == 3 || trial.Rate > 1000 ? Verdict.Failed : Verdict.Passed);
+
+        Assert.Equal("The target takes 1,000/s (its limit is between that and 1,040/s). At 1,040/s: Why.", found.Sentence);
+    }
+
+    [Fact]
+    public void Conclude_TargetStaysDown_SaysSoAndSendsOnlyTheLowestRate()
+    {
+        var isDown = false;
+
+        var found = Search(Usual, trial => (isDown |= trial.Rate > 100) ? Verdict.Failed : Verdict.Passed);
+
+        Assert.Equal("The target went down at 160/s, and still failed at 10/s after 1m 00s: Why. 80/s passed, but only in a short trial.", found.Sentence);
+        Assert.Equal([10m], found.Trials.Skip(5).Select(trial => trial.Rate).Distinct());
+        Assert.Equal(ExitCode.Failed, found.ExitCode);
+    }
+
+    [Theory]
+    [InlineData(100, Verdict.Invalid, ExitCode.Invalid, "The limit is the generator, not the target. 80/s passed")]
+    [InlineData(0, Verdict.Failed, ExitCode.Failed, "The target fails even at 10/s")]
+    [InlineData(10_000, Verdict.Failed, ExitCode.Passed, "The target takes at least 10,000/s")]
+    public void Conclude_OtherLimit_IsNamed(int limit, Verdict above, int exitCode, string sentence)
+    {
+        var found = Search(Usual, trial => trial.Rate > limit ? above : Verdict.Passed);
+
+        Assert.StartsWith(sentence, found.Sentence);
+        Assert.Equal(exitCode, found.ExitCode);
+    }
+
+    private static CapacityReport Search(RateSearch search, Func<CapacityTrial, Verdict> target)
+    {
+        while (search.Next is { } trial)
+        {
+            search = search.After(trial with { Verdict = target(trial), Reason = "Why.", Duration = search.LengthOf(trial) });
+            Assert.InRange(search.Trials.Count, 1, 300);
+        }
+
+        return search.Conclude();
+    }
+}

@@ -1,0 +1,163 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
+using Orca.Hosting;
+using Orca.Results;
+using Orca.TestKit;
+
+namespace Orca.Tests.Tool;
+
+/// <summary>Comparisons and searches, however they are started.</summary>
+public sealed class SeriesTests : IDisposable
+{
+    private const string Plan = """{ "scenarios": { "requests": { "test": "program", "load": [ { "users": 1, "for": "1h" } ] } } }""";
+    private const string TenIterations = """--set scenarios.requests.load=[{"iterations":10,"users":1,"for":"1m"}]""";
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("http://127.0.0.1:1/shop")]
+    [InlineData("shop.http")]
+    [InlineData("load@1.0.0")]
+    [InlineData("program")]
+    public async Task AgainstAndFind_FromEachSource_MakeTheirRuns(string source)
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        _folder.Write("shop.http", "GET /shop");
+        _folder.Write("nuget.config", "<configuration><packageSources><clear /></packageSources></configuration>");
+        var program = Compile(_folder, """await user.Http.GetStringAsync("shop", ct)""");
+        new TestPackage("load", "1.0.0").File("lib/net10.0/load.dll", File.ReadAllBytes(program)).File("orca.json", Plan).WriteTo(Directory.CreateDirectory(_folder.At("feed")).FullName);
+        var options = $"{source} -t {target.Url}/B/ -f feed --cache cache {RunOptionsTests.AnySpeed}";
+
+        var comparison = await RunAsync($"run {options} --against {target.Url}/A/ --rounds 1 {TenIterations}", ExitCode.Passed);
+        var order = string.Concat(target.Requests.Chunk(10).Select(run => run.Distinct().Single()["GET /".Length]));
+        var capacity = await RunAsync($"find {options} --from 20 --max 25 --for 100ms --until p99<1m", ExitCode.Passed);
+
+        Assert.Equal(("ABBA", "cannotTell"), (order, (string)comparison["finding"]!));
+        Assert.Equal(("maximum", 25), ((string)capacity["limit"]!, (int)capacity["rate"]!));
+        Assert.Equal(2, Directory.GetDirectories(_folder.At("orca-reports")).Count(folder => File.Exists(Path.Combine(folder, "summary.md"))));
+    }
+
+    [Fact]
+    public async Task Against_WholeAddress_RequestsItsPathOnce()
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        await using var baseline = await RecordingTarget.StartAsync();
+
+        await RunAsync($"run {target.Url}/shop?a=1 --against {baseline.Url}/shop?a=1 --rounds 1 {TenIterations}", ExitCode.Passed);
+
+        Assert.Equal(Enumerable.Repeat("GET /shop?a=1|||", 20), baseline.Requests);
+    }
+
+    [Fact]
+    public async Task Against_OtherCheckout_RunsItsOwnTest()
+    {
+        using var other = new TempFolder();
+        Compile(other, "await Task.Yield()");
+        Compile(_folder, "await Task.FromException(new InvalidOperationException())");
+
+        var comparison = await RunAsync($"run program --against {other.Path} --rounds 1 --max 3 {TenIterations}", ExitCode.Failed);
+
+        Assert.Equal("requests fails more often: its failures went from 0% to 100%.", (string)comparison["sentence"]!);
+    }
+
+    [Fact]
+    public async Task Against_InATest_GivesEachRunNewSinksAndFailsWithTheSentence()
+    {
+        ConcurrentBag<CountingSink> sinks = [];
+
+        var result = await Create(user => Assert.Equal("old", user.Context.Target!.Host)).Against("test://old/", rounds: 1)
+            .Results(leader => leader.AddSink(_ => new CountingSink(sinks))).RunAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(Finding.MoreFailures, result.Comparison!.Finding);
+        Assert.StartsWith("a fails more often", Assert.Throws<LoadTestFailedException>(result.EnsurePassed).Message);
+        Assert.Equal(4, sinks.Distinct().Count());
+    }
+
+    [Fact]
+    public async Task Against_Stopped_ComparesTheRunsSoFar()
+    {
+        using var stop = new CancellationTokenSource();
+        var count = 0;
+
+        var result = await Create(_ => stop.CancelAfter(++count > 40 ? 0 : -1)).Against("test://old/", rounds: 50).RunAsync(stop.Token);
+
+        Assert.Equal(ExitCode.Aborted, result.ExitCode);
+        Assert.StartsWith("The comparison ended early", result.Comparison!.Notes[0]);
+        Assert.Equal("a", result.Comparison.Rows[0].Name);
+    }
+
+    [Fact]
+    public async Task Find_InATestWhoseTargetStaysDown_SaysSo()
+    {
+        var count = 0;
+
+        var result = await Create(_ => Assert.True(Interlocked.Increment(ref count) < 15)).Find("p99 < 1m", from: 20, trial: TimeSpan.FromMilliseconds(100)).RunAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal((ExitCode.Failed, CapacityLimit.TargetDown, false), (result.ExitCode, result.Capacity!.Limit, result.Capacity.Confirmed));
+    }
+
+    [Fact]
+    public async Task Run_SamePlanAgain_SaysTheP99OfLastTime()
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        _folder.Write("orca-reports/damaged/report.json", """{ "runId": """);
+        List<string> outputs = [];
+        foreach (var path in "aba")
+        {
+            outputs.Add((await OrcaHere.RunAsync(_folder.Path, $"run {target.Url}/{path} {TenIterations}".Split(' '))).Output);
+        }
+
+        Assert.DoesNotContain("last time", outputs[0] + outputs[1]);
+        Assert.Matches(@"p99 [\d.]+ \w+ \([\d.]+ \w+ last time\)", outputs[2]);
+    }
+
+    [Theory]
+    [InlineData("find http://127.0.0.1:1/ --from 50 --max 20", "above its maximum of 20/s")]
+    [InlineData("find http://127.0.0.1:1/ --until fast", "'fast' isn't a threshold")]
+    [InlineData("find http://127.0.0.1:1/ --rate 5", "has no option '--rate'")]
+    [InlineData("run http://127.0.0.1:1/ --against main", "'--against' names no baseline")]
+    [InlineData("run http://127.0.0.1:1/ --rounds 5", "'--rounds' is for a comparison")]
+    [InlineData("run http://127.0.0.1:1/ --against http://127.0.0.1:2/ --within 5", "isn't a difference")]
+    [InlineData("run http://127.0.0.1:1/ --against http://127.0.0.1:2/ --once", "use only one of them")]
+    public async Task Series_BadInput_SaysOneLineAndLeavesNothing(string line, string expected)
+    {
+        var ended = await OrcaHere.RunAsync(_folder.Path, line.Split(' '));
+
+        Assert.Contains(expected, Assert.Single(ended.Error.TrimEnd().Split('\n')));
+        Assert.Equal(ExitCode.BadInput, ended.ExitCode);
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    // Its parameter has the name of an option of the search.
+    private static string Compile(TempFolder folder, string iteration) => CompiledProgram.Create(folder, $"""
+        var test = LoadTest.Create(args);
+        test.Parameter("max", 0);
+        await test.Scenario("requests", Load.Users(1).For(hours: 1), async (user, ct) => {iteration}).RunAsync();
+        """);
+
+    private LoadTest Create(Action<VirtualUser> iteration) => LoadTest.Create().Target("test://new/")
+        .Scenario("a", Load.Iterations(10, users: 1).For(minutes: 1), (user, ct) => Task.Run(() => iteration(user), ct))
+        .Plan(plan => plan.Limits(new() { Lateness = TimeSpan.FromSeconds(30), NotStarted = 1, Delivered = 0 }))
+        .Results(leader => leader.Services.Configure<OrcaOptions>(options => options.Out = _folder.Path));
+
+    private async Task<JsonNode> RunAsync(string line, int exitCode)
+    {
+        var ended = await OrcaProcess.RunAsync(_folder.Path, [.. line.Split(' '), "--json"]);
+        Assert.True(ended.ExitCode == exitCode, ended.Error);
+        return JsonNode.Parse(ended.Output)!;
+    }
+
+    private sealed class CountingSink(ConcurrentBag<CountingSink> ended) : IRunSink
+    {
+        public string Name => "counting";
+
+        public ValueTask EndAsync(RunReport report, CancellationToken ct)
+        {
+            ended.Add(this);
+            return default;
+        }
+    }
+}
