@@ -35,6 +35,16 @@ public class JUnitFileTests
     }
 
     [Fact]
+    public async Task WriteAsync_ReadAsGitLabDoes_HasSentenceAndTimeOfRun()
+    {
+        var report = SampleReport.Make();
+        var cases = (await WriteAsync(report)).Descendants("testcase").ToList();
+
+        Assert.StartsWith(report.Sentence.ToString(), cases[0].Element("failure")!.Value, StringComparison.Ordinal);
+        Assert.Equal(report.RunTime.TotalSeconds, cases.Sum(test => (double)test.Attribute("time")!), 3);
+    }
+
+    [Fact]
     public async Task WriteAsync_AnyReport_MatchesJUnitSchema()
     {
         var never = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 1))).Complete(0, ending => ending with { Started = false, Aborted = new("Only 1 of 3 drones joined.") });

@@ -47,7 +47,10 @@ internal static class JUnitFile
         {
             var request = report.Sentence.Request;
             await StartAsync(xml, isError ? "error" : "failure", ("message", Clean(report.Sentence.ToString())), ("type", VerdictText(report.Verdict)));
+
+            // GitLab shows only the text, not the message.
             await xml.WriteStringAsync(Clean(string.Join('\n', [
+                report.Sentence.ToString(),
                 .. request is null ? (string[])[] : [$"{request.Request} → {request.Status}".TrimEnd(), request.Body],
                 .. report.FurtherReasons.Select(reason => $"{reason.Text} {reason.Advice}".TrimEnd())])));
             await xml.WriteEndElementAsync();
@@ -56,7 +59,8 @@ internal static class JUnitFile
         await xml.WriteEndElementAsync();
         foreach (var threshold in report.Thresholds)
         {
-            await StartAsync(xml, "testcase", ("name", Token(threshold.Text)), ("classname", $"{suite}.thresholds"), ("time", seconds));
+            // GitLab adds up the times of the cases.
+            await StartAsync(xml, "testcase", ("name", Token(threshold.Text)), ("classname", $"{suite}.thresholds"), ("time", "0"));
             if (!threshold.Passed)
             {
                 await StartAsync(xml, threshold.Undecided ? "error" : "failure", ("message", Clean(threshold.Reason ?? "The threshold failed.")), ("type", "threshold"));
