@@ -8,6 +8,12 @@ spec:
     - name: reports
       image: docker.io/library/redis:8
       command: [sleep, infinity]
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1654 # the leader's user, who owns the reports
+        allowPrivilegeEscalation: false
+        capabilities: { drop: [ALL] }
+        seccompProfile: { type: RuntimeDefault }
       volumeMounts: [{ name: reports, mountPath: /reports }]
   volumes:
     - name: reports

@@ -34,6 +34,7 @@ spec:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
+            seccompProfile: { type: RuntimeDefault }
           volumeMounts:
             - { name: packages, mountPath: /packages, readOnly: true }
             - { name: home, mountPath: /home/app }

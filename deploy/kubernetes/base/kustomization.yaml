@@ -15,3 +15,5 @@ configMapGenerator:
     literals:
       - Orca__Redis__Endpoints__0=redis
       - Orca__NuGetConfigRoot=/packages
+  # Read only by the leader, so that another package, target, or quorum doesn't replace the drones.
+  - name: run

@@ -21,6 +21,7 @@ spec:
           args: [leader, --out, /reports]
           envFrom:
             - configMapRef: { name: settings }
+            - configMapRef: { name: run }
             - secretRef: { name: secrets }
           resources:
             requests: { cpu: 500m, memory: 512Mi }
@@ -30,6 +31,7 @@ spec:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
+            seccompProfile: { type: RuntimeDefault }
           volumeMounts:
             - { name: packages, mountPath: /packages, readOnly: true }
             - { name: home, mountPath: /home/app }

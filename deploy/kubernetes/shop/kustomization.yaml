@@ -13,6 +13,9 @@ configMapGenerator:
     behavior: merge
     literals:
       - Orca__AllowedPackages__0=Orca.Samples.*
+  - name: run
+    behavior: merge
+    literals:
       - Orca__Package=Orca.Samples.EchoTest
       - Orca__Set__target=http://shop:8080/
       - Orca__Set__parameters.echo=shop:7007

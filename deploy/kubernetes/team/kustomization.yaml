@@ -15,6 +15,9 @@ configMapGenerator:
       - Orca__Redis__Tenant=acme
       - Orca__AllowedPackages__0=Acme.*
       - Orca__AllowedTargets__0=*.staging.example
+  - name: run
+    behavior: merge
+    literals:
       - Orca__Package=Acme.Shop.LoadTests
       - Orca__Set__target=https://shop.staging.example/
       - Orca__Set__quorum=10
