@@ -6,6 +6,8 @@ namespace Orca.Elasticsearch;
 /// <summary>Stores a run in Elasticsearch. All documents go to a file first, from which a separate loop sends them, so the run never waits for the server.</summary>
 internal sealed class ElasticsearchSink(ElasticsearchOptions options, string folder, TimeProvider clock, ILogger<ElasticsearchSink> logger) : IRunSink, IAsyncDisposable
 {
+    private static readonly TimeSpan ImportWait = TimeSpan.FromSeconds(5);
+
     // The leader stores the report while the sink's loop may still be adding documents.
     private readonly Lock _lock = new();
     private readonly List<RunEvent> _early = [];
@@ -68,13 +70,20 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
     }
 
     /// <summary>Writes the report and the last intervals to the file, so that they survive if this process ends after the run counts as completed.</summary>
-    public ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct)
+    public async ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct)
     {
         lock (_lock)
         {
             Add(report);
-            return new(_kibana is null || _sender!.Failure is not null ? report : report with { Links = report.Links.Add(_kibana.GetLink(report)) });
+            if (_kibana is null || _sender!.Failure is not null)
+            {
+                return report;
+            }
         }
+
+        // The link needs the dashboard's ID, which a short run may not know yet.
+        await Task.WhenAny(_import!, Task.Delay(ImportWait, clock, ct));
+        return report with { Links = report.Links.Add(_kibana.GetLink(report)) };
     }
 
     public async ValueTask EndAsync(RunReport report, CancellationToken ct)

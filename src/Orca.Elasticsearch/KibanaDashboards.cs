@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Text;
+using System.Text.Json.Nodes;
 using Orca.Results;
 
 namespace Orca.Elasticsearch;
@@ -8,7 +10,10 @@ internal sealed class KibanaDashboards(ElasticsearchOptions options, TimeProvide
 {
     private const string Boundary = "orca-dashboards";
 
-    public string GetLink(string dashboard) => $"{ElasticsearchOptions.Split(options.KibanaAddress)[0].TrimEnd('/')}/app/dashboards#/view/{dashboard}";
+    // An ID is unique across spaces, so Kibana gives the objects other IDs in a second space.
+    private readonly ConcurrentDictionary<string, string> _ids = new(StringComparer.Ordinal);
+
+    public string GetLink(string dashboard) => $"{ElasticsearchOptions.Split(options.KibanaAddress)[0].TrimEnd('/')}/app/dashboards#/view/{Uri.EscapeDataString(_ids.GetValueOrDefault(dashboard, dashboard))}";
 
     /// <summary>Returns the address of the dashboard for one run, over the time of that run.</summary>
     public string GetLink(RunReport report)
@@ -24,10 +29,18 @@ internal sealed class KibanaDashboards(ElasticsearchOptions options, TimeProvide
     public async Task<Problem?> ImportAsync(bool update, CancellationToken ct)
     {
         using var kibana = new StoreClient(options.KibanaAddress, options, clock);
-        var form = $"--{Boundary}\r\nContent-Disposition: form-data; name=\"file\"; filename=\"orca.ndjson\"\r\nContent-Type: application/ndjson\r\n\r\n{StoreFiles.Read(StoreFiles.Dashboards)}\r\n--{Boundary}--\r\n";
-        var response = await kibana.PostAsync($"api/saved_objects/_import?overwrite={(update ? "true" : "false")}", Encoding.UTF8.GetBytes(form), ct, $"multipart/form-data; boundary={Boundary}");
-        var errors = response.Body?["errors"]?.AsArray().Where(error => error?["error"]?["type"]?.ToString() != "conflict")
-            .Select(error => $"{error?["type"]} {error?["id"]}: {error?["error"]?["message"] ?? error?["error"]?["type"]}").ToList() ?? [];
+        var objects = StoreFiles.Read(StoreFiles.Dashboards).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var response = await PostAsync(kibana, objects, update, ct);
+
+        // If one object exists, Kibana creates none, although it lists the others as successes.
+        var existing = GetList(response, "errors").Where(Exists).Select(error => $"{error["id"]}").ToList();
+        if (existing.Count > 0 && existing.Count < objects.Length)
+        {
+            response = await PostAsync(kibana, objects.Where(line => !existing.Contains($"{JsonNode.Parse(line)!["id"]}")), update, ct);
+        }
+
+        var errors = GetList(response, "errors").Where(error => !Exists(error))
+            .Select(error => $"{error["type"]} {error["id"]}: {error["error"]?["message"] ?? error["error"]?["type"]}").ToList();
         return response.IsSuccess && response.Body?["success"] is not null && errors.Count == 0 ? null : new Problem(
             $"Can't import the dashboards into Kibana at {kibana.Address}: {(errors.Count > 0 ? string.Join("; ", errors) : response.IsSuccess ? "it isn't Kibana" : response.Reason)}.")
         {
@@ -40,4 +53,20 @@ internal sealed class KibanaDashboards(ElasticsearchOptions options, TimeProvide
             },
         };
     }
+
+    private async Task<StoreResponse> PostAsync(StoreClient kibana, IEnumerable<string> objects, bool update, CancellationToken ct)
+    {
+        var form = $"--{Boundary}\r\nContent-Disposition: form-data; name=\"file\"; filename=\"orca.ndjson\"\r\nContent-Type: application/ndjson\r\n\r\n{string.Join('\n', objects)}\n\r\n--{Boundary}--\r\n";
+        var response = await kibana.PostAsync($"api/saved_objects/_import?overwrite={(update ? "true" : "false")}", Encoding.UTF8.GetBytes(form), ct, $"multipart/form-data; boundary={Boundary}");
+        foreach (var saved in GetList(response, "successResults").Concat(GetList(response, "errors").Where(Exists)))
+        {
+            _ids[$"{saved["id"]}"] = $"{(saved["error"] ?? saved)["destinationId"] ?? saved["id"]}";
+        }
+
+        return response;
+    }
+
+    private static IEnumerable<JsonObject> GetList(StoreResponse response, string name) => (response.Body?[name] as JsonArray ?? []).OfType<JsonObject>();
+
+    private static bool Exists(JsonObject error) => error["error"]?["type"]?.ToString() == "conflict";
 }

@@ -51,6 +51,10 @@ public sealed partial class DashboardTests
         }
     }
 
+    // A document covers a whole interval, which can be longer than Kibana's bucket.
+    [Fact]
+    public void Rates_OfAllPanels_AreNotScaledByBucketWidth() => Assert.DoesNotContain("timeScale", StoreFiles.Read(StoreFiles.Dashboards), StringComparison.Ordinal);
+
     private static IEnumerable<JsonNode> GetPanels(string id) =>
         JsonNode.Parse(Objects.Single(one => one["id"]!.ToString() == id)["attributes"]!["panelsJSON"]!.ToString())!.AsArray().Select(panel => panel!).Where(panel => panel["type"]!.ToString() == "lens");
 

@@ -49,6 +49,8 @@ internal sealed class FakeElasticsearch : IAsyncDisposable
     /// <summary>Gets the file that was imported into Kibana, which this server is, too.</summary>
     public string? Imported { get; private set; }
 
+    public FakeKibanaSpace Space { get; } = new();
+
     /// <summary>Returns all documents by ID. Fails if one is stored twice.</summary>
     public SortedDictionary<string, string> Documents
     {
@@ -109,8 +111,7 @@ internal sealed class FakeElasticsearch : IAsyncDisposable
         {
             using var file = new StreamReader((await context.Request.ReadFormAsync(context.RequestAborted)).Files["file"]!.OpenReadStream());
             Imported = await file.ReadToEndAsync(context.RequestAborted);
-            context.Response.ContentType = "application/json";
-            await context.Response.WriteAsync("""{"successCount":6,"success":true}""", context.RequestAborted);
+            await context.Response.WriteAsJsonAsync(Space.Import(Imported, context.Request.Query["overwrite"] == "true"), context.RequestAborted);
             return;
         }
 

@@ -13,15 +13,16 @@ internal sealed class SyntheticRun
     private readonly int _steps;
     private readonly int _samples;
     private readonly int _seed;
+    private readonly int _seconds;
     private readonly IntervalBuilder _builder;
 
-    public SyntheticRun(int drones, int steps, int intervals, int samples = 40, int seed = 1, string runId = "20260301-120000-synt")
+    public SyntheticRun(int drones, int steps, int intervals, int samples = 40, int seed = 1, string runId = "20260301-120000-synt", int seconds = 1)
     {
-        (_steps, _samples, _seed, Intervals) = (steps, samples, seed, intervals);
+        (_steps, _samples, _seed, _seconds, Intervals) = (steps, samples, seed, seconds, intervals);
         var plan = new RunPlan
         {
             Name = "checkout under load",
-            Scenarios = [new() { Name = "checkout", Test = "checkout", Load = [new RateStage(100, 100, TimeSpan.FromSeconds(intervals))], MaxUsers = 100 }],
+            Scenarios = [new() { Name = "checkout", Test = "checkout", Load = [new RateStage(100, 100, TimeSpan.FromSeconds(intervals * seconds))], MaxUsers = 100 }],
             Seed = seed,
             Tags = ImmutableSortedDictionary<string, string>.Empty.Add("branch", "main"),
         };
@@ -79,8 +80,8 @@ internal sealed class SyntheticRun
             new()
             {
                 Number = number,
-                From = TimeSpan.FromSeconds(number),
-                To = TimeSpan.FromSeconds(number + 1),
+                From = TimeSpan.FromSeconds(number * _seconds),
+                To = TimeSpan.FromSeconds((number + 1) * _seconds),
                 Drones = [.. Started.Drones.Select(drone => new DroneFigures
                 {
                     Drone = drone.Id,
@@ -113,9 +114,9 @@ internal sealed class SyntheticRun
         Verdict = Verdict.Passed,
         ExitCode = 0,
         StartTime = Started.StartTime,
-        EndTime = Started.StartTime.AddSeconds(Intervals),
-        RunTime = TimeSpan.FromSeconds(Intervals),
-        Interval = TimeSpan.FromSeconds(1),
+        EndTime = Started.StartTime.AddSeconds(Intervals * _seconds),
+        RunTime = TimeSpan.FromSeconds(Intervals * _seconds),
+        Interval = TimeSpan.FromSeconds(_seconds),
         Packages = Started.Packages,
         Tags = Started.Plan.Tags,
         Drones = [.. Started.Drones.Select(drone => new DroneReport { Id = drone.Id, Life = drone.Life, Rank = drone.Rank, Host = drone.Host })],
