@@ -15,7 +15,7 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
     public string Name => "console";
 
     public static OnceSink ForStandardOutput(bool isVerbose) =>
-        new(Console.Out, new(!Console.IsOutputRedirected && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"))), isVerbose);
+        new(Console.Out, new(Terminal.HasColor), isVerbose);
 
     public async ValueTask EndAsync(RunReport report, CancellationToken ct)
     {

@@ -1,5 +1,6 @@
 using Orca.Execution.Tuning;
 using Orca.Isolation;
+using Orca.Results.Console;
 using Orca.Tool.Commands;
 
 namespace Orca.Tool;
@@ -16,6 +17,7 @@ internal static class Program
             Cultures.Enable();
         }
 
+        Terminal.Prepare();
         ExtraThreads.Allow();
         if (runsRequests)
         {

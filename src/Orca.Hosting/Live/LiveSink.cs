@@ -16,13 +16,10 @@ internal sealed class LiveSink(ConsoleSink plain, LiveScreen screen, ConsoleCapt
 
     public string Name => "live view";
 
-    /// <summary>Whether standard output is a terminal that can show the view.</summary>
-    private static bool IsSupported => !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("TERM") != "dumb";
-
     /// <summary>Shows the run of a leader in this view instead of in lines, if standard output is a terminal that can show it, and the configuration doesn't set the console. Call it before the host is built.</summary>
     public static void AddTo(OrcaLeaderBuilder leader, IConfiguration configuration)
     {
-        if (IsSupported && configuration[$"{OrcaOptions.Section}:{nameof(OrcaOptions.Console)}"] is null)
+        if (Terminal.HasEscapes && configuration[$"{OrcaOptions.Section}:{nameof(OrcaOptions.Console)}"] is null)
         {
             var view = ForTerminal();
             leader.AddSink(_ => view).Services.Configure<OrcaOptions>(options => options.Console = ConsoleOutput.None);
@@ -33,8 +30,7 @@ internal sealed class LiveSink(ConsoleSink plain, LiveScreen screen, ConsoleCapt
     private static LiveSink ForTerminal()
     {
         var captures = ConsoleCaptures.Install();
-        var color = string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"));
-        var screen = new LiveScreen(captures.Terminal, color, () => (Console.WindowWidth, Console.WindowHeight));
+        var screen = new LiveScreen(captures.Terminal, Terminal.HasColor, () => (Console.WindowWidth, Console.WindowHeight));
         return new(ConsoleSink.ForStandardOutput(), screen, captures, TimeProvider.System);
     }
 

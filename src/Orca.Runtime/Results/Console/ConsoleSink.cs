@@ -31,9 +31,8 @@ public sealed class ConsoleSink : IRunSink
     /// <param name="quiet">Whether to write only the verdict at the end.</param>
     public static ConsoleSink ForStandardOutput(bool quiet = false)
     {
-        var isTerminal = !System.Console.IsOutputRedirected && Environment.GetEnvironmentVariable("TERM") != "dumb";
-        var options = new ConsoleSinkOptions { Quiet = quiet, Color = isTerminal && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR")) };
-        return new(System.Console.Out, options, isTerminal ? TerminalWidth : () => Column.LineWidth);
+        var options = new ConsoleSinkOptions { Quiet = quiet, Color = Terminal.HasColor };
+        return new(System.Console.Out, options, Terminal.HasEscapes ? TerminalWidth : () => Column.LineWidth);
     }
 
     /// <inheritdoc/>

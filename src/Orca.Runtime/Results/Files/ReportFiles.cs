@@ -61,7 +61,12 @@ internal static class ReportFiles
                     return new Problem($"Can't write results to folder '{root}': '{parent}' is a file.") { Advice = "Choose another folder." };
                 }
 
-                parent = Path.GetDirectoryName(parent) ?? Path.GetPathRoot(Path.GetFullPath(root))!;
+                if (Path.GetDirectoryName(parent) is not { } above)
+                {
+                    return new Problem($"Can't write results to folder '{root}': '{parent}' doesn't exist.") { Advice = "Connect the drive, or choose another folder." };
+                }
+
+                parent = above;
             }
 
             var probe = Path.Combine(parent, $".orca-{Guid.NewGuid():n}");

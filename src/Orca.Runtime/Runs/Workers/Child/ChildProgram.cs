@@ -2,6 +2,7 @@ using System.IO.Pipes;
 using System.Runtime.InteropServices;
 using Orca.Execution;
 using Orca.Execution.Tuning;
+using Orca.Results.Console;
 
 namespace Orca.Runs.Workers.Child;
 
@@ -23,6 +24,9 @@ internal static partial class ChildProgram
 
         ProcessGroup.Lead();
         ExtraThreads.Allow();
+
+        // The drone reads what tests write as UTF-8.
+        Terminal.Prepare();
 
         // InProcessWorker.PrepareAsync waits for it.
         _ = JitWarmup.Begin();
