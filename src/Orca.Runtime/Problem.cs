@@ -19,6 +19,9 @@ public sealed record Problem(string What)
     /// <summary>Gets the line in that file, from 1, or 0 if it is unknown.</summary>
     internal int Line { get; init; }
 
+    /// <summary>Gets whether the same attempt may succeed later, as with a feed that is still indexing a package.</summary>
+    internal bool IsTemporary { get; init; }
+
     /// <summary>Returns the problem as one line: place, what, and advice.</summary>
     public override string ToString() =>
         (Where is null ? "" : Where + ": ") + What + (Advice is null ? "" : " " + Advice);

@@ -1,29 +1,33 @@
 using System.Net;
 using System.Text;
-using Orca.TestKit.Servers;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Extensions;
+using Microsoft.Extensions.Hosting;
+using NuGet.Packaging;
 
 namespace Orca.TestKit;
 
-/// <summary>A NuGet v3 feed on loopback. Each one has a new address, because NuGet caches responses by address.</summary>
+/// <summary>A NuGet feed on loopback, with the protocols v3 and, below <c>v2</c>, v2. Each one has a new address, because NuGet caches responses by address.</summary>
 internal sealed class FeedServer : IAsyncDisposable
 {
-    private readonly HttpListener _listener = new();
+    private readonly WebApplication _app;
     private readonly string _folder;
     private readonly string _base;
-    private readonly Task _loop;
+    private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _attempts = [];
-    private readonly TaskCompletionSource _ending = new();
     private int _requests;
 
     public FeedServer(string folder)
     {
         _folder = folder;
-        var path = Guid.NewGuid().ToString("n");
-        var port = Ports.Free();
-        _base = $"http://127.0.0.1:{port}/{path}/";
-        _listener.Prefixes.Add(_base);
-        _listener.Start();
-        _loop = ServeAsync();
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        _app = builder.Build();
+        _app.Run(ServeAsync);
+        _app.Start();
+        _base = $"{_app.Urls.Single()}/{Guid.NewGuid():n}/";
     }
 
     public string Index => _base + "index.json";
@@ -46,61 +50,80 @@ internal sealed class FeedServer : IAsyncDisposable
     /// <summary>The required credentials, <c>user:password</c>, if set.</summary>
     public string? Credentials { get; set; }
 
+    /// <summary>The API key that a push needs, if set.</summary>
+    public string? Key { get; set; }
+
+    /// <summary>The status for all pushes, if set.</summary>
+    public HttpStatusCode? PushRefusal { get; set; }
+
+    /// <summary>Returns the status with which to refuse a list of versions, or null.</summary>
+    public Func<HttpStatusCode?> ListRefusal { get; set; } = () => null;
+
+    /// <summary>The header <c>Retry-After</c> of all responses, if set.</summary>
+    public string? RetryAfter { get; set; }
+
+    /// <summary>Returns whether the feed's packages can't be found yet.</summary>
+    public Func<bool> IsIndexing { get; set; } = () => false;
+
+    /// <summary>The start of the paths that get a web page, if set.</summary>
+    public string? SignInBelow { get; set; }
+
+    public int Pushes { get; private set; }
+
     public int Requests => _requests;
 
     public string AsSource(string name = "web") => $"<add key=\"{name}\" value=\"{Index}\" allowInsecureConnections=\"true\" />";
 
-    public async ValueTask DisposeAsync()
+    public static string AsCredentials(string password) =>
+        $"""<packageSourceCredentials><web><add key="Username" value="u" /><add key="ClearTextPassword" value="{password}" /><add key="ValidAuthenticationTypes" value="basic" /></web></packageSourceCredentials>""";
+
+    public ValueTask DisposeAsync() => _app.DisposeAsync();
+
+    private async Task ServeAsync(HttpContext context)
     {
-        _ending.TrySetResult();
-        _listener.Stop();
-        await _loop;
-        _listener.Close();
+        var (request, response) = (context.Request, context.Response);
+        Interlocked.Increment(ref _requests);
+        if (Credentials is { } needed && request.Headers.Authorization != "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes(needed)))
+        {
+            (response.StatusCode, response.Headers.WWWAuthenticate) = (401, "Basic realm=\"feed\"");
+            return;
+        }
+
+        await Task.Delay(Delay, context.RequestAborted);
+        if (HttpMethods.IsPut(request.Method))
+        {
+            response.StatusCode = (int)await StoreAsync(context);
+            return;
+        }
+
+        (HttpStatusCode Status, byte[] Body) answer;
+        lock (_lock)
+        {
+            answer = Answer(request.GetDisplayUrl()[_base.Length..]);
+        }
+
+        (response.StatusCode, response.ContentLength, response.Headers.RetryAfter) = ((int)answer.Status, answer.Body.Length, RetryAfter);
+        await response.Body.WriteAsync(answer.Body);
     }
 
-    private async Task ServeAsync()
+    private async Task<HttpStatusCode> StoreAsync(HttpContext context)
     {
-        while (true)
+        Pushes++;
+        using var bytes = new MemoryStream();
+        await (await context.Request.ReadFormAsync()).Files[0].CopyToAsync(bytes);
+        if (Key is not null && context.Request.Headers["X-NuGet-ApiKey"] is var given && given != Key)
         {
-            HttpListenerContext context;
-            try
-            {
-                context = await _listener.GetContextAsync();
-            }
-            catch (Exception e) when (e is HttpListenerException or InvalidOperationException)
-            {
-                // It was stopped.
-                return;
-            }
-
-            Interlocked.Increment(ref _requests);
-            if (Credentials is { } needed && context.Request.Headers["Authorization"] != "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes(needed)))
-            {
-                context.Response.StatusCode = 401;
-                context.Response.AddHeader("WWW-Authenticate", "Basic realm=\"feed\"");
-                context.Response.Close();
-                continue;
-            }
-
-            if (await Task.WhenAny(Task.Delay(Delay), _ending.Task) == _ending.Task)
-            {
-                context.Response.Abort();
-                return;
-            }
-
-            var (status, body) = Answer(context.Request.Url!.AbsoluteUri[_base.Length..]);
-            context.Response.StatusCode = (int)status;
-            context.Response.ContentLength64 = body.Length;
-            try
-            {
-                await context.Response.OutputStream.WriteAsync(body);
-                context.Response.Close();
-            }
-            catch (HttpListenerException)
-            {
-                // The client has disconnected.
-            }
+            context.Response.Headers["X-NuGet-Warning"] = $"The key '{given}' may not push.";
+            return HttpStatusCode.Unauthorized;
         }
+
+        if (PushRefusal is null)
+        {
+            using var package = new PackageArchiveReader(bytes);
+            await File.WriteAllBytesAsync(Path.Combine(_folder, $"{package.NuspecReader.GetIdentity()}.nupkg"), bytes.ToArray());
+        }
+
+        return PushRefusal ?? HttpStatusCode.Created;
     }
 
     private (HttpStatusCode Status, byte[] Body) Answer(string path)
@@ -116,24 +139,46 @@ internal sealed class FeedServer : IAsyncDisposable
             return (HttpStatusCode.ServiceUnavailable, []);
         }
 
+        if (SignInBelow is not null && path.StartsWith(SignInBelow, StringComparison.Ordinal))
+        {
+            return Ok("<html>Sign in</html>");
+        }
+
         if (path == "index.json")
         {
-            return Json($$"""{"version":"3.0.0","resources":[{"@id":"{{_base}}flat/","@type":"PackageBaseAddress/3.0.0"}]}""");
+            return Ok($$"""{"version":"3.0.0","resources":[{"@id":"{{_base}}flat/","@type":"PackageBaseAddress/3.0.0"},{"@id":"{{_base}}push","@type":"PackagePublish/2.0.0"}]}""");
         }
 
         var parts = path.Split('/');
-        var files = Directory.GetFiles(_folder, "*.nupkg");
+        var files = IsIndexing() ? [] : Directory.GetFiles(_folder, "*.nupkg");
         if (parts is ["flat", var id, "index.json"])
         {
-            var versions = files.Select(file => Path.GetFileNameWithoutExtension(file).ToLowerInvariant())
-                .Where(name => name.StartsWith(id + ".", StringComparison.Ordinal) && char.IsDigit(name[id.Length + 1]))
-                .Select(name => $"\"{name[(id.Length + 1)..]}\"").ToList();
-            return versions.Count == 0 ? (HttpStatusCode.NotFound, []) : Json($$"""{"versions":[{{string.Join(",", versions)}}]}""");
+            return ListRefusal() is { } refusal ? (refusal, [])
+                : GetVersions(files, id) is [_, ..] versions ? Ok($$"""{"versions":["{{string.Join("\",\"", versions)}}"]}""")
+                : (HttpStatusCode.NotFound, []);
+        }
+
+        if (parts is ["v2", ..])
+        {
+            return Ok(path.Split('\'') is [_, var named, var rest] ? GetPage(named, GetVersions(files, named), rest.Split("&next").Length - 1) : $"""<service xml:base="{_base}v2" />""");
         }
 
         var nupkg = files.FirstOrDefault(file => string.Equals(Path.GetFileName(file), parts[^1], StringComparison.OrdinalIgnoreCase));
         return nupkg is null ? (HttpStatusCode.NotFound, []) : (HttpStatusCode.OK, EveryPackage ?? File.ReadAllBytes(nupkg));
     }
+
+    private static List<string> GetVersions(string[] files, string id) =>
+        [.. files.Select(file => Path.GetFileNameWithoutExtension(file).ToLowerInvariant())
+            .Where(name => name.StartsWith(id + ".", StringComparison.OrdinalIgnoreCase) && char.IsDigit(name[id.Length + 1]))
+            .Select(name => name[(id.Length + 1)..]).Order(StringComparer.Ordinal)];
+
+    // Each page of v2 has one version.
+    private string GetPage(string id, List<string> versions, int page) => $"""
+        <feed xmlns="http://www.w3.org/2005/Atom" xmlns:d="http://schemas.microsoft.com/ado/2007/08/dataservices" xmlns:m="http://schemas.microsoft.com/ado/2007/08/dataservices/metadata">
+          <entry><content src="{_base}{id}.{versions[page]}.nupkg" /><m:properties><d:Id>{id}</d:Id><d:Version>{versions[page]}</d:Version></m:properties></entry>
+          <link rel="{(page + 1 < versions.Count ? "next" : "self")}" href="{_base}v2/FindPackagesById()?id='{id}'{string.Concat(Enumerable.Repeat("&amp;next", page + 1))}" />
+        </feed>
+        """;
 
     // Depends on path and attempt, not on the order of concurrent requests.
     private bool IsUnavailable(string path)
@@ -143,5 +188,5 @@ internal sealed class FeedServer : IAsyncDisposable
         return (uint)draw % 100 < Unavailable;
     }
 
-    private static (HttpStatusCode Status, byte[] Body) Json(string text) => (HttpStatusCode.OK, Encoding.UTF8.GetBytes(text));
+    private static (HttpStatusCode Status, byte[] Body) Ok(string text) => (HttpStatusCode.OK, Encoding.UTF8.GetBytes(text));
 }

@@ -16,17 +16,21 @@ internal sealed record OrcaProcess(int ExitCode, string Output, string Error)
 
     public static Task<OrcaProcess> RunAsync(string folder, params string[] arguments) => RunProgramAsync(Program, folder, arguments);
 
-    public static async Task<OrcaProcess> RunProgramAsync(string program, string folder, string[] arguments)
+    public static Task<OrcaProcess> RunAsync(string folder, (string Name, string Value) variable, params string[] arguments) => RunProgramAsync(Program, folder, arguments, variable);
+
+    public static async Task<OrcaProcess> RunProgramAsync(string program, string folder, string[] arguments, params (string Name, string Value)[] variables)
     {
         var ct = TestContext.Current.CancellationToken;
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [program, .. arguments])
+        var start = new ProcessStartInfo("dotnet", [program, .. arguments])
         {
             WorkingDirectory = folder,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment = { ["NO_COLOR"] = "1" },
-        })!;
+        };
+        Array.ForEach(variables, variable => start.Environment[variable.Name] = variable.Value);
+        using var process = Process.Start(start)!;
         process.StandardInput.Close();
         try
         {

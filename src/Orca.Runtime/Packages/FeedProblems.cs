@@ -8,10 +8,10 @@ namespace Orca.Packages;
 /// <summary>Describes NuGet's exceptions in one sentence, without credentials.</summary>
 internal static class FeedProblems
 {
-    public static Problem Describe(PackageFeed feed, string action, Exception exception)
+    public static Problem Describe(PackageFeed feed, string action, Exception exception, bool isIndex)
     {
-        var (cause, advice) = Cause(exception);
-        return new Problem($"{action} from feed {feed} failed: {cause}") { Where = feed.Address, Advice = advice };
+        var (cause, advice) = Cause(exception, isIndex);
+        return new Problem($"{action} from feed {feed} failed: {cause}") { Where = feed.Address, Advice = advice, IsTemporary = Chain(exception).Any(IsTemporary) };
     }
 
     /// <summary>The cause of a failed read of a package's file.</summary>
@@ -25,7 +25,15 @@ internal static class FeedProblems
         e is InvalidDataException or System.Xml.XmlException or NuGet.Packaging.Core.PackagingException or FormatException or ArgumentException or InvalidOperationException
             or OverflowException or NotSupportedException or EndOfStreamException or Newtonsoft.Json.JsonException;
 
-    private static (string Cause, string? Advice) Cause(Exception exception)
+    // Rejected credentials aren't tried again, because that can lock the account.
+    private static bool IsTemporary(Exception e) =>
+        e is SocketException or TimeoutException or HttpIOException
+            or HttpRequestException { StatusCode: HttpStatusCode.NotFound or HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError };
+
+    /// <summary>Finds the cause of a failed request, and what to do.</summary>
+    /// <param name="exception">What NuGet threw.</param>
+    /// <param name="isIndex">Whether it read a web feed's index or list of versions, and no package.</param>
+    public static (string Cause, string? Advice) Cause(Exception exception, bool isIndex)
     {
         foreach (var e in Chain(exception))
         {
@@ -42,7 +50,9 @@ internal static class FeedProblems
                     return ("it did not answer in time.", "Try again when the feed works, or disable it in nuget.config.");
                 case SignatureException signature:
                     return ($"its signature was refused ({Redaction.HideCredentials(signature.Results is { Count: > 0 } results ? string.Join("; ", results.SelectMany(r => r.Issues ?? []).Select(i => i.Message)) : signature.Message)}).", null);
-                case var _ when IsMalformed(e):
+                case InvalidDataException or System.Xml.XmlException or Newtonsoft.Json.JsonException or System.Text.Json.JsonException when isIndex:
+                    return ("its answer isn't that of a NuGet feed, and may be a sign-in page.", "Check the address, which usually ends in index.json, and the credentials in nuget.config.");
+                case var _ when !isIndex && IsMalformed(e):
                     return ($"the package is corrupt ({Corruption(e)}).", "Push the package to the feed again.");
                 default:
                     break;

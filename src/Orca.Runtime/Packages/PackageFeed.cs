@@ -17,12 +17,14 @@ internal sealed class PackageFeed
     private static readonly SourceCacheContext Direct = new() { NoCache = true, DirectDownload = true };
 
     private readonly SourceRepository _repository;
+    private readonly FeedRetryHandler _retries;
 
-    public PackageFeed(PackageSource source)
+    public PackageFeed(PackageSource source, FeedRetries? retries = null, Microsoft.Extensions.Logging.ILogger? logger = null)
     {
         Source = source;
         Address = Redaction.HideCredentials(source.Source);
         _repository = Repository.Factory.GetCoreV3(source);
+        _retries = new(retries ?? new(), Address, logger ?? Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
     }
 
     public PackageSource Source { get; }
@@ -32,17 +34,15 @@ internal sealed class PackageFeed
 
     public bool IsFolder => Source.IsLocal;
 
-    public BoundedRetryHandler Retries { get; init; } = new();
-
     public override string ToString() => Source.Name == Source.Source ? $"'{Address}'" : $"'{Redaction.HideCredentials(Source.Name)}' ({Address})";
 
     public Task<IReadOnlyList<NuGetVersion>> VersionsAsync(string id, CancellationToken ct) =>
-        GuardAsync<IReadOnlyList<NuGetVersion>>($"Listing the versions of {id}", async resource =>
+        GuardAsync<IReadOnlyList<NuGetVersion>>($"Listing the versions of {id}", isIndex: !IsFolder, async resource =>
             [.. await resource.GetAllVersionsAsync(id, Fresh, NullLogger.Instance, ct) ?? []], ct);
 
     /// <summary>The dependencies that a downloaded package file names.</summary>
     public Task<FindPackageByIdDependencyInfo> DependenciesAsync(PackageIdentity package, string file, CancellationToken ct) =>
-        GuardAsync($"Reading {Nupkg.Name(package)}", _ => Task.FromResult(Nupkg.Dependencies(file)), ct);
+        GuardAsync($"Reading {Nupkg.Name(package)}", isIndex: false, _ => Task.FromResult(Nupkg.Dependencies(file)), ct);
 
     /// <summary>Downloads a package, either directly or through NuGet's cache of web responses, and checks the structure of its file.</summary>
     /// <returns>The file, or null if the feed doesn't have the package.</returns>
@@ -54,11 +54,13 @@ internal sealed class PackageFeed
         return file is null && !direct && !IsFolder ? await TryDownloadAsync(package, limits, staging, direct: true, ct) : file;
     }
 
-    private Task<string?> TryDownloadAsync(PackageIdentity package, PackageLimits limits, StagingFolder staging, bool direct, CancellationToken ct) =>
-        GuardAsync($"Downloading {Nupkg.Name(package)}", async resource =>
+    private async Task<string?> TryDownloadAsync(PackageIdentity package, PackageLimits limits, StagingFolder staging, bool direct, CancellationToken ct)
+    {
+        var action = $"Downloading {Nupkg.Name(package)}";
+        using var downloader = await GuardAsync(action, isIndex: !IsFolder, resource => resource.GetPackageDownloaderAsync(package, direct ? Direct : Cached, NullLogger.Instance, ct), ct);
+        return await GuardAsync(action, isIndex: false, async _ =>
         {
             var file = staging.NewPath(".nupkg");
-            using var downloader = await resource.GetPackageDownloaderAsync(package, direct ? Direct : Cached, NullLogger.Instance, ct);
             if (downloader is null || !await downloader.CopyNupkgFileToAsync(file, ct))
             {
                 return null;
@@ -66,14 +68,15 @@ internal sealed class PackageFeed
 
             return NupkgValidation.Check(file, Nupkg.Name(package), limits) is { } refused ? throw new PackageFeedException(refused with { Where = Address }) : file;
         }, ct);
+    }
 
-    private async Task<T> GuardAsync<T>(string action, Func<FindPackageByIdResource, Task<T>> use, CancellationToken ct)
+    private async Task<T> GuardAsync<T>(string action, bool isIndex, Func<FindPackageByIdResource, Task<T>> use, CancellationToken ct)
     {
         try
         {
             if (!IsFolder && await _repository.GetResourceAsync<HttpSourceResource>(ct) is { } http)
             {
-                http.HttpSource.RetryHandler = Retries;
+                http.HttpSource.RetryHandler = _retries;
             }
 
             return await use((await _repository.GetResourceAsync<FindPackageByIdResource>(ct))!);
@@ -89,7 +92,7 @@ internal sealed class PackageFeed
         }
         catch (Exception e) when (e is not PackageFeedException)
         {
-            throw new PackageFeedException(FeedProblems.Describe(this, action, e));
+            throw new PackageFeedException(FeedProblems.Describe(this, action, e, isIndex));
         }
     }
 }
@@ -98,31 +101,4 @@ internal sealed class PackageFeed
 internal sealed class PackageFeedException(Problem problem) : Exception(problem.ToString())
 {
     public Problem Problem { get; } = problem;
-}
-
-/// <summary>Limits NuGet's retries to two per request, since its resources try three times already.</summary>
-internal sealed class BoundedRetryHandler : IHttpRetryHandler
-{
-    private readonly HttpRetryHandler _inner = new();
-
-    /// <summary>The pause before the second try. Default: 200 ms.</summary>
-    public TimeSpan Delay { get; init; } = TimeSpan.FromMilliseconds(200);
-
-    /// <summary>How long a feed may take to start its response. Default: 8 s.</summary>
-    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(8);
-
-    public Task<HttpResponseMessage> SendAsync(HttpRetryHandlerRequest request, ILogger log, CancellationToken cancellationToken) =>
-        _inner.SendAsync(Bound(request), log, cancellationToken);
-
-    public Task<HttpResponseMessage> SendAsync(HttpRetryHandlerRequest request, string sourceUri, ILogger log, CancellationToken cancellationToken) =>
-        _inner.SendAsync(Bound(request), sourceUri, log, cancellationToken);
-
-    private HttpRetryHandlerRequest Bound(HttpRetryHandlerRequest request)
-    {
-        request.MaxTries = 2;
-        request.RetryDelay = Delay;
-        request.RequestTimeout = RequestTimeout;
-        request.DownloadTimeout = TimeSpan.FromSeconds(30);
-        return request;
-    }
 }

@@ -23,7 +23,7 @@ internal sealed class PackageFeeds
 
     public ClientPolicyContext Signatures { get; }
 
-    public static Outcome<PackageFeeds> Open(PackageOptions options)
+    public static Outcome<PackageFeeds> Open(PackageOptions options, Microsoft.Extensions.Logging.ILogger? logger = null)
     {
         if (!Path.IsPathFullyQualified(options.ConfigurationRoot))
         {
@@ -34,14 +34,14 @@ internal sealed class PackageFeeds
         try
         {
             var settings = Settings.LoadDefaultSettings(options.ConfigurationRoot);
-            var extra = options.ExtraFeeds.Select(feed => Extra(feed, options.ConfigurationRoot)).ToList();
+            var extra = options.ExtraFeeds.Select(feed => FindSource(feed, options.ConfigurationRoot, settings)).ToList();
             List<PackageSource> sources = [.. extra];
             if (!options.OnlyExtraFeeds)
             {
                 sources.AddRange(PackageSourceProvider.LoadPackageSources(settings).Where(source => source.IsEnabled && !extra.Any(e => e.Source == source.Source)));
             }
 
-            var problems = Check(sources, options);
+            var problems = Check(sources, options.ConfigurationRoot);
             if (!problems.IsEmpty)
             {
                 return problems;
@@ -49,20 +49,22 @@ internal sealed class PackageFeeds
 
             UseCredentialProviders();
             return new PackageFeeds(
-                [.. sources.Select(source => new PackageFeed(source) { Retries = options.Retries })],
+                [.. sources.Select(source => new PackageFeed(source, options.Retries, logger))],
                 extra.Count,
                 options.Allowed,
                 PackageSourceMapping.GetPackageSourceMapping(settings),
                 ClientPolicyContext.GetClientPolicy(settings, NullLogger.Instance));
         }
-        catch (Exception e) when (e is NuGetConfigurationException or IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception e) when (Unreadable(options.ConfigurationRoot, e) is { } problem)
         {
-            return new Problem($"Reading nuget.config, from '{options.ConfigurationRoot}' upwards, failed: {Redaction.HideCredentials(e.Message)}")
-            {
-                Advice = "Correct the file that it names.",
-            };
+            return problem;
         }
     }
+
+    /// <summary>Describes a failure to read nuget.config. Returns null for other exceptions.</summary>
+    public static Problem? Unreadable(string root, Exception e) => e is NuGetConfigurationException or IOException or UnauthorizedAccessException or ArgumentException
+        ? new($"Reading nuget.config, from '{root}' upwards, failed: {Redaction.HideCredentials(e.Message)}") { Advice = "Correct the file that it names." }
+        : null;
 
     /// <summary>Whether a feed may serve a package. Source mapping doesn't apply to extra feeds.</summary>
     public bool Serves(PackageFeed feed, string id) =>
@@ -78,18 +80,23 @@ internal sealed class PackageFeeds
         ? string.Join(", ", feeds) + (feeds.Length == All.Length ? "" : $"; {(_allowed?.Covers(id) == true ? "--allow-from" : "<packageSourceMapping> of nuget.config")} excludes the others")
         : "none: <packageSourceMapping> of nuget.config lets no feed serve it";
 
-    private static PackageSource Extra(string feed, string root)
+    /// <summary>Returns the configured source with this address or name, because it has the credentials and settings, or else a new one.</summary>
+    public static PackageSource FindSource(string feed, string root, ISettings settings)
     {
         var isWeb = Uri.TryCreate(feed, UriKind.Absolute, out var uri) && !uri.IsFile;
         var address = isWeb ? feed : Path.GetFullPath(uri is { IsFile: true } ? uri.LocalPath : feed, root);
-        return new PackageSource(address, address);
+        return PackageSourceProvider.LoadPackageSources(settings).OrderByDescending(source => source.Credentials is not null).FirstOrDefault(Matches) ?? new PackageSource(address, address);
+
+        bool Matches(PackageSource source) => isWeb
+            ? source.Source.TrimEnd('/').Equals(address.TrimEnd('/'), StringComparison.OrdinalIgnoreCase)
+            : source.Name.Equals(feed, StringComparison.OrdinalIgnoreCase) && !Directory.Exists(address);
     }
 
-    private static ImmutableArray<Problem> Check(List<PackageSource> sources, PackageOptions options)
+    public static ImmutableArray<Problem> Check(List<PackageSource> sources, string root)
     {
         if (sources.Count == 0)
         {
-            return [new Problem($"No package feed is configured, from '{options.ConfigurationRoot}' upwards.") { Advice = "Add one to nuget.config." }];
+            return [new Problem($"No package feed is configured, from '{root}' upwards.") { Advice = "Add one to nuget.config." }];
         }
 
         var problems = ImmutableArray.CreateBuilder<Problem>();
@@ -118,7 +125,7 @@ internal sealed class PackageFeeds
     }
 
     // NuGet has one service per process; keep one that the host has set.
-    private static void UseCredentialProviders()
+    public static void UseCredentialProviders()
     {
         if (HttpHandlerResourceV3.CredentialService is null)
         {

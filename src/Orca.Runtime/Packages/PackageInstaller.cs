@@ -94,7 +94,7 @@ internal sealed class PackageInstaller(PackageOptions options, ILogger? logger =
 
     private async Task<ImmutableArray<Problem>> FetchAsync(ImmutableArray<LockedPackage> missing, CancellationToken ct)
     {
-        if (!PackageFeeds.Open(options).TryGet(out var feeds, out var problems))
+        if (!PackageFeeds.Open(options, _logger).TryGet(out var feeds, out var problems))
         {
             return problems;
         }
@@ -166,6 +166,7 @@ internal sealed class PackageInstaller(PackageOptions options, ILogger? logger =
         return refused ?? failed ?? new Problem($"{package.Id} {package.Version}, which the lock pins, isn't on any of the feeds here ({feeds.Asked(package.Id)}).")
         {
             Advice = "Push it to one of them, or add the feed that has it to nuget.config.",
+            IsTemporary = feeds.For(package.Id).Any(feed => !feed.IsFolder),
         };
     }
 

@@ -28,7 +28,7 @@ internal sealed record PackageOptions
     public PackageLimits Limits { get; init; } = PackageLimits.Default;
 
     /// <summary>How requests to web feeds are repeated.</summary>
-    public BoundedRetryHandler Retries { get; init; } = new();
+    public FeedRetries Retries { get; init; } = new();
 }
 
 /// <summary>Limits for the packages that a leader or drone accepts.</summary>

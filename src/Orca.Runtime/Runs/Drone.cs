@@ -9,6 +9,7 @@ namespace Orca.Runs;
 internal sealed class Drone(DroneOptions options)
 {
     private readonly HashSet<string> _considered = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (long At, long Version)> _postponed = new(StringComparer.Ordinal);
     private readonly SwarmClock _clock = new(options.Clock);
     private readonly AsyncSignal _changed = new(options.Clock);
     private readonly AsyncSignal _runChanged = new(options.Clock);
@@ -30,7 +31,14 @@ internal sealed class Drone(DroneOptions options)
                 {
                     _run = membership.Document.Run;
                     _runChanged.Set();
-                    await new DroneRun(options, membership).RunAsync(ct);
+                    var run = new DroneRun(options, membership);
+                    await run.RunAsync(ct);
+                    if (run.WaitsForFeed)
+                    {
+                        // Meanwhile, the drone is free for other runs.
+                        _postponed[_run] = (options.Clock.GetTimestamp(), membership.Version);
+                    }
+
                     _run = null;
                     _runChanged.Set();
                     DroneLog.Idle(options.Logger, options.Drone, options.Names.Swarm);
@@ -51,7 +59,7 @@ internal sealed class Drone(DroneOptions options)
         }
     }
 
-    // The oldest announced run comes first. A drone considers each run once, even if the store returns to an older state.
+    // The oldest announced run comes first. A drone considers each run once, even if the store returns to an older state, unless it waits for a feed.
     private async Task<RunMembership?> FindRunAsync(long since, CancellationToken ct)
     {
         if (!(await options.Store.ReadAsync(options.Names.Runs, null, ct)).TryGet(out var runs, out _))
@@ -59,7 +67,7 @@ internal sealed class Drone(DroneOptions options)
             return null;
         }
 
-        var announced = runs.Values.Where(run => !_considered.Contains(run.Name))
+        var announced = runs.Values.Where(run => !_considered.Contains(run.Name) || IsDueAgain(run.Name))
             .Select(ReadEntry).OfType<RunEntry>().Where(run => run.Phase == RunPhase.Announcing)
             .OrderBy(run => run.Announced);
         foreach (var run in announced)
@@ -73,18 +81,21 @@ internal sealed class Drone(DroneOptions options)
             }
 
             _considered.Add(run.Run);
+            _postponed.Remove(run.Run, out var earlier);
             if (!SwarmJson.ReadRun(register).TryGet(out var document, out var problems))
             {
                 DroneLog.DocumentRefused(options.Logger, options.Drone, run.Run, problems[0]);
             }
             else if (document.Phase == RunPhase.Announcing)
             {
-                return new(options, since, register, document);
+                return new(options, since, register, document) { Version = earlier.Version };
             }
         }
 
         return null;
     }
+
+    private bool IsDueAgain(string run) => _postponed.TryGetValue(run, out var earlier) && options.Clock.GetElapsedTime(earlier.At) >= RunTimings.FeedRetry;
 
     private RunEntry? ReadEntry(Register run)
     {

@@ -14,6 +14,9 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership)
     private Share? _expectedShare;
     private bool _hasFailed;
 
+    /// <summary>Whether the drone declined only because a feed doesn't serve a package yet.</summary>
+    public bool WaitsForFeed { get; private set; }
+
     private RunDocument Document => membership.Document;
 
     private DroneInfo Place => new(membership.Entry!.Index, Document.Roster.Length);
@@ -29,6 +32,8 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership)
         // 1. Prepare: is this drone allowed to run it, and able to?
         if (await PrepareAsync(worker, ct) is { } refusal)
         {
+            WaitsForFeed = refusal.IsTemporary;
+            refusal = WaitsForFeed ? refusal with { Advice = $"{refusal.Advice} The drone waits for the feed, up to the plan's joinTimeout.".TrimStart() } : refusal;
             DroneLog.Declined(options.Logger, options.Drone, Document.Run, refusal);
             await membership.ShowAsync(own => own with { State = MemberState.Declined, Reason = refusal.ToString() }, ct);
             return;

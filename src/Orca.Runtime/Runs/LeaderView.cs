@@ -134,7 +134,8 @@ internal sealed class LeaderView(LeaderOptions options)
                 return;
             }
 
-            if (!_members.TryGetValue(register.Name, out var member))
+            // For the quorum's wait, a drone that declined at first counts from when it joins.
+            if (!_members.TryGetValue(register.Name, out var member) || (member.Record.State, record.State) is (MemberState.Declined, MemberState.Joined))
             {
                 _members[register.Name] = member = new(record, now);
             }

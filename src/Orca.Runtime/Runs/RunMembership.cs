@@ -48,6 +48,9 @@ internal sealed class RunMembership
 
     public string Name { get; }
 
+    /// <summary>The version of the drone's register. A drone that declined the run before must continue from there.</summary>
+    public long Version { get => _version; init => _version = value; }
+
     /// <summary>The latest run document.</summary>
     public RunDocument Document => _document;
 

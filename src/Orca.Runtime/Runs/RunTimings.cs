@@ -10,6 +10,9 @@ internal static class RunTimings
     /// <summary>How often an idle drone shows itself and looks for runs.</summary>
     public static readonly TimeSpan Poll = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long after a feed failed to serve a package the drone asks again.</summary>
+    public static readonly TimeSpan FeedRetry = TimeSpan.FromSeconds(5);
+
     /// <summary>How often leader and members write their registers and read the others.</summary>
     public static readonly TimeSpan HeartbeatPeriod = TimeSpan.FromSeconds(0.5);
 

@@ -77,7 +77,7 @@ public sealed class PackageFeedTests : IDisposable
     {
         _shop.Add(TestPackage.WithTest("Acme.Tests"));
         await using var server = new FeedServer(_shop.Feed) { Credentials = "u:s3cret" };
-        _shop.Configure(server.AsSource(), Credentials("s3cret"));
+        _shop.Configure(server.AsSource(), FeedServer.AsCredentials("s3cret"));
         var options = _shop.Options with { ExtraFeeds = [] };
 
         await _shop.InstallAsync(await _shop.ResolveAsync("Acme.Tests", null, options), options with { CacheFolder = Path.Combine(_shop.Folder, "drone") });
@@ -91,7 +91,7 @@ public sealed class PackageFeedTests : IDisposable
         _shop.Add(TestPackage.WithTest("Acme.Tests"));
         var pinned = await _shop.ResolveAsync("Acme.Tests");
         await using var server = new FeedServer(_shop.Feed) { Credentials = "u:s3cret" };
-        _shop.Configure(server.AsSource(), password is null ? "" : Credentials(password));
+        _shop.Configure(server.AsSource(), password is null ? "" : FeedServer.AsCredentials(password));
         var drone = _shop.Drone("drone") with { ExtraFeeds = [] };
 
         foreach (var problem in new[] { await _shop.ProblemOfResolvingAsync("Acme.Tests", null, drone), Workshop.OnlyProblem(await _shop.TryInstallAsync(pinned, drone)) })
@@ -203,7 +203,7 @@ public sealed class PackageFeedTests : IDisposable
         await using var server = new FeedServer(_shop.Feed) { Delay = TimeSpan.FromMinutes(1) };
         _shop.Configure(server.AsSource());
 
-        var problem = await _shop.ProblemOfResolvingAsync("Acme.Tests", null, _shop.Options with { ExtraFeeds = [], Retries = new() { RequestTimeout = TimeSpan.FromMilliseconds(100) } });
+        var problem = await _shop.ProblemOfResolvingAsync("Acme.Tests", null, _shop.Options with { ExtraFeeds = [], Retries = new() { FirstTimeout = TimeSpan.FromMilliseconds(50), LaterTimeout = TimeSpan.FromMilliseconds(100) } });
 
         Assert.Contains($"from feed 'web' ({server.Index}) failed: it did not answer in time", problem.What, StringComparison.Ordinal);
         Assert.NotNull(problem.Advice);
@@ -254,7 +254,4 @@ public sealed class PackageFeedTests : IDisposable
         Assert.Contains("Reading nuget.config", problem.What);
         Assert.Contains(_shop.Folder, problem.What);
     }
-
-    private static string Credentials(string password) =>
-        $"<packageSourceCredentials><web><add key=\"Username\" value=\"u\" /><add key=\"ClearTextPassword\" value=\"{password}\" /><add key=\"ValidAuthenticationTypes\" value=\"basic\" /></web></packageSourceCredentials>";
 }
