@@ -26,7 +26,7 @@ public sealed class RunOptionsTests : IDisposable
     [
         "--rate 1,5", "--users 1,000", "--for 5min", "--threshold p99<1s", "--set seed=7", "--target http://localhost/", "--quorum 1", "--param a=b", "--environment staging",
         "--once", "--drones 2", "--redis redis://:pw@localhost:1/2", "--swarm a", "--tenant b", "--push feed", "--no-push", "--feed feed", "--cache cache", "--out out",
-        "--quiet", "--open", "--verbose", "--json", "--elastic http://localhost:1", "--kibana http://localhost:2",
+        "--quiet", "--open", "--verbose", "--json", "--elastic http://localhost:1", "--kibana http://localhost:2", "--otlp http://localhost:3",
     ];
 
     private readonly TempFolder _folder = new();
@@ -156,6 +156,7 @@ public sealed class RunOptionsTests : IDisposable
     [InlineData("--file nope.csv", "nope.csv: File not found")]
     [InlineData("--file header.csv", "header.csv: The file has no rows")]
     [InlineData("--elastic http://127.0.0.1:1", "'--elastic' needs the package")]
+    [InlineData("--otlp http://127.0.0.1:1", "'--otlp' needs the package Orca.OpenTelemetry.")]
     [InlineData("--redis redis://:S3cret@127.0.0.1:1", "'dotnet run' can't run the load test on a swarm: use 'orca run . --redis ADDRESS'.")]
     public async Task Program_BadInput_SaysOneLineAndEndsWithTwo(string line, string expected)
     {
@@ -180,7 +181,21 @@ public sealed class RunOptionsTests : IDisposable
         Assert.NotEmpty(Directory.GetFiles(_folder.At("orca-reports"), "*.ndjson*", SearchOption.AllDirectories));
     }
 
+    [Fact]
+    public async Task Run_ProgramWithOtlp_UsesTheExporterOfTheTool()
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        CompiledProgram.Create(_folder, Source);
+
+        var ended = await OrcaProcess.RunAsync(_folder.Path, $"run program -t {target.Url} --rate 5 --for 1s --otlp {target.Url}/otlp/ {AnySpeed}".Split(' '));
+
+        Assert.True(ended.ExitCode == ExitCode.Passed, ended.ToString());
+        Assert.Contains("orca.requests", target.Requests.Last(request => request.StartsWith("POST /otlp/v1/metrics|application/x-protobuf", StringComparison.Ordinal)));
+    }
+
     [Theory]
+    [InlineData("--otlp localhost:4318")]
+    [InlineData("--otlp http://ada:secret@localhost:4318")]
     [InlineData("--set nope=1")]
     [InlineData("--swarm No_Such")]
     [InlineData("--threshold fast")]

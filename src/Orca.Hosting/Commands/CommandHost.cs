@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Live;
 using Orca.Hosting.Series;
+using Orca.Hosting.Telemetry;
 using Orca.Results;
 using Orca.Runs;
 using Orca.Swarm.Redis;
@@ -17,7 +18,7 @@ namespace Orca.Hosting.Commands;
 /// <summary>Builds and runs the host for a command line of the tool or of a program. Options override the environment, and the log goes to standard error.</summary>
 internal static class CommandHost
 {
-    /// <summary>The environment variable in which the tool tells a program where its own Orca.Elasticsearch is.</summary>
+    /// <summary>The environment variable in which the tool tells a program where its own Orca.Elasticsearch is, with its other packages beside it.</summary>
     public const string ElasticVariable = "ORCA_ELASTICSEARCH_ASSEMBLY";
 
     // A server that doesn't answer is reported within five seconds.
@@ -74,7 +75,12 @@ internal static class CommandHost
             || builder.Services.Any(service => service.ImplementationType?.Namespace == "Orca.Elasticsearch"));
         if (wantsStore && !TryAddElasticsearch(parsed!, leader) && parsed!.Has(RunOptions.Elastic))
         {
-            return new Problem("'--elastic' needs the package Orca.Elasticsearch.") { Advice = $"Start the test with 'orca run', or add '#:package Orca.Elasticsearch@{OrcaVersion.Number}'." };
+            return NeedsPackage(RunOptions.Elastic, "Orca.Elasticsearch");
+        }
+
+        if (parsed?.Get(RunOptions.Otlp) is { } collector && !TryAddOtlp(new(collector), leader))
+        {
+            return NeedsPackage(RunOptions.Otlp, "Orca.OpenTelemetry");
         }
 
         var host = builder.Build();
@@ -155,10 +161,27 @@ internal static class CommandHost
     /// <summary>Adds the sink by its name, so that a program doesn't have to carry Elastic's client. Returns false if neither the program nor the tool has it.</summary>
     public static bool TryAddElasticsearch(ParseResult parsed, OrcaLeaderBuilder leader)
     {
-        const string Extensions = "Orca.Hosting.OrcaElasticsearchExtensions";
-        var type = Type.GetType($"{Extensions}, Orca.Elasticsearch") ?? (Environment.GetEnvironmentVariable(ElasticVariable) is { } file && File.Exists(file) ? Assembly.LoadFrom(file).GetType(Extensions) : null);
+        var type = FindType("Orca.Elasticsearch", "Orca.Hosting.OrcaElasticsearchExtensions");
         var given = new Dictionary<string, string?> { ["Url"] = parsed.Get(RunOptions.Elastic), ["Kibana"] = parsed.Get(RunOptions.Kibana) };
         Action<object> configure = new ConfigurationBuilder().AddInMemoryCollection(given.Where(option => option.Value is not null)).Build().Bind;
         return type?.GetMethod("AddElasticsearch", [typeof(OrcaLeaderBuilder), typeof(Action<>).MakeGenericType(type.Assembly.GetType("Orca.Elasticsearch.ElasticsearchOptions")!)])?.Invoke(null, [leader, configure]) is not null;
     }
+
+    private static bool TryAddOtlp(Uri collector, OrcaLeaderBuilder leader)
+    {
+        if (FindType("Orca.OpenTelemetry", "Orca.OpenTelemetry.OtlpExporter") is not { } type)
+        {
+            return false;
+        }
+
+        leader.Services.AddSingleton(services => (IMetricsExporter)ActivatorUtilities.CreateInstance(services, type, collector));
+        return true;
+    }
+
+    // Looks in the program, and then in the tool that has started it.
+    private static Type? FindType(string package, string name) => Type.GetType($"{name}, {package}")
+        ?? (Path.GetDirectoryName(Environment.GetEnvironmentVariable(ElasticVariable)) is { } tool && Path.Combine(tool, $"{package}.dll") is var file && File.Exists(file) ? Assembly.LoadFrom(file).GetType(name) : null);
+
+    private static Problem NeedsPackage(CommandOption option, string package) =>
+        new($"'{option.Name}' needs the package {package}.") { Advice = $"Start the test with 'orca run', or add '#:package {package}@{OrcaVersion.Number}'." };
 }

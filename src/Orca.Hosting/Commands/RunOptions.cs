@@ -59,6 +59,13 @@ internal static class RunOptions
         Check = text => string.IsNullOrWhiteSpace(text) || text.Contains('\0') ? "names no feed. Write a folder or an address." : null,
     };
 
+    public static readonly CommandOption Otlp = new("--otlp", "url", "Send metrics to this OpenTelemetry collector, such as http://localhost:4318.")
+    {
+        Check = text => !Uri.TryCreate(text, UriKind.Absolute, out var address) || address.Scheme is not ("http" or "https") ? "isn't an HTTP address. Write it as http://localhost:4318."
+            : address.UserInfo.Length > 0 ? "has credentials. Set them in OTEL_EXPORTER_OTLP_HEADERS instead." : null,
+        IsPrivate = true,
+    };
+
     public static readonly CommandOption Target = new("--target -t", "url", "The address of the system under load.", (options, text) => options.Set["target"] = Quote(text));
     public static readonly CommandOption Environment = new("--environment -e", "name", "The environment to use: orca.<name>.json, or an entry of http-client.env.json.", (options, text) => options.Environment = text);
     public static readonly CommandOption Once = new("--once", null, "Run one iteration of each scenario, and show each step.", (options, _) => options.Once = true);
@@ -79,7 +86,7 @@ internal static class RunOptions
     public static readonly CommandOption[] Plan = [.. Load, Set, Target, Quorum, Param, Environment];
     public static readonly CommandOption[] Connection = [Redis, Swarm, Tenant];
     public static readonly CommandOption[] Packages = [Feed, Cache];
-    public static readonly CommandOption[] Output = [Out, Quiet, Open, Verbose, Json, Elastic, Kibana];
+    public static readonly CommandOption[] Output = [Out, Quiet, Open, Verbose, Json, Elastic, Kibana, Otlp];
     public static readonly CommandOption[] All = [.. Plan, Once, Drones, .. Connection, Push, NoPush, .. Packages, .. Output];
 
     public static Problem BothPushOptions => new("'--push' uses a feed, and '--no-push' doesn't: use only one of them.");

@@ -137,7 +137,7 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
         Store = connector.Store,
         Sender = connector.Chunks is { } chunks ? new(chunks, new(ConfiguredRun.GetPackageOptions(options).CacheFolder)) : null,
         LocalDrones = connector.AcceptsOtherProcesses ? null : options.Drones,
-        Sinks = [.. CreateOutputs(options), new TelemetrySink(telemetry), .. sinks],
+        Sinks = [.. CreateOutputs(options), new TelemetrySink(telemetry, clock), .. sinks],
         Clock = clock,
         Random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
         Logger = loggers.CreateLogger<Leader>(),

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Orca.Hosting.Connectors;
-using Orca.Results;
 
 namespace Orca.Hosting.Telemetry;
 
@@ -10,14 +9,10 @@ internal sealed class OrcaTelemetry
 {
     public const string Name = "Orca";
 
-    private readonly Counter<long> _iterations;
-    private readonly Counter<long> _lost;
-
-    public OrcaTelemetry(IMeterFactory meters, IEnumerable<ISwarmConnector> connectors, MemberLoops loops)
+    public OrcaTelemetry(IMeterFactory meters, IEnumerable<ISwarmConnector> connectors, MemberLoops loops, IMetricsExporter? exporter = null)
     {
         var meter = meters.Create(Name);
-        _iterations = meter.CreateCounter<long>("orca.iterations", "{iteration}", "Iterations of the swarm, by outcome.");
-        _lost = meter.CreateCounter<long>("orca.drones.lost", "{drone}", "Drones that were lost or left during the load.");
+        (Runs, Exporter) = (new(meter), exporter);
         meter.CreateObservableGauge(
             "orca.swarm.connected", () => connectors.All(connector => connector.ConnectionProblem is null) ? 1 : 0, description: "1 while this host is connected to its swarm.");
         meter.CreateObservableGauge("orca.members", () => loops.Running.Count, "{member}", "Leader and drones that run in this host.");
@@ -25,17 +20,19 @@ internal sealed class OrcaTelemetry
 
     public static ActivitySource Activities { get; } = new(Name);
 
-    public void Add(string scenario, IntervalFigures figures)
-    {
-        foreach (var (outcome, count) in (ReadOnlySpan<(string, long)>)[
-            ("ok", figures.Ok), ("failed", figures.Failed), ("dropped", figures.Dropped), ("missed", figures.Missed), ("interrupted", figures.Interrupted)])
-        {
-            if (count != 0)
-            {
-                _iterations.Add(count, new("scenario", scenario), new("outcome", outcome));
-            }
-        }
-    }
+    public RunInstruments Runs { get; }
 
-    public void DroneLost() => _lost.Add(1);
+    public IMetricsExporter? Exporter { get; }
+}
+
+/// <summary>Sends the meter to a collector. Orca.OpenTelemetry implements it, so that other programs don't carry OpenTelemetry. Thread-safe.</summary>
+internal interface IMetricsExporter
+{
+    string Address { get; }
+
+    /// <summary>Begins to listen to the meter, unless it already does. Returns why it can't, or null.</summary>
+    Problem? Start();
+
+    /// <summary>Sends the current values. Returns whether the collector took them.</summary>
+    Task<bool> ExportAsync();
 }

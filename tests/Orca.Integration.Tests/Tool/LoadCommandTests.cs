@@ -88,7 +88,7 @@ public sealed class LoadCommandTests : IDisposable
     private static string Plan(NginxServer target) => $$"""
         {
           "package": "Acme.Steered@1.0.0", "quorum": 3, "target": "http://127.0.0.1:{{target.Port}}/",
-          "scenarios": { "go": { "test": "sample", "load": [ { "rate": 100, "for": "2m" } ] } }
+          "scenarios": { "go": { "test": "sample", "load": [ { "rate": 100, "for": "10m" } ] } }
         }
         """;
 

@@ -68,7 +68,7 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
 
     private string DescribeChanges()
     {
-        const int Most = 4;
+        const int Most = 6;
         var shown = run.Changes.Take(Most).Select(change => $"{(run.Plan.Scenarios.Length > 1 ? $"{change.Scenario} " : "")}{change.Load} from {Figures.Clock(change.From)}");
         var more = run.Changes.Length > Most ? $", and {run.Changes.Length - Most} more" : "";
         return $"The load was changed by hand: {string.Join(", ", shown)}{more}. All figures and thresholds cover the changed load.";

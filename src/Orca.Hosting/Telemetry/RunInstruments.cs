@@ -1,0 +1,129 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Orca.Measurement;
+using Orca.Results;
+using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
+
+namespace Orca.Hosting.Telemetry;
+
+/// <summary>The figures of a host's runs on its meter. Counters add up the intervals, and gauges show the latest one. Thread-safe.</summary>
+/// <remarks>Times are gauges, because a histogram instrument only takes single values, and its buckets would lose the exact percentiles.</remarks>
+internal sealed class RunInstruments
+{
+    private readonly ConcurrentDictionary<string, RunInterval> _latest = new(StringComparer.Ordinal);
+    private readonly Counter<long> _iterations;
+    private readonly Counter<long> _iterationErrors;
+    private readonly Counter<long> _steps;
+    private readonly Counter<long> _requests;
+    private readonly Counter<long> _requestErrors;
+    private readonly Counter<long> _lost;
+
+    public RunInstruments(Meter meter)
+    {
+        _iterations = meter.CreateCounter<long>("orca.iterations", "{iteration}", "Iterations of the swarm, by outcome.");
+        _iterationErrors = meter.CreateCounter<long>("orca.iteration.errors", "{iteration}", "Failed iterations, by kind of error.");
+        _steps = meter.CreateCounter<long>("orca.steps", "{step}", "Steps, by outcome.");
+        _requests = meter.CreateCounter<long>("orca.requests", "{request}", "HTTP requests, by status.");
+        _requestErrors = meter.CreateCounter<long>("orca.request.errors", "{request}", "Failed HTTP requests, by kind of error.");
+        _lost = meter.CreateCounter<long>("orca.drones.lost", "{drone}", "Drones that were lost or left during the load.");
+        Gauge("orca.run.time", "s", "The run time at the end of the latest interval.", (run, interval) => [new(interval.To.TotalSeconds, new Tag("run", run))]);
+        ScenarioGauge("orca.users", "{user}", "Virtual users at work.", (_, scenario) => scenario.Users);
+        ScenarioGauge("orca.users.planned", "{user}", "Virtual users that closed load asks for.", (_, scenario) => scenario.UsersAsked);
+        ScenarioGauge("orca.rate.planned", "{arrivals_per_second}", "Arrivals per second that open load asks for.", (interval, scenario) =>
+            (scenario.ArrivalsAsked + interval.WarmUp.Where(warmUp => warmUp.Name == scenario.Name).Sum(warmUp => warmUp.ArrivalsAsked)) / interval.Seconds);
+        TimeGauge("orca.iteration.duration", "Response times of iterations in the latest interval.", part => Quantiles(part.Figures.Response, part.Tags));
+        TimeGauge("orca.step.duration", "Times of steps in the latest interval.", part => part.Figures.Steps.SelectMany(step => Quantiles(step.Service, part.TagsOf(step.Name))));
+        TimeGauge("orca.request.duration", "Times of HTTP requests in the latest interval.", part =>
+            part.Requests.SelectMany(step => Quantiles(TimeStatistics.Create(step.Http.Total), part.TagsOf(step.Name))));
+
+        void Gauge(string name, string unit, string description, Func<string, RunInterval, IEnumerable<Measurement<double>>> read) =>
+            meter.CreateObservableGauge(name, () => _latest.SelectMany(run => read(run.Key, run.Value)), unit, description);
+
+        void ScenarioGauge(string name, string unit, string description, Func<RunInterval, IntervalFigures, double> read) =>
+            Gauge(name, unit, description, (run, interval) => interval.Scenarios.Select(scenario => new Measurement<double>(read(interval, scenario), new Tag("scenario", scenario.Name), new Tag("run", run))));
+
+        void TimeGauge(string name, string description, Func<Part, IEnumerable<Measurement<double>>> read) =>
+            Gauge(name, "s", description, (run, interval) => PartsOf(run, interval).SelectMany(read));
+    }
+
+    public void Add(string run, RunInterval interval)
+    {
+        if (_iterations.Enabled || _iterationErrors.Enabled || _steps.Enabled || _requests.Enabled || _requestErrors.Enabled)
+        {
+            foreach (var part in PartsOf(run, interval))
+            {
+                Count(part);
+            }
+        }
+
+        if (!interval.Correction)
+        {
+            _latest[run] = interval;
+        }
+    }
+
+    public void AddLostDrones(string run, int count) => _lost.Add(count, new Tag("run", run));
+
+    /// <summary>Sets a run's users and rates to 0, because a collector shows the last value of a gauge for minutes.</summary>
+    public void End(string run)
+    {
+        if (_latest.TryGetValue(run, out var last))
+        {
+            _latest[run] = new() { From = last.To, To = last.To, Scenarios = [.. last.Scenarios.Select(scenario => new IntervalFigures { Name = scenario.Name })] };
+        }
+    }
+
+    public void Remove(string run) => _latest.TryRemove(run, out _);
+
+    private void Count(Part part)
+    {
+        var figures = part.Figures;
+        Count(_iterations, part.Tags, "outcome", [("ok", figures.Ok), ("failed", figures.Failed), ("dropped", figures.Dropped), ("missed", figures.Missed), ("interrupted", figures.Interrupted)]);
+        Count(_iterationErrors, part.Tags, "error", figures.Errors.Select(error => (error.Kind, error.Count)));
+        foreach (var step in figures.Steps)
+        {
+            Count(_steps, part.TagsOf(step.Name), "outcome", [("ok", step.Ok), ("failed", step.Failed)]);
+        }
+
+        foreach (var (step, http) in part.Requests)
+        {
+            Count(_requests, part.TagsOf(step), "status", [.. http.Statuses.Select(status => ($"{status.Key}", status.Value)), ("none", http.Broken)]);
+            Count(_requestErrors, part.TagsOf(step), "error", http.Errors.Where(error => error.Key != HttpMeasurement.Interrupted).Select(error => (error.Key, error.Value.Count)));
+        }
+    }
+
+    // The scenario and the outcome come first, as in Orca 2.0.
+    private static void Count(Counter<long> counter, Tag[] tags, string by, IEnumerable<(string Value, long Count)> counts)
+    {
+        foreach (var (value, count) in counts.Where(counted => counted.Count != 0))
+        {
+            counter.Add(count, [tags[0], new(by, value), .. tags.AsSpan(1)]);
+        }
+    }
+
+    private static IEnumerable<Measurement<double>> Quantiles(TimeStatistics? times, Tag[] tags) => times is null ? [] :
+        from quantile in new (string Name, double Milliseconds)[] { ("0.5", times.P50), ("0.9", times.P90), ("0.95", times.P95), ("0.99", times.P99), ("1", times.Max) }
+        select new Measurement<double>(quantile.Milliseconds / 1000, tags.Append(new("quantile", quantile.Name)));
+
+    private static IEnumerable<Part> PartsOf(string run, RunInterval interval)
+    {
+        foreach (var (index, scenario) in interval.Scenarios.Index())
+        {
+            yield return new(scenario, interval.Detail?.Measured[index], TagsOf("measured"));
+            if (interval.WarmUp.FirstOrDefault(figures => figures.Name == scenario.Name) is { } warmUp)
+            {
+                yield return new(warmUp, interval.Detail?.WarmUp[index], TagsOf("warm-up"));
+            }
+
+            Tag[] TagsOf(string part) => [new("scenario", scenario.Name), new("run", run), new("part", part)];
+        }
+    }
+
+    /// <summary>The measured work or the warm-up of one scenario in one interval.</summary>
+    private sealed record Part(IntervalFigures Figures, ScenarioMeasurement? Work, Tag[] Tags)
+    {
+        public IEnumerable<(string Name, HttpMeasurement Http)> Requests => Work?.Steps.Where(step => step.Value.Http is not null).Select(step => (step.Key, step.Value.Http!)) ?? [];
+
+        public Tag[] TagsOf(string step) => [.. Tags, new("step", step)];
+    }
+}

@@ -1,0 +1,83 @@
+using System.Diagnostics.Metrics;
+using OpenTelemetry;
+using OpenTelemetry.Exporter;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Resources;
+using Orca.Hosting.Telemetry;
+
+namespace Orca.OpenTelemetry;
+
+/// <summary>Sends a host's meter through OpenTelemetry's OTLP exporter. <c>--otlp</c> loads this type by its name.</summary>
+/// <remarks>Counters are cumulative, so the next export makes up for one that failed.</remarks>
+internal sealed class OtlpExporter(Uri address, IMeterFactory meters, TimeProvider clock) : IMetricsExporter, IDisposable
+{
+    private const string MetricsPath = "/v1/metrics";
+
+    // Prometheus rejects two samples in the same millisecond.
+    private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(2);
+
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly Lock _lock = new();
+    private MeterProvider? _provider;
+
+    public string Address => address.GetLeftPart(UriPartial.Path);
+
+    public Problem? Start()
+    {
+        try
+        {
+            lock (_lock)
+            {
+                _provider ??= Build();
+                return null;
+            }
+        }
+        catch (Exception e) when (e is ArgumentException or FormatException or NotSupportedException)
+        {
+            return new($"The OTLP exporter can't start: {e.Message}") { Advice = "Check the environment variables that begin with OTEL_." };
+        }
+    }
+
+    public async Task<bool> ExportAsync()
+    {
+        await _turn.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            await Task.Delay(Spacing, clock).ConfigureAwait(false);
+
+            // The exporter blocks, and users can need the threads of the pool.
+            return await Task.Factory.StartNew(() => _provider!.ForceFlush(), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public void Dispose() => _provider?.Dispose();
+
+    private MeterProvider Build()
+    {
+        var options = new OtlpExporterOptions { Endpoint = address };
+        if (Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_PROTOCOL") != "grpc")
+        {
+            var path = address.AbsolutePath.TrimEnd('/');
+            options.Protocol = OtlpExportProtocol.HttpProtobuf;
+            options.Endpoint = new UriBuilder(address) { Path = path.EndsWith(MetricsPath, StringComparison.Ordinal) ? path : path + MetricsPath }.Uri;
+        }
+
+        // Without an instance ID, a leader that takes over continues the run's series. So the gauges of the host, which name no run, stay out.
+        return Sdk.CreateMeterProviderBuilder()
+            .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddService("orca", autoGenerateServiceInstanceId: false).AddEnvironmentVariableDetector())
+            .AddMeter(OrcaTelemetry.Name)
+            .AddView(instrument => instrument.Meter.Scope != meters || instrument.Name is "orca.members" or "orca.swarm.connected" ? MetricStreamConfiguration.Drop : null)
+            .AddReader(new Reader(new OtlpMetricExporter(options)))
+            .Build();
+    }
+
+    // Each run has sent its last figures. Another export would only delay the end of the process if the collector is away.
+    private sealed class Reader(OtlpMetricExporter otlp) : BaseExportingMetricReader(otlp)
+    {
+        protected override bool OnShutdown(int timeoutMilliseconds) => exporter.Shutdown(timeoutMilliseconds);
+    }
+}

@@ -1,0 +1,140 @@
+using System.Net;
+using System.Net.Sockets;
+using Orca.Results;
+using Orca.TestKit;
+using Orca.TestKit.Servers;
+using Orca.Tests.Runs;
+using Orca.Tests.Swarm;
+
+namespace Orca.Tests.Tool;
+
+/// <summary>Compares what a real Prometheus has stored with the report.</summary>
+[Collection(MachineAlone.Name)]
+public sealed class MetricsExportTests : IDisposable
+{
+    private const string Body = """
+        public async ValueTask RunAsync(VirtualUser user, CancellationToken ct)
+        {
+            await user.ThinkAsync(TimeSpan.FromMilliseconds(50));
+            await user.StepAsync("list", async token => await user.Http.GetStringAsync("/", token));
+            await user.StepAsync("buy", async token => await user.Http.GetStringAsync((user.Iteration % 7) switch { 0 => "/busy", 1 => "/gone", _ => "/" }, token));
+        }
+        """;
+
+    private readonly Workshop _shop = new();
+
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _shop.Dispose();
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Otlp_FromThreeDronesOverRedis_PrometheusHasTheReportsFigures()
+    {
+        await using var prometheus = await PrometheusServer.StartAsync();
+        await using var redis = await RedisServer.StartAsync();
+        await using var target = await NginxServer.StartAsync("location / { return 200 ok; } location /busy { return 503; } location /gone { return 444; }");
+        using var drones = new HostedSwarm(_shop.Add(TestPackage.WithTest("Acme.Watched", body: Body)), redis).Drones(3);
+        await drones.StartAsync(Ct);
+        await File.WriteAllTextAsync(Path.Combine(_shop.Folder, "orca.json"), $$"""
+            {
+              "package": "Acme.Watched@1.0.0", "quorum": 3, "target": "http://127.0.0.1:{{target.Port}}/", "warmUp": "2s",
+              "scenarios": {
+                "open": { "test": "sample", "maxUsers": 6, "load": [ { "rate": 150, "for": "5s" }, { "pause": "3s" }, { "rate": 30, "for": "4s" } ] },
+                "closed": { "test": "sample", "load": [ { "users": 4, "for": "12s" } ] }
+              }
+            }
+            """, Ct);
+
+        var report = ReportOf(await OrcaProcess.RunAsync(
+            _shop.Folder, "run", "orca.json", "--redis", redis.Endpoint, "--feed", _shop.Feed, "--cache", _shop.Cache, "--otlp", prometheus.OtlpAddress, "--json"));
+        await drones.StopAsync(Ct);
+        await prometheus.FlushAsync();
+
+        Assert.True(report.Totals is { Ok: > 0, Failed: > 0, Dropped: > 0 });
+        await AssertFiguresAsync(prometheus, report);
+        Assert.Equal((await target.StopAsync()).Count(line => line.EndsWith(" 503", StringComparison.Ordinal)), await prometheus.SumAsync("orca_requests_total{status='503'}"));
+        Assert.Equal(0, await prometheus.SumAsync("orca_users"));
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Recipe_Scraped_PrometheusHasTheReportsFigures()
+    {
+        var address = $"127.0.0.1:{Ports.Free()}";
+        await using var prometheus = await PrometheusServer.StartAsync($$"""scrape_configs: [ { job_name: orca, scrape_interval: 1s, static_configs: [ { targets: [ "{{address}}" ] } ] } ]""");
+
+        var report = ReportOf(await OrcaProcess.RunProgramAsync(
+            "run", _shop.Folder, [Repository.PathOf("samples", "recipes", "prometheus.cs"), "--", "--metrics", $"http://{address}", "--for", "12s", "--json"]));
+
+        await AssertCountsAsync(prometheus, $"run='{report.RunId}'", report.Scenarios[0].Measured);
+        var scraped = Assert.Single(await prometheus.QueryAsync("orca_iteration_duration_seconds{quantile='0.99'}"));
+        Assert.All(scraped, sample => Assert.Contains(sample.Value, report.Intervals.Select(interval => interval.Total.Response?.P99 / 1000)));
+    }
+
+    [Fact]
+    public async Task Otlp_CollectorNeverAnswers_RunPassesAndSaysSo()
+    {
+        await using var target = await NginxServer.StartAsync("return 200 ok;");
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+
+        var ended = await OrcaProcess.RunAsync(_shop.Folder, "run", $"http://127.0.0.1:{target.Port}/", "--rate", "20", "--for", "3s", "--otlp", $"http://{silent.LocalEndpoint}");
+
+        Assert.True(ended.ExitCode == ExitCode.Passed, ended.ToString());
+        Assert.Equal(60, (await target.StopAsync()).Length);
+        Assert.Contains($"The collector at http://{silent.LocalEndpoint}/ didn't take the run's final metrics.", ended.Error);
+    }
+
+    private static RunReport ReportOf(OrcaProcess ended)
+    {
+        Assert.True(RunReportJson.Read(ended.Output).TryGet(out var report, out _), ended.ToString());
+        Assert.DoesNotContain("collector", ended.Error);
+        return report;
+    }
+
+    private static async Task AssertFiguresAsync(PrometheusServer prometheus, RunReport report)
+    {
+        // On a busy machine, an export can take so long that the next interval has none. The last export ends the run.
+        var exports = Assert.Single(await prometheus.QueryAsync("orca_run_time_seconds"));
+        var intervals = report.Intervals.Where(interval => !interval.Correction && exports.SkipLast(1).Any(export => export.Value == interval.To.TotalSeconds)).ToList();
+        TestContext.Current.TestOutputHelper?.WriteLine($"{intervals.Count} of {report.Intervals.Length} intervals, {report.Totals.Finished} iterations");
+        Assert.NotEmpty(intervals);
+        foreach (var (index, scenario) in report.Scenarios.Index())
+        {
+            var (labels, figures) = ($"run='{report.RunId}',scenario='{scenario.Name}'", intervals.Select(interval => interval.Scenarios[index]).ToList());
+            await AssertCountsAsync(prometheus, $"{labels},part='warm-up'", scenario.WarmUp!);
+            await AssertCountsAsync(prometheus, $"{labels},part='measured'", scenario.Measured);
+            await AssertSamplesAsync($"orca_users{{{labels}}}", [.. figures.Select(interval => (double)interval.Users), 0]);
+            await AssertTimesAsync($"orca_iteration_duration_seconds{{{labels}", figures.Select(interval => interval.Response));
+            await AssertTimesAsync($"orca_step_duration_seconds{{{labels},step='buy'", figures.Select(interval => interval.Steps.FirstOrDefault(step => step.Name == "buy")?.Service));
+        }
+
+        async Task AssertTimesAsync(string selector, IEnumerable<TimeStatistics?> all)
+        {
+            foreach (var (index, quantile) in ((string[])["0.5", "0.9", "0.95", "0.99", "1"]).Index())
+            {
+                await AssertSamplesAsync($"{selector},part='measured',quantile='{quantile}'}}", all.OfType<TimeStatistics>().Select(times => new[] { times.P50, times.P90, times.P95, times.P99, times.Max }[index] / 1000));
+            }
+        }
+
+        async Task AssertSamplesAsync(string selector, IEnumerable<double> expected) => Assert.Equal(expected, Assert.Single(await prometheus.QueryAsync(selector)).Select(sample => sample.Value));
+    }
+
+    private static async Task AssertCountsAsync(PrometheusServer prometheus, string labels, WorkStatistics work)
+    {
+        List<(string Name, string Labels, long Count)> expected =
+        [
+            ("iterations", "outcome='ok'", work.Ok), ("iterations", "outcome='failed'", work.Failed), ("iterations", "outcome='dropped'", work.Dropped), ("iterations", "outcome='missed'", work.Missed),
+            .. work.Errors.Select(error => ("iteration_errors", $"error='{error.Kind}'", error.Count)),
+        ];
+        foreach (var step in work.Steps)
+        {
+            var (name, http) = ($"step='{step.Name}'", step.Http!);
+            expected.AddRange([("steps", $"{name},outcome='ok'", step.Ok), ("steps", $"{name},outcome='failed'", step.Failed), ("requests", name, http.Requests), ("request_errors", name, http.Failed)]);
+            expected.AddRange(http.Statuses.Select(status => ("requests", $"{name},status='{status.Status}'", status.Count)));
+        }
+
+        await Assert.AllAsync(expected, async counter => Assert.Equal(counter.Count, await prometheus.SumAsync($"orca_{counter.Name}_total{{{labels},{counter.Labels}}}")));
+    }
+}
