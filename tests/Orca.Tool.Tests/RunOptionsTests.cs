@@ -228,4 +228,25 @@ public sealed class RunOptionsTests : IDisposable
         Assert.Equal((ExitCode.Aborted, target.Requests.Count), (process.ExitCode, (int)JsonNode.Parse(report)!["totals"]!["ok"]!));
         Assert.Contains("SIGHUP", report);
     }
+
+    [Fact]
+    public async Task Run_ItsCommandIsKilled_EndsWithAReport()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only on Linux does Orca watch the command.");
+        await using var target = await RecordingTarget.StartAsync();
+        _folder.Write("Load.csproj", $"""
+            <Project>
+              <PropertyGroup><TargetFramework>net10.0</TargetFramework><RunCommand>dotnet</RunCommand><RunArguments>"{CompiledProgram.Create(_folder, Source)}"</RunArguments></PropertyGroup>
+              <Target Name="ComputeRunArguments" />
+            </Project>
+            """);
+        using var command = Process.Start(new ProcessStartInfo("dotnet", $"run --no-build -- -t {target.Url} --rate 10 --for 1m --quiet") { WorkingDirectory = _folder.Path, RedirectStandardOutput = true })!;
+        await target.FirstRequest.WaitAsync(TimeSpan.FromMinutes(1), Ct);
+
+        command.Kill();
+
+        Assert.Contains("the command that started it was killed", await command.StandardOutput.ReadToEndAsync(Ct));
+        var report = File.ReadAllText(Assert.Single(Directory.GetFiles(_folder.At("orca-reports"), "report.json", SearchOption.AllDirectories)));
+        Assert.Equal(target.Requests.Count, (int)JsonNode.Parse(report)!["totals"]!["ok"]!);
+    }
 }

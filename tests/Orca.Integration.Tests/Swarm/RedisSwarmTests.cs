@@ -57,14 +57,20 @@ public sealed class RedisSwarmTests
         Assert.Equal(ExitCode.Passed, await drones[1].ExitAsync(Ct));
     }
 
-    [Fact]
-    public async Task Run_ADroneIsKilled_TheProcessOfItsTestEndsWithIt()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Run_ADroneIsKilled_TheProcessOfItsTestEndsWithIt(bool isFrozen)
     {
         await using var swarm = await ProcessSwarm.StartAsync(rate: 50, seconds: 60);
         HostProcess[] drones = [swarm.Drone("north"), swarm.Drone("south", null, ("Logging:LogLevel:Orca", "Debug")), swarm.Drone("west")];
         swarm.Leader();
         using var process = Process.GetProcessById(await TestProcessOfAsync(drones[1]));
         await swarm.LoadForAsync(1);
+        if (isFrozen)
+        {
+            drones[1].FreezeChild();
+        }
 
         await drones[1].KillAsync();
 

@@ -46,7 +46,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         {
             var start = host.CreateStartInfo(toChild.GetClientHandleAsString(), fromChild.GetClientHandleAsString(), environment, memoryLimit);
             var mark = start.Environment[ProcessGroup.Variable] = Guid.NewGuid().ToString("N");
-            var process = Process.Start(start)!;
+            var process = ParentThread.Start(start);
             toChild.DisposeLocalCopyOfClientHandle();
             fromChild.DisposeLocalCopyOfClientHandle();
             process.StandardInput.Close();

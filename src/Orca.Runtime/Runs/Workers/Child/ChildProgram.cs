@@ -23,6 +23,7 @@ internal static partial class ChildProgram
         }
 
         ProcessGroup.Lead();
+        ProcessGroup.WakeWhenOrphaned();
         ExtraThreads.Allow();
 
         // The drone reads what tests write as UTF-8.

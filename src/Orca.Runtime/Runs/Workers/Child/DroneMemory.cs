@@ -21,5 +21,5 @@ internal static partial class DroneMemory
     }
 
     [LibraryImport("libc", EntryPoint = "prctl", SetLastError = true)]
-    private static partial int ProcessControl(int option, nuint value, nuint unused1, nuint unused2, nuint unused3);
+    public static partial int ProcessControl(int option, nuint value, nuint unused1, nuint unused2, nuint unused3);
 }

@@ -11,6 +11,8 @@ internal static partial class ProcessGroup
 
     private const int KillSignal = 9;
     private const int TerminateSignal = 15;
+    private const int ContinueSignalOfLinux = 18;
+    private const int SetParentDeathSignal = 1;
     private const int MostRounds = 20;
 
     /// <summary>Moves this process into a new group, which doesn't get the terminal's Ctrl-C.</summary>
@@ -19,6 +21,16 @@ internal static partial class ProcessGroup
         if (!OperatingSystem.IsWindows())
         {
             _ = SetSession();
+        }
+    }
+
+    /// <summary>Lets Linux wake this process if it's suspended when its parent ends. Call it on the main thread.</summary>
+    /// <remarks>It then finds its pipe closed, and ends with all that it has started. SIGKILL would leave those processes behind.</remarks>
+    public static void WakeWhenOrphaned()
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            _ = DroneMemory.ProcessControl(SetParentDeathSignal, ContinueSignalOfLinux, 0, 0, 0);
         }
     }
 
