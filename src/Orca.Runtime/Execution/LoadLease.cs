@@ -7,6 +7,8 @@ internal sealed class LoadLease
 
     public long Until => Volatile.Read(ref _until);
 
+    public bool WasGranted => Until != long.MinValue;
+
     public bool Holds(long now) => now < Volatile.Read(ref _until);
 
     /// <summary>Extends the lease; returns false if it already lasts as long.</summary>

@@ -8,6 +8,7 @@ namespace Orca.Execution.Schedulers;
 internal sealed class ClosedLoadScheduler
 {
     private static readonly TimeSpan AccountEvery = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan LongestSkip = TimeSpan.FromSeconds(30);
 
     private readonly RunState _run;
     private readonly EndlessIterationSource _endless;
@@ -137,6 +138,7 @@ internal sealed class ClosedLoadScheduler
 
         if (!_run.Lease.Holds(now))
         {
+            user.PausedAt = user.PausedAt == 0 ? now : user.PausedAt;
             _hasWaiting = true;
             return false;
         }
@@ -164,16 +166,26 @@ internal sealed class ClosedLoadScheduler
         HoldBack(new(user, now + _run.Clock.Units(StepMeasurement.RetryStartAfter), FailedToStart: true));
     }
 
-    /// <summary>Parks a user until the scenario's pace has passed since its last iteration began. Returns false if it has already passed.</summary>
+    /// <summary>Parks a user until its next iteration is due, by the scenario's pace or after a pause. Returns false if it's due now.</summary>
     public bool TryPace(ClosedUser user, long now)
     {
-        if (_pace == 0 || !user.HasIterated || now >= user.Began + _pace)
+        var due = user.PausedAt == 0 ? user.Began + _pace : EndPause(user, now);
+        if (!user.HasIterated || now >= due)
         {
             return false;
         }
 
-        HoldBack(new(user, user.Began + _pace, FailedToStart: false));
+        HoldBack(new(user, due, FailedToStart: false));
         return true;
+    }
+
+    // A user skips whole iterations of the length of its last one, so that the users don't all continue at once.
+    private long EndPause(ClosedUser user, long now)
+    {
+        var ready = Math.Max(user.PausedAt, user.Began + _pace);
+        var length = Math.Clamp(ready - user.Began, 1, _run.Clock.Units(LongestSkip));
+        user.PausedAt = 0;
+        return ready + ((Math.Max(0, now - ready) + length - 1) / length * length);
     }
 
     private void HoldBack(Hold hold)

@@ -29,6 +29,9 @@ internal sealed class ClosedUser(ScenarioLoad load, long id, IterationSource sou
         set => _isHeldBack = value;
     }
 
+    /// <summary>Gets or sets the timestamp since which the user waits for a lease, or 0.</summary>
+    public long PausedAt { get; set; }
+
     public IterationSource Source
     {
         get => Volatile.Read(ref _source);

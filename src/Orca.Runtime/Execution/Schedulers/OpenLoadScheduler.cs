@@ -30,6 +30,7 @@ internal sealed class OpenLoadScheduler
     private int _queued;
     private int _queuedBefore;
     private bool _isBehind;
+    private bool _isPaused;
     private long _nextId;
 
     public OpenLoadScheduler(ScenarioLoad load)
@@ -84,6 +85,12 @@ internal sealed class OpenLoadScheduler
     {
         var maxLateness = _isBehind ? _run.Clock.Units(MaxWait) : _maxLateness;
         _isBehind = false;
+        if (_isPaused)
+        {
+            // What came due during a pause would reach the target all at once.
+            (_isPaused, maxLateness) = (false, 0);
+        }
+
         var at = _run.Clock.At(now);
         while (!IsOver)
         {
@@ -125,6 +132,7 @@ internal sealed class OpenLoadScheduler
             {
                 // Without a valid lease, the arrival may by now belong to another drone. It waits until the lease is extended,
                 // which wakes the dispatcher. If that never happens, the report names it as a gap.
+                _isPaused = _run.Lease.WasGranted;
                 return long.MaxValue;
             }
 

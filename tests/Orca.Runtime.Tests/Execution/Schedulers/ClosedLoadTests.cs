@@ -132,6 +132,23 @@ public sealed class ClosedLoadTests
     }
 
     [Fact]
+    public async Task ClosedLoad_AfterAPause_UsersKeepTheirDistance()
+    {
+        var starts = new List<TimeSpan>();
+        DrivenEngine? engine = null;
+        var test = new FakeLoadTest { Run = (user, _) => { starts.Add(engine!.RunTime); return user.ThinkAsync(TimeSpan.FromMilliseconds(starts.Count <= 10 ? 100 * (user.Id + 1) : 1000)); } };
+        await using var driven = engine = new DrivenEngine(test, Users(10, 10, 10));
+        await engine.StartedAsync(withLease: false);
+        engine.Engine.ExtendLease(engine.Clock.GetTimestamp() + TimeSpan.FromSeconds(3).Ticks);
+        engine.Advance(8);
+
+        engine.Engine.ExtendLease(long.MaxValue);
+        engine.Advance(5);
+
+        Assert.Equal(Enumerable.Range(80, 20), starts.Where(at => at >= TimeSpan.FromSeconds(3)).Select(at => (int)Math.Round(at.TotalSeconds * 10)));
+    }
+
+    [Fact]
     public async Task Update_OtherSlots_ChangesTheUsersAtTheTimeOfTheShare()
     {
         var starts = new List<(long User, TimeSpan At)>();

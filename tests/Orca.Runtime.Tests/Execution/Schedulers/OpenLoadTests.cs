@@ -128,14 +128,14 @@ public sealed class OpenLoadTests
         engine.Advance(6);
         Assert.Equal(20, starts.Count);
 
-        // At 6 s the lease is extended. Arrivals of the last second start late, and earlier ones are missed.
+        // At 6 s the lease is extended. Only the arrival that is due now starts.
         engine.Engine.ExtendLease(long.MaxValue);
-        Assert.Equal(31, starts.Count);
+        Assert.Equal(21, starts.Count);
         engine.Advance(10);
 
         var measured = engine.Measured;
         Assert.Equal(100, measured.Started + measured.Missed);
-        Assert.Equal(30, measured.Missed);
+        Assert.Equal(40, measured.Missed);
         Assert.All(starts, at => Assert.False(at >= TimeSpan.FromSeconds(2) && at < TimeSpan.FromSeconds(6)));
         Assert.True(engine.Engine.Completion.IsCompletedSuccessfully);
     }
