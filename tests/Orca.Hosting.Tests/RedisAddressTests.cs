@@ -30,8 +30,27 @@ public sealed class RedisAddressTests
     [InlineData("S3cret@one:1")]
     [InlineData("one:1,pasword=S3cret")]
     [InlineData("one:1,password=a,S3cret")]
-    [InlineData("one:1,password=S3cret,serviceName=main")]
+    [InlineData("one:1,password=S3cret,proxy=Twemproxy")]
     public void Check_RefusedAddress_ShowsNoPassword(string text) => Assert.DoesNotContain("S3cret", Assert.Single(new ProgramArguments(["--redis", text]).Check()).ToString());
+
+    [Fact]
+    public void Read_Sentinels_SetsServiceAndBothPasswords()
+    {
+        var options = new RedisOptions();
+
+        Assert.Null(RedisAddress.Read("one:1,two:1,serviceName=main,sentinelPassword=b,password=a", options));
+        Assert.Equal(("main", "a", "b"), (options.ServiceName, options.Password, options.SentinelPassword));
+    }
+
+    [Fact]
+    public void Apply_ConfiguredConnectTimeout_IsKept()
+    {
+        var options = new RedisOptions { ConnectTimeout = TimeSpan.FromSeconds(20) };
+
+        CommandHost.Apply(new System.CommandLine.Command("test").AddOptions(RunOptions.Redis).Parse("--redis one:1"), options);
+
+        Assert.Equal(("one:1", 20), (Assert.Single(options.Endpoints), options.ConnectTimeout.Seconds));
+    }
 
     [Fact]
     public void Fuzz_Address_IsRefusedOrHasServers() => Fuzz.Run(2000, random =>

@@ -21,13 +21,12 @@ internal static class CommandHost
     /// <summary>The environment variable in which the tool tells a program where its own Orca.Elasticsearch is, with its other packages beside it.</summary>
     public const string ElasticVariable = "ORCA_ELASTICSEARCH_ASSEMBLY";
 
-    // A server that doesn't answer is reported within five seconds.
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(4);
-
     public static HostApplicationBuilder Create(LogLevel lowest, bool isOnce = false)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
-        builder.Configuration.AddEnvironmentVariables();
+
+        // By default, a server that doesn't answer is reported within five seconds.
+        builder.Configuration.AddInMemoryCollection([new($"{RedisOptions.Section}:{nameof(RedisOptions.ConnectTimeout)}", "00:00:04")]).AddEnvironmentVariables();
         ConsoleLogging.Configure(builder.Logging, lowest, isOnce);
         return builder;
     }
@@ -128,7 +127,6 @@ internal static class CommandHost
     public static void Apply(ParseResult parsed, RedisOptions options)
     {
         options.Tenant = parsed.Get(RunOptions.Tenant) ?? options.Tenant;
-        options.ConnectTimeout = options.ConnectTimeout < ConnectTimeout ? options.ConnectTimeout : ConnectTimeout;
         if (parsed.Get(RunOptions.Redis) is { } address)
         {
             RedisAddress.Read(address, options);

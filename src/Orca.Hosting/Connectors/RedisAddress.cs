@@ -53,6 +53,7 @@ internal static class RedisAddress
             .. options.Endpoints.Select((endpoint, i) => ($"Endpoints__{i}", (object?)endpoint)),
             ("User", options.User), ("Password", options.Password), ("Tls", options.Tls), ("TlsHost", options.TlsHost),
             ("Database", options.Database), ("ConnectTimeout", options.ConnectTimeout), ("Timeout", options.Timeout),
+            ("ServiceName", options.ServiceName), ("SentinelPassword", options.SentinelPassword),
         ];
     }
 
@@ -86,12 +87,14 @@ internal static class RedisAddress
             // The client checks all its settings. Orca has its own for retries and keep-alive.
             var read = ConfigurationOptions.Parse($"{(key == "db" ? "defaultDatabase" : key)}={value}");
             options.User = read.User ?? options.User;
+            options.ServiceName = read.ServiceName ?? options.ServiceName;
+            options.SentinelPassword = key == "sentinelpassword" ? value : options.SentinelPassword;
             options.Database = read.DefaultDatabase ?? options.Database;
             options.Tls = key == "ssl" ? read.Ssl : options.Tls;
             options.TlsHost = key == "sslhost" ? read.SslHost : options.TlsHost;
             options.ConnectTimeout = key == "connecttimeout" ? TimeSpan.FromMilliseconds(read.ConnectTimeout) : options.ConnectTimeout;
             options.Timeout = key is "synctimeout" or "asynctimeout" ? TimeSpan.FromMilliseconds(read.AsyncTimeout) : options.Timeout;
-            return key is not ("" or "servicename" or "proxy" or "tunnel" or "channelprefix" or ['$', ..]);
+            return key is not ("" or "sentineluser" or "proxy" or "tunnel" or "channelprefix" or ['$', ..]);
         }
         catch (Exception e) when (e is ArgumentException or FormatException or OverflowException)
         {

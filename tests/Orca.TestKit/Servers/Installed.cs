@@ -7,6 +7,8 @@ internal static class Installed
 {
     public static string RedisServer() => Program("redis-server");
 
+    public static string Valkey() => Program("valkey-server");
+
     public static string Program(string name) =>
         Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator).Append("/usr/sbin").Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists)
         ?? Missing($"{name} isn't installed. Run 'apt-get install {name}'.");

@@ -9,6 +9,8 @@ namespace Orca.TestKit.Servers;
 /// <summary>A Redis-compatible server in a separate process on a loopback port. Tests can freeze, kill, and restart it.</summary>
 internal sealed class RedisServer : IAsyncDisposable
 {
+    private const string Configuration = "server.conf";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly ProcessStartInfo _start;
@@ -24,8 +26,15 @@ internal sealed class RedisServer : IAsyncDisposable
     public int ProcessId => _process!.Id;
 
     /// <summary>Starts redis-server. If it isn't installed, the test is skipped.</summary>
-    public static Task<RedisServer> StartAsync(params string[] arguments) =>
-        StartAsync(Installed.RedisServer(), [], port => ["--port", $"{port}", "--bind", "127.0.0.1", "--save", "", "--appendonly", "no", .. arguments]);
+    public static Task<RedisServer> StartAsync(params string[] arguments) => StartProgramAsync(Installed.RedisServer(), arguments);
+
+    /// <summary>Starts redis-server or valkey-server.</summary>
+    public static Task<RedisServer> StartProgramAsync(string program, params string[] arguments) =>
+        StartAsync(program, [], port => ["--port", $"{port}", "--bind", "127.0.0.1", "--save", "", "--appendonly", "no", .. arguments]);
+
+    /// <summary>Starts such a program as a Sentinel that monitors a primary as <c>main</c>, with more lines for its configuration.</summary>
+    public static Task<RedisServer> StartSentinelAsync(string program, RedisServer primary, string more = "") =>
+        StartAsync(program, [Configuration, "--sentinel"], port => ["--port", $"{port}", "--bind", "127.0.0.1"], $"sentinel monitor main 127.0.0.1 {primary.Port} 1\n{more}\n");
 
     /// <summary>Starts Garnet from the tool manifest. If it isn't restored, the test is skipped.</summary>
     /// <param name="clock">The server's wall clock, if it should jump. redis-server itself doesn't start with such a clock.</param>
@@ -66,7 +75,7 @@ internal sealed class RedisServer : IAsyncDisposable
 
     public void Thaw() => Signals.Send(ProcessId, Signals.Continue);
 
-    /// <summary>Sends a command over a new connection and returns the first line of the reply.</summary>
+    /// <summary>Sends a command over a new connection and returns the text, or else the first line, of the reply.</summary>
     public async Task<string> CommandAsync(params string[] words)
     {
         using var client = new TcpClient();
@@ -80,7 +89,26 @@ internal sealed class RedisServer : IAsyncDisposable
 
         await stream.WriteAsync(Encoding.UTF8.GetBytes(request.ToString()));
         using var reader = new StreamReader(stream);
-        return await reader.ReadLineAsync() ?? "";
+        var line = await reader.ReadLineAsync() ?? "";
+        if (line is not ['$', not '-', ..])
+        {
+            return line;
+        }
+
+        var text = new char[int.Parse(line[1..], CultureInfo.InvariantCulture)];
+        await reader.ReadBlockAsync(text);
+        return new(text);
+    }
+
+    /// <summary>Repeats a command until its reply contains a text.</summary>
+    public async Task AwaitAsync(string command, string text)
+    {
+        var began = Stopwatch.GetTimestamp();
+        while (await CommandAsync(command.Split(' ')) is var reply && !reply.Contains(text, StringComparison.Ordinal))
+        {
+            Xunit.Assert.True(Stopwatch.GetElapsedTime(began) < Patience, $"The reply to {command} lacks '{text}': {reply}");
+            await Task.Delay(100);
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -98,9 +126,10 @@ internal sealed class RedisServer : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private static async Task<RedisServer> StartAsync(string program, string[] before, Func<int, string[]> arguments)
+    private static async Task<RedisServer> StartAsync(string program, string[] before, Func<int, string[]> arguments, string configuration = "")
     {
         var (port, folder) = (Ports.Free(), new TempFolder());
+        folder.Write(Configuration, configuration);
         var server = new RedisServer(
             new ProcessStartInfo(program, [.. before, .. arguments(port)])
             {

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using StackExchange.Redis;
-using StackExchange.Redis.Availability;
 
 namespace Orca.Swarm.Redis;
 
@@ -38,9 +37,15 @@ internal sealed class RedisClient(RedisOptions options, string name)
 
             // The client reconnects at its heartbeats. With 1 s, calls work 0.6 s after a frozen server continues; with 250 ms, after 0.2 s.
             HeartbeatInterval = TimeSpan.FromMilliseconds(250),
+            CircuitBreaker = new RedisCircuitBreaker(),
 
-            // Gives up a connection that has gone silent after 4 s instead of 14 s.
-            CircuitBreaker = new CircuitBreaker.Builder { FailureRateThreshold = 50, MinimumNumberOfFailures = 2, MetricsWindowSize = TimeSpan.FromSeconds(5) },
+            // An ACL for Orca's keys denies these, and logs each attempt. Without ECHO, the client can also connect to a Sentinel, and recognize it.
+            TieBreaker = "",
+            ConfigurationChannel = "",
+            CommandMap = CommandMap.Create(["CONFIG", "ECHO"], available: false),
+            ServiceName = string.IsNullOrEmpty(options.ServiceName) ? null : options.ServiceName,
+            SentinelUser = string.IsNullOrEmpty(options.SentinelPassword) ? null : "default",
+            SentinelPassword = string.IsNullOrEmpty(options.SentinelPassword) ? null : options.SentinelPassword,
             ClientName = name,
             DefaultDatabase = options.Database,
             User = string.IsNullOrEmpty(options.User) ? null : options.User,
@@ -58,7 +63,28 @@ internal sealed class RedisClient(RedisOptions options, string name)
             configuration.CertificateValidation += (_, server, chain, errors) => certificate.Validate(server, chain, errors);
         }
 
-        return await ConnectionMultiplexer.ConnectAsync(configuration);
+        var connection = await ConnectionMultiplexer.ConnectAsync(configuration);
+        if (connection.GetServers().Where(server => server.IsConnected).ToList() is [_, ..] servers && servers.TrueForAll(server => server.ServerType == ServerType.Sentinel))
+        {
+            await connection.DisposeAsync();
+            throw new InvalidOperationException("it is a Sentinel; add ',serviceName=NAME' to the address, with the name of the primary that it monitors (Orca:Redis:ServiceName)");
+        }
+
+        return connection;
+    }
+
+    /// <summary>Tries a separate connection. Returns what is wrong with the password or the certificate, or null.</summary>
+    public async Task<string?> FindRefusalAsync()
+    {
+        try
+        {
+            await (await ConnectAsync()).DisposeAsync();
+            return null;
+        }
+        catch (Exception e)
+        {
+            return IsAuthentication(e) && _certificate is not { WasSeen: false } ? Explain(e) : _certificate?.Refusal;
+        }
     }
 
     /// <summary>Why the last attempt to connect failed. The client's own messages are long, and name settings that Orca doesn't have.</summary>
@@ -82,8 +108,10 @@ internal sealed class RedisClient(RedisOptions options, string name)
         return IsAuthentication(e) switch
         {
             true when _certificate is { WasSeen: false } => "the TLS handshake failed (Orca:Redis:Tls); does the server use TLS on this port?",
+            true when !string.IsNullOrEmpty(options.ServiceName) => "it or its Sentinel rejected the password (Orca:Redis:Password, Orca:Redis:SentinelPassword)",
             true when string.IsNullOrEmpty(options.Password) => "it needs a password (Orca:Redis:Password)",
             true => $"it rejected the {(string.IsNullOrEmpty(options.User) ? "" : "user or the ")}password (Orca:Redis:Password)",
+            _ when !string.IsNullOrEmpty(options.ServiceName) => $"no Sentinel there knows a reachable primary named '{options.ServiceName}' (Orca:Redis:ServiceName)",
             _ => $"no connection; does a server listen there, {(options.Tls ? "with" : "without")} TLS?",
         };
     }

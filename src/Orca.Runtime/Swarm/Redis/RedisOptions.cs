@@ -15,6 +15,12 @@ public sealed class RedisOptions
     /// <summary>Gets or sets the password. Default: none.</summary>
     public string? Password { get; set; }
 
+    /// <summary>Gets or sets the name under which Sentinel monitors the primary. The endpoints are then those of the Sentinels. Default: none.</summary>
+    public string? ServiceName { get; set; }
+
+    /// <summary>Gets or sets the password of the Sentinels' default user. Default: <see cref="User"/> and <see cref="Password"/> apply to them too.</summary>
+    public string? SentinelPassword { get; set; }
+
     /// <summary>Gets or sets whether to connect by TLS. Default: no.</summary>
     public bool Tls { get; set; }
 

@@ -8,10 +8,12 @@ internal sealed class RedisSwarmStore(RedisConnection connection) : ISwarmStore
 {
     // Arguments: channel, number of guards, name and version of each guard, then name, version, and value of each register.
     // A key of another type belongs to another program. A version that isn't a number counts as 0.
+    // After a script's first write, even a DEL of nothing, Redis no longer checks its memory limit.
     private const string Put = """
         -- orca: put
         local kind = redis.call('TYPE', KEYS[1])
-        if (kind.ok or kind) ~= 'hash' then redis.call('DEL', KEYS[1]) end
+        kind = kind.ok or kind
+        if kind ~= 'hash' and kind ~= 'none' then redis.call('DEL', KEYS[1]) end
         local function version(name) return tonumber(redis.call('HGET', KEYS[1], name .. '#') or '') or 0 end
         local first = 3 + 2 * tonumber(ARGV[2])
         local holds = true
@@ -56,7 +58,7 @@ internal sealed class RedisSwarmStore(RedisConnection connection) : ISwarmStore
 
     private static async Task<Dictionary<string, Register>> ReadAllAsync(IDatabase db, string hash)
     {
-        var fields = await db.HashGetAllAsync(hash);
+        var fields = await db.HashGetAllAsync(hash, CommandFlags.DemandMaster);
         var versions = fields.Where(field => IsVersion(field.Name!)).ToDictionary(field => (string)field.Name!, field => ToVersion(field.Value), StringComparer.Ordinal);
         return fields.Where(field => !IsVersion(field.Name!)).Select(field => (Name: (string)field.Name!, field.Value))
             .ToDictionary(field => field.Name, field => new Register(field.Name, versions.GetValueOrDefault(field.Name + "#"), field.Value), StringComparer.Ordinal);
@@ -64,7 +66,7 @@ internal sealed class RedisSwarmStore(RedisConnection connection) : ISwarmStore
 
     private static async Task<Dictionary<string, Register>> ReadNamedAsync(IDatabase db, string hash, string[] names)
     {
-        var values = await db.HashGetAsync(hash, [.. names.SelectMany(name => (RedisValue[])[name, name + "#"])]);
+        var values = await db.HashGetAsync(hash, [.. names.SelectMany(name => (RedisValue[])[name, name + "#"])], CommandFlags.DemandMaster);
         return names.Select((name, i) => (Name: name, Value: values[2 * i], Version: values[(2 * i) + 1])).Where(field => !field.Value.IsNull)
             .ToDictionary(field => field.Name, field => new Register(field.Name, ToVersion(field.Version), field.Value), StringComparer.Ordinal);
     }

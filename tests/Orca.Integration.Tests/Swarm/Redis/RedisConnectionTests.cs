@@ -172,13 +172,88 @@ public sealed class RedisConnectionTests : IAsyncDisposable
     {
         await using var server = await RedisServer.StartAsync();
         Assert.Equal("+OK", await server.CommandAsync([.. "ACL SETUSER ann on >her-own ~orca:* &orca:* +@all -@admin -@dangerous +info +client|setname".Split(' ')]));
-        Assert.Equal("+OK", await server.CommandAsync("ACL", "SETUSER", "default", "off"));
+        Assert.Equal("+OK", await server.CommandAsync("ACL", "SETUSER", "default", "-@all", "+acl"));
         var store = Patient(server, options => (options.User, options.Password) = ("ann", "her-own"));
         var heard = new AsyncSignal(TimeProvider.System);
         await using var listening = await store.ListenAsync(Names.DronesChannel, heard, Ct);
 
         Assert.All(await Task.WhenAll(EveryCallOf(store)), Assert.Null);
         await heard.WaitAsync(TimeSpan.FromMinutes(1), Ct);
+        Assert.Equal("*0", await server.CommandAsync("ACL", "LOG"));
+    }
+
+    [Fact]
+    public async Task Call_ServerIsFull_SaysSoOnceAndKeepsTheConnection()
+    {
+        await using var server = await RedisServer.StartAsync("--maxmemory", "100kb");
+        var store = Patient(server);
+
+        for (var i = 0; i < 30; i++)
+        {
+            Assert.EndsWith("it is out of memory (OOM).", (await EveryCallOf(store).First())!.What);
+            await Task.Delay(20, Ct);
+        }
+
+        await server.CommandAsync("CONFIG", "SET", "maxmemory", "0");
+        Assert.True(await PutAsync(store, "a", 1));
+        Assert.Equal(["1200", "1206"], _members.Log.All.Select(line => line[..4]).Order());
+    }
+
+    [Theory]
+    [InlineData(false, "it rejected the user or the password")]
+    [InlineData(true, "no connection")]
+    public async Task Reconnect_PasswordChanged_SaysSoAndWorksWithTheRightOne(bool isOfHost, string reason)
+    {
+        await using var server = await RedisServer.StartAsync("--user", "ann", "on", ">first", "~*", "&*", "+@all");
+        var configuration = StackExchange.Redis.ConfigurationOptions.Parse($"{server.Endpoint},user=ann,password=first");
+        configuration.BacklogPolicy = StackExchange.Redis.BacklogPolicy.FailFast;
+        await using var host = isOfHost ? await StackExchange.Redis.ConnectionMultiplexer.ConnectAsync(configuration) : null;
+        var store = _members.Connect(server.Endpoint, options => (options.User, options.Password) = ("ann", "first"), host);
+        await UntilAsync(() => AnswersAsync(store));
+        using var admin = await RedisEye.OpenAsync(server.Endpoint);
+
+        await admin.Database.ExecuteAsync("ACL", "SETUSER", "default", "off");
+        await admin.Database.ExecuteAsync("ACL", "SETUSER", "ann", "resetpass", ">second");
+        await admin.Database.ExecuteAsync("CLIENT", "KILL", "USER", "ann");
+        await UntilAsync(async () => (await FailureAsync(store))?.What.Contains(reason, StringComparison.Ordinal) == true);
+
+        // A host renews its token this way. Orca's own connection works once the old password does.
+        configuration.Password = "second";
+        await admin.Database.ExecuteAsync("ACL", "SETUSER", "ann", isOfHost ? "on" : ">first");
+        await UntilAsync(() => AnswersAsync(store));
+        Assert.Single(_members.Log.All, line => line.Contains(reason, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("main", null, null, null)]
+    [InlineData("main", "data", null, null)]
+    [InlineData("main", "own", "own", null)]
+    [InlineData("main", "own", null, "Orca:Redis:SentinelPassword")]
+    [InlineData("other", null, null, "primary named 'other'")]
+    [InlineData(null, null, null, "it is a Sentinel")]
+    public async Task Connect_ToASentinel_FindsThePrimaryOrSaysWhyNot(string? service, string? required, string? given, string? reason)
+    {
+        await using var primary = await RedisServer.StartAsync("--requirepass", "data");
+        await using var sentinel = await RedisServer.StartSentinelAsync(Installed.RedisServer(), primary, $"sentinel auth-pass main data\nrequirepass \"{required}\"");
+        var store = Impatient(sentinel, options => (options.ServiceName, options.Password, options.SentinelPassword) = (service, "data", given));
+
+        var failure = await FailureAsync(store);
+
+        Assert.True(reason is null ? failure is null : failure?.What.Contains(reason, StringComparison.Ordinal), failure?.What);
+    }
+
+    [Fact]
+    public async Task Dispose_AclUserUnderSentinel_LeavesNoConnection()
+    {
+        await using var primary = await RedisServer.StartAsync();
+        await primary.AwaitAsync("ACL SETUSER ann on >her-own ~orca:* &orca:* +@all -@admin -@dangerous +info +client|setname +role", "+OK");
+        await using var sentinel = await RedisServer.StartSentinelAsync(Installed.RedisServer(), primary);
+        Assert.Null(await FailureAsync(Patient(sentinel, options => (options.ServiceName, options.User, options.Password) = ("main", "ann", "her-own"))));
+
+        await _members.DisposeAsync();
+
+        await sentinel.AwaitAsync("INFO clients", "connected_clients:1\r");
+        Assert.Equal("*0", await primary.CommandAsync("ACL", "LOG"));
     }
 
     [Fact]
