@@ -249,6 +249,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership)
         {
             // The process of the test has ended. The leader gives its slots to others.
             await FailAsync(problem ?? new("The worker ended without its final measurements."), ct);
+            await membership.RepeatSnapshotAsync(ct);
             return false;
         }
 

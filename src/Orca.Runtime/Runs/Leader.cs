@@ -1,11 +1,8 @@
-using System.Collections.Immutable;
 using System.Text;
-using Microsoft.Extensions.Logging;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Merging;
-using Orca.Runs.Transfer;
 using Orca.Swarm;
 
 namespace Orca.Runs;
@@ -120,7 +117,7 @@ internal sealed class Leader
         var began = _options.Clock.GetTimestamp();
         while (!await WriteAsync(document, [], ct))
         {
-            var hasAnswered = await _view.ReadAsync(ct) is not null;
+            await _view.ReadAsync(ct);
             if (!Leads && _view.Document is { } other)
             {
                 return new(ExitCode.Aborted, null, [other.IsOver
@@ -128,9 +125,9 @@ internal sealed class Leader
                     : new($"Run {_options.RunId} has another leader.") { Advice = "Wait until it is gone, or start a new run." }]);
             }
 
-            if (!hasAnswered && (_stop is not null || _options.Clock.GetElapsedTime(began) >= ConnectTimeout))
+            if ((_view.Problem ?? _view.WriteProblem) is { } problem && (_stop is not null || _options.Clock.GetElapsedTime(began) >= ConnectTimeout))
             {
-                return new(ExitCode.Aborted, null, [_view.Problem!]);
+                return new(ExitCode.Aborted, null, [problem]);
             }
 
             await Task.Delay(RunTimings.HeartbeatPeriod, _options.Clock, ct);
@@ -159,7 +156,7 @@ internal sealed class Leader
                 return new(ExitCode.BadInput, null, [new($"Run {_options.RunId} is {Name(over.Phase)}: there is nothing to lead.")]);
             }
 
-            if (hasAnswered && _view.Document is { } document && (Leads || _view.LeaderSilence > RunTimings.LeaderLostAfter))
+            if (_view.Document is { } document && (Leads || (hasAnswered && _view.LeaderSilence > RunTimings.LeaderLostAfter)))
             {
                 if (!PlanFile.Read([new PlanLayer("run document", document.Plan)], new PlanReadOptions { PackageRequired = true }).TryGet(out _plan, out var problems))
                 {
@@ -171,12 +168,18 @@ internal sealed class Leader
                 {
                     break;
                 }
+
+                if (_view.WriteProblem is not null)
+                {
+                    _view.ForgetSilence(_options.Clock.GetTimestamp());
+                }
             }
             else if (hasAnswered && _view.Document is null && !_options.StandsBy && _options.Clock.GetElapsedTime(began) > RunTimings.LeaderLostAfter)
             {
                 return new(ExitCode.BadInput, null, [new($"Run {_options.RunId} is not known in swarm {_options.Names.Swarm}.") { Advice = "Check the id; a run is kept for 24 hours." }]);
             }
 
+            await _view.KeepLastSnapshotsAsync(ct);
             await _changed.WaitAsync(RunTimings.HeartbeatPeriod, ct);
         }
 
@@ -303,11 +306,12 @@ internal sealed class Leader
     private async Task<StoreReply?> PutAsync(Register[] registers, (string Name, long Version)[] guards, string? channel, CancellationToken ct)
     {
         var sent = _options.Clock.GetTimestamp();
-        if ((await _options.Store.PutAsync(_hash, registers, guards, channel, ct)).TryGet(out var reply, out _))
+        if ((await _options.Store.PutAsync(_hash, registers, guards, channel, ct)).TryGet(out var reply, out var problems))
         {
             _clock.Add(sent, reply.Time);
         }
 
+        _view.NoteWrite(sent, reply is null ? problems[0] : null);
         return reply;
     }
 
@@ -376,6 +380,7 @@ internal sealed class Leader
                 Interrupted = last.Ended is { Interrupted: true },
                 AbortedByThreshold = last.Ended is { ByThreshold: true },
                 Unfinished = [.. last.Active.Where(entry => !members[entry.Member].IsFinal).Select(entry => new MemberKey(entry.Drone, entry.Life))],
+                Outages = _options.LocalDrones is null ? [.. _view.GetOutages(_results.RunTime.Value)] : [],
             };
         }
 
@@ -416,7 +421,7 @@ internal sealed class Leader
     private RunDocument GiveUp() => Document.StartTime is null ? Document with { Phase = RunPhase.Aborted, Reason = _view.Problem!.What } : Document with
     {
         Phase = RunPhase.Completed,
-        Ended = Document.Ended ?? (_results.RunTime < _plan!.Duration ? new(_results.RunTime!.Value.TotalMilliseconds, $"The leader was disconnected for {_view.AwayFor.TotalSeconds:0} s.") : null),
+        Ended = Document.Ended ?? (_results.RunTime < _plan!.Duration ? new(_results.RunTime!.Value.TotalMilliseconds, $"Redis was away for {_view.AwayFor.TotalSeconds:0} s, so the leader gave up: {_view.Problem!.What}") : null),
     };
 
     private void ListRun()
@@ -458,38 +463,3 @@ internal sealed class Leader
 
     private static string Name(RunPhase phase) => phase.ToString().ToLowerInvariant();
 }
-
-/// <summary>What a leader needs to lead a run.</summary>
-internal sealed record LeaderOptions
-{
-    public required string Leader { get; init; }
-
-    public required string RunId { get; init; }
-
-    public required SwarmNames Names { get; init; }
-
-    public required ISwarmStore Store { get; init; }
-
-    /// <summary>Sends packages to the drones of a run without a feed, or null if the store can't carry them.</summary>
-    public PackageSender? Sender { get; init; }
-
-    /// <summary>The number of drones if all are in this process, or null if others can join. The leader waits for no more than these.</summary>
-    public int? LocalDrones { get; init; }
-
-    /// <summary>Whether a leader without a plan waits for a run that doesn't exist yet. Default: no.</summary>
-    public bool StandsBy { get; init; }
-
-    public required IReadOnlyList<IRunSink> Sinks { get; init; }
-
-    public required TimeProvider Clock { get; init; }
-
-    public required Random Random { get; init; }
-
-    public required ILogger Logger { get; init; }
-}
-
-/// <summary>The result of a leader.</summary>
-/// <param name="ExitCode">The exit code of the process.</param>
-/// <param name="Report">The report, or null if the run didn't get that far.</param>
-/// <param name="Problems">What prevented the run, or went wrong besides it.</param>
-internal sealed record RunResult(int ExitCode, RunReport? Report, ImmutableArray<Problem> Problems);

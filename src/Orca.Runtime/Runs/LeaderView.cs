@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using Orca.Results;
+using Orca.Results.Merging;
 using Orca.Swarm;
 
 namespace Orca.Runs;
@@ -11,6 +14,7 @@ internal sealed class LeaderView(LeaderOptions options)
     private readonly Dictionary<string, Member> _members = new(StringComparer.Ordinal);
     private long _answered;
     private long _inTouchSince;
+    private volatile FailedWrites? _unwritten;
 
     /// <summary>The run document, or null while no one knows the run.</summary>
     public RunDocument? Document { get; private set; }
@@ -28,6 +32,9 @@ internal sealed class LeaderView(LeaderOptions options)
 
     /// <summary>Why the store didn't answer the last time, or null.</summary>
     public Problem? Problem { get; private set; }
+
+    /// <summary>Why the last write failed, or null.</summary>
+    public Problem? WriteProblem => _unwritten?.Problem;
 
     /// <summary>How long ago the store last answered.</summary>
     public TimeSpan AwayFor => options.Clock.GetElapsedTime(_answered);
@@ -49,15 +56,18 @@ internal sealed class LeaderView(LeaderOptions options)
             return null;
         }
 
+        // A store that is full or read-only still answers. But the members can't write either, so their silence says nothing.
         var now = options.Clock.GetTimestamp();
+        if (Document?.Leader == options.Leader && _unwritten is { } unwritten && options.Clock.GetElapsedTime(unwritten.Since, now) > RunTimings.DisconnectedAfter)
+        {
+            (_answered, Problem) = (Math.Min(_answered, unwritten.Since), unwritten.Problem);
+            return null;
+        }
+
         var pause = _answered == 0 ? TimeSpan.Zero : options.Clock.GetElapsedTime(_answered, now);
         if (_answered == 0 || pause > RunTimings.DisconnectedAfter)
         {
-            _inTouchSince = now;
-            foreach (var (name, known) in _registers)
-            {
-                _registers[name] = known with { At = now };
-            }
+            ForgetSilence(now);
         }
 
         (_answered, Problem) = (now, null);
@@ -67,7 +77,6 @@ internal sealed class LeaderView(LeaderOptions options)
         }
 
         await RestoreAsync(stored, ct);
-        await FindRestartedAsync(ct);
         return pause;
     }
 
@@ -88,19 +97,55 @@ internal sealed class LeaderView(LeaderOptions options)
         TimeSpan GetSilence(string member) => options.LocalDrones is null ? Since(ChangedAt(member)) : TimeSpan.Zero;
         return _members.ToDictionary(
             member => member.Key,
-            member => new MemberView(member.Value.Record, member.Value.Version, Since(member.Value.Known), GetSilence(member.Key), member.Value.IsReplaced, member.Value.IsFinal),
+            member => new MemberView(member.Value.Record, member.Value.Version, Since(member.Value.Known), GetSilence(member.Key), member.Value.IsFinal),
             StringComparer.Ordinal);
     }
 
     /// <summary>Returns the members whose latest snapshot this leader doesn't have yet.</summary>
-    public IEnumerable<string> GetMembersWithNews() => _members.Where(member => member.Value.Record.Snapshot > member.Value.Snapshot.Version).Select(member => member.Key);
+    public IEnumerable<string> GetMembersWithNews() => _members.Where(member => member.Value.Record.Snapshot > member.Value.Merged).Select(member => member.Key);
 
     /// <summary>Keeps a member's snapshot, so that the store can get it back.</summary>
     public void TakeSnapshot(in Register snapshot, bool isFinal)
     {
         var member = _members[snapshot.Name];
-        (member.Snapshot, member.IsFinal) = (snapshot, isFinal);
+        (member.Snapshot, member.Merged, member.IsFinal) = (snapshot, snapshot.Version, isFinal);
     }
+
+    /// <summary>Keeps the last snapshots of silent members while another leads: they may be dead, and that leader may fail together with the store.</summary>
+    public async Task KeepLastSnapshotsAsync(CancellationToken ct)
+    {
+        string[] silent = [.. _members.Where(member => member.Value.Record.Snapshot > member.Value.Snapshot.Version && options.Clock.GetElapsedTime(ChangedAt(member.Key)) > RunTimings.Poll)
+            .Select(member => member.Key)];
+        if (silent.Length > 0 && (await options.Store.ReadAsync(options.Names.Snapshots(options.RunId), silent, ct)).TryGet(out var snapshots, out _))
+        {
+            foreach (var snapshot in snapshots.Values.Where(snapshot => snapshot.Version > _members[snapshot.Name].Snapshot.Version))
+            {
+                _members[snapshot.Name].Snapshot = snapshot;
+            }
+        }
+    }
+
+    /// <summary>Notes the outcome of a write that was sent at a timestamp. Thread-safe.</summary>
+    public void NoteWrite(long sent, Problem? problem) => _unwritten = problem is null ? null : new(_unwritten?.Since ?? sent, problem);
+
+    /// <summary>Counts everyone's silence from a timestamp on, because the store may have been away for them too.</summary>
+    public void ForgetSilence(long now)
+    {
+        _inTouchSince = now;
+        foreach (var (name, known) in _registers)
+        {
+            _registers[name] = known with { At = now };
+        }
+    }
+
+    /// <summary>Returns the outages that members have reported, and the present one if this leader can't reach the store.</summary>
+    public IEnumerable<Outage> GetOutages(TimeSpan runTime) =>
+        from entry in Document!.Roster
+        let member = _members[entry.Member]
+        let lasts = Problem is not null && entry.State == RosterState.Active && !member.IsFinal
+        from away in (member.Record.Away ?? []).AddRange(lasts ? [new((runTime - AwayFor).TotalMilliseconds, runTime.TotalMilliseconds)] : ImmutableArray<AwayTime>.Empty)
+        let window = new RunWindow(TimeSpan.FromMilliseconds(Math.Clamp(away.FromMs, 0, uint.MaxValue)), TimeSpan.FromMilliseconds(Math.Clamp(away.ToMs, 0, uint.MaxValue)))
+        select new Outage(entry.Drone, window, lasts ? window : new(window.From + RunTimings.LoadLease, window.To + RunTimings.Distrust));
 
     private long ChangedAt(string name) => _registers.TryGetValue(name, out var known) ? known.At : long.MinValue;
 
@@ -164,21 +209,6 @@ internal sealed class LeaderView(LeaderOptions options)
         _registers[register.Name] = (register, now);
     }
 
-    // A drone that was restarted shows a life that began later. Its old life has ended, so no one has to wait until it counts as lost.
-    private async Task FindRestartedAsync(CancellationToken ct)
-    {
-        var silent = _members.Where(member => member.Value is { IsReplaced: false, IsFinal: false } && options.Clock.GetElapsedTime(ChangedAt(member.Key)) > RunTimings.Poll)
-            .Select(member => member.Value).ToList();
-        if (silent.Count > 0 && (await options.Store.ReadAsync(options.Names.Drones, [.. silent.Select(member => member.Record.Drone)], ct)).TryGet(out var drones, out _))
-        {
-            foreach (var member in silent)
-            {
-                member.IsReplaced = drones.TryGetValue(member.Record.Drone, out var register) && SwarmJson.Read<Presence>(register) is { } drone
-                    && drone.Life != member.Record.Life && drone.Since > member.Record.Since;
-            }
-        }
-    }
-
     private async Task RestoreAsync(Dictionary<string, Register> stored, CancellationToken ct)
     {
         Register[] lost = [.. _registers.Values.Select(known => known.Register).Where(register => register.Version > (stored.TryGetValue(register.Name, out var there) ? there.Version : 0))];
@@ -191,6 +221,8 @@ internal sealed class LeaderView(LeaderOptions options)
         }
     }
 
+    private sealed record FailedWrites(long Since, Problem Problem);
+
     private sealed class Member(MemberRecord record, long known)
     {
         public MemberRecord Record { get; set; } = record;
@@ -199,7 +231,8 @@ internal sealed class LeaderView(LeaderOptions options)
 
         public long Known => known;
 
-        public bool IsReplaced { get; set; }
+        /// <summary>The version of the latest snapshot that is in the results.</summary>
+        public long Merged { get; set; }
 
         public Register Snapshot { get; set; }
 

@@ -23,7 +23,7 @@ internal static class RunDecisions
     private static Decision? CloseRoster(RunStatus run)
     {
         var quorum = run.Plan.Quorum;
-        var joined = run.Members.Values.Where(member => member is { State: MemberState.Joined, IsReplaced: false } && member.Silence <= RunTimings.SeenWithin).ToList();
+        var joined = run.Members.Values.Where(member => member.State == MemberState.Joined && member.Silence <= RunTimings.SeenWithin).ToList();
         var declined = run.Members.Values.Where(member => member.State == MemberState.Declined).ToList();
         var haveAllAnswered = joined.Count + declined.Count >= run.LocalDrones;
         if (joined.Count < quorum.Min)
@@ -148,7 +148,6 @@ internal static class RunDecisions
     private static string ReasonFor(MemberView member) =>
         member.Leaves ? "leaves: it was asked to stop"
         : member.State == MemberState.Failed ? $"failed: {member.Record.Reason?.TrimEnd('.')}"
-        : member.IsReplaced ? "was restarted"
         : "is lost";
 
     // Only the slots of lost members move, so all other users stay where they are. The new shares include those of the last assignment, so they
@@ -275,9 +274,8 @@ internal sealed record RunStatus
 /// <param name="Version">The version of that: the member's heartbeat.</param>
 /// <param name="Known">How long the leader has known it.</param>
 /// <param name="Silence">How long ago the leader saw its last heartbeat.</param>
-/// <param name="IsReplaced">Whether its drone was restarted, so that this life has ended.</param>
 /// <param name="IsFinal">Whether its final snapshot has arrived.</param>
-internal sealed record MemberView(MemberRecord Record, long Version, TimeSpan Known, TimeSpan Silence, bool IsReplaced, bool IsFinal)
+internal sealed record MemberView(MemberRecord Record, long Version, TimeSpan Known, TimeSpan Silence, bool IsFinal)
 {
     public string Name { get; } = MemberRecord.NameOf(Record.Drone, Record.Life);
 
@@ -285,13 +283,14 @@ internal sealed record MemberView(MemberRecord Record, long Version, TimeSpan Kn
 
     public bool Leaves => Record.LeavesAtMs is not null;
 
-    public bool IsLost => IsReplaced || Silence > RunTimings.LostAfter;
+    /// <summary>Whether its lease has ended. A later life under its name doesn't prove that: both may be running.</summary>
+    public bool IsLost => Silence > RunTimings.LostAfter;
 
     /// <summary>Whether nothing more will come from it. After its final snapshot, a member also says how its teardown went.</summary>
     public bool HasEnded => IsLost || State == MemberState.Failed || (IsFinal && State >= MemberState.Finished);
 
     /// <summary>Whether nothing but its silence says that it's lost.</summary>
-    public bool IsSilent => IsLost && !IsReplaced && !Leaves && State != MemberState.Failed;
+    public bool IsSilent => IsLost && !Leaves && State != MemberState.Failed;
 }
 
 /// <summary>The next step of a run.</summary>

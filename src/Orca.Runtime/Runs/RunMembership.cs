@@ -9,6 +9,8 @@ namespace Orca.Runs;
 /// <summary>A drone's membership in a run. Every half second, it writes the drone's register, obeys a later run document, and renews the right to load.</summary>
 internal sealed class RunMembership
 {
+    private const int MostOutages = 20;
+
     private readonly DroneOptions _options;
     private readonly string _hash;
     private readonly AsyncSignal _beatNow;
@@ -18,12 +20,13 @@ internal sealed class RunMembership
     private volatile RunDocument _document;
     private MemberRecord _own;
     private long _version;
-    private Register _snapshot;
+    private volatile Register[] _snapshot = [];
     private ITestWorker? _worker;
     private ImmutableArray<LoadChange> _changes = [];
     private bool _isLoading;
     private long _aliveAt;
     private long? _inTouch;
+    private bool _wasUnanswered;
     private long _trustedFrom = long.MinValue;
     private long _leader;
     private long _leaderSeen;
@@ -90,7 +93,13 @@ internal sealed class RunMembership
         await using var listening = await _options.Store.ListenAsync(_options.Names.DronesChannel, _beatNow, ct);
         while (true)
         {
-            await BeatAsync(null, ct);
+            var began = _options.Clock.GetTimestamp();
+            if (await BeatAsync(null, ct) && _options.Clock.GetElapsedTime(Interlocked.Read(ref _aliveAt), began) > RunTimings.Poll)
+            {
+                // A test that stands still sends no further snapshot to replace one that the store has lost.
+                await RepeatSnapshotAsync(ct);
+            }
+
             if (LeaderIsGone)
             {
                 StopLoading();
@@ -123,7 +132,7 @@ internal sealed class RunMembership
     /// <summary>Sends a snapshot, and changes what the drone says about itself. Returns false if the store doesn't answer.</summary>
     public async Task<bool> SendAsync(EncodedSnapshot snapshot, Func<MemberRecord, MemberRecord> change, CancellationToken ct)
     {
-        _snapshot = new(Name, snapshot.Sequence, snapshot.Bytes);
+        _snapshot = [new(Name, snapshot.Sequence, snapshot.Bytes)];
         if (!await RepeatSnapshotAsync(ct))
         {
             return false;
@@ -140,7 +149,7 @@ internal sealed class RunMembership
 
     /// <summary>Sends the latest snapshot again, because the store may have lost it. Returns false if the store doesn't answer.</summary>
     public async Task<bool> RepeatSnapshotAsync(CancellationToken ct) =>
-        (await _options.Store.PutAsync(_options.Names.Snapshots(Document.Run), [_snapshot], [], null, ct)).TryGet(out _, out _);
+        (await _options.Store.PutAsync(_options.Names.Snapshots(Document.Run), _snapshot, [], null, ct)).TryGet(out _, out _);
 
     /// <summary>The worker has started: from now on, it gets the right to load, and each change of its share.</summary>
     /// <param name="worker">The worker.</param>
@@ -201,6 +210,7 @@ internal sealed class RunMembership
                 _version++;
             }
 
+            NoteOutageLocked(sent);
             _own = _own with
             {
                 RunTimeMs = _start is null ? null : GetRunTimeMs(sent),
@@ -209,7 +219,13 @@ internal sealed class RunMembership
             (own, alive) = (new(Name, _version, SwarmJson.Write(_own)), _aliveAt);
         }
 
-        if (!(await _options.Store.PutAsync(_hash, [own], [], channel, ct)).TryGet(out var reply, out _))
+        _ = (await _options.Store.PutAsync(_hash, [own], [], channel, ct)).TryGet(out var reply, out _);
+        lock (_lock)
+        {
+            _wasUnanswered |= reply is null || _options.Clock.GetElapsedTime(sent) > RunTimings.DisconnectedAfter;
+        }
+
+        if (reply is null)
         {
             return false;
         }
@@ -246,11 +262,24 @@ internal sealed class RunMembership
                 _trustedFrom = now + ToUnits(RunTimings.Distrust);
             }
 
+            NoteOutageLocked(now);
+            _wasUnanswered = false;
             _inTouch = Math.Max(_inTouch ?? alive, alive);
             if (_isLoading && MayLoad && now >= _trustedFrom)
             {
                 _worker!.ExtendLease(alive + ToUnits(RunTimings.LoadLease));
             }
+        }
+    }
+
+    // A lease also ends if this process or the test's stands still. Only with unanswered heartbeats is the store the cause.
+    private void NoteOutageLocked(long now)
+    {
+        if (_wasUnanswered && _start is not null && _inTouch is { } inTouch && inTouch < _aliveAt && _options.Clock.GetElapsedTime(inTouch, now) > RunTimings.LoadLease)
+        {
+            var away = new AwayTime(Math.Round(GetRunTimeMs(inTouch)), Math.Round(GetRunTimeMs(now)));
+            var earlier = (_own.Away ?? []).Where(other => other.FromMs < away.FromMs).OrderByDescending(other => other.ToMs - other.FromMs);
+            _own = _own with { Away = [.. earlier.Take(MostOutages - 1), away] };
         }
     }
 

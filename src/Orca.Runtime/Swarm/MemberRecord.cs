@@ -40,11 +40,17 @@ internal sealed record MemberRecord
     /// <summary>The version of the run document for which it has nothing left to do, or 0.</summary>
     public long DoneAt { get; init; }
 
+    /// <summary>When it couldn't reach the store for longer than its lease lasts, or null.</summary>
+    public ImmutableArray<AwayTime>? Away { get; init; }
+
     /// <summary>Returns the name of a member's register.</summary>
     public static string NameOf(string drone, string life) => $"{Prefix}{drone}.{life}";
 
     public const string Prefix = "member/";
 }
+
+/// <summary>The run times between which the store took none of a member's heartbeats.</summary>
+internal readonly record struct AwayTime(double FromMs, double ToMs);
 
 /// <summary>How far a member has come. Later states replace earlier ones.</summary>
 internal enum MemberState

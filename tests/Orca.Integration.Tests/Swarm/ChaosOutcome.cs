@@ -35,6 +35,19 @@ internal sealed record ChaosOutcome(ProcessSwarm Swarm, RunReport Report, IReadO
         return this;
     }
 
+    /// <summary>Redis is named as the cause, no drone is lost, and the load continues until the end without a burst.</summary>
+    public ChaosOutcome AssertOutage()
+    {
+        Assert.Matches("^Redis was away from [.0-9]+s to [.0-9]+s, so .* were not started.$", Report.Sentence.Text);
+        Assert.Equal((Verdict.Invalid, InvalidCause.Medium), (Report.Verdict, Assert.Single(Report.Reasons).Cause));
+        Assert.DoesNotContain(Report.Drones, drone => drone.Lost);
+        var after = PerSecond.SkipWhile(count => count == 0).SkipWhile(count => count > 0).Where(count => count > 0).ToList();
+        Assert.True(after.Count > 2, Report.Sentence.Text);
+        Assert.All(after.Take(2), count => Assert.InRange(count, 1, Swarm.Rate * 5 / 4));
+        TestContext.Current.TestOutputHelper!.WriteLine(Report.Sentence.Text);
+        return AssertExact();
+    }
+
     /// <summary>Of a drone that was killed, what it did since its last snapshot is not known.</summary>
     public ChaosOutcome AssertExactButForTheLastSnapshot()
     {

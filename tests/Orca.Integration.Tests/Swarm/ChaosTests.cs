@@ -119,14 +119,52 @@ public sealed class ChaosTests
     [Fact]
     public async Task Redis_FrozenForTenSeconds_TheLoadPausesAndGoesOn()
     {
-        await using var swarm = await ProcessSwarm.StartAsync(seconds: 25);
+        await using var swarm = await ProcessSwarm.StartAsync(seconds: 25, isStrict: true);
         var (_, leader) = await LoadAsync(swarm);
 
         swarm.Server.Freeze();
         await Task.Delay(TenSeconds, Ct);
         swarm.Server.Thaw();
 
-        (await EndAsync(swarm, leader)).AssertExact().Tell("`SIGSTOP` Redis for 10 s");
+        (await EndAsync(swarm, leader)).AssertOutage().Tell("`SIGSTOP` Redis for 10 s");
+    }
+
+    [Fact]
+    public async Task Redis_FullForTenSeconds_TheLoadPausesAndGoesOn()
+    {
+        await using var swarm = await ProcessSwarm.StartAsync(seconds: 25, isStrict: true);
+        var (drones, leader) = await LoadAsync(swarm);
+
+        await swarm.Server.CommandAsync("CONFIG", "SET", "maxmemory", "100kb");
+        await Task.Delay(TenSeconds, Ct);
+        await swarm.Server.CommandAsync("CONFIG", "SET", "maxmemory", "0");
+
+        (await EndAsync(swarm, leader)).AssertOutage().Tell("Redis is full for 10 s");
+        Assert.All([leader, .. drones], process => Assert.Single(process.Output.Split('\n'), line => line.Contains("out of memory", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task Redis_FullFromTheStart_IsWhyTheRunIsAborted()
+    {
+        await using var server = await RedisServer.StartAsync("--maxmemory", "100kb");
+        await using var swarm = await ProcessSwarm.StartAsync(server: server);
+        var leader = swarm.Leader(null, ("Logging:LogLevel:Orca", "None"));
+
+        Assert.Equal(ExitCode.Aborted, await leader.ExitAsync(Ct));
+        Assert.Contains("it is out of memory (OOM). Free some of its memory", leader.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task TestsProcess_FrozenWhileLeaderAndRedisAreKilled_ItsMeasurementsCount()
+    {
+        await using var swarm = await ProcessSwarm.StartAsync(seconds: 26);
+        var standby = swarm.Leader(null, ("Orca:Mode", "StandBy"));
+        var (drones, leader) = await LoadAsync(swarm);
+
+        drones[1].FreezeChild();
+        await Task.WhenAll(leader.KillAsync(), KillRedisAsync(swarm));
+
+        (await EndAsync(swarm, standby)).AssertExactButForTheLastSnapshot().Tell("`SIGSTOP` a test process, `kill -9` leader and Redis");
     }
 
     [Fact]

@@ -14,10 +14,13 @@ internal sealed class ProcessSwarm : IAsyncDisposable
 
     public const string RunId = "run-1";
 
+    // Missing load makes the run invalid, as it does by default.
+    private const string StrictLimits = """ "limits": { "lateness": "30s" }, "grace": "5s" """;
+
     private readonly List<IAsyncDisposable> _owned = [];
     private readonly Workshop _shop = new Workshop().AddSample();
 
-    private ProcessSwarm(RedisServer server, TargetServer target, int rate, int seconds, string more)
+    private ProcessSwarm(RedisServer server, TargetServer target, int rate, int seconds, string more, bool isStrict)
     {
         (Server, Target, Rate, Seconds) = (server, target, rate, seconds);
         File.WriteAllText(Path.Combine(_shop.Folder, "plan.json"), $$"""
@@ -26,7 +29,7 @@ internal sealed class ProcessSwarm : IAsyncDisposable
               "target": "{{target.Http}}",
               "quorum": 3,
               "scenarios": { "hello": { "load": [ { "rate": {{rate}}, "for": "{{seconds}}s" } ], "maxUsers": 400 } },{{more}}
-              {{PlanText.WideLimits}}
+              {{(isStrict ? StrictLimits : PlanText.WideLimits)}}
             }
             """);
     }
@@ -51,10 +54,10 @@ internal sealed class ProcessSwarm : IAsyncDisposable
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    public static async Task<ProcessSwarm> StartAsync(int rate = 60, int seconds = 20, RedisServer? server = null, string more = "")
+    public static async Task<ProcessSwarm> StartAsync(int rate = 60, int seconds = 20, RedisServer? server = null, string more = "", bool isStrict = false)
     {
         var owned = server is null ? await RedisServer.StartAsync() : null;
-        var swarm = new ProcessSwarm(server ?? owned!, await TargetServer.StartAsync(ct: Ct), rate, seconds, more);
+        var swarm = new ProcessSwarm(server ?? owned!, await TargetServer.StartAsync(ct: Ct), rate, seconds, more, isStrict);
         if (owned is not null)
         {
             swarm._owned.Add(owned);

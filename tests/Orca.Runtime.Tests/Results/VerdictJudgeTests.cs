@@ -253,29 +253,6 @@ public class VerdictJudgeTests
         Assert.All(report.Reasons, reason => Assert.Equal((InvalidCause.Generator, "pay", "d1"), (reason.Cause!.Value, reason.Scenario, Assert.Single(reason.Drones))));
     }
 
-    [Theory]
-    [InlineData(false, InvalidCause.Medium, "Redis was away for drone d2, so ")]
-    [InlineData(true, InvalidCause.Generator, "The drones didn't keep up, though machine 'host1' had free processors")]
-    public void Judge_ArrivalsMissedWithoutHeartbeats_BlamesRedisOnlyIfThereIsOne(bool isLocal, InvalidCause cause, string text)
-    {
-        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 6)), drones: 2, isLocal);
-        var (connected, away) = (run.Drones[0], run.Drones[1]);
-        for (var second = 1; second <= 5; second++)
-        {
-            run.Ledger.Add(connected.Iterate(50).Cut(second));
-            run.Close(second);
-        }
-
-        connected.Iterate(50);
-        away.Iterate(200);
-        away[0].Missed = 100;
-
-        var reason = Assert.Single(run.Finish(6).Reasons);
-
-        Assert.Equal(cause, reason.Cause);
-        Assert.StartsWith(text, reason.Text, StringComparison.Ordinal);
-    }
-
     [Fact]
     public void Judge_ArrivalsOfLostDrone_IsInvalidWithDroneAndTime()
     {

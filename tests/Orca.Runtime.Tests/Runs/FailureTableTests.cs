@@ -219,11 +219,19 @@ public sealed class FailureTableTests
         });
 
         Assert.Single(_swarm.Workers.Starts.Where(start => start.Drone == "drone-2").Select(start => start.Life).Distinct());
-        Assert.Contains(result.Report!.Events, happened => happened is { Kind: RunEventKind.DroneLost, Text: "drone-2 was restarted." });
+        AssertMarked(result, Starts("drone-2"));
+    }
 
-        // The old one is lost as soon as the new one is seen, not after 4.5 s.
-        var lostAt = result.Report.Events.Single(happened => happened.Kind == RunEventKind.DroneLost).RunTime!.Value;
-        Assert.InRange(lostAt - Starts("drone-2")[^1].At, TimeSpan.Zero, TimeSpan.FromSeconds(3));
+    [Fact]
+    public async Task ADisconnectedDroneHasANamesake_ItsSlotsMoveOnlyAfterItsLease()
+    {
+        await LoseADroneAsync(LostDronePolicy.Redistribute, drone =>
+        {
+            drone.IsCutOff = true;
+            _swarm.AddDrone(drone.Name);
+        });
+
+        Assert.Distinct(_swarm.Workers.Starts.Select(start => start.Number));
     }
 
     [Fact]
@@ -264,7 +272,9 @@ public sealed class FailureTableTests
         var totals = ended.Report!.Totals;
         Assert.DoesNotContain(_swarm.Document.Roster, entry => entry.State == RosterState.Lost);
         Assert.Equal(_swarm.Workers.Starts.Count, totals.Started);
-        Assert.InRange(totals.Missed, 300, 700);
+
+        // 9 s away, of which the lease covers up to 4, and then 2 to 3 s until the next lease.
+        Assert.InRange(totals.Missed, 700, 850);
         Assert.Equal(3_000, totals.Started + totals.Missed);
     }
 

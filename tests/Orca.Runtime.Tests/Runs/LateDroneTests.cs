@@ -32,8 +32,7 @@ public sealed class LateDroneTests
         _swarm.AddDrones(3);
         var (_, result, _) = _swarm.Lead(DrivenSwarm.Plan(3, seconds: 20));
         CutOffAtTheStart("drone-1");
-        _swarm.Drones["drone-3"].Kill();
-        _swarm.AddDrone("drone-3");
+        _swarm.World.Time.After(TimeSpan.FromSeconds(1), _swarm.Drones["drone-3"].Stop);
         Assert.True(_swarm.World.Run(() => _swarm.Document.Shares.Length > 3, TimeSpan.FromSeconds(4)));
         _swarm.Drones["drone-1"].IsCutOff = false;
         await _swarm.World.RunAsync(result, TimeSpan.FromMinutes(1));
@@ -59,6 +58,23 @@ public sealed class LateDroneTests
         var ended = await _swarm.World.RunAsync(result, TimeSpan.FromSeconds(10));
 
         Assert.All(ended.Report!.Drones, drone => Assert.Equal((true, 50L), (drone.Finished, drone.Started + drone.Missed)));
+    }
+
+    [Fact]
+    public void AfterItsSetup_ALaterRosterLacksIt_ItLeavesWithoutBreaking()
+    {
+        _swarm.AddDrones(2);
+        var (_, _, leader) = _swarm.Lead(DrivenSwarm.Plan(2));
+        Assert.True(_swarm.World.Run(() => _swarm.Workers.Places.Count == 2, TimeSpan.FromMinutes(1)));
+        leader.Kill();
+
+        // As from a leader that has closed the roster again, after the store lost the first one.
+        var later = _swarm.Document with { Roster = _swarm.Document.Roster[..1] };
+        _swarm.Put(_swarm.Names.Run("run-1"), [new("run", long.MaxValue, SwarmJson.Write(later))], [], null);
+        _swarm.World.Run(() => false, TimeSpan.FromSeconds(5));
+
+        Assert.Empty(_swarm.Broken);
+        Assert.Equal(["run-1", null], _swarm.ShownDrones.Select(drone => drone.Run));
     }
 
     private void CutOffAtTheStart(string drone)

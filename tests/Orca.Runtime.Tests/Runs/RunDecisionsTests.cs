@@ -99,10 +99,6 @@ public sealed class RunDecisionsTests
         }
     }
 
-    [Fact]
-    public void Running_AMemberWasRestarted_LosesItsSlotsAtOnce() =>
-        Assert.Equal("was restarted", Decide(Running(Member("a"), Member("b") with { IsReplaced = true }))!.Next.Roster[1].Reason);
-
     [Theory]
     [InlineData(6_300, 6_300)]
     [InlineData(5_200, 5_500)]
@@ -212,7 +208,7 @@ public sealed class RunDecisionsTests
 
     private static Dictionary<string, MemberView> Members(params MemberView[] members) => members.ToDictionary(member => member.Name);
 
-    private static MemberView Member(string drone) => new(Record(drone, MemberState.Joined), 1, TimeSpan.FromSeconds(1), TimeSpan.Zero, IsReplaced: false, IsFinal: false);
+    private static MemberView Member(string drone) => new(Record(drone, MemberState.Joined), 1, TimeSpan.FromSeconds(1), TimeSpan.Zero, IsFinal: false);
 
     private static MemberRecord Record(string drone, MemberState state) => new() { Drone = drone, Life = "1", Since = 0, Host = "h", State = state };
 }

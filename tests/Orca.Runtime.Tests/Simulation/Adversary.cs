@@ -43,6 +43,8 @@ internal sealed class Adversary
             () => { Wipe(); Kill(AnyDrone()); },
             TakeStoreAway,
             SetStoreBack,
+            FillStore,
+            () => StartNamesake(AnyDrone()),
         ];
     }
 
@@ -150,6 +152,21 @@ internal sealed class Adversary
         _swarm.IsAway = true;
         _swarm.Wipe();
         After(_dice.Next(3) == 0 ? 10 : 1, "returns the store", () => _swarm.IsAway = false);
+    }
+
+    private void FillStore()
+    {
+        Note("fills the store");
+        _swarm.IsFull = true;
+        After(10, "frees the store", () => _swarm.IsFull = false);
+    }
+
+    // The earlier one continues its load while its lease lasts, and looks as if it had been restarted.
+    private void StartNamesake(SimulatedProcess drone)
+    {
+        Note($"starts a second {drone.Name}");
+        _swarm.AddDrone(drone.Name);
+        Disconnect([drone], 6);
     }
 
     private void SetStoreBack()

@@ -44,6 +44,9 @@ internal sealed class DrivenSwarm
     /// <summary>Whether the store is away: it executes nothing.</summary>
     public bool IsAway { get; set; }
 
+    /// <summary>Whether the store is full: it answers, but rejects writes.</summary>
+    public bool IsFull { get; set; }
+
     /// <summary>The snapshots that the store has taken since it last lost data, and when, by member.</summary>
     public Dictionary<string, List<(long Sequence, TimeSpan At)>> Acknowledged { get; } = new(StringComparer.Ordinal);
 
@@ -150,6 +153,11 @@ internal sealed class DrivenSwarm
 
     public Outcome<StoreReply> Put(string hash, Register[] registers, (string Name, long Version)[] guards, string? channel)
     {
+        if (IsFull && registers.Length > 0)
+        {
+            return new Problem("Redis is out of memory.");
+        }
+
         if (_mutation == Mutation.SilenceNotCompared)
         {
             guards = [.. guards.Where(guard => guard.Name == "run")];

@@ -128,7 +128,14 @@ internal sealed class SimulatedRun
     private ImmutableArray<LoadStage> DrawIterations(int seconds)
     {
         var first = _dice.Next(1, seconds - 1);
-        return [new IterationsStage(_dice.Next(10, 1_000), _dice.Next(1, 12), TimeSpan.FromSeconds(first)), new IterationsStage(_dice.Next(10, 1_000), _dice.Next(1, 12), TimeSpan.FromSeconds(seconds + 3 - first))];
+        return [Draw(first), Draw(seconds + 3 - first)];
+
+        // A user does 50 iterations a second. Most stages have time to finish.
+        IterationsStage Draw(int length)
+        {
+            var users = _dice.Next(1, 12);
+            return new(_dice.Next(10, _dice.Next(5) == 0 ? 1_000 : Math.Min(1_000, 40 * users * length)), users, TimeSpan.FromSeconds(length));
+        }
     }
 
     private void Check()
@@ -142,6 +149,18 @@ internal sealed class SimulatedRun
         CheckUsers();
         CheckTotals();
         _violations.AddRange(_operator.Check(_report));
+        CheckVerdict();
+    }
+
+    // A run passes only if the workers really started its arrivals, but for 1% or nine.
+    private void CheckVerdict()
+    {
+        var planned = _report!.Completeness.Scenarios.Sum(scenario => scenario.ArrivalsPlanned);
+        var missing = planned - _swarm.Workers.Starts.Count(start => start.Kind == StartKind.Arrival);
+        if (Verdict == Orca.Results.Verdict.Passed && missing > Math.Max(9, 0.01 * planned))
+        {
+            _violations.Add($"the run passed without {missing} of {planned} arrivals");
+        }
     }
 
     // No arrival and no iteration is started twice, no arrival before it is due.

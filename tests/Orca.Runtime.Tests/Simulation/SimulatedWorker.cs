@@ -33,6 +33,7 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
     private long _missed;
     private WorkerHeartbeat _heartbeat = new(0, IsDone: false);
     private bool _stopped;
+    private bool _wasPaused;
 
     public ChannelReader<EncodedSnapshot> Snapshots => _snapshots.Reader;
 
@@ -136,6 +137,11 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
                 }
             }
 
+            while (swarm.IsStandingStill(_assignment!.Drone))
+            {
+                await Task.Delay(Tick, swarm.Clock, ct);
+            }
+
             await swarm.WhileTearingDown(_assignment!.Drone);
             Cut(RunTime, final: true);
             _snapshots.Writer.Complete();
@@ -161,6 +167,8 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
             StartUsers(i, _schedules[i].Schedule);
             StartIterations(i, _schedules[i].Iterations);
         }
+
+        _wasPaused = _right != 0 && !HasRight;
     }
 
     private void TakeShare()
@@ -185,7 +193,7 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
                     return;
                 }
 
-                if (RunTime - arrival.Due > TooLate)
+                if (_wasPaused || RunTime - arrival.Due > TooLate)
                 {
                     _missed++;
                     _recorder![scenario].Missed(MeasuredPart.Measured);
@@ -208,6 +216,7 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
             if (_shares!.Owns(user, now))
             {
                 Note(scenario, StartKind.User, user, now);
+                _recorder![scenario].UserTime(MeasuredPart.Measured, Tick);
             }
         }
     }

@@ -18,15 +18,6 @@ public sealed class SimulationTests
     [Fact]
     public void Seeds_OneAfterAnother_BreakNoPromise() => RunSeeds(1, Seeds.Count(few: 30, many: 10_000));
 
-    [Fact]
-    public void Drone_MissingFromTheRosterAfterItsSetup_LeavesWithoutBreaking()
-    {
-        var (violations, trace) = new SimulatedRun(1724).Run();
-
-        Assert.Contains("drone-2 takes no part in run run-1: it was not armed in time", trace);
-        Assert.Empty(violations);
-    }
-
     [Theory]
     [MemberData(nameof(Mutations))]
     public void Seeds_OfAMutatedProtocol_CatchIt(Mutation mutation)
@@ -69,5 +60,6 @@ public sealed class SimulationTests
         });
         TestContext.Current.TestOutputHelper?.WriteLine(string.Join(", ", verdicts.CountBy(verdict => verdict)));
         Assert.True(failures.Count == 0, $"{failures.Count} seeds failed: {string.Join(", ", failures.Keys)}\n{string.Join("\n", failures.Values.Take(20))}");
+        Assert.True(count < 30 || verdicts.Count(verdict => verdict == "Passed") >= count / 5, "Less than a fifth of the runs passed.");
     }
 }

@@ -9,6 +9,8 @@ namespace Orca.Results.Judging;
 /// <summary>Measures how well the drones kept up with the load, so that the verdict doesn't blame the target for delays of the drones.</summary>
 internal sealed class DroneDelays
 {
+    public const string NoRowLeft = nameof(DataFeedExhaustedException);
+
     /// <summary>The minimum number of samples for a reliable p99: ten of them are above it.</summary>
     private const int FewestSamples = 1000;
 
@@ -29,6 +31,9 @@ internal sealed class DroneDelays
 
     /// <summary>Whether a drone was lost, or its final measurements didn't arrive.</summary>
     public bool LostDrone { get; }
+
+    /// <summary>Counts the errors that a lost drone may have caused: the others take over its load, but not its unique rows.</summary>
+    public long CountWithoutRows(Dictionary<string, ErrorCount> errors) => LostDrone && errors.TryGetValue(NoRowLeft, out var error) ? error.Count : 0;
 
     /// <summary>Whether the drones started the arrivals of a scenario on time, ran its code without delay, and sent its requests at once. The p99 of each delay must be within the plan's limits.</summary>
     public bool KeptUp(ScenarioMeasurement work) => !IsOver(_schedulingDelay.Value, work) && !IsOver(work.Lateness, work) && !IsOver(MergeWaits(work), work);

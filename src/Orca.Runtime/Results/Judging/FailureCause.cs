@@ -23,8 +23,13 @@ internal sealed record FailureCause(string What, string Advice)
     /// <summary>Whether every request of the step was answered with the same status code.</summary>
     public bool IsOnlyResponse { get; init; }
 
-    public static FailureCause Find(ScenarioMeasurement work) =>
-        Find(work.Errors, work.Steps.Values, work.ResponseFailed.Count, isDown: work.ResponseFailed.Count == work.Finished, work);
+    /// <summary>Explains why iterations failed, except those with an error kind that is excused.</summary>
+    public static FailureCause Find(ScenarioMeasurement work, string? excused) => Find(
+        work.Errors.Where(error => error.Key != excused).ToDictionary(StringComparer.Ordinal),
+        work.Steps.Values,
+        work.ResponseFailed.Count - work.Errors.Where(error => error.Key == excused).Sum(error => error.Value.Count),
+        isDown: work.ResponseFailed.Count == work.Finished,
+        work);
 
     /// <summary>Explains the most frequent failure among some of a scenario's requests; null if none failed.</summary>
     public static FailureCause? FindAmong(List<HttpMeasurement> requests, ScenarioMeasurement work) => requests

@@ -55,7 +55,14 @@ internal static class ThresholdJudge
             return work.Delays.LostDrone || !work.Delays.KeptUp(set) ? "the drones didn't keep up, which keeps virtual users busy for longer" : null;
         }
 
-        if (!threshold.InPercent && IsAmount(statistic) && threshold.Operator is ">" or ">=" && work.Undelivered(threshold.Scenario) is > 0 and var undelivered)
+        var errors = threshold.Step is null ? set.Errors : set.Steps.GetValueOrDefault(threshold.Step)?.Errors ?? [];
+        if (statistic is { Kind: StatisticKind.Errors } or { Kind: StatisticKind.Count or StatisticKind.Rate, Ok: false } && work.Delays.CountWithoutRows(errors) is > 0 and var withoutRows)
+        {
+            var others = value * (1 - ((double)withoutRows / errors.Sum(error => error.Value.Count)));
+            return Holds(threshold.Operator, others, limit) ? "the other drones ran out of unique rows" : null;
+        }
+
+        if (!threshold.InPercent && IsAmount(statistic) && threshold.Operator is ">" or ">=" && work.Undelivered(threshold.Scenario) + work.Delays.CountWithoutRows(set.Errors) is > 0 and var undelivered)
         {
             var whole = value * (1 + (undelivered / Math.Max(1, set.Started)));
             return Holds(threshold.Operator, whole, limit) ? $"the drones didn't deliver the whole load. Otherwise, it could have been {Figures.InUnit(whole, GetUnit(threshold))}" : null;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Measurement;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 using Orca.Results.Console;
 using Orca.Results.Merging;
 using static Orca.Results.Judging.VerdictWording;
@@ -20,8 +21,12 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
     /// <summary>The minimum number of missing arrivals or iterations that makes a run invalid.</summary>
     private const int FewestUndelivered = 10;
 
+    /// <summary>What is known of load that no snapshot accounts for: it may have reached the target.</summary>
+    private const string Unknown = "are missing from the results";
+
     private readonly List<VerdictReason> _reasons = [];
     private readonly DroneDelays _delays = run.Judged.Delays;
+    private readonly RedisOutages _outages = new(run);
 
     private Dictionary<TimeSpan, RunInterval> Intervals => field ??= run.Series.Closed.Where(interval => !interval.Correction).DistinctBy(interval => interval.From).ToDictionary(interval => interval.From);
 
@@ -100,8 +105,8 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
     private void JudgeErrors()
     {
         var rules = loads.Select((load, scenario) => new RequestRules(load.Name, WorkOf(scenario), run.Plan, thresholds)).ToList();
-        var failed = Enumerable.Range(0, loads.Length).ToLookup(scenario => FailedTooOften(scenario, rules[scenario]));
-        var causes = failed[true].Select(scenario => new FailedScenario(scenario, WorkOf(scenario), FailureCause.Find(WorkOf(scenario))))
+        var failed = Enumerable.Range(0, loads.Length).ToLookup(scenario => FailedTooOften(scenario, rules[scenario], excused: _delays.CountWithoutRows(WorkOf(scenario).Errors)));
+        var causes = failed[true].Select(scenario => new FailedScenario(scenario, WorkOf(scenario), FailureCause.Find(WorkOf(scenario), _delays.LostDrone ? DroneDelays.NoRowLeft : null)))
             .GroupBy(found => found.Cause.Request is null ? $"{found.Index}" : found.Cause.What, StringComparer.Ordinal)
             .OrderByDescending(group => group.Sum(found => found.Work.ResponseFailed.Count)).Select(group => group.ToList());
         foreach (var group in causes)
@@ -116,13 +121,18 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
                 var (text, advice) = wording.FailedRequests(loads[scenario].Name, WorkOf(scenario), requests);
                 Add(Verdict.Failed, text, advice, loads[scenario].Name);
             }
+
+            if (_delays.CountWithoutRows(WorkOf(scenario).Errors) is > 0 and var withoutRows && FailedTooOften(scenario, rules[scenario], excused: 0))
+            {
+                AddLostRows(scenario, $"{Part(withoutRows, WorkOf(scenario).Finished, "iterations")} of '{loads[scenario].Name}' failed");
+            }
         }
     }
 
-    private bool FailedTooOften(int scenario, RequestRules requests)
+    private bool FailedTooOften(int scenario, RequestRules requests, long excused)
     {
         var (name, work) = (loads[scenario].Name, WorkOf(scenario));
-        var (finished, failed) = (work.Finished, work.ResponseFailed.Count);
+        var (finished, failed) = (work.Finished - excused, work.ResponseFailed.Count - excused);
         if ((finished > 0 && failed == finished) || requests.NoneSucceeded)
         {
             return true;
@@ -200,7 +210,11 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
     private void AddUnlessDronesCaused(int scenario, InvalidCause? cause, string what, string advice, ImmutableArray<RunWindow> windows, string why = "The target was too slow")
     {
         var load = loads[scenario];
-        if (_delays.LostDrone)
+        if (_outages.Explain(scenario))
+        {
+            AddOutage($"which may be why {what}.", load.Name, windows);
+        }
+        else if (_delays.LostDrone)
         {
             Add(Verdict.Invalid, $"Orca lost {Names(LostDrones)}, which may be why {what}.", LostAdvice, load.Name, InvalidCause.DroneLost, LostDrones, windows);
         }
@@ -223,10 +237,8 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
         {
             AddUndelivered(
                 scenario,
-                lost >= load.Missed ? CauseOfGap
-                    : !run.Started.IsLocal && run.Members.Sum(member => member.MissedWhileDisconnected) * 2 > load.Missed ? InvalidCause.Medium
-                    : InvalidCause.Generator,
-                $"{Part(undelivered, load.ArrivalsPlanned, "arrivals")} of '{load.Name}' were not started",
+                lost >= load.Missed ? CauseOfGap : InvalidCause.Generator,
+                $"{Part(undelivered, load.ArrivalsPlanned, "arrivals")} of '{load.Name}' {(lost > 0 ? Unknown : "were not started")}",
                 interval => interval.Scenarios[scenario] is { ArrivalsAsked: > 0 } figures
                     && figures.Arrivals + figures.Dropped < Limits.Delivered * figures.ArrivalsAsked && !StartedInNext(interval, scenario));
         }
@@ -241,7 +253,7 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
             AddUndelivered(
                 scenario,
                 CauseOfGap,
-                $"{Figures.Number(missing.TotalSeconds)} of {Figures.Number(load.UserTimePlanned.TotalSeconds)} user-seconds ({Figures.Percent(missing / load.UserTimePlanned)}) of '{load.Name}' were not delivered",
+                $"{Figures.Number(missing.TotalSeconds)} of {Figures.Number(load.UserTimePlanned.TotalSeconds)} user-seconds ({Figures.Percent(missing / load.UserTimePlanned)}) of '{load.Name}' {(run.Unfinished.IsEmpty ? "were not delivered" : Unknown)}",
                 interval => interval.Scenarios[scenario] is var figures && figures.UserTime < Limits.Delivered * figures.UserTimeAsked);
         }
 
@@ -258,6 +270,12 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
             return false;
         }
 
+        if (_delays.CountWithoutRows(start.Errors) * 2 > start.Failed)
+        {
+            AddLostRows(scenario, $"starting a user of '{loads[scenario].Name}' failed {Figures.Count(start.Failed, "time")}");
+            return true;
+        }
+
         var (cause, name) = (FailureCause.Find(start), loads[scenario].Name);
         Add(Verdict.Failed, wording.FailedStarts(name, start, cause), cause.Advice, name);
         return true;
@@ -266,20 +284,30 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
     private void AddUndelivered(int scenario, InvalidCause cause, string what, Func<RunInterval, bool> when)
     {
         var (name, windows) = (loads[scenario].Name, WindowsWhere(when));
-        switch (cause)
+        if (_outages.Explain(scenario))
         {
-            case InvalidCause.DroneLost:
-                Add(Verdict.Invalid, $"Orca lost {Names(LostDrones)}, so {what}.", LostAdvice, name, cause, LostDrones, windows);
-                break;
-            case InvalidCause.Medium:
-                var drones = DronesThatMissed(scenario);
-                Add(Verdict.Invalid, $"Redis was away for {Names(drones)}, so {what}.", "Check Redis and the network.", name, cause, drones, windows);
-                break;
-            default:
-                AddDelays($"So {what}.", name, DronesThatMissed(scenario), windows);
-                break;
+            AddOutage($"so {what}.", name, windows);
+        }
+        else if (cause == InvalidCause.DroneLost)
+        {
+            Add(Verdict.Invalid, $"Orca lost {Names(LostDrones)}, so {what}.", LostAdvice, name, cause, LostDrones, windows);
+        }
+        else
+        {
+            AddDelays($"So {what}.", name, DronesThatMissed(scenario), windows);
         }
     }
+
+    private void AddOutage(string what, string? scenario, ImmutableArray<RunWindow> windows, string? threshold = null) =>
+        Add(Verdict.Invalid, $"{_outages.Describe()}, {what}", RedisOutages.Advice, scenario, InvalidCause.Medium, _outages.Drones, windows, threshold);
+
+    private void AddLostRows(int scenario, string what) => Add(
+        Verdict.Invalid,
+        $"Orca lost {Names(LostDrones)}, and the other drones ran out of unique rows: {what}.",
+        $"{LostAdvice} The rows of a lost drone stay unused, so provide spare rows.",
+        loads[scenario].Name,
+        InvalidCause.DroneLost,
+        LostDrones);
 
     private void JudgeThresholds()
     {
@@ -294,6 +322,11 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
             {
                 var required = threshold is { Value: not null, Unknown: false } ? $" It must be {Name(planned.Operator)}{Figures.InUnit(threshold.Limit, threshold.Unit)}." : "";
                 Add(Verdict.Failed, text + required, wording.Advise(planned, threshold), threshold: threshold.Text);
+            }
+            else if ((threshold.Unknown || !StatisticText.IsTime(planned.Statistic))
+                && loads.Index().Any(load => (planned.Scenario == load.Item.Name || planned.Scenario == JudgedWork.SwarmName) && _outages.Explain(load.Index)))
+            {
+                AddOutage($"so {undecided}", null, [], threshold.Text);
             }
             else if (_delays.LostDrone)
             {
@@ -321,6 +354,8 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
         && threshold.Statistic is { Kind: StatisticKind.Errors } or { Kind: StatisticKind.Count or StatisticKind.Rate, Ok: false };
 
     private ImmutableArray<string> LostDrones => run.Lost.IsEmpty ? run.Unfinished : run.Lost;
+
+    private string LostAdvice => run.Ending.Outages.Any(outage => LostDrones.Contains(outage.Drone)) ? "Check its connection to Redis, which was interrupted." : "Check the log of the drone.";
 
     private InvalidCause CauseOfGap => _delays.LostDrone ? InvalidCause.DroneLost : InvalidCause.Generator;
 

@@ -9,8 +9,6 @@ namespace Orca.Results.Judging;
 /// <summary>Puts what <see cref="VerdictJudge"/> finds into words, and then writes the report's first sentence and notes. It remembers what it has said, so as not to repeat it.</summary>
 internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdResult> thresholds)
 {
-    public const string LostAdvice = "Check the log of the drone.";
-
     public const string NoneFinishedAdvice = "Check the target's log, or make the load longer than one iteration takes. An iteration can also return when ct is canceled.";
 
     /// <summary>The share of a p99 from which on the report mentions that it was the drones' own delay.</summary>

@@ -274,12 +274,5 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
         _correction.Add(delta.Earlier, delta.Later);
         _correctionFrom = delta.From < _correctionFrom ? delta.From : _correctionFrom;
         _correctionTo = delta.To > _correctionTo ? delta.To : _correctionTo;
-        if (_resuming)
-        {
-            return;
-        }
-
-        delta.Member.MissedWhileDisconnected += delta.Later.Scenarios.Sum(scenario => scenario.Measured.Missed)
-            - (delta.Earlier?.Scenarios.Sum(scenario => scenario.Measured.Missed) ?? 0);
     }
 }

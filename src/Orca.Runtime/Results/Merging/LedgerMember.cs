@@ -36,9 +36,6 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
     /// <summary>The run time of the newest snapshot.</summary>
     public TimeSpan MeasuredTo => Newest?.Header.RunTime ?? TimeSpan.Zero;
 
-    /// <summary>The number of missed arrivals that the drone reported after their intervals had closed, because it was disconnected.</summary>
-    public long MissedWhileDisconnected { get; set; }
-
     /// <summary>The last snapshot whose work is in a closed interval.</summary>
     public Snapshot? LastClosed { get; private set; }
 

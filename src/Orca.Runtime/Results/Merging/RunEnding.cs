@@ -28,4 +28,12 @@ internal sealed record RunEnding
 
     /// <summary>The members whose final snapshot didn't arrive.</summary>
     public IReadOnlyCollection<MemberKey> Unfinished { get; init; } = [];
+
+    public IReadOnlyCollection<Outage> Outages { get; init; } = [];
 }
+
+/// <summary>A time in which a drone couldn't reach Redis.</summary>
+/// <param name="Drone">The drone's name.</param>
+/// <param name="Away">When Redis was away.</param>
+/// <param name="Gap">The time whose load is missing for this reason.</param>
+internal sealed record Outage(string Drone, RunWindow Away, RunWindow Gap);

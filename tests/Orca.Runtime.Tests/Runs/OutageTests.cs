@@ -1,0 +1,104 @@
+using Orca.Results;
+using Orca.Runs;
+using Orca.Tests.Simulation;
+
+namespace Orca.Tests.Runs;
+
+/// <summary>A simulated swarm with a standby leader, five seconds into its load, whose Redis or leader fails.</summary>
+public sealed class OutageTests
+{
+    private readonly DrivenSwarm _swarm = new(new Weather(new Random(1), slowMs: 2, requestLoss: 0, answerLoss: 0, messageLoss: 0));
+    private readonly SimulatedProcess _leader;
+    private readonly Task<RunResult>[] _results;
+
+    public OutageTests()
+    {
+        _swarm.AddDrones(3);
+        (_, var result, _leader) = _swarm.Lead(DrivenSwarm.Plan(3, seconds: 30));
+        _results = [result, _swarm.StandBy("standby").Result];
+        Assert.True(_swarm.World.Run(() => _swarm.Workers.Starts.Count >= 530, TimeSpan.FromMinutes(1)));
+    }
+
+    public static MatrixTheoryData<double, bool> Outages => new([4.6, 5, 5.3, 9, 12.1, 30], [false, true]);
+
+    [Theory]
+    [MemberData(nameof(Outages))]
+    public async Task Redis_AwayOrFull_IsTheCauseAndNoDroneIsLost(double seconds, bool isFull)
+    {
+        (_swarm.IsAway, _swarm.IsFull) = (!isFull, isFull);
+        Wait(seconds);
+        (_swarm.IsAway, _swarm.IsFull) = (false, false);
+
+        var report = await EndAsync();
+
+        Assert.Equal(InvalidCause.Medium, Assert.Single(report.Reasons).Cause);
+        Assert.Matches("^Redis was away from [45][.0-9]*s to [.0-9]+s, so ", report.Sentence.Text);
+        Assert.DoesNotContain(report.Drones, drone => drone.Lost);
+        Assert.Equal(_swarm.Workers.Starts.Count, report.Totals.Started);
+    }
+
+    [Fact]
+    public async Task Redis_NeverReturns_IsTheCause()
+    {
+        _swarm.IsAway = true;
+
+        Assert.Matches("^Redis was away from .* are missing from the results", (await EndAsync()).Sentence.Text);
+    }
+
+    [Fact]
+    public async Task Machine_StandsStill_RedisIsNotTheCause()
+    {
+        List<SimulatedProcess> drones = [.. _swarm.Drones.Values];
+        drones.ForEach(drone => drone.Freeze());
+        Wait(4.05);
+        drones.ForEach(drone => drone.Thaw());
+
+        Assert.Equal(InvalidCause.Generator, Assert.Single((await EndAsync()).Reasons).Cause);
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 2)]
+    public async Task LeaderAndRedis_LostAfterADroneFellSilent_AllButItsLastIntervalCounts(bool isDead, int later)
+    {
+        _swarm.Workers.StandingStill.Add("drone-1");
+        if (isDead)
+        {
+            _swarm.Drones["drone-1"].Kill();
+        }
+
+        Wait(later);
+        _leader.Kill();
+        _swarm.Wipe();
+
+        var report = await EndAsync();
+
+        Assert.InRange(_swarm.Workers.Starts.Count - report.Totals.Started, 1, 34);
+        Assert.Matches("^Orca lost drone drone-1, so [0-9]+ of 3,000 arrivals .* are missing from the results.$", report.Sentence.Text);
+    }
+
+    [Theory]
+    [InlineData(0, 6)]
+    [InlineData(3, 10)]
+    [InlineData(4.2, 10)]
+    [InlineData(4.6, 10)]
+    public async Task Leader_LostAfterADrone_TheOthersTakeOverInTime(double later, int within)
+    {
+        var killedAt = _swarm.Workers.Starts[^1].At;
+        _swarm.Drones["drone-2"].Kill();
+        Wait(later);
+        _leader.Kill();
+
+        await EndAsync();
+
+        Assert.InRange((_swarm.Document.Shares[^1].FromMs / 1000) - killedAt.TotalSeconds, 4, within);
+    }
+
+    private void Wait(double seconds) => _swarm.World.Run(() => false, TimeSpan.FromSeconds(seconds));
+
+    private async Task<RunReport> EndAsync()
+    {
+        Wait(150);
+        return Assert.Single((await Task.WhenAll(_results.Where(result => result.IsCompleted))).Select(result => result.Report).OfType<RunReport>());
+    }
+}
