@@ -198,7 +198,7 @@ internal sealed class Leader
         // 2. Take their measurements, and tell what has happened.
         if (Document.StartTime is { } startTime && _results.RunTime is null)
         {
-            var start = GetStart(startTime);
+            var start = _view.CorrectStart(_clock.GetTimestamp(startTime));
             _results.Begin(Describe(Document, _options.Clock.GetUtcNow() - _options.Clock.GetElapsedTime(start)), start, Document.Changes);
         }
 
@@ -248,13 +248,6 @@ internal sealed class Leader
         }
 
         return null;
-    }
-
-    // The store's clock may have changed since the start. Then the run times of the members are nearer to the truth.
-    private long GetStart(DateTimeOffset startTime)
-    {
-        var start = _clock.GetTimestamp(startTime);
-        return _view.Start is { } known && _options.Clock.GetElapsedTime(start, known).Duration() > RunTimings.LeaderLostAfter ? known : start;
     }
 
     private RunStatus GetStatus()

@@ -14,6 +14,8 @@ internal sealed class LeaderView(LeaderOptions options)
     private readonly Dictionary<string, Member> _members = new(StringComparer.Ordinal);
     private long _answered;
     private long _inTouchSince;
+    private long? _latestStart;
+    private bool _knowsStart;
     private volatile FailedWrites? _unwritten;
 
     /// <summary>The run document, or null while no one knows the run.</summary>
@@ -44,8 +46,9 @@ internal sealed class LeaderView(LeaderOptions options)
     /// <summary>How long ago the run's leader last changed anything.</summary>
     public TimeSpan LeaderSilence => options.Clock.GetElapsedTime(Math.Max(ChangedAt("run"), ChangedAt("leader")));
 
-    /// <summary>When the load started, calculated from the run times of the members: the store's clock may have changed since. Null if none says it.</summary>
-    public long? Start { get; private set; }
+    /// <summary>Corrects the timestamp of the start by the run times of the members, if the store's clock has changed since.</summary>
+    public long CorrectStart(long start) =>
+        _latestStart is { } latest && (_knowsStart || latest < start) && options.Clock.GetElapsedTime(start, latest).Duration() > RunTimings.LeaderLostAfter ? latest : start;
 
     /// <summary>Reads all registers. Returns for how long the store didn't answer before, or null if it doesn't answer now.</summary>
     public async Task<TimeSpan?> ReadAsync(CancellationToken ct)
@@ -187,10 +190,12 @@ internal sealed class LeaderView(LeaderOptions options)
 
             (member.Record, member.Version) = (record, register.Version);
 
-            // What the first read returns can be old: the member may be disconnected.
-            if (_inTouchSince < now && record.RunTimeMs is { } runTime && now - (long)(runTime / 1000 * options.Clock.TimestampFrequency) is var start && (Start is null || start < Start))
+            if (record.RunTimeMs is { } runTime)
             {
-                Start = start;
+                _latestStart = Math.Min(_latestStart ?? long.MaxValue, now - (long)(runTime / 1000 * options.Clock.TimestampFrequency));
+
+                // What the first read returns can be old: the member may be disconnected.
+                _knowsStart |= _inTouchSince < now;
             }
         }
         else if (register.Name.StartsWith(StopRequest.Prefix, StringComparison.Ordinal))

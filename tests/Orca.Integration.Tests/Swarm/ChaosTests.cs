@@ -165,6 +165,7 @@ public sealed class ChaosTests
         await Task.WhenAll(leader.KillAsync(), KillRedisAsync(swarm));
 
         (await EndAsync(swarm, standby)).AssertExactButForTheLastSnapshot().Tell("`SIGSTOP` a test process, `kill -9` leader and Redis");
+        Assert.True(swarm.Report().Events.Any(happened => happened.Kind == RunEventKind.EpochChanged), standby.Output);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Orca.Results;
 using Orca.Runs;
+using Orca.Swarm;
 using Orca.Tests.Simulation;
 
 namespace Orca.Tests.Runs;
@@ -9,13 +10,15 @@ public sealed class OutageTests
 {
     private readonly DrivenSwarm _swarm = new(new Weather(new Random(1), slowMs: 2, requestLoss: 0, answerLoss: 0, messageLoss: 0));
     private readonly SimulatedProcess _leader;
+    private readonly SimulatedProcess _standby;
     private readonly Task<RunResult>[] _results;
 
     public OutageTests()
     {
         _swarm.AddDrones(3);
         (_, var result, _leader) = _swarm.Lead(DrivenSwarm.Plan(3, seconds: 30));
-        _results = [result, _swarm.StandBy("standby").Result];
+        (var next, _standby) = _swarm.StandBy("standby");
+        _results = [result, next];
         Assert.True(_swarm.World.Run(() => _swarm.Workers.Starts.Count >= 530, TimeSpan.FromMinutes(1)));
     }
 
@@ -74,6 +77,7 @@ public sealed class OutageTests
         var report = await EndAsync();
 
         Assert.InRange(_swarm.Workers.Starts.Count - report.Totals.Started, 1, 34);
+        Assert.InRange(_swarm.Document.Shares[^1].FromMs, 9_000, 12_500);
         Assert.Matches("^Orca lost drone drone-1, so [0-9]+ of 3,000 arrivals .* are missing from the results.$", report.Sentence.Text);
     }
 
@@ -92,6 +96,21 @@ public sealed class OutageTests
         await EndAsync();
 
         Assert.InRange((_swarm.Document.Shares[^1].FromMs / 1000) - killedAt.TotalSeconds, 4, within);
+    }
+
+    [Fact]
+    public async Task Resume_AfterTheDronesLeftAndTheClockOfRedisWentBack_ReportsTheWholeRun()
+    {
+        _leader.Kill();
+        _standby.Kill();
+        Wait(90);
+
+        // That is how the start looks after such a jump.
+        var run = _swarm.Document with { StartTime = _swarm.Document.StartTime!.Value.AddHours(1) };
+        _swarm.Put(_swarm.Names.Run("run-1"), [new("run", 2L << 40, SwarmJson.Write(run))], [], null);
+        var report = (await _swarm.World.RunAsync(_swarm.StandBy("late").Result, TimeSpan.FromMinutes(1))).Report!;
+
+        Assert.Equal((Verdict.Passed, 30, 3_000), (report.Verdict, report.RunTime.Seconds, report.Totals.Started));
     }
 
     private void Wait(double seconds) => _swarm.World.Run(() => false, TimeSpan.FromSeconds(seconds));
