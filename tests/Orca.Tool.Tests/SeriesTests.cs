@@ -40,15 +40,17 @@ public sealed class SeriesTests : IDisposable
         Assert.Equal(2, Directory.GetDirectories(_folder.At("orca-reports")).Count(folder => File.Exists(Path.Combine(folder, "summary.md"))));
     }
 
-    [Fact]
-    public async Task Against_WholeAddress_RequestsItsPathOnce()
+    [Theory]
+    [InlineData("", "/shop?a=1")]
+    [InlineData("/old?a=2", "/old?a=2")]
+    public async Task Against_Url_TakesAServerOrAWholeAddress(string path, string expected)
     {
         await using var target = await RecordingTarget.StartAsync();
         await using var baseline = await RecordingTarget.StartAsync();
 
-        await RunAsync($"run {target.Url}/shop?a=1 --against {baseline.Url}/shop?a=1 --rounds 1 {TenIterations}", ExitCode.Passed);
+        await RunAsync($"run {target.Url}/shop?a=1 --against {baseline.Url}{path} --rounds 1 {TenIterations}", ExitCode.Passed);
 
-        Assert.Equal(Enumerable.Repeat("GET /shop?a=1|||", 20), baseline.Requests);
+        Assert.Equal(Enumerable.Repeat($"GET {expected}|||", 20), baseline.Requests);
     }
 
     [Fact]

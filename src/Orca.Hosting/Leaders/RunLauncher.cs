@@ -161,8 +161,8 @@ internal interface ITestSource
     /// <summary>Gets the tests that are compiled in, by scenario, or null.</summary>
     IReadOnlyDictionary<string, TestRegistration>? Tests => null;
 
-    /// <summary>Gets the target for the address of a baseline.</summary>
-    Uri ToTarget(Uri address) => address;
+    /// <summary>Points a plan at the address of a baseline. Returns null if that only takes another target.</summary>
+    RunPlan? Retarget(RunPlan plan, Uri address) => null;
 
     /// <summary>Prepares a run for a number of drones in this process, or for a swarm if that is null.</summary>
     Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct);

@@ -1,3 +1,4 @@
+using Orca.Hosting.Leaders;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Capacity;
@@ -14,7 +15,7 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
 
     private static readonly TimeSpan DefaultLength = TimeSpan.FromSeconds(5);
 
-    public async Task<LoadTestResult> RunAsync(RunPlan plan, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output)
+    public async Task<LoadTestResult> RunAsync(RunPlan plan, ITestSource? tests, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output)
     {
         if (!CreateSearch().TryGet(out var search, out var problems) || !TrialRules.Create(plan, Scenario, Until).TryGet(out var rules, out problems)
             || !output.CreateFolder(plan.Name, "find").TryGet(out var folder, out problems))
@@ -47,7 +48,7 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
         TimeSpan EstimateTimeLeft()
         {
             var start = search.Trials is [_, .., var last] ? output.LastDuration - last.Duration : TimeSpan.Zero;
-            return search.Forecast().Aggregate(TimeSpan.Zero, (sum, next) => sum + start + rules.CreatePlan(plan, search, next).Duration);
+            return search.Forecast().Aggregate(search.Pause, (sum, next) => sum + start + rules.CreatePlan(plan, search, next).Duration - search.Pause);
         }
     }
 

@@ -1,3 +1,4 @@
+using Orca.Hosting.Leaders;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Comparing;
@@ -22,15 +23,16 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
 
     public static bool IsAddress(string text) => text.Contains("://", StringComparison.Ordinal) && Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Host.Length > 0;
 
-    public Task<LoadTestResult> RunAsync(RunPlan plan, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output)
+    public Task<LoadTestResult> RunAsync(RunPlan plan, ITestSource? tests, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output)
     {
         if (plan.Target is null)
         {
             return Task.FromResult(new LoadTestResult(ExitCode.BadInput, null, [new("The plan has no target to compare with the baseline.") { Advice = "Add --target with the address of the new build." }]));
         }
 
+        var other = tests?.Retarget(plan, new(Baseline)) ?? plan with { Target = new(Baseline) };
         output.WriteLine(Redaction.HideCredentials($"Comparing {plan.Target} with the baseline {Baseline}"));
-        return RunAsync(plan.Name, plan.Duration, (isBaseline, folder) => run(isBaseline ? plan with { Target = new(Baseline) } : plan, folder), output);
+        return RunAsync(plan.Name, plan.Duration, (isBaseline, folder) => run(isBaseline ? other : plan, folder), output);
     }
 
     /// <summary>Runs all rounds. Round 0 doesn't count: it warms up both sides, and shows early if they can't be compared.</summary>

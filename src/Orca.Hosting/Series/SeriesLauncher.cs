@@ -22,7 +22,7 @@ internal sealed class SeriesLauncher(IRunSeries series, RunLauncher launcher, Si
 
         var output = new SeriesOutput(_options, clock);
         return await launcher.GuardAsync(whole, async () => (await launcher.PrepareAsync(_options, tests, whole.Stopping).ConfigureAwait(false)).TryGet(out var prepared, out var problems)
-            ? await series.RunAsync(prepared.Plan, (plan, folder) => RunOneAsync(prepared, plan, folder, output), output).ConfigureAwait(false)
+            ? await series.RunAsync(prepared.Plan, tests, (plan, folder) => RunOneAsync(prepared, plan, folder, output), output).ConfigureAwait(false)
             : new(ExitCode.BadInput, null, problems)).ConfigureAwait(false);
     }
 
@@ -32,8 +32,6 @@ internal sealed class SeriesLauncher(IRunSeries series, RunLauncher launcher, Si
         {
             return new(whole.StoppedExitCode, null, []);
         }
-
-        plan = plan.Target is { } other && other != prepared.Plan.Target && tests is not null ? plan with { Target = tests.ToTarget(other) } : plan;
 
         // With the same seed, later runs would repeat the keys that the target has stored or cached.
         plan = plan with { Seed = plan.Seed ^ _started++, Quorum = _drones is { } drones ? Quorum.Exactly(drones) : plan.Quorum };
@@ -56,7 +54,8 @@ internal interface IRunSeries
 {
     /// <summary>Makes the runs, and shows the answer.</summary>
     /// <param name="plan">The plan to vary.</param>
+    /// <param name="tests">The source of the plan, or null for a package.</param>
     /// <param name="run">Runs a plan, and stores its report below a folder.</param>
     /// <param name="output">Shows the progress and the answer.</param>
-    Task<LoadTestResult> RunAsync(RunPlan plan, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output);
+    Task<LoadTestResult> RunAsync(RunPlan plan, ITestSource? tests, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output);
 }

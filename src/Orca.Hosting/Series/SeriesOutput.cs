@@ -10,7 +10,7 @@ internal sealed class SeriesOutput(OrcaOptions options, TimeProvider clock) : IR
 {
     private const string ClearLine = "\r\u001b[K";
 
-    private readonly bool _redraws = options.Console == ConsoleOutput.Progress && !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("TERM") != "dumb";
+    private readonly bool _redraws = options.Console == ConsoleOutput.Progress && Terminal.HasEscapes;
     private readonly ConcurrentDictionary<string, bool> _shown = [];
     private readonly List<Problem> _problems = [];
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Diagnostics;
@@ -20,7 +21,7 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
         var arguments = args.Skip(ProgramCommand.NamesSource(args) ? 2 : 1).ToList();
         if (args is not ["run", ..] || args.Intersect(ProgramArguments.Help.Names.Split(' ').Append(RunOptions.Once.Name)).Any()
             || ProgramArguments.Take(arguments, SeriesOptions.Against.Name) is not { } other || !Directory.Exists(other)
-            || !RunSource.Read(ProgramCommand.NamesSource(args) ? args[1] : ".").TryGet(out var source, out _) || !File.Exists(source.Name))
+            || !RunSource.Read(ProgramCommand.NamesSource(args) ? args[1] : ".").TryGet(out var source, out _) || source.Kind is RunSourceKind.Url or RunSourceKind.HttpFile or RunSourceKind.Package)
         {
             return null;
         }
@@ -78,9 +79,8 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
         var (exitCode, text) = ct.IsCancellationRequested ? (ExitCode.Interrupted, "") : await RunToolAsync(side.Folder, ["run", side.File, .. rest, RunOptions.Quiet.Name, RunOptions.Out.Name, folder], ct).ConfigureAwait(false);
         if (ListReports().Except(before).ToList() is not [var file])
         {
-            var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Take(MostLinesShown);
             return ct.IsCancellationRequested ? new(ExitCode.Interrupted, null, [])
-                : new(exitCode == ExitCode.BadInput ? exitCode : ExitCode.Aborted, null, [new($"{side.File} didn't make one run: {string.Join(' ', lines)}")]);
+                : new(exitCode == ExitCode.BadInput ? exitCode : ExitCode.Aborted, null, [new($"{side.File} didn't make one run: {text}")]);
         }
 
         return (await ReportSearch.ReadAsync(file, CancellationToken.None).ConfigureAwait(false)).TryGet(out var report, out var problems)
@@ -94,17 +94,24 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
     {
         using var process = Process.Start(new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, .. args]) { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true })!;
         await using var stopping = ct.Register(() => ProcessGroup.Terminate(process)).ConfigureAwait(false);
-        var texts = await Task.WhenAll(ReadStartAsync(process.StandardError), ReadStartAsync(process.StandardOutput)).ConfigureAwait(false);
+        ConcurrentQueue<string> errors = [], lines = [];
+        var reading = Task.WhenAll(KeepFirstAsync(process.StandardError, errors), KeepFirstAsync(process.StandardOutput, lines));
         await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
-        return (process.ExitCode, string.Concat(texts));
+
+        // A build server that the run has started can keep its output open.
+        await reading.WaitAsync(TimeSpan.FromSeconds(1), TimeProvider.System, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return (process.ExitCode, string.Join(' ', errors.Concat(lines)));
 
         // A target may log each request.
-        static async Task<string> ReadStartAsync(StreamReader reader)
+        static async Task KeepFirstAsync(StreamReader reader, ConcurrentQueue<string> kept)
         {
-            var start = new char[2000];
-            var length = await reader.ReadBlockAsync(start, CancellationToken.None).ConfigureAwait(false);
-            await reader.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None).ConfigureAwait(false);
-            return new(start, 0, length);
+            while (await reader.ReadLineAsync(CancellationToken.None).ConfigureAwait(false) is { } line)
+            {
+                if (line.Length > 0 && kept.Count < MostLinesShown)
+                {
+                    kept.Enqueue(line);
+                }
+            }
         }
     }
 

@@ -17,7 +17,7 @@ using Orca.Tool.Sources;
 namespace Orca.Tool.Requests;
 
 /// <summary>The run of a URL or a .http file, on the built-in test.</summary>
-internal sealed partial record RequestRun(string Name, RequestList List) : ITestSource
+internal sealed partial record RequestRun(string Name, RequestList List, bool IsUrl = false) : ITestSource
 {
     public const string Scenario = "requests";
 
@@ -66,9 +66,18 @@ internal sealed partial record RequestRun(string Name, RequestList List) : ITest
         }
     }
 
-    /// <summary>The baseline of one request can be its whole address. The path is then left out, because the request adds it again.</summary>
-    public Uri ToTarget(Uri address) =>
-        List.Requests is [var only] && Uri.UnescapeDataString(string.Concat(only.Url.Select(part => part.Text)).Split('?')[0]) == Uri.UnescapeDataString(address.AbsolutePath) ? new(address, "/") : address;
+    /// <summary>The baseline of a URL can be a whole URL too. Its request keeps the name of the other, so that they are compared.</summary>
+    public RunPlan? Retarget(RunPlan plan, Uri address)
+    {
+        if (!IsUrl || address.PathAndQuery == "/" || plan.Target!.AbsolutePath != "/")
+        {
+            return null;
+        }
+
+        var request = RequestsTest.ToParameters([List.Requests[0] with { Url = [new(PartKind.Text, address.PathAndQuery)] }]);
+        var others = plan.Parameters.RemoveRange(RequestsTest.ToParameters([.. List.Requests]).Select(parameter => parameter.Key));
+        return plan with { Target = new(address, "/"), Parameters = others.SetItems(request.Select(parameter => KeyValuePair.Create(parameter.Key, new ParameterValue(parameter.Value)))) };
+    }
 
     public Outcome<RunPlan> BuildPlan(OrcaOptions options, int? drones = null)
     {
@@ -110,7 +119,7 @@ internal sealed partial record RequestRun(string Name, RequestList List) : ITest
 
         var list = new RequestList();
         list.Add(new("", parsed.Get(Method)?.ToUpperInvariant() ?? (body is null ? "GET" : "POST"), [new(PartKind.Text, url)], headers, body is null ? [] : [new(PartKind.Bytes) { Bytes = body }]));
-        return new(new Uri(list.Target!).Host, list);
+        return new(new Uri(list.Target!).Host, list, IsUrl: true);
     }
 
     private static string GuessType(string body) => body switch

@@ -31,7 +31,7 @@ internal static class AnswerPage
     public static void WriteContent(Answer answer, Markup page)
     {
         var verdict = answer.Tone switch { Tone.Good => "passed", Tone.Bad => "failed", Tone.Doubtful => "invalid", _ => "aborted" };
-        page.Add($"<section class=\"lead {verdict}\"><p><span class=\"verdict\">{answer.Label}</span></p><h1>{answer.Sentence}</h1>");
+        page.Add($"<section class=\"lead {verdict}\"><p><span class=\"verdict\">{answer.Label}</span></p><h1>{answer.Sentence.Replace(" ms", "\u00A0ms", StringComparison.Ordinal)}</h1>");
         foreach (var note in answer.Notes)
         {
             page.Add($"<p>{note}</p>");

@@ -20,6 +20,9 @@ internal sealed record RateSearch(decimal From, decimal Max, TimeSpan Length)
         ? Trials is [.., { Verdict: not Verdict.Passed }] && Trials.Exists(trial => trial.Verdict == Verdict.Passed) ? new(TrialKind.Recover, From) : load
         : null;
 
+    /// <summary>Gets how long the next trial leaves the target alone first. It grows while the target doesn't recover.</summary>
+    public TimeSpan Pause => TimeSpan.FromMilliseconds(Math.Floor(Math.Min(Unrecovered.TotalMilliseconds / 2, 2 * Length.TotalMilliseconds)));
+
     private List<CapacityTrial> Loads => [.. Trials.Where(trial => trial.Kind != TrialKind.Recover)];
 
     // The lowest rate that failed, and didn't pass when it was repeated.
@@ -56,7 +59,7 @@ internal sealed record RateSearch(decimal From, decimal Max, TimeSpan Length)
     public CapacityReport Conclude()
     {
         var limit = Obstacle ?? (Next is not null ? CapacityLimit.Stopped : Ceiling is null ? CapacityLimit.Maximum : CapacityLimit.Target);
-        return new() { Limit = limit, Sentence = Summarize(limit).TrimEnd(), Rate = Floor?.Rate, Confirmed = Floor?.Kind == TrialKind.Confirm, FailedRate = Ceiling?.Rate, Trials = [.. Trials] };
+        return new() { Limit = limit, Sentence = Summarize(limit), Rate = Floor?.Rate, Confirmed = Floor?.Kind == TrialKind.Confirm, FailedRate = Ceiling?.Rate, Trials = [.. Trials] };
     }
 
     private CapacityTrial? ChooseLoad()
@@ -99,15 +102,14 @@ internal sealed record RateSearch(decimal From, decimal Max, TimeSpan Length)
     private string Summarize(CapacityLimit limit)
     {
         var passed = Floor is null ? "No rate has passed." : $"{Show(Floor)} passed{(Floor.Kind == TrialKind.Confirm ? "" : ", but only in a short trial")}.";
-        var failed = Ceiling is null ? "" : $"At {Show(Ceiling)}: {Ceiling.Reason}";
         return limit switch
         {
             CapacityLimit.Maximum => $"The target takes at least {Show(Floor!)}, which is the maximum of this search.",
             CapacityLimit.Generator => $"The limit is the generator, not the target. {passed} At {Show(Trials[^1])}: {Trials[^1].Reason}",
             CapacityLimit.TargetDown => $"The target went down at {Show(Loads[^1])}, and still failed at {Show(Trials[^1])} after {Figures.Clock(Unrecovered)}: {Trials[^1].Reason} {passed}",
-            CapacityLimit.Stopped => $"The search was stopped. {passed} {failed}",
+            CapacityLimit.Stopped => $"The search was stopped. {passed}{(Ceiling is null ? "" : $" At {Show(Ceiling)}: {Ceiling.Reason}")}",
             _ when Floor is null => $"The target fails even at {Show(Ceiling!)}, the lowest rate of this search: {Ceiling!.Reason}",
-            _ => $"The target takes {Show(Floor)} (its limit is between that and {Show(Ceiling!)}). {failed}",
+            _ => $"The target takes {Show(Floor)}, but not {Show(Ceiling!)}: {Ceiling!.Reason}",
         };
 
         static string Show(CapacityTrial trial) => Figures.Rate((double)trial.Rate);

@@ -52,13 +52,14 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         var warmUp = plan.WarmUp > TimeSpan.Zero ? plan.WarmUp : TimeSpan.FromMilliseconds(Math.Floor(WarmUpShare * search.Length.TotalMilliseconds));
         ImmutableArray<LoadStage> load = [new RateStage(trial.Rate, trial.Rate, warmUp + search.LengthOf(trial))];
         var users = Scenario.MaxUsers == ScenarioReader.DefaultMaxUsers(Scenario.Load) ? ScenarioReader.DefaultMaxUsers(load) : Scenario.MaxUsers;
-        return plan with { WarmUp = warmUp, Thresholds = Conditions, Scenarios = [Scenario with { Load = load, MaxUsers = users, StartAfter = default, Pace = default }] };
+        return plan with { WarmUp = search.Pause + warmUp, Thresholds = Conditions, Scenarios = [Scenario with { Load = load, MaxUsers = users, StartAfter = search.Pause, Pace = default }] };
     }
 
     public CapacityTrial Judge(CapacityTrial trial, RunReport report)
     {
         var work = report.Scenarios[0].Measured;
-        var reason = report.Reasons.Select(found => Weigh(found, trial, report)).Append(FindRejections(report)).OfType<VerdictReason>().MaxBy(found => found.Verdict);
+        var reason = !report.LoadChanges.IsEmpty ? new() { Verdict = Verdict.Invalid, Text = "The load was changed by hand." }
+            : report.Reasons.Select(found => Weigh(found, trial, report)).Append(FindRejections(report)).OfType<VerdictReason>().MaxBy(found => found.Verdict);
         return trial with
         {
             Verdict = reason?.Verdict ?? Verdict.Passed,

@@ -46,16 +46,16 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
 
         AnswerPage.WriteTable(page, "Findings", Table);
         page.Add($"<section><h2>All runs over each other</h2><div class=\"charts\">");
-        WriteChart(page, "p50 of all scenarios", Figures.Time, interval => interval.Total.Response?.P50);
-        WriteChart(page, "p95 of all scenarios", Figures.Time, interval => interval.Total.Response?.P95);
-        WriteChart(page, "Finished iterations", Figures.Rate, interval => interval.Total.Rate);
-        WriteChart(page, "Failures", Figures.Rate, interval => Math.Max(interval.Total.Failed, interval.Total.Http?.Failed ?? 0) / interval.Seconds);
-        foreach (var row in comparison.Rows.Where(row => row is { Kind: not Subject.EndpointKind, Finding: Finding.Slower or Finding.Faster }).OrderByDescending(row => row.Decisive.Change).Take(MostChangedCharts))
+        foreach (var row in comparison.Rows.Where(row => row is { Finding: Finding.Slower or Finding.Faster } && HasOwnChart(row)).OrderByDescending(row => row.Decisive.Change).Take(MostChangedCharts))
         {
             var (subject, percentile) = (new Subject(row.Kind, row.Scenario, row.Name), Percentile.All.Single(known => known.Name == row.Decisive.Name));
             WriteChart(page, $"{percentile.Name} of {Name(comparison, row)}", Figures.Time, interval => subject.TimesIn(interval) is { } times ? percentile.Of(times) : null);
         }
 
+        WriteChart(page, "p50 of all scenarios", Figures.Time, interval => interval.Total.Response?.P50);
+        WriteChart(page, "p95 of all scenarios", Figures.Time, interval => interval.Total.Response?.P95);
+        WriteChart(page, "Finished iterations", Figures.Rate, interval => interval.Total.Rate);
+        WriteChart(page, "Failures", Figures.Rate, interval => Math.Max(interval.Total.Failed, interval.Total.Http?.Failed ?? 0) / interval.Seconds);
         page.Add($"</div></section>");
         AnswerPage.WriteTable(page, "All figures", CreateTable(comparison.Rows.SelectMany(row => row.Figures.Select(figure => CreateRow($"{row.Kind} {Name(comparison, row)}", figure)))), isFolded: true);
         AnswerPage.WriteTable(page, "All runs", ListRuns(), isFolded: true);
@@ -73,6 +73,9 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         Figures.Count(runs.Length, "run") + (runs.Select(run => run.Plan.Target()).Distinct().ToList() is [{ Length: > 0 } target] ? $" on {target}" : "");
 
     private static AnswerTable CreateTable(IEnumerable<AnswerRow> rows) => new(["name", "figure", "baseline", "new", "change (interval)", "finding"], [.. rows]);
+
+    // Intervals have no endpoints, and an only scenario is in the charts of all.
+    private bool HasOwnChart(ComparedRow row) => row.Kind == Subject.StepKind || (row.Kind == Subject.ScenarioKind && comparison.Baseline[0].Scenarios.Length > 1);
 
     private AnswerRow CreateRow(string name, ComparedFigure figure) =>
         new(ToneOf(figure.Finding), [name, figure.Name, Value(figure, figure.Baseline), Value(figure, figure.Candidate), Change(figure), Word(figure, comparison.Tolerance)]);
@@ -102,6 +105,6 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     private static List<(double X, double Y)> ReadPoints(RunReport run, Func<RunInterval, double?> read) =>
     [
         .. run.Intervals.Where(interval => !interval.Correction && (interval.Number == 0 || interval.To - interval.From >= run.Interval / 2) && read(interval) is not null)
-            .Select(interval => (X: interval.To.TotalSeconds, Y: read(interval)!.Value)).Chunk(1 + (run.Intervals.Length / MostPoints)).Select(near => near.MaxBy(point => point.Y)),
+            .Select(interval => (X: (interval.From.TotalSeconds + interval.To.TotalSeconds) / 2, Y: read(interval)!.Value)).Chunk(1 + (run.Intervals.Length / MostPoints)).Select(near => near.MaxBy(point => point.Y)),
     ];
 }

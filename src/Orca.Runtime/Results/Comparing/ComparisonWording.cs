@@ -45,7 +45,7 @@ internal static class ComparisonWording
 
         if (!Permutation.Suffices(baseline.Length, candidate.Length) && comparison.Rows.Any(row => row.Figures[0].Low is not null))
         {
-            yield return $"With so few runs, the intervals are rough. They rest on the noise within the runs, and on {Figures.Count(earlier, "earlier run")} of the baseline.";
+            yield return $"With so few runs, the intervals are rough. They rest on the noise within the runs{(earlier == 0 ? "" : $", and on {Figures.Count(earlier, "earlier run")} of the baseline")}.";
         }
 
         if (leftOut.Count > 0)

@@ -4,7 +4,7 @@ using Orca.Results.Files;
 namespace Orca.Results.Comparing;
 
 /// <summary>What the start of a stored report says. Reading only that keeps a search among many long runs quick.</summary>
-internal sealed record StoredRun(string File, string RunId, DateTimeOffset EndTime, JsonElement Plan, bool IsAborted, double? P99)
+internal sealed record StoredRun(string File, string RunId, DateTimeOffset EndTime, JsonElement Plan, bool RanItsPlan, double? P99)
 {
     private const int HeadBytes = 256 * 1024;
 
@@ -17,7 +17,7 @@ internal sealed record StoredRun(string File, string RunId, DateTimeOffset EndTi
     public static IEnumerable<StoredRun> ListAlike(string root, RunReport report)
     {
         var fingerprint = report.Fingerprint;
-        return List(root).Take(200).Where(run => !run.IsAborted && PlanFingerprint.Of(run.Plan) == fingerprint);
+        return List(root).Take(200).Where(run => run.RanItsPlan && PlanFingerprint.Of(run.Plan) == fingerprint);
     }
 
     private static StoredRun? Read(string path)
@@ -35,8 +35,9 @@ internal sealed record StoredRun(string File, string RunId, DateTimeOffset EndTi
                 head[reader.GetString()!] = JsonElement.ParseValue(ref reader);
             }
 
+            var ranItsPlan = !head["verdict"].ValueEquals("aborted") && !(head.TryGetValue("loadChanges", out var changes) && changes.GetArrayLength() > 0);
             var p99 = head["totals"].Member("response").Member("p99");
-            return new(path, head["runId"].ToString(), head["endTime"].GetDateTimeOffset(), head["plan"], head["verdict"].ValueEquals("aborted"), p99.ValueKind == JsonValueKind.Number ? p99.GetDouble() : null);
+            return new(path, head["runId"].ToString(), head["endTime"].GetDateTimeOffset(), head["plan"], ranItsPlan, p99.ValueKind == JsonValueKind.Number ? p99.GetDouble() : null);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
         {

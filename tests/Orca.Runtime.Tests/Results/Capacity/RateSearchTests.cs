@@ -41,7 +41,7 @@ public sealed class RateSearchTests
 
         var found = Search(Usual, trial => ++count == 3 || trial.Rate > 1000 ? Verdict.Failed : Verdict.Passed);
 
-        Assert.Equal("The target takes 1,000/s (its limit is between that and 1,040/s). At 1,040/s: Why.", found.Sentence);
+        Assert.Equal("The target takes 1,000/s, but not 1,040/s: Why.", found.Sentence);
     }
 
     [Fact]

@@ -90,6 +90,7 @@ public sealed class RunComparisonTests
         AssertRefused("is invalid: Busy.", Run(50) with { Verdict = Verdict.Invalid, Sentence = new("Busy.") });
         AssertRefused("is aborted", Run(50) with { Verdict = Verdict.Aborted });
         AssertRefused("didn't deliver its load: Late.", Run(50) with { Verdict = Verdict.Failed, Reasons = [new() { Verdict = Verdict.Invalid, Text = "Late." }] });
+        AssertRefused("was changed by hand", Run(50) with { LoadChanges = [new("1", "shop", "pause", TimeSpan.Zero, "a test")] });
         AssertRefused("measured nothing", Run(50, count: 0));
         AssertRefused("is given twice", run);
         AssertRefused("at least one complete run");
