@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Orca.Elasticsearch;
 using Orca.Hosting;
 using Orca.TestKit;
 
@@ -20,7 +21,7 @@ public sealed class DashboardsOnRealServerTests
     [InlineData(5)]
     public async Task Rates_AnyIntervalAndBucketWidth_AreThoseOfTheRun(int seconds)
     {
-        await using var setting = new StoreSetting(await StoreServer.GetUrlAsync(), TimeProvider.System);
+        await using var setting = new StoreSetting(await SetUpAsync(), TimeProvider.System);
         var run = new SyntheticRun(drones: 2, steps: 3, intervals: 10, samples: 100 * seconds, seconds: seconds);
         var sink = setting.CreateSink();
         await sink.BeginAsync(run.Started with { Swarm = _swarm }, Token);
@@ -42,7 +43,7 @@ public sealed class DashboardsOnRealServerTests
     public async Task Requests_OutsideAnyStep_ShowByEndpointAndKindOfFailure()
     {
         using var folder = new TempFolder();
-        var store = await StoreServer.GetUrlAsync();
+        var store = await SetUpAsync();
         var builder = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0"]);
         builder.Logging.ClearProviders();
         await using var target = builder.Build();
@@ -75,5 +76,13 @@ public sealed class DashboardsOnRealServerTests
 
         async Task<IEnumerable<(string Terms, double Value)>> ReadAsync(string title, string label, string dashboard = "orca-run") =>
             (await new LensPanel(dashboard, title).ReadAsync(_swarm, label)).GroupBy(row => row.Terms, (terms, rows) => (terms, rows.Sum(row => row.Value))).Order();
+    }
+
+    // These runs end at once, and then wait only 5 s for a response. A new server can take longer to create its first index.
+    private async Task<string> SetUpAsync()
+    {
+        var url = await StoreServer.GetUrlAsync();
+        Workshop.Good(await ElasticsearchStore.SetUpAsync(new() { Url = url }, _swarm, Token));
+        return url;
     }
 }
