@@ -46,6 +46,28 @@ public sealed class PackageTests : IDisposable
     }
 
     [Fact]
+    public async Task List_FeedIsNameOfSource_UsesThatSource()
+    {
+        _shop.Configure($"<add key=\"company\" value=\"{_shop.Feed}\" />", "<disabledPackageSources><add key=\"company\" value=\"true\" /></disabledPackageSources>");
+
+        var ended = await RunAsync("list", "Acme.Sample", "--feed", "company");
+
+        Assert.Equal((0, ""), (ended.ExitCode, ended.Error));
+    }
+
+    [Fact]
+    public async Task Run_OutOnMissingDrive_IsBadInput()
+    {
+        Assert.SkipUnless(OperatingSystem.IsWindows(), "Only Windows has drives.");
+        var drive = "QRSTUVW".Select(letter => $@"{letter}:\").First(root => !Directory.Exists(root));
+
+        var ended = await RunAsync("run", "Acme.Sample", "--out", drive + "reports");
+
+        Assert.Equal(ExitCode.BadInput, ended.ExitCode);
+        Assert.Contains($"'{drive}' doesn't exist", ended.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Validate_OfAGoodPlan_SaysWhatItIs()
     {
         var good = await RunAsync("validate", "Acme.Sample", "--set", "scenarios.sample.load[0].for=90s");

@@ -54,7 +54,7 @@ internal static class RunOptions
         IsPrivate = true,
     };
 
-    public static readonly CommandOption Feed = new("--feed -f", "feed", "A package feed in addition to those of nuget.config: a folder or a v3 address. Can be repeated.", (options, text) => options.Feeds.Add(Absolute(text)))
+    public static readonly CommandOption Feed = new("--feed -f", "feed", "A package feed in addition to those of nuget.config: a folder, an address, or the name of a source. Can be repeated.", (options, text) => options.Feeds.Add(Absolute(text)))
     {
         Check = text => string.IsNullOrWhiteSpace(text) || text.Contains('\0') ? "names no feed. Write a folder or an address." : null,
     };
@@ -118,6 +118,7 @@ internal static class RunOptions
 
     private static string Rest(string pair) => pair.Split('=', 2)[1];
 
-    // A folder is relative to the current one, not to nuget.config.
-    public static string Absolute(string feed) => Uri.TryCreate(feed, UriKind.Absolute, out var uri) && !uri.IsFile ? feed : Path.GetFullPath(feed);
+    // A folder is relative to the current one, not to nuget.config. A word that names no folder may name a source.
+    public static string Absolute(string feed) =>
+        (Uri.TryCreate(feed, UriKind.Absolute, out var uri) && !uri.IsFile) || (Path.GetFileName(feed) == feed && !Directory.Exists(feed)) ? feed : Path.GetFullPath(feed);
 }

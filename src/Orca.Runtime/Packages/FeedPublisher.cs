@@ -136,7 +136,8 @@ internal sealed class FeedPublisher
     {
         public override void Log(ILogMessage message)
         {
-            if (DisplayMessage(message.Level))
+            // NuGet also warns of a missing key where none is needed, and names a command that works only on Windows.
+            if (DisplayMessage(message.Level) && !message.Message.Contains("setApiKey", StringComparison.Ordinal))
             {
                 report(message.Message);
             }

@@ -49,7 +49,7 @@ public sealed class FeedPublisherTests : IAsyncDisposable
 
         Assert.Contains("401", problem!.What, StringComparison.Ordinal);
         Assert.StartsWith(advice, problem.Advice, StringComparison.Ordinal);
-        Assert.Contains($"Warning: The key '{(key is null ? "" : "***")}' may not push.", _lines);
+        Assert.Equal($"Warning: The key '{(key is null ? "" : "***")}' may not push.", Assert.Single(_lines.Skip(1).Distinct()));
     }
 
     [Fact]
