@@ -33,7 +33,7 @@ public sealed class HostingTests
     [Fact]
     public void Libraries_NeverChangeTheHostsProcess()
     {
-        string[] calls = ["Console::SetOut", "Console::SetError", "Console::SetIn", "ThreadPool::SetMinThreads", "ThreadPool::SetMaxThreads", "GCSettings::set_LatencyMode", "ExtraThreads::Allow"];
+        string[] calls = ["Console::SetOut", "Console::SetError", "Console::SetIn", "ThreadPool::SetMinThreads", "ThreadPool::SetMaxThreads", "GCSettings::set_LatencyMode", "ExtraThreads::Allow", "Terminal::Prepare"];
         Faults.None(
             from library in (Assembly[])[Library, typeof(Problem).Assembly]
             from type in AssemblyDefinition.ReadAssembly(library.Location).MainModule.GetTypes()
@@ -46,6 +46,9 @@ public sealed class HostingTests
             where !type.FullName.StartsWith("Orca.LoadTest/", StringComparison.Ordinal) && type.FullName != "Orca.Execution.Tuning.ExtraThreads"
             from method in type.Methods
             where method.HasBody
+
+            // It also prepares the console on Windows.
+            where method.FullName is not ("Orca.LoadTest Orca.LoadTest::Create(System.String[])" or "System.Void Orca.Results.Console.Terminal::Prepare()")
             from instruction in method.Body.Instructions
             let called = (instruction.Operand as MethodReference)?.FullName
             where called is not null && calls.Any(call => called.Contains(call, StringComparison.Ordinal))
