@@ -38,6 +38,15 @@ services:
       shop: { condition: service_started }
       kibana: { condition: service_healthy }
 
+  # Shows, starts, and steers runs. 'build' creates its token, and prints its address.
+  dashboard:
+    <<: *orca
+    command: [dashboard, --listen, "http://0.0.0.0:6722", --out, /reports]
+    env_file: [dashboard.env]
+    ports: ["127.0.0.1:6722:6722"]
+    volumes: [./packages:/packages:ro, ./reports:/reports]
+    stop_grace_period: 1m # to end the runs that it leads
+
   # Only for this example: it has no password.
   elasticsearch:
     image: docker.elastic.co/elasticsearch/elasticsearch:8.19.5

@@ -87,7 +87,7 @@ public static partial class OrcaHostingExtensions
         return run is null ? new(ExitCode.Passed, null, []) : await run.Completion.ConfigureAwait(false);
     }
 
-    private static IServiceCollection AddOrca(IHostApplicationBuilder builder, Action<OrcaOptions>? configure)
+    internal static IServiceCollection AddOrca(IHostApplicationBuilder builder, Action<OrcaOptions>? configure)
     {
         ArgumentNullException.ThrowIfNull(builder);
         var services = builder.Services;

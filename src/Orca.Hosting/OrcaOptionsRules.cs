@@ -23,7 +23,7 @@ internal sealed class OrcaOptionsRules(IEnumerable<ISwarmConnector> connectors, 
         checks.Require(
             string.IsNullOrWhiteSpace(options.NuGetConfigRoot) || Directory.Exists(options.NuGetConfigRoot),
             $"Orca:NuGetConfigRoot is '{options.NuGetConfigRoot}', but that folder doesn't exist: set it to the folder in which the search for nuget.config files starts.");
-        foreach (var unknown in OptionsCheck.FindUnknownKeys<OrcaOptions>(configuration, OrcaOptions.Section, "Redis", "Elasticsearch"))
+        foreach (var unknown in OptionsCheck.FindUnknownKeys<OrcaOptions>(configuration, OrcaOptions.Section, "Redis", "Dashboard", "Elasticsearch"))
         {
             checks.Require(false, $"{unknown}");
         }

@@ -14,7 +14,12 @@ internal static class ReportPage
             return;
         }
 
-        var page = Path.Combine(folder, "report.html");
+        Browse(Path.Combine(folder, "report.html"));
+    }
+
+    /// <summary>Opens a file or an address in the browser.</summary>
+    public static void Browse(string page)
+    {
         try
         {
             Process.Start(new ProcessStartInfo(page) { UseShellExecute = true })?.Dispose();

@@ -46,7 +46,7 @@ public sealed class OrcaSwarmTests : IDisposable
 
     private static async Task WriteProjectAsync()
     {
-        foreach (var project in (string[])["Orca.Abstractions", "Orca.Runtime", "Orca.Hosting", "Orca.Sdk", "Orca.Tool"])
+        foreach (var project in (string[])["Orca.Abstractions", "Orca.Runtime", "Orca.Hosting", "Orca.Dashboard", "Orca.Sdk", "Orca.Tool"])
         {
             using var pack = Process.Start("dotnet", ["pack", Repository.PathOf("src", project), "--configuration", "Debug", "--output", Folder.At("feed"), "--verbosity", "quiet"]);
             await pack.WaitForExitAsync(Ct);

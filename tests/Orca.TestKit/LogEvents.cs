@@ -19,6 +19,7 @@ public static class LogEvents
         ["Orca.Results"] = [1700],
         ["Orca.Elasticsearch"] = [1700],
         ["Orca.Hosting"] = [1800],
+        ["Orca.Dashboard"] = [1900],
     };
 
     /// <summary>Gets one sentence for each event that violates the rules.</summary>

@@ -4,14 +4,14 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Tool;
 
-/// <summary>Compiles a load.cs without MSBuild, into the project 'program' that looks as if it was just built. It has no client for Elasticsearch or OpenTelemetry.</summary>
+/// <summary>Compiles a load.cs without MSBuild, into the project 'program' that looks as if it was just built. It has no client for Elasticsearch or OpenTelemetry, and no dashboard.</summary>
 internal static class CompiledProgram
 {
     public static string Create(TempFolder folder, string source)
     {
         folder.Write("program/load.csproj", """<Project Sdk="Orca.Sdk" />""");
         var output = Path.GetDirectoryName(folder.Write("program/bin/Debug/load.runtimeconfig.json", File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Orca.Tool.Tests.runtimeconfig.json"))))!;
-        foreach (var library in new DirectoryInfo(AppContext.BaseDirectory).GetFiles("*.dll").Where(file => !file.Name.Contains("Elastic") && !file.Name.Contains("OpenTelemetry") && !file.Name.Contains("CodeAnalysis")))
+        foreach (var library in new DirectoryInfo(AppContext.BaseDirectory).GetFiles("*.dll").Where(file => !file.Name.Contains("Elastic") && !file.Name.Contains("Dashboard") && !file.Name.Contains("OpenTelemetry") && !file.Name.Contains("CodeAnalysis")))
         {
             library.CopyTo(Path.Combine(output, library.Name));
         }

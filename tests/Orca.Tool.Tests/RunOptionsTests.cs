@@ -157,6 +157,7 @@ public sealed class RunOptionsTests : IDisposable
     [InlineData("--file header.csv", "header.csv: The file has no rows")]
     [InlineData("--elastic http://127.0.0.1:1", "'--elastic' needs the package")]
     [InlineData("--otlp http://127.0.0.1:1", "'--otlp' needs the package Orca.OpenTelemetry.")]
+    [InlineData("--live", "'--live' needs the package Orca.Dashboard.")]
     [InlineData("--redis redis://:S3cret@127.0.0.1:1", "'dotnet run' can't run the load test on a swarm: use 'orca run . --redis ADDRESS'.")]
     public async Task Program_BadInput_SaysOneLineAndEndsWithTwo(string line, string expected)
     {

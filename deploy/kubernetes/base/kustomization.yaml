@@ -1,7 +1,7 @@
-# A swarm: Redis, drones, and a leader that runs one plan. An overlay says which, see ../shop.
+# A swarm: Redis, drones, a dashboard, and a leader that runs one plan. An overlay says which, see ../shop.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-resources: [redis.yaml, drone.yaml, leader.yaml]
+resources: [redis.yaml, drone.yaml, leader.yaml, dashboard.yaml]
 labels:
   - pairs:
       app.kubernetes.io/part-of: orca

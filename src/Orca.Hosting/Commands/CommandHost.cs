@@ -58,7 +58,9 @@ internal static class CommandHost
         {
             // What leader and drones warn about is an event of the run, which the console shows anyway.
             builder.Logging.AddFilter("Orca.Runs", isVerbose ? LogLevel.Information : LogLevel.Error);
-            if (!parsed.Has(RunOptions.Quiet) && series is null)
+
+            // The view in the terminal would hide the address of the live page.
+            if (!parsed.Has(RunOptions.Quiet) && !parsed.Has(RunOptions.Live) && series is null)
             {
                 LiveSink.AddTo(leader, builder.Configuration);
             }
@@ -80,6 +82,11 @@ internal static class CommandHost
         if (parsed?.Get(RunOptions.Otlp) is { } collector && !TryAddOtlp(new(collector), leader))
         {
             return NeedsPackage(RunOptions.Otlp, "Orca.OpenTelemetry");
+        }
+
+        if (parsed?.Has(RunOptions.Live) == true && DashboardLoader.AddLivePage(builder.Services) is { } missing)
+        {
+            return missing;
         }
 
         var host = builder.Build();

@@ -77,6 +77,7 @@ internal static class RunOptions
     public static readonly CommandOption Out = new("--out -o", "folder", "The folder for reports; each run gets a subfolder. Default: orca-reports.", (options, text) => options.Out = text);
     public static readonly CommandOption Quiet = new("--quiet", null, "Show only the verdict.", (options, _) => options.Console = ConsoleOutput.Verdict);
     public static readonly CommandOption Open = new("--open", null, "Open the report at the end of the run.");
+    public static readonly CommandOption Live = new("--live", null, "Watch and steer the run in a browser.");
     public static readonly CommandOption Verbose = new("--verbose -v", null, "Show the log and, with --once, the headers and bodies of all requests.", (options, _) => options.Verbose = true);
     public static readonly CommandOption Json = new("--json", null, "Write only JSON to standard output. Messages for people go to standard error.");
     public static readonly CommandOption Elastic = new("--elastic", "url", "The address of Elasticsearch or OpenSearch. Separate several nodes with commas. Set credentials in the environment, such as Orca__Elasticsearch__ApiKey.");
@@ -86,7 +87,7 @@ internal static class RunOptions
     public static readonly CommandOption[] Plan = [.. Load, Set, Target, Quorum, Param, Environment];
     public static readonly CommandOption[] Connection = [Redis, Swarm, Tenant];
     public static readonly CommandOption[] Packages = [Feed, Cache];
-    public static readonly CommandOption[] Output = [Out, Quiet, Open, Verbose, Json, Elastic, Kibana, Otlp];
+    public static readonly CommandOption[] Output = [Out, Quiet, Open, Live, Verbose, Json, Elastic, Kibana, Otlp];
     public static readonly CommandOption[] All = [.. Plan, Once, Drones, .. Connection, Push, NoPush, .. Packages, .. Output];
 
     public static Problem BothPushOptions => new("'--push' uses a feed, and '--no-push' doesn't: use only one of them.");

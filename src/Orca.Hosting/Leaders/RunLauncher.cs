@@ -17,7 +17,7 @@ namespace Orca.Hosting.Leaders;
 
 /// <summary>Starts runs, one after another or side by side. Signals, the exit code, and the end of the process are up to the caller.</summary>
 /// <remarks>On Redis, the runs use the drones of the swarm. In memory, each run gets its own store and drones.</remarks>
-internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, OrcaTelemetry telemetry, ILoggerFactory loggers, TimeProvider clock)
+internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, OrcaTelemetry telemetry, ILoggerFactory loggers, TimeProvider clock, IRunWatcher? watcher = null)
 {
     private static readonly TimeSpan DronesTimeout = TimeSpan.FromMinutes(5);
 
@@ -103,7 +103,10 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
         Scenarios = [.. plan.Scenarios.Select(scenario => scenario with { Load = [new IterationsStage(1, 1, TimeSpan.FromHours(1))], StartAfter = TimeSpan.Zero })],
     };
 
-    private static async Task<LoadTestResult> LeadAsync(OrcaRun run, LeaderOptions options, PreparedRun? prepared)
+    private Task<LoadTestResult> LeadAsync(OrcaRun run, LeaderOptions options, PreparedRun? prepared) =>
+        watcher?.WatchAsync(options, () => RunLeaderAsync(run, options, prepared)) ?? RunLeaderAsync(run, options, prepared);
+
+    private static async Task<LoadTestResult> RunLeaderAsync(OrcaRun run, LeaderOptions options, PreparedRun? prepared)
     {
         var leader = new Leader(options, prepared);
         run.Changes = new(options.Store, options.Names, options.RunId, options.Clock);
@@ -124,7 +127,7 @@ internal sealed class RunLauncher(ISwarmConnector shared, DroneGroup drones, Orc
     }
 
     // Run IDs sort by time.
-    private string CreateRunId() =>
+    public string CreateRunId() =>
         clock.GetUtcNow().ToString("yyyyMMdd-HHmmss-", CultureInfo.InvariantCulture) + RandomNumberGenerator.GetString("abcdefghjkmnpqrstuvwxyz23456789", 4);
 
     private LeaderOptions CreateOptions(OrcaOptions options, ISwarmConnector connector, IEnumerable<IRunSink> sinks) => new()

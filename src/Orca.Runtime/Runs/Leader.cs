@@ -364,17 +364,7 @@ internal sealed class Leader
                 _results.Note(RunEventKind.Warning, reason, setUp.Record.Drone);
             }
 
-            ending = new()
-            {
-                EndTime = now,
-                RunTime = last.Ended is { } ended ? TimeSpan.FromMilliseconds(ended.AtMs) : _plan!.Duration,
-                IsDone = last.Ended is { IsDone: true },
-                Aborted = last.Ended is { ByThreshold: false, IsDone: false } early ? new Problem(early.Reason) : null,
-                Interrupted = last.Ended is { Interrupted: true },
-                AbortedByThreshold = last.Ended is { ByThreshold: true },
-                Unfinished = [.. last.Active.Where(entry => !members[entry.Member].IsFinal).Select(entry => new MemberKey(entry.Drone, entry.Life))],
-                Outages = _options.LocalDrones is null ? [.. _view.GetOutages(_results.RunTime.Value)] : [],
-            };
+            ending = RunOutline.End(_options, _plan!, last, _view, _results.RunTime.Value);
         }
 
         var (report, unstored) = await _results.CompleteAsync(ending, ct);
@@ -442,17 +432,7 @@ internal sealed class Leader
         }
     }
 
-    private RunStarted Describe(RunDocument document, DateTimeOffset startTime) => new()
-    {
-        RunId = _options.RunId,
-        Swarm = _options.Names.Swarm,
-        Plan = _plan!,
-        Packages = [.. document.Lock.Packages.Select(package => new ReportedPackage(package.Id, package.Version, package.Sha512))],
-        Drones = [.. document.Roster.Where(entry => entry.State != RosterState.Dropped).Select((entry, rank) => new ReportedDrone(entry.Drone, entry.Life, rank, entry.Host))],
-        StartTime = startTime,
-        TakenOver = _prepared is null,
-        IsLocal = _options.LocalDrones is not null,
-    };
+    private RunStarted Describe(RunDocument document, DateTimeOffset startTime) => RunOutline.Start(_options, _plan!, document, startTime) with { TakenOver = _prepared is null };
 
     private static string Name(RunPhase phase) => phase.ToString().ToLowerInvariant();
 }

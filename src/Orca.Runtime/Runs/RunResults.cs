@@ -31,6 +31,9 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     /// <summary>The time since the common start, or null if there is none.</summary>
     public TimeSpan? RunTime => _start is { } start ? options.Clock.GetElapsedTime(start) : null;
 
+    /// <summary>The merged measurements, or null before the report has begun.</summary>
+    public RunLedger? Ledger => _ledger;
+
     /// <summary>The threshold that ends the load because it failed, or null.</summary>
     public string? FailedThreshold => _ledger?.BrokenAbortingThresholds() is [var failed, ..] ? failed.Text : null;
 
@@ -45,22 +48,30 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         _version = version;
         if (RunVersion.GetTerm(version) > 1)
         {
-            _earlierIntervals = await ReadEarlierAsync("interval", ct);
-            var events = await ReadEarlierAsync("event", ct);
-            _events = events.Count;
-            foreach (var json in events)
-            {
-                if (StoredResults.DecodeEvent(json).TryGet(out var happened, out _))
-                {
-                    _eventsBeforeStart.Add(happened);
-                    _noted.Add(happened.Text);
-                    _sinks.Event(happened);
-                }
-            }
+            await ReadEarlierAsync(ct);
         }
 
         // If all drones are in this process, no other leader can take over.
         _saving = options.LocalDrones is null ? new OwnedLoop(SaveAsync) : null;
+    }
+
+    /// <summary>Reads the intervals and events that leaders have saved. Returns the number of events.</summary>
+    public async Task<int> ReadEarlierAsync(CancellationToken ct)
+    {
+        _earlierIntervals = await ReadEarlierAsync("interval", ct);
+        var events = await ReadEarlierAsync("event", ct);
+        _events = events.Count;
+        foreach (var json in events)
+        {
+            if (StoredResults.DecodeEvent(json).TryGet(out var happened, out _))
+            {
+                _eventsBeforeStart.Add(happened);
+                _noted.Add(happened.Text);
+                _sinks.Event(happened);
+            }
+        }
+
+        return _events;
     }
 
     /// <summary>Begins the report. The load starts at a timestamp, or never if it's null.</summary>
@@ -142,12 +153,12 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         // A member that leaves still has measurements to send.
         var all = view.GetMembers();
         var live = view.Document!.Roster.Where(entry => entry.State == RosterState.Active || all[entry.Member] is { Leaves: true, IsLost: false });
-        foreach (var interval in _ledger!.CloseIntervals([.. live.Select(entry => new MemberKey(entry.Drone, entry.Life))], RunTime!.Value))
+        foreach (var interval in view.Document.IsOver ? [] : _ledger!.CloseIntervals([.. live.Select(entry => new MemberKey(entry.Drone, entry.Life))], RunTime!.Value))
         {
             Save("interval", interval.Number, () => StoredResults.Encode(interval), () => _sinks.Interval(interval));
         }
 
-        foreach (var happened in _ledger.TakeEvents())
+        foreach (var happened in _ledger!.TakeEvents())
         {
             Send(happened);
         }
@@ -189,7 +200,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     // If Redis loses its data, these entries stay lost. A leader that takes over later then shows the time before as one long interval.
     private void Save(string kind, int number, Func<ReadOnlyMemory<byte>> encode, Action? then = null)
     {
-        if (options.LocalDrones is null)
+        if (_saving is not null)
         {
             _unsaved.Enqueue((new($"{kind}/{number}", RunVersion.Count(_version, 1), encode()), then));
             _more.Set();

@@ -9,14 +9,14 @@ namespace Orca.Tool.Commands;
 internal sealed class DroneCommand : ToolCommand
 {
     private static readonly CommandOption DroneName = new("--name -n", "name", "The drone's name, unique in its swarm. Default: machine and process.", (options, text) => options.Name = text);
-    private static readonly CommandOption Allow = new("--allow -a", "pattern", "The IDs of packages that the drone may load, with * and ?. Required without --accept-from-leader. Can be repeated.", (options, text) => options.AllowedPackages.Add(text));
+    public static readonly CommandOption Allow = new("--allow -a", "pattern", "The IDs of packages that the drone may load, with * and ?. Required without --accept-from-leader. Can be repeated.", (options, text) => options.AllowedPackages.Add(text));
     private static readonly CommandOption AcceptFromLeader = new("--accept-from-leader", null, "Run tests that a leader sends through Redis, without a feed. Anyone who can write to Redis can then run any code here.", (options, _) => options.AcceptFromLeader = true);
     private static readonly CommandOption AllowFrom = new("--allow-from", "feed", "Take the packages of --allow only from this feed. Can be repeated. Default: any feed.", (options, text) => options.AllowedFeeds.Add(RunOptions.Absolute(text)))
     {
         Check = RunOptions.Feed.Check,
     };
 
-    private static readonly CommandOption AllowTarget = new("--allow-target", "host", "The hosts that the drone may put under load, such as *.staging.example or localhost:8080. Can be repeated. Default: all.", (options, text) => options.AllowedTargets.Add(text));
+    public static readonly CommandOption AllowTarget = new("--allow-target", "host", "The hosts that the drone may put under load, such as *.staging.example or localhost:8080. Can be repeated. Default: all.", (options, text) => options.AllowedTargets.Add(text));
     private static readonly CommandOption Isolation = new("--isolation", "where", "Where tests run: each in a separate process (Process, the default) or in the drone's process (InProcess).", (options, text) => options.Isolation = Enum.Parse<TestIsolation>(text, ignoreCase: true))
     {
         Check = text => Enum.TryParse<TestIsolation>(text, ignoreCase: true, out _) ? null : "isn't valid. Use Process or InProcess.",

@@ -23,6 +23,7 @@ internal static class OrcaCommand
             new ListCommand(),
             new LockCommand(),
             new ReportCommand(),
+            new DashboardCommand(),
             new DroneCommand(),
             new LeaderCommand(),
             new DronesCommand(),

@@ -4,7 +4,7 @@ using Orca.Results.Console;
 namespace Orca.Tests.Results;
 
 /// <summary>Tables are formatted in C#, and charts in JavaScript. A value must read the same in both.</summary>
-public sealed class FiguresInBrowserTests(OneBrowser shared) : IClassFixture<OneBrowser>
+public sealed class FiguresInBrowserTests(Chromium shared) : IClassFixture<Chromium>
 {
     [Fact]
     public async Task Script_Values_AreFormattedAsInCSharp()
@@ -13,7 +13,7 @@ public sealed class FiguresInBrowserTests(OneBrowser shared) : IClassFixture<One
         using var script = new StreamReader(typeof(Figures).Assembly.GetManifestResourceStream("Orca.Page.1-figures.js")!);
         var list = string.Join(',', values.Select(value => value.ToString("R", CultureInfo.InvariantCulture)));
 
-        var shown = await (await shared.GetAsync()).EvaluateAsync<string[]>(
+        var shown = await (await shared.NewPageAsync()).EvaluateAsync<string[]>(
             $"(() => {{ {await script.ReadToEndAsync(TestContext.Current.CancellationToken)}; return [{list}].map(v => [percent(v), rate(v), time(v)].join(' ')); }})()");
 
         Assert.Equal(values.Select(value => $"{Figures.Percent(value)} {Figures.Rate(value)} {Figures.Time(value)}"), shown);

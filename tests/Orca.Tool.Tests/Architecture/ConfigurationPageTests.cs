@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.ComponentModel;
 using System.Reflection;
 using System.Text.RegularExpressions;
+using Orca.Dashboard;
 using Orca.Elasticsearch;
 using Orca.Hosting;
 using Orca.Swarm.Redis;
@@ -32,7 +33,7 @@ public sealed partial class ConfigurationPageTests
 
     [Fact]
     public void Keys_OfTheOptionsTypes_AreThoseOfThePage() =>
-        AssertRows("Orca:", [.. Keys<OrcaOptions>(OrcaOptions.Section), .. Keys<RedisOptions>(RedisOptions.Section), .. Keys<ElasticsearchOptions>(ElasticsearchOptions.Section)]);
+        AssertRows("Orca:", [.. Keys<OrcaOptions>(OrcaOptions.Section), .. Keys<RedisOptions>(RedisOptions.Section), .. Keys<DashboardOptions>(DashboardOptions.Section), .. Keys<ElasticsearchOptions>(ElasticsearchOptions.Section)]);
 
     private static void AssertRows(string prefix, IEnumerable<string> inCode)
     {

@@ -152,7 +152,7 @@ internal sealed class VerdictJudge(RunOutcome run, ImmutableArray<ThresholdResul
     /// <summary>Makes sure that a run without a measured iteration never passes, if no other rule has found the cause.</summary>
     private void JudgeNothingMeasured()
     {
-        if (_reasons.Count > 0 || run.Judged.Swarm.Finished > 0 || run.Ending.AbortedByThreshold)
+        if (_reasons.Count > 0 || run.Judged.Swarm.Finished > 0 || run.Ending.AbortedByThreshold || run.Ending.IsProvisional)
         {
             return;
         }

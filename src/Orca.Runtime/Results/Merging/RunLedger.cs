@@ -196,6 +196,19 @@ internal sealed class RunLedger
         return Report(ending, totals, last);
     }
 
+    /// <summary>Creates a report up to the last closed interval, with the verdict that the run would get if it ended there.</summary>
+    public RunReport ReportSoFar(TimeSpan loadEnd)
+    {
+        // The closed intervals lack the work of snapshots that came late, which would look like missing load.
+        var (at, totals) = (_series.ClosedTo, new MeasuredWork(_started.Plan));
+        foreach (var member in _members.Values.Where(member => member.Newest is not null))
+        {
+            totals.Add(member.Newest!);
+        }
+
+        return Report(new() { EndTime = _started.StartTime + at, RunTime = at < loadEnd ? at : loadEnd, IsProvisional = true }, totals, []) with { Detail = null };
+    }
+
     /// <summary>Creates the report that remains if this process is killed. A short run is spared the work, which could delay its load.</summary>
     private RunReport? ReportIfDue()
     {

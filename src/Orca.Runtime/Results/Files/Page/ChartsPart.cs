@@ -6,7 +6,7 @@ namespace Orca.Results.Files.Page;
 internal static class ChartsPart
 {
     /// <summary>Writes the charts of the first screen, which lie below each other on one time axis.</summary>
-    public static void WriteFirst(RunReport report, Markup page)
+    public static void WriteFirst(RunReport report, Markup page, PageExtras extras)
     {
         page.Add($"<section class=\"card\" id=\"time\" aria-label=\"Over time\"><noscript><p class=\"note\">The charts need JavaScript. The tables contain all figures of the run, and intervals.csv those of each interval.</p></noscript>");
         page.Add($"<div class=\"tools\"><label>Show <select id=\"scope\"><option value=\"all\">all scenarios</option>");
@@ -31,6 +31,7 @@ internal static class ChartsPart
         page.Add($"<span class=\"segments\" id=\"scale\" role=\"group\" aria-label=\"Scale of times\"><button type=\"button\" value=\"linear\" aria-pressed=\"true\">linear</button><button type=\"button\" value=\"log\" aria-pressed=\"false\">log</button></span>");
         page.Add($"<button id=\"zoom-out\" type=\"button\" disabled>Whole run</button><span class=\"window\" id=\"window\" role=\"status\"></span></div>");
         Figure(page, "rate", "Load");
+        page.AppendMarkup(extras.Steering.Markup);
         Figure(page, "latency", "Response times");
         if (RequestsPart.HasAny(report))
         {

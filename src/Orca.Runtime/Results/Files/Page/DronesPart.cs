@@ -5,7 +5,7 @@ namespace Orca.Results.Files.Page;
 /// <summary>Writes the planned and the delivered load, the drones with their health, and the events.</summary>
 internal static class DronesPart
 {
-    public static void Write(RunReport report, Markup page)
+    public static void Write(RunReport report, Markup page, bool isLive)
     {
         page.Add($"<section id=\"drones\"><h2>Load and drones</h2><div class=\"stack\">");
         LoadPart.Write(report, page);
@@ -26,7 +26,7 @@ internal static class DronesPart
             var (state, tone) = drone switch
             {
                 { Lost: true } => ("lost", " is-bad"),
-                { Finished: false } => ("unfinished", " is-warn"),
+                { Finished: false } => isLive ? ("working", "") : ("unfinished", " is-warn"),
                 _ => ("finished", ""),
             };
             page.Add($"<tr><th scope=\"row\" title=\"life {drone.Life}, slots {drone.Slots}, epoch {drone.Epoch}\">{drone.Id}</th><td>{drone.Host ?? "–"}</td><td class=\"{new Trusted(tone)}\">{state}</td><td class=\"n\" data-v=\"{drone.MeasuredTo.TotalSeconds}\">{Figures.Clock(drone.MeasuredTo)}</td><td class=\"n\" data-v=\"{drone.Share}\">{Figures.Percent(drone.Share)}</td>");

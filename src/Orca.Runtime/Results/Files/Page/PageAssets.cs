@@ -11,14 +11,16 @@ internal static class PageAssets
 
     private static readonly Lazy<string> LazyStyle = new(() => Read("uPlot.min.css") + "\n" + Read("report.css"));
 
-    // The chart library first, then Orca's scripts, ordered by name.
-    private static readonly Lazy<string> LazyScript = new(() =>
+    private static readonly Lazy<string> LazyScript = new(() => CreateScript([]));
+
+    /// <summary>Joins the chart library, Orca's scripts ordered by name, and further scripts that share their scope.</summary>
+    public static string CreateScript(IEnumerable<string> further)
     {
         var parts = typeof(PageAssets).Assembly.GetManifestResourceNames()
             .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal) && name.EndsWith(".js", StringComparison.Ordinal) && !name.EndsWith(".min.js", StringComparison.Ordinal))
-            .Order(StringComparer.Ordinal).Select(name => Read(name[Prefix.Length..]));
+            .Order(StringComparer.Ordinal).Select(name => Read(name[Prefix.Length..])).Concat(further);
         return $"/*\nuPlot 1.6.32\n{Read("uPlot.LICENSE.txt")}*/\n{Read("uPlot.iife.min.js")}\n(() => {{\n'use strict';\n{string.Join('\n', parts)}}})();\n";
-    });
+    }
 
     public static string Style => LazyStyle.Value;
 

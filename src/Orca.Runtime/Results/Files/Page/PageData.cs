@@ -15,29 +15,15 @@ internal static class PageData
     // Longer runs with many drones only show the maximum of several intervals, to limit the size of the page.
     private const int MostDronePoints = 120_000;
 
-    /// <summary>The blocks needed when the page opens. Each is compressed by gzip, in base64.</summary>
-    public static IEnumerable<(string Id, string Text)> InitialBlocks(RunReport report)
-    {
-        var intervals = GetRegularIntervals(report);
-        yield return ("run", Compress(json => PageTimeline.Write(report, intervals, json)));
-        yield return ("all", Compress(json => WriteScope(json, intervals, interval => interval.Total, GetExactTimes(report, report.Totals), GetLimits(report, report.Scenarios is [var only] ? only.Name : JudgedWork.SwarmName))));
-    }
+    /// <summary>The blocks needed when the page opens.</summary>
+    public static IEnumerable<(string Id, string Text)> InitialBlocks(RunReport report) => Blocks(report, id => id is "run" or "all");
 
     /// <summary>The blocks needed later.</summary>
-    public static IEnumerable<(string Id, string Text)> LaterBlocks(RunReport report)
-    {
-        var intervals = GetRegularIntervals(report);
-        yield return ("drones", Compress(json => WriteDrones(json, report, intervals)));
-        foreach (var (i, scenario) in report.Scenarios.Index())
-        {
-            yield return ($"s{i}", Compress(json => WriteScope(json, intervals, interval => FindFigures(interval, scenario.Name), GetExactTimes(report, scenario.Measured), GetLimits(report, scenario.Name))));
-        }
+    public static IEnumerable<(string Id, string Text)> LaterBlocks(RunReport report) => Blocks(report, id => id is not ("run" or "all"));
 
-        foreach (var (id, scenario, step) in Steps(report))
-        {
-            yield return (id, Compress(json => WriteStep(json, intervals, interval => FindFigures(interval, scenario)?.Steps.FirstOrDefault(found => found.Name == step), GetLimits(report, scenario, step))));
-        }
-    }
+    /// <summary>The blocks with the wanted IDs. Each is compressed by gzip, in base64.</summary>
+    public static IEnumerable<(string Id, string Text)> Blocks(RunReport report, Func<string, bool> isWanted) =>
+        GetWriters(report).Where(block => isWanted(block.Id)).Select(block => (block.Id, Compress(block.Write)));
 
     /// <summary>The steps of a report, with the IDs of their blocks.</summary>
     public static IEnumerable<(string Id, string Scenario, string Step)> Steps(RunReport report) =>
@@ -45,6 +31,23 @@ internal static class PageData
             .Order(StringComparer.Ordinal).Select(step => (scenario.Name, step))).Select((found, i) => ($"t{i}", found.Name, found.step));
 
     public static int CountShownDrones(RunReport report) => Math.Min(report.Drones.Length, MostDrones);
+
+    private static IEnumerable<(string Id, Action<Utf8JsonWriter> Write)> GetWriters(RunReport report)
+    {
+        var intervals = GetRegularIntervals(report);
+        yield return ("run", json => PageTimeline.Write(report, intervals, json));
+        yield return ("all", json => WriteScope(json, intervals, interval => interval.Total, GetExactTimes(report, report.Totals), GetLimits(report, report.Scenarios is [var only] ? only.Name : JudgedWork.SwarmName)));
+        yield return ("drones", json => WriteDrones(json, report, intervals));
+        foreach (var (i, scenario) in report.Scenarios.Index())
+        {
+            yield return ($"s{i}", json => WriteScope(json, intervals, interval => FindFigures(interval, scenario.Name), GetExactTimes(report, scenario.Measured), GetLimits(report, scenario.Name)));
+        }
+
+        foreach (var (id, scenario, step) in Steps(report))
+        {
+            yield return (id, json => WriteStep(json, intervals, interval => FindFigures(interval, scenario)?.Steps.FirstOrDefault(found => found.Name == step), GetLimits(report, scenario, step)));
+        }
+    }
 
     private static List<RunInterval> GetRegularIntervals(RunReport report) => [.. report.Intervals.Where(interval => !interval.Correction)];
 
@@ -220,7 +223,7 @@ internal static class PageData
         json.WriteEndArray();
     }
 
-    private static string Compress(Action<Utf8JsonWriter> write)
+    public static string Compress(Action<Utf8JsonWriter> write)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer))

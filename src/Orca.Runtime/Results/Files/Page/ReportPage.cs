@@ -27,6 +27,23 @@ internal static class ReportPage
         }
     }
 
+    /// <summary>Writes the sections of the page.</summary>
+    public static void WriteParts(RunReport report, Markup page, PageExtras extras)
+    {
+        VerdictPart.Write(report, page, extras);
+        if (report.StartTime is not null)
+        {
+            ChartsPart.WriteFirst(report, page, extras);
+            StatisticsPart.Write(report, page);
+            RequestsPart.Write(report, page);
+            FindingsPart.Write(report, page);
+            ChartsPart.WriteOthers(report, page);
+            DronesPart.Write(report, page, extras.IsLive);
+        }
+
+        PlanPart.Write(report, page);
+    }
+
     private static string CreateText(RunReport report)
     {
         var page = new Markup();
@@ -52,18 +69,7 @@ internal static class ReportPage
 
         page.Add($"</nav><button id=\"theme\" type=\"button\" aria-pressed=\"false\">Dark</button></header>");
         page.Add($"<main id=\"content\">");
-        VerdictPart.Write(report, page);
-        if (ran)
-        {
-            ChartsPart.WriteFirst(report, page);
-            StatisticsPart.Write(report, page);
-            RequestsPart.Write(report, page);
-            FindingsPart.Write(report, page);
-            ChartsPart.WriteOthers(report, page);
-            DronesPart.Write(report, page);
-        }
-
-        PlanPart.Write(report, page);
+        WriteParts(report, page, PageExtras.None);
         page.Add($"<footer>Run {report.RunId} of swarm {report.Swarm}, ended at {report.EndTime.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC. Orca created this page from report.json, which contains all figures. Percentiles come from merged histograms and are never averaged.</footer>");
         page.Add($"</main>");
         return page.ToString();

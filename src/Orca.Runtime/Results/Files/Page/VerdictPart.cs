@@ -7,12 +7,12 @@ namespace Orca.Results.Files.Page;
 /// <summary>Writes the top of the page: the verdict, what to do about it, and the thresholds.</summary>
 internal static class VerdictPart
 {
-    public static void Write(RunReport report, Markup page)
+    public static void Write(RunReport report, Markup page, PageExtras extras)
     {
         var (verdict, sentence) = (report.Verdict.ToString().ToLowerInvariant(), report.Sentence);
         var target = report.Plan.ValueKind == JsonValueKind.Object && report.Plan.TryGetProperty("target", out var address) && Uri.TryCreate(address.ToString(), UriKind.Absolute, out var parsed) ? $"on {parsed.Authority}" : "";
         page.Add($"<section class=\"lead {new Trusted(verdict)}{Trusted.If(sentence.IsWarning, " warned")}\" id=\"overview\">");
-        page.Add($"<p><span class=\"verdict\">{verdict}</span> {(report.Name.Length > 0 ? report.Name : report.RunId)} <small>{target}</small></p>");
+        page.Add($"<p><span class=\"verdict\"{Trusted.If(extras.IsLive, " role=\"status\"")}>{extras.State ?? verdict}</span> {(report.Name.Length > 0 ? report.Name : report.RunId)} <small>{target}</small></p>{extras.Actions}");
         page.Add($"<h1>{sentence.Text}</h1>");
         if ((sentence.Effect ?? sentence.Advice) is not null)
         {
@@ -39,11 +39,11 @@ internal static class VerdictPart
             page.Add($"<p class=\"note\">{note}</p>");
         }
 
-        WriteMeta(report, page);
+        WriteMeta(report, page, extras);
         page.Add($"</section>");
         if (!report.Thresholds.IsEmpty)
         {
-            WriteThresholds(report, page);
+            WriteThresholds(report, page, extras.IsLive);
         }
     }
 
@@ -61,14 +61,14 @@ internal static class VerdictPart
         return new(string.Join(' ', reason.Windows.Take(most).Select(window => PeriodButton(window.From, window.To).Markup)) + more);
     }
 
-    private static void WriteMeta(RunReport report, Markup page)
+    private static void WriteMeta(RunReport report, Markup page, PageExtras extras)
     {
         page.Add($"<p class=\"meta\">");
         if (report.StartTime is { } start)
         {
             var warmUp = report.WarmUp > TimeSpan.Zero ? $", of which {Figures.Clock(report.WarmUp)} warm-up" : "";
             var lost = report.Drones.Count(drone => drone.Lost);
-            page.Add($"<span><b>{Figures.Clock(report.RunTime)}</b> of load{warmUp}</span>");
+            page.Add($"<span><b>{Figures.Clock(report.RunTime)}</b> of {(extras.IsLive ? Figures.Clock(extras.Duration) : "load")}{warmUp}</span>");
             page.Add($"<span><b>{Figures.Count(report.Totals.Finished)}</b> {(report.Totals.Finished == 1 ? "iteration" : "iterations")}, {Figures.Rate(report.Totals.Rate)}</span>");
             if (RequestText.Totals(report) is { } requests)
             {
@@ -78,7 +78,7 @@ internal static class VerdictPart
             page.Add($"<span>{Figures.Count(report.Drones.Length, "drone")}{(lost > 0 ? $", {lost} lost" : "")}</span>");
             page.Add($"<span>started {start.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC</span>");
         }
-        else
+        else if (!extras.IsLive)
         {
             page.Add($"<span>the load never began</span>");
         }
@@ -97,18 +97,18 @@ internal static class VerdictPart
     }
 
     /// <summary>Writes each threshold as a figure, with a bar that shows how much of the limit is used.</summary>
-    private static void WriteThresholds(RunReport report, Markup page)
+    private static void WriteThresholds(RunReport report, Markup page, bool isLive)
     {
         page.Add($"<section class=\"limits\" aria-label=\"Thresholds\">");
         foreach (var threshold in report.Thresholds)
         {
             var isMinimum = threshold.Text.LastIndexOf('>') >= threshold.Subject.Length;
             var isMaximum = threshold.Text.LastIndexOf('<') >= threshold.Subject.Length;
-            var used = !threshold.Passed ? 1 : threshold.Margin is not { } margin ? 0 : isMinimum && threshold.Unit != "%" ? 1 / (1 + margin) : 1 - margin;
-            page.Add($"<div class=\"{new Trusted(threshold.Passed ? "passed" : threshold.Undecided ? "invalid" : "failed")}\"><h2 title=\"{threshold.Text}\">{threshold.Subject}</h2>");
+            var used = isLive && threshold.Undecided ? 0 : !threshold.Passed ? 1 : threshold.Margin is not { } margin ? 0 : isMinimum && threshold.Unit != "%" ? 1 / (1 + margin) : 1 - margin;
+            page.Add($"<div class=\"{new Trusted(threshold.Passed ? "passed" : threshold.Undecided ? "invalid" : "failed")}\"><h2 title=\"{threshold.Text}\">{threshold.Subject}{(isLive ? ", so far" : "")}</h2>");
             page.Add($"<p><b>{(threshold.Value is { } value ? Figures.InUnit(value, threshold.Unit) : "–")}</b> {(isMaximum ? "of" : isMinimum ? "of at least" : "must be")} {Figures.InUnit(threshold.Limit, threshold.Unit)}</p>");
             page.Add($"<span class=\"room\"><i style=\"width:{Math.Clamp(used * 100, 0, 100):0.#}%\"></i></span>");
-            var notes = string.Join(", ", Notes(threshold));
+            var notes = string.Join(", ", Notes(threshold, isLive));
             var failedAt = threshold.Passed || threshold.Undecided ? null : threshold.FirstFailedAt;
             if (notes.Length > 0 || failedAt is not null)
             {
@@ -121,7 +121,7 @@ internal static class VerdictPart
         page.Add($"</section>");
     }
 
-    private static IEnumerable<string> Notes(ThresholdResult threshold)
+    private static IEnumerable<string> Notes(ThresholdResult threshold, bool isLive)
     {
         if (threshold.Unknown)
         {
@@ -129,7 +129,7 @@ internal static class VerdictPart
         }
         else if (threshold.Value is null)
         {
-            yield return "never occurred";
+            yield return isLive ? "not measured yet" : "never occurred";
         }
         else if (threshold.Undecided)
         {

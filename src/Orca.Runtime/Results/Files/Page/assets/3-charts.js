@@ -1,7 +1,9 @@
 // All charts share the time axis, the zoom, the cursor, and the marks.
 const AXIS = 68, RIGHT = 24;
+/** @type {any[]} */
 const charts = [];
-const view = { run: null, scope: null, from: 0, to: 1, log: false, base: 'response', health: 'cpu', paper: false, listeners: [] };
+/** @type {Record<string, any>} While a run continues, the dashboard sets `live`. */
+const view = { run: null, scope: null, live: null, from: 0, to: 1, log: false, base: 'response', health: 'cpu', paper: false, listeners: [] };
 
 let inks = new Map();
 const color = name => {
@@ -141,13 +143,39 @@ const drawSoon = () => {
 };
 const drawNow = () => charts.filter(it => it.stale).forEach(it => it.draw());
 
+// Lines that are drawn every second have a limited number of visible points. Each is the highest of its neighbors.
+const MOST_POINTS = 2000;
+const thin = values => {
+  const each = view.live ? Math.ceil(view.scope.to.filter(s => s >= view.from && s <= view.to).length / MOST_POINTS) : 1;
+  return each <= 1 ? values : Array.from({ length: Math.ceil(values.length / each) }, (_, i) => values.slice(i * each, (i + 1) * each).reduce((a, b) => a == null || b > a ? b : a));
+};
+
 const chart = (id, describe) => {
   const host = byId(id);
-  if (!host) return;
+  if (!host || charts.some(it => it.host === host)) return;
   const figure = host.closest('figure'), said = figure.querySelector('.said'), nothing = figure.querySelector('.nothing');
   const it = { host, figure, plot: null, stale: false, seen: false };
   charts.push(it);
   sight.observe(host);
+
+  const read = () => {
+    it.about = describe();
+    // The first interval begins at its start, not at its end.
+    it.x = [view.scope.from[0], ...thin(view.scope.to)];
+    return it.about.lines.filter(l => l.values?.some(v => v != null)).map(l => ({ ...l, latest: l.values.at(-1), values: [l.values[0], ...thin(l.values)] }));
+  };
+
+  // Shows new values in the existing chart if it has the same lines, so that cursor and focus stay.
+  it.update = () => {
+    if (!it.seen) { it.stale = true; return; }
+    const lines = read(), kinds = some => JSON.stringify(some.map(l => [l.series.label, l.series.points.show]));
+    if (it.stale || !it.plot || kinds(lines) !== kinds(it.lines)) return it.draw();
+    it.lines = lines;
+    it.plot.setData([it.x, ...lines.map(l => whole(l.values))], false);
+    it.plot.setScale('x', { min: view.from, max: view.to });
+    it.plot.setLegend();
+    fill(it, figure);
+  };
 
   it.draw = () => {
     it.stale = false;
@@ -156,10 +184,7 @@ const chart = (id, describe) => {
     figure.querySelector('.u-legend')?.remove();
     it.plot = null;
     host.textContent = '';
-    it.about = describe();
-    // The first interval begins at its start, not at its end.
-    it.x = [view.scope.from[0], ...view.scope.to];
-    const lines = it.about.lines.filter(l => l.values?.some(v => v != null)).map(l => ({ ...l, values: [l.values[0], ...l.values] }));
+    const lines = read();
     nothing.hidden = lines.length > 0 || it.about.always;
     host.hidden = !nothing.hidden;
     const table = figure.querySelector('details');
@@ -170,7 +195,7 @@ const chart = (id, describe) => {
       ...sizeOf(it), padding: [10 * fine(), RIGHT * fine(), 0, 0],
       scales: { x: { time: false, range: (u, min, max) => [min ?? 0, max ?? 1] }, y: it.about.y ?? { range: fromZero } },
       axes: axes(it.about.format, it.about),
-      series: [{ label: 'at', value: (_, v) => v == null ? '–' : clock(v) }, ...lines.map(l => ({ ...l.series, width: l.series.width * fine(), show: !(hidden.get(l.series.label) ?? l.series.show === false) }))],
+      series: [{ label: 'at', value: (_, v) => v == null ? '–' : clock(v) }, ...lines.map((l, i) => ({ ...l.series, value: (u, v, _, at) => l.series.value(u, at == null ? it.lines[i]?.latest : v), width: l.series.width * fine(), show: !(hidden.get(l.series.label) ?? l.series.show === false) }))],
       cursor: { sync: { key: 'orca', setSeries: false, scales: ['x', null] }, drag: { x: true, y: false, dist: 4 }, points: { size: 6 }, focus: { prox: 24 } },
       focus: { alpha: 1 },
       legend: { show: lines.length > 0, mount: (_, legend) => figure.querySelector('header').append(legend) },
@@ -178,7 +203,7 @@ const chart = (id, describe) => {
         drawClear: [u => marks(u, Boolean(it.about.paint))],
         drawAxes: it.about.paint ? [it.about.paint] : [],
         setScale: [(u, key) => { if (key === 'x' && !zooming && (u.scales.x.min !== view.from || u.scales.x.max !== view.to)) zoom(u.scales.x.min, u.scales.x.max); }],
-        draw: [u => limitLines(u, it.about.limits ?? [], it.about.format)],
+        draw: [u => limitLines(u, it.about.limits ?? [], it.about.format), u => it.about.over?.(u)],
         setCursor: [u => { figure.classList.toggle('read', u.cursor.idx != null); if (host === document.activeElement && u.cursor.idx != null) said.textContent = describeValues(it, u.cursor.idx); }],
       },
     }, [it.x, ...lines.map(l => whole(l.values))], host);

@@ -16,7 +16,9 @@ const strip = () => {
     const kept = items.filter(item => item);
     if (items.length) host.append(element('div', { class: 'lane' + (name === 'events' ? ' pins' : '') }, element('span', { title: name }, name), element('div', {}, ...kept)));
   };
-  for (const { scenario, items } of run.stages) lane(scenario, items.map(s => place(element('div', { class: 'stage ' + s.kind, title: `${scenario}: ${s.label}, ${clock(s.from)}–${clock(s.to)}` }, s.label), s.from, s.to)));
+  // Of many scenarios, only the chosen one has a lane.
+  const shown = run.stages.length > 8 ? run.stages.filter(s => s.scenario === byId('scope').selectedOptions[0].textContent) : run.stages;
+  for (const { scenario, items } of shown) lane(scenario, items.map(s => place(element('div', { class: 'stage ' + s.kind, title: `${scenario}: ${s.label}, ${clock(s.from)}–${clock(s.to)}` }, s.label), s.from, s.to)));
   for (const [kind, name] of [['warmUp', 'warm-up'], ['invalid', 'invalid'], ['gap', 'gaps']]) lane(name, run.bands.filter(b => b.kind === kind).map(b => place(element('div', { class: 'band ' + kind, title: `${clock(b.from)}–${clock(b.to)}: ${b.text}` }, share(b.to) - share(b.from) > 4 ? b.label : ''), b.from, b.to)));
   // Events at the same time appear next to each other.
   let taken = -Infinity;

@@ -31,6 +31,10 @@ const fit = () => document.querySelectorAll('main > :not(#time, #more) .scroll >
   table.classList.remove('cards');
   table.classList.toggle('cards', !view.paper && table.scrollWidth > table.parentElement.clientWidth);
 });
+const prepareTables = main => {
+  main.querySelectorAll('table').forEach(nameCells);
+  main.querySelectorAll('table.sortable').forEach(sortable);
+};
 // A card has the name of each column.
 const nameCells = table => {
   const names = [...table.tHead.rows[0].cells].map(head => head.textContent);

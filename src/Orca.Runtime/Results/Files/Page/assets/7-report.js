@@ -61,6 +61,7 @@ const describeCharts = () => {
         line('planned', s().due, 'dim', rate, { dash: [2, 4] }), line(s().arrivals ? 'delivered' : 'started', s().arrivals ?? s().started, 'accent', rate, filled),
         line('passed', s().ok, 'p50', rate, { width: 1 }), line('failed', s().failed, 'bad', rate), line('dropped', s().dropped, 'warn', rate), line('missed', s().missed, 'other', rate),
       ],
+    ...view.live?.describeLoad(filled),
   }));
   chart('chart-latency', () => {
     const ofService = isStep() || view.base === 'service', of = ofService ? s().service : s().response, limits = view.base === 'service' && !isStep() ? [] : s().limits ?? [];
@@ -144,27 +145,19 @@ const choose = async id => {
   const run = view.run;
   view.scope = { from: run.from, to: run.to, response: {}, service: {}, ...found };
   byId('base').hidden = Boolean(found.step);
+  strip();
   windowFigures();
   await redraw();
   // Draw the distribution again, because its height depends on the charts next to it.
   windowFigures();
 };
 
-const start = async () => {
-  themes();
-  document.querySelectorAll('main table').forEach(nameCells);
-  document.querySelectorAll('table.sortable').forEach(sortable);
-  fit();
-  if (!byId('block-run')) return;
-  block('all');
-  view.run = await block('run');
-  view.to = view.run.seconds;
-  view.run.bands = merged(view.run.bands);
+// Creates the charts that the page has by now, and connects their controls the first time.
+const setUpCharts = () => {
   describeCharts();
+  if (view.listeners.includes(strip)) return;
   view.listeners.push(strip, windowFigures);
-  strip();
-  const drawn = choose('all');
-  byId('scope').addEventListener('change', event => choose(event.target.value));
+  byId('scope').addEventListener('change', event => (view.live?.choose ?? choose)(event.target.value));
   byId('zoom-out').addEventListener('click', zoomOut);
   const segments = (id, apply) => byId(id)?.querySelectorAll('button').forEach((button, _, all) => button.addEventListener('click', () => {
     all.forEach(other => other.setAttribute('aria-pressed', String(other === button)));
@@ -174,13 +167,22 @@ const start = async () => {
   segments('base', value => { view.base = value; });
   segments('scale', value => { view.log = value === 'log'; });
   byId('health')?.addEventListener('change', event => { view.health = event.target.value; redraw(); });
-  document.querySelectorAll('button.when').forEach(button => button.addEventListener('click', () => {
+  document.addEventListener('click', event => {
+    const button = event.target.closest('button.when');
+    if (!button) return;
     const [from, to] = [Number(button.dataset.from), Number(button.dataset.to)], around = Math.max((to - from) / 2, view.run.interval * 5);
     zoom(from - around, to + around);
     byId('time').scrollIntoView();
-  }));
-  let pending = 0;
-  addEventListener('resize', () => { cancelAnimationFrame(pending); pending = requestAnimationFrame(() => resize()); });
+  });
+};
+
+const showBlocks = async () => {
+  block('all');
+  view.run = await block('run');
+  [view.from, view.to] = [0, view.run.seconds];
+  view.run.bands = merged(view.run.bands);
+  setUpCharts();
+  const drawn = choose(byId('scope').value);
   // From here on, the page is usable. The remaining charts are drawn when the browser is idle.
   await block('all');
   requestAnimationFrame(() => performance.mark('orca-open'));
@@ -189,6 +191,15 @@ const start = async () => {
   charts.find(it => it.host.id === 'chart-drones').draw();
   performance.mark('orca-drawn');
   document.documentElement.dataset.ready = 'yes';
+};
+
+const start = () => {
+  themes();
+  prepareTables(document.querySelector('main'));
+  fit();
+  let pending = 0;
+  addEventListener('resize', () => { cancelAnimationFrame(pending); pending = requestAnimationFrame(() => resize()); });
+  if (byId('block-run')) showBlocks();
 };
 
 start();

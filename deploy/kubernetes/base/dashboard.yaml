@@ -1,0 +1,59 @@
+# Shows the swarm in a browser, and takes over a run whose leader is lost. It listens only inside its pod:
+# run 'kubectl port-forward deployment/dashboard 6722', and open the address from 'kubectl logs deployment/dashboard'.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: dashboard
+spec:
+  strategy: { type: Recreate } # its volume serves one pod
+  selector:
+    matchLabels: { app: dashboard }
+  template:
+    metadata:
+      labels: { app: dashboard }
+    spec:
+      # Time to end the runs that it leads.
+      terminationGracePeriodSeconds: 360
+      automountServiceAccountToken: false
+      securityContext:
+        fsGroup: 1654 # the image's user, who writes the reports
+      containers:
+        - name: dashboard
+          image: orca
+          args: [dashboard, --out, /history]
+          envFrom:
+            - configMapRef: { name: settings }
+            - secretRef: { name: secrets }
+          resources:
+            requests: { cpu: 250m, memory: 1Gi }
+            limits: { memory: 1Gi }
+          securityContext:
+            runAsNonRoot: true
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+            seccompProfile: { type: RuntimeDefault }
+          volumeMounts:
+            - { name: packages, mountPath: /packages, readOnly: true }
+            - { name: home, mountPath: /home/app }
+            - { name: tmp, mountPath: /tmp }
+            - { name: history, mountPath: /history }
+      volumes:
+        - name: packages
+          secret: { secretName: packages }
+        - name: home
+          emptyDir: {}
+        - name: tmp
+          emptyDir: {}
+        - name: history
+          persistentVolumeClaim: { claimName: history }
+---
+# Separate from the leader's reports, because the two pods can be on different nodes.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: history
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests: { storage: 1Gi }

@@ -1,0 +1,113 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Primitives;
+
+namespace Orca.Dashboard.Access;
+
+/// <summary>Decides whether a request may look or operate.</summary>
+internal sealed class AccessGuard(IOptions<DashboardOptions> configured, ILogger<AccessGuard> logger)
+{
+    private const string CommandHeader = "X-Orca-Command";
+    private const string Bearer = "Bearer ";
+
+    private readonly DashboardOptions _options = configured.Value;
+    private string? _ticket;
+
+    /// <summary>Gets the token that may operate.</summary>
+    public string Token { get; } = configured.Value.Token ?? CreateToken();
+
+    /// <summary>Creates a token that signs in once. Other users of the machine can read the command line of a browser.</summary>
+    public string CreateTicket() => _ticket = CreateToken();
+
+    public void LogTokenIfNeeded(EndpointDataSource endpoints)
+    {
+        if (_options.Token is null && endpoints.Endpoints.OfType<RouteEndpoint>().FirstOrDefault(GuardedRoutes.IsHome) is { } home && !RequiresAuthorization(home))
+        {
+            DashboardLog.RandomToken(logger, home.RoutePattern.RawText ?? "/", Token);
+        }
+    }
+
+    /// <summary>Returns why a request may come from the page of another site, or null.</summary>
+    public string? FindForeign(HttpRequest request)
+    {
+        var (host, headers) = (request.Host.Host, request.Headers);
+        var isLoopback = host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
+        if (!isLoopback && !HostString.MatchesAny(host, [.. _options.Hosts.Select(name => new StringSegment(name))]))
+        {
+            return $"The dashboard doesn't answer to the name '{host}'. If it's yours, add it with --host, or to Orca:Dashboard:Hosts.";
+        }
+
+        // A link from another site may open a page, which that site can't read. Browsers send Sec-Fetch-Site only to loopback and over TLS.
+        var isLink = HttpMethods.IsGet(request.Method) && headers["Sec-Fetch-Dest"] == "document";
+        var isForeign = headers["Sec-Fetch-Site"] is [var site]
+            ? site is not ("same-origin" or "none")
+            : headers.Origin.Count > 0 && !headers.Origin.ToString().EndsWith($"://{request.Host}", StringComparison.OrdinalIgnoreCase);
+        return isForeign && !isLink ? "The dashboard rejects requests from other sites." : null;
+    }
+
+    /// <summary>Returns why a request may not be a command, or null. The page of another site can send neither header.</summary>
+    public static string? FindUnfitCommand(HttpRequest request, Right right) =>
+        right != Right.Operate ? "You may look, but not start, change, or stop runs."
+        : !request.Headers.ContainsKey(CommandHeader) && GetBearer(request) is null ? $"A command needs the header '{CommandHeader}: 1', or a bearer token."
+        : null;
+
+    public async Task<Right> GetRightAsync(HttpContext context)
+    {
+        if (!RequiresAuthorization(context.GetEndpoint()!))
+        {
+            return GetRight(context, GetBearer(context.Request) ?? context.Request.Cookies[CookieName(context)]);
+        }
+
+        return _options.OperatePolicy is not { } policy || (await context.RequestServices.GetRequiredService<IAuthorizationService>().AuthorizeAsync(context.User, context, policy)).Succeeded
+            ? Right.Operate
+            : Right.Look;
+    }
+
+    /// <summary>Moves a token into a cookie. Returns false if it isn't valid.</summary>
+    public bool TrySignIn(HttpContext context, string token, string root)
+    {
+        token = Matches(token, _ticket) && Interlocked.Exchange(ref _ticket, null) is not null ? Token : token;
+        if (GetRight(context, token) == Right.None)
+        {
+            return false;
+        }
+
+        // With Strict, a link in a chat would arrive without the cookie.
+        var isSecure = context.Request.IsHttps || context.Request.Headers["X-Forwarded-Proto"] == "https";
+        context.Response.Cookies.Append(CookieName(context), token, new() { HttpOnly = true, SameSite = SameSiteMode.Lax, Secure = isSecure, IsEssential = true, Path = root == "/" ? root : root.TrimEnd('/') });
+        return true;
+    }
+
+    // ASP.NET Core runs such an endpoint only after its authorization has succeeded.
+    private static bool RequiresAuthorization(Endpoint endpoint) => endpoint.Metadata.GetMetadata<IAuthorizeData>() is not null && endpoint.Metadata.GetMetadata<IAllowAnonymous>() is null;
+
+    private static string CreateToken() => RandomNumberGenerator.GetHexString(32, lowercase: true);
+
+    // All ports of a host share their cookies.
+    private static string CookieName(HttpContext context) => $"orca{context.Request.Host.Port}";
+
+    private static string? GetBearer(HttpRequest request) =>
+        request.Headers.Authorization is [{ } value] && value.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? value[Bearer.Length..] : null;
+
+    private static bool Matches(string? given, string? token) =>
+        given is not null && token is not null && CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(given), Encoding.UTF8.GetBytes(token));
+
+    private Right GetRight(HttpContext context, string? token) =>
+        Matches(token, Token) && (_options.Token is not null || IPAddress.IsLoopback(context.Connection.RemoteIpAddress ?? IPAddress.Loopback)) ? Right.Operate
+        : Matches(token, _options.ReadToken) ? Right.Look
+        : Right.None;
+}
+
+internal enum Right
+{
+    None,
+    Look,
+    Operate,
+}

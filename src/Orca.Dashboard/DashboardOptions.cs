@@ -1,0 +1,48 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Options;
+using Orca.Hosting;
+
+namespace Orca.Dashboard;
+
+/// <summary>Says who may use the dashboard. Bound from the configuration section <c>Orca:Dashboard</c>.</summary>
+public sealed class DashboardOptions
+{
+    /// <summary>The configuration section that these options are bound from.</summary>
+    public const string Section = "Orca:Dashboard";
+
+    /// <summary>Gets or sets the token that may start, change, and stop runs, at least 16 characters. Default: a random one, which works only from this machine.</summary>
+    public string? Token { get; set; }
+
+    /// <summary>Gets or sets a token that may only look, at least 16 characters. Default: none.</summary>
+    public string? ReadToken { get; set; }
+
+    /// <summary>Gets the names under which browsers reach the dashboard besides those of loopback, such as <c>load.example</c> or <c>*.example</c>. Default: none.</summary>
+    public IList<string> Hosts { get; } = [];
+
+    /// <summary>Gets or sets the authorization policy for starting, changing, and stopping runs, if the endpoints require authorization. Default: none, so each authorized user may.</summary>
+    public string? OperatePolicy { get; set; }
+}
+
+internal sealed class DashboardOptionsRules(IConfiguration configuration) : IValidateOptions<DashboardOptions>
+{
+    public ValidateOptionsResult Validate(string? name, DashboardOptions options)
+    {
+        var checks = new OptionsChecks();
+        checks.Require(IsToken(options.Token), $"Orca:Dashboard:Token (--token) must be 16 to 200 ASCII characters without spaces. Create one with 'openssl rand -hex 16'.");
+        checks.Require(IsToken(options.ReadToken), $"Orca:Dashboard:ReadToken (--read-token) must be 16 to 200 ASCII characters without spaces. Create one with 'openssl rand -hex 16'.");
+        checks.Require(options.Token is null || options.Token != options.ReadToken, $"Orca:Dashboard:Token and ReadToken are the same, so everyone who may look could start runs. Use two tokens.");
+        foreach (var host in options.Hosts)
+        {
+            checks.Require(Uri.CheckHostName(host is ['*', '.', .. var domain] ? domain : host) != UriHostNameType.Unknown, $"Orca:Dashboard:Hosts (--host) has '{host}'. Write a name without scheme and port, such as load.example.");
+        }
+
+        foreach (var unknown in OptionsCheck.FindUnknownKeys<DashboardOptions>(configuration, DashboardOptions.Section))
+        {
+            checks.Require(false, $"{unknown}");
+        }
+
+        return checks.Result;
+    }
+
+    private static bool IsToken(string? token) => token is null || (token.Length is >= 16 and <= 200 && !token.AsSpan().ContainsAnyExceptInRange('!', '~'));
+}

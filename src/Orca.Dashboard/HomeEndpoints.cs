@@ -1,0 +1,86 @@
+using Microsoft.AspNetCore.Http;
+using Orca.Dashboard.Access;
+using Orca.Dashboard.History;
+using Orca.Dashboard.Pages;
+using Orca.Dashboard.Runs;
+using Orca.Dashboard.Starting;
+using Orca.Results;
+using Orca.Results.Files.Page;
+
+namespace Orca.Dashboard;
+
+/// <summary>The first page, the history, and the commands that start a run.</summary>
+internal sealed class HomeEndpoints(RunBoard board, SwarmWatch swarm, ReportHistory history, StartChecker checker, RunStarter starter)
+{
+    private const int MostCompared = 20;
+
+    public void Map(GuardedRoutes routes)
+    {
+        routes.Home(async visit => new PageFrame(visit, "Runs").Show((await CreateHomeAsync(visit)).Write));
+        routes.Get("overview", ShowOverviewAsync);
+        routes.Get("reports/{**folder}", ShowReportAsync);
+        routes.Get("compare", CompareAsync);
+        routes.Get("api/drones", _ => Visit.Json(swarm.Drones.Select(drone => new { drone.Drone, drone.Host, drone.Version, drone.Run })));
+        routes.Get("api/reports", async visit => Visit.Json((await history.ListAsync(visit.Aborted)).Select(run => new { run.Folder, Run = run.Head?.RunId, run.Head?.Name, State = run.Word, run.Sentence, run.Time, run.P99 })));
+        routes.Get("api/reports/{**folder}", DownloadAsync);
+        routes.Post<StartForm>("api/check", async (visit, form) => Visit.Json(await checker.CheckAsync(form, visit.Aborted)));
+        routes.Post<StartForm>("api/runs", StartAsync);
+    }
+
+    private static IResult NotFound(Visit visit) => visit.Reject(StatusCodes.Status404NotFound, "The history has no such report.");
+
+    private static IResult Damaged(Visit visit, PastRun run) => visit.Reject(StatusCodes.Status422UnprocessableEntity, run.Sentence);
+
+    private async Task<HomePage> CreateHomeAsync(Visit visit) =>
+        new(visit, [.. board.Going.Select(run => run.View).Where(view => view is { IsOver: false, Progress: not null })], swarm, await history.ListAsync(visit.Aborted));
+
+    private async Task<IResult> ShowOverviewAsync(Visit visit)
+    {
+        var page = new Markup();
+        (await CreateHomeAsync(visit)).Write(page);
+        return TypedResults.Text(page.ToString());
+    }
+
+    private async Task<IResult> ShowReportAsync(Visit visit) =>
+        await history.FindAsync(visit.Route("folder"), visit.Aborted) is not { } run ? NotFound(visit)
+        : (await run.ReadPageAsync(visit.Aborted)).TryGet(out var stored, out _) ? RunPage.Show(visit, new(stored.Report), stored.Blocks)
+        : Damaged(visit, run);
+
+    private async Task<IResult> DownloadAsync(Visit visit) =>
+        await history.FindAsync(visit.Route("folder"), visit.Aborted) is { } run && File.Exists(run.Path) ? TypedResults.PhysicalFile(run.Path, "application/json") : NotFound(visit);
+
+    private async Task<IResult> CompareAsync(Visit visit)
+    {
+        var folders = visit.Context.Request.Query["run"].OfType<string>().Distinct().ToList();
+        if (folders.Count is < 2 or > MostCompared)
+        {
+            return visit.Reject(StatusCodes.Status400BadRequest, $"Tick 2 to {MostCompared} runs to compare them.");
+        }
+
+        List<RunReport> reports = [];
+        foreach (var folder in folders)
+        {
+            if (await history.FindAsync(folder, visit.Aborted) is not { } run)
+            {
+                return NotFound(visit);
+            }
+
+            if (!(await run.ReadAsync(visit.Aborted)).TryGet(out var report, out _))
+            {
+                return Damaged(visit, run);
+            }
+
+            reports.Add(report);
+        }
+
+        return ComparePage.Show(visit, [.. reports.OrderBy(report => report.EndTime)]);
+    }
+
+    private async Task<IResult> StartAsync(Visit visit, StartForm form)
+    {
+        var check = await checker.CheckAsync(form, visit.Aborted);
+        return check.Problems.Count > 0 ? Visit.Json(check, StatusCodes.Status400BadRequest)
+            : (await starter.StartAsync(check.Options, check.Prepared!, visit.User)).TryGet(out var run, out var problems) ? Visit.Json(new { Run = run }, StatusCodes.Status201Created)
+            : visit.Reject(StatusCodes.Status409Conflict, problems[0].ToString());
+    }
+}

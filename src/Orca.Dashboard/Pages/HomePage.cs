@@ -1,0 +1,75 @@
+using Orca.Dashboard.Access;
+using Orca.Dashboard.History;
+using Orca.Dashboard.Runs;
+using Orca.Results.Console;
+using Orca.Results.Files.Page;
+using Orca.Swarm;
+
+namespace Orca.Dashboard.Pages;
+
+/// <summary>Writes the first page: the runs that are going on, the drones, and the history.</summary>
+internal sealed class HomePage(Visit visit, IReadOnlyList<RunView> going, SwarmWatch swarm, IReadOnlyList<PastRun> past)
+{
+    public const int MostRows = 50;
+
+    public void Write(Markup page)
+    {
+        var drones = swarm.Drones;
+        var runs = going.Count == 0 ? "No run is going on" : $"{Figures.Count(going.Count, "run")} going on";
+        var free = !swarm.IsSwarm ? "" : drones.Count == 0 ? ", and the swarm has no drones" : $", {drones.Count(drone => drone is { Run: null, Mismatch: null })} of {Figures.Count(drones.Count, "drone")} free";
+        page.Add($"<h1 class=\"headline\">{(swarm.Outage is { } outage ? outage.What : $"{runs}{free}.")}</h1>");
+        page.Add($"<div class=\"beside\" id=\"now\"{Trusted.If(going.Count + drones.Count == 0, " hidden")}>");
+        if (going.Count > 0)
+        {
+            page.Add($"<section class=\"stack\" id=\"going\" aria-label=\"Runs that are going on\">");
+            foreach (var view in going.Take(MostRows))
+            {
+                WriteRun(view, page);
+            }
+
+            page.Add($"</section>");
+        }
+
+        if (drones.Count > 0)
+        {
+            WriteDrones(drones, page);
+        }
+
+        page.Add($"</div>");
+        new HistoryPart(visit, [.. past.Where(run => !run.IsUnfinished || going.All(view => view.Report.RunId != run.Head?.RunId))]).Write(page);
+    }
+
+    private void WriteRun(RunView view, Markup page)
+    {
+        var (report, plan) = (view.Report, view.Progress!.Plan);
+        page.Add($"""
+            <a class="card going" data-key="{report.RunId}" href="{visit.Root}runs/{Uri.EscapeDataString(report.RunId)}">
+            <header><h2>{report.Name}</h2><p>{report.Sentence.Text}</p><span class="verdict {HistoryPart.GetTone(report)}">{view.Word}</span></header>
+            """);
+        LoadShape.Of(plan.Scenarios, view.Changes)?.Draw(report.RunTime, page);
+        page.Add($"""
+            <dl><div><dt>rate now</dt><dd>{Figures.Rate(view.Latest?.Rate ?? 0)}</dd></div>
+            <div><dt>p99 now</dt><dd>{Figures.Time(view.Latest?.Response?.P99)}</dd></div>
+            <div><dt>failed so far</dt><dd>{Figures.Percent((double)report.Totals.Failed / Math.Max(1, report.Totals.Finished))}</dd></div>
+            <div><dt>of {Figures.Clock(plan.Duration)}</dt><dd>{Figures.Clock(report.RunTime)}</dd></div></dl></a>
+            """);
+    }
+
+    private void WriteDrones(IReadOnlyList<ListedDrone> drones, Markup page)
+    {
+        page.Add($"<section class=\"card\" id=\"swarm\"><h2>Drones <small>{(drones.Count > MostRows ? $"the first {MostRows}" : "")}</small></h2><ul class=\"drones\" tabindex=\"0\" aria-label=\"Drones\">");
+        foreach (var drone in drones.Take(MostRows))
+        {
+            var report = going.FirstOrDefault(view => view.Report.RunId == drone.Run)?.Report;
+            page.Add($"<li title=\"{drone.Mismatch ?? $"Orca {drone.Version} on {drone.Host}"}\"><b>{drone.Drone}</b><span>{(drone.Mismatch is null ? report?.Name ?? drone.Run ?? "free" : "can't join")}</span>");
+            if (report?.Intervals.LastOrDefault()?.Drones.FirstOrDefault(figures => figures.Drone == drone.Drone) is { } latest)
+            {
+                page.Add($"<span class=\"room\"><i style=\"width:{100 * latest.Cpu:0}%\"></i></span><small title=\"Processors used\">{100 * latest.Cpu:0}%</small>");
+            }
+
+            page.Add($"</li>");
+        }
+
+        page.Add($"</ul></section>");
+    }
+}

@@ -1,0 +1,69 @@
+using System.Text.Json;
+using Orca.Dashboard.Access;
+using Orca.Dashboard.History;
+using Orca.Packages;
+using Orca.Plans;
+using Orca.Results;
+using Orca.Results.Console;
+using Orca.Results.Files.Page;
+
+namespace Orca.Dashboard.Pages;
+
+/// <summary>Writes the form that starts a run.</summary>
+internal static class StartDialog
+{
+    private static readonly (string Name, string Label, string Hint)[] Fields =
+    [
+        ("package", "Package or URL", "such as Acme.Shop.LoadTests"),
+        ("version", "Version", "the latest"),
+        ("environment", "Environment", "none"),
+        ("target", "Target", "as planned"),
+        ("quorum", "Drones", "as planned"),
+        ("load", "Load", "as planned, or 50/s, or 20 users"),
+        ("for", "Length", "as planned, or 30s, or 5m"),
+    ];
+
+    public static void Write(Markup page)
+    {
+        page.Add($"<dialog id=\"start\" aria-labelledby=\"start-title\"><form autocomplete=\"off\" spellcheck=\"false\"><h2 id=\"start-title\">Start a run</h2>");
+        foreach (var (name, label, hint) in Fields)
+        {
+            page.Add($"""
+                <label for="start-{name}">{label}</label><input id="start-{name}" name="{name}" placeholder="{hint}" list="start-{name}-choices" aria-describedby="start-{name}-note">
+                <datalist id="start-{name}-choices"></datalist><output id="start-{name}-note"></output>
+                """);
+        }
+
+        page.AppendMarkup("""
+            <label for="start-parameters">Parameters</label><textarea id="start-parameters" name="parameters" rows="2" placeholder="name=value, one on each line" aria-describedby="start-parameters-note"></textarea>
+            <output id="start-parameters-note"></output><div id="preview"></div>
+            <div class="actions"><output id="start-form-note"></output><button type="button" data-closes>Cancel</button><button class="primary">Start</button></div></form></dialog>
+            """);
+    }
+
+    /// <summary>Finds the test package of a run. A URL has none, and neither has a program that ran in its own process.</summary>
+    public static ReportedPackage? FindPackage(RunReport report) => report.Packages is [{ Id: not BuiltInPackage.Id, Sha512.Length: > 0 } package, ..] ? package : null;
+
+    /// <summary>Writes a button that opens the form with the package, target, and drones of a run.</summary>
+    public static void WriteAgain(Visit visit, RunReport report, string label, Markup page)
+    {
+        if (visit.MayStart && FindPackage(report) is { } package)
+        {
+            var fields = new { Package = package.Id, package.Version, Target = $"{StoredReport.GetTarget(report)}", Quorum = report.Drones.IsEmpty ? "" : $"{report.Drones.Length}" };
+            page.Add($"<button type=\"button\" data-opens=\"start\" value=\"{JsonSerializer.Serialize(fields, Visit.JsonOptions)}\">{label}</button>");
+        }
+    }
+
+    public static string Preview(RunPlan plan, string command) => PageFrame.Part(page =>
+    {
+        if (LoadShape.Of(plan.Scenarios, []) is { } shape)
+        {
+            var peak = shape.Asked.Max(point => point[1]);
+            var others = shape.IsRate && plan.Scenarios.Any(scenario => scenario.Load.Any(stage => stage is UsersStage or IterationsStage)) ? ", besides the stages with users" : "";
+            shape.Draw(TimeSpan.Zero, page);
+            page.Add($"<p><b>{plan.Name}</b>: up to {(shape.IsRate ? Figures.Rate(peak) : Figures.Count((long)peak, "user"))} for {Figures.Clock(plan.Duration)}{others}.</p>");
+        }
+
+        page.Add($"<code>{command}</code>");
+    }).Markup;
+}

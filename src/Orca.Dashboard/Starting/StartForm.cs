@@ -1,0 +1,54 @@
+using System.Text.RegularExpressions;
+using Orca.Hosting.Commands;
+
+namespace Orca.Dashboard.Starting;
+
+/// <summary>The fields of the form that starts a run. Each is written as on the command line, and an empty one leaves the plan as it is.</summary>
+internal sealed partial record StartForm
+{
+    public string Package { get; init => field = value.Trim(); } = "";
+
+    public string Version { get; init => field = value.Trim(); } = "";
+
+    public string Environment { get; init => field = value.Trim(); } = "";
+
+    public string Target { get; init; } = "";
+
+    public string Quorum { get; init; } = "";
+
+    /// <summary>Gets a rate such as <c>50/s</c>, or a number of users such as <c>20 users</c>.</summary>
+    public string Load { get; init; } = "";
+
+    public string For { get; init; } = "";
+
+    public IReadOnlyList<string?> Parameters { get; init; } = [];
+
+    internal bool IsUrl => Package.Contains("://", StringComparison.Ordinal);
+
+    /// <summary>Returns the options of <c>orca run</c> that the filled fields stand for.</summary>
+    public IEnumerable<(string Field, CommandOption Option, string Value)> GetOptions(bool isSwarm)
+    {
+        (string Field, CommandOption Option, string Value)[] all =
+        [
+            ("environment", RunOptions.Environment, Environment),
+            ("target", RunOptions.Target, Target.Trim()),
+            ("quorum", isSwarm ? RunOptions.Quorum : RunOptions.Drones, Quorum.Trim()),
+            Load.Trim().Split("user") is [{ Length: > 0 } users, "" or "s"] ? ("load", RunOptions.Users, users.Trim()) : ("load", RunOptions.Rate, Load.Trim()),
+            ("for", RunOptions.For, For.Trim()),
+            .. Parameters.Select(parameter => ("parameters", RunOptions.Param, parameter ?? "")),
+        ];
+        return all.Where(given => given.Value.Length > 0);
+    }
+
+    /// <summary>Returns the command line that starts the same run.</summary>
+    public string ToCommand(bool isSwarm) => string.Join(' ', [
+        "orca run",
+        Quote(Version.Length > 0 ? $"{Package}@{Version}" : Package),
+        .. GetOptions(isSwarm).Select(given => $"{given.Option.Name} {Quote(given.Value)}"),
+        .. isSwarm ? (string[])["--redis ADDRESS"] : []]);
+
+    private static string Quote(string text) => PlainWord().IsMatch(text) ? text : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    [GeneratedRegex(@"\A[\w@=:/.-]+\z")]
+    private static partial Regex PlainWord();
+}

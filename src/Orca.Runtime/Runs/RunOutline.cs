@@ -1,0 +1,38 @@
+using Orca.Plans;
+using Orca.Results;
+using Orca.Results.Merging;
+using Orca.Swarm;
+
+namespace Orca.Runs;
+
+/// <summary>Describes the start and the end of a run for its report. A leader and a follower do so alike.</summary>
+internal static class RunOutline
+{
+    public static RunStarted Start(LeaderOptions options, RunPlan plan, RunDocument document, DateTimeOffset startTime) => new()
+    {
+        RunId = options.RunId,
+        Swarm = options.Names.Swarm,
+        Plan = plan,
+        Packages = [.. document.Lock.Packages.Select(package => new ReportedPackage(package.Id, package.Version, package.Sha512))],
+        Drones = [.. document.Roster.Where(entry => entry.State != RosterState.Dropped).Select((entry, rank) => new ReportedDrone(entry.Drone, entry.Life, rank, entry.Host))],
+        StartTime = startTime,
+        IsLocal = options.LocalDrones is not null,
+    };
+
+    /// <summary>Describes the end of a run whose load began <paramref name="elapsed"/> ago.</summary>
+    public static RunEnding End(LeaderOptions options, RunPlan plan, RunDocument last, LeaderView view, TimeSpan elapsed)
+    {
+        var members = view.GetMembers();
+        return new()
+        {
+            EndTime = options.Clock.GetUtcNow(),
+            RunTime = last.Ended is { } ended ? TimeSpan.FromMilliseconds(ended.AtMs) : plan.Duration,
+            IsDone = last.Ended is { IsDone: true },
+            Aborted = last.Ended is { ByThreshold: false, IsDone: false } early ? new Problem(early.Reason) : null,
+            Interrupted = last.Ended is { Interrupted: true },
+            AbortedByThreshold = last.Ended is { ByThreshold: true },
+            Unfinished = [.. last.Active.Where(entry => !members[entry.Member].IsFinal).Select(entry => new MemberKey(entry.Drone, entry.Life))],
+            Outages = options.LocalDrones is null ? [.. view.GetOutages(elapsed)] : [],
+        };
+    }
+}

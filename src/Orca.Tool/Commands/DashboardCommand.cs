@@ -1,0 +1,71 @@
+using System.CommandLine;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orca.Dashboard;
+using Orca.Dashboard.Starting;
+using Orca.Hosting;
+using Orca.Hosting.Commands;
+using Orca.Tool.Requests;
+using Orca.Tool.Sources;
+
+namespace Orca.Tool.Commands;
+
+/// <summary><c>orca dashboard</c>: shows, starts, and steers runs in a browser.</summary>
+internal sealed class DashboardCommand : ToolCommand
+{
+    private static readonly CommandOption Listen = new("--listen", "url", $"The address to listen on. Beyond this machine, it needs a token. Default: {DashboardServer.DefaultAddress}.")
+    {
+        Check = text => DashboardServer.IsAddress(text) ? null : "isn't an address to listen on. Write an IP address and a port, such as http://0.0.0.0:6722.",
+    };
+
+    private static readonly CommandOption Token = new("--token", "text", "The token that may start, change, and stop runs, in place of Orca__Dashboard__Token. Default: a random one.") { IsPrivate = true };
+    private static readonly CommandOption ReadToken = new("--read-token", "text", "A token that may only look, in place of Orca__Dashboard__ReadToken. Default: none.") { IsPrivate = true };
+    private static readonly CommandOption Host = new("--host", "name", "A name under which browsers reach the dashboard, besides localhost. Can be repeated.");
+    private static readonly CommandOption Allow = DroneCommand.Allow with { Help = "The IDs of packages that the dashboard may start, with * and ?. Can be repeated. Default: all." };
+    private static readonly CommandOption AllowTarget = DroneCommand.AllowTarget with { Help = "The hosts that the dashboard may put under load, such as *.staging.example. Can be repeated. Default: all." };
+
+    public DashboardCommand()
+        : base(
+            "dashboard",
+            "Shows runs, drones, and earlier reports in a browser, where you also start, change, and stop runs. With --redis, it takes over each run that loses its leader.",
+            "orca dashboard",
+            "orca dashboard --redis redis.internal:6379",
+            "orca dashboard --redis redis.internal:6379 --listen http://0.0.0.0:6722 --host load.internal")
+    {
+        this.AddOptions([.. RunOptions.Connection, Listen, Token, ReadToken, Host, Allow, AllowTarget, .. RunOptions.Packages, RunOptions.Out, RunOptions.Elastic, RunOptions.Kibana]);
+    }
+
+    protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
+    {
+        var output = new CommandOutput(json: false);
+
+        // A service, which reads the address from its environment, may start before its server, and waits for it.
+        if ((DashboardLoader.LoadWebServer("orca dashboard") ?? (parsed.Has(RunOptions.Redis) ? await CommandHost.ReachAsync(parsed, ct).ConfigureAwait(false) : null)) is { } problem)
+        {
+            return output.Problem(problem);
+        }
+
+        var problems = await DashboardServer.RunAsync(new(parsed.Get(Listen) ?? DashboardServer.DefaultAddress), builder => Configure(builder, parsed), ct).ConfigureAwait(false);
+        return problems.Count > 0 ? output.Problems(problems) : ExitCode.Passed;
+    }
+
+    private static void Configure(IHostApplicationBuilder builder, ParseResult parsed)
+    {
+        var dashboard = builder.AddOrcaDashboard(options =>
+        {
+            (options.Token, options.ReadToken) = (parsed.Get(Token) ?? options.Token, parsed.Get(ReadToken) ?? options.ReadToken);
+            parsed.GetAll(Host).ToList().ForEach(options.Hosts.Add);
+        });
+        dashboard.Services.Configure<OrcaOptions>(options => parsed.Apply(options));
+        dashboard.Services.AddSingleton<UrlReader>(url => RequestRun.Read(new(RunSourceKind.Url, url), parsed).TryGet(out var requests, out var problems) ? requests : problems);
+        if (parsed.Has(RunOptions.Redis) || parsed.Has(RunOptions.Tenant) || builder.Configuration.GetSection("Orca:Redis:Endpoints").GetChildren().Any())
+        {
+            dashboard.UseRedis(redis => CommandHost.Apply(parsed, redis));
+        }
+
+        if (parsed.Has(RunOptions.Elastic) || !string.IsNullOrWhiteSpace(builder.Configuration["Orca:Elasticsearch:Url"]))
+        {
+            CommandHost.TryAddElasticsearch(parsed, dashboard);
+        }
+    }
+}

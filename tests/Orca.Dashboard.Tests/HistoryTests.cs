@@ -1,0 +1,136 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.DependencyInjection;
+using Orca.Dashboard.History;
+using Orca.Dashboard.Pages;
+using Orca.Results;
+using Orca.Results.Files;
+using Orca.TestKit;
+
+namespace Orca.Tests.Dashboard;
+
+public sealed class HistoryTests : HostedDashboard
+{
+    private static readonly RunReport Sample = RichReport.Make(seconds: 8, steps: 2);
+    private static readonly string Json = RunReportJson.Write(Sample);
+
+    [Theory]
+    [InlineData("1.0")]
+    [InlineData("2.0")]
+    public async Task Report_OfAReleasedVersionInAnyLayout_IsListedAndOpens(string version)
+    {
+        var json = await File.ReadAllTextAsync(Repository.PathOf("tests", "Released", version, "report.json"), Ct);
+        var whole = Workshop.Good(RunReportJson.Read(json));
+        Write("as written", json);
+        Write("a/b/nested ü#%", json.ReplaceLineEndings("\r\n"));
+        Write("compact", JsonNode.Parse(json)!.ToJsonString());
+        Write("utf-16", json, Encoding.Unicode);
+        Write("marked", json, Encoding.UTF8);
+
+        Assert.Equal(Enumerable.Repeat((whole.Sentence.Text, whole.Totals.Response!.P99), 5), (await GetAsync("api/reports")).AsArray().Select(run => ((string)run!["sentence"]!, (double)run["p99"]!)));
+        foreach (var link in await FindLinksAsync(""))
+        {
+            Assert.Contains("id=\"block-s0\"", await Client.GetStringAsync(link, Ct), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task Reports_Damaged_AreMarkedAndHideNoOther()
+    {
+        Write("whole", Json);
+        Write("empty", "");
+        Write("cut", Json[..^20]);
+        Write("huge", Regex.Replace(Json, "\"p99\": [^,]+", "\"p99\": 1e300"));
+        Write("later", Json.Replace("orca.report/1", "orca.report/9", StringComparison.Ordinal));
+        Write("middle", Json.Replace("\"number\": 4", "\"number\": ?", StringComparison.Ordinal));
+
+        Assert.Equal(422, await StatusOfAsync("GET reports/middle"));
+        Assert.Equal(422, await StatusOfAsync("GET compare?run=whole&run=cut"));
+        Assert.Equal(["cut damaged", "empty damaged", "huge damaged", "later damaged", "middle damaged", "whole failed"], (await GetAsync("api/reports")).AsArray().Select(run => $"{run!["folder"]} {run["state"]}").Order());
+        Assert.Equal(6, (await FindLinksAsync("")).Count);
+    }
+
+    [Fact]
+    public async Task Report_WithAnyLineChanged_BreaksNoPage()
+    {
+        var (random, lines) = (new Random(31), Json.Split('\n'));
+        string[] values = ["null", "-1", "1e400", "\"\"", "[]", "{}", "0"];
+        for (var i = 0; i < 50; i++)
+        {
+            var changed = random.Next(i % 2 == 0 ? 200 : lines.Length);
+            Write($"{i}", string.Join('\n', lines.Select((line, number) => number == changed ? Regex.Replace(line, ": [^,]+", $": {values[random.Next(values.Length)]}") : line)));
+        }
+
+        var links = await FindLinksAsync("");
+        Assert.Equal(50, links.Count);
+        foreach (var link in links)
+        {
+            Assert.Contains(await StatusOfAsync($"GET {link}"), (int[])[200, 422]);
+        }
+    }
+
+    [Fact]
+    public async Task Report_OutsideTheFolder_IsNotFound()
+    {
+        Write("inside", Json);
+        Write("../outside", Json);
+        if (!OperatingSystem.IsWindows())
+        {
+            Directory.CreateSymbolicLink(Path.Combine(Reports, "linked"), "../outside");
+            File.CreateSymbolicLink(Path.Combine(Directory.CreateDirectory(Path.Combine(Reports, "file")).FullName, "report.json"), "../../outside/report.json");
+        }
+
+        Assert.Equal(Json, await Client.GetStringAsync("api/reports/inside", Ct));
+        foreach (var folder in (string[])["../outside", @"..\outside", Path.Combine(Shop.Folder, "outside"), "linked", "file"])
+        {
+            foreach (var route in (string[])["reports/", "api/reports/", "runs/", "compare?run=inside&run="])
+            {
+                Assert.Equal(404, await StatusOfAsync($"GET {route}{Uri.EscapeDataString(folder)}"));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Report_WithItsPageOnDisk_LooksAsFromItsJsonAlone()
+    {
+        Write("alone", Json);
+        Write("rendered", Json);
+        await ReportFolder.RebuildAsync(Path.Combine(Reports, "rendered"), Ct);
+
+        Assert.NotNull(Workshop.Good(await StoredReport.ReadPageAsync(Path.Combine(Reports, "rendered", "report.json"), Ct)).Blocks);
+        Assert.Equal(await Client.GetStringAsync("reports/alone", Ct), await Client.GetStringAsync("reports/rendered", Ct));
+    }
+
+    [Theory]
+    [InlineData("", 50)]
+    [InlineData("?skip=50", 10)]
+    [InlineData("?skip=-1", 50)]
+    [InlineData("?q=pr=4", 1)]
+    [InlineData("?q=SOAK+failed", 20)]
+    [InlineData("?plan=none", 0)]
+    public async Task History_Filtered_ShowsOnePageOfTheMatches(string query, int rows)
+    {
+        for (var i = 0; i < 60; i++)
+        {
+            Write($"{i}", RunReportJson.Write(Sample with { Name = i < 20 ? "soak" : "smoke", Tags = Sample.Tags.Add("pr", $"{i}"), Intervals = [] }));
+        }
+
+        Assert.Equal(rows, (await FindLinksAsync(query)).Count);
+    }
+
+    [Theory]
+    [InlineData("abba", "03")]
+    [InlineData("aaaa", "01")]
+    [InlineData("abcd", "01")]
+    public void Split_RunsWithTags_TakesTheSideOfTheOldestAsBaseline(string builds, string baseline) =>
+        Assert.Equal(baseline, string.Concat(ComparePage.Split([.. builds.Select((build, i) => Sample with { RunId = $"{i}", Tags = Sample.Tags.Add("build", $"{build}") })]).Baseline.Select(run => run.RunId)));
+
+    private void Write(string folder, string json, Encoding? encoding = null)
+    {
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(Reports, folder)).FullName, "report.json"), json, encoding ?? new UTF8Encoding());
+        App.Services.GetRequiredService<ReportHistory>().Expire();
+    }
+
+    private async Task<List<string>> FindLinksAsync(string query) => [.. Regex.Matches(await Client.GetStringAsync($"./{query}", Ct), "/load/reports/[^\"]+").Select(link => link.Value)];
+}
