@@ -8,6 +8,7 @@ public sealed class RunCommandsTests
     [InlineData("/usr/bin/dotnet run load.cs", true)]
     [InlineData("dotnet load.cs", true)]
     [InlineData("orca run load.cs", true)]
+    [InlineData("orca find load.cs", true)]
     [InlineData("dotnet /tools/Orca.Tool.dll run", true)]
     [InlineData("dotnet Scheduler.dll run", false)]
     [InlineData("bash run", false)]

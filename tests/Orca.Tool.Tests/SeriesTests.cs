@@ -92,6 +92,17 @@ public sealed class SeriesTests : IDisposable
     }
 
     [Fact]
+    public async Task Against_StoppedInTheWarmUp_HasOnlyTheReason()
+    {
+        using var stop = new CancellationTokenSource();
+
+        var result = await Create(_ => stop.Cancel()).Against("test://old/").RunAsync(stop.Token);
+
+        Assert.Equal((ExitCode.Aborted, null), (result.ExitCode, result.Comparison));
+        Assert.Contains("stopped", Assert.Single(result.Problems).What);
+    }
+
+    [Fact]
     public async Task Find_InATestWhoseTargetStaysDown_SaysSo()
     {
         var count = 0;

@@ -41,6 +41,11 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
             output.WriteLine($"{title} {judged.Verdict.ToString().ToLowerInvariant(),-8} p99 {Figures.Time(judged.P99),-8} {Figures.Percent(judged.Failed),6} failed", EstimateTimeLeft());
         }
 
+        if (stopped is not null && search.Trials.IsEmpty)
+        {
+            return output.GiveUp(folder, stopped.Value);
+        }
+
         var capacity = search.Conclude() with { Scenario = rules.Scenario.Name, Conditions = [.. conditions] };
         return await output.FinishAsync(new CapacityAnswer(capacity, rules), folder, stopped ?? capacity.ExitCode).ConfigureAwait(false) with { Capacity = capacity };
 

@@ -61,6 +61,11 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
         }
 
         var isBaseline = done.Where(one => one.Turn.Round > 0).ToLookup(one => one.Turn.IsBaseline, one => one.Report);
+        if (stopped is not null && isBaseline.Count < 2)
+        {
+            return output.GiveUp(folder, stopped.Value);
+        }
+
         var sides = new RunComparison([.. isBaseline[true]], [.. isBaseline[false]], Tolerance);
         var comparison = obstacle is null ? ComparisonJudge.Judge(sides, earlier: []) : ComparisonJudge.Refuse(sides, obstacle);
         comparison = stopped is null ? comparison : comparison with { Notes = [$"The comparison ended early, after {isBaseline.Sum(side => side.Count())} of {2 * Rounds} runs.", .. comparison.Notes] };

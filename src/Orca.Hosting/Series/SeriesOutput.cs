@@ -57,15 +57,20 @@ internal sealed class SeriesOutput(OrcaOptions options, TimeProvider clock) : IR
         return result;
     }
 
+    /// <summary>Ends a series that has no answer, with the problems of its runs.</summary>
+    public LoadTestResult GiveUp(string folder, int exitCode)
+    {
+        if (!Directory.EnumerateFileSystemEntries(folder).Any())
+        {
+            Directory.Delete(folder);
+        }
+
+        return new(exitCode, null, [.. _problems.Distinct().DefaultIfEmpty(new("Orca was stopped before it had a result."))]);
+    }
+
     /// <summary>Stores and shows the answer. The result has the problems of all runs.</summary>
     public async Task<LoadTestResult> FinishAsync(Answer answer, string folder, int exitCode)
     {
-        if (exitCode == ExitCode.BadInput && !Directory.EnumerateFileSystemEntries(folder).Any())
-        {
-            Directory.Delete(folder);
-            return new(exitCode, null, [.. _problems]);
-        }
-
         if (await answer.SaveAsync(folder, CancellationToken.None).ConfigureAwait(false) is { } unsaved)
         {
             _problems.Add(unsaved);
