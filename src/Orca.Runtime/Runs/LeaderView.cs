@@ -14,6 +14,7 @@ internal sealed class LeaderView(LeaderOptions options)
     private readonly Dictionary<string, Member> _members = new(StringComparer.Ordinal);
     private long _answered;
     private long _inTouchSince;
+    private long? _outageEnded;
     private long? _latestStart;
     private bool _knowsStart;
     private volatile FailedWrites? _unwritten;
@@ -71,6 +72,7 @@ internal sealed class LeaderView(LeaderOptions options)
         if (_answered == 0 || pause > RunTimings.DisconnectedAfter)
         {
             ForgetSilence(now);
+            _outageEnded = pause > RunTimings.LoadLease && Document?.StartTime is not null ? now : null;
         }
 
         (_answered, Problem) = (now, null);
@@ -97,7 +99,8 @@ internal sealed class LeaderView(LeaderOptions options)
         TimeSpan Since(long timestamp) => options.Clock.GetElapsedTime(timestamp, now);
 
         // Drones in this process can't be lost. If they are silent, a test blocks the thread pool.
-        TimeSpan GetSilence(string member) => options.LocalDrones is null ? Since(ChangedAt(member)) : TimeSpan.Zero;
+        TimeSpan GetSilence(string member) => options.LocalDrones is not null ? TimeSpan.Zero
+            : Since(ChangedAt(member)) - (ChangedAt(member) == _outageEnded ? RunTimings.Reconnect : TimeSpan.Zero);
         return _members.ToDictionary(
             member => member.Key,
             member => new MemberView(member.Value.Record, member.Value.Version, Since(member.Value.Known), GetSilence(member.Key), member.Value.IsFinal),

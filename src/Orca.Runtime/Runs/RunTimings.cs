@@ -32,6 +32,9 @@ internal static class RunTimings
     /// <summary>A leader that couldn't read the store for so long doesn't know who was silent in the meantime.</summary>
     public static readonly TimeSpan DisconnectedAfter = TimeSpan.FromSeconds(2.5);
 
+    /// <summary>How much longer a member may stay silent after an outage of the store. After a fail-over, clients find the new primary seconds apart.</summary>
+    public static readonly TimeSpan Reconnect = TimeSpan.FromSeconds(5);
+
     /// <summary>How long after a loss the remaining drones take over the slots. By then, all have read the new shares.</summary>
     public static readonly TimeSpan ReassignDelay = TimeSpan.FromSeconds(0.5);
 

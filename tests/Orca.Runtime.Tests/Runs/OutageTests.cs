@@ -40,6 +40,20 @@ public sealed class OutageTests
         Assert.Equal(_swarm.Workers.Starts.Count, report.Totals.Started);
     }
 
+    [Theory]
+    [InlineData(7, false)]
+    [InlineData(12, true)]
+    public async Task Redis_BackLaterForOneDrone_TheLeaderWaitsLongerThanUsual(int later, bool isLost)
+    {
+        (_swarm.IsAway, _swarm.Drones["drone-2"].IsCutOff) = (true, true);
+        Wait(8);
+        _swarm.IsAway = false;
+        Wait(later);
+        _swarm.Drones["drone-2"].IsCutOff = false;
+
+        Assert.Equal(isLost, (await EndAsync()).Drones.Any(drone => drone.Lost));
+    }
+
     [Fact]
     public async Task Redis_NeverReturns_IsTheCause()
     {
