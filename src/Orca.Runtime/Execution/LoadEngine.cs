@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Orca.Execution.Tuning;
@@ -322,6 +323,9 @@ internal sealed record LoadEngineOptions
     public TargetRules Targets { get; init; } = TargetRules.Any;
 
     public required TimeProvider Clock { get; init; }
+
+    /// <summary>Creates the meter on which .NET counts the requests. Default: .NET's own.</summary>
+    public IMeterFactory? HttpMeters { get; init; }
 
     /// <summary>The threads that the engine runs on. Default: its own and the thread pool.</summary>
     public Dispatcher? Dispatcher { get; init; }

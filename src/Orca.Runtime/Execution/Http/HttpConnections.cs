@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Security;
 using Orca.Execution.Sockets;
@@ -32,6 +33,9 @@ internal sealed class HttpConnections : IDisposable
 
     /// <summary>Gets what records each new connection.</summary>
     public Action<Opening>? Record { get; init; }
+
+    /// <inheritdoc cref="LoadEngineOptions.HttpMeters"/>
+    public IMeterFactory? Meters { get; init; }
 
     /// <summary>Sends a request as the only one on a new connection, where it can't meet an orderly end again.</summary>
     public async Task<HttpResponseMessage> SendAloneAsync(HttpRequestMessage request, CancellationToken ct)
@@ -79,6 +83,7 @@ internal sealed class HttpConnections : IDisposable
     private HttpMessageInvoker Open() => new(new ConnectionOpener(_time, _hosts, this).Observe(new()
     {
         SslOptions = _ssl.Value.TryGet(out var ssl, out var problems) ? ssl : throw new InvalidOperationException(problems[0].ToString()),
+        MeterFactory = Meters,
         UseProxy = _settings.Proxy != HttpSettings.ProxyNone,
         Proxy = Proxy is null ? null : new WebProxy($"{Proxy.Scheme}://{Proxy.Authority}") { Credentials = RequestHeaders.CredentialsOf(Proxy) },
 

@@ -16,7 +16,7 @@ internal sealed class ScenarioHttp : IDisposable
     public ScenarioHttp(ScenarioLoad load, LoadEngineOptions options, ScenarioTest test)
     {
         (_load, Settings, Target) = (load, test.Scenario.Http, options.Plan.Target ?? NoTarget);
-        Connections = new(Settings, options.DataFolder, options.Clock, test.Parameters[TlsFiles.PasswordParameter]) { Record = RecordConnection };
+        Connections = new(Settings, options.DataFolder, options.Clock, test.Parameters[TlsFiles.PasswordParameter]) { Record = RecordConnection, Meters = options.HttpMeters };
         Headers = new(Settings, options.Plan.Target, Connections.Proxy);
         Expected = StatusSet.Of(Settings.Expect.AsSpan());
         _targetPath = Target.AbsolutePath.TrimEnd('/') is { Length: > 0 } path ? path : null;

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Runtime;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
@@ -117,6 +118,7 @@ internal static class JitWarmup
             Tests = [.. plan.Scenarios.Select(scenario => new ScenarioTest(scenario, scenario.Name == "open" ? new OneRequestTest() : test, parameters, NullLogger.Instance))],
             Drone = new DroneInfo(0, 1),
             Recorder = recorder,
+            HttpMeters = new SilentMeters(),
             Clock = TimeProvider.System,
             Logger = NullLogger.Instance,
         });
@@ -169,6 +171,21 @@ internal static class JitWarmup
     private sealed class OneRequestTest : ILoadTest
     {
         public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) => await user.Http.GetStringAsync("/", ct);
+    }
+
+    /// <summary>Keeps the requests of the warm-up out of the host's monitoring: a disposed meter publishes no instruments.</summary>
+    private sealed class SilentMeters : IMeterFactory
+    {
+        public Meter Create(MeterOptions options)
+        {
+            var meter = new Meter(options);
+            meter.Dispose();
+            return meter;
+        }
+
+        public void Dispose()
+        {
+        }
     }
 
     /// <summary>Does once what most tests do all the time.</summary>
