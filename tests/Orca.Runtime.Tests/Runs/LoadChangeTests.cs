@@ -16,7 +16,7 @@ public sealed class LoadChangeTests
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
     private static readonly RunPlan Plan = DrivenSwarm.Plan(3, seconds: 30);
 
-    private readonly DrivenSwarm _swarm = new();
+    private readonly DrivenSwarm _swarm = new(new Weather(new(1), slowMs: 1, requestLoss: 0, answerLoss: 0, messageLoss: 0));
 
     public LoadChangeTests() => _swarm.AddDrones(3);
 
@@ -61,7 +61,31 @@ public sealed class LoadChangeTests
         var load = (await ReportAsync(result)).Completeness.Scenarios[0];
 
         Assert.DoesNotContain(_swarm.Workers.Starts, start => start.Due >= change.From);
+        Assert.NotEqual(0, load.Missed);
         Assert.Equal((1_000, 1_000), (load.ArrivalsPlanned, load.ArrivalsStarted + load.Missed));
+    }
+
+    [Theory]
+    [InlineData("50/s", 2_000)]
+    [InlineData("400/s", 9_000)]
+    public async Task ChangeLoad_ReachesTheStoreAfterItsTime_StartsNothingTwiceAndCountsAll(string rate, long planned)
+    {
+        var (_, result, leader) = _swarm.Lead(Plan);
+        RunTo(4.5);
+        leader.BeforeDecision = _ =>
+        {
+            (leader.BeforeDecision, leader.HeldUp) = (null, TimeSpan.FromSeconds(8));
+            _swarm.World.Do(() => leader.HeldUp = TimeSpan.Zero);
+            _swarm.World.Time.After(leader.HeldUp, leader.Thaw);
+            leader.Freeze();
+        };
+
+        Workshop.Good(await ChangeAtAsync(4.5, "open", rate));
+        var load = (await ReportAsync(result)).Completeness.Scenarios[0];
+
+        Assert.Equal(100, _swarm.Workers.Starts.Count(start => start.Due.Seconds == 10));
+        Assert.Distinct(_swarm.Workers.Starts.Select(start => start.Number));
+        Assert.Equal((planned, planned), (load.ArrivalsPlanned, load.ArrivalsStarted + load.Missed));
     }
 
     [Theory]
