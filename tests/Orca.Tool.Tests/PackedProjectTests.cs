@@ -30,8 +30,10 @@ public sealed class PackedProjectTests : IDisposable
         TestPackage.Library("Library").WriteTo(_folder.At("feed"));
         _folder.Write("all users.csv", "name");
         _folder.Write("Shop/secrets.json", "{}");
+        _folder.Write("Shop/libshop.so", "native");
+        _folder.Write("Shop/runtimes/win-x64/native/fast.dll", "native");
         WriteProject("Core", """<PackageReference Include="Library" Version="1.0.0" />""");
-        WriteProject("Shop", """<ProjectReference Include="../Core/Core.csproj" /><Content Include="secrets.json" CopyToOutputDirectory="Always" />""");
+        WriteProject("Shop", """<ProjectReference Include="../Core/Core.csproj" /><Content Include="secrets.json;libshop.so;runtimes/**" CopyToOutputDirectory="Always" />""");
         var project = WriteTest("true", """<ProjectReference Include="../Shop/Shop.csproj" /><None Include="../*.csv" LinkBase="data" CopyToOutputDirectory="Always" />""");
 
         var packed = Workshop.Good(await PackedProject.PackAsync(project, isRelease: false, TestContext.Current.CancellationToken));
@@ -42,7 +44,9 @@ public sealed class PackedProjectTests : IDisposable
 
             Assert.Equal([packed.Package], Directory.GetFiles(packed.Feed, "*.nupkg"));
             Assert.Equal(["Load", "Library"], pinned.Packages.Select(package => package.Id));
-            Assert.Equal(["Core.dll", "Load.dll", "Shop.dll", "Vendor.dll", "data/all users.csv", "orca.references.txt"], pinned.Packages[0].Assets.Select(asset => asset.Path["lib/net10.0/".Length..]));
+            Assert.Equal(
+                ["Core.dll", "Load.dll", "Shop.dll", "Vendor.dll", "data/all users.csv", "libshop.so", "orca.references.txt", "runtimes/win-x64/native/fast.dll"],
+                pinned.Packages[0].Assets.Select(asset => asset.Path.Replace("lib/net10.0/", "")));
         }
         finally
         {

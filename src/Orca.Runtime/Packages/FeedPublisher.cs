@@ -21,6 +21,19 @@ internal sealed class FeedPublisher
 
     private FeedPublisher(PackageSource source, ISettings settings, string? key) => (_feed, _settings, _key) = (new(source), settings, key);
 
+    /// <summary>Whether <c>nuget.config</c> names a feed to push to. If it can't be read, resolving the package reports that.</summary>
+    public static bool HasDefaultPushSource(string folder)
+    {
+        try
+        {
+            return !string.IsNullOrWhiteSpace(new PackageSourceProvider(Settings.LoadDefaultSettings(folder)).DefaultPushSource);
+        }
+        catch (Exception e) when (PackageFeeds.Unreadable(folder, e) is not null)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Finds the feed to push to.</summary>
     /// <param name="feed">A folder, an address, or the name of a configured source. Default: the <c>defaultPushSource</c>.</param>
     /// <param name="root">The folder from which nuget.config files are looked for, upwards.</param>

@@ -29,9 +29,9 @@ internal sealed class LeaderPackages(PackageOptions options, ILogger logger, Tim
         {
             signatures = ClientPolicyContext.GetClientPolicy(Settings.LoadDefaultSettings(options.ConfigurationRoot), NullLogger.Instance);
         }
-        catch (NuGetConfigurationException e)
+        catch (Exception e) when (PackageFeeds.Unreadable(options.ConfigurationRoot, e) is { } unreadable)
         {
-            return [new($"Reading the signature policy of nuget.config failed: {e.Message}") { Advice = "Correct the file that it names." }];
+            return [unreadable];
         }
 
         using var staging = new StagingFolder(_cache.Folder);

@@ -1,4 +1,3 @@
-using NuGet.Configuration;
 using NuGet.Packaging;
 
 namespace Orca.Packages;
@@ -27,19 +26,6 @@ internal sealed record PackageFile(PackageVersion Name, Version? Orca)
         catch (Exception e) when (FeedProblems.IsCorruption(e) || e is IOException or UnauthorizedAccessException or ArgumentException)
         {
             return new Problem($"'{file}' can't be read as a NuGet package: {FeedProblems.Corruption(e)}.") { Advice = "Create it with 'dotnet pack'." };
-        }
-    }
-
-    /// <summary>Whether <c>nuget.config</c> names a feed to push to. If it can't be read, resolving the package reports that.</summary>
-    public static bool HasDefaultPushSource(string folder)
-    {
-        try
-        {
-            return !string.IsNullOrWhiteSpace(new PackageSourceProvider(Settings.LoadDefaultSettings(folder)).DefaultPushSource);
-        }
-        catch (Exception e) when (e is NuGetConfigurationException or IOException or UnauthorizedAccessException)
-        {
-            return false;
         }
     }
 }

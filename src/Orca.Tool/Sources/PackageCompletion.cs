@@ -5,7 +5,7 @@ using Orca.Packages;
 
 namespace Orca.Tool.Sources;
 
-/// <summary>Adds what a test has in its build, but <c>dotnet pack</c> leaves out: referenced projects and files, their packages, and linked data.</summary>
+/// <summary>Adds what a test has in its build, but <c>dotnet pack</c> leaves out: referenced projects and files, their packages and native libraries, and linked data.</summary>
 internal sealed class PackageCompletion(BuildOutput build)
 {
     private readonly string _folder = $"lib/{build.Framework}/";
@@ -45,7 +45,7 @@ internal sealed class PackageCompletion(BuildOutput build)
         [
             .. from text in assembly?.GetLiterals() ?? []
                where !Path.IsPathRooted(text) && !DataPaths.IsData(text) && File.Exists(Path.Combine(projectFolder, text))
-               where zip.GetEntry(_folder + text) is null && !Array.Exists(build.Data, file => file.Target == $"data/{text}")
+               where zip.GetEntry(_folder + text) is null && !Array.Exists(build.Copied, file => file.Target == $"data/{text}")
                select text,
         ];
     }
@@ -68,14 +68,16 @@ internal sealed class PackageCompletion(BuildOutput build)
     private void AddFiles(ZipArchive zip)
     {
         var paths = zip.Entries.Select(entry => Uri.UnescapeDataString(entry.FullName)).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var added = build.References.Concat(build.Data).Where(file => paths.Add(_folder + file.Target)).ToList();
-        added.ForEach(file => zip.CreateEntryFromFile(file.Source, _folder + file.Target.Replace("%", "%25", StringComparison.Ordinal)));
+        var added = build.References.Concat(build.Copied).Where(file => paths.Add(PathOf(file))).ToList();
+        added.ForEach(file => zip.CreateEntryFromFile(file.Source, PathOf(file).Replace("%", "%25", StringComparison.Ordinal)));
         if (added.Intersect(build.References).ToList() is [_, ..] references)
         {
             using var list = new StreamWriter(zip.CreateEntry(_folder + TypeSearch.ReferencesFile).Open());
             references.ForEach(file => list.WriteLine(file.Name));
         }
     }
+
+    private string PathOf(CopiedFile file) => file.IsForOneRuntime ? file.Target : _folder + file.Target;
 
     private void SetDependencies(ZipArchive zip, IEnumerable<ResolvedLibrary> needed)
     {

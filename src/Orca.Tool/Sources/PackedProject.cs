@@ -77,7 +77,7 @@ internal sealed partial record PackedProject(string Id, string Version, string F
             }
 
             packed.Keep(package);
-            var added = builds.SelectMany(build => build.References.Concat(build.Data)).Select(file => file.Source);
+            var added = builds.SelectMany(build => build.References.Concat(build.Copied)).Select(file => file.Source);
             await File.WriteAllLinesAsync(Path.Combine(feed, Described), [inputs.Fingerprint, packed.Id, version, .. added], ct).ConfigureAwait(false);
             return packed;
         }

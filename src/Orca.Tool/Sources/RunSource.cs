@@ -88,7 +88,7 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
 
     /// <summary>Whether the drones get its package from a feed, not from the leader. A package file has a real version, so only <c>--push</c> publishes it.</summary>
     public bool IsPushed(string? feed, bool noPush) =>
-        feed is not null || (!noPush && Kind != RunSourceKind.PackageFile && PackageFile.HasDefaultPushSource(Environment.CurrentDirectory));
+        feed is not null || (!noPush && Kind != RunSourceKind.PackageFile && FeedPublisher.HasDefaultPushSource(Environment.CurrentDirectory));
 
     /// <summary>Sets the plan or package that a leader runs.</summary>
     public OrcaOptions Apply(OrcaOptions options)
