@@ -29,8 +29,8 @@ internal sealed class JitWarmupServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        _listener.Stop();
         await _accepting;
+        _listener.Stop();
         _stop.Dispose();
         _certificate?.TargetCertificate.Dispose();
     }
