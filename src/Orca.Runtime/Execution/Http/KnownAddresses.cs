@@ -12,22 +12,19 @@ internal sealed class KnownAddresses
     /// <summary>Returns the address of a request, or null if its place is taken.</summary>
     public KnownAddress? Find(HttpRequestMessage request)
     {
-        var address = request.RequestUri!;
-        var text = address.OriginalString;
+        var text = request.RequestUri!.OriginalString;
         ref var place = ref _known[text.GetHashCode() & (Places - 1)];
-
-        // Other text can mean different things, depending on the options that the address was created with.
-        if (place is null && text.Length <= MaxLength && !text.Contains('#', StringComparison.Ordinal) && Uri.TryCreate(text, UriKind.Absolute, out var plain) && plain.AbsoluteUri == text)
-        {
-            place = new(plain, request.Method);
-        }
-
-        return place is { } known && known.Address.OriginalString == text ? known : null;
+        var known = place ??= new(ParsePlain(text), request.Method);
+        return known.Address?.OriginalString == text ? known : null;
     }
+
+    // Other text can mean different things, depending on the options that the address was created with.
+    private static Uri? ParsePlain(string text) =>
+        text.Length <= MaxLength && !text.Contains('#', StringComparison.Ordinal) && Uri.TryCreate(text, UriKind.Absolute, out var plain) && plain.AbsoluteUri == text ? plain : null;
 }
 
-/// <summary>An address, with the method of its first request.</summary>
-internal sealed record KnownAddress(Uri Address, HttpMethod Method)
+/// <summary>An address, with the method of its first request. One that can't be kept is null, and takes its place so that it isn't tried again.</summary>
+internal sealed record KnownAddress(Uri? Address, HttpMethod Method)
 {
     /// <summary>Gets or sets the number of the endpoint, or −1.</summary>
     public int Endpoint { get; set; } = -1;

@@ -11,7 +11,7 @@ public sealed class KnownAddressesTests
     {
         var first = Assert.IsType<KnownAddress>(Find("http://shop/"));
 
-        Assert.All(Enumerable.Range(0, 5000).Select(i => $"http://shop/?page={i}"), text => Assert.Equal(text, Find(text)?.Address.AbsoluteUri ?? text));
+        Assert.All(Enumerable.Range(0, 5000).Select(i => $"http://shop/?page={i}"), text => Assert.Equal(text, Find(text)?.Address!.AbsoluteUri ?? text));
         Assert.Same(first, Find("http://shop/"));
     }
 
