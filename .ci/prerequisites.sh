@@ -24,13 +24,15 @@ fetch_history() {
 
 # unpack_monitoring FOLDER: puts Prometheus and the collector vmagent on the path. They come from Debian 13, as older ones don't accept OTLP.
 unpack_monitoring() {
-  local package keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+  local package mirror keyring=/usr/share/keyrings/debian-archive-keyring.gpg
   local apt=(apt-get -qq -o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$1/lists" -o "Dir::Cache=$1")
   export PATH="$1/usr/bin:$PATH"
   if command -v prometheus >/dev/null && [[ "$(vmagent -help 2>&1)" == *usePrometheusNaming* ]]; then return 0; fi
   install_missing "$keyring=debian-archive-keyring"
   mkdir -p "$1/lists/partial"
-  echo "deb [signed-by=$keyring] http://deb.debian.org/debian trixie main" >"$1/sources.list"
+  mirror="$(apt-get indextargets 'Label: Debian' | awk '$1 == "Repo-URI:" && !found++ { print $2 }')"
+  [ -n "$mirror" ] || { echo "apt knows no mirror of Debian. Run 'apt-get update', or install prometheus and vmagent." >&2; return 1; }
+  echo "deb [signed-by=$keyring] $mirror trixie main" >"$1/sources.list"
   (cd "$1" && "${apt[@]}" update && "${apt[@]}" download prometheus victoria-metrics) || return 1
   for package in "$1"/*.deb; do dpkg --extract "$package" "$1"; done
 }
