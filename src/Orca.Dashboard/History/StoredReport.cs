@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using Orca.Results;
 using Orca.Results.Files;
@@ -15,7 +14,7 @@ internal static partial class StoredReport
     private const int LargestWindow = 8 * 1024 * 1024;
 
     public static Uri? GetTarget(RunReport report) =>
-        report.Plan.ValueKind == JsonValueKind.Object && report.Plan.TryGetProperty("target", out var target) && Uri.TryCreate(target.ToString(), UriKind.Absolute, out var address) ? address : null;
+        Uri.TryCreate(report.Plan.Target(), UriKind.Absolute, out var address) ? address : null;
 
     /// <summary>Reads a report up to its totals, and checks that the file has its end.</summary>
     public static async Task<Outcome<RunReport>> ReadHeadAsync(string path, CancellationToken ct)

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orca.Dashboard.Access;
@@ -15,7 +14,7 @@ internal sealed class PageFrame(Visit visit, string title)
 
     /// <summary>Gets the content security policy, which allows only the dashboard's script, and no connection to others.</summary>
     public static string Policy { get; } =
-        $"default-src 'none'; script-src 'sha256-{Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(Script)))}'; style-src 'unsafe-inline'; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+        $"default-src 'none'; script-src '{PageAssets.Hash(Script)}'; style-src 'unsafe-inline'; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     /// <summary>Gets the page's name in the bar at the top.</summary>
     public string? Name { get; init; }

@@ -30,7 +30,7 @@ internal sealed class RunStarter(IOptionsFactory<OrcaOptions> defaults, RunLaunc
                 return new Problem($"The dashboard already leads {MostRuns} runs.") { Advice = "Wait for one to end, or stop one." };
             }
 
-            run = Lead(options, id, new Prepared(prepared));
+            run = Lead(options, id, new PreparedSource(prepared));
         }
 
         DashboardLog.Commanded(logger, id, user, $"starts {prepared.Lock.Root}.");
@@ -76,11 +76,5 @@ internal sealed class RunStarter(IOptionsFactory<OrcaOptions> defaults, RunLaunc
         {
             DashboardLog.HadProblem(logger, id, problem);
         }
-    }
-
-    /// <summary>Runs exactly what was checked, even if a feed has a later version by now.</summary>
-    private sealed class Prepared(PreparedRun run) : ITestSource
-    {
-        public Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) => Task.FromResult<Outcome<PreparedRun>>(run);
     }
 }

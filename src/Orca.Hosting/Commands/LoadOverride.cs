@@ -85,7 +85,7 @@ internal sealed class LoadOverride
                 settings[$"{path}.pace"] = "0s";
 
                 // A packed plan has the default for its former load written out.
-                settings[$"{path}.maxUsers"] = $"{(scenario.MaxUsers == ScenarioReader.DefaultMaxUsers(scenario.Load) ? ScenarioReader.DefaultMaxUsers([new RateStage(rate, rate, default)]) : scenario.MaxUsers)}";
+                settings[$"{path}.maxUsers"] = $"{ScenarioReader.MaxUsersUnder(scenario, [new RateStage(rate, rate, default)])}";
             }
             else if (Users is not null)
             {

@@ -22,6 +22,9 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
     private readonly OrderedDictionary<string, (string Default, string? Given)> _declared = [];
     private readonly List<Problem> _problems = [];
 
+    /// <summary>Gets how a program's arguments are split. The tool must split those that it passes on alike.</summary>
+    public static ParserConfiguration Syntax => new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
+
     private CommandOption[] Options => [.. SeriesOptions.List(_isSearch), WritePlan, Help];
 
     /// <summary>Removes an option from a list of arguments. Returns its last value, an empty text if it has none, or null if it isn't there.</summary>
@@ -38,7 +41,7 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
         return value;
     }
 
-    public ParseResult Parse() => new Command(_isSearch ? SeriesOptions.Find : "load-test").AddOptions(Options).Parse(_rest, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+    public ParseResult Parse() => new Command(_isSearch ? SeriesOptions.Find : "load-test").AddOptions(Options).Parse(_rest, Syntax);
 
     /// <summary>Declares a parameter of the test, and gets its value: from its option, or from a setting of the plan.</summary>
     public T Declare<T>(string name, T defaultValue)

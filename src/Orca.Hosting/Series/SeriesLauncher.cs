@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Options;
 using Orca.Hosting.Leaders;
-using Orca.Isolation;
 using Orca.Plans;
 using Orca.Runs;
 
@@ -41,11 +40,6 @@ internal sealed class SeriesLauncher(IRunSeries series, RunLauncher launcher, Si
         var result = await run.Completion.ConfigureAwait(false);
         _drones ??= result.Report?.Drones.Count(drone => drone.Rank is not null);
         return result;
-    }
-
-    private sealed record PreparedSource(PreparedRun Run, IReadOnlyDictionary<string, TestRegistration>? Tests) : ITestSource
-    {
-        public Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) => Task.FromResult<Outcome<PreparedRun>>(Run);
     }
 }
 

@@ -52,6 +52,9 @@ internal static class PlanFile
         }
     }
 
+    /// <summary>Reads the plan of a run document.</summary>
+    internal static Outcome<RunPlan> ReadAnnounced(string plan) => Read([new PlanLayer("run document", plan)], new PlanReadOptions { PackageRequired = true });
+
     /// <summary>Writes a plan as JSON. Reading the JSON gives the same plan.</summary>
     public static string Write(RunPlan plan) => PlanWriter.Write(plan).ToJsonString(PlanWriter.Options)
         .Replace("\uFFFD", @"\uFFFD", StringComparison.Ordinal); // Without the escape, the reader takes it for a wrong encoding.

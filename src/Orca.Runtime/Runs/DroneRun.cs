@@ -79,7 +79,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership)
             return refusal;
         }
 
-        if (!PlanFile.Read([new PlanLayer("run document", Document.Plan)], new PlanReadOptions { PackageRequired = true }).TryGet(out var plan, out var problems))
+        if (!PlanFile.ReadAnnounced(Document.Plan).TryGet(out var plan, out var problems))
         {
             return problems[0];
         }

@@ -158,7 +158,7 @@ internal sealed class Leader
 
             if (_view.Document is { } document && (Leads || (hasAnswered && _view.LeaderSilence > RunTimings.LeaderLostAfter)))
             {
-                if (!PlanFile.Read([new PlanLayer("run document", document.Plan)], new PlanReadOptions { PackageRequired = true }).TryGet(out _plan, out var problems))
+                if (!PlanFile.ReadAnnounced(document.Plan).TryGet(out _plan, out var problems))
                 {
                     return new(ExitCode.BadInput, null, problems);
                 }

@@ -48,7 +48,7 @@ internal sealed class LoadChangeSender(ISwarmStore store, SwarmNames names, stri
     private static Outcome<LoadChange>? FindAnswer(LoadRequest request, Dictionary<string, Register> registers, DateTimeOffset now)
     {
         if (!SwarmJson.ReadRun(registers["run"]).TryGet(out var document, out var problems)
-            || !PlanFile.Read([new PlanLayer("run document", document.Plan)], new PlanReadOptions { PackageRequired = true }).TryGet(out var plan, out problems))
+            || !PlanFile.ReadAnnounced(document.Plan).TryGet(out var plan, out problems))
         {
             return problems;
         }

@@ -99,7 +99,7 @@ internal sealed class RunFollower : IAsyncDisposable
         }
 
         _clock.Add(sent, reply.Time);
-        if (PlanFile.Read([new PlanLayer("run document", document.Plan)], new() { PackageRequired = true }).TryGet(out _plan, out _))
+        if (PlanFile.ReadAnnounced(document.Plan).TryGet(out _plan, out _))
         {
             _storedEvents = await _results.ReadEarlierAsync(ct);
         }

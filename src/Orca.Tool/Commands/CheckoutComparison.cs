@@ -46,7 +46,7 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
     {
         // Only the tests know their parameters, so they judge all other arguments.
         var parsed = new Command("load-test").AddOptions([SeriesOptions.Rounds, SeriesOptions.Within, RunOptions.Out, RunOptions.Quiet, RunOptions.Open, RunOptions.Json, RunOptions.Push, .. RunOptions.Packages])
-            .Parse(arguments, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+            .Parse(arguments, ProgramArguments.Syntax);
         var output = new CommandOutput(parsed.Has(RunOptions.Json));
         if (parsed.Errors.FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid)
         {

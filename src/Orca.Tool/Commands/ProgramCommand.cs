@@ -27,7 +27,7 @@ internal static class ProgramCommand
         List<string> arguments = [.. args.Take(args[0] == SeriesOptions.Find ? 1 : 0), .. args.Skip(NamesSource(args) ? 2 : 1)];
 
         // Only the program knows its parameters, so only it can judge the other arguments.
-        var parsed = new Command("load-test").AddOptions(RunOptions.Redis, RunOptions.Json, RunOptions.NoPush, ProgramArguments.Help).Parse(arguments, new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+        var parsed = new Command("load-test").AddOptions(RunOptions.Redis, RunOptions.Json, RunOptions.NoPush, ProgramArguments.Help).Parse(arguments, ProgramArguments.Syntax);
         var output = new CommandOutput(parsed.Has(RunOptions.Json));
         var push = ProgramArguments.Take(arguments, RunOptions.Push.Name);
         if (await CheckAsync(program, parsed, push, ct).ConfigureAwait(false) is { } problem)

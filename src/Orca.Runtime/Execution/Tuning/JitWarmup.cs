@@ -91,7 +91,7 @@ internal static class JitWarmup
     private static async Task RunLoadAsync(Uri target, TimeSpan length, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
         // The long warm-up is light, to leave the processor to the compiler.
-        var (rate, pause) = length > Length ? (200, 25) : (200, 4);
+        var pause = length > Length ? 25 : 4;
         var shared = new HttpSettings { Trust = HttpSettings.TrustAny };
 
         // Handshakes would take the processor from the compiler.
@@ -105,7 +105,7 @@ internal static class JitWarmup
             Scenarios =
             [
                 new() { Name = "closed", Test = "warm-up", MaxUsers = 4, Load = [new UsersStage(4, 4, length)], Http = shared },
-                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(rate, rate, length)], Http = opening },
+                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(200, 200, length)], Http = opening },
             ],
         };
         var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);

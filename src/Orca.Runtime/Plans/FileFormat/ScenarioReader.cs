@@ -49,6 +49,9 @@ internal static class ScenarioReader
         return scenario;
     }
 
+    /// <summary>Returns a scenario's <c>maxUsers</c> under another load: the default follows the load, and any other limit stays.</summary>
+    public static int MaxUsersUnder(Scenario scenario, ImmutableArray<LoadStage> load) => scenario.MaxUsers == DefaultMaxUsers(scenario.Load) ? DefaultMaxUsers(load) : scenario.MaxUsers;
+
     /// <summary>Gets the arrivals of 30 s at the peak rate, at least 100 and at most 20,000.</summary>
     public static int DefaultMaxUsers(ImmutableArray<LoadStage> load)
     {

@@ -37,8 +37,7 @@ internal sealed class ScheduleStretch(LoadChange? change, RateTimeline rates, Us
             StartAfter = from,
             Load = [load.Rate > 0 ? new RateStage(load.Rate, load.Rate, left) { Arrivals = pattern } : new UsersStage(load.Users, load.Users, left)],
         };
-        var hasDefaultLimit = scenario.MaxUsers == ScenarioReader.DefaultMaxUsers(scenario.Load);
-        return new(change, new(changed, seed), new(changed), hasDefaultLimit ? ScenarioReader.DefaultMaxUsers(changed.Load) : scenario.MaxUsers);
+        return new(change, new(changed, seed), new(changed), ScenarioReader.MaxUsersUnder(scenario, changed.Load));
     }
 
     // What is left of the plan's rate stages at a run time, with pauses for the other stages.

@@ -51,7 +51,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     {
         var warmUp = plan.WarmUp > TimeSpan.Zero ? plan.WarmUp : TimeSpan.FromMilliseconds(Math.Floor(WarmUpShare * search.Length.TotalMilliseconds));
         ImmutableArray<LoadStage> load = [new RateStage(trial.Rate, trial.Rate, warmUp + search.LengthOf(trial))];
-        var users = Scenario.MaxUsers == ScenarioReader.DefaultMaxUsers(Scenario.Load) ? ScenarioReader.DefaultMaxUsers(load) : Scenario.MaxUsers;
+        var users = ScenarioReader.MaxUsersUnder(Scenario, load);
         return plan with { WarmUp = search.Pause + warmUp, Thresholds = Conditions, Scenarios = [Scenario with { Load = load, MaxUsers = users, StartAfter = search.Pause, Pace = default }] };
     }
 

@@ -27,7 +27,9 @@ internal static class PageAssets
     public static string Script => LazyScript.Value;
 
     /// <summary>The hash of the script for the content security policy, which blocks all other scripts.</summary>
-    public static string ScriptHash => "sha256-" + Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(Script)));
+    public static string ScriptHash => field ??= Hash(Script);
+
+    public static string Hash(string script) => "sha256-" + Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(script)));
 
     private static string Read(string name)
     {

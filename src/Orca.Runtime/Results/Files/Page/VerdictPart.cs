@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Orca.Results.Console;
 
 namespace Orca.Results.Files.Page;
@@ -10,7 +9,7 @@ internal static class VerdictPart
     public static void Write(RunReport report, Markup page, PageExtras extras)
     {
         var (verdict, sentence) = (report.Verdict.ToString().ToLowerInvariant(), report.Sentence);
-        var target = report.Plan.ValueKind == JsonValueKind.Object && report.Plan.TryGetProperty("target", out var address) && Uri.TryCreate(address.ToString(), UriKind.Absolute, out var parsed) ? $"on {parsed.Authority}" : "";
+        var target = Uri.TryCreate(report.Plan.Target(), UriKind.Absolute, out var parsed) ? $"on {parsed.Authority}" : "";
         page.Add($"<section class=\"lead {new Trusted(verdict)}{Trusted.If(sentence.IsWarning, " warned")}\" id=\"overview\">");
         page.Add($"<p><span class=\"verdict\"{Trusted.If(extras.IsLive, " role=\"status\"")}>{extras.State ?? verdict}</span> {(report.Name.Length > 0 ? report.Name : report.RunId)} <small>{target}</small></p>{extras.Actions}");
         page.Add($"<h1>{sentence.Text}</h1>");

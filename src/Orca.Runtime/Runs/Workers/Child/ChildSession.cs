@@ -126,7 +126,7 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
     private Task<Problem?> PrepareAsync(PrepareBody body, CancellationToken ct)
     {
         if (!PackageLockJson.Read(body.Lock).TryGet(out var pinned, out var problems)
-            || !PlanFile.Read([new PlanLayer("run document", body.Plan)], new PlanReadOptions { PackageRequired = true }).TryGet(out var plan, out problems))
+            || !PlanFile.ReadAnnounced(body.Plan).TryGet(out var plan, out problems))
         {
             return Task.FromResult<Problem?>(problems[0]);
         }
