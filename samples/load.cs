@@ -9,6 +9,10 @@ await using var shop = builder.Build();
 shop.MapGet("/", () => "Hello");
 await shop.StartAsync();
 
+// A new application compiles code for its first request, which can take a second on a busy machine.
+using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+await client.GetStringAsync(shop.Urls.Single());
+
 await LoadTest.Create(args)
     .Target(shop.Urls.Single())
     .Scenario("browse", Load.Rate(100).For(seconds: 10), async (user, ct) => await user.Http.GetStringAsync("/", ct))
