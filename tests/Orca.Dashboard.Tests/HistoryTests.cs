@@ -119,6 +119,17 @@ public sealed class HistoryTests : HostedDashboard
         Assert.Equal(rows, (await FindLinksAsync(query)).Count);
     }
 
+    [Fact]
+    public async Task History_ManyLaterPlansWithOneRun_KeepsTheTrend()
+    {
+        for (var i = 0; i < 12; i++)
+        {
+            Write($"{i}", RunReportJson.Write(Sample with { RunId = $"{i}", Name = i < 3 ? "nightly" : $"trial-{i}", StartTime = Sample.StartTime + TimeSpan.FromHours(i) }));
+        }
+
+        Assert.Contains(">3 runs", await Client.GetStringAsync("./", Ct), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("abba", "03")]
     [InlineData("aaaa", "01")]

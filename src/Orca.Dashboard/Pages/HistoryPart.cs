@@ -27,7 +27,10 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<PastRun> all)
             <input type="search" id="filter" data-kept value="{visit.Query("q")}" placeholder="Filter by plan, tag, or words" aria-label="Filter the history"></div>
             <div class="plans" id="plans" role="group" aria-label="Plans. Choose one to see only its runs.">
             """);
-        foreach (var plan in found.Where(run => run is { P99: not null, IsUnfinished: false }).GroupBy(run => run.Plan).Where((plan, i) => i < MostTrends || plan.Key == _plan))
+
+        // Each trial of a capacity search is a plan with one run, and would push out the plans that have a trend.
+        var plans = found.Where(run => run is { P99: not null, IsUnfinished: false }).GroupBy(run => run.Plan).OrderBy(plan => plan.Count() == 1);
+        foreach (var plan in plans.Where((plan, i) => i < MostTrends || plan.Key == _plan))
         {
             WriteTrend([.. plan], page);
         }
