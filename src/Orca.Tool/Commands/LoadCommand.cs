@@ -9,8 +9,11 @@ namespace Orca.Tool.Commands;
 /// <summary><c>orca load</c>: changes the load of a scenario during a run.</summary>
 internal sealed class LoadCommand : RunRequestCommand
 {
-    private readonly Argument<string> _scenario = new("scenario") { Description = "The scenario's name, or 'swarm' for all scenarios." };
-    private readonly Argument<string[]> _load = new("load") { Description = "The load of the whole swarm: 800/s, 200 users, pause, or planned.", Arity = new(1, 2) };
+    private readonly Argument<string[]> _change = new("load")
+    {
+        Description = "The load of the whole swarm: 800/s, 200 users, pause, or planned. To change only one scenario, write its name first.",
+        Arity = new(1, 3),
+    };
 
     public LoadCommand()
         : base(
@@ -18,20 +21,21 @@ internal sealed class LoadCommand : RunRequestCommand
             "Changes the load of a run on a swarm. All drones follow at the same time, about 5 seconds later.",
             "orca load 20260102-030405-a1b2 checkout 800/s --redis redis.internal:6379",
             "orca load 20260102-030405-a1b2 browse 200 users --redis redis.internal:6379",
-            "orca load 20260102-030405-a1b2 swarm pause --redis redis.internal:6379 --reason \"the database restarts\"",
-            "orca load 20260102-030405-a1b2 swarm planned --redis redis.internal:6379")
-    {
-        Arguments.Add(_scenario);
-        Arguments.Add(_load);
-    }
+            "orca load 20260102-030405-a1b2 pause --redis redis.internal:6379 --reason \"the database restarts\"",
+            "orca load 20260102-030405-a1b2 planned --redis redis.internal:6379") => Arguments.Add(_change);
 
-    protected override Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) => ManualLoad.Parse(GetLoad(parsed)).TryGet(out _, out var problems)
+    internal static (string Scenario, string Load) Split(string[] words) => words is [_] or [_, "users" or "user"]
+        ? (LoadChange.AllScenarios, string.Join(' ', words))
+        : (words[0], string.Join(' ', words[1..]));
+
+    protected override Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) => ManualLoad.Parse(Split(parsed.GetValue(_change)!).Load).TryGet(out _, out var problems)
         ? base.InvokeAsync(parsed, ct)
         : Task.FromResult(new CommandOutput(parsed.Has(RunOptions.Json)).Problems(problems));
 
     protected override async Task<int> InspectAsync(SwarmOverview swarm, ParseResult parsed, CommandOutput output, CancellationToken ct)
     {
-        var changing = swarm.ChangeLoadAsync(parsed.GetValue(Run)!, parsed.GetValue(_scenario)!, GetLoad(parsed), GetSender(parsed), TimeProvider.System, ct);
+        var (scenario, load) = Split(parsed.GetValue(_change)!);
+        var changing = swarm.ChangeLoadAsync(parsed.GetValue(Run)!, scenario, load, GetSender(parsed), TimeProvider.System, ct);
         if (!(await changing.ConfigureAwait(false)).TryGet(out var change, out var problems))
         {
             return output.Problems(problems);
@@ -48,6 +52,4 @@ internal sealed class LoadCommand : RunRequestCommand
 
         return ExitCode.Passed;
     }
-
-    private string GetLoad(ParseResult parsed) => string.Join(' ', parsed.GetValue(_load)!);
 }
