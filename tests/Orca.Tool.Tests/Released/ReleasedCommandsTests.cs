@@ -57,6 +57,19 @@ public sealed class ReleasedCommandsTests : IDisposable
     }
 
     [Fact]
+    public async Task Tool_PackageBesideAFileOfItsName_RunsAndPointsToTheFile()
+    {
+        await using var target = await StartTargetAsync();
+        _folder.Write("load.cs", "");
+
+        var ended = await OrcaProcess.RunAsync(_folder.Path, $"run load -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 -o out --quiet".Split(' '));
+
+        Succeeded(ended);
+        Assert.Contains("Write 'load.cs' for the file", ended.Error);
+        AssertReport(iterations: 20);
+    }
+
+    [Fact]
     public async Task Program_BuiltByTheRelease_ObeysItsOptionsOnTheseLibraries()
     {
         await using var target = await StartTargetAsync();
