@@ -40,6 +40,7 @@ internal sealed class Reactor
     private int _spares;
     private int _blocked;
     private volatile int _leader;
+    private bool _hasMore;
 
     private Reactor() => StartThread();
 
@@ -59,10 +60,10 @@ internal sealed class Reactor
     public int Blocked => Volatile.Read(ref _blocked);
 
     /// <summary>Gets the reactor of this thread, if more work is waiting there.</summary>
-    public static Reactor? CurrentIfBusy => _current is { _ready.Count: > 0, _blocked: 0 } busy ? busy : null;
+    public static Reactor? CurrentIfBusy => _current is { _blocked: 0 } busy && (busy._ready.Count > 0 || busy._hasMore) ? busy : null;
 
-    /// <summary>Gets whether this thread is a reactor's.</summary>
-    public static bool IsCurrent => _current is not null;
+    /// <summary>Gets the reactor of this thread, or null.</summary>
+    public static Reactor? Current => _current;
 
     /// <summary>Returns the reactors in turn.</summary>
     public static Reactor Next()
@@ -82,6 +83,9 @@ internal sealed class Reactor
 
         return place!;
     }
+
+    /// <summary>Counts as busy until the current work ends, because that work runs several users.</summary>
+    public void ExpectMore() => _hasMore = true;
 
     /// <summary>Runs work after the next look at the sockets. Thread-safe.</summary>
     public void Post(IThreadPoolWorkItem work)
@@ -186,6 +190,7 @@ internal sealed class Reactor
         var began = _lastBegan = Math.Max(_lastBegan + 1, now);
         Interlocked.Exchange(ref _workingSince, began);
         ReactorWatch.Wake();
+        _hasMore = false;
         work.Execute();
 
         // As on the thread pool, nothing that one user has set reaches the next.

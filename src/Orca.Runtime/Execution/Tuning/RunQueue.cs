@@ -92,7 +92,12 @@ internal sealed class RunQueue : IThreadPoolWorkItem
             PreciseSleep.PrepareRunner();
         }
 
-        var until = _clock.Now + _slice;
+        var (reactor, until) = (Reactor.Current, _clock.Now + _slice);
+        if (reactor is not null && _work.Count > 2)
+        {
+            reactor.ExpectMore();
+        }
+
         for (var done = 1; _work.TryDequeue(out var work); done++)
         {
             work.Execute();
@@ -100,7 +105,7 @@ internal sealed class RunQueue : IThreadPoolWorkItem
             {
                 // Any change shows progress, so a lost update does no harm.
                 Volatile.Write(ref _progress, _progress + 1);
-                if (_clock.Now >= until || (done >= MaxWorkOnReactor && Reactor.IsCurrent))
+                if (_clock.Now >= until || (done >= MaxWorkOnReactor && reactor is not null))
                 {
                     StartRunner();
                     return;
