@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using System.Threading.Tasks.Sources;
 
 namespace Orca.Execution.Http;
 
@@ -9,8 +11,12 @@ namespace Orca.Execution.Http;
 /// began. A <see cref="KeepAliveException"/> tells the exchange that it may send the request again.
 /// A kept connection that the server closed while it was idle still reads zero bytes: the handler then uses another one.
 /// </remarks>
-internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimeProvider time) : ForwardStream(inner)
+internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimeProvider time) : ForwardStream(inner), IValueTaskSource<int>
 {
+    private ManualResetValueTaskSourceCore<int> _result;
+    private ConfiguredValueTaskAwaitable<int>.ConfiguredValueTaskAwaiter _reading;
+    private Memory<byte> _buffer;
+    private Action? _onRead;
     private volatile State _state;
     private bool _isUsed;
     private long _lastRead;
@@ -24,30 +30,31 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         Closed,
     }
 
-    // Each answer waits here once, so the state of the method is pooled.
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
+    // Each answer waits here once, for which an async method would allocate.
+    [SuppressMessage("Reliability", "CA2012", Justification = "OnRead takes the result once.")]
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
     {
-        int read;
         try
         {
-            read = await Inner.ReadAsync(buffer, ct);
+            _reading = Inner.ReadAsync(buffer, ct).ConfigureAwait(false).GetAwaiter();
         }
-        catch (IOException) when (IsCrossing())
+        catch (Exception e)
         {
-            throw Crossed();
+            return ValueTask.FromException<int>(Explain(e));
         }
 
-        if (read > 0)
+        _result.Reset();
+        _buffer = buffer;
+        if (_reading.IsCompleted)
         {
-            Received(buffer.Span[..read]);
+            OnRead();
         }
-        else if (!buffer.IsEmpty)
+        else
         {
-            Ended();
+            _reading.UnsafeOnCompleted(_onRead ??= OnRead);
         }
 
-        return read;
+        return new(this, _result.Version);
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
@@ -64,7 +71,45 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         }
     }
 
+    int IValueTaskSource<int>.GetResult(short token) => _result.GetResult(token);
+
+    ValueTaskSourceStatus IValueTaskSource<int>.GetStatus(short token) => _result.GetStatus(token);
+
+    void IValueTaskSource<int>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) => _result.OnCompleted(continuation, state, token, flags);
+
     private static HttpIOException NoAnswer() => new(HttpRequestError.ResponseEnded, "The server closed the connection without an answer.");
+
+    [SuppressMessage("Usage", "VSTHRD002", Justification = "Called when the task has completed.")]
+    private void OnRead()
+    {
+        var (reading, buffer, read) = (_reading, _buffer, 0);
+        (_reading, _buffer) = (default, default);
+        Exception? failure;
+        try
+        {
+            read = reading.GetResult();
+            failure = read == 0 && !buffer.IsEmpty ? Ended() : null;
+        }
+        catch (Exception e)
+        {
+            failure = Explain(e);
+        }
+
+        if (failure is not null)
+        {
+            _result.SetException(failure);
+            return;
+        }
+
+        if (read > 0)
+        {
+            Received(buffer.Span[..read]);
+        }
+
+        _result.SetResult(read);
+    }
+
+    private Exception Explain(Exception failure) => failure is IOException && IsCrossing() ? Crossed() : failure;
 
     private void Sending(ReadOnlySpan<byte> bytes)
     {
@@ -100,16 +145,18 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         _lastRead = time.GetTimestamp();
     }
 
-    private void Ended()
+    private IOException? Ended()
     {
         switch (Interlocked.CompareExchange(ref _state, State.Closed, State.Open))
         {
             case State.AwaitsAnswer:
-                throw IsCrossing() ? Crossed() : NoAnswer();
+                return IsCrossing() ? Crossed() : NoAnswer();
             case State.Open when _isUsed:
                 keepAlive.Closed(time.GetElapsedTime(_lastRead));
                 break;
         }
+
+        return null;
     }
 
     private bool IsCrossing() => _state == State.AwaitsAnswer && _isUsed && time.GetElapsedTime(_sent) < KeepAlive.MaxCrossing;

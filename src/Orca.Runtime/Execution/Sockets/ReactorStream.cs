@@ -12,11 +12,10 @@ namespace Orca.Execution.Sockets;
 /// A <see cref="Socket"/> owns the descriptor, but never waits, or .NET's own threads would wake for each event too. No system call
 /// blocks, so all are made under one lock, and none can meet a descriptor that was closed.
 /// </remarks>
-internal sealed partial class ReactorStream : ForwardStream
+internal sealed class ReactorStream : ForwardStream
 {
-    // errno(3) and send(2).
+    // errno(3).
     private const int WouldBlock = 11, IsConnected = 106, AlreadyConnecting = 114, Connecting = 115;
-    private const int NoSignal = 0x4000;
 
     // After so many reads without a wait, a fast download gives way to the other users.
     private const int MaxReadsInARow = 32;
@@ -220,7 +219,7 @@ internal sealed partial class ReactorStream : ForwardStream
 
     private Result? TryReceive(Span<byte> buffer)
     {
-        var count = (int)Receive(_descriptor, buffer, buffer.Length, 0);
+        var count = SocketCalls.Receive(_descriptor, buffer);
         if (count < 0)
         {
             _mayHaveData = Marshal.GetLastPInvokeError() != WouldBlock;
@@ -286,7 +285,7 @@ internal sealed partial class ReactorStream : ForwardStream
         var sent = 0;
         while (sent < bytes.Length && _sendFailure is null)
         {
-            var count = (int)Send(_descriptor, bytes[sent..], bytes.Length - sent, NoSignal);
+            var count = SocketCalls.Send(_descriptor, bytes[sent..]);
             if (count < 0)
             {
                 _sendFailure = Marshal.GetLastPInvokeError() == WouldBlock ? null : new();
@@ -302,7 +301,7 @@ internal sealed partial class ReactorStream : ForwardStream
     // A second connect(2) returns the result of the first.
     private Result? TryConnect(SocketAddress address)
     {
-        switch (Connect(_descriptor, address.Buffer.Span, address.Size) == 0 ? IsConnected : Marshal.GetLastPInvokeError())
+        switch (SocketCalls.Connect(_descriptor, address.Buffer.Span, address.Size) == 0 ? IsConnected : Marshal.GetLastPInvokeError())
         {
             case Connecting or AlreadyConnecting:
                 return null;
@@ -316,15 +315,6 @@ internal sealed partial class ReactorStream : ForwardStream
 
     private Result Failed(Operation operation, SocketException cause) =>
         new(0, new IOException($"Unable to {(operation == _read ? "read data from" : "write data to")} the transport connection: {cause.Message}.", cause));
-
-    [LibraryImport("libc", EntryPoint = "connect", SetLastError = true)]
-    private static partial int Connect(int socket, ReadOnlySpan<byte> address, int length);
-
-    [LibraryImport("libc", EntryPoint = "recv", SetLastError = true)]
-    private static partial nint Receive(int socket, Span<byte> buffer, nint length, int flags);
-
-    [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
-    private static partial nint Send(int socket, ReadOnlySpan<byte> buffer, nint length, int flags);
 
     /// <summary>The reactor's hold on a stream. It is weak while nothing waits, so that the socket of a response that nobody disposed is finalized.</summary>
     internal sealed class Anchor(ReactorStream stream)
