@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Runtime;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -56,10 +57,22 @@ internal static class JitWarmup
             }
 
             await _longRun;
+            CompilerPriority.Lower();
 
             // Otherwise, the first collections of the load would copy all that the start has left.
             GC.Collect(1);
+            TouchYoungMemory();
             GC.Collect(1);
+        }
+    }
+
+    // The system supplies each page at its first use, which would take 6% of the first second.
+    private static void TouchYoungMemory()
+    {
+        const int Piece = 4096, Most = 64 << 20;
+        for (var (collections, touched) = (GC.CollectionCount(0), 0); GC.CollectionCount(0) == collections && touched < Most; touched += Piece)
+        {
+            GC.KeepAlive(new byte[Piece]);
         }
     }
 
@@ -170,7 +183,11 @@ internal static class JitWarmup
 
     private sealed class OneRequestTest : ILoadTest
     {
-        public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) => await user.Http.GetStringAsync("/", ct);
+        public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) => await GetAsync(user, ct);
+
+        // A test isn't optimized at first, so it calls methods that would only be inlined here, and never compiled by themselves.
+        [MethodImpl(MethodImplOptions.NoOptimization | MethodImplOptions.NoInlining)]
+        private static Task<string> GetAsync(VirtualUser user, CancellationToken ct) => user.Http.GetStringAsync("/", ct);
     }
 
     /// <summary>Keeps the requests of the warm-up out of the host's monitoring: a disposed meter publishes no instruments.</summary>
