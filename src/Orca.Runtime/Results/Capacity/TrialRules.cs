@@ -31,7 +31,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         List<Threshold> conditions = until is not null ? [] : [.. plan.Thresholds.Where(threshold => FindFault(threshold, scenario) is null).Select(threshold => threshold with { Abort = false, After = default })];
         foreach (var text in until is not null ? Commas().Split(until) : conditions.Exists(condition => StatisticText.IsTime(condition.Statistic)) ? [] : [DefaultTime])
         {
-            if (!ThresholdText.Parse(text.Trim()).TryGet(out var condition, out var problems))
+            if (!ThresholdText.Parse(PlainText.OneLine(text).Trim()).TryGet(out var condition, out var problems))
             {
                 return problems;
             }

@@ -15,6 +15,7 @@ public sealed class TrialRulesTests
     [Theory]
     [InlineData("a", null, "a errors < 2%|p99 < 1s")]
     [InlineData("b", null, "b p95 < 1s")]
+    [InlineData("a", "p99\t< 1s,\nerrors <\n1%", "p99 < 1s|errors < 1%")]
     [InlineData("a", "a/'x, y' p99<1s,errors < 0,1%", "a/'x, y' p99<1s|errors < 0,1%")]
     [InlineData(null, null, "A search needs one scenario, but the plan has 2: a, b.")]
     [InlineData("c", null, "The plan has no scenario 'c'.")]
@@ -25,7 +26,7 @@ public sealed class TrialRulesTests
         Assert.Equal(expected, TrialRules.Create(Plan, scenario, until).TryGet(out var rules, out var problems) ? string.Join('|', rules.Conditions.Select(condition => condition.Text)) : problems[0].What);
 
     [Fact]
-    public void Fuzz_Conditions_AreRefusedOrMakeAPlanThatDronesRead() => Fuzz.Run(300, random =>
+    public void Fuzz_Conditions_AreRefusedOrMakeAPlanThatDronesRead() => Fuzz.Run(1000, random =>
     {
         if (TrialRules.Create(Plan, "a", Fuzz.Mutate(random, "p99 < 200ms, errors < 0.1%", "a/'x, y' p50<1s")).TryGet(out var rules, out _))
         {
