@@ -14,7 +14,7 @@ namespace Orca.Execution.Http;
 internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimeProvider time) : ForwardStream(inner), IValueTaskSource<int>
 {
     private ManualResetValueTaskSourceCore<int> _result;
-    private ConfiguredValueTaskAwaitable<int>.ConfiguredValueTaskAwaiter _reading;
+    private ValueTaskAwaiter<int> _reading;
     private Memory<byte> _buffer;
     private Action? _onRead;
     private volatile State _state;
@@ -36,7 +36,7 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
     {
         try
         {
-            _reading = Inner.ReadAsync(buffer, ct).ConfigureAwait(false).GetAwaiter();
+            _reading = Inner.ReadAsync(buffer, ct).GetAwaiter();
         }
         catch (Exception e)
         {
