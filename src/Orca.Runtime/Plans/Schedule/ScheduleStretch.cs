@@ -40,7 +40,7 @@ internal sealed class ScheduleStretch(LoadChange? change, RateTimeline rates, Us
         return new(change, new(changed, seed), new(changed), ScenarioReader.MaxUsersUnder(scenario, changed.Load));
     }
 
-    // What is left of the plan's rate stages at a run time, with pauses for the other stages.
+    // What is left of the plan's rate stages at a run time, with pauses for the other stages. A rate rounded up could add an arrival.
     private static IEnumerable<LoadStage> RatesFrom(Scenario scenario, TimeSpan from)
     {
         var end = scenario.StartAfter;
@@ -51,7 +51,7 @@ internal sealed class ScheduleStretch(LoadChange? change, RateTimeline rates, Us
             if (left > TimeSpan.Zero)
             {
                 yield return stage is RateStage rate
-                    ? rate with { From = decimal.Round(rate.To + ((rate.From - rate.To) * left.Ticks / rate.Duration.Ticks), 6), Duration = left }
+                    ? rate with { From = decimal.Round(rate.To + ((rate.From - rate.To) * left.Ticks / rate.Duration.Ticks), 6, MidpointRounding.ToZero), Duration = left }
                     : new PauseStage(left);
             }
         }

@@ -36,7 +36,7 @@ internal sealed class PlannedLoad
     public void Follow(IEnumerable<LoadChange> changes) => _schedule = _schedule.With(changes);
 
     /// <summary>Counts the planned arrivals between two run times.</summary>
-    public long Arrivals(TimeSpan from, TimeSpan to) => IsOpen ? _schedule.ArrivalsBefore(to) - _schedule.ArrivalsBefore(from) : 0;
+    public long Arrivals(TimeSpan from, TimeSpan to) => IsOpen ? ArrivalsBefore(to) - ArrivalsBefore(from) : 0;
 
     public TimeSpan UserTime(TimeSpan from, TimeSpan to) =>
         HasUsers ? _schedule.UserTimeBefore(to) - _schedule.UserTimeBefore(from) : TimeSpan.Zero;
@@ -48,4 +48,7 @@ internal sealed class PlannedLoad
 
     /// <summary>Counts the planned iterations of the <c>iterations</c> stages that ended by a run time.</summary>
     public long IterationsDue(TimeSpan at) => _schedule.IterationBlocks.Where(block => block.To <= at).Sum(block => block.Count);
+
+    // Times are rounded up to ticks, so the last arrival can be due exactly at the end.
+    private long ArrivalsBefore(TimeSpan at) => _schedule.ArrivalsBefore(at == _schedule.End ? at + TimeSpan.FromTicks(1) : at);
 }
