@@ -1,6 +1,7 @@
 using Orca.Execution.Tuning;
 using Orca.Isolation;
 using Orca.Results.Console;
+using Orca.Swarm;
 using Orca.Tool.Commands;
 
 namespace Orca.Tool;
@@ -23,6 +24,7 @@ internal static class Program
         {
             // Compiles the engine's code while the options are read. The drone waits for the end of this.
             _ = JitWarmup.Begin();
+            SwarmJson.BeginWarmup();
         }
 
         return OrcaCommand.InvokeAsync(args, CancellationToken.None);

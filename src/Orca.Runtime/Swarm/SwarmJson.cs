@@ -13,6 +13,13 @@ internal static class SwarmJson
     // All drones of a process read the same run document, which is large in a large swarm.
     private static volatile Tuple<ReadOnlyMemory<byte>, RunDocument>? _latest;
 
+    /// <summary>Builds the serializer's tables on another thread. At their first use, a run would wait 0.15 s for them.</summary>
+    public static void BeginWarmup() => ThreadPool.QueueUserWorkItem(static _ =>
+    {
+        TypeInfo<RunDocument>();
+        TypeInfo<MemberRecord>();
+    });
+
     public static byte[] Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, TypeInfo<T>());
 
     /// <summary>Reads a value; null if someone has written something else.</summary>
