@@ -32,11 +32,10 @@ public sealed class GarbageTests
         await database.HashSetAsync(names.Run(ProcessSwarm.RunId), [new("run", "noise"), new("run#", 1L << 50)]);
         await swarm.LoadForAsync(3);
 
-        // 2. Keys of another type.
+        // 2. Keys of another type. In one step, because Orca writes a deleted key again at once.
         foreach (var hash in hashes)
         {
-            await database.KeyDeleteAsync(hash);
-            await database.SetAddAsync(hash, "mine");
+            await database.ScriptEvaluateAsync("redis.call('DEL', KEYS[1]) redis.call('SADD', KEYS[1], 'mine')", [hash]);
         }
 
         Assert.True(await leader.ExitAsync(Ct) == ExitCode.Passed, leader.Output);
