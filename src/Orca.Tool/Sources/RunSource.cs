@@ -103,7 +103,7 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
     }
 
     // Acme.Shop.LoadTests is a package, even if a folder has that name: the folder is ./Acme.Shop.LoadTests.
-    private static bool IsQualifiedId(string text) => text.Contains('.', StringComparison.Ordinal) && PackageId().IsMatch(text);
+    public static bool IsQualifiedId(string text) => text.Contains('.', StringComparison.Ordinal) && PackageId().IsMatch(text);
 
     [GeneratedRegex(@"\A\w+([.-]\w+)*\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex PackageId();

@@ -70,6 +70,17 @@ public sealed class ReleasedCommandsTests : IDisposable
     }
 
     [Fact]
+    public async Task Tool_MissingPackageBesideAFolderOfItsName_PointsToTheFolder()
+    {
+        _folder.Write("Acme.Missing/README.md", "");
+
+        var ended = await OrcaProcess.RunAsync(_folder.Path, "run Acme.Missing -f feed --cache cache".Split(' '));
+
+        Assert.Equal(ExitCode.BadInput, ended.ExitCode);
+        Assert.Contains("Write './Acme.Missing' for the folder", ended.Error);
+    }
+
+    [Fact]
     public async Task Program_BuiltByTheRelease_ObeysItsOptionsOnTheseLibraries()
     {
         await using var target = await StartTargetAsync();
