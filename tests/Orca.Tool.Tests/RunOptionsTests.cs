@@ -154,6 +154,8 @@ public sealed class RunOptionsTests : IDisposable
 
     [Theory]
     [InlineData("--file nope.csv", "nope.csv: File not found")]
+    [InlineData("--file /srv/users.csv", "'/srv/users.csv' isn't in the folder 'data'")]
+    [InlineData("--file ../users.csv", "'../users.csv' isn't in the folder 'data'")]
     [InlineData("--file header.csv", "header.csv: The file has no rows")]
     [InlineData("--elastic http://127.0.0.1:1", "'--elastic' needs the package")]
     [InlineData("--otlp http://127.0.0.1:1", "'--otlp' needs the package Orca.OpenTelemetry.")]

@@ -12,12 +12,18 @@ internal static class DataFolder
     public static string Beside(string assembly) => Path.Combine(Path.GetDirectoryName(assembly)!, Name);
 
     /// <summary>Opens a file of a data folder.</summary>
-    /// <exception cref="ArgumentException">The path leads out of the folder.</exception>
+    /// <exception cref="DataPathException">The path is empty, or leads out of the folder.</exception>
     public static DataFile Open(string folder, string file)
     {
-        ArgumentException.ThrowIfNullOrWhiteSpace(file);
-        return Path.IsPathRooted(file) || file.Split('/', '\\').Contains("..")
-            ? throw new ArgumentException($"'{file}' isn't in the folder 'data' beside the test. Write its path in that folder, such as users.csv.", nameof(file))
+        ArgumentNullException.ThrowIfNull(file);
+        return string.IsNullOrWhiteSpace(file) || Path.IsPathRooted(file) || file.Split('/', '\\').Contains("..")
+            ? throw new DataPathException(file)
             : new DataFile(Path.Combine(folder, file.Replace('\\', Path.DirectorySeparatorChar)));
     }
+}
+
+/// <summary>A path that isn't in a data folder. It often comes from a parameter, so a program reports it as bad input.</summary>
+internal sealed class DataPathException(string file) : ArgumentException(null, nameof(file))
+{
+    public override string Message => $"'{file}' isn't in the folder 'data' beside the test. Write its path in that folder, such as users.csv.";
 }
