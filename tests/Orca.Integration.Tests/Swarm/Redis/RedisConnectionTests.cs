@@ -66,6 +66,29 @@ public sealed class RedisConnectionTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Call_EndsAfterTheConnectionChanged_LeavesTheNewerState()
+    {
+        await using var server = await RedisServer.StartAsync();
+        var store = Impatient(server);
+        await UntilAsync(() => AnswersAsync(store));
+        var (connection, oldAnswer, oldFailure) = (_members.Connections[0], new TaskCompletionSource<string>(), new TaskCompletionSource<string>());
+        var answered = connection.CallAsync("answer", _ => oldAnswer.Task, Ct);
+
+        await server.KillAsync();
+        await UntilAsync(async () => !await AnswersAsync(store));
+        var failed = connection.CallAsync("answer", _ => oldFailure.Task, Ct);
+        oldAnswer.SetResult("late");
+        await answered;
+        Assert.False(connection.IsConnected);
+
+        await server.RestartAsync();
+        await UntilAsync(() => AnswersAsync(store));
+        oldFailure.SetException(new TimeoutException());
+        await failed;
+        Assert.True(connection.IsConnected);
+    }
+
+    [Fact]
     public async Task Subscribe_ServerKilledAndStartedAgain_IsHeardAgain()
     {
         await using var server = await RedisServer.StartAsync();
