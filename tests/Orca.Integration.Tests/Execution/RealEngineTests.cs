@@ -128,25 +128,33 @@ public sealed class RealEngineTests
 
         run.Ledger.Add(Cut(1, final: false));
         await running;
-        run.Ledger.Add(Cut(2, final: true));
+        var last = Cut(2, final: true);
+        run.Ledger.Add(last);
         var report = run.Complete(2);
 
         Assert.Equal(Verdict.Invalid, report.Verdict);
         var late = Assert.Single(report.Reasons);
         Assert.Equal(InvalidCause.Generator, late.Cause);
-        Assert.Contains("The drones didn't keep up", late.Text, StringComparison.Ordinal);
+        Assert.Contains($"So {report.Totals.Missed:N0} of {2 * asked:N0} arrivals", late.Text, StringComparison.Ordinal);
+
+        // Other programs can take a part of the processors.
+        Assert.Equal(last.Health.ProcessorShare >= 0.8, late.Text.StartsWith("Drone d1 used", StringComparison.Ordinal));
         Assert.Equal(["d1"], late.Drones);
         Assert.Equal(TimeSpan.FromSeconds(2), late.Windows[^1].To);
         Assert.Equal(2 * asked, report.Totals.Started + report.Totals.Missed);
     }
 
-    // Uses a processor for 2 ms, which allows 500 iterations per second on each.
+    // Uses a processor for 2 ms, which allows 500 iterations per second on each. SpinWait.SpinUntil would sleep, and so allow more.
     private static FakeLoadTest Busy() => new()
     {
         Run = (_, _) =>
         {
             var began = System.Diagnostics.Stopwatch.GetTimestamp();
-            SpinWait.SpinUntil(() => System.Diagnostics.Stopwatch.GetElapsedTime(began).TotalMilliseconds >= 2);
+            while (System.Diagnostics.Stopwatch.GetElapsedTime(began).TotalMilliseconds < 2)
+            {
+                Thread.SpinWait(20);
+            }
+
             return default;
         },
     };
