@@ -23,6 +23,7 @@ internal static class ReportBuilder
         var wording = new VerdictWording(run, thresholds);
         var reasons = new VerdictJudge(run, thresholds, loads, wording).Judge();
         var verdict = VerdictJudge.Decide(reasons);
+        var roster = run.Started.Drones.ToDictionary(drone => new MemberKey(drone.Id, drone.Life));
         return new()
         {
             RunId = run.Started.RunId,
@@ -46,7 +47,7 @@ internal static class ReportBuilder
             Totals = WorkStatistics.Create(run.Judged.Swarm, run.Judged.GetSpan(JudgedWork.SwarmName), withSteps: false, run.Judged.UnknownShare(JudgedWork.SwarmName)),
             Scenarios = [.. plan.Scenarios.Select((scenario, i) => BuildScenario(run, scenario, i))],
             Intervals = [.. run.Series.Closed.SkipLast(last.Count), .. last],
-            Drones = [.. run.Members.Select(member => BuildDrone(run, member))],
+            Drones = [.. run.Members.Select(member => BuildDrone(run, member, roster.GetValueOrDefault(member.Key)))],
             Events = [.. run.Events],
             Attachments = [.. run.Members.Where(member => member.Newest is not null).SelectMany(BuildAttachments)],
             Completeness = new()
@@ -79,9 +80,8 @@ internal static class ReportBuilder
         return end > scenario.StartAfter ? end - scenario.StartAfter : TimeSpan.Zero;
     }
 
-    private static DroneReport BuildDrone(RunOutcome run, LedgerMember member)
+    private static DroneReport BuildDrone(RunOutcome run, LedgerMember member, ReportedDrone? roster)
     {
-        var roster = run.Started.Drones.FirstOrDefault(drone => drone.Id == member.Key.Drone && drone.Life == member.Key.Life);
         var report = new DroneReport
         {
             Id = member.Key.Drone,

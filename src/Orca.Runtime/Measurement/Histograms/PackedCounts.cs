@@ -4,7 +4,10 @@ using System.Runtime.InteropServices;
 namespace Orca.Measurement.Histograms;
 
 /// <summary>The decoded counts of a histogram, without zeros and by ascending index. They take a tenth of the memory of pages.</summary>
-/// <remarks>Each entry has an index and, in its lowest bits, the count. If the count is too large, these bits are zero and two entries with the count follow.</remarks>
+/// <remarks>
+/// Each entry has an index and, in its lowest bits, the count. If the count is too large, these bits are zero and two entries with the count follow.
+/// The loops are optimized from their first call, because a large swarm's first interval has millions of counts.
+/// </remarks>
 internal sealed class PackedCounts(uint[] entries)
 {
     /// <summary>How many bits of an entry hold the count. The others hold any index of the most precise layout.</summary>
@@ -23,6 +26,7 @@ internal sealed class PackedCounts(uint[] entries)
     /// <summary>Creates an entry for a small count.</summary>
     public static uint Small(int index, uint count) => ((uint)index << CountBits) | count;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int IndexOf(uint entry) => (int)(entry >> CountBits);
 
     /// <summary>Writes the entries of a count, and returns how many there are.</summary>
@@ -40,6 +44,7 @@ internal sealed class PackedCounts(uint[] entries)
     }
 
     /// <summary>Adds the counts to a histogram of the same layout.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddTo(Histogram histogram)
     {
         var (number, at) = (-1, 0);
@@ -67,27 +72,29 @@ internal sealed class PackedCounts(uint[] entries)
 
     /// <summary>Adds the difference to an earlier state to a histogram of the same layout.</summary>
     /// <returns>How many values were added, and their first and last index, or -1.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public (long Added, int First, int Last) AddSince(PackedCounts earlier, Histogram histogram)
     {
         var (added, first, last, number, at, beforeAt) = (0L, -1, -1, -1, 0, 0);
         var page = Span<long>.Empty;
         ReadOnlySpan<uint> all = entries;
         ReadOnlySpan<uint> allBefore = earlier.Entries;
-        var (before, countBefore) = Next(allBefore, ref beforeAt);
         while (at < all.Length)
         {
             var entry = all[at++];
             var count = CountOf(entry, all, ref at);
-            var index = (int)(entry >> CountBits);
-            while (before < index)
-            {
-                (before, countBefore) = Next(allBefore, ref beforeAt);
-            }
+            var index = IndexOf(entry);
 
-            count -= before == index ? countBefore : 0;
-            if (count <= 0)
+            // Whether a count is new, and whether it has grown, follows no pattern. So arithmetic replaces branches that would be mispredicted.
+            if (beforeAt < allBefore.Length && allBefore[beforeAt] is var before && (before & Mask) != 0 && IndexOf(before) >= index)
             {
-                continue;
+                var isSame = (IndexOf(before) - index - 1) >> 31;
+                (count, beforeAt) = (count - (before & Mask & isSame), beforeAt - isSame);
+            }
+            else
+            {
+                (var countBefore, beforeAt) = Find(index, allBefore, beforeAt);
+                count -= countBefore;
             }
 
             if ((int)(entry >> PageShift) != number)
@@ -96,10 +103,11 @@ internal sealed class PackedCounts(uint[] entries)
                 page = histogram.PageOrNew(number);
             }
 
-            page[index & (Histogram.PageSize - 1)] += count;
-            added += count;
-            first = first < 0 ? index : first;
-            last = index;
+            var hasGrown = -count >> 63;
+            page[index & (Histogram.PageSize - 1)] += count & hasGrown;
+            added += count & hasGrown;
+            first = first < 0 && count > 0 ? index : first;
+            last += (index - last) & (int)hasGrown;
         }
 
         return (added, first, last);
@@ -111,8 +119,8 @@ internal sealed class PackedCounts(uint[] entries)
         var (index, at) = (0, 0);
         while (at < entries.Length && rank > 0)
         {
-            (index, var count) = Next(entries, ref at);
-            rank -= count;
+            var entry = entries[at++];
+            (index, rank) = (IndexOf(entry), rank - CountOf(entry, entries, ref at));
         }
 
         return index;
@@ -120,17 +128,21 @@ internal sealed class PackedCounts(uint[] entries)
 
     private ReadOnlySpan<uint> Entries => entries;
 
-    private static (int Index, long Count) Next(ReadOnlySpan<uint> all, ref int at)
+    /// <summary>Returns the count of an index, or 0, and where the entries after that index begin.</summary>
+    private static (long Count, int After) Find(int index, ReadOnlySpan<uint> all, int at)
     {
-        if (at >= all.Length)
+        var found = 0L;
+        while (at < all.Length && IndexOf(all[at]) <= index)
         {
-            return (int.MaxValue, 0);
+            var entry = all[at++];
+            var count = CountOf(entry, all, ref at);
+            found = IndexOf(entry) == index ? count : 0;
         }
 
-        var entry = all[at++];
-        return ((int)(entry >> CountBits), CountOf(entry, all, ref at));
+        return (found, at);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static long CountOf(uint entry, ReadOnlySpan<uint> all, ref int at)
     {
         long count = entry & Mask;

@@ -125,14 +125,14 @@ internal sealed class RunLedger
     /// <summary>Closes intervals that all live members have reported, or that ended more than two interval lengths ago.</summary>
     public IReadOnlyList<RunInterval> CloseIntervals(IReadOnlyCollection<MemberKey> live, TimeSpan runTime)
     {
-        foreach (var key in live)
-        {
-            GetMember(key);
-        }
-
         foreach (var member in _members.Values)
         {
-            member.IsLive = live.Contains(member.Key);
+            member.IsLive = false;
+        }
+
+        foreach (var key in live)
+        {
+            GetMember(key).IsLive = true;
         }
 
         List<RunInterval> closed = [];
