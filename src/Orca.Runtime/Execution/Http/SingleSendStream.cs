@@ -57,17 +57,17 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         return new(this, _result.Version);
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken ct = default)
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken ct = default)
     {
-        Sending(buffer.Span);
         try
         {
-            await Inner.WriteAsync(buffer, ct);
+            Sending(buffer.Span);
+            var writing = Inner.WriteAsync(buffer, ct);
+            return writing.IsCompletedSuccessfully ? writing : EndWriteAsync(writing);
         }
-        catch (IOException) when (IsCrossing())
+        catch (Exception e)
         {
-            throw Crossed();
+            return ValueTask.FromException(e is KeepAliveException ? e : Explain(e));
         }
     }
 
@@ -107,6 +107,19 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         }
 
         _result.SetResult(read);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask EndWriteAsync(ValueTask writing)
+    {
+        try
+        {
+            await writing;
+        }
+        catch (IOException) when (IsCrossing())
+        {
+            throw Crossed();
+        }
     }
 
     private Exception Explain(Exception failure) => failure is IOException && IsCrossing() ? Crossed() : failure;

@@ -28,6 +28,9 @@ internal sealed partial class Epoll
     /// <summary>Gets an event of the last wait.</summary>
     public (int Descriptor, SocketEvents Events) this[int index] => (_events[((index + 1) * EventLength) - 1], (SocketEvents)_events[index * EventLength]);
 
+    /// <summary>Returns the result of a system call, or throws its error.</summary>
+    public static int Checked(int result) => result >= 0 ? result : throw new SocketException();
+
     public void Add(int descriptor, SocketEvents events) => Checked(Control(_epoll, AddOperation, descriptor, [(int)events | EdgeTriggered, descriptor, descriptor, descriptor]));
 
     /// <summary>Returns the number of events, which is 0 if a signal ended the wait.</summary>
@@ -35,8 +38,6 @@ internal sealed partial class Epoll
 
     // Each write is an edge, so nobody needs to read the counter.
     public void Wake() => _ = Write(_wake, 1, sizeof(long));
-
-    private static int Checked(int result) => result >= 0 ? result : throw new SocketException();
 
     [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
     private static partial int Create(int flags);

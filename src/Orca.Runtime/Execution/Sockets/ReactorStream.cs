@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
+using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks.Sources;
 using Orca.Execution.Http;
@@ -243,7 +244,9 @@ internal sealed class ReactorStream : ForwardStream
         // Only the start of a request is kept, which is the first write after a read.
         if (_isAnswered && !_hasEnded && _kept.Count == 0 && _write.Buffer.Length is > 0 and <= MaxKept && Reactor.CurrentIfBusy is { } reactor)
         {
-            (_kept, _isAnswered) = (new(ArrayPool<byte>.Shared.Rent(_write.Buffer.Length), 0, _write.Buffer.Length), false);
+            // The connection reuses the array of its last request.
+            var length = _write.Buffer.Length;
+            (_kept, _isAnswered) = (new(_kept.Array?.Length >= length ? _kept.Array : new byte[BitOperations.RoundUpToPowerOf2((uint)length)], 0, length), false);
             _write.Buffer.CopyTo(_kept);
             reactor.SendSoon(this);
             return default(Result);
@@ -262,7 +265,7 @@ internal sealed class ReactorStream : ForwardStream
     {
         if (_kept.Count > 0)
         {
-            _kept = ReturnIfEmpty(_kept[Send(_kept)..]);
+            _kept = _kept[Send(_kept)..];
         }
 
         return _kept.Count == 0;

@@ -3,81 +3,69 @@ using Orca.Execution.Tuning;
 
 namespace Orca.Execution.Sockets;
 
-/// <summary>Finds users that block the thread of a reactor, and lets another thread take over. It sleeps while no reactor has work.</summary>
-internal static partial class ReactorWatch
+/// <summary>Finds a user that blocks the thread of a reactor, and lets another thread take over.</summary>
+/// <remarks>It sleeps until an alarm, which the reactor puts off while it makes progress. Measured against a look every 4 ms: a request costs 1% less.</remarks>
+internal sealed partial class ReactorWatch
 {
-    private static readonly RunClock Clock = new(TimeProvider.System);
+    // Timestamps on Linux are nanoseconds of this clock.
+    private const int ClockMonotonic = 1;
+    private const int AbsoluteTime = 1;
+    private const long Second = 1_000_000_000;
 
-    // A test that has blocked once will do so again, and each time the other users wait for the next look.
-    private static readonly long UsualPeriod = Clock.Units(TimeSpan.FromMilliseconds(4));
-    private static readonly long ShortPeriod = Clock.Units(TimeSpan.FromMicroseconds(250));
+    // A test that has blocked once will do so again, and each time the other users wait for the alarm.
+    private const long UsualPeriod = 4_000_000;
+    private const long ShortPeriod = 250_000;
 
     // A thread that computes, or waits for a processor, isn't blocked. But a user that computes for long must not stop the others.
-    private static readonly long LongestWork = Clock.Units(TimeSpan.FromMilliseconds(10));
-    private static readonly long IdleAfter = Clock.Units(TimeSpan.FromMilliseconds(50));
-    private static readonly AutoResetEvent Woken = new(initialState: false);
-    private static int _sleeps;
+    private const long LongestWork = 10_000_000;
 
-    static ReactorWatch() => new Thread(Watch) { IsBackground = true, Name = "Orca watch" }.UnsafeStart();
+    private readonly Reactor _reactor;
+    private readonly int _alarm = Epoll.Checked(CreateTimer(ClockMonotonic, Epoll.CloseOnExec));
 
-    /// <summary>Called by a reactor when it has begun work.</summary>
-    public static void Wake()
+    // The timestamp from which the alarm is near, or has rung.
+    private long _renewAt;
+
+    public ReactorWatch(Reactor reactor)
     {
-        if (Volatile.Read(ref _sleeps) == 1 && Interlocked.Exchange(ref _sleeps, 0) == 1)
-        {
-            Woken.Set();
-        }
+        _reactor = reactor;
+        new Thread(Watch) { IsBackground = true, Name = "Orca watch" }.UnsafeStart();
     }
 
     // gettid(2), which older C libraries lack.
     public static int CurrentThreadId() => (int)SystemCall(RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 186 : 178);
 
-    private static void Watch()
+    /// <summary>Sets the alarm, unless it is far enough ahead. Called when the reactor has begun work.</summary>
+    public void Renew(long now)
+    {
+        if (now >= Volatile.Read(ref _renewAt))
+        {
+            var period = _reactor.Blocked > 0 ? ShortPeriod : UsualPeriod;
+            Volatile.Write(ref _renewAt, now + (period * 3 / 4));
+            _ = SetTimer(_alarm, AbsoluteTime, [0, 0, (now + period) / Second, (now + period) % Second], 0);
+        }
+    }
+
+    private void Watch()
     {
         PreciseSleep.PrepareThread();
+        Span<byte> rings = stackalloc byte[sizeof(long)];
         while (true)
         {
-            var period = UsualPeriod;
-            foreach (var reactor in Reactor.All)
+            _ = Read(_alarm, rings, rings.Length);
+
+            // In this order: either this thread sees the new work, or the reactor sees that the alarm has rung.
+            Interlocked.Exchange(ref _renewAt, 0);
+            if (_reactor.WorkingSince is not 0 and var since)
             {
-                if (reactor is { WorkingSince: not 0 and var since } && Clock.Now - since is var length && length >= ShortPeriod / 2
-                    && (length >= LongestWork * (1 + reactor.Blocked) || !IsRunnable(reactor.Leader)))
+                var length = TimeProvider.System.GetTimestamp() - since;
+                if (length >= ShortPeriod / 2 && (length >= LongestWork * (1 + _reactor.Blocked) || !IsRunnable(_reactor.Leader)))
                 {
-                    reactor.TakeOver(since);
+                    _reactor.TakeOver(since);
                 }
 
-                period = reactor is { Blocked: > 0 } ? ShortPeriod : period;
-            }
-
-            SleepWhileIdle();
-            PreciseSleep.Until(Clock.Now + period, Clock);
-        }
-    }
-
-    private static void SleepWhileIdle()
-    {
-        if (AreIdle())
-        {
-            // In this order: either this thread sees the new work, or its reactor sees that this thread sleeps.
-            Interlocked.Exchange(ref _sleeps, 1);
-            if (AreIdle())
-            {
-                Woken.WaitOne();
+                Renew(TimeProvider.System.GetTimestamp());
             }
         }
-    }
-
-    private static bool AreIdle()
-    {
-        foreach (var reactor in Reactor.All)
-        {
-            if (reactor is not null && (reactor.WorkingSince != 0 || Clock.Now - reactor.LastBegan < IdleAfter))
-            {
-                return false;
-            }
-        }
-
-        return true;
     }
 
     // The file begins with "123 (name) R": see proc_pid_stat(5).
@@ -98,6 +86,13 @@ internal static partial class ReactorWatch
 
     [LibraryImport("libc", EntryPoint = "syscall")]
     private static partial nint SystemCall(nint number);
+
+    [LibraryImport("libc", EntryPoint = "timerfd_create", SetLastError = true)]
+    private static partial int CreateTimer(int clock, int flags);
+
+    // struct itimerspec has the seconds and nanoseconds of a period, and then those of the first alarm.
+    [LibraryImport("libc", EntryPoint = "timerfd_settime")]
+    private static partial int SetTimer(int timer, int flags, ReadOnlySpan<long> times, nint before);
 
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);

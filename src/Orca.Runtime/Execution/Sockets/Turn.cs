@@ -12,7 +12,7 @@ internal sealed class Turn : IThreadPoolWorkItem
         if (Reactor.CurrentIfBusy is { } reactor)
         {
             _stage = stage;
-            reactor.Post(this);
+            reactor.Defer(this);
         }
         else
         {
