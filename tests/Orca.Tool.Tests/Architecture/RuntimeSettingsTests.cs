@@ -14,7 +14,7 @@ public sealed class RuntimeSettingsTests
 
         Assert.False(settings.GetProperty("System.GC.Concurrent").GetBoolean());
         Assert.Equal(1, settings.GetProperty("System.Runtime.TieredCompilation.CallCountingDelayMs").GetInt32());
-        Assert.Equal(200, settings.GetProperty("System.Runtime.TieredCompilation.CallCountThreshold").GetInt32());
+        Assert.Equal(1000, settings.GetProperty("System.Runtime.TieredCompilation.CallCountThreshold").GetInt32());
         Assert.Equal(0, settings.GetProperty("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit").GetInt32());
     }
 }

@@ -20,7 +20,7 @@ internal static class JitWarmup
 {
     private static readonly TimeSpan Length = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan LongestForHeavyLoad = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(500);
     private static readonly Lock _lock = new();
     private static Task<Exception?>? _run;
     private static Task? _loggedRun;
@@ -103,12 +103,9 @@ internal static class JitWarmup
 
     private static async Task RunLoadAsync(Uri target, TimeSpan length, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
-        // The long warm-up is light, to leave the processor to the compiler.
-        var pause = length > Length ? 25 : 4;
-        var shared = new HttpSettings { Trust = HttpSettings.TrustAny };
-
-        // Handshakes would take the processor from the compiler.
-        var opening = length > Length && target.Scheme == Uri.UriSchemeHttp ? shared with { Connections = ConnectionMode.PerIteration } : shared;
+        // Each path of the long warm-up runs over 1,000 times within QuietFor, which is when .NET optimizes it. The compiler gets the rest of the processor.
+        var (pause, rate) = length > Length ? (8, 2_500) : (4, 200);
+        var http = new HttpSettings { Trust = HttpSettings.TrustAny };
         var plan = new RunPlan
         {
             Name = "warm-up",
@@ -117,8 +114,8 @@ internal static class JitWarmup
             Grace = TimeSpan.FromSeconds(1),
             Scenarios =
             [
-                new() { Name = "closed", Test = "warm-up", MaxUsers = 4, Load = [new UsersStage(4, 4, length)], Http = shared },
-                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(200, 200, length)], Http = opening },
+                new() { Name = "closed", Test = "warm-up", MaxUsers = 4, Load = [new UsersStage(4, 4, length)], Http = http },
+                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(rate, rate, length)], Http = http },
             ],
         };
         var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);
@@ -142,7 +139,7 @@ internal static class JitWarmup
             engine.Start(share, TimeProvider.System.GetTimestamp());
             if (warmUpResults is not null)
             {
-                await Task.Delay(QuietFor, TimeProvider.System);
+                await Task.Delay(Length, TimeProvider.System);
                 await warmUpResults(plan, Cut(recorder));
             }
 
@@ -227,12 +224,12 @@ internal static class JitWarmup
         private static async Task GetTwiceAsync(VirtualUser user, CancellationToken ct)
         {
             await user.Http.GetStringAsync("/", ct);
-            await user.Http.GetStringAsync("/items/1", ct);
+            await user.StepAsync("item", user, static (user, _, ct) => GetAsync(user, ct));
         }
 
         private static async ValueTask GetAsync(VirtualUser user, CancellationToken ct)
         {
-            using var response = await user.Http.GetAsync("/", ct);
+            using var response = await user.Http.GetAsync("/items/1", ct);
             response.EnsureSuccessStatusCode();
         }
     }

@@ -17,8 +17,8 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
         ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0"),
         ("DOTNET_TC_CallCountingDelayMs", "1"),
 
-        // 200, as .NET reads these variables in hexadecimal.
-        ("DOTNET_TC_CallCountThreshold", "C8"),
+        // 1,000, as .NET reads these variables in hexadecimal.
+        ("DOTNET_TC_CallCountThreshold", "3E8"),
     ];
 
     /// <summary>A .deps.json file with assemblies to use in addition to the host's. Default: none.</summary>
