@@ -120,7 +120,8 @@ public sealed class RunOrcaTests : IDisposable
     [Fact]
     public async Task StopAsync_PastTheShutdownTimeout_AbandonsTheRun()
     {
-        var builder = Builder(LongPlan);
+        // Short iterations could drain before the host gives up.
+        var builder = Builder(LongPlan, iteration: "Task.Delay(Timeout.Infinite, ct)");
         var sink = Sink(builder);
         using var host = builder.Build();
         await host.StartAsync(Ct);
@@ -146,9 +147,9 @@ public sealed class RunOrcaTests : IDisposable
         Assert.Contains("Acme.Missing", Assert.Single(result.Problems).What);
     }
 
-    private HostApplicationBuilder Builder(string plan, int drones = 1)
+    private HostApplicationBuilder Builder(string plan, int drones = 1, string iteration = "user.ThinkAsync(TimeSpan.FromMilliseconds(1))")
     {
-        _shop.Add(TestPackage.WithTest("Acme.Tests", body: "public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) => await user.ThinkAsync(TimeSpan.FromMilliseconds(1));")
+        _shop.Add(TestPackage.WithTest("Acme.Tests", body: $"public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) => await {iteration};")
             .File("orca.json", plan));
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.AddOrcaSwarm(options =>
