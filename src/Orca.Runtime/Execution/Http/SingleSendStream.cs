@@ -67,7 +67,7 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         }
         catch (Exception e)
         {
-            return ValueTask.FromException(e is KeepAliveException ? e : Explain(e));
+            return ValueTask.FromException(Explain(e));
         }
     }
 

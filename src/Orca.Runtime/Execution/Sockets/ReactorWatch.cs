@@ -9,8 +9,6 @@ internal sealed partial class ReactorWatch
 {
     // Timestamps on Linux are nanoseconds of this clock.
     private const int ClockMonotonic = 1;
-    private const int AbsoluteTime = 1;
-    private const long Second = 1_000_000_000;
 
     // A test that has blocked once will do so again, and each time the other users wait for the alarm.
     private const long UsualPeriod = 4_000_000;
@@ -41,7 +39,7 @@ internal sealed partial class ReactorWatch
         {
             var period = _reactor.Blocked > 0 ? ShortPeriod : UsualPeriod;
             Volatile.Write(ref _renewAt, now + (period * 3 / 4));
-            _ = SetTimer(_alarm, AbsoluteTime, [0, 0, (now + period) / Second, (now + period) % Second], 0);
+            _ = SetTimer(_alarm, flags: 0, [0, 0, 0, period], 0);
         }
     }
 
@@ -90,7 +88,7 @@ internal sealed partial class ReactorWatch
     [LibraryImport("libc", EntryPoint = "timerfd_create", SetLastError = true)]
     private static partial int CreateTimer(int clock, int flags);
 
-    // struct itimerspec has the seconds and nanoseconds of a period, and then those of the first alarm.
+    // struct itimerspec has the seconds and nanoseconds of a period, and then those until the first alarm.
     [LibraryImport("libc", EntryPoint = "timerfd_settime")]
     private static partial int SetTimer(int timer, int flags, ReadOnlySpan<long> times, nint before);
 

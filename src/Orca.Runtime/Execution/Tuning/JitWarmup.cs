@@ -103,7 +103,7 @@ internal static class JitWarmup
 
     private static async Task RunLoadAsync(Uri target, TimeSpan length, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
-        // Each path of the long warm-up runs over 1,000 times within QuietFor, which is when .NET optimizes it. The compiler gets the rest of the processor.
+        // The long warm-up has over 1,000 arrivals within QuietFor, and .NET optimizes a method after that many calls. The compiler gets the rest of the processor.
         var (pause, rate) = length > Length ? (8, 2_500) : (4, 200);
         var http = new HttpSettings { Trust = HttpSettings.TrustAny };
         var plan = new RunPlan
