@@ -48,11 +48,14 @@ internal static partial class Credentials
     }
 
     /// <summary>Finds the credentials in a text, in a time that is proportional to its length.</summary>
-    public static IEnumerable<Range> Find(string text) => Places
+    public static IEnumerable<Range> Find(string text) => IsWord(text) ? [] : Places
         .SelectMany(place => place.Matches(text))
         .SelectMany(match => match.Groups["v"].Captures)
         .Where(value => value.Length > 0)
         .Select(value => new Range(value.Index, value.Index + value.Length));
+
+    // Each place has a character that no word has. This spares the patterns for every key of a plan.
+    private static bool IsWord(string text) => text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 
     [GeneratedRegex(Name + "$", Options)]
     private static partial Regex NameAtEnd();
