@@ -15,6 +15,9 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
 {
     private const int PageSize = 200;
 
+    // Redis and its client each keep a whole answer in memory, and a snapshot can have 100 KB.
+    private const int SnapshotsPerRead = 50;
+
     private readonly string _log = options.Names.Log(options.RunId);
     private readonly RunSinks _sinks = new(options.Sinks, options.Clock, options.Logger);
     private readonly HashSet<string> _noted = new(StringComparer.Ordinal);
@@ -131,23 +134,10 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     /// <summary>Reads the new snapshots of members, and closes the intervals that are complete. Returns false if the store doesn't answer.</summary>
     public async Task<bool> ReadSnapshotsAsync(LeaderView view, string[] members, CancellationToken ct)
     {
-        Dictionary<string, Register>? snapshots = null;
-        if (members.Length > 0 && (await options.Store.ReadAsync(options.Names.Snapshots(options.RunId), members, ct)).TryGet(out snapshots, out _))
+        var hasAnswered = true;
+        foreach (var page in members.Chunk(SnapshotsPerRead))
         {
-            foreach (var register in snapshots.Values)
-            {
-                if (SnapshotCodec.Decode(register.Value.Span).TryGet(out var snapshot, out var problems))
-                {
-                    _ledger!.Add(snapshot);
-                    view.TakeSnapshot(register, snapshot.Header.Final);
-                }
-                else
-                {
-                    // Removes it, because the store would keep it instead of the member's next one if its version is later.
-                    LeaderLog.SnapshotRefused(options.Logger, options.RunId, register.Name, problems[0]);
-                    await options.Store.PutAsync(options.Names.Snapshots(options.RunId), [register with { Version = register.Version + 1, Value = default }], [], null, ct);
-                }
-            }
+            hasAnswered = hasAnswered && await AddSnapshotsAsync(view, page, ct);
         }
 
         // A member that leaves still has measurements to send.
@@ -163,7 +153,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             Send(happened);
         }
 
-        return members.Length == 0 || snapshots is not null;
+        return hasAnswered;
     }
 
     /// <summary>Creates the report and writes it to disk.</summary>
@@ -188,6 +178,31 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         }
 
         await _sinks.DisposeAsync();
+    }
+
+    private async Task<bool> AddSnapshotsAsync(LeaderView view, string[] members, CancellationToken ct)
+    {
+        if (!(await options.Store.ReadAsync(options.Names.Snapshots(options.RunId), members, ct)).TryGet(out var snapshots, out _))
+        {
+            return false;
+        }
+
+        foreach (var register in snapshots.Values)
+        {
+            if (SnapshotCodec.Decode(register.Value.Span).TryGet(out var snapshot, out var problems))
+            {
+                _ledger!.Add(snapshot);
+                view.TakeSnapshot(register, snapshot.Header.Final);
+            }
+            else
+            {
+                // Removes it, because the store would keep it instead of the member's next one if its version is later.
+                LeaderLog.SnapshotRefused(options.Logger, options.RunId, register.Name, problems[0]);
+                await options.Store.PutAsync(options.Names.Snapshots(options.RunId), [register with { Version = register.Version + 1, Value = default }], [], null, ct);
+            }
+        }
+
+        return true;
     }
 
     private void Send(RunEvent happened)
