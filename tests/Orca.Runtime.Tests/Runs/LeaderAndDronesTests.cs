@@ -15,6 +15,7 @@ public sealed class LeaderAndDronesTests
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(7)]
+    [InlineData(60)] // More than one read of snapshots.
     public async Task Run_WithAQuorum_StartsEveryArrivalOnceAndReportsIt(int drones)
     {
         _swarm.AddDrones(drones);
