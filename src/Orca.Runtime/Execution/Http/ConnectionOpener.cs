@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -21,7 +21,7 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
     // Not in the request's options, which aren't thread-safe: it may get another connection, and end while this one is being opened.
     private static readonly ConditionalWeakTable<HttpRequestMessage, Opening> ByRequest = [];
 
-    private readonly ConcurrentDictionary<(string, int), Opening> _lastHttp2 = new(concurrencyLevel: 1, capacity: 1);
+    private ImmutableDictionary<(string, int), Opening> _lastHttp2 = ImmutableDictionary<(string, int), Opening>.Empty;
 
     /// <summary>Prepares a request before it is sent, if it can use HTTP/2.</summary>
     public static void Track(HttpRequestMessage request, RequestMeter meter)
@@ -96,7 +96,7 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
         connections.Opened(opening);
         if (context.NegotiatedHttpVersion.Major > 1)
         {
-            _lastHttp2[HostOf(request)] = opening;
+            ImmutableInterlocked.Update(ref _lastHttp2, last => last.SetItem(HostOf(request), opening));
             return new(new GoAwayStream(stream, time));
         }
 

@@ -11,7 +11,7 @@ namespace Orca.Execution.Http;
 /// A request allocates only the task that is returned: this class keeps the state that an async method would allocate, and creates
 /// its continuations once.
 /// </remarks>
-internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
+internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadPoolWorkItem
 {
     public const int MaxRedirects = 50;
 
@@ -26,9 +26,6 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
 
     private readonly ScenarioHttp _scenario = user.Load.Http;
     private readonly RequestMeter _meter = new(user, http);
-    private readonly Turn _turn = new();
-    private Action? _start;
-    private Action? _complete;
     private Action? _onHeaders;
     private Action? _onBody;
     private AsyncTaskMethodBuilder<HttpResponseMessage> _result;
@@ -55,6 +52,20 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
         return result;
     }
 
+    /// <summary>Runs the stage that is next: the start of the request, or the return of its response.</summary>
+    public void Execute()
+    {
+        if (_response is null)
+        {
+            _meter.Begin();
+            Transmit();
+        }
+        else
+        {
+            Complete();
+        }
+    }
+
     private void Send()
     {
         (_response, _hasResent) = (null, false);
@@ -72,18 +83,12 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
         // A transport of the test may need the caller's context.
         if (_scenario.Transport is null)
         {
-            _turn.Take(_start ??= Start);
+            Reactor.RunInTurn(this);
         }
         else
         {
-            Start();
+            Execute();
         }
-    }
-
-    private void Start()
-    {
-        _meter.Begin();
-        Transmit();
     }
 
     private void Prepare(HttpRequestMessage request)
@@ -192,7 +197,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http)
         }
         else
         {
-            _turn.Take(_complete ??= Complete);
+            Reactor.RunInTurn(this);
         }
     }
 

@@ -71,7 +71,7 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         }
     }
 
-    int IValueTaskSource<int>.GetResult(short token) => _result.GetResult(token);
+    int IValueTaskSource<int>.GetResult(short token) => _result.TakeResult(token);
 
     ValueTaskSourceStatus IValueTaskSource<int>.GetStatus(short token) => _result.GetStatus(token);
 

@@ -375,9 +375,9 @@ internal sealed class ReactorStream : ForwardStream
 
         public void Execute() => stream.Continue(this);
 
-        public int GetResult(short token) => _task.GetResult(token);
+        public int GetResult(short token) => _task.TakeResult(token);
 
-        void IValueTaskSource.GetResult(short token) => _task.GetResult(token);
+        void IValueTaskSource.GetResult(short token) => _task.TakeResult(token);
 
         public ValueTaskSourceStatus GetStatus(short token) => _task.GetStatus(token);
 

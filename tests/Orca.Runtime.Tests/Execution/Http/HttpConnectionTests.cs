@@ -35,6 +35,30 @@ public class HttpConnectionTests
     }
 
     [Fact]
+    public async Task Connection_Idle_DoesNotKeepItsLastResponse()
+    {
+        await using var server = new LoopbackServer(_ => LoopbackServer.Ok("ok"));
+        List<WeakReference> responses = [];
+
+        var measured = await RunAsync(server.Address, 5, async (user, ct) =>
+        {
+            // The thread that ended the last request may still be returning.
+            for (var tries = 0; tries < 100 && responses.Exists(response => response.IsAlive); tries++)
+            {
+                await user.ThinkAsync(TimeSpan.FromMilliseconds(5));
+                GC.Collect();
+            }
+
+            Assert.DoesNotContain(responses, response => response.IsAlive);
+            responses.Add(await GetAsync(user, ct));
+        });
+
+        Assert.Empty(measured.Errors);
+
+        static async Task<WeakReference> GetAsync(VirtualUser user, CancellationToken ct) => new(await user.Http.GetAsync("/", ct));
+    }
+
+    [Fact]
     public async Task Post_ServerClosesKeptConnectionWithoutAnswer_IsSentOnce()
     {
         await using var server = new LoopbackServer(request => request.Path == "/first" ? LoopbackServer.Ok("ok") : null);
