@@ -21,6 +21,7 @@ internal static class JitWarmup
     private static readonly TimeSpan Length = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan LongestForHeavyLoad = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(20);
     private static readonly Lock _lock = new();
     private static Task<Exception?>? _run;
     private static Task? _loggedRun;
@@ -103,7 +104,7 @@ internal static class JitWarmup
 
     private static async Task RunLoadAsync(Uri target, TimeSpan length, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
-        // The long warm-up has over 1,000 arrivals within QuietFor, and .NET optimizes a method after that many calls. The compiler gets the rest of the processor.
+        // The long warm-up has over 1,000 arrivals within QuietFor, and .NET optimizes a method after that many calls.
         var (pause, rate) = length > Length ? (8, 2_500) : (4, 200);
         var http = new HttpSettings { Trust = HttpSettings.TrustAny };
         var plan = new RunPlan
@@ -135,22 +136,15 @@ internal static class JitWarmup
         var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(0, 1));
         if (await engine.SetUpAsync(share, CancellationToken.None) is null)
         {
-            engine.ExtendLease(long.MaxValue);
-            engine.Start(share, TimeProvider.System.GetTimestamp());
-            if (warmUpResults is not null)
+            var began = TimeProvider.System.GetTimestamp();
+            engine.ExtendLease(length > Length ? began + Units(Length) : long.MaxValue);
+            engine.Start(share, began);
+            if (length > Length)
             {
                 await Task.Delay(Length, TimeProvider.System);
-                await warmUpResults(plan, Cut(recorder));
-            }
-
-            for (var compiled = TimeSpan.Zero; length > Length && !engine.Completion.IsCompleted; compiled = JitInfo.GetCompilationTime())
-            {
-                await Task.Delay(QuietFor, TimeProvider.System);
-                if (JitInfo.GetCompilationTime() - compiled < QuietFor / 10)
-                {
-                    engine.Stop();
-                    break;
-                }
+                await (warmUpResults?.Invoke(plan, Cut(recorder)) ?? Task.CompletedTask);
+                await TakeTurnsWithCompilerAsync(engine, until: began + Units(length));
+                engine.Stop();
             }
 
             await engine.Completion;
@@ -158,6 +152,31 @@ internal static class JitWarmup
             ProcessSnapshot(recorder);
         }
     }
+
+    /// <summary>Lets the load run only while the compiler has no work, until the load has stopped giving it more.</summary>
+    /// <remarks>Beside the load, the compiler would get a third of one processor.</remarks>
+    private static async Task TakeTurnsWithCompilerAsync(LoadEngine engine, long until)
+    {
+        var (compiled, quietFrom, loaded) = (JitInfo.GetCompilationTime(), JitInfo.GetCompilationTime(), TimeSpan.Zero);
+        while (loaded < QuietFor && TimeProvider.System.GetTimestamp() < until)
+        {
+            (var before, compiled) = (compiled, JitInfo.GetCompilationTime());
+            if (compiled - quietFrom > QuietFor / 10)
+            {
+                (quietFrom, loaded) = (compiled, TimeSpan.Zero);
+            }
+
+            if (compiled - before < Turn / 4)
+            {
+                engine.ExtendLease(TimeProvider.System.GetTimestamp() + Units(Turn * 1.25));
+                loaded += Turn;
+            }
+
+            await Task.Delay(Turn, TimeProvider.System);
+        }
+    }
+
+    private static long Units(TimeSpan time) => (long)(time.TotalSeconds * TimeProvider.System.TimestampFrequency);
 
     private static Snapshot Cut(Recorder recorder) => recorder.Cut(new("warm-up", "1", 0, 1, Length, Final: true), new() { SchedulingDelay = new(recorder.Precision) });
 
