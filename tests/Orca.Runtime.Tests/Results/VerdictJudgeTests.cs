@@ -431,6 +431,16 @@ public class VerdictJudgeTests
     }
 
     /// <summary>Creates a run on one drone, with 100 planned arrivals per second.</summary>
+    [Fact]
+    public void Judge_DelayWithoutTestCode_DoesNotAskForBlockingCode()
+    {
+        var threshold = Thresholds.That("pay p99 < 250ms", Thresholds.Percentile(99), "<", 250);
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 10)) with { Thresholds = [threshold] }, package: "Orca.Http");
+        run.Drones[0].Iterate(1_000, 10, late: 5);
+
+        Assert.EndsWith("a virtual machine's host. Run again, or on a quieter machine.", Assert.Single(run.Finish(10).Notes), StringComparison.Ordinal);
+    }
+
     private static FakeRun Arrivals(int seconds, Action<FakeDrone, int>? each = null, params Threshold[] thresholds) =>
         Run(FakeRun.Plan(FakeRun.Open("pay", 100, seconds)) with { Thresholds = [.. thresholds] }, seconds, each ?? ((drone, _) => drone.Iterate(100)));
 

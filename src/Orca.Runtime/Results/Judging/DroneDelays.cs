@@ -1,5 +1,6 @@
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
+using Orca.Packages;
 using Orca.Plans;
 using Orca.Results.Console;
 using Orca.Results.Merging;
@@ -88,7 +89,11 @@ internal sealed class DroneDelays
         var machine = host is null || host == Environment.MachineName ? "this machine" : $"machine '{host}'";
         if (inUse < BusyMachine)
         {
-            return ($"The drones didn't keep up, though {machine} had free processors ({WholePercent(inUse)} in use).", "Check the test for code that blocks a thread, such as .Result or Thread.Sleep.");
+            return (
+                $"The drones didn't keep up, though {machine} had free processors ({WholePercent(inUse)} in use).",
+                _run.Packages is [{ Id: BuiltInPackage.Id }]
+                    ? "Something held them up for moments, such as another program or a virtual machine's host. Run again, or on a quieter machine."
+                    : "Check the test for code that blocks a thread, such as .Result or Thread.Sleep.");
         }
 
         var own = Math.Min(1, health.Processor / health.MachineBusy);
