@@ -13,7 +13,7 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
     private static readonly (string Name, string Value)[] LoadSettings =
     [
         ("DOTNET_gcServer", "0"),
-        ("DOTNET_gcConcurrent", "0"),
+        ("DOTNET_gcConcurrent", "1"),
         ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0"),
         ("DOTNET_TC_CallCountingDelayMs", "1"),
 
