@@ -7,11 +7,8 @@ namespace Orca.Compare.Rows;
 /// <summary>Contains the rows on the cost of a request. Every tool is measured alike: the processor time of its processes, by the requests that nginx counts.</summary>
 internal static class HttpRows
 {
-    private const int First = 10;
+    private const int Seconds = 10;
     private const int WarmFrom = 20;
-
-    // Compiled tools cost the same from their first second on.
-    private const int Short = 4;
 
     public static async Task<IReadOnlyList<Figure>> CostAsync(RowSettings settings)
     {
@@ -20,12 +17,12 @@ internal static class HttpRows
         var load = $"--target {target.Url} --seconds 60";
         Subject[] subjects =
         [
-            ("load.cs", () => MeasureAsync(target, $"{orca.Program} {load}", First, orca.Folder, alsoWarm: true)),
-            .. Yardstick.All.Where(tool => tool.IsThere).Select(tool => new Subject(tool.Name, () => MeasureAsync(target, tool.Line(target.Url, 60), tool.Name == "k6" ? First : Short))),
-            ("url", () => MeasureAsync(target, $"{orca.Tool} run {target.Url} --users 64 --for 60s", First, orca.Folder)),
+            ("load.cs", () => MeasureAsync(target, $"{orca.Program} {load}", orca.Folder, alsoWarm: true)),
+            .. Yardstick.All.Where(tool => tool.IsThere).Select(tool => new Subject(tool.Name, () => MeasureAsync(target, tool.Line(target.Url, 60)))),
+            ("url", () => MeasureAsync(target, $"{orca.Tool} run {target.Url} --users 64 --for 60s", orca.Folder)),
             ("drone", () => MeasureDroneAsync(target, orca, load)),
-            ("no-reactor", () => MeasureAsync(target, $"{orca.Program} {load} --set http.reactor=false", First, orca.Folder)),
-            .. before is null ? [] : (Subject[])[("before", () => MeasureAsync(target, $"{before.Program} {load}", First, before.Folder))],
+            ("no-reactor", () => MeasureAsync(target, $"{orca.Program} {load} --set http.reactor=false", orca.Folder)),
+            .. before is null ? [] : (Subject[])[("before", () => MeasureAsync(target, $"{before.Program} {load}", before.Folder))],
         ];
         var rounds = await Rounds.RunAsync(settings.Rounds, subjects);
         return
@@ -42,26 +39,26 @@ internal static class HttpRows
         await using var target = await Nginx.StartAsync();
         var rounds = await Rounds.RunAsync(
             settings.Rounds,
-            ("tls", () => MeasureAsync(target, $"{orca.Program} --target {target.TlsUrl} --seconds 60 --set http.trust=any", First, orca.Folder, alsoWarm: true)),
+            ("tls", () => MeasureAsync(target, $"{orca.Program} --target {target.TlsUrl} --seconds 60 --set http.trust=any", orca.Folder, alsoWarm: true)),
             ("wrk", () => MeasureWrkAsync(target, target.TlsUrl)));
         return [Cost(rounds, "tls", "wrk", "first"), Cost(rounds, "tls", "wrk", "warm")];
     }
 
-    public static Task<Reading> MeasureWrkAsync(Nginx target, Uri url) => MeasureAsync(target, Yardstick.Wrk.Line(url, 60), Short);
+    public static Task<Reading> MeasureWrkAsync(Nginx target, Uri url) => MeasureAsync(target, Yardstick.Wrk.Line(url, 60));
 
     private static Figure Cost(Rounds rounds, string name, string yardstick, string when) =>
         new($"cost.{name}.{when}", rounds.Median(name, r => r[when]), "µs/request", yardstick, rounds.Ratio(name, yardstick, r => r[when]));
 
-    private static async Task<Reading> MeasureAsync(Nginx target, string line, int seconds, string? folder = null, bool alsoWarm = false)
+    private static async Task<Reading> MeasureAsync(Nginx target, string line, string? folder = null, bool alsoWarm = false)
     {
         var before = await target.SettleAsync();
         using var generator = new Observed(line, folder: folder);
         await generator.WaitForLoadAsync(target, before);
-        var reading = await SampleAsync(target, generator, seconds);
+        var reading = await SampleAsync(target, generator);
         if (alsoWarm)
         {
-            await Task.Delay(TimeSpan.FromSeconds(WarmFrom - seconds));
-            reading["warm"] = (await SampleAsync(target, generator, Short))["first"];
+            await Task.Delay(TimeSpan.FromSeconds(WarmFrom - Seconds));
+            reading["warm"] = (await SampleAsync(target, generator))["first"];
         }
 
         return reading;
@@ -75,13 +72,13 @@ internal static class HttpRows
         using var drone = new Observed($"{orca.Tool} drone --redis 127.0.0.1:{port} --allow load --feed {orca.Folder}/feed --cache {orca.Folder}/drone", folder: orca.Folder);
         using var leader = new Observed($"{orca.Tool} run load.cs --redis 127.0.0.1:{port} --push {orca.Folder}/feed {load}", Machine.Target, orca.Folder);
         await leader.WaitForLoadAsync(target, before);
-        return await SampleAsync(target, drone, First);
+        return await SampleAsync(target, drone);
     }
 
-    private static async Task<Reading> SampleAsync(Nginx target, Observed generator, int seconds)
+    private static async Task<Reading> SampleAsync(Nginx target, Observed generator)
     {
         var (requests, cpu, began) = (await target.CountRequestsAsync(), generator.Cpu, Stopwatch.GetTimestamp());
-        await Task.Delay(TimeSpan.FromSeconds(seconds));
+        await Task.Delay(TimeSpan.FromSeconds(Seconds));
         requests = await target.CountRequestsAsync() - requests;
         var cost = (generator.Cpu - cpu) * 1e6 / requests;
         return new() { ["first"] = cost, ["warm"] = cost, ["rate"] = requests / Stopwatch.GetElapsedTime(began).TotalSeconds };
