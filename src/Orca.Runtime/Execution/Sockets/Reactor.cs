@@ -30,6 +30,7 @@ internal sealed class Reactor
     private readonly Epoll _epoll = new();
     private readonly ConcurrentDictionary<int, ReactorStream.Anchor> _streams = new();
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _posted = new();
+    private readonly ConcurrentQueue<IThreadPoolWorkItem> _stages = new();
     private readonly ConcurrentQueue<ReactorStream> _unsent = new();
     private readonly Queue<IThreadPoolWorkItem> _ready = new();
     private readonly SemaphoreSlim _call = new(0);
@@ -95,7 +96,8 @@ internal sealed class Reactor
         if (CurrentIfBusy is { } reactor)
         {
             reactor._hasDeferred = true;
-            reactor.Post(stage);
+            reactor._stages.Enqueue(stage);
+            reactor.Wake();
         }
         else
         {
@@ -106,7 +108,7 @@ internal sealed class Reactor
     /// <summary>Counts as busy until the current work ends, because that work runs several users.</summary>
     public void ExpectMore() => _hasMore = true;
 
-    /// <summary>Runs work after that which is ready now. Thread-safe.</summary>
+    /// <summary>Runs work after the responses that have arrived, so that new requests find their connections free. Thread-safe.</summary>
     public void Post(IThreadPoolWorkItem work)
     {
         _posted.Enqueue(work);
@@ -222,14 +224,15 @@ internal sealed class Reactor
 
     private void TakeWork()
     {
-        if (!_hasDeferred || ++_stagesInARow > MaxStagesInARow)
+        var polls = !_hasDeferred || ++_stagesInARow > MaxStagesInARow;
+        if (polls)
         {
             _stagesInARow = 0;
             Poll();
         }
 
         _hasDeferred = false;
-        while (_posted.TryDequeue(out var work))
+        while (_stages.TryDequeue(out var work) || (polls && _posted.TryDequeue(out work)))
         {
             _ready.Enqueue(work);
         }
@@ -239,7 +242,7 @@ internal sealed class Reactor
     {
         // In this order: either this thread sees the posted work, or the thread that posts sees that it sleeps.
         Interlocked.Exchange(ref _sleeps, 1);
-        var count = _epoll.Wait(blocks: _posted.IsEmpty && _unsent.IsEmpty);
+        var count = _epoll.Wait(blocks: _posted.IsEmpty && _stages.IsEmpty && _unsent.IsEmpty);
         Volatile.Write(ref _sleeps, 0);
         for (var i = 0; i < count; i++)
         {
