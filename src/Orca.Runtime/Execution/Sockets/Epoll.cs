@@ -8,9 +8,9 @@ namespace Orca.Execution.Sockets;
 internal sealed partial class Epoll
 {
     public const int CloseOnExec = 0x80000;
+    public const int NonBlocking = 0x800;
 
     private const int MaxEvents = 1024;
-    private const int NonBlocking = 0x800;
     private const int AddOperation = 1;
     private const int EdgeTriggered = 1 << 31;
 

@@ -43,8 +43,9 @@ internal sealed class ReactorStream : ForwardStream
     private ReactorStream(IPEndPoint address)
         : base(Null)
     {
-        _socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, Blocking = false };
+        _socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         (_descriptor, _connectsTo) = ((int)_socket.Handle, address.Serialize());
+        SocketCalls.NeverBlock(_descriptor);
         (_anchor, _read, _write) = (new(this), new(this), new(this));
     }
 

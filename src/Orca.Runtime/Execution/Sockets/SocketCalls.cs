@@ -10,8 +10,12 @@ namespace Orca.Execution.Sockets;
 internal static partial class SocketCalls
 {
     private const int NoSignal = 0x4000;
+    private const int SetFlags = 4;
 
     private static bool IsX64 => RuntimeInformation.ProcessArchitecture == Architecture.X64;
+
+    // Socket.Blocking would add 200 bytes for .NET's own waiting.
+    public static void NeverBlock(int socket) => Epoll.Checked(Control(socket, SetFlags, Epoll.NonBlocking));
 
     // sendto(2)
     public static int Send(int socket, ReadOnlySpan<byte> bytes) => Transfer(IsX64 ? 44 : 206, socket, bytes, NoSignal);
@@ -32,6 +36,9 @@ internal static partial class SocketCalls
 
         return count;
     }
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Control(int socket, int command, nint value);
 
     [LibraryImport("libc", EntryPoint = "syscall")]
     [SuppressGCTransition]
