@@ -9,9 +9,9 @@ internal static class Machine
 
     public const string All = "0,1";
 
-    /// <summary>Keeps the target's processor from halting, with a loop that runs only when nothing else does.</summary>
-    /// <remarks>A virtual machine's host can take tens of milliseconds to resume a halted processor, which a run would rightly report as the target's time.</remarks>
-    public static Observed KeepTargetAwake() => new("chrt --idle 0 sh -c 'while kill -0 $PPID; do :; done'", Target);
+    /// <summary>Keeps a processor from halting, with a loop that runs only when nothing else does.</summary>
+    /// <remarks>A virtual machine's host can take tens of milliseconds to resume a halted processor, which a run would rightly report as a delay.</remarks>
+    public static Observed KeepAwake(string processor) => new("chrt --idle 0 sh -c 'while kill -0 $PPID; do :; done'", processor);
 
     public static string Describe()
     {
