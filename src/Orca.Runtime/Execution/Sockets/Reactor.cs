@@ -35,6 +35,7 @@ internal sealed class Reactor
     private readonly Queue<IThreadPoolWorkItem> _ready = new();
     private readonly SemaphoreSlim _call = new(0);
     private readonly Lock _lock = new();
+    private readonly TransferBatch _batch;
     private readonly ReactorWatch _watch;
 
     // The timestamp at which the leader began its current work, or 0. Whoever resets it leads from then on.
@@ -51,7 +52,7 @@ internal sealed class Reactor
 
     private Reactor()
     {
-        _watch = new(this);
+        (_batch, _watch) = (new(IoUring.TryCreate(TransferBatch.Capacity), _ready), new(this));
         StartThread();
     }
 
@@ -192,9 +193,10 @@ internal sealed class Reactor
         {
             while (_unsent.TryDequeue(out var stream))
             {
-                stream.SendKept();
+                stream.SendKept(this, _batch);
             }
 
+            _batch.Run();
             return true;
         }
 
@@ -249,9 +251,11 @@ internal sealed class Reactor
             var (descriptor, events) = _epoll[i];
             if (_streams.TryGetValue(descriptor, out var anchor))
             {
-                anchor.Stream?.Signal(events, _ready);
+                anchor.Stream?.Signal(events, _batch, _ready);
             }
         }
+
+        _batch.Run();
     }
 
     private bool WaitAsSpare()

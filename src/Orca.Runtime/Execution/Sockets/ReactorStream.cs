@@ -21,7 +21,7 @@ internal sealed class ReactorStream : ForwardStream
     // After so many reads without a wait, a fast download gives way to the other users.
     private const int MaxReadsInARow = 32;
 
-    private const int MaxKept = 4096;
+    private const int MaxKept = TransferBatch.MaxLength;
 
     private readonly Lock _lock = new();
     private readonly Reactor _reactor = Reactor.Next();
@@ -94,14 +94,18 @@ internal sealed class ReactorStream : ForwardStream
 #pragma warning restore RS0030, VSTHRD002
 
     /// <summary>Adds the operations that can go on after an event. Called by the reactor.</summary>
-    public void Signal(SocketEvents events, Queue<IThreadPoolWorkItem> ready)
+    public void Signal(SocketEvents events, TransferBatch batch, Queue<IThreadPoolWorkItem> ready)
     {
         lock (_lock)
         {
             _hasEnded |= (events & SocketEvents.Ended) != 0;
             _mayHaveData |= events != SocketEvents.Writable;
             TrySendKept();
-            if (_read.IsWaiting && (_read.Early ??= Try(_read)) is not null)
+            if (_read is { IsWaiting: true, Early: null, Buffer.Length: <= MaxKept and var length } && _mayHaveData && _ahead.Count == 0 && !_isDisposed)
+            {
+                batch.Receive(this, _lock, _descriptor, length == 0 ? MaxKept : length);
+            }
+            else if (_read.IsWaiting && (_read.Early ??= Try(_read)) is not null)
             {
                 ready.Enqueue(_read);
             }
@@ -113,13 +117,53 @@ internal sealed class ReactorStream : ForwardStream
         }
     }
 
-    /// <summary>Sends a short write that was kept. Called by the reactor.</summary>
-    public void SendKept()
+    /// <summary>Takes what a batch has received for the waiting read.</summary>
+    public void EndReceive(int result, ReadOnlySpan<byte> buffer, Queue<IThreadPoolWorkItem> ready)
     {
+        _read.Early = Received(result, buffer.Length);
+        if (result > 0 && _read.Buffer.IsEmpty)
+        {
+            (_ahead, _read.Early) = (new(ArrayPool<byte>.Shared.Rent(MaxKept), 0, result), default(Result));
+            buffer[..result].CopyTo(_ahead);
+        }
+        else if (result > 0)
+        {
+            buffer[..result].CopyTo(_read.Buffer.Span);
+        }
+
+        if (_read.Early is not null)
+        {
+            ready.Enqueue(_read);
+        }
+    }
+
+    /// <summary>Sends a short write that was kept. Called by the reactor on which it was written.</summary>
+    public void SendKept(Reactor caller, TransferBatch batch)
+    {
+        // A stream can be queued twice, and is then in the batch already.
+        if (_lock.IsHeldByCurrentThread)
+        {
+            return;
+        }
+
         lock (_lock)
         {
-            TrySendKept();
+            if (caller == _reactor && _kept.Count > 0 && _sendFailure is null)
+            {
+                batch.Send(this, _lock, _descriptor, _kept);
+            }
+            else
+            {
+                TrySendKept();
+            }
         }
+    }
+
+    /// <summary>Takes the result of a batch's send.</summary>
+    public void EndSend(int result)
+    {
+        _kept = _kept[Sent(result)..];
+        TrySendKept();
     }
 
     protected override void Dispose(bool disposing)
@@ -219,13 +263,14 @@ internal sealed class ReactorStream : ForwardStream
         return result is null ? null : new(0, result.Value.Failure);
     }
 
-    private Result? TryReceive(Span<byte> buffer)
+    private Result? TryReceive(Span<byte> buffer) => Received(SocketCalls.Receive(_descriptor, buffer), buffer.Length);
+
+    private Result? Received(int count, int asked)
     {
-        var count = SocketCalls.Receive(_descriptor, buffer);
         if (count < 0)
         {
-            _mayHaveData = Marshal.GetLastPInvokeError() != WouldBlock;
-            return _mayHaveData ? Failed(_read, new()) : null;
+            _mayHaveData = count != -WouldBlock;
+            return _mayHaveData ? Failed(_read, SocketCalls.Failure(count)) : null;
         }
 
         // The kernel reports a reset only once, and that may have been to a write that had already returned.
@@ -235,7 +280,7 @@ internal sealed class ReactorStream : ForwardStream
         }
 
         // A short read has emptied the socket, so the next one needs no system call to find that out. But the end comes with no further event.
-        _mayHaveData = count >= buffer.Length || count == 0 || _hasEnded;
+        _mayHaveData = count >= asked || count == 0 || _hasEnded;
         _isAnswered = true;
         return new(count, null);
     }
@@ -287,19 +332,22 @@ internal sealed class ReactorStream : ForwardStream
     private int Send(ReadOnlySpan<byte> bytes)
     {
         var sent = 0;
-        while (sent < bytes.Length && _sendFailure is null)
+        while (sent < bytes.Length && _sendFailure is null && Sent(SocketCalls.Send(_descriptor, bytes[sent..])) is > 0 and var count)
         {
-            var count = SocketCalls.Send(_descriptor, bytes[sent..]);
-            if (count < 0)
-            {
-                _sendFailure = Marshal.GetLastPInvokeError() == WouldBlock ? null : new();
-                break;
-            }
-
             sent += count;
         }
 
         return sent;
+    }
+
+    private int Sent(int result)
+    {
+        if (result is < 0 and not -WouldBlock)
+        {
+            _sendFailure = SocketCalls.Failure(result);
+        }
+
+        return Math.Max(0, result);
     }
 
     // A second connect(2) returns the result of the first.

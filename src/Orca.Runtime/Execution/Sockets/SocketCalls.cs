@@ -1,8 +1,9 @@
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
 namespace Orca.Execution.Sockets;
 
-/// <summary>Linux's calls for sockets that never block. After a failure, they return −1, and <see cref="Marshal.GetLastPInvokeError"/> has the cause.</summary>
+/// <summary>Linux's calls for sockets that never block. A send or a receive returns the number of bytes, or the negative number of an error.</summary>
 /// <remarks>
 /// Sending and receiving take microseconds, so they skip what .NET and the C library do around a call that could wait. A garbage
 /// collection waits for their end. Measured: a request costs about 3% less.
@@ -23,18 +24,20 @@ internal static partial class SocketCalls
     // recvfrom(2)
     public static int Receive(int socket, Span<byte> buffer) => Transfer(IsX64 ? 45 : 207, socket, buffer, 0);
 
+    /// <summary>Returns the exception for a negative result.</summary>
+    public static SocketException Failure(int result)
+    {
+        Marshal.SetLastPInvokeError(-result);
+        return new();
+    }
+
     [LibraryImport("libc", EntryPoint = "connect", SetLastError = true)]
     public static partial int Connect(int socket, ReadOnlySpan<byte> address, int length);
 
     private static int Transfer(int call, int socket, ReadOnlySpan<byte> buffer, int flags)
     {
         var count = (int)SystemCall(call, socket, buffer, buffer.Length, flags, 0, 0);
-        if (count < 0)
-        {
-            Marshal.SetLastPInvokeError(Marshal.GetLastSystemError());
-        }
-
-        return count;
+        return count < 0 ? -Marshal.GetLastSystemError() : count;
     }
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
