@@ -96,6 +96,7 @@ internal sealed class ReactorStream : ForwardStream
     /// <summary>Adds the operations that can go on after an event. Called by the reactor.</summary>
     public void Signal(SocketEvents events, TransferBatch batch, Queue<IThreadPoolWorkItem> ready)
     {
+        LeaveBatch(batch);
         lock (_lock)
         {
             _hasEnded |= (events & SocketEvents.Ended) != 0;
@@ -140,12 +141,7 @@ internal sealed class ReactorStream : ForwardStream
     /// <summary>Sends a short write that was kept. Called by the reactor on which it was written.</summary>
     public void SendKept(Reactor caller, TransferBatch batch)
     {
-        // A stream can be queued twice, and is then in the batch already.
-        if (_lock.IsHeldByCurrentThread)
-        {
-            return;
-        }
-
+        LeaveBatch(batch);
         lock (_lock)
         {
             if (caller == _reactor && _kept.Count > 0 && _sendFailure is null)
@@ -183,6 +179,15 @@ internal sealed class ReactorStream : ForwardStream
         }
 
         base.Dispose(disposing);
+    }
+
+    // A stream can be queued twice, or get the late event of a closed socket. It must not be in a batch twice.
+    private void LeaveBatch(TransferBatch batch)
+    {
+        if (_lock.IsHeldByCurrentThread)
+        {
+            batch.Run();
+        }
     }
 
     /// <summary>Returns the result of an operation, or null if it waits.</summary>

@@ -85,6 +85,69 @@ public abstract class SocketStreamTests : IDisposable
         Assert.Equal(sent, received[..length]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ReadAndWrite_ManyConnectionsAtOnceWithSomeReset_EachGetsItsOwnAnswers(bool waitsWithNoBytes)
+    {
+        const int Connections = 200, Rounds = 20;
+        List<(Stream Stream, Socket Peer)> pairs = [];
+        while (pairs.Count < Connections)
+        {
+            pairs.Add(await OpenAsync());
+        }
+
+        var echoes = pairs.Select((pair, i) => EchoAsync(pair.Peer, resets: i % 10 == 0)).ToArray();
+        var answered = await Task.WhenAll(pairs.Select((pair, i) => TalkAsync(pair.Stream, new Random(i))));
+        await Task.WhenAll(echoes);
+
+        Assert.Equal(Enumerable.Range(0, Connections).Select(i => i % 10 == 0 ? Rounds / 2 : Rounds), answered);
+
+        async Task EchoAsync(Socket peer, bool resets)
+        {
+            await using var other = new NetworkStream(peer);
+            var buffer = new byte[6000];
+            for (var round = 0; round < Rounds; round++)
+            {
+                await other.ReadExactlyAsync(buffer.AsMemory(0, 2), Limit);
+                var length = BitConverter.ToInt16(buffer);
+                await other.ReadExactlyAsync(buffer.AsMemory(2, length - 2), Limit);
+                if (resets && round == Rounds / 2)
+                {
+                    peer.Close(0);
+                    return;
+                }
+
+                await other.WriteAsync(buffer.AsMemory(0, length), Limit);
+            }
+        }
+
+        async Task<int> TalkAsync(Stream stream, Random random)
+        {
+            for (var round = 0; round < Rounds; round++)
+            {
+                var sent = new byte[random.Next(2, 6000)];
+                var echoed = new byte[sent.Length];
+                random.NextBytes(sent);
+                BitConverter.TryWriteBytes(sent, (short)sent.Length);
+                try
+                {
+                    await stream.WriteAsync(sent, Limit).ConfigureAwait(false);
+                    Assert.Equal(0, waitsWithNoBytes ? await stream.ReadAsync(Memory<byte>.Empty, Limit).ConfigureAwait(false) : 0);
+                    await stream.ReadExactlyAsync(echoed, Limit).ConfigureAwait(false);
+                }
+                catch (IOException e) when (e.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionReset })
+                {
+                    return round;
+                }
+
+                Assert.True(sent.AsSpan().SequenceEqual(echoed));
+            }
+
+            return Rounds;
+        }
+    }
+
     [Fact]
     public async Task Read_Reset_Throws()
     {
