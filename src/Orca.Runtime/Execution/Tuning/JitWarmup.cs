@@ -22,6 +22,7 @@ internal static class JitWarmup
     private static readonly TimeSpan LongestForHeavyLoad = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(20);
+    private static readonly RunClock Clock = new(TimeProvider.System);
     private static readonly Lock _lock = new();
     private static Task<Exception?>? _run;
     private static Task? _loggedRun;
@@ -105,7 +106,8 @@ internal static class JitWarmup
     private static async Task RunLoadAsync(Uri target, TimeSpan length, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
         // The long warm-up has over 1,000 arrivals within QuietFor, and .NET optimizes a method after that many calls.
-        var (pause, rate) = length > Length ? (8, 2_500) : (4, 200);
+        var isLong = length > Length;
+        var (pause, rate) = isLong ? (8, 2_500) : (4, 200);
         var http = new HttpSettings { Trust = HttpSettings.TrustAny };
         var plan = new RunPlan
         {
@@ -136,14 +138,14 @@ internal static class JitWarmup
         var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(0, 1));
         if (await engine.SetUpAsync(share, CancellationToken.None) is null)
         {
-            var began = TimeProvider.System.GetTimestamp();
-            engine.ExtendLease(length > Length ? began + Units(Length) : long.MaxValue);
+            var began = Clock.Now;
+            engine.ExtendLease(isLong ? began + Clock.Units(Length) : long.MaxValue);
             engine.Start(share, began);
-            if (length > Length)
+            if (isLong)
             {
                 await Task.Delay(Length, TimeProvider.System);
                 await (warmUpResults?.Invoke(plan, Cut(recorder)) ?? Task.CompletedTask);
-                await TakeTurnsWithCompilerAsync(engine, until: began + Units(length));
+                await TakeTurnsWithCompilerAsync(engine, until: began + Clock.Units(length));
                 engine.Stop();
             }
 
@@ -158,7 +160,7 @@ internal static class JitWarmup
     private static async Task TakeTurnsWithCompilerAsync(LoadEngine engine, long until)
     {
         var (compiled, quietFrom, loaded) = (JitInfo.GetCompilationTime(), JitInfo.GetCompilationTime(), TimeSpan.Zero);
-        while (loaded < QuietFor && TimeProvider.System.GetTimestamp() < until)
+        while (loaded < QuietFor && Clock.Now < until)
         {
             (var before, compiled) = (compiled, JitInfo.GetCompilationTime());
             if (compiled - quietFrom > QuietFor / 10)
@@ -168,15 +170,13 @@ internal static class JitWarmup
 
             if (compiled - before < Turn / 4)
             {
-                engine.ExtendLease(TimeProvider.System.GetTimestamp() + Units(Turn * 1.25));
+                engine.ExtendLease(Clock.Now + Clock.Units(Turn * 1.25));
                 loaded += Turn;
             }
 
             await Task.Delay(Turn, TimeProvider.System);
         }
     }
-
-    private static long Units(TimeSpan time) => (long)(time.TotalSeconds * TimeProvider.System.TimestampFrequency);
 
     private static Snapshot Cut(Recorder recorder) => recorder.Cut(new("warm-up", "1", 0, 1, Length, Final: true), new() { SchedulingDelay = new(recorder.Precision) });
 
