@@ -3,8 +3,10 @@ using Orca.Execution.Users;
 namespace Orca.Execution.Schedulers;
 
 /// <summary>A user of open load. It runs one iteration for each arrival that it gets.</summary>
-internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler scheduler) : SimulatedUser(load, id)
+internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler scheduler) : SimulatedUser(load)
 {
+    public override long Id => id;
+
     /// <summary>Gets or sets the next user in the list of idle ones. Only <see cref="ArrivalUsers"/> sets it.</summary>
     public ArrivalUser? NextIdle { get; set; }
 

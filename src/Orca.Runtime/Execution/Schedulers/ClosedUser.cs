@@ -3,11 +3,13 @@ using Orca.Execution.Users;
 namespace Orca.Execution.Schedulers;
 
 /// <summary>A user of closed load. It repeats iterations while its load wants it to.</summary>
-internal sealed class ClosedUser(ScenarioLoad load, long id, IterationSource source) : SimulatedUser(load, id)
+internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource source) : SimulatedUser(load)
 {
     private IterationSource _source = source;
     private volatile bool _isActive;
     private volatile bool _isHeldBack;
+
+    public override long Id => id;
 
     /// <summary>Gets or sets how many iterations the user has begun under users stages.</summary>
     public long OwnIterations { get; set; }
@@ -30,7 +32,11 @@ internal sealed class ClosedUser(ScenarioLoad load, long id, IterationSource sou
     }
 
     /// <summary>Gets or sets the timestamp since which the user waits for a lease, or 0.</summary>
-    public long PausedAt { get; set; }
+    public long PausedAt
+    {
+        get => Extras?.PausedAt ?? 0;
+        set => OwnExtras.PausedAt = value;
+    }
 
     public IterationSource Source
     {

@@ -6,19 +6,17 @@ using Orca.Plans;
 namespace Orca.Execution.Users;
 
 /// <summary>What a test can do with its virtual user: steps, requests, checks, metrics, and waits.</summary>
-internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(load, id)
+internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 {
-    private OpenSteps? _steps;
     private UserHttp? _http;
-    private UserRandom? _random;
     private ThinkTime? _think;
 
-    public OpenSteps Steps => _steps ?? AddSteps();
+    public OpenSteps Steps => Extras?.Steps ?? AddSteps();
 
     // An interrupted iteration that is still running must not begin another step while the tests are torn down.
     private CancellationToken StepToken => IsInterrupted ? Cut : Load.TearDownToken ?? Cut;
 
-    private UserRandom OwnRandom => _random ?? Interlocked.CompareExchange(ref _random, new UserRandom(this), null) ?? _random;
+    private UserRandom OwnRandom => OwnExtras.Random ?? Interlocked.CompareExchange(ref OwnExtras.Random, new UserRandom(this), null) ?? OwnExtras.Random;
 
     public override Random Random => OwnRandom.ForTest;
 
@@ -30,7 +28,7 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
 
     public override UserCookies Cookies => OwnHttp.Cookies;
 
-    public UserStep? LastStep => _steps?.Last;
+    public UserStep? LastStep => Extras?.Steps?.Last;
 
     public RequestOutcomes? Outcomes => _http?.Outcomes;
 
@@ -185,7 +183,7 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
         return WaitUntil(Began + Load.Run.Clock.Units(period), Load.Run.Clock.Now);
     }
 
-    public override void AddThinkTime(long since) => Volatile.Read(ref _steps)?.AddThinkTime(since);
+    public override void AddThinkTime(long since) => Extras?.Steps?.AddThinkTime(since);
 
     /// <summary>Cancels the user's work and its waits. Called by the dispatcher.</summary>
     public void CutShort()
@@ -203,7 +201,7 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
     protected override void Reset()
     {
         // Spare steps have clients with the old cookies and connections.
-        _steps = _steps is { IsEmpty: false } ? _steps : null;
+        DropClosedSteps();
         Interlocked.Exchange(ref _http, null)?.Dispose();
     }
 
@@ -217,20 +215,17 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
 
     public override void EndStartStep(Exception? failure)
     {
-        _steps?.Start?.End(failure);
+        Extras?.Steps?.Start?.End(failure);
         FailByStatus(_http?.StartEnded(), failure);
-        _random?.Reset();
+        Extras?.Random?.Reset();
 
         // Many users wait after their start without any step. Those that need the list create it again.
-        if (_steps is { IsEmpty: true })
-        {
-            _steps = null;
-        }
+        DropClosedSteps();
     }
 
     protected override void IterationEnded(Exception? failure)
     {
-        _random?.Reset();
+        Extras?.Random?.Reset();
         FailByStatus(_http?.IterationEnded(), failure);
     }
 
@@ -269,5 +264,13 @@ internal abstract class SimulatedUser(ScenarioLoad load, long id) : UserLoop(loa
         return wait;
     }
 
-    private OpenSteps AddSteps() => Interlocked.CompareExchange(ref _steps, new OpenSteps(this), null) ?? _steps;
+    private OpenSteps AddSteps() => Interlocked.CompareExchange(ref OwnExtras.Steps, new OpenSteps(this), null) ?? OwnExtras.Steps;
+
+    private void DropClosedSteps()
+    {
+        if (Extras is { Steps.IsEmpty: true } extras)
+        {
+            extras.Steps = null;
+        }
+    }
 }

@@ -5,15 +5,14 @@ using Orca.Measurement;
 namespace Orca.Execution.Users;
 
 /// <summary>The iteration loop of one user. It has no state machine and allocates nothing; it waits only while the test's own code does.</summary>
-internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThreadPoolWorkItem
+internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWorkItem
 {
     private const int IterationsPerTurn = 4;
 
     private ValueTask _pending;
     private Action? _resume;
     private CancellationTokenSource? _cut;
-    private string? _failKind;
-    private string? _failMessage;
+    private UserExtras? _extras;
     private long _iteration = -1;
     private long _began;
     private int _phase;
@@ -22,13 +21,15 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
 
     public ScenarioLoad Load { get; } = load;
 
-    public sealed override long Id { get; } = id;
-
     public sealed override long Iteration => Math.Max(0, _iteration);
 
     public sealed override LoadTestContext Context => Load.Context;
 
-    public sealed override object? State { get; set; }
+    public sealed override object? State
+    {
+        get => Extras?.State;
+        set => (value is null ? Extras : OwnExtras)?.State = value;
+    }
 
     /// <summary>Gets the row that circular feeds use. It follows from the iteration or, while the user starts or stops, from its number.</summary>
     protected sealed override long Place => IsStarted ? PlaceOfIteration : Id;
@@ -48,6 +49,11 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
 
     /// <summary>Gets the token of the user's work, canceled when its grace or that of the run is over. What fails afterwards counts as interrupted.</summary>
     public CancellationToken Cut => Load.Dismissals.ArePossible ? OwnCut() : Load.Run.Cut;
+
+    /// <summary>Gets the extras, if the user has needed any.</summary>
+    protected UserExtras? Extras => Volatile.Read(ref _extras);
+
+    protected UserExtras OwnExtras => _extras ?? Interlocked.CompareExchange(ref _extras, new(), null) ?? _extras;
 
     /// <summary>Gets whether the user was given up during an iteration, which may still be running.</summary>
     protected bool IsInterrupted { get; private set; }
@@ -93,9 +99,9 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     public void Begin(long number, long now, MeasuredPart part)
     {
         (_iteration, _began, Part) = (number, now, part);
-        if (_failKind is not null)
+        if (_extras is { FailKind: not null } failed)
         {
-            (_failKind, _failMessage) = (null, null);
+            (failed.FailKind, failed.FailMessage) = (null, null);
         }
 
         Load.Recorder.Started(part);
@@ -131,9 +137,9 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
     public sealed override void Fail(string kind, string? message = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(kind);
-        if (Interlocked.CompareExchange(ref _failKind, kind, null) is null)
+        if (Interlocked.CompareExchange(ref OwnExtras.FailKind, kind, null) is null)
         {
-            _failMessage = message;
+            OwnExtras.FailMessage = message;
         }
     }
 
@@ -382,7 +388,7 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
             return false;
         }
 
-        if (failure is null && _failKind is null)
+        if (failure is null && _extras?.FailKind is null)
         {
             var service = Load.Run.Clock.Nanoseconds(now - _began);
             var due = IterationDue;
@@ -405,9 +411,9 @@ internal abstract class UserLoop(ScenarioLoad load, long id) : VirtualUser, IThr
             return;
         }
 
-        var kind = _failKind ?? ErrorKind.From(failure!);
+        var kind = _extras?.FailKind ?? ErrorKind.From(failure!);
         var description = failure is null ? null : Load.DescribeError(kind, failure);
-        var message = _failKind is null ? description : _failMessage;
+        var message = _extras is { FailKind: not null } ? _extras.FailMessage : description;
         var clock = Load.Run.Clock;
         Load.Recorder.Iteration(Part, clock.Nanoseconds(now - IterationDue), clock.Nanoseconds(now - _began), kind, message);
     }

@@ -1,0 +1,18 @@
+namespace Orca.Execution.Users;
+
+/// <summary>What not every user needs. A user creates it at first use, so that one that only waits stays small.</summary>
+/// <remarks>Fields, because concurrent tasks of one user set them atomically.</remarks>
+internal sealed class UserExtras
+{
+    public object? State;
+    public OpenSteps? Steps;
+    public UserRandom? Random;
+
+    /// <summary>The first reason for which the test has failed the current iteration.</summary>
+    public string? FailKind;
+
+    public string? FailMessage;
+
+    /// <summary>The timestamp since which the user waits for a lease, or 0.</summary>
+    public long PausedAt;
+}
