@@ -114,7 +114,7 @@ internal static class FaultRows
 
     private static async Task<RunReport> RunAsync(Installation orca, Nginx target, string arguments, Func<Task>? meanwhile = null)
     {
-        using Observed awakeTarget = Machine.KeepAwake(Machine.Target), awakeGenerator = Machine.KeepAwake(Machine.Generator);
+        using var awake = Machine.KeepAwake();
         var (reports, before) = (Path.Combine(orca.Folder, Path.GetRandomFileName()), await target.SettleAsync());
         using var generator = new Observed($"{orca.Program} --target {target.Url} --seconds {Seconds} --out {reports} {arguments}");
         await generator.WaitForLoadAsync(target, before);

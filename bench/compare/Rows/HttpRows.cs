@@ -51,6 +51,7 @@ internal static class HttpRows
 
     private static async Task<Reading> MeasureAsync(Nginx target, string line, string? folder = null, bool alsoWarm = false)
     {
+        using var awake = Machine.KeepAwake();
         var before = await target.SettleAsync();
         using var generator = new Observed(line, folder: folder);
         await generator.WaitForLoadAsync(target, before);
@@ -67,6 +68,7 @@ internal static class HttpRows
     // Redis and the leader share the target's processor.
     private static async Task<Reading> MeasureDroneAsync(Nginx target, Installation orca, string load)
     {
+        using var awake = Machine.KeepAwake();
         var (port, before) = (Nginx.FreePort(), await target.SettleAsync());
         using var redis = new Observed($"redis-server --bind 127.0.0.1 --port {port} --save ''", Machine.Target, orca.Folder);
         using var drone = new Observed($"{orca.Tool} drone --redis 127.0.0.1:{port} --allow load --feed {orca.Folder}/feed --cache {orca.Folder}/drone", folder: orca.Folder);

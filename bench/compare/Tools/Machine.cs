@@ -9,13 +9,20 @@ internal static class Machine
 
     public const string All = "0,1";
 
-    /// <summary>Keeps a processor from halting, with a loop that runs only when nothing else does.</summary>
-    /// <remarks>A virtual machine's host can take tens of milliseconds to resume a halted processor, which a run would rightly report as a delay.</remarks>
-    public static Observed KeepAwake(string processor) => new("chrt --idle 0 sh -c 'while kill -0 $PPID; do :; done'", processor);
+    /// <summary>Keeps both processors from halting, with loops that run only when nothing else does.</summary>
+    /// <remarks>A virtual machine's host can take tens of milliseconds to resume a halted processor, which a run would rightly report as a delay. It also lends the processor and its caches to others meanwhile.</remarks>
+    public static IDisposable KeepAwake() => new Loops();
 
     public static string Describe()
     {
         var model = File.ReadLines("/proc/cpuinfo").FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal))?.Split(':')[^1].Trim() ?? "unknown processor";
         return $"{Environment.ProcessorCount} × {model}, {System.Runtime.InteropServices.RuntimeInformation.OSDescription}, .NET {Environment.Version}";
+    }
+
+    private sealed class Loops : IDisposable
+    {
+        private readonly Observed[] _loops = [.. ((string[])[Target, Generator]).Select(processor => new Observed("chrt --idle 0 sh -c 'while kill -0 $PPID; do :; done'", processor))];
+
+        public void Dispose() => Array.ForEach(_loops, loop => loop.Dispose());
     }
 }
