@@ -9,6 +9,7 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
     private volatile bool _isActive;
     private volatile bool _isHeldBack;
 
+    // Kept in 32 bits, because a drone can have 100,000 users.
     public override long Id => id;
 
     /// <summary>Gets or sets how many iterations the user has begun under users stages.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Orca.Execution.Sockets;
 
@@ -40,7 +41,13 @@ internal sealed unsafe partial class IoUring
 
         var rings = Map(0, layout.Order + (layout.Capacity * sizeof(uint)), ReadWrite, Shared, descriptor, 0);
         var submissions = Map(0, layout.Capacity * (uint)sizeof(Submission), ReadWrite, Shared, descriptor, EntriesOffset);
-        return rings == -1 || submissions == -1 ? null : new(descriptor, layout, rings, submissions);
+        if (rings != -1 && submissions != -1)
+        {
+            return new(descriptor, layout, rings, submissions);
+        }
+
+        new SafeFileHandle(descriptor, ownsHandle: true).Dispose();
+        return null;
     }
 
     /// <summary>Makes transfers in order, and sets their results. Returns how many it has made, which is fewer if the system refuses the rest.</summary>

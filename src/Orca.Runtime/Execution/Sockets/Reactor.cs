@@ -35,7 +35,7 @@ internal sealed class Reactor
     private readonly Queue<IThreadPoolWorkItem> _ready = new();
     private readonly SemaphoreSlim _call = new(0);
     private readonly Lock _lock = new();
-    private readonly TransferBatch _batch;
+    private readonly TransferBatch _batch = new(IoUring.TryCreate(TransferBatch.Capacity));
     private readonly ReactorWatch _watch;
 
     // The timestamp at which the leader began its current work, or 0. Whoever resets it leads from then on.
@@ -52,7 +52,7 @@ internal sealed class Reactor
 
     private Reactor()
     {
-        (_batch, _watch) = (new(IoUring.TryCreate(TransferBatch.Capacity), _ready), new(this));
+        _watch = new(this);
         StartThread();
     }
 
@@ -108,6 +108,9 @@ internal sealed class Reactor
 
     /// <summary>Counts as busy until the current work ends, because that work runs several users.</summary>
     public void ExpectMore() => _hasMore = true;
+
+    /// <summary>Runs an operation that an event has ended. Only the thread that leads calls this.</summary>
+    public void Ready(IThreadPoolWorkItem operation) => _ready.Enqueue(operation);
 
     /// <summary>Runs work after the responses that have arrived, so that new requests find their connections free. Thread-safe.</summary>
     public void Post(IThreadPoolWorkItem work)
@@ -251,7 +254,7 @@ internal sealed class Reactor
             var (descriptor, events) = _epoll[i];
             if (_streams.TryGetValue(descriptor, out var anchor))
             {
-                anchor.Stream?.Signal(events, _batch, _ready);
+                anchor.Stream?.Signal(events, _batch);
             }
         }
 

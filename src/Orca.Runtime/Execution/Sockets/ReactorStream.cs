@@ -94,7 +94,7 @@ internal sealed class ReactorStream : ForwardStream
 #pragma warning restore RS0030, VSTHRD002
 
     /// <summary>Adds the operations that can go on after an event. Called by the reactor.</summary>
-    public void Signal(SocketEvents events, TransferBatch batch, Queue<IThreadPoolWorkItem> ready)
+    public void Signal(SocketEvents events, TransferBatch batch)
     {
         LeaveBatch(batch);
         lock (_lock)
@@ -108,33 +108,22 @@ internal sealed class ReactorStream : ForwardStream
             }
             else if (_read.IsWaiting && (_read.Early ??= Try(_read)) is not null)
             {
-                ready.Enqueue(_read);
+                _reactor.Ready(_read);
             }
 
             if (_write.IsWaiting && events != SocketEvents.Readable)
             {
-                ready.Enqueue(_write);
+                _reactor.Ready(_write);
             }
         }
     }
 
     /// <summary>Takes what a batch has received for the waiting read.</summary>
-    public void EndReceive(int result, ReadOnlySpan<byte> buffer, Queue<IThreadPoolWorkItem> ready)
+    public void EndReceive(int result, ReadOnlySpan<byte> buffer)
     {
-        _read.Early = Received(result, buffer.Length);
-        if (result > 0 && _read.Buffer.IsEmpty)
+        if ((_read.Early = ReceivedInto(buffer, result)) is not null)
         {
-            (_ahead, _read.Early) = (new(ArrayPool<byte>.Shared.Rent(MaxKept), 0, result), default(Result));
-            buffer[..result].CopyTo(_ahead);
-        }
-        else if (result > 0)
-        {
-            buffer[..result].CopyTo(_read.Buffer.Span);
-        }
-
-        if (_read.Early is not null)
-        {
-            ready.Enqueue(_read);
+            _reactor.Ready(_read);
         }
     }
 
@@ -250,25 +239,44 @@ internal sealed class ReactorStream : ForwardStream
         var buffer = _read.Buffer.Span;
         if (_ahead.Count == 0)
         {
-            return !_mayHaveData ? null : buffer.IsEmpty ? TryReadAhead() : TryReceive(buffer);
+            return !_mayHaveData ? null : buffer.IsEmpty ? TryReadAhead() : Received(SocketCalls.Receive(_descriptor, buffer), buffer.Length);
         }
 
         var count = Math.Min(_ahead.Count, buffer.Length);
         _ahead.AsSpan(0, count).CopyTo(buffer);
-        _ahead = ReturnIfEmpty(_ahead[count..]);
+        _ahead = _ahead[count..];
+        if (_ahead.Count == 0)
+        {
+            ArrayPool<byte>.Shared.Return(_ahead.Array!);
+            _ahead = default;
+        }
+
         return new(count, null);
     }
 
-    // A read of no bytes waits until there are some. TLS makes one before each real read, which then needs no system call.
     private Result? TryReadAhead()
     {
-        var rented = ArrayPool<byte>.Shared.Rent(MaxKept);
-        var result = TryReceive(rented);
-        _ahead = ReturnIfEmpty(new(rented, 0, result?.Count ?? 0));
-        return result is null ? null : new(0, result.Value.Failure);
+        Span<byte> buffer = stackalloc byte[MaxKept];
+        return ReceivedInto(buffer, SocketCalls.Receive(_descriptor, buffer));
     }
 
-    private Result? TryReceive(Span<byte> buffer) => Received(SocketCalls.Receive(_descriptor, buffer), buffer.Length);
+    /// <summary>Takes the result of a receive into another buffer than the read's own.</summary>
+    /// <remarks>A read of no bytes waits until there are some. TLS makes one before each real read, which then needs no system call.</remarks>
+    private Result? ReceivedInto(ReadOnlySpan<byte> buffer, int count)
+    {
+        var result = Received(count, buffer.Length);
+        if (count > 0 && _read.Buffer.IsEmpty)
+        {
+            (_ahead, result) = (new(ArrayPool<byte>.Shared.Rent(MaxKept), 0, count), default(Result));
+            buffer[..count].CopyTo(_ahead);
+        }
+        else if (count > 0)
+        {
+            buffer[..count].CopyTo(_read.Buffer.Span);
+        }
+
+        return result;
+    }
 
     private Result? Received(int count, int asked)
     {
@@ -320,17 +328,6 @@ internal sealed class ReactorStream : ForwardStream
         }
 
         return _kept.Count == 0;
-    }
-
-    private static ArraySegment<byte> ReturnIfEmpty(ArraySegment<byte> rented)
-    {
-        if (rented.Count > 0)
-        {
-            return rented;
-        }
-
-        ArrayPool<byte>.Shared.Return(rented.Array!);
-        return default;
     }
 
     /// <summary>Returns how many bytes the socket took before it was full, or failed.</summary>

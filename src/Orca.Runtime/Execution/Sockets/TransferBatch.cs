@@ -5,8 +5,7 @@ namespace Orca.Execution.Sockets;
 /// <summary>Collects the short sends or receives of a reactor's streams, and makes them together. Only the thread that leads uses it.</summary>
 /// <remarks>A stream stays locked until its transfer has ended. Only its own reactor adds it, so no two batches wait for each other.</remarks>
 /// <param name="ring">Makes the transfers with one system call. Without it, each takes one.</param>
-/// <param name="ready">Gets the reads that have ended.</param>
-internal sealed class TransferBatch(IoUring? ring, Queue<IThreadPoolWorkItem> ready)
+internal sealed class TransferBatch(IoUring? ring)
 {
     public const int Capacity = 32;
 
@@ -40,7 +39,7 @@ internal sealed class TransferBatch(IoUring? ring, Queue<IThreadPoolWorkItem> re
             }
             else
             {
-                stream.EndReceive(i < made ? transfer.Result : SocketCalls.Receive(transfer.Descriptor, buffer), buffer, ready);
+                stream.EndReceive(i < made ? transfer.Result : SocketCalls.Receive(transfer.Descriptor, buffer), buffer);
             }
 
             held.Exit();

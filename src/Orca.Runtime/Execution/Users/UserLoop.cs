@@ -53,7 +53,7 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     /// <summary>Gets the extras, if the user has needed any.</summary>
     protected UserExtras? Extras => Volatile.Read(ref _extras);
 
-    protected UserExtras OwnExtras => _extras ?? Interlocked.CompareExchange(ref _extras, new(), null) ?? _extras;
+    protected UserExtras OwnExtras => LazyInitializer.EnsureInitialized(ref _extras, static () => new());
 
     /// <summary>Gets whether the user was given up during an iteration, which may still be running.</summary>
     protected bool IsInterrupted { get; private set; }
