@@ -8,9 +8,18 @@ internal sealed record TargetRules(ImmutableArray<string> Patterns)
 {
     public static TargetRules Any { get; } = new([]);
 
-    public bool Allows(Uri address) => Patterns.IsEmpty || Patterns.Any(pattern =>
-        FileSystemName.MatchesSimpleExpression(pattern, address.Host)
-        || FileSystemName.MatchesSimpleExpression(pattern, $"{address.Host}:{address.Port}"));
+    public bool Allows(Uri address)
+    {
+        foreach (var pattern in Patterns)
+        {
+            if (FileSystemName.MatchesSimpleExpression(pattern, address.Host) || FileSystemName.MatchesSimpleExpression(pattern, $"{address.Host}:{address.Port}"))
+            {
+                return true;
+            }
+        }
+
+        return Patterns.IsEmpty;
+    }
 
     public override string ToString() => string.Join(", ", Patterns);
 }
