@@ -59,6 +59,19 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
         }
     }
 
+    /// <summary>Runs work on a thread for users, and before that waits for the thread pool if other work does: a user continues there after <c>Task.Delay</c>.</summary>
+    public void RunAfterBacklog(IThreadPoolWorkItem work)
+    {
+        if (_usesReactors && Backlog > 0)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(Run, work, preferLocal: false);
+        }
+        else
+        {
+            Run(work);
+        }
+    }
+
     public virtual async ValueTask DisposeAsync()
     {
         _isStopping = true;

@@ -24,6 +24,7 @@ internal sealed class LoadEngine : IAsyncDisposable
     private readonly LoadDrain _drain;
     private readonly ImmutableArray<ScenarioEngine> _scenarios;
     private ShareTimeline? _timeline;
+    private volatile DroneHealthProbe? _health;
     private Task _cutting = Task.CompletedTask;
     private int _newestEpoch;
     private long _startAt = long.MaxValue;
@@ -86,8 +87,8 @@ internal sealed class LoadEngine : IAsyncDisposable
         _dispatcher.WakeNow();
     }
 
-    /// <summary>Runs work where the users run, to see how long they wait.</summary>
-    public void Run(IThreadPoolWorkItem work) => _dispatcher.Run(work);
+    /// <summary>Begins to measure the process, and how long the users wait for a thread. Call it just before <see cref="Start"/>.</summary>
+    public DroneHealthProbe MeasureHealth() => _health = new(_options.Plan.Precision, _options.Clock, _dispatcher.RunAfterBacklog);
 
     /// <summary>Takes a share of a higher epoch, which applies from its own run time on.</summary>
     public void Update(Share share)
@@ -169,10 +170,10 @@ internal sealed class LoadEngine : IAsyncDisposable
     // Called by the dispatcher.
     private long Advance(long now)
     {
-        var next = long.MaxValue;
+        var next = _health?.Advance(now) ?? long.MaxValue;
         if (Volatile.Read(ref _startAt) != long.MaxValue && !_drain.IsOver)
         {
-            next = AdvanceLoad(now);
+            next = Math.Min(next, AdvanceLoad(now));
         }
         else if (_isStopAsked && !_drain.IsOver)
         {

@@ -4,7 +4,7 @@ using Orca.Measurement.Histograms;
 namespace Orca.Measurement;
 
 /// <summary>Measures the state of the drone's process while the load runs.</summary>
-internal sealed class DroneHealthProbe : IAsyncDisposable
+internal sealed class DroneHealthProbe
 {
     public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(20);
 
@@ -12,41 +12,38 @@ internal sealed class DroneHealthProbe : IAsyncDisposable
     private readonly Histogram _delays;
     private readonly SchedulingProbe _probe;
     private readonly Lock _readingMachine = new();
-    private PeriodicTimer? _timer;
-    private Task _loop = Task.CompletedTask;
-    private long _started;
-    private TimeSpan _processor;
-    private (TimeSpan Busy, TimeSpan Total) _machine;
+    private readonly long _started;
+    private readonly TimeSpan _processor;
+    private readonly (TimeSpan Busy, TimeSpan Total) _machine;
+    private readonly TimeSpan _gcPause;
     private (TimeSpan Busy, TimeSpan Total) _lastMachine;
-    private TimeSpan _gcPause;
+    private long _due;
 
-    public DroneHealthProbe(int precision, TimeProvider clock)
-        : this(precision, clock, static probe => ThreadPool.UnsafeQueueUserWorkItem(probe, preferLocal: false))
-    {
-    }
-
+    /// <summary>Starts measuring; all figures count from now.</summary>
     /// <param name="precision">The significant digits of the delays.</param>
     /// <param name="clock">The clock.</param>
-    /// <param name="queue">Runs a work item. Default: the thread pool.</param>
+    /// <param name="queue">Runs a work item where the users run.</param>
     public DroneHealthProbe(int precision, TimeProvider clock, Action<IThreadPoolWorkItem> queue)
     {
         _clock = clock;
         _delays = new(precision);
         _probe = new(_delays, Period, clock, queue);
+        (_processor, _gcPause, _machine) = (Environment.CpuUsage.TotalTime, GC.GetTotalPauseDuration(), ReadMachine());
+        _due = _started = clock.GetTimestamp();
     }
 
-    /// <summary>Starts measuring; all figures count from now. Call it once.</summary>
-    public void Start()
+    /// <summary>Queues one probe in each period, and returns the timestamp by which to call again.</summary>
+    /// <remarks>Any call in the first half of a period will do, so the probe seldom has to wake a thread of its own.</remarks>
+    public long Advance(long now)
     {
-        if (_timer is not null)
+        var period = (long)(Period.TotalSeconds * _clock.TimestampFrequency);
+        if (now >= _due)
         {
-            throw new InvalidOperationException("The health probe has already started.");
+            _probe.Queue(due: _due + (period / 2));
+            _due += period * (1 + ((now - _due) / period));
         }
 
-        (_processor, _gcPause, _machine) = (Environment.CpuUsage.TotalTime, GC.GetTotalPauseDuration(), ReadMachine());
-        _started = _clock.GetTimestamp();
-        _timer = new(Period, _clock);
-        _loop = ProbeAsync(_timer);
+        return _due + (period / 2);
     }
 
     /// <summary>Returns the state so far. Thread-safe.</summary>
@@ -55,26 +52,18 @@ internal sealed class DroneHealthProbe : IAsyncDisposable
         var delays = new Histogram(_delays.Precision);
         delays.Add(_delays);
         var machine = ReadMachine();
-        return _timer is null
-            ? new() { SchedulingDelay = delays, Processors = Environment.ProcessorCount, WorkingSet = Environment.WorkingSet }
-            : new()
-            {
-                Processor = Environment.CpuUsage.TotalTime - _processor,
-                Elapsed = _clock.GetElapsedTime(_started),
-                Processors = Environment.ProcessorCount,
-                Quota = ProcessorQuota.Current,
-                MachineBusy = machine.Busy - _machine.Busy,
-                MachineTotal = machine.Total - _machine.Total,
-                GcPause = GC.GetTotalPauseDuration() - _gcPause,
-                WorkingSet = Environment.WorkingSet,
-                SchedulingDelay = delays,
-            };
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        _timer?.Dispose();
-        await _loop;
+        return new()
+        {
+            Processor = Environment.CpuUsage.TotalTime - _processor,
+            Elapsed = _clock.GetElapsedTime(_started),
+            Processors = Environment.ProcessorCount,
+            Quota = ProcessorQuota.Current,
+            MachineBusy = machine.Busy - _machine.Busy,
+            MachineTotal = machine.Total - _machine.Total,
+            GcPause = GC.GetTotalPauseDuration() - _gcPause,
+            WorkingSet = Environment.WorkingSet,
+            SchedulingDelay = delays,
+        };
     }
 
     /// <summary>Returns the machine's processor time since it started; zero on systems other than Linux, which have no file for it.</summary>
@@ -102,17 +91,6 @@ internal sealed class DroneHealthProbe : IAsyncDisposable
             }
 
             return _lastMachine;
-        }
-    }
-
-    private async Task ProbeAsync(PeriodicTimer timer)
-    {
-        var ticks = (long)(Period.TotalSeconds * _clock.TimestampFrequency);
-        var last = _started;
-        while (await timer.WaitForNextTickAsync())
-        {
-            _probe.Queue(due: last + ticks);
-            last = _clock.GetTimestamp();
         }
     }
 }

@@ -2,11 +2,11 @@ using Orca.Measurement.Histograms;
 
 namespace Orca.Measurement;
 
-/// <summary>A work item that only records how long it waited for the thread pool. It is queued at most once at a time.</summary>
+/// <summary>A work item that only records how long it waited for a thread. It is queued at most once at a time.</summary>
 /// <param name="delays">Gets the delays; nothing else writes to it.</param>
 /// <param name="period">How often the item is queued.</param>
 /// <param name="clock">The clock.</param>
-/// <param name="queue">Queues the item on the thread pool.</param>
+/// <param name="queue">Queues the item where the users run.</param>
 internal sealed class SchedulingProbe(Histogram delays, TimeSpan period, TimeProvider clock, Action<IThreadPoolWorkItem> queue) : IThreadPoolWorkItem
 {
     // A limit for when the whole machine was suspended: enough to show in every percentile.
@@ -24,8 +24,8 @@ internal sealed class SchedulingProbe(Histogram delays, TimeSpan period, TimePro
             return;
         }
 
-        // The caller's timer also runs on the thread pool. If it is late by more than a period, the pool delayed it, and that delay
-        // counts too, from the end of the previous measurement on.
+        // A caller that is late by more than a period was held up with the whole process. That delay counts too, from the end of
+        // the previous measurement on.
         var now = clock.GetTimestamp();
         var free = Math.Max(due, _ran);
         _since = clock.GetElapsedTime(free, now) > period ? free : now;

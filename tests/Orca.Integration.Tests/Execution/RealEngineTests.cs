@@ -114,11 +114,10 @@ public sealed class RealEngineTests
         // There is a user for every arrival, so none is dropped and only the drone is too slow.
         var setting = new Setting { MaxUsers = 2 * asked };
         var run = new FakeRun(DrivenEngine.PlanOf(setting, stage));
-        await using var probe = new DroneHealthProbe(3, TimeProvider.System);
         await using var engine = RealEngine.Of(Busy(), setting, stage);
+        var probe = engine.Engine.MeasureHealth();
         Snapshot Cut(int second, bool final) =>
             engine.Recorder.Cut(new SnapshotHeader("d1", run.Drones[0].Life, 0, second, TimeSpan.FromSeconds(second), final), probe.Sample());
-        probe.Start();
 
         var running = engine.RunAsync();
         while (engine.Engine.RunTime < TimeSpan.FromSeconds(1) && !running.IsCompleted)

@@ -71,58 +71,36 @@ public class DroneHealthProbeTests
         Assert.Equal((1, 0), (delays.Count, delays.Max));
     }
 
-    [Fact]
-    public async Task Start_EachPeriod_QueuesOneProbe()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(9)]
+    [InlineData(1000)]
+    public void Advance_CalledAsAskedOrMoreOften_QueuesOneProbeInEachPeriod(int otherCallsEvery)
     {
-        using var queued = new SemaphoreSlim(0);
-        var probe = new DroneHealthProbe(3, _clock, item =>
+        var probe = new DroneHealthProbe(3, _clock, item => item.Execute());
+        var began = _clock.GetTimestamp();
+        while (_clock.GetElapsedTime(began) < 50 * _period)
         {
-            item.Execute();
-            queued.Release();
-        });
-        Assert.Equal((0, TimeSpan.Zero), (probe.Sample().SchedulingDelay.Count, probe.Sample().Elapsed));
-        probe.Start();
-        for (var i = 1; i <= 5; i++)
-        {
-            _clock.Advance(_period);
-            await queued.WaitAsync(TestContext.Current.CancellationToken);
-            Assert.Equal(i, probe.Sample().SchedulingDelay.Count);
+            var now = _clock.GetTimestamp();
+            _clock.Advance(TimeSpan.FromMilliseconds(Math.Min(otherCallsEvery, _clock.GetElapsedTime(now, probe.Advance(now)).TotalMilliseconds)));
         }
 
-        await probe.DisposeAsync();
-        _clock.Advance(10 * _period);
         var health = probe.Sample();
-        Assert.Equal((5, 0), (health.SchedulingDelay.Count, queued.CurrentCount));
-        Assert.Equal(15 * _period, health.Elapsed);
+        Assert.Equal((50, 0), (health.SchedulingDelay.Count, health.SchedulingDelay.Max));
+        Assert.Equal(_clock.GetElapsedTime(began), health.Elapsed);
         Assert.True(health.Processors > 0 && health.WorkingSet > 0 && health.Processor >= TimeSpan.Zero && health.GcPause >= TimeSpan.Zero);
     }
 
     [Fact]
-    public async Task DisposeAsync_NeverStartedOrTwice_DoesNothing()
+    public void Advance_AfterTheProcessStoodStill_CountsThatTimeOnce()
     {
-        var probe = new DroneHealthProbe(3, _clock);
-        await probe.DisposeAsync();
-        probe = new(3, _clock);
-        probe.Start();
-        Assert.Throws<InvalidOperationException>(probe.Start);
-        await probe.DisposeAsync();
-        await probe.DisposeAsync();
-    }
+        var probe = new DroneHealthProbe(4, _clock, item => item.Execute());
+        var asked = probe.Advance(_clock.GetTimestamp());
+        _clock.Advance(_clock.GetElapsedTime(_clock.GetTimestamp(), asked) + (50 * _period));
+        probe.Advance(_clock.GetTimestamp());
+        probe.Advance(_clock.GetTimestamp());
 
-    [Fact]
-    public async Task Start_RealPoolAndClock_Measures()
-    {
-        await using var probe = new DroneHealthProbe(3, TimeProvider.System);
-        probe.Start();
-        DroneHealth health;
-        do
-        {
-            await Task.Yield();
-            health = probe.Sample();
-        }
-        while (health.SchedulingDelay.Count < 2 && !TestContext.Current.CancellationToken.IsCancellationRequested);
-
-        Assert.True(health.Elapsed > _period && health.SchedulingDelay.Max > 0);
+        Assert.Equal((1 + 50, 1_000_000_000), (probe.Sample().SchedulingDelay.Count, probe.Sample().SchedulingDelay.Max));
     }
 
     [Fact]

@@ -140,6 +140,7 @@ internal static class JitWarmup
         {
             var began = Clock.Now;
             engine.ExtendLease(isLong ? began + Clock.Units(Length) : long.MaxValue);
+            _ = engine.MeasureHealth();
             engine.Start(share, began);
             if (isLong)
             {

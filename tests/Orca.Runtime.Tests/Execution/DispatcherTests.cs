@@ -1,0 +1,44 @@
+using Orca.Execution;
+
+namespace Orca.Tests.Execution;
+
+public sealed class DispatcherTests
+{
+    [Theory]
+    [InlineData(true, 1, true)]
+    [InlineData(true, 0, false)]
+    [InlineData(false, 1, false)]
+    public async Task RunAfterBacklog_BesideReactors_WaitsForABusyThreadPoolFirst(bool usesReactors, int backlog, bool passesThePool)
+    {
+        await using var dispatcher = new Recording(backlog);
+        if (usesReactors)
+        {
+            dispatcher.UseReactors();
+        }
+
+        new Thread(() => dispatcher.RunAfterBacklog(null!)).Start();
+
+        Assert.Equal(passesThePool, await dispatcher.RanFromPool.Task.WaitAsync(TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
+    public async Task MeasureHealth_EngineWithoutWork_ProbesFiftyTimesASecond()
+    {
+        await using var driven = new DrivenEngine(new FakeLoadTest(), Load.Pause(TimeSpan.FromSeconds(10)));
+        var health = driven.Engine.MeasureHealth();
+        await driven.StartedAsync();
+
+        driven.Advance(seconds: 2);
+
+        Assert.Equal(100, health.Sample().SchedulingDelay.Count);
+    }
+
+    private sealed class Recording(int backlog) : Dispatcher(new RunClock(TimeProvider.System))
+    {
+        public TaskCompletionSource<bool> RanFromPool { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override long Backlog => backlog;
+
+        public override void Run(IThreadPoolWorkItem work) => RanFromPool.SetResult(Thread.CurrentThread.IsThreadPoolThread);
+    }
+}
