@@ -164,6 +164,12 @@ internal sealed partial class Histogram
         for (var number = 0; number < _pages.Length; number++)
         {
             var page = Page(number);
+            if (SumOf(page) is var inPage && inPage < rank)
+            {
+                rank -= inPage;
+                continue;
+            }
+
             for (var i = 0; i < page.Length; i++)
             {
                 rank -= page[i];
@@ -264,6 +270,17 @@ internal sealed partial class Histogram
             _min = Math.Clamp(min, _layout.LowestAt(first), _layout.HighestAt(first));
             _max = Math.Max(_min, Math.Clamp(max, _layout.LowestAt(last), _layout.HighestAt(last)));
         }
+    }
+
+    private static long SumOf(ReadOnlySpan<long> page)
+    {
+        var sum = Vector<long>.Zero;
+        foreach (var counts in MemoryMarshal.Cast<long, Vector<long>>(page))
+        {
+            sum += counts;
+        }
+
+        return Vector.Sum(sum);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
