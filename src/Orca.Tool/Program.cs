@@ -19,7 +19,7 @@ internal static class Program
         }
 
         Terminal.Prepare();
-        ExtraThreads.Allow();
+        OwnProcess.Tune();
         if (runsRequests)
         {
             // Compiles the engine's code while the options are read. The drone waits for the end of this.

@@ -33,7 +33,7 @@ public sealed class HostingTests
     [Fact]
     public void Libraries_NeverChangeTheHostsProcess()
     {
-        string[] calls = ["Console::SetOut", "Console::SetError", "Console::SetIn", "ThreadPool::SetMinThreads", "ThreadPool::SetMaxThreads", "GCSettings::set_LatencyMode", "ExtraThreads::Allow", "Terminal::Prepare"];
+        string[] calls = ["Console::SetOut", "Console::SetError", "Console::SetIn", "ThreadPool::SetMinThreads", "ThreadPool::SetMaxThreads", "GCSettings::set_LatencyMode", "ExtraThreads::Allow", "OwnProcess::Tune", "Terminal::Prepare"];
         Faults.None(
             from library in (Assembly[])[Library, typeof(Problem).Assembly]
             from type in AssemblyDefinition.ReadAssembly(library.Location).MainModule.GetTypes()
@@ -42,8 +42,8 @@ public sealed class HostingTests
             // Only programs whose console is Orca's show the live view or write JSON: the orca command, and LoadTest.Create(args).
             where !type.FullName.StartsWith("Orca.Hosting.Live.", StringComparison.Ordinal) && type.FullName != "Orca.Hosting.Commands.CommandOutput"
 
-            // LoadTest.Create(args) allows extra threads; ExtraThreads does nothing before that.
-            where !type.FullName.StartsWith("Orca.LoadTest/", StringComparison.Ordinal) && type.FullName != "Orca.Execution.Tuning.ExtraThreads"
+            // LoadTest.Create(args) tunes its process; ExtraThreads does nothing before that.
+            where !type.FullName.StartsWith("Orca.LoadTest/", StringComparison.Ordinal) && type.FullName is not ("Orca.Execution.Tuning.ExtraThreads" or "Orca.Execution.Tuning.OwnProcess")
             from method in type.Methods
             where method.HasBody
 

@@ -24,7 +24,7 @@ internal static partial class ChildProgram
 
         ProcessGroup.Lead();
         ProcessGroup.WakeWhenOrphaned();
-        ExtraThreads.Allow();
+        OwnProcess.Tune();
 
         // The drone reads what tests write as UTF-8.
         Terminal.Prepare();
