@@ -9,6 +9,7 @@ internal static class HttpRows
 {
     private const int Seconds = 10;
     private const int WarmFrom = 20;
+    private const int Turns = 40;
 
     public static async Task<IReadOnlyList<Figure>> CostAsync(RowSettings settings)
     {
@@ -17,7 +18,7 @@ internal static class HttpRows
         var load = $"--target {target.Url} --seconds 60";
         Subject[] subjects =
         [
-            ("load.cs", () => MeasureAsync(target, $"{orca.Program} {load}", orca.Folder, alsoWarm: true)),
+            ("load.cs", () => MeasureAsync(target, $"{orca.Program} {load}", orca.Folder, warmBeside: target.Url)),
             .. Yardstick.All.Where(tool => tool.IsThere).Select(tool => new Subject(tool.Name, () => MeasureAsync(target, tool.Line(target.Url, 60)))),
             ("url", () => MeasureAsync(target, $"{orca.Tool} run {target.Url} --users 64 --for 60s", orca.Folder)),
             ("drone", () => MeasureDroneAsync(target, orca, load)),
@@ -27,9 +28,9 @@ internal static class HttpRows
         var rounds = await Rounds.RunAsync(settings.Rounds, subjects);
         return
         [
-            .. subjects.Select(subject => Cost(rounds, subject.Name, "wrk", "first")),
-            Cost(rounds, "load.cs", "wrk", "warm"),
-            .. ((string[])["k6", "no-reactor", "before"]).Where(rounds.Has).Select(other => Cost(rounds, "load.cs", other, "first")),
+            .. subjects.Select(subject => Cost(rounds, subject.Name, "wrk")),
+            WarmCost(rounds, "load.cs"),
+            .. ((string[])["k6", "no-reactor", "before"]).Where(rounds.Has).Select(other => Cost(rounds, "load.cs", other)),
         ];
     }
 
@@ -39,30 +40,66 @@ internal static class HttpRows
         await using var target = await Nginx.StartAsync();
         var rounds = await Rounds.RunAsync(
             settings.Rounds,
-            ("tls", () => MeasureAsync(target, $"{orca.Program} --target {target.TlsUrl} --seconds 60 --set http.trust=any", orca.Folder, alsoWarm: true)),
+            ("tls", () => MeasureAsync(target, $"{orca.Program} --target {target.TlsUrl} --seconds 60 --set http.trust=any", orca.Folder, warmBeside: target.TlsUrl)),
             ("wrk", () => MeasureWrkAsync(target, target.TlsUrl)));
-        return [Cost(rounds, "tls", "wrk", "first"), Cost(rounds, "tls", "wrk", "warm")];
+        return [Cost(rounds, "tls", "wrk"), WarmCost(rounds, "tls")];
     }
 
     public static Task<Reading> MeasureWrkAsync(Nginx target, Uri url) => MeasureAsync(target, Yardstick.Wrk.Line(url, 60));
 
-    private static Figure Cost(Rounds rounds, string name, string yardstick, string when) =>
-        new($"cost.{name}.{when}", rounds.Median(name, r => r[when]), "µs/request", yardstick, rounds.Ratio(name, yardstick, r => r[when]));
+    private static Figure Cost(Rounds rounds, string name, string yardstick) =>
+        new($"cost.{name}.first", rounds.Median(name, r => r["first"]), "µs/request", yardstick, rounds.Ratio(name, yardstick, r => r["first"]));
 
-    private static async Task<Reading> MeasureAsync(Nginx target, string line, string? folder = null, bool alsoWarm = false)
+    private static Figure WarmCost(Rounds rounds, string name) =>
+        new($"cost.{name}.warm", rounds.Median(name, r => r["warm"]), "µs/request", "wrk", rounds.Median(name, r => r["warm"] / r["warm wrk"]));
+
+    private static async Task<Reading> MeasureAsync(Nginx target, string line, string? folder = null, Uri? warmBeside = null)
     {
         using var awake = Machine.KeepAwake();
         var before = await target.SettleAsync();
         using var generator = new Observed(line, folder: folder);
         await generator.WaitForLoadAsync(target, before);
         var reading = await SampleAsync(target, generator);
-        if (alsoWarm)
+        if (warmBeside is not null)
         {
             await Task.Delay(TimeSpan.FromSeconds(WarmFrom - Seconds));
-            reading["warm"] = (await SampleAsync(target, generator))["first"];
+            (reading["warm"], reading["warm wrk"]) = await TakeTurnsAsync(target, generator, warmBeside);
         }
 
         return reading;
+    }
+
+    /// <summary>Returns the cost of a running generator and of wrk, which take short turns until each has had 10 s.</summary>
+    /// <remarks>A shared host changes speed by a third from one 10 s to the next. In turns, both meet the same speeds. Orca also pays for the intervals that pass while it is stopped.</remarks>
+    private static async Task<(double Own, double Wrk)> TakeTurnsAsync(Nginx target, Observed generator, Uri url)
+    {
+        var counted = await StopAsync(generator);
+        using var wrk = new Observed(Yardstick.Wrk.Line(url, 60));
+        await wrk.WaitForLoadAsync(target, counted);
+        await Task.Delay(TimeSpan.FromSeconds(0.5));
+        counted = await StopAsync(wrk);
+
+        Observed[] tools = [generator, wrk];
+        var (cpu, requests) = (Array.ConvertAll(tools, tool => tool.Cpu), new long[tools.Length]);
+        for (var turn = 0; turn < Turns * tools.Length; turn++)
+        {
+            var (tool, before) = (turn % tools.Length, counted);
+            Freeze.End(tools[tool].Id);
+            await Task.Delay(TimeSpan.FromSeconds(Seconds) / Turns);
+            counted = await StopAsync(tools[tool]);
+            requests[tool] += counted - before;
+        }
+
+        return (CostOf(0), CostOf(1));
+
+        double CostOf(int tool) => (tools[tool].Cpu - cpu[tool]) * 1e6 / requests[tool];
+
+        async Task<long> StopAsync(Observed tool)
+        {
+            Freeze.Begin(tool.Id);
+            await Task.Delay(10);
+            return await target.CountRequestsAsync();
+        }
     }
 
     // Redis and the leader share the target's processor.
@@ -83,6 +120,6 @@ internal static class HttpRows
         await Task.Delay(TimeSpan.FromSeconds(Seconds));
         requests = await target.CountRequestsAsync() - requests;
         var cost = (generator.Cpu - cpu) * 1e6 / requests;
-        return new() { ["first"] = cost, ["warm"] = cost, ["rate"] = requests / Stopwatch.GetElapsedTime(began).TotalSeconds };
+        return new() { ["first"] = cost, ["rate"] = requests / Stopwatch.GetElapsedTime(began).TotalSeconds };
     }
 }

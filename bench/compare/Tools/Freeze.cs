@@ -3,23 +3,27 @@ using System.Runtime.InteropServices;
 
 namespace Orca.Compare.Tools;
 
-/// <summary>Freezes a target for a second during a load, like a pause of its garbage collector or disk.</summary>
+/// <summary>Stops a process for a time.</summary>
 internal static partial class Freeze
 {
     private const int Stop = 19;
     private const int Continue = 18;
 
-    /// <summary>Freezes a process after a delay, and returns how long it was frozen, in seconds.</summary>
+    /// <summary>Freezes a target for a second after a delay, like a pause of its garbage collector or disk. Returns how long it was frozen, in seconds.</summary>
     public static async Task<double> RunAsync(int process, TimeSpan after)
     {
         await Task.Delay(after);
         var began = Stopwatch.GetTimestamp();
-        Send(process, Stop);
+        Begin(process);
         await Task.Delay(TimeSpan.FromSeconds(1));
         var length = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        Send(process, Continue);
+        End(process);
         return length;
     }
+
+    public static void Begin(int process) => Send(process, Stop);
+
+    public static void End(int process) => Send(process, Continue);
 
     private static void Send(int process, int signal)
     {

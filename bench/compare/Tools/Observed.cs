@@ -15,6 +15,8 @@ internal sealed class Observed : IDisposable
         _output = _process.StandardOutput.ReadToEndAsync();
     }
 
+    public int Id => _process.Id;
+
     /// <summary>Gets the processor time so far, in seconds, from the fields utime and stime of proc_pid_stat(5).</summary>
     public double Cpu => Family(_process.Id).Sum(id => File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1].Split(' ')[11..13].Sum(Parse)) / 100;
 
