@@ -31,6 +31,7 @@ internal sealed class ScenarioLoad : IDisposable
         Schedule = ScenarioSchedule.Create(Scenario, seed);
         Http = new ScenarioHttp(this, options, test);
         Targets = options.Targets;
+        Interval = options.Plan.Interval;
         _warmUp = options.Plan.WarmUp;
 
         // Without a warm-up, what users do before the load is measured too, such as logging in.
@@ -58,6 +59,9 @@ internal sealed class ScenarioLoad : IDisposable
     public bool StartsUsers { get; }
 
     public TargetRules Targets { get; }
+
+    /// <summary>Gets the time from one snapshot to the next.</summary>
+    public TimeSpan Interval { get; }
 
     public ScenarioRecorder Recorder { get; }
 

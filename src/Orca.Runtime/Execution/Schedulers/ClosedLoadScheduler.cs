@@ -7,7 +7,11 @@ namespace Orca.Execution.Schedulers;
 /// <summary>Closed load of a scenario. It decides which of this drone's users work at which time, and on which iterations.</summary>
 internal sealed class ClosedLoadScheduler
 {
-    private static readonly TimeSpan AccountEvery = TimeSpan.FromMilliseconds(10);
+    // The dispatcher calls more often than this for the drone's health, so accounting wakes no thread of its own.
+    private static readonly TimeSpan AccountEvery = TimeSpan.FromMilliseconds(25);
+
+    // Each snapshot then lacks the same short time, also if its timer is early.
+    private static readonly TimeSpan AccountBeforeSnapshot = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan LongestSkip = TimeSpan.FromSeconds(30);
 
     private readonly RunState _run;
@@ -15,6 +19,7 @@ internal sealed class ClosedLoadScheduler
     private readonly UserTimeAccount _account;
     private readonly Dismissals _dismissals;
     private readonly long _pace;
+    private readonly TimeSpan _interval;
 
     // Users that are held back: any thread adds to the first queue, and the dispatcher moves them to the second.
     private readonly ConcurrentQueue<Hold> _newHolds = new();
@@ -33,6 +38,7 @@ internal sealed class ClosedLoadScheduler
         _schedule = load.Schedule;
         _dismissals = load.Dismissals;
         _pace = _run.Clock.Units(load.Scenario.Pace);
+        _interval = load.Interval;
         Users = new ClosedUsers(load);
         _endless = new EndlessIterationSource(this);
         _account = new UserTimeAccount(load);
@@ -113,7 +119,7 @@ internal sealed class ClosedLoadScheduler
             Resume();
         }
 
-        return Math.Min(EndHolds(now), NextCall(now, next));
+        return Math.Min(EndHolds(now), NextCall(now, at, next));
     }
 
     /// <summary>Starts the users that wait for a valid lease.</summary>
@@ -325,12 +331,13 @@ internal sealed class ClosedLoadScheduler
         return long.MaxValue;
     }
 
-    private long NextCall(long now, TimeSpan nextEvent)
+    private long NextCall(long now, TimeSpan at, TimeSpan nextEvent)
     {
         var next = Math.Min(_endsAt, nextEvent == TimeSpan.MaxValue ? long.MaxValue : _run.Clock.TimestampAt(nextEvent));
         if (_account.Working > 0 && _run.Lease.Holds(now))
         {
-            next = Math.Min(next, Math.Min(now + _run.Clock.Units(AccountEvery), _run.Lease.Until));
+            var beforeSnapshot = TimeSpan.FromTicks(_interval.Ticks - ((at + AccountBeforeSnapshot).Ticks % _interval.Ticks));
+            next = Math.Min(next, Math.Min(now + _run.Clock.Units(Min(AccountEvery, beforeSnapshot)), _run.Lease.Until));
         }
 
         return next;

@@ -25,6 +25,19 @@ public sealed class ClosedLoadTests
     }
 
     [Fact]
+    public async Task UserTime_AtTheEndOfEachInterval_LacksAtMostFiveMilliseconds()
+    {
+        var test = new FakeLoadTest { Run = (user, _) => user.ThinkAsync(TimeSpan.FromMilliseconds(347)) };
+        await using var engine = await new DrivenEngine(test, Users(1, 1, 10)).StartedAsync();
+
+        for (var second = 1; second < 10; second++)
+        {
+            engine.Advance(1);
+            Assert.InRange(TimeSpan.FromSeconds(second) - engine.Measured.UserTime, TimeSpan.Zero, TimeSpan.FromMilliseconds(5));
+        }
+    }
+
+    [Fact]
     public async Task Ramp_UpAndDown_DeliversThePlannedUserTime()
     {
         var atWork = new HashSet<long>();
