@@ -5,6 +5,6 @@ namespace Orca;
 /// <summary>The version of this Orca. Assembly versions don't show it, because they change with the major version only.</summary>
 internal static class OrcaVersion
 {
-    /// <summary>Gets the version without a prerelease label, such as <c>2.1.0</c>.</summary>
+    /// <summary>Gets the version without a prerelease label, such as <c>2.2.0</c>.</summary>
     public static string Number { get; } = typeof(OrcaVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('-', '+')[0];
 }

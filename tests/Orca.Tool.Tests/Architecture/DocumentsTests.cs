@@ -135,7 +135,7 @@ public sealed partial class DocumentsTests
     private static partial Regex Fences();
 
     // A file that begins with this line runs by itself. What follows is compiled in Snippets.cs.
-    [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.1\.0\n")]
+    [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.2\.0\n")]
     private static partial Regex SdkLine();
 
     [GeneratedRegex(@"^(orca|dotnet) run (\S*load|samples/\S+)\.cs(?<options>( .*)?)$")]
