@@ -4,6 +4,8 @@ namespace Orca.Tests.Released;
 
 public sealed class ReleasedApiTests
 {
-    [Fact]
-    public void PublicApi_AsBuilt_BreaksNoProgram() => Faults.None(ReleasedRecord.FindBreaks("Orca.Aspire"));
+    [Theory]
+    [InlineData("2.0")]
+    [InlineData("2.1")]
+    public void PublicApi_AsBuilt_BreaksNoProgram(string release) => Faults.None(ReleasedRecord.FindBreaks("Orca.Aspire", release));
 }

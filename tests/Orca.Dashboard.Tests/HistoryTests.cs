@@ -18,6 +18,7 @@ public sealed class HistoryTests : HostedDashboard
     [Theory]
     [InlineData("1.0")]
     [InlineData("2.0")]
+    [InlineData("2.1")]
     public async Task Report_OfAReleasedVersionInAnyLayout_IsListedAndOpens(string version)
     {
         var json = await File.ReadAllTextAsync(Repository.PathOf("tests", "Released", version, "report.json"), Ct);

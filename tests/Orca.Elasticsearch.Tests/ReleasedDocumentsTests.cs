@@ -6,10 +6,12 @@ namespace Orca.Tests.Elasticsearch;
 
 public sealed class ReleasedDocumentsTests
 {
-    [Fact]
-    public async Task Replay_UnsentDocuments_StoresEachUnchanged()
+    [Theory]
+    [InlineData("2.0", 25)]
+    [InlineData("2.1", 53)]
+    public async Task Replay_UnsentDocuments_StoresEachUnchanged(string release, int documents)
     {
-        using var folder = ReleasedRecord.Copy();
+        using var folder = ReleasedRecord.Copy(release);
         await using var server = await FakeElasticsearch.StartAsync();
 
         // After the header, actions and documents alternate. The run's last document replaces its first one.
@@ -18,7 +20,25 @@ public sealed class ReleasedDocumentsTests
 
         Workshop.Good(await ElasticsearchStore.ReplayAsync(new() { Url = server.Url }, folder.At("unsent"), TestContext.Current.CancellationToken));
 
-        Assert.Equal(25, server.Documents.Count);
+        Assert.Equal(documents, server.Documents.Count);
         Assert.All(unsent, document => Assert.Equal(JsonNode.Parse(document.Value)!.ToJsonString(), JsonNode.Parse(server.Documents[document.Key])!.ToJsonString()));
+    }
+
+    [Fact]
+    public void Templates_OfMappings3_KeepEveryFieldAndChangeOnlyWithTheirVersion()
+    {
+        var current = JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))!;
+
+        Assert.All(JsonNode.Parse(ReleasedRecord.Read("templates.json", "2.1"))!.AsObject(), template =>
+        {
+            var (stored, today) = (template.Value!, current[template.Key]!);
+
+            // 'orca elastic setup' replaces only templates of an earlier version.
+            Assert.True(
+                JsonNode.DeepEquals(stored, today) || (int)today["version"]! > (int)stored["version"]!,
+                $"{template.Key} has changed: raise its version.");
+            stored["version"] = null;
+            Faults.None(ReleasedRecord.FindLosses(stored, today));
+        });
     }
 }

@@ -14,17 +14,28 @@ public sealed class ReleasedApiTests
         """;
 
     // If this fails, restore the record from git. A release can't change afterwards.
-    [Fact]
-    public void Record_OfARelease_NeverChanges() => Assert.Equal(
-        "d3f9cc4b5c2b74565786c2c57130bc156d7c9c804898ade7b482f384d3e858ef",
-        Convert.ToHexStringLower(SHA256.HashData([.. ReleasedRecord.Files.Select(ReleasedRecord.PathOf).SelectMany(File.ReadAllBytes)])));
+    [Theory]
+    [InlineData("2.0", "d3f9cc4b5c2b74565786c2c57130bc156d7c9c804898ade7b482f384d3e858ef")]
+    [InlineData("2.1", "4945fc71abe8faf8e4eb2eefffbd5fa9955903240b37082ef0282b92af877ae1")]
+    public void Record_OfARelease_NeverChanges(string release, string hash)
+    {
+        var files = ReleasedRecord.ListFiles(release).Select(file => ReleasedRecord.PathOf(file, release));
+
+        Assert.Equal(hash, Convert.ToHexStringLower(SHA256.HashData([.. files.SelectMany(File.ReadAllBytes)])));
+    }
 
     [Theory]
-    [InlineData("Orca.Abstractions")]
-    [InlineData("Orca.Runtime")]
-    [InlineData("Orca.Hosting")]
-    [InlineData("Orca.Elasticsearch")]
-    public void PublicApi_AsBuilt_BreaksNoProgram(string library) => Faults.None(ReleasedRecord.FindBreaks(library));
+    [InlineData("2.0", "Orca.Abstractions")]
+    [InlineData("2.0", "Orca.Runtime")]
+    [InlineData("2.0", "Orca.Hosting")]
+    [InlineData("2.0", "Orca.Elasticsearch")]
+    [InlineData("2.1", "Orca.Abstractions")]
+    [InlineData("2.1", "Orca.Runtime")]
+    [InlineData("2.1", "Orca.Hosting")]
+    [InlineData("2.1", "Orca.Elasticsearch")]
+    [InlineData("2.1", "Orca.Dashboard")]
+    public void PublicApi_AsBuilt_BreaksNoProgram(string release, string library) =>
+        Faults.None(ReleasedRecord.FindBreaks(library, release));
 
     [Theory]
     [InlineData("Red, Green", "Green, Red", true)]

@@ -9,17 +9,22 @@ using Orca.Tests.Tool;
 
 namespace Orca.Tests.Released;
 
-/// <summary>The command lines of 2.0 work, for the tool and for a program. These tests see only what a shell sees, whatever parses the arguments.</summary>
-public sealed class ReleasedCommandsTests : IDisposable
+/// <summary>The command lines of a release work, for the tool and for a program.</summary>
+/// <remarks>These tests see only what a shell sees, whatever parses the arguments.</remarks>
+public abstract class ReleasedCommandsTests(string release, string version, string verdict, string slowest) : IDisposable
 {
     // Ends a command before it does anything. It comes last, so that a parser finds any other fault first.
     private const string Unknown = "--no-such-option";
 
-    private readonly TempFolder _folder = ReleasedRecord.Copy();
+    private readonly TempFolder _folder = ReleasedRecord.Copy(release);
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _folder.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     [Fact]
     public async Task Tool_EachOptionOfEachCommand_IsKnown()
@@ -40,18 +45,24 @@ public sealed class ReleasedCommandsTests : IDisposable
     [InlineData("-h", "drones")]
     [InlineData("-?", "drones")]
     [InlineData("validate orca.json -f feed --cache cache -q 2 -p catalog=big --set name=renamed --json", "renamed")]
-    [InlineData("list load@1.0.0 --feed feed --cache cache", "program")]
     [InlineData("lock orca.json --feed feed --cache cache", "orca.lock.json")]
-    [InlineData("report . --rebuild --exit-code", "All 3 thresholds held")]
-    [InlineData("report . --json", "14.588295")]
     public async Task Tool_OnStoredFiles_Succeeds(string line, string expected) => Assert.Contains(expected, Succeeded(await RunToolAsync(line)));
+
+    [Fact]
+    public async Task Tool_OnStoredPackageAndReport_ShowsTheirContents()
+    {
+        Assert.Contains("program", Succeeded(await RunToolAsync($"list load@{version} --feed feed --cache cache")));
+        Assert.Contains(verdict, Succeeded(await RunToolAsync("report . --rebuild --exit-code")));
+        Assert.Contains(slowest, Succeeded(await RunToolAsync("report . --json")));
+    }
 
     [Fact]
     public async Task Tool_PackageThatChecksFor404_Passes()
     {
         await using var target = await StartTargetAsync();
 
-        Succeeded(await OrcaProcess.RunAsync(_folder.Path, $"run load@1.0.0 -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 -o out --quiet".Split(' ')));
+        var line = $"run load@{version} -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 -o out --quiet";
+        Succeeded(await OrcaProcess.RunAsync(_folder.Path, line.Split(' ')));
 
         AssertReport(iterations: 20);
     }
@@ -85,7 +96,7 @@ public sealed class ReleasedCommandsTests : IDisposable
     {
         await using var target = await StartTargetAsync();
         var address = target.Urls.Single();
-        ZipFile.ExtractToDirectory(_folder.At("feed", "load.1.0.0.nupkg"), _folder.At("program"));
+        ZipFile.ExtractToDirectory(_folder.At("feed", $"load.{version}.nupkg"), _folder.At("program"));
         foreach (var library in Directory.EnumerateFiles(AppContext.BaseDirectory, "*.dll"))
         {
             File.Copy(library, _folder.At("program", "lib", "net10.0", Path.GetFileName(library)));
@@ -131,3 +142,7 @@ public sealed class ReleasedCommandsTests : IDisposable
 
     private Task<OrcaProcess> RunProgramAsync(string line) => OrcaProcess.RunProgramAsync(_folder.At("program", "lib", "net10.0", "load.dll"), _folder.Path, line.Split(' '));
 }
+
+public sealed class ReleasedCommandsOf20Tests() : ReleasedCommandsTests("2.0", "1.0.0", "All 3 thresholds held", "14.588295");
+
+public sealed class ReleasedCommandsOf21Tests() : ReleasedCommandsTests("2.1", "1.1.0", "All 4 thresholds held", "9.868833");

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Orca.Dashboard;
 using Orca.Elasticsearch;
 using Orca.Hosting;
 using Orca.Swarm.Redis;
@@ -18,7 +19,7 @@ public sealed class ReleasedConfigurationTests
     private static readonly string[] Required =
         ["Orca:Plan=orca.json", "Orca:AllowedPackages:0=*", "Orca:Redis:Endpoints:0=redis.example:6379", "Orca:Elasticsearch:Url=https://elastic.example"];
 
-    public static TheoryData<string> Lines => [.. File.ReadLines(ReleasedRecord.PathOf("configuration.txt"))];
+    public static TheoryData<string> Lines => [.. ReadLines("2.0").Union(ReadLines("2.1"))];
 
     [Theory]
     [MemberData(nameof(Lines))]
@@ -29,6 +30,7 @@ public sealed class ReleasedConfigurationTests
         builder.Configuration.AddCommandLine([.. Required, .. settings]);
         builder.AddOrcaLeader().UseRedis().AddElasticsearch();
         builder.AddOrcaDrone().UseRedis();
+        builder.AddOrcaDashboard();
         using var host = builder.Build();
 
         // Getting the options validates them. The host doesn't start, so it connects to nothing.
@@ -38,10 +40,13 @@ public sealed class ReleasedConfigurationTests
                 ["Orca"] = host.Services.GetRequiredService<IOptions<OrcaOptions>>().Value,
                 ["Orca:Redis"] = host.Services.GetRequiredService<IOptions<RedisOptions>>().Value,
                 ["Orca:Elasticsearch"] = host.Services.GetRequiredService<IOptions<ElasticsearchOptions>>().Value,
+                ["Orca:Dashboard"] = host.Services.GetRequiredService<IOptions<DashboardOptions>>().Value,
             },
             Json));
 
         var bound = new ConfigurationBuilder().AddJsonStream(options).Build();
         Assert.All(settings.Select(setting => setting.Split('=', 2)), pair => Assert.Equal(pair[1], bound[pair[0]], ignoreCase: true));
     }
+
+    private static IEnumerable<string> ReadLines(string release) => File.ReadLines(ReleasedRecord.PathOf("configuration.txt", release));
 }

@@ -1,50 +1,120 @@
+using System.IO.Compression;
 using System.Text.Json.Nodes;
 using Orca.Measurement.Wire;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Merging;
 using Orca.Swarm;
 using Orca.TestKit;
 
 namespace Orca.Tests.Released;
 
-/// <summary>What 2.0 stored opens whole, and what a leader or a drone of 2.0 reads is still written.</summary>
+/// <summary>What a release stored opens whole, and what its leaders and drones read is still written.</summary>
 public sealed class ReleasedFilesTests
 {
-    [Fact]
-    public void Report_ReadAndWritten_KeepsEveryFigure()
+    [Theory]
+    [InlineData("2.0")]
+    [InlineData("2.1")]
+    public void Report_ReadAndWritten_KeepsEveryFigure(string release)
     {
-        var stored = JsonNode.Parse(ReleasedRecord.Read("report.json"))!.AsObject();
+        var stored = JsonNode.Parse(ReleasedRecord.Read("report.json", release))!.AsObject();
 
-        var report = Workshop.Good(RunReportJson.Read(ReleasedRecord.Read("report.json")));
+        var report = Workshop.Good(RunReportJson.Read(ReleasedRecord.Read("report.json", release)));
 
         stored.Remove("schema");
         Faults.None(ReleasedRecord.FindLosses(stored, JsonNode.Parse(RunReportJson.Write(report))));
     }
 
-    [Fact]
-    public void Lock_ReadAndWritten_KeepsEveryHash()
+    [Theory]
+    [InlineData("2.0")]
+    [InlineData("2.1")]
+    public void Lock_ReadAndWritten_KeepsEveryHash(string release)
     {
-        var pinned = Workshop.Good(PackageLockFile.Read(ReleasedRecord.PathOf("orca.lock.json")));
+        var pinned = Workshop.Good(PackageLockFile.Read(ReleasedRecord.PathOf("orca.lock.json", release)));
 
-        Faults.None(ReleasedRecord.FindLosses(JsonNode.Parse(ReleasedRecord.Read("orca.lock.json")), JsonNode.Parse(PackageLockJson.Write(pinned))));
+        var stored = JsonNode.Parse(ReleasedRecord.Read("orca.lock.json", release));
+        Faults.None(ReleasedRecord.FindLosses(stored, JsonNode.Parse(PackageLockJson.WriteIndented(pinned))));
     }
 
-    // 2.0 rejects a plan with a key that it doesn't know.
-    [Fact]
-    public void Plan_WithoutNewSettings_IsWrittenAsTheReleaseWroteIt()
+    // A release rejects a plan with a key that it doesn't know.
+    [Theory]
+    [InlineData("2.0")]
+    [InlineData("2.1")]
+    public void Plan_WithoutNewSettings_IsWrittenAsTheReleaseWroteIt(string release)
     {
-        var announced = Workshop.Good(SwarmJson.ReadRun(ReadRegister("run"))).Plan;
+        var announced = Workshop.Good(SwarmJson.ReadRun(ReadRegister("run", release))).Plan;
 
         Assert.Equal(announced, PlanFile.Write(ReadPlan(announced)), ignoreLineEndingDifferences: true);
-        Assert.Equal(announced, PlanFile.Write(ReadPlan(ReleasedRecord.Read("orca.json")) with { Package = ReadPlan(announced).Package }), ignoreLineEndingDifferences: true);
+        var plan = ReadPlan(ReleasedRecord.Read("orca.json", release)) with { Package = ReadPlan(announced).Package };
+        Assert.Equal(announced, PlanFile.Write(plan), ignoreLineEndingDifferences: true);
 
         static RunPlan ReadPlan(string json) => Workshop.Good(PlanFile.Read([new PlanLayer("orca.json", json)], new()));
     }
 
+    [Theory]
+    [InlineData("2.0")]
+    [InlineData("2.1")]
+    public void Registers_ReadAndWritten_KeepEveryField(string release) => Faults.None(
+    [
+        .. FindLosses<RunDocument>("run", release), .. FindLosses<MemberRecord>("member", release),
+        .. FindLosses<Presence>("presence", release), .. FindLosses<RunEntry>("entry", release),
+    ]);
+
     [Fact]
-    public void Registers_ReadAndWritten_KeepEveryField() =>
-        Faults.None([.. FindLosses<RunDocument>("run"), .. FindLosses<MemberRecord>("member"), .. FindLosses<Presence>("presence"), .. FindLosses<RunEntry>("entry")]);
+    public void Plan_OtherKeysOf21_AreRead()
+    {
+        string[] files = ["orca.json", "orca.other.json"];
+
+        var plan = Workshop.Good(PlanFile.Read([.. files.Select(file => new PlanLayer(file, ReleasedRecord.Read(file, "2.1")))], new()));
+
+        var (pace, http) = (plan.Scenarios.Single().Pace, plan.Scenarios.Single().Http);
+        Assert.Equal(TimeSpan.FromMilliseconds(100), pace);
+        Assert.Equal(("ca.pem", "client.pem", "client.key"), (http.Trust, http.Certificate, http.CertificateKey));
+    }
+
+    [Fact]
+    public void LoadRequest_ReadAndWritten_KeepsEveryField() => Faults.None(FindLosses<LoadRequest>("load", "2.1"));
+
+    // A leader that takes over a run reads these.
+    [Fact]
+    public void EventAndInterval_ReadAndWritten_KeepEveryField()
+    {
+        var (happened, interval) = (ReadBytes("swarm/event.json", "2.1"), ReadBytes("swarm/interval.bin", "2.1"));
+
+        var writtenEvent = StoredResults.Encode(Workshop.Good(StoredResults.DecodeEvent(happened)));
+        var decoded = Workshop.Good(StoredResults.DecodeInterval(interval));
+
+        Faults.None(ReleasedRecord.FindLosses(JsonNode.Parse(happened), JsonNode.Parse(writtenEvent)));
+        Faults.None(ReleasedRecord.FindLosses(Unpack(interval), Unpack(StoredResults.Encode(decoded))));
+        Assert.Equal(
+            (long)JsonNode.Parse(ReleasedRecord.Read("report.json", "2.1"))!["intervals"]![1]!["total"]!["ok"]!,
+            Workshop.Good(SnapshotCodec.Decode(decoded.Work)).Scenarios.Single().Measured.ResponseOk.Count);
+
+        static JsonNode? Unpack(byte[] bytes)
+        {
+            using var json = new ZLibStream(new MemoryStream(bytes), CompressionMode.Decompress);
+            return JsonNode.Parse(json);
+        }
+    }
+
+    [Fact]
+    public void SnapshotWithEndpoints_ReadAndWritten_KeepsItsVersionAndTheFiguresOfTheReport()
+    {
+        var stored = ReadBytes("swarm/snapshot.bin", "2.1");
+
+        var written = SnapshotCodec.Encode(Workshop.Good(SnapshotCodec.Decode(stored)));
+
+        Assert.Equal(stored[..5], written[..5]);
+        var scenario = Workshop.Good(SnapshotCodec.Decode(written)).Scenarios.Single();
+        var measured = scenario.Measured;
+        Assert.Equal((21, 164, 164), (scenario.WarmUp.Finished, measured.Started, measured.Finished));
+        Assert.Equal((2_430_227, 9_868_833, 1_126_666), (measured.ResponseOk.Min, measured.ResponseOk.Max, measured.Lateness.Max));
+        Assert.Equal(["GET /", "GET /missing"], measured.Endpoints.Keys.Order(StringComparer.Ordinal));
+        Assert.Equal(164, measured.RequestsOf("GET /").Single().Statuses[200]);
+        Assert.Equal(164, measured.RequestsOf("GET /missing").Single().Statuses[404]);
+        Assert.NotNull(measured.Connections);
+    }
 
     [Fact]
     public void Snapshot_ReadAndWritten_KeepsItsVersionAndTheFiguresOfTheReport()
@@ -63,12 +133,14 @@ public sealed class ReleasedFilesTests
         Assert.Equal(["basket", "length", "pages"], measured.Metrics.Keys.Order(StringComparer.Ordinal));
     }
 
-    private static Register ReadRegister(string name) => new(name, 1, File.ReadAllBytes(ReleasedRecord.PathOf($"swarm/{name}.json")));
+    private static Register ReadRegister(string name, string release) => new(name, 1, ReadBytes($"swarm/{name}.json", release));
 
-    private static IEnumerable<string> FindLosses<T>(string name)
+    private static byte[] ReadBytes(string file, string release) => File.ReadAllBytes(ReleasedRecord.PathOf(file, release));
+
+    private static IEnumerable<string> FindLosses<T>(string name, string release)
         where T : class
     {
-        var register = ReadRegister(name);
+        var register = ReadRegister(name, release);
         return ReleasedRecord.FindLosses(JsonNode.Parse(register.Value.Span), JsonNode.Parse(SwarmJson.Write(SwarmJson.Read<T>(register))));
     }
 }
