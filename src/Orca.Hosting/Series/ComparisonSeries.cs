@@ -52,7 +52,9 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
             if (result.Report is { Verdict: not Verdict.Aborted } report)
             {
                 done.Add((turn, report));
-                obstacle = Comparability.FindDifference(done[0].Report, report) ?? (turn.Round > 0 ? Comparability.FindFlaw(report) : turn.IsBaseline ? Comparability.FindBrokenBaseline([report]) : null);
+                obstacle = Comparability.FindDifference(done[0].Report, report)
+                    ?? (turn.Round > 0 ? Comparability.FindFlaw(report) : null)
+                    ?? (turn.IsBaseline ? Comparability.FindBrokenBaseline([report]) : null);
             }
             else
             {
@@ -90,7 +92,7 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
                 return result;
             }
 
-            var (times, failed) = (report.Totals.Response, report.Scenarios.Max(scenario => Subject.FailuresOf(scenario.Measured).Share));
+            var (times, failed) = (report.Totals.Response, report.Scenarios.Max(scenario => Failures.Of(scenario).Worst.Share));
             output.WriteLine($"{turn.Title} {flaw ?? $"p50 {Figures.Time(times?.P50),-8} p99 {Figures.Time(times?.P99),-8} {Figures.Percent(failed)} failed"}", flaw is null ? output.LastDuration * turn.Later : default);
             if (flaw is null || tries == MostTries)
             {

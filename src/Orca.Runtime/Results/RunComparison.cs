@@ -80,10 +80,10 @@ public enum Finding
     /// <summary>The candidate is faster, and doesn't fail more often.</summary>
     Faster,
 
-    /// <summary>The candidate is slower.</summary>
+    /// <summary>The candidate is slower, or always breaks a threshold on a time or a rate that the baseline always holds.</summary>
     Slower,
 
-    /// <summary>The candidate fails more often.</summary>
+    /// <summary>The candidate fails more often, or always breaks another threshold that the baseline always holds.</summary>
     MoreFailures,
 
     /// <summary>The runs differ in more than the build, or one of them says nothing about its target.</summary>
@@ -115,7 +115,7 @@ public sealed record ComparedRow(string Kind, string Scenario, string Name, Immu
 
 /// <summary>One figure on both sides of a comparison.</summary>
 /// <param name="Name"><c>p50</c>, <c>p95</c>, <c>p99</c>, or <c>failed</c>.</param>
-/// <param name="Baseline">The time of a typical run of the baseline (the geometric mean) in milliseconds, or its share of failures from 0 to 1.</param>
+/// <param name="Baseline">The time of a typical run of the baseline (the geometric mean) in milliseconds, or its mean share of failures from 0 to 1.</param>
 /// <param name="Candidate">The same for the candidate.</param>
 public sealed record ComparedFigure(string Name, double Baseline, double Candidate)
 {
@@ -123,6 +123,9 @@ public sealed record ComparedFigure(string Name, double Baseline, double Candida
 
     /// <summary>Gets the finding.</summary>
     public Finding Finding { get; init; }
+
+    /// <summary>Gets the kind of failure that decided, such as <c>500</c>; <see langword="null"/> for all kinds together, and for times.</summary>
+    public string? Failure { get; init; }
 
     /// <summary>Gets the change of a time: 0.2 is 20% slower. <see langword="null"/> for failures.</summary>
     public double? Change => Name == Failed ? null : (Candidate / Baseline) - 1;

@@ -65,7 +65,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             Verdict = reason?.Verdict ?? Verdict.Passed,
             Reason = reason?.Verdict == Verdict.Invalid ? $"{reason.Text} {reason.Advice}".TrimEnd() : reason?.Text,
             P99 = work.Response?.P99,
-            Failed = Subject.FailuresOf(work).Share,
+            Failed = Failures.Of(report.Scenarios[0]).Worst.Share,
             Duration = report.EndTime - report.StartTime is { } whole && whole > report.RunTime ? whole : report.RunTime,
             RunId = report.RunId,
         };
@@ -94,7 +94,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     private VerdictReason? FindRejections(RunReport report)
     {
         var overall = Conditions.Where(condition => condition.Step is null).ToLookup(condition => condition.Statistic.Kind);
-        var requests = Subject.FailedRequestsOf(report.Scenarios[0].Measured);
+        var requests = Failures.Of(report.Scenarios[0])[new(FailureSource.Requests)];
         var allowed = overall[StatisticKind.Errors].Select(limit => limit.InPercent ? limit.Value * requests.All : limit.Value).DefaultIfEmpty(VerdictJudge.DefaultErrors * requests.All).Min();
         return overall.Contains(StatisticKind.HttpErrors) || requests.Failed <= allowed
             ? null

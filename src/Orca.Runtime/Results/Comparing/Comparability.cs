@@ -1,5 +1,4 @@
 using Orca.Results.Console;
-using Orca.Results.Statistics;
 
 namespace Orca.Results.Comparing;
 
@@ -19,7 +18,7 @@ internal static class Comparability
         run.Verdict is Verdict.Aborted or Verdict.Invalid ? $"Run {run.RunId} is {run.Verdict.ToString().ToLowerInvariant()}: {run.Sentence}"
         : run.Reasons.FirstOrDefault(reason => reason is { Verdict: Verdict.Invalid, Threshold: null }) is { } gap ? $"Run {run.RunId} didn't deliver its load: {gap.Text}"
         : !run.LoadChanges.IsEmpty ? $"The load of run {run.RunId} was changed by hand."
-        : run.Scenarios.All(scenario => Subject.FailuresOf(scenario.Measured).All == 0) ? $"Run {run.RunId} measured nothing."
+        : run.Scenarios.All(scenario => Failures.Of(scenario).Worst.All == 0) ? $"Run {run.RunId} measured nothing."
         : null;
 
     /// <summary>Finds what differs between two runs, other than their target.</summary>
@@ -30,9 +29,10 @@ internal static class Comparability
 
     /// <summary>Two targets that are both down must not pass as the same.</summary>
     public static string? FindBrokenBaseline(IReadOnlyList<RunReport> baseline) =>
-        baseline.SelectMany(run => run.Scenarios).GroupBy(scenario => scenario.Name, scenario => Subject.FailuresOf(scenario.Measured)).Any(runs => FailureShare.Sum(runs).Share > 0.5)
-            ? $"The baseline mostly fails: {baseline.MaxBy(run => run.Verdict)!.Sentence.Text}"
-            : null;
+        baseline.FirstOrDefault(MostlyFailed) is { } run ? $"The baseline mostly fails in run {run.RunId}: {run.Sentence.Text}" : null;
+
+    /// <summary>Returns whether more than half of any scenario failed.</summary>
+    public static bool MostlyFailed(RunReport run) => run.Scenarios.Any(scenario => Failures.Of(scenario).Worst.IsMost);
 
     private static string DescribeDrones(RunReport run) => string.Join(" and ", run.Drones.Where(drone => drone.Rank is not null).CountBy(drone => drone.Processors).OrderBy(kind => kind.Key)
         .Select(kind => $"{Figures.Count(kind.Value, "drone")} with {Figures.Count(kind.Key, "processor")}").DefaultIfEmpty("no drones"));

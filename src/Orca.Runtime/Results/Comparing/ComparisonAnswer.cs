@@ -78,7 +78,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     private bool HasOwnChart(ComparedRow row) => row.Kind == Subject.StepKind || (row.Kind == Subject.ScenarioKind && comparison.Baseline[0].Scenarios.Length > 1);
 
     private AnswerRow CreateRow(string name, ComparedFigure figure) =>
-        new(ToneOf(figure.Finding), [name, figure.Name, Value(figure, figure.Baseline), Value(figure, figure.Candidate), Change(figure), Word(figure, comparison.Tolerance)]);
+        new(ToneOf(figure.Finding), [name, Name(figure), Value(figure, figure.Baseline), Value(figure, figure.Candidate), Change(figure), Word(figure, comparison.Tolerance)]);
 
     private AnswerTable ListRuns() => new(
         ["run", "iterations", "failed", "p50", "p95", "p99", "side"],

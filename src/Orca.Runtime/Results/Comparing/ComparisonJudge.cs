@@ -8,23 +8,25 @@ internal sealed class ComparisonJudge
 {
     public const int MostRunsToAdvise = 100;
 
-    private readonly RunComparison _sides;
-    private readonly int _split;
-    private readonly List<OrderedDictionary<Subject, Reading>> _runs;
+    private readonly Tolerance _tolerance;
+    private readonly Sides<RunReport> _runs;
     private readonly List<OrderedDictionary<Subject, Reading>> _earlier;
-    private readonly ILookup<bool, Subject> _isInAll;
-    private readonly List<Figure> _figures;
+    private readonly bool _canShuffle;
+    private readonly List<Figure> _figures = [];
+    private readonly List<Subject> _notInAllRuns = [];
+    private readonly List<(Subject Subject, Percentile Percentile)> _tooFewSamples = [];
 
     private ComparisonJudge(RunComparison sides, IEnumerable<RunReport> earlier)
     {
-        (_sides, _split) = (sides, sides.Baseline.Length);
-        _runs = [.. sides.Baseline.Concat(sides.Candidate).Select(Subject.ReadAll)];
+        (_tolerance, _runs) = (sides.Tolerance, new([.. sides.Baseline], [.. sides.Candidate]));
         _earlier = [.. earlier.Select(Subject.ReadAll)];
-        _isInAll = _runs.SelectMany(run => run.Keys).Distinct().ToLookup(subject => _runs.TrueForAll(run => run.ContainsKey(subject)));
-        _figures = [.. _isInAll[true].SelectMany(ReadFigures)];
+        _canShuffle = Permutation.Suffices(sides.Baseline.Length, sides.Candidate.Length);
+        var readings = _runs.Select(Subject.ReadAll);
+        foreach (var subject in readings.All.SelectMany(run => run.Keys).Distinct())
+        {
+            AddFigures(subject, readings.Select(run => run.GetValueOrDefault(subject, Reading.None)));
+        }
     }
-
-    private int RunsOnASide => Math.Min(_split, _sides.Candidate.Length);
 
     /// <summary>Completes a comparison with its findings.</summary>
     /// <param name="sides">The runs and the tolerance.</param>
@@ -43,11 +45,23 @@ internal sealed class ComparisonJudge
             return Refuse(sides, "They have no scenario in common.");
         }
 
-        var judged = sides with { Rows = rows, Finding = rows.Max(row => row.Finding) };
-        return judged with { Sentence = ComparisonWording.Summarize(judged), Notes = [.. ComparisonWording.ListNotes(judged, [.. judge._isInAll[false]], earlier.Count)] };
+        var broken = Obvious.ListBrokenThresholds(judge._runs);
+        var judged = sides with { Rows = rows, Finding = rows.Select(row => row.Finding).Concat(broken.Select(FindingOf)).Max() };
+        var decisive = rows.Any(row => row.Finding == judged.Finding) ? null : broken.MaxBy(FindingOf);
+        return judged with
+        {
+            Sentence = decisive is null ? ComparisonWording.Summarize(judged) : ComparisonWording.Describe(judged, decisive),
+            Notes =
+            [
+                .. broken.Where(threshold => threshold != decisive).Select(threshold => ComparisonWording.Describe(judged, threshold)),
+                .. ComparisonWording.ListNotes(judged, earlier.Count),
+                .. ComparisonWording.ListLeftOut(judge._notInAllRuns, judge._tooFewSamples),
+            ],
+        };
     }
 
-    public static RunComparison Refuse(RunComparison sides, string reason) => sides with { Finding = Finding.NotComparable, Sentence = $"These runs can't be compared. {reason}" };
+    public static RunComparison Refuse(RunComparison sides, string reason) =>
+        sides with { Finding = Finding.NotComparable, Sentence = $"These runs can't be compared. {reason}" };
 
     /// <summary>Completes a comparison with its figures only.</summary>
     public static RunComparison Describe(RunComparison sides)
@@ -55,53 +69,107 @@ internal sealed class ComparisonJudge
         var judge = new ComparisonJudge(sides, []);
         return sides with
         {
-            Rows = judge.ToRows(judge._figures.Select(judge.Measure)),
+            Rows = judge.ToRows(judge._figures.Select(figure => figure.Measure())),
             Sentence = "Two runs side by side. Equal builds differ from run to run too, so this isn't a judgment.",
             Notes = Comparability.FindObstacle(sides.Baseline, sides.Candidate) is { } obstacle ? [obstacle] : [],
         };
     }
 
-    private IEnumerable<Figure> ReadFigures(Subject subject) => Percentile.All
-        .Where(percentile => _runs.TrueForAll(run => run[subject].Times?.Count >= percentile.FewestSamples))
-        .Select(percentile => new Figure(subject, percentile, [.. _runs.Select(run => percentile.LogOf(run[subject].Times!))]))
-        .Append(new(subject, null, [.. _runs.Select(run => run[subject].Failures.Angle)]));
+    private static Finding FindingOf(ThresholdResult broken) =>
+        broken.Unit == "ms" || (broken.Unit == "/s" && broken.Value < broken.Limit) ? Finding.Slower : Finding.MoreFailures;
 
+    private void AddFigures(Subject subject, Sides<Reading> readings)
+    {
+        if (readings.All.Contains(Reading.None))
+        {
+            _notInAllRuns.Add(subject);
+        }
+        else
+        {
+            AddTimes(subject, readings.Select(run => run.Times ?? new()));
+        }
+
+        foreach (var kind in readings.All.SelectMany(run => run.Failures.Kinds).Distinct())
+        {
+            _figures.Add(new FailureFigure(subject, kind, readings.Select(run => run.Failures[kind])));
+        }
+    }
+
+    private void AddTimes(Subject subject, Sides<TimeStatistics> times)
+    {
+        var fewest = times.All.Min(run => run.Count);
+        foreach (var percentile in Percentile.All)
+        {
+            if (fewest >= percentile.FewestSamples)
+            {
+                _figures.Add(new TimeFigure(subject, percentile, times));
+            }
+            else if (_canShuffle && fewest > 0 && times.Both(side => side.Sum(run => run.Count) >= percentile.FewestSamples))
+            {
+                _figures.Add(new TailFigure(subject, percentile, times));
+            }
+            else
+            {
+                _tooFewSamples.Add((subject, percentile));
+            }
+        }
+    }
+
+    // A row shows its gravest kind of failure. A subject that some runs lack gets a row only if it fails more.
     private ImmutableArray<ComparedRow> ToRows(IEnumerable<ComparedFigure> results) =>
-        [.. _figures.Zip(results).GroupBy(pair => pair.First.Subject, pair => pair.Second).Select(row => new ComparedRow(row.Key.Kind, row.Key.Scenario, row.Key.Name, [.. row]))];
+    [
+        .. from pair in _figures.Zip(results)
+           group pair.Second by pair.First.Subject into figures
+           let failed = figures.Where(figure => figure.Name == ComparedFigure.Failed)
+               .MaxBy(figure => (figure.Finding, figure.Failure is null, Math.Max(figure.Baseline, figure.Candidate)))!
+           where failed.Finding == Finding.MoreFailures || !_notInAllRuns.Contains(figures.Key)
+           let times = figures.Where(figure => figure.Name != ComparedFigure.Failed)
+           select new ComparedRow(figures.Key.Kind, figures.Key.Scenario, figures.Key.Name, [.. times, failed]),
+    ];
 
     private IEnumerable<ComparedFigure> JudgeFigures()
     {
-        var estimates = Permutation.Suffices(_split, _sides.Candidate.Length) ? Permutation.Compare([.. _figures.Select(figure => figure.Values)], _split) : null;
-        var judged = _figures.Select((figure, i) => (figure.Subject, Result:
-            figure.Percentile is null ? JudgeFailures(figure, estimates?[i])
-            : estimates is null ? JudgeFewRuns(figure, figure.Percentile)
-            : JudgeTime(figure, estimates[i]))).ToList();
+        var estimates = _canShuffle ? Permutation.Compare([.. _figures.Select(figure => figure.ListValues())], _runs.Baseline.Length) : null;
+        var judged = _figures.Select((figure, i) => (Figure: figure, Result: Judge(figure, estimates?[i]))).ToList();
 
         // A failure is often quick, and it takes load off the rest of the target. So the side that fails more often never wins.
         var failsMore = judged.Exists(pair => pair.Result.Finding == Finding.MoreFailures);
-        var mayFailMore = judged.Where(pair => pair.Result is { Name: ComparedFigure.Failed, Finding: Finding.CannotTell }).Select(pair => pair.Subject.Scenario).ToHashSet();
+        var mayFailMore = judged.Where(pair => pair is { Figure: FailureFigure, Result.Finding: Finding.CannotTell })
+            .Select(pair => pair.Figure.Subject.Scenario).ToHashSet();
         return judged.Select(pair => pair.Result.Finding switch
         {
-            Finding.Faster when failsMore || mayFailMore.Contains(pair.Subject.Scenario) => pair.Result with { Finding = Finding.CannotTell },
-            Finding.Slower when ReadFailures(pair.Subject) is var (before, after) && FailureShare.Sum(before).IsObviouslyAbove(after) => pair.Result with { Finding = Finding.CannotTell },
+            Finding.Faster when failsMore || mayFailMore.Contains(pair.Figure.Subject.Scenario) => pair.Result with { Finding = Finding.CannotTell },
+            Finding.Slower when IsExplainedByRepair(pair.Figure) => pair.Result with { Finding = Finding.CannotTell },
             _ => pair.Result,
         });
     }
 
-    private ComparedFigure Measure(Figure figure)
+    private ComparedFigure Judge(Figure figure, Estimate? estimate) => figure switch
     {
-        var (before, after) = ReadFailures(figure.Subject);
-        return figure.Percentile is { } percentile
-            ? new(percentile.Name, Math.Exp(figure.Values[.._split].Average()), Math.Exp(figure.Values[_split..].Average()))
-            : new(ComparedFigure.Failed, FailureShare.Sum(before).Share, FailureShare.Sum(after).Share);
+        FailureFigure failures => JudgeFailures(failures, estimate),
+        TailFigure tail => JudgeTail(tail, estimate!.Value),
+        _ => JudgeTime((TimeFigure)figure, estimate),
+    };
+
+    private static bool IsObviouslySlower(Figure figure) => figure is TimeFigure time && time.Percentile == Percentile.Median && Obvious.IsSlower(time.Times);
+
+    // Quick failures explain an obvious rise of the median only if the baseline's median was the time of a failure.
+    private bool IsExplainedByRepair(Figure slower) => _figures.OfType<FailureFigure>()
+        .Where(failures => failures.Subject == slower.Subject && failures.Kind.IsTotal && Obvious.WasRepaired(failures.Known))
+        .Any(failures => !IsObviouslySlower(slower) || FailureShare.Mean(failures.Known.Baseline).IsMost);
+
+    private ComparedFigure JudgeTime(TimeFigure figure, Estimate? estimate)
+    {
+        var result = estimate is null ? JudgeFewRuns(figure) : JudgeInterval(figure.Measure(), estimate.Value);
+        var matters = Math.Log(result.Candidate / result.Baseline) >= LogToleranceOf(result);
+        return matters && IsObviouslySlower(figure) ? result with { Finding = Finding.Slower, MoreRuns = null } : result;
     }
 
-    private ComparedFigure JudgeTime(Figure figure, Estimate estimate)
+    private ComparedFigure JudgeInterval(ComparedFigure measured, Estimate estimate)
     {
         // JSON can't hold an infinite change.
         const double LargestLog = 30;
-        var measured = Measure(figure);
-        var tolerance = Math.Log(1 + Math.Max(_sides.Tolerance.Share, _sides.Tolerance.Time.TotalMilliseconds / Math.Min(measured.Baseline, measured.Candidate)));
+        var tolerance = LogToleranceOf(measured);
         var finding = estimate.Judge(tolerance);
         return measured with
         {
@@ -112,39 +180,59 @@ internal sealed class ComparisonJudge
         };
     }
 
-    private ComparedFigure JudgeFewRuns(Figure figure, Percentile percentile)
+    private ComparedFigure JudgeFewRuns(TimeFigure figure)
     {
-        var within = FewRuns.MarginWithin(ReadIntervals(_sides.Baseline), ReadIntervals(_sides.Candidate));
-        var between = FewRuns.MarginBetween([.. figure.Values[.._split], .. ToLogs(_earlier.Select(run => run.GetValueOrDefault(figure.Subject)?.Times))]);
-        var result = Measure(figure);
-        result = (within ?? between) is null ? result : JudgeTime(figure, new(Math.Log(result.Candidate / result.Baseline), (within ?? 0) + (between ?? 0)));
+        var (subject, percentile) = (figure.Subject, figure.Percentile);
+        var within = FewRuns.MarginWithin(ReadIntervals(_runs.Baseline), ReadIntervals(_runs.Candidate));
+        var between = FewRuns.MarginBetween(ToLogs([.. figure.Times.Baseline, .. _earlier.Select(run => run.GetValueOrDefault(subject)?.Times)]));
+        var result = figure.Measure();
+        if ((within ?? between) is not null)
+        {
+            result = JudgeInterval(result, new(Math.Log(result.Candidate / result.Baseline), (within ?? 0) + (between ?? 0)));
+        }
 
         // One pause of the machine moves the higher percentiles of a run by more than earlier runs can show.
-        var isDecided = between is not null && (result.Finding == Finding.Same || (result.Finding != Finding.CannotTell && percentile == Percentile.All[0]));
-        return isDecided ? result : result with { Finding = Finding.CannotTell, MoreRuns = CountMoreRuns(null, 0) };
+        var isDecided = result.Finding == Finding.Same || (result.Finding != Finding.CannotTell && percentile == Percentile.Median);
+        return isDecided && between is not null ? result : result with { Finding = Finding.CannotTell, MoreRuns = CountMoreRuns(null, 0) };
 
-        double[] ReadIntervals(ImmutableArray<RunReport> runs) => ToLogs(runs.SelectMany(run => run.Intervals).Select(figure.Subject.TimesIn));
+        double[] ReadIntervals(RunReport[] runs) => ToLogs(runs.SelectMany(run => run.Intervals).Select(subject.TimesIn));
 
         double[] ToLogs(IEnumerable<TimeStatistics?> times) => [.. times.OfType<TimeStatistics>().Select(percentile.LogOf)];
     }
 
-    private ComparedFigure JudgeFailures(Figure figure, Estimate? estimate)
+    // The estimate is of the share of slow times. It says whether the change is certain, and the percentiles say whether it matters.
+    private ComparedFigure JudgeTail(TailFigure figure, Estimate estimate)
     {
-        var (measured, (before, after)) = (Measure(figure), ReadFailures(figure.Subject));
-        return measured.Candidate - measured.Baseline < FailureShare.Tolerance ? measured with { Finding = Finding.Same }
-            : estimate?.Low > 0 || FailureShare.Sum(after).IsObviouslyAbove(before) ? measured with { Finding = Finding.MoreFailures }
-            : measured with { Finding = Finding.CannotTell, MoreRuns = CountMoreRuns(estimate, 0) };
+        var measured = figure.Measure();
+        var change = Math.Log(measured.Candidate / measured.Baseline);
+        return change switch
+        {
+            _ when Math.Abs(change) < LogToleranceOf(measured) => measured with { Finding = Finding.Same },
+            > 0 when estimate.Low > 0 => measured with { Finding = Finding.Slower },
+            < 0 when estimate.High < 0 => measured with { Finding = Finding.Faster },
+            _ => measured with { Finding = Finding.CannotTell, MoreRuns = CountMoreRuns(estimate, 0) },
+        };
     }
+
+    private ComparedFigure JudgeFailures(FailureFigure figure, Estimate? estimate)
+    {
+        var (measured, shares) = (figure.Measure(), figure.Known);
+        var rose = shares.Runs > 0 && measured.Candidate - measured.Baseline >= FailureShare.Tolerance;
+        if (Obvious.StoppedWorking(figure) || (rose && (estimate?.Low > 0 || Obvious.FailsMore(shares))))
+        {
+            return measured with { Finding = Finding.MoreFailures };
+        }
+
+        // One bad run of the baseline can outweigh a rise in all runs of the new build.
+        var mayHaveRisen = rose || (shares.Runs > 0 && Median(shares.Candidate) - Median(shares.Baseline) >= FailureShare.Tolerance);
+        return mayHaveRisen ? measured with { Finding = Finding.CannotTell, MoreRuns = CountMoreRuns(estimate, 0) } : measured with { Finding = Finding.Same };
+
+        static double Median(FailureShare[] runs) => runs.Select(run => run.Share).Order().ElementAt((runs.Length - 1) / 2);
+    }
+
+    private double LogToleranceOf(ComparedFigure time) =>
+        Math.Log(1 + Math.Max(_tolerance.Share, _tolerance.Time.TotalMilliseconds / Math.Min(time.Baseline, time.Candidate)));
 
     private int CountMoreRuns(Estimate? estimate, double tolerance) =>
-        Math.Clamp((int)(estimate?.CountRunsToDecide(RunsOnASide, tolerance) ?? Permutation.FewestRuns) - RunsOnASide, 1, MostRunsToAdvise);
-
-    private (FailureShare[] Baseline, FailureShare[] Candidate) ReadFailures(Subject subject)
-    {
-        FailureShare[] all = [.. _runs.Select(run => run[subject].Failures)];
-        return (all[.._split], all[_split..]);
-    }
-
-    /// <summary>The logarithm of a percentile in each run, the baseline first. Without a percentile, the values are the failures.</summary>
-    private sealed record Figure(Subject Subject, Percentile? Percentile, double[] Values);
+        Math.Clamp((int)(estimate?.CountRunsToDecide(_runs.Runs, tolerance) ?? Permutation.FewestRuns) - _runs.Runs, 1, MostRunsToAdvise);
 }

@@ -19,14 +19,19 @@ internal static class ComparisonWording
         var others = rows.Count == 1 ? "" : $" This also holds for {List([.. rows.Skip(1).Select(row => Name(comparison, row))])}.";
         return comparison.Finding switch
         {
-            Finding.MoreFailures => $"{name} fails more often: its failures went {values}.{others}",
+            Finding.MoreFailures when comparison.Candidate.Count(Comparability.MostlyFailed) is > 0 and var down && down < comparison.Candidate.Length =>
+                $"The new build mostly failed in {down} of {Figures.Count(comparison.Candidate.Length, "run")}.",
+            Finding.MoreFailures => $"{name} fails more often: its failures{InParentheses(figure.Failure)} went {values}.{others}",
             Finding.Slower or Finding.Faster => $"{name} is {Word(comparison.Finding)}: its {figure.Name} went {values}, {Change(figure)}.{others}",
             Finding.Same => $"The new build is as fast as the baseline, within {Figures.Percent(comparison.Tolerance.Share)} or {Figures.Time(comparison.Tolerance.Time.TotalMilliseconds)}.",
             _ => ExplainDoubt(comparison),
         };
     }
 
-    public static IEnumerable<string> ListNotes(RunComparison comparison, IReadOnlyList<Subject> leftOut, int earlier)
+    public static string Describe(RunComparison comparison, ThresholdResult broken) =>
+        $"The new build broke '{broken.Text}' in all {comparison.Candidate.Length} runs, and the baseline in none. {broken.Reason}".TrimEnd();
+
+    public static IEnumerable<string> ListNotes(RunComparison comparison, int earlier)
     {
         var (baseline, candidate) = (comparison.Baseline, comparison.Candidate);
         foreach (var (side, runs) in new[] { ("baseline", baseline), ("new build", candidate) })
@@ -47,12 +52,34 @@ internal static class ComparisonWording
         {
             yield return $"With so few runs, the intervals are rough. They rest on the noise within the runs{(earlier == 0 ? "" : $", and on {Figures.Count(earlier, "earlier run")} of the baseline")}.";
         }
+    }
 
-        if (leftOut.Count > 0)
+    public static IEnumerable<string> ListLeftOut(List<Subject> notInAllRuns, List<(Subject Subject, Percentile Percentile)> tooFewSamples)
+    {
+        if (notInAllRuns.Count > 0)
         {
-            yield return $"Not compared, because some runs lack them: {List([.. leftOut.Select(subject => $"{subject.Kind} {subject.Name}")])}.";
+            yield return $"Not compared, because some runs lack them: {List([.. notInAllRuns.Select(subject => $"{subject.Kind} {subject.Name}")])}.";
+        }
+
+        var parts = tooFewSamples.GroupBy(pair => pair.Subject, pair => pair.Percentile.Name)
+            .GroupBy(percentiles => List([.. percentiles]), percentiles => percentiles.Key.Name)
+            .Select(names => $"{names.Key} of {List([.. names.Distinct()])}").ToList();
+        if (parts.Count > 0)
+        {
+            yield return $"Not compared, because the runs have too few samples: {string.Join("; ", parts)}.";
         }
     }
+
+    /// <summary>Names a kind of failure; null for all failures together.</summary>
+    public static string? Name(FailureKind kind) => kind switch
+    {
+        { Source: FailureSource.Dropped } => "dropped",
+        { Source: FailureSource.Stuck } => "stuck",
+        { Source: FailureSource.Checks, Name: { } check } => $"check '{check}'",
+        _ => kind.Name,
+    };
+
+    public static string Name(ComparedFigure figure) => figure.Name + InParentheses(figure.Failure);
 
     public static string Name(RunComparison comparison, ComparedRow row) =>
         row.Kind == Subject.ScenarioKind || comparison.Baseline[0].Scenarios.Length == 1 ? row.Name : $"{row.Scenario}: {row.Name}";
@@ -98,6 +125,8 @@ internal static class ComparisonWording
         return $"Nothing is clearly slower{(same.Count == 0 ? "" : $", and {List(same)} stayed the same")}. "
             + $"The runs vary too much in {List([.. isSame[false].Select(name => name == ComparedFigure.Failed ? "failures" : name)])}: to tell, it takes {(more < ComparisonJudge.MostRunsToAdvise ? "about " : "")}{MoreRuns(more)} on each side.";
     }
+
+    private static string InParentheses(string? text) => text is null ? "" : $" ({text})";
 
     private static string MoreRuns(int runs) => runs < ComparisonJudge.MostRunsToAdvise ? Figures.Count(runs, "more run") : $"{runs}+ more runs";
 

@@ -13,30 +13,23 @@ internal sealed record Subject(string Kind, string Scenario, string Name)
     public static OrderedDictionary<Subject, Reading> ReadAll(RunReport run)
     {
         OrderedDictionary<Subject, Reading> all = [];
-        foreach (var (name, work) in run.Scenarios.Select(scenario => (scenario.Name, scenario.Measured)))
+        foreach (var scenario in run.Scenarios)
         {
-            all[new(ScenarioKind, name, name)] = new(work.Response, FailuresOf(work));
+            var (name, work) = (scenario.Name, scenario.Measured);
+            all[new(ScenarioKind, name, name)] = new(work.Response, Failures.Of(scenario));
             foreach (var step in work.Steps.Where(step => step.Service is not null))
             {
-                all[new(StepKind, name, step.Name)] = new(step.Service, Worst(new(step.Failed, step.Ok + step.Failed), FailuresOf(step.Http)));
+                all[new(StepKind, name, step.Name)] = new(step.Service, Failures.Of(step));
             }
 
             foreach (var endpoint in work.Endpoints)
             {
-                all[new(EndpointKind, name, endpoint.Name)] = new(endpoint.Times, FailuresOf(endpoint.Http));
+                all[new(EndpointKind, name, endpoint.Name)] = new(endpoint.Times, Failures.Of(endpoint));
             }
         }
 
         return all;
     }
-
-    /// <summary>Gets the failures of iterations, requests, or checks, whichever share is highest. An arrival that found no free user has failed too.</summary>
-    public static FailureShare FailuresOf(WorkStatistics work) => Worst(
-        new(work.Failed + work.Dropped + work.Interrupted, work.Finished + work.Dropped + work.Interrupted),
-        FailedRequestsOf(work),
-        FailureShare.Sum(work.Checks.Select(check => new FailureShare(check.Failed, check.Passed + check.Failed))));
-
-    public static FailureShare FailedRequestsOf(WorkStatistics work) => FailureShare.Sum(work.Steps.Select(step => FailuresOf(step.Http)));
 
     /// <summary>Gets the times in an interval, or null. Intervals have none for endpoints.</summary>
     public TimeStatistics? TimesIn(RunInterval interval)
@@ -44,20 +37,19 @@ internal sealed record Subject(string Kind, string Scenario, string Name)
         var scenario = interval.Scenarios.FirstOrDefault(figures => figures.Name == Scenario);
         return Kind == ScenarioKind ? scenario?.Response : scenario?.Steps.FirstOrDefault(step => Kind == StepKind && step.Name == Name)?.Service;
     }
-
-    private static FailureShare FailuresOf(HttpStatistics? http) => new(http?.Failed ?? 0, http?.Requests ?? 0);
-
-    private static FailureShare Worst(params FailureShare[] shares) => shares.MaxBy(share => share.Share);
 }
 
 /// <summary>What one run measured of a subject.</summary>
-internal sealed record Reading(TimeStatistics? Times, FailureShare Failures);
-
-/// <summary>A percentile, and how many samples each run needs for it.</summary>
-internal sealed record Percentile(string Name, int FewestSamples, Func<TimeStatistics, double> Of)
+internal sealed record Reading(TimeStatistics? Times, Failures Failures)
 {
-    public static readonly Percentile[] All = [new("p50", 1, times => times.P50), new("p95", 200, times => times.P95), new("p99", 1000, times => times.P99)];
+    public static Reading None { get; } = new(null, Failures.None);
+}
 
-    // Histograms hold times from 1 ns to 1 h.
-    public double LogOf(TimeStatistics times) => Math.Log(Math.Clamp(Of(times), 1e-6, 3.6e6));
+/// <summary>A percentile, the share of times above it, and how many samples it needs.</summary>
+internal sealed record Percentile(string Name, double Above, int FewestSamples, Func<TimeStatistics, double> Of)
+{
+    public static readonly Percentile Median = new("p50", 0.5, 1, times => times.P50);
+    public static readonly Percentile[] All = [Median, new("p95", 0.05, 200, times => times.P95), new("p99", 0.01, 1000, times => times.P99)];
+
+    public double LogOf(TimeStatistics times) => Math.Log(Math.Clamp(Of(times), Tail.ShortestTime, Tail.LongestTime));
 }

@@ -29,7 +29,7 @@ internal static class Permutation
 
         var splits = ListSplits(figures[0].Length, first);
         var observed = figures.Select(values => Measure(values, splits[0], first)).ToList();
-        var aligned = figures.Select((values, figure) => values.Select((value, run) => run < first ? value : value - observed[figure].Difference).ToArray()).ToList();
+        var aligned = figures.Select((values, figure) => values.Select((value, run) => run < first ? value : value - observed[figure].Difference).ToArray());
 
         // The values as they are give an exact test. But a real difference would narrow their intervals, so it is also taken out.
         var factor = Math.Max(FindFactor(figures, splits, first), FindFactor(aligned, splits, first));
@@ -37,9 +37,22 @@ internal static class Permutation
     }
 
     // How many standard errors only one split in twenty exceeds. A tie must not exceed it by rounding.
-    private static double FindFactor(IReadOnlyList<double[]> figures, List<int[]> splits, int first) => 1e-9 + splits
-        .Select(split => figures.Select(values => Measure(values, split, first)).Max(found => Math.Abs(found.Difference) / found.Error))
-        .OrderDescending().ElementAt(splits.Count / SplitsPerAlarm);
+    private static double FindFactor(IEnumerable<double[]> figures, List<int[]> splits, int first)
+    {
+        var largest = new double[splits.Count];
+
+        // Most kinds of failure are 0 in all runs.
+        foreach (var values in figures.Where(values => values.Min() < values.Max()))
+        {
+            for (var split = 0; split < splits.Count; split++)
+            {
+                var (difference, error) = Measure(values, splits[split], first);
+                largest[split] = Math.Max(largest[split], Math.Abs(difference) / error);
+            }
+        }
+
+        return 1e-9 + largest.OrderDescending().ElementAt(splits.Count / SplitsPerAlarm);
+    }
 
     private static (double Difference, double Error) Measure(double[] values, int[] split, int first)
     {
