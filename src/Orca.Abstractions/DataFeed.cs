@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 
 namespace Orca;
 
@@ -9,9 +8,9 @@ public static class DataFeed
     /// <summary>Creates a feed that goes through the rows in order and starts again after the last one.</summary>
     /// <remarks>
     /// The iteration determines the row, so every run of the same plan uses the same rows, on any number of drones. With open load or
-    /// fixed iterations, iteration k gets row k. With closed load, user u gets row u first, then row u + 1, and so on. Further calls in
-    /// the same iteration return the same row. In <see cref="ILoadTest.StartUserAsync"/> and <see cref="ILoadTest.StopUserAsync"/>,
-    /// user u gets row u.
+    /// fixed iterations, iteration k gets row k. Under a users stage with at most n users, user u gets the rows u, u + n, u + 2n, and so on.
+    /// Further calls in the same iteration return the same row. In <see cref="ILoadTest.StartUserAsync"/> and
+    /// <see cref="ILoadTest.StopUserAsync"/>, user u gets row u. In a comparison or a search, iterations go on where the last run stopped.
     /// </remarks>
     /// <typeparam name="T">The type of a row.</typeparam>
     /// <param name="rows">The rows, at least one. They are copied.</param>
@@ -28,9 +27,9 @@ public static class DataFeed
 
     /// <summary>Creates a feed that returns each row once in the whole swarm. A drone that has no rows left throws <see cref="DataFeedExhaustedException"/>.</summary>
     /// <remarks>
-    /// Row k belongs to drone k mod <see cref="DroneInfo.Count"/>. Each call takes the drone's next row, so two calls in one iteration
-    /// take two rows. Which iteration gets which row depends on timing. If a drone is lost, no other drone uses its remaining rows;
-    /// the drones that take over its load use their own. Provide spare rows.
+    /// The rows are dealt to the drones by their share of the planned iterations. Each call takes the drone's next row, so two calls in
+    /// one iteration take two rows. Which iteration gets which row depends on timing. A user that the plan dismisses and wants back gets
+    /// the same rows in its start. If a drone is lost, no other drone uses its remaining rows, so provide spare rows.
     /// </remarks>
     /// <typeparam name="T">The type of a row.</typeparam>
     /// <param name="rows">The rows of the whole swarm, at least one, the same and in the same order on every drone. They are copied.</param>
@@ -40,7 +39,7 @@ public static class DataFeed
 /// <summary>Rows of test data for iterations, such as logins, search terms, or order numbers. Thread-safe.</summary>
 /// <remarks>
 /// Create the feed in the test's setup and keep it in a field, or create it before the load test's lambdas that use it. All users of the
-/// scenario on this drone then share it. Taking a row allocates nothing.
+/// scenario on this drone then share it. Taking a row in an iteration allocates nothing.
 /// </remarks>
 /// <typeparam name="T">The type of a row.</typeparam>
 public abstract partial class DataFeed<T>
@@ -80,23 +79,61 @@ internal sealed class RandomFeed<T>(IEnumerable<T> rows) : DataFeed<T>(rows)
 }
 
 /// <summary>Rows that are each returned once.</summary>
-internal sealed class UniqueFeed<T>(IEnumerable<T> rows, DroneInfo? owner = null) : DataFeed<T>(rows)
+internal sealed class UniqueFeed<T> : DataFeed<T>
 {
-    // How many rows each drone of this process has taken.
-    private readonly ConcurrentDictionary<DroneInfo, StrongBox<long>> _taken = new();
+    // By the number of drones. The drones of this process share one deal, also in later runs, so their rows never overlap.
+    private readonly ConcurrentDictionary<int, Deal> _deals = new();
+    private readonly DroneInfo? _owner;
+    private readonly Func<VirtualUser, int> _take;
 
-    public override T Next(VirtualUser user)
+    public UniqueFeed(IEnumerable<T> rows, DroneInfo? owner = null)
+        : base(rows) => (_owner, _take) = (owner, Take);
+
+    public override T Next(VirtualUser user) => Rows[user.TakeRow(this, _take)];
+
+    private int Take(VirtualUser user)
     {
-        var drone = owner ?? user.Context.Drone;
-        var taken = _taken.GetOrAdd(drone, static _ => new StrongBox<long>());
-        var row = drone.Index + ((Interlocked.Increment(ref taken.Value) - 1) * drone.Count);
-        return row < Rows.Length ? Rows[row] : throw CreateException(drone);
+        var drone = _owner ?? user.Context.Drone;
+        if (!_deals.TryGetValue(drone.Count, out var deal))
+        {
+            var (counts, used) = drone == user.Context.Drone ? user.Context.DealRows(Rows.Length) : (Deal.Evenly(Rows.Length, drone.Count), 0);
+            deal = _deals.GetOrAdd(drone.Count, new Deal(counts, used));
+        }
+
+        return deal.Take(drone.Index) ?? throw new DataFeedExhaustedException(
+            $"Drone {drone.Index} has used all of its {deal.CountOf(drone.Index)} rows. The feed has {Rows.Length} rows for {drone.Count} drones. "
+            + "Provide more rows than iterations, or use Circular or Random.");
     }
+}
 
-    private DataFeedExhaustedException CreateException(DroneInfo drone)
+/// <summary>The rows of a unique feed, dealt round the drones until each has its count.</summary>
+/// <param name="counts">How many rows each drone gets.</param>
+/// <param name="used">How many of its rows each drone takes last, because earlier runs of a series have used them.</param>
+internal sealed class Deal(int[] counts, long used)
+{
+    private readonly long[] _taken = new long[counts.Length];
+
+    public static int[] Evenly(int rows, int drones) => [.. Enumerable.Range(0, drones).Select(drone => (rows - drone + drones - 1) / drones)];
+
+    public int CountOf(int drone) => counts[drone];
+
+    /// <summary>Takes the number of a drone's next row; null if it has none left.</summary>
+    public int? Take(int drone)
     {
-        var own = (Rows.Length - drone.Index + drone.Count - 1) / drone.Count;
-        return new($"Drone {drone.Index} has used all of its {Math.Max(own, 0)} rows. The feed has {Rows.Length} rows for {drone.Count} drones. Provide more rows than iterations, or use Circular or Random.");
+        var taken = Interlocked.Increment(ref _taken[drone]) - 1;
+        if (taken >= counts[drone])
+        {
+            return null;
+        }
+
+        // Before this row come all earlier rounds, and the drones before this one in its own round.
+        var (round, row) = ((int)(((used % counts[drone]) + taken) % counts[drone]), 0);
+        for (var other = 0; other < counts.Length; other++)
+        {
+            row += Math.Min(counts[other], other < drone ? round + 1 : round);
+        }
+
+        return row;
     }
 }
 

@@ -54,6 +54,11 @@ public abstract class LoadTestContext
     public virtual void UseHttpTransport(HttpMessageHandler transport)
     {
     }
+
+    /// <summary>Deals the rows of a <see cref="DataFeed.Unique"/> feed to the drones. Default: evenly.</summary>
+    /// <param name="rows">The number of rows.</param>
+    /// <returns>How many rows each drone gets, and how many of them each has used in earlier runs of a comparison or a search.</returns>
+    protected internal virtual (int[] Counts, long Used) DealRows(int rows) => (Deal.Evenly(rows, Drone.Count), 0);
 }
 
 /// <summary>A drone's index in its swarm. It never changes during a run.</summary>

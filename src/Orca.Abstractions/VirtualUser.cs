@@ -13,7 +13,7 @@ public abstract class VirtualUser
     /// <summary>Gets the number of the iteration, from 0. With open load and fixed iterations it's unique in the swarm, with closed load it counts this user's iterations.</summary>
     public abstract long Iteration { get; }
 
-    /// <summary>Gets the number of the row that a <see cref="DataFeed.Circular"/> feed returns in this iteration, from 0, the same in every run.</summary>
+    /// <summary>Gets the number of the row that a <see cref="DataFeed.Circular"/> feed returns in this iteration, from 0.</summary>
     /// <remarks>Default: <see cref="Id"/> + <see cref="Iteration"/>.</remarks>
     protected internal virtual long Place => Id + Iteration;
 
@@ -144,4 +144,9 @@ public abstract class VirtualUser
     /// <summary>Waits until a period has passed since the start of the iteration. Returns immediately if it has already passed.</summary>
     /// <param name="period">The period.</param>
     public abstract ValueTask PaceAsync(TimeSpan period);
+
+    /// <summary>Gets the number of this user's next row of a <see cref="DataFeed.Unique"/> feed. Default: a new row.</summary>
+    /// <param name="feed">The feed.</param>
+    /// <param name="takeNew">Takes a row that no user has had.</param>
+    protected internal virtual int TakeRow(object feed, Func<VirtualUser, int> takeNew) => takeNew(this);
 }

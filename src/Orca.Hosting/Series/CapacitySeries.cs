@@ -26,16 +26,20 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
         string[] conditions = [.. rules.Conditions.Select(condition => condition.Text)];
         output.WriteLine($"Searching from {Show(search.From)} up to {Show(search.Max)} for the highest rate of '{rules.Scenario.Name}' with {string.Join(", ", conditions)}");
         int? stopped = null;
+        var rows = new SeriesRows();
         while (search.Next is { } trial)
         {
             var title = $"{trial.Kind.ToString().ToLowerInvariant(),-7} {Show(trial.Rate),9} ";
-            var result = await output.WatchAsync(title, EstimateTimeLeft(), run(rules.CreatePlan(plan, search, trial), Path.Combine(folder, "trials"))).ConfigureAwait(false);
+            var running = run(rows.Next.AddTo(rules.CreatePlan(plan, search, trial)), Path.Combine(folder, "trials"));
+            var result = await output.WatchAsync(title, EstimateTimeLeft(), running).ConfigureAwait(false);
             if (result.Report is not { Verdict: not Verdict.Aborted } report)
             {
                 stopped = result.ExitCode;
                 break;
             }
 
+            rows.Add(report);
+            rows.BeginRound();
             var judged = rules.Judge(trial, report);
             search = search.After(judged);
             output.WriteLine($"{title} {judged.Verdict.ToString().ToLowerInvariant(),-8} p99 {Figures.Time(judged.P99),-8} {Figures.Percent(judged.Failed),6} failed", EstimateTimeLeft());

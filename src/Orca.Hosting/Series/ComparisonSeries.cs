@@ -18,8 +18,8 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
     private const int MostTries = 3;
     private const string Uncounted = "uncounted";
 
-    /// <summary>Runs one side, and stores its report below a folder.</summary>
-    public delegate Task<LoadTestResult> RunSide(bool isBaseline, string folder);
+    /// <summary>Runs one side with its feeds at some positions, and stores its report below a folder.</summary>
+    public delegate Task<LoadTestResult> RunSide(bool isBaseline, FeedPositions rows, string folder);
 
     public static bool IsAddress(string text) => text.Contains("://", StringComparison.Ordinal) && Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Host.Length > 0;
 
@@ -32,7 +32,7 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
 
         var other = tests?.Retarget(plan, new(Baseline)) ?? plan with { Target = new(Baseline) };
         output.WriteLine(Redaction.HideCredentials($"Comparing {plan.Target} with the baseline {Baseline}"));
-        return RunAsync(plan.Name, plan.Duration, (isBaseline, folder) => run(isBaseline ? other : plan, folder), output);
+        return RunAsync(plan.Name, plan.Duration, (isBaseline, rows, folder) => run(rows.AddTo(isBaseline ? other : plan), folder), output);
     }
 
     /// <summary>Runs all rounds. Round 0 doesn't count: it warms up both sides, and shows early if they can't be compared.</summary>
@@ -44,11 +44,13 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
         }
 
         List<(Turn Turn, RunReport Report)> done = [];
+        var rows = new SeriesRows();
         var (stopped, obstacle) = ((int?)null, (string?)null);
         while (done.Count < 2 * (Rounds + 1) && stopped is null && obstacle is null)
         {
             var turn = new Turn(done.Count, Rounds);
-            var result = await TakeTurnAsync(turn, folder, done.Count == 0 ? expected : output.LastDuration, run, output).ConfigureAwait(false);
+            expected = done.Count == 0 ? expected : output.LastDuration;
+            var result = await TakeTurnAsync(turn, folder, expected, rows, run, output).ConfigureAwait(false);
             if (result.Report is { Verdict: not Verdict.Aborted } report)
             {
                 done.Add((turn, report));
@@ -75,11 +77,17 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
     }
 
     // Repeats a run that says nothing about its target.
-    private static async Task<LoadTestResult> TakeTurnAsync(Turn turn, string folder, TimeSpan expected, RunSide run, SeriesOutput output)
+    private static async Task<LoadTestResult> TakeTurnAsync(Turn turn, string folder, TimeSpan expected, SeriesRows rows, RunSide run, SeriesOutput output)
     {
         for (var tries = 1; ; tries++)
         {
-            var result = await output.WatchAsync(turn.Title, expected * (turn.Later + 1), run(turn.IsBaseline, Path.Combine(folder, turn.Round == 0 ? Uncounted : turn.Side))).ConfigureAwait(false);
+            if (turn.BeginsRound || tries > 1)
+            {
+                rows.BeginRound();
+            }
+
+            var running = run(turn.IsBaseline, rows.Next, Path.Combine(folder, turn.Round == 0 ? Uncounted : turn.Side));
+            var result = await output.WatchAsync(turn.Title, expected * (turn.Later + 1), running).ConfigureAwait(false);
             var flaw = turn.Round > 0 && result.Report is not null ? Comparability.FindFlaw(result.Report) : null;
             if (flaw is not null && result.Folder is { } stored)
             {
@@ -92,6 +100,7 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
                 return result;
             }
 
+            rows.Add(report);
             var (times, failed) = (report.Totals.Response, report.Scenarios.Max(scenario => Failures.Of(scenario).Worst.Share));
             output.WriteLine($"{turn.Title} {flaw ?? $"p50 {Figures.Time(times?.P50),-8} p99 {Figures.Time(times?.P99),-8} {Figures.Percent(failed)} failed"}", flaw is null ? output.LastDuration * turn.Later : default);
             if (flaw is null || tries == MostTries)
@@ -104,6 +113,8 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
     private readonly record struct Turn(int Number, int Rounds)
     {
         public int Round => Number / 2;
+
+        public bool BeginsRound => Number % 2 == 0;
 
         public bool IsBaseline => Number % 4 is 0 or 3;
 

@@ -4,6 +4,8 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Orca.Execution.Http;
 using Orca.Measurement;
+using Orca.Plans;
+using Orca.Plans.Schedule;
 
 namespace Orca.Execution;
 
@@ -54,4 +56,7 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
                 $"Attachment '{name}' of scenario '{Scenario}' is one too many: a drone keeps {Recorder.MostAttachments} in a run. Attach under fewer names.");
         }
     }
+
+    protected override (int[] Counts, long Used) DealRows(int rows) =>
+        (RowDeal.Deal(options.Plan, Drone.Count, rows), FeedPositions.Of(options.Plan)?.Unique ?? 0);
 }

@@ -105,6 +105,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         var lost = await _stoppingLost;
         _load.TearDownToken = ct;
         var stopped = await _hooks.StopUsersAsync(AllUsers(), ct);
+        _load.Rows.Report();
         var tornDown = await _hooks.TearDownAsync(ct);
         return lost ?? stopped ?? tornDown;
     }

@@ -29,6 +29,7 @@ internal sealed class ScenarioLoad : IDisposable
         var seed = options.Plan.Seed ?? 0;
         Seed = SeededRandom.Mix((ulong)seed, SeededRandom.Hash(Scenario.Name));
         Schedule = ScenarioSchedule.Create(Scenario, seed);
+        Rows = new ScenarioRows(options, index, Schedule.PeakUsers);
         Http = new ScenarioHttp(this, options, test);
         Targets = options.Targets;
         Interval = options.Plan.Interval;
@@ -73,6 +74,8 @@ internal sealed class ScenarioLoad : IDisposable
     public ScenarioSchedule Schedule { get; set; }
 
     public ScenarioHttp Http { get; }
+
+    public ScenarioRows Rows { get; }
 
     /// <summary>Gets the seed of the scenario, which follows from that of the plan.</summary>
     public ulong Seed { get; }

@@ -5,6 +5,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Series;
+using Orca.Plans;
 using Orca.Runs.Workers.Child;
 using Orca.Tool.Sources;
 
@@ -62,9 +63,12 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
         var progress = new SeriesOutput(CommandHost.ReadOutputOptions(parsed), TimeProvider.System);
         progress.WriteLine($"Comparing {candidate.File} with the baseline {baseline.File}");
         var result = await SeriesOptions.ReadComparison(parsed, baseline.Folder)
-            .RunAsync(Path.GetFileNameWithoutExtension(candidate.File), expected: default, (isBaseline, folder) => RunOneAsync(isBaseline ? baseline : candidate, rest, folder, stopping.Token), progress).ConfigureAwait(false);
+            .RunAsync(Path.GetFileNameWithoutExtension(candidate.File), expected: default, RunSideAsync, progress).ConfigureAwait(false);
         result.WriteProblems();
         return CommandHost.Show(result, parsed, output).ExitCode;
+
+        Task<LoadTestResult> RunSideAsync(bool isBaseline, FeedPositions rows, string folder) => RunOneAsync(
+            isBaseline ? baseline : candidate, [.. rest, RunOptions.Set.Name, $"tags.{FeedPositions.Name}={rows}"], folder, stopping.Token);
 
         void Stop(PosixSignalContext signal)
         {

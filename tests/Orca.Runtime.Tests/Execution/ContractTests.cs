@@ -175,9 +175,9 @@ public sealed class ContractTests
         Assert.Equal(one, await PairsAsync(3, new RateStage(50, 50, TimeSpan.FromSeconds(2))));
         Assert.All(one, pair => Assert.Equal(pair.Iteration % 7, pair.Row));
 
-        // Under closed load, each user begins with the row of its own number.
+        // Under closed load, each of the four users has every fourth row.
         var closed = await PairsAsync(2, new UsersStage(4, 4, TimeSpan.FromSeconds(1)));
-        Assert.All(closed, pair => Assert.Equal((pair.User + pair.Iteration) % 7, pair.Row));
+        Assert.All(closed, pair => Assert.Equal((pair.User + (4 * pair.Iteration)) % 7, pair.Row));
         Assert.Equal(4, closed.Select(pair => pair.User).Distinct().Count());
 
         static async Task<List<(long User, long Iteration, long Row)>> PairsAsync(int drones, LoadStage stage)

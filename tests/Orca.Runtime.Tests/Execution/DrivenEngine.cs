@@ -24,6 +24,7 @@ internal sealed class DrivenEngine : IAsyncDisposable
         Setting = setting;
         Clock = setting.Clock ?? new FakeTimeProvider();
         Plan = PlanOf(setting, load);
+        Plan = setting.Rows?.AddTo(Plan) ?? Plan;
         Recorder = new Recorder(3, [Scenario]);
         Options = OptionsOf(Plan, test, setting, Recorder, Clock) with { Dispatcher = new DrivenDispatcher(Clock) };
         if (setting.RunLasts is { } time)

@@ -24,6 +24,9 @@ internal sealed record Setting
     /// <summary>Gets how long another scenario, which isn't run, keeps the run going.</summary>
     public TimeSpan? RunLasts { get; init; }
 
+    /// <summary>Gets where the feeds begin, as in a series.</summary>
+    public FeedPositions? Rows { get; init; }
+
     public Uri? Target { get; init; }
 
     public HttpSettings Http { get; init; } = new();

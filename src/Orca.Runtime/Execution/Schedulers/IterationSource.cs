@@ -56,7 +56,7 @@ internal sealed class EndlessIterationSource(ClosedLoadScheduler scheduler) : It
     public override ulong SeedOf(ClosedUser user) =>
         SeededRandom.Mix(SeededRandom.Mix(user.Load.Seed, (ulong)user.Id), (ulong)user.IterationNumber);
 
-    public override long PlaceOf(ClosedUser user) => user.Id + user.IterationNumber;
+    public override long PlaceOf(ClosedUser user) => user.Load.Rows.PlaceOf(user.Id, user.IterationNumber);
 
     protected override bool TryBegin(ClosedUser user, long now)
     {

@@ -10,6 +10,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 {
     private UserHttp? _http;
     private ThinkTime? _think;
+    private bool _isStarting;
 
     public OpenSteps Steps => Extras?.Steps ?? AddSteps();
 
@@ -207,6 +208,9 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 
     public override void BeginStartStep()
     {
+        _isStarting = true;
+        Extras?.StartRows?.Begin(IsReturning);
+        Extras?.Random?.Reset();
         if (Load.StartsUsers)
         {
             Steps.Start = Steps.BeginAction(StepMeasurement.StartUser);
@@ -215,6 +219,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 
     public override void EndStartStep(Exception? failure)
     {
+        _isStarting = false;
         Extras?.Steps?.Start?.End(failure);
         FailByStatus(_http?.StartEnded(), failure);
         Extras?.Random?.Reset();
@@ -230,6 +235,12 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     }
 
     protected override bool TryRelyOnThink(ValueTask task) => Volatile.Read(ref _think)?.TryRelyOn(task) ?? false;
+
+    protected override int TakeRow(object feed, Func<VirtualUser, int> takeNew)
+    {
+        Load.Rows.CountUnique(feed);
+        return _isStarting ? LazyInitializer.EnsureInitialized(ref OwnExtras.StartRows, static () => new()).Take(feed, takeNew, this) : takeNew(this);
+    }
 
     private void FailByStatus(StatusFailure? status, Exception? failure)
     {

@@ -7,6 +7,7 @@ internal sealed class UserExtras
     public object? State;
     public OpenSteps? Steps;
     public UserRandom? Random;
+    public StartRows? StartRows;
 
     /// <summary>The first reason for which the test has failed the current iteration.</summary>
     public string? FailKind;

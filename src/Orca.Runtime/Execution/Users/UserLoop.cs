@@ -32,7 +32,7 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     }
 
     /// <summary>Gets the row that circular feeds use. It follows from the iteration or, while the user starts or stops, from its number.</summary>
-    protected sealed override long Place => IsStarted ? PlaceOfIteration : Id;
+    protected sealed override long Place => IsStarted ? Load.Rows.TakeCircular(PlaceOfIteration) : Id;
 
     /// <summary>Gets the iteration's number, or −1 before the first.</summary>
     public long IterationNumber => _iteration;
@@ -44,6 +44,9 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     public long Began => _began;
 
     public bool IsStarted { get; set; }
+
+    /// <summary>Gets or sets whether the user starts again after the plan had dismissed it. Its start then gets the same rows as before.</summary>
+    public bool IsReturning { get; set; }
 
     public bool IsIdle => Volatile.Read(ref _phase) == (int)UserPhase.Idle;
 
