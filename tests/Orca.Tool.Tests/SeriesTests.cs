@@ -65,6 +65,26 @@ public sealed class SeriesTests : IDisposable
         Assert.Equal("requests fails more often: its failures went from 0% to 100%.", (string)comparison["sentence"]!);
     }
 
+    [Theory]
+    [InlineData("{url}/A/")]
+    [InlineData("{checkout}")]
+    public async Task Against_Feeds_GoOnWhereTheLastRunStopped(string baseline)
+    {
+        const string Iteration = """
+            await user.Http.GetStringAsync(
+                $"/{DataFeed.Circular(System.Linq.Enumerable.Range(0, 99)).Next(user)}/{DataFeed.Unique(System.Linq.Enumerable.Range(0, 99)).Next(user)}", ct)
+            """;
+        await using var target = await RecordingTarget.StartAsync();
+        using var other = new TempFolder();
+        Compile(other, Iteration);
+        Compile(_folder, Iteration);
+        baseline = baseline.Replace("{url}", $"{target.Url}").Replace("{checkout}", other.Path);
+
+        await RunAsync($"run program -t {target.Url}/ --against {baseline} --rounds 1 {TenIterations}", ExitCode.Passed);
+
+        Assert.Equal(["GET /0/0|||", "GET /0/1|||", "GET /10/2|||", "GET /10/3|||"], target.Requests.Chunk(10).Select(run => run[0]));
+    }
+
     [Fact]
     public async Task Against_InATest_GivesEachRunNewSinksAndFailsWithTheSentence()
     {

@@ -6,6 +6,7 @@ using System.Runtime.InteropServices;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Series;
 using Orca.Plans;
+using Orca.Results.Comparing;
 using Orca.Runs.Workers.Child;
 using Orca.Tool.Sources;
 
@@ -67,8 +68,8 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
         result.WriteProblems();
         return CommandHost.Show(result, parsed, output).ExitCode;
 
-        Task<LoadTestResult> RunSideAsync(bool isBaseline, FeedPositions rows, string folder) => RunOneAsync(
-            isBaseline ? baseline : candidate, [.. rest, RunOptions.Set.Name, $"tags.{FeedPositions.Name}={rows}"], folder, stopping.Token);
+        Task<LoadTestResult> RunSideAsync(Turn turn, string folder) => RunOneAsync(
+            turn.IsBaseline ? baseline : candidate, [.. rest, RunOptions.Set.Name, $"tags.{FeedPositions.Name}={turn.Rows}"], folder, stopping.Token);
 
         void Stop(PosixSignalContext signal)
         {

@@ -1,0 +1,68 @@
+using Orca.Plans;
+
+namespace Orca.Results.Comparing;
+
+/// <summary>Chooses the runs of a comparison in turn, A B B A, so that whatever changes on the machine affects both sides.</summary>
+/// <remarks>Round 0 doesn't count: it warms up both sides, and shows early if they can't be compared.</remarks>
+internal sealed class ComparisonRounds(int rounds, Tolerance tolerance)
+{
+    private const int MostTries = 3;
+
+    private readonly List<(Turn Turn, RunReport Report)> _done = [];
+    private readonly SeriesRows _rows = new();
+    private string? _obstacle;
+    private int _tries;
+
+    /// <summary>Gets the next run, or null if the comparison has ended.</summary>
+    public Turn? Next => _obstacle is null && _done.Count < 2 * (rounds + 1) ? Current : null;
+
+    public bool HasBothSides => ListRuns(ofBaseline: true).Length > 0 && ListRuns(ofBaseline: false).Length > 0;
+
+    private Turn Current => new(_done.Count, _rows.Next);
+
+    /// <summary>Finds why the report of the next run says nothing about its target, if that run counts.</summary>
+    public string? FindFlaw(RunReport report) => Current.Round > 0 ? Comparability.FindFlaw(report) : null;
+
+    /// <summary>Takes the report of the next run. One with a flaw is repeated, with rows that the target hasn't seen.</summary>
+    public void Add(RunReport report)
+    {
+        var (turn, flaw) = (Current, FindFlaw(report));
+        _rows.Add(report);
+        if (flaw is not null && ++_tries < MostTries)
+        {
+            _rows.BeginRound();
+            return;
+        }
+
+        _tries = 0;
+        _done.Add((turn, report));
+        _obstacle = Comparability.FindDifference(_done[0].Report, report) ?? flaw
+            ?? (turn.IsBaseline ? Comparability.FindBrokenBaseline([report]) : null);
+        if (Current.Round > turn.Round)
+        {
+            _rows.BeginRound();
+        }
+    }
+
+    /// <summary>Compares the runs so far.</summary>
+    public RunComparison Conclude()
+    {
+        var sides = new RunComparison([.. ListRuns(ofBaseline: true)], [.. ListRuns(ofBaseline: false)], tolerance);
+        var comparison = _obstacle is null ? ComparisonJudge.Judge(sides, earlier: []) : ComparisonJudge.Refuse(sides, _obstacle);
+        var early = $"The comparison ended early, after {sides.Baseline.Length + sides.Candidate.Length} of {2 * rounds} runs.";
+        return Next is null ? comparison : comparison with { Notes = [early, .. comparison.Notes] };
+    }
+
+    private RunReport[] ListRuns(bool ofBaseline) =>
+        [.. _done.Where(run => run.Turn.Round > 0 && run.Turn.IsBaseline == ofBaseline).Select(run => run.Report)];
+}
+
+/// <summary>One run of a comparison.</summary>
+/// <param name="Number">How many runs came before it, without those that were repeated.</param>
+/// <param name="Rows">Where its feeds begin.</param>
+internal sealed record Turn(int Number, FeedPositions Rows)
+{
+    public int Round => Number / 2;
+
+    public bool IsBaseline => Number % 4 is 0 or 3;
+}
