@@ -207,7 +207,8 @@ internal sealed class Leader
             _results.Note(RunEventKind.Phase, $"{_options.Leader} takes over the run.");
         }
 
-        if (pause > RunTimings.DisconnectedAfter && _results.RunTime is { } now && now > pause)
+        // A store in memory always answers. There, a pause means that this process stood still, which the drones measure.
+        if (_options.LocalDrones is null && pause > RunTimings.DisconnectedAfter && _results.RunTime is { } now && now > pause)
         {
             _results.Note(RunEventKind.Warning, $"The leader had no answer from the swarm from run time {(now - pause.Value).TotalSeconds:0.0} s to {now.TotalSeconds:0.0} s.");
         }

@@ -54,6 +54,25 @@ public sealed class OutageTests
         Assert.Equal(isLost, (await EndAsync()).Drones.Any(drone => drone.Lost));
     }
 
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData(1, 0)]
+    public async Task Run_LeaderStandsStill_MentionsTheSwarmOnlyIfThereIsOne(int? localDrones, int warnings)
+    {
+        var swarm = new DrivenSwarm();
+        swarm.AddDrones(1);
+        var (_, result, leader) = swarm.Lead(DrivenSwarm.Plan(1), localDrones);
+        Assert.True(swarm.World.Run(() => swarm.Workers.Starts.Count >= 200, TimeSpan.FromMinutes(1)));
+
+        leader.Freeze();
+        swarm.World.Run(() => false, TimeSpan.FromSeconds(3));
+        leader.Thaw();
+        var ended = await swarm.World.RunAsync(result, TimeSpan.FromMinutes(1));
+
+        var events = ended.Report!.Events.Select(happened => happened.Text);
+        Assert.Equal(warnings, events.Count(text => text.Contains("no answer from the swarm", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task Redis_NeverReturns_IsTheCause()
     {
