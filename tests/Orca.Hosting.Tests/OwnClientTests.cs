@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
@@ -46,6 +47,43 @@ public sealed class OwnClientTests
 
         Assert.Equal((10, 10), (result.EnsurePassed().Report!.Totals.Ok, seen.Count));
         Assert.All(seen, request => Assert.Equal($"factory,outer,{request.Path}", request.Via));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task RunAsync_OneFactoryClientForTwoUsers_KeepsTheirSessionsApart(bool inMemory)
+    {
+        var (token, seen) = (TestContext.Current.CancellationToken, new ConcurrentQueue<string>());
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        _ = inMemory ? builder.WebHost.UseTestServer() : builder.WebHost.UseUrls("http://127.0.0.1:0");
+        await using var app = builder.Build();
+        app.MapGet("/login/{user}", (HttpResponse response, string user) =>
+        {
+            response.Cookies.Append("session", user);
+            response.Redirect($"/visit/{user}");
+        });
+        app.MapGet("/visit/{user}", (HttpRequest request, string user) => seen.Enqueue($"{user}: {request.Headers.Cookie}"));
+        await app.StartAsync(token);
+        var services = new ServiceCollection();
+        services.AddHttpClient("shop", client => client.BaseAddress = new(inMemory ? "http://localhost/" : app.Urls.Single()));
+        await using var provider = services.MeasureHttpClients().BuildServiceProvider();
+        var shop = provider.GetRequiredService<IHttpClientFactory>().CreateClient("shop");
+        using var folder = new TempFolder();
+        var test = LoadTest.Create()
+            .Scenario(
+                "browse",
+                Load.Iterations(10, users: 2).For(minutes: 1),
+                start: (user, ct) => shop.GetStringAsync($"/login/{user.Id}", ct),
+                run: async (user, _, ct) => await user.StepAsync("visit", ct => shop.GetStringAsync($"/visit/{user.Id}", ct)))
+            .Plan(plan => plan.Limits(new() { Lateness = TimeSpan.FromSeconds(30), NotStarted = 1, Delivered = 0 }))
+            .Results(leader => leader.Services.Configure<OrcaOptions>(options => options.Out = folder.Path));
+
+        var result = await (inMemory ? test.HttpTransport(app.GetTestServer().CreateHandler) : test).RunAsync(token);
+
+        Assert.Equal((10, 12), (result.EnsurePassed().Report!.Totals.Ok, seen.Count));
+        Assert.Equal(["0: session=0", "1: session=1"], seen.Distinct().Order());
     }
 
     [Fact]

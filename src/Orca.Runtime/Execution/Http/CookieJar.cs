@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Orca.Execution.Http;
 
 /// <summary>Keeps and sends the cookies of one user by RFC 6265, sections 5.3 and 5.4. Thread-safe.</summary>
-/// <remarks><see cref="System.Net.CookieContainer"/> follows older rules: it splits values at commas, and rejects common dates.</remarks>
+/// <remarks><see cref="CookieContainer"/> follows older rules: it splits values at commas, and rejects common dates.</remarks>
 internal sealed class CookieJar(TimeProvider time, Uri target) : UserCookies
 {
     public const int MaxPerDomain = 180;
@@ -31,6 +32,22 @@ internal sealed class CookieJar(TimeProvider time, Uri target) : UserCookies
         }
 
         return reason;
+    }
+
+    /// <summary>Adds the cookies of a container, and remembers them for <see cref="Restore"/>.</summary>
+    public void BeginWith(CookieContainer container)
+    {
+        foreach (Cookie cookie in container.GetAllCookies())
+        {
+            Add(new(ToBytes(cookie.Name), ToBytes(cookie.Value), cookie.Domain.TrimStart('.').ToLowerInvariant(), cookie.Path)
+            {
+                IsHostOnly = !cookie.Domain.StartsWith('.'),
+                IsSecure = cookie.Secure,
+                Expires = cookie.Expires == DateTime.MinValue ? DateTimeOffset.MaxValue : cookie.Expires.ToUniversalTime(),
+            });
+        }
+
+        Save();
     }
 
     /// <summary>Returns the <c>Cookie</c> header for an address, or null.</summary>

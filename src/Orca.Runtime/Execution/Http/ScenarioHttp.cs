@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Orca.Plans;
 
 namespace Orca.Execution.Http;
@@ -45,6 +46,9 @@ internal sealed class ScenarioHttp : IDisposable
     /// <summary>Gets what the test has put in place of <see cref="Connections"/>, or null.</summary>
     public HttpMessageInvoker? Transport { get; private set; }
 
+    /// <summary>Gets the cookies of the test's transport, which each user begins with, or null.</summary>
+    public CookieContainer? FirstCookies { get; private set; }
+
     /// <summary>Creates the transport of a test that is written in code, and returns why the scenario can't send requests, or null.</summary>
     public Problem? SetUp()
     {
@@ -81,6 +85,16 @@ internal sealed class ScenarioHttp : IDisposable
         while (transport is DelegatingHandler { InnerHandler: { } inner })
         {
             transport = inner;
+        }
+
+        var isTurnedOff = TransportSessions.TryTurnOff(transport);
+        FirstCookies = isTurnedOff ? TransportSessions.ContainerOf(transport) : null;
+        if (!isTurnedOff)
+        {
+            _load.Recorder.Note(
+                "transport sessions",
+                "The test's transport had already sent requests, so it kept handling cookies or redirects, and the users may have shared "
+                + "a session. Pass a new handler, or set its UseCookies and AllowAutoRedirect to false.");
         }
 
         _load.Recorder.Note("transport", transport is SocketsHttpHandler or HttpClientHandler

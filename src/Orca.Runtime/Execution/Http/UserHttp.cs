@@ -33,6 +33,10 @@ internal sealed class UserHttp : IDisposable
             DefaultRequestVersion = settings.Version,
             DefaultVersionPolicy = settings.Version.Major > 1 ? HttpVersionPolicy.RequestVersionExact : HttpVersionPolicy.RequestVersionOrLower,
         };
+        if (user.Load.Http.FirstCookies is { Count: > 0 } first)
+        {
+            Cookies.BeginWith(first);
+        }
     }
 
     /// <summary>Gets the user's client. Its requests count in the step opened last.</summary>
@@ -64,7 +68,7 @@ internal sealed class UserHttp : IDisposable
             DefaultRequestVersion = Client.DefaultRequestVersion,
             DefaultVersionPolicy = Client.DefaultVersionPolicy,
             MaxResponseContentBufferSize = Client.MaxResponseContentBufferSize,
-        };
+        }.WithHeadersOf(Client);
     }
 
     public void NameNextRequest(string endpoint)
