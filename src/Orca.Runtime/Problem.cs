@@ -22,6 +22,9 @@ public sealed record Problem(string What)
     /// <summary>Gets whether the same attempt may succeed later, as with a feed that is still indexing a package.</summary>
     internal bool IsTemporary { get; init; }
 
+    /// <summary>Gets whether results couldn't be written because a disk is full.</summary>
+    internal bool IsFullDisk { get; init; }
+
     /// <summary>Returns the problem as one line: place, what, and advice.</summary>
     public override string ToString() =>
         (Where is null ? "" : Where + ": ") + What + (Advice is null ? "" : " " + Advice);

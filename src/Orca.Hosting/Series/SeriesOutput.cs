@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Orca.Results;
 using Orca.Results.Answers;
 using Orca.Results.Console;
+using Orca.Results.Files;
 
 namespace Orca.Hosting.Series;
 
@@ -18,6 +19,10 @@ internal sealed class SeriesOutput(OrcaOptions options, TimeProvider clock) : IR
 
     /// <summary>Gets how long the last run took, with its start and its end.</summary>
     public TimeSpan LastDuration { get; private set; }
+
+    // A full disk is one problem, although each run has another folder.
+    private IEnumerable<Problem> DistinctProblems =>
+        _problems.Select(problem => problem.IsFullDisk ? ReportFiles.NoSpace(Path.GetFullPath(options.Out)) : problem).Distinct();
 
     public Outcome<string> CreateFolder(string name, string kind) => Answer.CreateFolder(options.Out, name, kind, clock);
 
@@ -65,23 +70,25 @@ internal sealed class SeriesOutput(OrcaOptions options, TimeProvider clock) : IR
             Directory.Delete(folder);
         }
 
-        return new(exitCode, null, [.. _problems.Distinct().DefaultIfEmpty(new("Orca was stopped before it had a result."))]);
+        return new(exitCode, null, [.. DistinctProblems.DefaultIfEmpty(new("Orca was stopped before it had a result."))]);
     }
 
     /// <summary>Stores and shows the answer. The result has the problems of all runs.</summary>
     public async Task<LoadTestResult> FinishAsync(Answer answer, string folder, int exitCode)
     {
+        string? saved = folder;
         if (await answer.SaveAsync(folder, CancellationToken.None).ConfigureAwait(false) is { } unsaved)
         {
             _problems.Add(unsaved);
+            saved = null;
         }
 
         if (options.Console != ConsoleOutput.None)
         {
-            await ConsoleSink.ForStandardOutput(quiet: options.Console == ConsoleOutput.Verdict || !answer.ListsOnConsole).WriteAsync(answer, folder, CancellationToken.None).ConfigureAwait(false);
+            await ConsoleSink.ForStandardOutput(quiet: options.Console == ConsoleOutput.Verdict || !answer.ListsOnConsole).WriteAsync(answer, saved, CancellationToken.None).ConfigureAwait(false);
         }
 
-        return new(exitCode, null, [.. _problems.Distinct()]) { Answer = answer, Folder = folder };
+        return new(exitCode, null, [.. DistinctProblems]) { Answer = answer, Folder = saved };
     }
 
     private static string Format(string text, TimeSpan left) =>

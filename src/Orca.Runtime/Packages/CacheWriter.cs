@@ -29,7 +29,7 @@ internal sealed class CacheWriter(PackageCache cache, ClientPolicyContext signat
                 async token => cache.IsIntact(package, token) || findNupkg() is not { } nupkg ? null : await WriteAloneAsync(package, nupkg, token),
                 ct);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException || CacheProblems.FullDisk(e) is not null)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException || FullDisk.Find(e) is not null)
         {
             return CacheProblems.Describe($"Writing {package.Id} {package.Version} into the package cache", cache.Folder, e);
         }
@@ -51,7 +51,7 @@ internal sealed class CacheWriter(PackageCache cache, ClientPolicyContext signat
         {
             return new Problem($"The signature of {package.Id} {package.Version} was refused: {string.Join("; ", (e.Results ?? []).SelectMany(r => r.Issues ?? []).Select(i => i.Message).DefaultIfEmpty(e.Message))}");
         }
-        catch (Exception e) when (CacheProblems.FullDisk(e) is null && FeedProblems.IsCorruption(e))
+        catch (Exception e) when (FullDisk.Find(e) is null && FeedProblems.IsCorruption(e))
         {
             return Nupkg.Corrupt(identity, e);
         }

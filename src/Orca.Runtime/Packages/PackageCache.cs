@@ -113,12 +113,7 @@ internal sealed record CacheEntry(string Folder, string Marker, long Bytes, Date
 /// <summary>Describes failures of the cache's disk.</summary>
 internal static class CacheProblems
 {
-    // The codes for a full disk or quota: ENOSPC and EDQUOT on Linux and macOS, and those of Windows.
-    private static readonly int[] Full = OperatingSystem.IsWindows()
-        ? [unchecked((int)0x80070070), unchecked((int)0x80070027), unchecked((int)0x80070510)]
-        : [28, OperatingSystem.IsMacOS() ? 69 : 122];
-
-    public static Problem Describe(string action, string folder, Exception exception) => FullDisk(exception) is { } full
+    public static Problem Describe(string action, string folder, Exception exception) => FullDisk.Find(exception) is { } full
         ? new($"{action} '{folder}' failed, because its disk is full: {full.Message}")
         {
             Where = folder,
@@ -129,18 +124,4 @@ internal static class CacheProblems
             Where = folder,
             Advice = "Make that folder writable, or set another one (Orca:Cache, --cache).",
         };
-
-    /// <summary>The inner exception that reports a full disk, or null.</summary>
-    public static IOException? FullDisk(Exception exception)
-    {
-        for (var e = exception; e is not null; e = e.InnerException)
-        {
-            if (e is IOException io && Full.Contains(io.HResult))
-            {
-                return io;
-            }
-        }
-
-        return null;
-    }
 }

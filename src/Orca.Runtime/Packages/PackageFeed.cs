@@ -85,7 +85,7 @@ internal sealed class PackageFeed
         {
             throw;
         }
-        catch (Exception e) when (CacheProblems.FullDisk(e) is { } full)
+        catch (Exception e) when (FullDisk.Find(e) is { } full)
         {
             // The feed isn't the cause: a local disk is full.
             throw new IOException(full.Message, full);

@@ -47,11 +47,11 @@ internal sealed class PackageInstaller(PackageOptions options, ILogger? logger =
                 return stranger;
             }
         }
-        catch (Exception e) when (CacheProblems.FullDisk(e) is null && FeedProblems.IsCorruption(e))
+        catch (Exception e) when (FullDisk.Find(e) is null && FeedProblems.IsCorruption(e))
         {
             return new Problem($"What {pinned.Root} depends on cannot be read: {FeedProblems.Corruption(e)}.") { Advice = "Build the package again." };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException || CacheProblems.FullDisk(e) is not null)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException || FullDisk.Find(e) is not null)
         {
             return CacheProblems.Describe("Using the package cache", _cache.Folder, e);
         }

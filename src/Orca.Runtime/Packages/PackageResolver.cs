@@ -52,11 +52,11 @@ internal sealed class PackageResolver(PackageOptions options, TimeProvider clock
         {
             return problem;
         }
-        catch (Exception e) when (CacheProblems.FullDisk(e) is null && FeedProblems.IsCorruption(e))
+        catch (Exception e) when (FullDisk.Find(e) is null && FeedProblems.IsCorruption(e))
         {
             return new Problem($"What {request} depends on cannot be read: {FeedProblems.Corruption(e)}.") { Advice = "Build the package again." };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException || CacheProblems.FullDisk(e) is not null)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException || FullDisk.Find(e) is not null)
         {
             return CacheProblems.Describe("Using the package cache", _cache.Folder, e);
         }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Plans;
+using Orca.Results.Files;
 
 namespace Orca.Results;
 
@@ -88,12 +89,21 @@ internal sealed class RunSinks(IReadOnlyList<IRunSink> sinks, TimeProvider clock
             Each(queue => queue.Kept(interval));
         }
 
-        return
-        [
-            .. (await Task.WhenAll(_queues.Select(queue => queue.EndAsync(report, timeout, ct)))).SelectMany(problems => problems),
-            .. sinks.SelectMany(sink => sink.Problems),
-        ];
+        // The files come first, because other sinks show their path.
+        var writesFiles = _queues.Index().ToLookup(queue => sinks[queue.Index] is FilesSink, queue => queue.Item);
+        var ofFiles = await EndAllAsync(writesFiles[true], report);
+        var ofOthers = await EndAllAsync(writesFiles[false], WithoutMissingPage(report));
+        return [.. ofFiles, .. ofOthers, .. sinks.SelectMany(sink => sink.Problems)];
+
+        async Task<IEnumerable<Problem>> EndAllAsync(IEnumerable<SinkQueue> queues, RunReport last) =>
+            (await Task.WhenAll(queues.Select(queue => queue.EndAsync(last, timeout, ct)))).SelectMany(problems => problems);
     }
+
+    /// <summary>Returns the report without its folder if the page couldn't be written there.</summary>
+    public RunReport WithoutMissingPage(RunReport report) =>
+        report.Folder is { } folder && sinks.Any(sink => sink is FilesSink) && !File.Exists(Path.Combine(folder, ReportFiles.PageName))
+            ? report with { Folder = null }
+            : report;
 
     public async ValueTask DisposeAsync()
     {

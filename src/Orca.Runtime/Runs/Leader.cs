@@ -373,6 +373,7 @@ internal sealed class Leader
         await LetDronesGoAsync(last, ct);
         var unsent = await _results.EndAsync(report, ct);
         LeaderLog.Ended(_options.Logger, _options.RunId, report.Verdict);
+        report = _results.WithoutMissingPage(report);
         return new(report.ExitCode, report, [.. problem is null ? [] : (Problem[])[problem], .. unstored, .. unsent]);
     }
 

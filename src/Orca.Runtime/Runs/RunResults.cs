@@ -170,6 +170,9 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         return _sinks.EndAsync(report, RunTimings.SinkWait, ct);
     }
 
+    /// <inheritdoc cref="RunSinks.WithoutMissingPage"/>
+    public RunReport WithoutMissingPage(RunReport report) => _sinks.WithoutMissingPage(report);
+
     public async ValueTask DisposeAsync()
     {
         if (_saving is not null)

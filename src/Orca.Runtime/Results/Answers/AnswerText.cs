@@ -38,7 +38,7 @@ internal static class AnswerText
     }
 
     /// <summary>Writes the lines for the console. The sentence and the path come last, where a small terminal still shows them.</summary>
-    public static IEnumerable<string> ToLines(Answer answer, string folder, bool withTable, ConsoleColors ink, int width) =>
+    public static IEnumerable<string> ToLines(Answer answer, string? folder, bool withTable, ConsoleColors ink, int width) =>
     [
         .. withTable && answer.Table is { Rows.Length: > 0 } table ? ToLines(table, ink, width).Prepend("") : [],
         "",
@@ -47,8 +47,11 @@ internal static class AnswerText
         .. Column.Wrap(answer.Scope, width - 1).Select(line => $" {ink.Faint(line)}"),
         "",
         $" {Paint(ink, answer.Tone, answer.Label.ToUpperInvariant())}",
-        ink.Link(Path.Combine(ConsoleSummary.Here(folder), ReportFiles.PageName), Path.Combine(folder, ReportFiles.PageName)),
+        .. folder is null ? [] : (string[])[LinkToPage(folder, ink)],
     ];
+
+    private static string LinkToPage(string folder, ConsoleColors ink) =>
+        ink.Link(Path.Combine(ConsoleSummary.Here(folder), ReportFiles.PageName), Path.Combine(folder, ReportFiles.PageName));
 
     private static IEnumerable<string> ToLines(AnswerTable table, ConsoleColors ink, int width)
     {

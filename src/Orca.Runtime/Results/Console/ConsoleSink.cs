@@ -50,7 +50,7 @@ public sealed class ConsoleSink : IRunSink
         WriteAsync(new ConsoleSummary(report, _ink, Math.Clamp(_width(), Column.LeastWidth, Column.LineWidth)).Write(_options.Quiet), ct);
 
     /// <summary>Writes the result of several runs.</summary>
-    internal ValueTask WriteAsync(Answers.Answer answer, string folder, CancellationToken ct) =>
+    internal ValueTask WriteAsync(Answers.Answer answer, string? folder, CancellationToken ct) =>
         WriteAsync(Answers.AnswerText.ToLines(answer, folder, withTable: !_options.Quiet, _ink, Math.Clamp(_width(), Column.LeastWidth, Column.LineWidth)), ct);
 
     // Some terminals report no width: assume a wide one.

@@ -11,6 +11,8 @@ public sealed class FilesSink(string folder) : IRunSink
     private HdrLogs? _logs;
     private UnfinishedReport? _unfinished;
     private RunReport? _stored;
+    private volatile string? _unstoredRun;
+    private volatile Problem? _problem;
 
     /// <summary>Gets the parent folder of the runs' folders.</summary>
     public string Folder { get; } = Path.GetFullPath(folder);
@@ -19,16 +21,28 @@ public sealed class FilesSink(string folder) : IRunSink
     public string Name => "files";
 
     /// <inheritdoc/>
+    IReadOnlyList<Problem> IRunSink.Problems => _problem is { } problem ? [problem] : [];
+
+    /// <inheritdoc/>
     public ValueTask<Problem?> CheckAsync(CancellationToken ct) => new(ReportFiles.Check(Folder));
 
     /// <inheritdoc/>
     public ValueTask BeginAsync(RunStarted started, CancellationToken ct)
     {
         ArgumentNullException.ThrowIfNull(started);
-        var runFolder = GetOrCreateFolder(started.RunId, started.Plan.Name, started.StartTime);
-        _logs = new(runFolder, started.Plan.Scenarios.Select(scenario => scenario.Name), started.StartTime);
-        _unfinished = new(runFolder);
+        (_logs, _unfinished, _problem) = (null, null, null);
         _unwritten.Clear();
+        try
+        {
+            var runFolder = GetOrCreateFolder(started.RunId, started.Plan.Name, started.StartTime);
+            _logs = new(runFolder, started.Plan.Scenarios.Select(scenario => scenario.Name), started.StartTime);
+            _unfinished = new(runFolder);
+        }
+        catch (Exception error) when (IsOfFile(error))
+        {
+            // The end of the run tries again, and reports the problem.
+        }
+
         return default;
     }
 
@@ -36,20 +50,22 @@ public sealed class FilesSink(string folder) : IRunSink
     public async ValueTask IntervalAsync(RunInterval interval, CancellationToken ct)
     {
         ArgumentNullException.ThrowIfNull(interval);
-        if (_logs is { } logs)
+        if (_logs is not { } logs)
         {
-            await logs.AppendAsync(interval, ct);
-            _unwritten.Add(interval with { Detail = null });
-            try
-            {
-                await _unfinished!.AddAsync(interval, ct);
-                await IntervalsFile.AppendAsync(_unwritten, Path.Combine(_created!.Value.Folder, ReportFiles.IntervalsName), ct);
-                _unwritten.Clear();
-            }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-            {
-                // On Windows, a program such as Excel locks the file that it shows. The next interval tries again.
-            }
+            return;
+        }
+
+        await WriteOrNoteAsync(() => logs.AppendAsync(interval, ct));
+        _unwritten.Add(interval with { Detail = null });
+        try
+        {
+            await _unfinished!.AddAsync(interval, ct);
+            await IntervalsFile.AppendAsync(_unwritten, Path.Combine(_created!.Value.Folder, ReportFiles.IntervalsName), ct);
+            _unwritten.Clear();
+        }
+        catch (Exception error) when (IsOfFile(error))
+        {
+            // On Windows, a program such as Excel locks the file that it shows. The next interval tries again.
         }
     }
 
@@ -57,24 +73,20 @@ public sealed class FilesSink(string folder) : IRunSink
     public async ValueTask EndAsync(RunReport report, CancellationToken ct)
     {
         ArgumentNullException.ThrowIfNull(report);
+        if (_unstoredRun == report.RunId)
+        {
+            // The caller of StoreAsync has the problem already.
+            _problem = null;
+            return;
+        }
+
         var stored = _stored;
         if (stored?.RunId != report.RunId && !(await StoreAsync(report, ct)).TryGet(out stored, out var problems))
         {
             throw new IOException(problems[0].ToString());
         }
 
-        await ReportFiles.RenderAsync(report, stored!.Folder!, ct);
-        if (report.StartTime is { } start)
-        {
-            var logs = _logs ?? new(stored.Folder!, report.Scenarios.Select(scenario => scenario.Name), start);
-            await logs.CompleteAsync(report, ct);
-        }
-
-        _unfinished?.Delete();
-        if (_unwritten.Count > 0 && report.Intervals.Any(interval => interval.Merged > 0))
-        {
-            await IntervalsFile.AppendAsync(_unwritten, Path.Combine(stored.Folder!, ReportFiles.IntervalsName), ct);
-        }
+        await WriteOrNoteAsync(() => CompleteAsync(report, stored!.Folder!, ct));
     }
 
     /// <inheritdoc/>
@@ -82,12 +94,40 @@ public sealed class FilesSink(string folder) : IRunSink
     {
         ArgumentNullException.ThrowIfNull(report);
         var outcome = await ReportFiles.WriteAsync(report, Folder, () => GetOrCreateFolder(report.RunId, report.Name, report.StartTime ?? report.EndTime), ct);
-        if (outcome.TryGet(out var stored, out _))
+        _unstoredRun = outcome.TryGet(out var stored, out _) ? null : report.RunId;
+        _stored = stored ?? _stored;
+        return outcome;
+    }
+
+    private static bool IsOfFile(Exception error) => error is IOException or UnauthorizedAccessException;
+
+    private async Task CompleteAsync(RunReport report, string runFolder, CancellationToken ct)
+    {
+        await ReportFiles.RenderAsync(report, runFolder, ct);
+        if (report.StartTime is { } start)
         {
-            _stored = stored;
+            var logs = _logs ?? new(runFolder, report.Scenarios.Select(scenario => scenario.Name), start);
+            await logs.CompleteAsync(report, ct);
         }
 
-        return outcome;
+        _unfinished?.Delete();
+        if (_unwritten.Count > 0 && report.Intervals.Any(interval => interval.Merged > 0))
+        {
+            await IntervalsFile.AppendAsync(_unwritten, Path.Combine(runFolder, ReportFiles.IntervalsName), ct);
+        }
+    }
+
+    // A sink that throws gets nothing more, but the disk may have room again at the end of the run.
+    private async Task WriteOrNoteAsync(Func<Task> write)
+    {
+        try
+        {
+            await write();
+        }
+        catch (Exception error) when (IsOfFile(error))
+        {
+            _problem ??= ReportFiles.Unwritable(Folder, error);
+        }
     }
 
     /// <summary>Gets the run's folder, and creates it if necessary.</summary>

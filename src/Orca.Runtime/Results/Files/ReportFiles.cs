@@ -82,8 +82,15 @@ internal static class ReportFiles
         }
     }
 
-    public static Problem Unwritable(string root, Exception error) =>
-        new($"Can't write results to folder '{root}': {error.Message}") { Advice = "Choose a folder that you can write to." };
+    public static Problem Unwritable(string root, Exception error) => FullDisk.Find(error) is null
+        ? new($"Can't write results to folder '{root}': {error.Message}") { Advice = "Choose a folder that you can write to." }
+        : NoSpace(root);
+
+    public static Problem NoSpace(string root) => new($"Can't write results to folder '{root}': No space left on device.")
+    {
+        Advice = "Free space on that disk, or choose another folder with --out.",
+        IsFullDisk = true,
+    };
 
     /// <summary>Creates a new folder for a run below <paramref name="root"/>.</summary>
     public static string CreateFolder(DateTimeOffset start, string runName, string runId, string root)
