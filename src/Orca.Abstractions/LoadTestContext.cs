@@ -41,6 +41,13 @@ public abstract class LoadTestContext
     /// <exception cref="ArgumentException">The value is larger than 64 KiB.</exception>
     public abstract void Attach(string name, JsonNode? value);
 
+    /// <summary>Stops the run on all drones, for example when the test has used up its data. The verdict is <c>aborted</c>.</summary>
+    /// <param name="reason">Why, for the first sentence of the report. Only the first reason of a run counts.</param>
+    /// <remarks>It returns at once. This drone starts no further iteration, and running ones have their grace.</remarks>
+    public virtual void StopRun(string reason)
+    {
+    }
+
     /// <summary>Passes all requests through a handler before they are measured, for example to add a token. The handler added first is the outermost.</summary>
     /// <param name="create">Creates the handler of a user. It is disposed with the user.</param>
     /// <remarks>Call it in <see cref="ILoadTest.SetUpAsync"/>.</remarks>

@@ -1,3 +1,4 @@
+using Orca.Execution.Limits;
 using Orca.Execution.Sockets;
 using Orca.Execution.Tuning;
 
@@ -98,7 +99,7 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
 
                 // A late wake-up means that users keep the processors busy. Sleeping as long again leaves them that time.
                 var sleep = Math.Clamp(began - due, _shortestSleep, _millisecond);
-                due = Math.Max(advance(began), began + sleep);
+                due = Math.Max(Call(advance, began), began + sleep);
                 SleepUntil(due, timer);
             }
         }
@@ -109,6 +110,19 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
         finally
         {
             _ended.SetResult();
+        }
+    }
+
+    private static long Call(Func<long, long> advance, long now)
+    {
+        try
+        {
+            return advance(now);
+        }
+        catch (Exception e) when (Headroom.IsSurvivable(e))
+        {
+            // The next call has the headroom, and ends the load.
+            return now;
         }
     }
 

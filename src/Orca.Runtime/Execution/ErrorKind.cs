@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using Orca.Execution.Limits;
 
 namespace Orca.Execution;
 
@@ -6,7 +8,8 @@ namespace Orca.Execution;
 internal static class ErrorKind
 {
     /// <summary>Returns the exception's type name, with the reason for HTTP and gRPC errors. A timeout counts as such, even if it was thrown as a cancellation.</summary>
-    public static string From(Exception exception) => exception switch
+    /// <remarks>Whatever a limit of this drone has caused has a <see cref="Measurement.LimitKind"/> instead.</remarks>
+    public static string From(Exception exception) => LimitErrors.FindKind(exception) ?? exception switch
     {
         HttpRequestException { HttpRequestError: not HttpRequestError.Unknown } http => FromHttp(http.HttpRequestError),
         HttpIOException http => FromHttp(http.HttpRequestError),
@@ -18,7 +21,22 @@ internal static class ErrorKind
     };
 
     /// <summary>Returns the line of the test that failed, such as <c>load.cs:12</c>, or null if its symbols are unknown. This takes milliseconds.</summary>
-    public static string? Locate(Exception exception) =>
+    public static string? Locate(Exception exception)
+    {
+        try
+        {
+            return Headroom.Exhausted is null ? FindLine(exception) : null;
+        }
+        catch (Exception e) when (e is IOException or OutOfMemoryException)
+        {
+            // Reading symbols needs further assemblies, files, and memory, which the process may lack.
+            return null;
+        }
+    }
+
+    // Not inlined, so that the caller can catch the failure to load its types.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static string? FindLine(Exception exception) =>
         new StackTrace(exception, fNeedFileInfo: true).GetFrames()
             .FirstOrDefault(frame => frame.GetFileLineNumber() > 0 && frame.GetMethod()?.Module is { } module && module != typeof(ErrorKind).Module && module != typeof(ILoadTest).Module) is { } frame
             ? $"{Path.GetFileName(frame.GetFileName())}:{frame.GetFileLineNumber()}"

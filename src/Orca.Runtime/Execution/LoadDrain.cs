@@ -29,6 +29,9 @@ internal sealed class LoadDrain(RunState run, TimeSpan grace, Action cut, Func<i
         ExecutionLog.LoadDrains(logger, run.Clock.At(at), run.Busy);
     }
 
+    /// <summary>Cancels the running iterations without their grace. Call it after <see cref="Begin"/>.</summary>
+    public void SkipGrace() => _cutAt = long.MinValue;
+
     /// <param name="now">The current timestamp.</param>
     /// <param name="schedulersAreOver">Whether nothing more is started.</param>
     /// <returns>The timestamp of the next call.</returns>

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
+using Orca.Execution.Limits;
 using Orca.Execution.Tuning;
 using Orca.Measurement;
 using Orca.Plans;
@@ -30,6 +31,10 @@ internal sealed class LoadEngine : IAsyncDisposable
     private long _startAt = long.MaxValue;
     private long _endsAt = long.MaxValue;
     private bool _dispatches;
+    private long _checkHeadroomAt;
+    private bool _hasStopped;
+    private bool _hasReportedLimit;
+    private volatile string? _limit;
     private volatile bool _isStopAsked;
 
     public LoadEngine(LoadEngineOptions options)
@@ -51,6 +56,8 @@ internal sealed class LoadEngine : IAsyncDisposable
     /// <summary>Sets up each test, and starts the users that a share needs at time zero. With a problem, the drone can't take part in the run.</summary>
     public async Task<Problem?> SetUpAsync(Share provisional, CancellationToken ct)
     {
+        Headroom.Join(EndAtLimit);
+
         // Users may already wait while they start.
         BeginDispatching();
         foreach (var scenario in _scenarios)
@@ -152,6 +159,7 @@ internal sealed class LoadEngine : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _run.Stop();
+        Headroom.Leave(EndAtLimit);
         await _dispatcher.DisposeAsync();
         await _cutting;
         await CancelAsync();
@@ -170,7 +178,7 @@ internal sealed class LoadEngine : IAsyncDisposable
     // Called by the dispatcher.
     private long Advance(long now)
     {
-        var next = _health?.Advance(now) ?? long.MaxValue;
+        var next = Math.Min(_health?.Advance(now) ?? long.MaxValue, CheckHeadroom(now));
         if (Volatile.Read(ref _startAt) != long.MaxValue && !_drain.IsOver)
         {
             next = Math.Min(next, AdvanceLoad(now));
@@ -204,8 +212,12 @@ internal sealed class LoadEngine : IAsyncDisposable
             areOver &= scenario.IsOver;
         }
 
-        if (_isStopAsked && !_run.IsStopped)
+        // A test or a limit may have stopped the run before its start. The leader must still see the load begin.
+        var hasBegun = now >= _startAt;
+        next = hasBegun ? next : Math.Min(next, _startAt);
+        if (!_hasStopped && (_isStopAsked || (_run.IsStopped && hasBegun)))
         {
+            _hasStopped = true;
             _run.Stop();
             foreach (var scenario in _scenarios)
             {
@@ -221,7 +233,39 @@ internal sealed class LoadEngine : IAsyncDisposable
             _drain.Begin(_endsAt);
         }
 
+        if (_limit is { } limit && _hasStopped && !_hasReportedLimit)
+        {
+            // Running iterations would use up the headroom too.
+            _drain.SkipGrace();
+            _options.LimitMet?.Invoke(limit);
+            _hasReportedLimit = true;
+        }
+
         return Math.Min(next, _drain.Advance(now, areOver));
+    }
+
+    private long CheckHeadroom(long now)
+    {
+        if (!Headroom.IsOn || _drain.IsOver)
+        {
+            return long.MaxValue;
+        }
+
+        if (now >= _checkHeadroomAt)
+        {
+            _checkHeadroomAt = now + _clock.Units(Headroom.CheckEvery);
+            Headroom.CheckMemory(now);
+            _ = Headroom.HasRoomForThread();
+        }
+
+        return _checkHeadroomAt;
+    }
+
+    private void EndAtLimit(string kind)
+    {
+        _limit = kind;
+        _run.Stop();
+        _dispatcher.WakeNow();
     }
 
     private void TakeUpdates(long now)
@@ -332,6 +376,12 @@ internal sealed record LoadEngineOptions
     public Dispatcher? Dispatcher { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    /// <summary>Gets the reason, without secrets, when a test stops its run.</summary>
+    public Action<string>? StoppedByTest { get; init; }
+
+    /// <summary>Gets the <see cref="LimitKind"/> when the process has run out of something, and ends its load.</summary>
+    public Action<string>? LimitMet { get; init; }
 }
 
 /// <summary>A test instance and the scenario that it runs for.</summary>

@@ -13,6 +13,7 @@ namespace Orca.Execution;
 internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest test, ScenarioLoad? load = null) : LoadTestContext
 {
     private const int MaxAttachmentBytes = 64 * 1024;
+    private const int MaxReasonCharacters = 500;
 
     public override string RunId => options.RunId;
 
@@ -37,6 +38,17 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
     public override void AddHttpHandler(Func<VirtualUser, DelegatingHandler> create) => Http.AddHandler(create);
 
     public override void UseHttpTransport(HttpMessageHandler transport) => Http.UseTransport(transport);
+
+    public override void StopRun(string reason)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(reason);
+
+        // In this order, so that the leader has the reason before it sees that this drone is done.
+        var text = PlainText.OneLine(Credentials.Hide(options.Mask.Hide(reason)));
+        options.StoppedByTest?.Invoke($"{NameTable.Shorten(text, MaxReasonCharacters).TrimEnd('.', ' ')} (scenario '{Scenario}')");
+        load?.Run.Stop();
+        load?.Run.Dispatcher.WakeNow();
+    }
 
     public override void Attach(string name, JsonNode? value)
     {

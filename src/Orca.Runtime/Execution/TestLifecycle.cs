@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orca.Execution.Limits;
 using Orca.Execution.Users;
 using Orca.Measurement;
 
@@ -28,6 +29,12 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
 
     private async Task<Problem?> StartUserAsync(SimulatedUser user, CancellationToken ct)
     {
+        Headroom.CheckMemory(load.Run.Clock.Now);
+        if (load.Run.IsStopped)
+        {
+            return null;
+        }
+
         user.BeginStart(load.Run.Clock.Now);
         user.BeginStartStep();
         try
@@ -43,7 +50,9 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
             user.EndStartStep(e);
 
             // The user starts again with the load. If the target still doesn't answer then, the run fails, and the report says why.
-            return e is HttpRequestException && HttpMeasurement.IsUnreachable(ErrorKind.From(e)) ? null : Failed(nameof(ILoadTest.StartUserAsync), e, ct);
+            var kind = ErrorKind.From(e);
+            var triesAgain = LimitKind.Contains(kind) || (e is HttpRequestException && HttpMeasurement.IsUnreachable(kind));
+            return triesAgain ? null : Failed(nameof(ILoadTest.StartUserAsync), e, ct);
         }
     }
 

@@ -93,6 +93,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership)
     {
         Targets = options.Policy.AllowedTargets,
         Culture = Document.Culture,
+        RequestStop = membership.RequestStop,
         Receive = Document.LeaderSendsPackages && options is { Policy.AcceptsFromLeader: true, Chunks: { } chunks } ? new PackageReceiver(options, chunks, Document.Run).ReceiveAsync : null,
     };
 

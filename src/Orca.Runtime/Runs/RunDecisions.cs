@@ -166,7 +166,8 @@ internal static class RunDecisions
         var document = run.Document;
         if (document.Ended is null && run.Stop is { } stop)
         {
-            return new(End(document, run, new(0, $"The run was stopped: {stop.Reason}", Interrupted: stop.Interrupted)));
+            var end = new EarlyEnd(0, $"The run was stopped: {stop.Reason}", Interrupted: stop.Interrupted) { Limit = stop.Limit };
+            return new(End(document, run, end));
         }
 
         if (document.Ended is null && run.FailedThreshold is { } threshold)

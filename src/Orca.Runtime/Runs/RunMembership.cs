@@ -21,6 +21,7 @@ internal sealed class RunMembership
     private MemberRecord _own;
     private long _version;
     private volatile Register[] _snapshot = [];
+    private Register[] _stopRequest = [];
     private ITestWorker? _worker;
     private ImmutableArray<LoadChange> _changes = [];
     private bool _isLoading;
@@ -177,6 +178,17 @@ internal sealed class RunMembership
         }
     }
 
+    /// <summary>Asks the leader to end the load, as <c>orca stop</c> does. Thread-safe; only the first call counts.</summary>
+    /// <remarks>Each heartbeat repeats the request, so it arrives no later than the news that this drone has finished.</remarks>
+    public void RequestStop(StopRequest request)
+    {
+        Register[] register = [new(StopRequest.Prefix + Name, 1, SwarmJson.Write(request))];
+        if (Volatile.Read(ref _stopRequest) is [] none && Interlocked.CompareExchange(ref _stopRequest, register, none) == none)
+        {
+            _beatNow.Set();
+        }
+    }
+
     /// <summary>Hands the slots over: this drone loads up to a run time that it tells the leader, and the others from then on.</summary>
     public async Task LeaveAsync(CancellationToken ct)
     {
@@ -219,7 +231,9 @@ internal sealed class RunMembership
             (own, alive) = (new(Name, _version, SwarmJson.Write(_own)), _aliveAt);
         }
 
-        _ = (await _options.Store.PutAsync(_hash, [own], [], channel, ct)).TryGet(out var reply, out _);
+        var stop = Volatile.Read(ref _stopRequest);
+        channel ??= stop.Length > 0 && Document is { Ended: null, IsOver: false } ? _options.Names.LeaderChannel(Document.Run) : null;
+        _ = (await _options.Store.PutAsync(_hash, [own, .. stop], [], channel, ct)).TryGet(out var reply, out _);
         lock (_lock)
         {
             _wasUnanswered |= reply is null || _options.Clock.GetElapsedTime(sent) > RunTimings.DisconnectedAfter;

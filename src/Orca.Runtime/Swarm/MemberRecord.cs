@@ -108,6 +108,9 @@ internal sealed record RunEntry(string Run, string Name, string Leader, RunPhase
 internal sealed record StopRequest(string Reason, bool Interrupted = false)
 {
     public const string Prefix = "request/";
+
+    /// <summary>The error kind of the limit that a drone has met, or null. A leader before Orca 2.2 skips it, and aborts the run.</summary>
+    public string? Limit { get; init; }
 }
 
 /// <summary>Asks a run's leader to change the load: the register <c>load/{ID}</c>. A leader of Orca 2.0 takes each <c>request/</c> for a stop.</summary>

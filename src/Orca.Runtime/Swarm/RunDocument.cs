@@ -123,7 +123,11 @@ internal sealed record ShareEntry(string Member, int Epoch, double FromMs, [prop
 /// <param name="ByThreshold">Whether an aborting threshold failed.</param>
 /// <param name="Interrupted">Whether the user pressed Ctrl-C.</param>
 /// <param name="IsDone">Whether all iterations were done.</param>
-internal sealed record EarlyEnd(double AtMs, string Reason, bool ByThreshold = false, bool Interrupted = false, bool IsDone = false);
+internal sealed record EarlyEnd(double AtMs, string Reason, bool ByThreshold = false, bool Interrupted = false, bool IsDone = false)
+{
+    /// <inheritdoc cref="StopRequest.Limit"/>
+    public string? Limit { get; init; }
+}
 
 /// <summary>Versions of the run document: the leader's term, a random number drawn for that term, and a counter.</summary>
 /// <remarks>Because of the random number, two leaders never write the same version. All versions are below 2^53, because Redis scripts calculate with doubles.</remarks>

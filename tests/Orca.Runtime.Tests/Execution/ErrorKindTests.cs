@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Orca.Execution;
 
 namespace Orca.Tests.Execution;
@@ -18,6 +19,19 @@ public sealed class ErrorKindTests
     [Fact]
     public void From_TimeoutThrownAsCancellation_ReturnsTimeout() =>
         Assert.Equal("TimeoutException", ErrorKind.From(new TaskCanceledException("x", new TimeoutException())));
+
+    [Fact]
+    public void From_CauseIsALimitOfTheProcess_NamesTheLimit()
+    {
+        var noFile = new SocketException((int)SocketError.TooManyOpenSockets);
+        var noSpace = new IOException("x", OperatingSystem.IsWindows() ? unchecked((int)0x80070070) : 28);
+
+        Assert.Equal("Generator.OpenFiles", ErrorKind.From(new HttpRequestException(HttpRequestError.ConnectionError, "x", noFile)));
+        Assert.Equal("Generator.Disk", ErrorKind.From(new AggregateException(noSpace)));
+        Assert.Equal("Generator.Memory", ErrorKind.From(new InsufficientMemoryException()));
+        Assert.Equal("SocketException", ErrorKind.From(new SocketException((int)SocketError.ConnectionRefused)));
+        Assert.Equal("FileNotFoundException", ErrorKind.From(new FileNotFoundException()));
+    }
 
     [Fact]
     public void GetMessage_MissingDataFile_SaysWhereToPutIt()

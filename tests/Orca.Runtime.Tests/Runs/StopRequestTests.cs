@@ -52,6 +52,26 @@ public sealed class StopRequestTests
     }
 
     [Fact]
+    public async Task WhileRunning_ByATestWhileTheStoreLosesItsData_EndsTheLoadOfAllDrones()
+    {
+        _swarm.AddDrones(2);
+        var (_, result, _) = _swarm.Lead(DrivenSwarm.Plan(2, seconds: 60));
+        Assert.True(_swarm.World.Run(() => _swarm.Workers.Starts.Count >= 300, TimeSpan.FromMinutes(1)));
+
+        _swarm.IsAway = true;
+        _swarm.Workers.Assignments[^1].RequestStop!(new("no rows are left"));
+        _swarm.Workers.Assignments[^1].RequestStop!(new("a later reason"));
+        _swarm.World.Run(() => false, TimeSpan.FromSeconds(1));
+        _swarm.Wipe();
+        _swarm.IsAway = false;
+        var ended = await _swarm.World.RunAsync(result, TimeSpan.FromMinutes(1));
+
+        Assert.Equal(ExitCode.Aborted, ended.ExitCode);
+        Assert.Equal("The run was stopped: no rows are left.", ended.Report!.Reasons[0].Text);
+        Assert.InRange(_swarm.Workers.Starts.Count, 300, 900);
+    }
+
+    [Fact]
     public async Task WithTheMediumAway_AfterTheReportIsStored_TheLeaderEndsAllTheSame()
     {
         var swarm = new DrivenSwarm(new Weather(new Random(1), slowMs: 1, requestLoss: 0, answerLoss: 0, messageLoss: 0));

@@ -46,6 +46,7 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
     public async Task<Problem?> PrepareAsync(WorkerAssignment assignment, CancellationToken ct)
     {
         _assignment = assignment;
+        swarm.Assignments.Add(assignment);
         _recorder = new(assignment.Plan.Precision, [.. assignment.Plan.Scenarios.Select(scenario => scenario.Name)]);
         await swarm.WhilePreparing(assignment.Drone);
         return swarm.RefusesToPrepare(assignment.Drone);

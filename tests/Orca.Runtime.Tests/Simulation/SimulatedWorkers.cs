@@ -13,6 +13,8 @@ internal sealed class SimulatedWorkers(SimulatedTime clock) : ITestWorkerFactory
 
     public List<(string Drone, WorkerPlace Place)> Places { get; } = [];
 
+    public List<WorkerAssignment> Assignments { get; } = [];
+
     public List<Start> Starts { get; } = [];
 
     /// <summary>How many arrivals each life had started and missed when it cut each of its snapshots.</summary>

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Orca.Execution.Limits;
 using Orca.Execution.Sockets;
 
 namespace Orca.Execution.Http;
@@ -56,6 +57,7 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
 
     private async ValueTask<Stream> OpenFirstAsync(DnsEndPoint host, IPAddress[] addresses, CancellationToken ct)
     {
+        SocketException? atLimit = null;
         for (var i = 0; ; i++)
         {
             try
@@ -65,16 +67,22 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
                 hosts.Connected(host.Host, address.AddressFamily);
                 return stream;
             }
-            catch (SocketException) when (i + 1 < addresses.Length)
+            catch (SocketException e) when (i + 1 < addresses.Length)
             {
                 // The next address may work.
+                atLimit ??= LimitErrors.FindKind(e) is null ? null : e;
+            }
+            catch (SocketException) when (atLimit is not null)
+            {
+                // The target may listen only on the address for which this drone had no port.
+                throw atLimit;
             }
         }
     }
 
     private static async ValueTask<Stream> OpenSocketAsync(IPEndPoint address, CancellationToken ct)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = OpenFiles.CreateSocket();
         try
         {
             await socket.ConnectAsync(address, ct);

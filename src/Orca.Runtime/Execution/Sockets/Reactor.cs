@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Orca.Execution.Limits;
 
 namespace Orca.Execution.Sockets;
 
@@ -140,7 +141,8 @@ internal sealed class Reactor
     {
         lock (_lock)
         {
-            if (_blocked == MaxBlocked || Interlocked.CompareExchange(ref _workingSince, 0, workingSince) != workingSince)
+            if (_blocked == MaxBlocked || (_spares == 0 && !Headroom.HasRoomForThread())
+                || Interlocked.CompareExchange(ref _workingSince, 0, workingSince) != workingSince)
             {
                 return;
             }

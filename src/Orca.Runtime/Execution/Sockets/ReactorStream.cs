@@ -5,6 +5,7 @@ using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks.Sources;
 using Orca.Execution.Http;
+using Orca.Execution.Limits;
 
 namespace Orca.Execution.Sockets;
 
@@ -43,7 +44,7 @@ internal sealed class ReactorStream : ForwardStream
     private ReactorStream(IPEndPoint address)
         : base(Null)
     {
-        _socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        _socket = OpenFiles.CreateSocket(address.AddressFamily);
         (_descriptor, _connectsTo) = ((int)_socket.Handle, address.Serialize());
         SocketCalls.NeverBlock(_descriptor);
         (_anchor, _read, _write) = (new(this), new(this), new(this));

@@ -16,10 +16,11 @@ internal static class ExtraThreads
     public static void AddIfBlocked()
     {
         ThreadPool.GetMinThreads(out var workers, out var io);
-        if (_isAllowed && workers < Many && ThreadPool.PendingWorkItemCount > ManyWorkItems)
+        if (_isAllowed && _usual == 0 && workers < Many && ThreadPool.PendingWorkItemCount > ManyWorkItems)
         {
             _usual = workers;
-            ThreadPool.SetMinThreads(Many, io);
+            ThreadPool.GetMaxThreads(out var most, out _);
+            ThreadPool.SetMinThreads(Math.Min(Many, most), io);
         }
     }
 

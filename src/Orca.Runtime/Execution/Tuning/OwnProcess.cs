@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Orca.Execution.Limits;
 
 namespace Orca.Execution.Tuning;
 
@@ -11,6 +12,7 @@ internal static partial class OwnProcess
     public static void Tune()
     {
         ExtraThreads.Allow();
+        Headroom.TurnOn();
         if (OperatingSystem.IsLinux())
         {
             _trimming ??= TimeProvider.System.CreateTimer(static _ => TryReturnFreeMemory(), null, TrimEvery, TrimEvery);

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
+using Orca.Execution.Limits;
 using Orca.Measurement;
 
 namespace Orca.Execution.Users;
@@ -229,6 +230,7 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
                 return;
             }
 
+            Headroom.CheckMemory(now);
             var continues = Next(now) switch
             {
                 UserAction.Start => Start(ref now),

@@ -26,6 +26,9 @@ internal sealed record RunEnding
     /// <summary>Whether an aborting threshold ended the load.</summary>
     public bool AbortedByThreshold { get; init; }
 
+    /// <summary>The <see cref="Measurement.LimitKind"/> that ended the load, or null.</summary>
+    public string? Limit { get; init; }
+
     /// <summary>The members whose final snapshot didn't arrive.</summary>
     public IReadOnlyCollection<MemberKey> Unfinished { get; init; } = [];
 

@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Plans.Schedule;
+using Orca.Swarm;
 
 namespace Orca.Runs.Workers;
 
@@ -77,6 +78,9 @@ internal sealed record WorkerAssignment(string RunId, string Drone, string Life,
 
     /// <summary>The name of the current culture in a separate process. Default: the drone's.</summary>
     public string? Culture { get; init; }
+
+    /// <summary>Asks the leader to end the load. The worker calls it on any thread, before its final snapshot. Default: nothing.</summary>
+    public Action<StopRequest>? RequestStop { get; init; }
 }
 
 /// <summary>The place of a drone among the drones of a run.</summary>

@@ -9,6 +9,7 @@ using Orca.Packages;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Runs.Workers.Child;
+using Orca.Swarm;
 
 namespace Orca.Runs.Workers;
 
@@ -244,6 +245,9 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
                 break;
             case FrameKind.Heartbeat:
                 _heartbeat = FrameCodec.Body<HeartbeatBody>(frame);
+                break;
+            case FrameKind.RequestStop:
+                _assignment!.RequestStop?.Invoke(FrameCodec.Body<StopRequest>(frame));
                 break;
             case FrameKind.Log:
                 _log.Write(FrameCodec.Body<LogBody>(frame));

@@ -141,7 +141,12 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
             Loggers = _loggers,
             OwnsProcess = true,
         });
-        return _worker.PrepareAsync(new(body.RunId, body.Drone, body.Life, plan, pinned) { Targets = new([.. body.Targets]) }, ct);
+        var assignment = new WorkerAssignment(body.RunId, body.Drone, body.Life, plan, pinned)
+        {
+            Targets = new([.. body.Targets]),
+            RequestStop = request => Send(FrameCodec.EncodeJson(FrameKind.RequestStop, request)),
+        };
+        return _worker.PrepareAsync(assignment, ct);
     }
 
     private async Task<ResponseBody> SetUpSwarmAsync(PlaceBody body, CancellationToken ct) =>

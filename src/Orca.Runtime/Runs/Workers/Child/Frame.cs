@@ -6,6 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Logging;
 using Orca.Plans;
 using Orca.Plans.Schedule;
+using Orca.Swarm;
 
 namespace Orca.Runs.Workers.Child;
 
@@ -34,6 +35,7 @@ internal enum FrameKind : byte
     Completed,
     Log,
     Heartbeat,
+    RequestStop,
 }
 
 /// <summary>A heartbeat of the child. All processes of a machine have the same clock.</summary>
@@ -199,4 +201,5 @@ internal static class FrameCodec
 [JsonSerializable(typeof(HeartbeatBody))]
 [JsonSerializable(typeof(ResponseBody))]
 [JsonSerializable(typeof(LogBody))]
+[JsonSerializable(typeof(StopRequest))]
 internal sealed partial class FrameJsonContext : JsonSerializerContext;
