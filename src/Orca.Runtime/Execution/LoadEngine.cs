@@ -251,10 +251,10 @@ internal sealed class LoadEngine : IAsyncDisposable
             return long.MaxValue;
         }
 
+        Headroom.CheckMemory(now);
         if (now >= _checkHeadroomAt)
         {
             _checkHeadroomAt = now + _clock.Units(Headroom.CheckEvery);
-            Headroom.CheckMemory(now);
             _ = Headroom.HasRoomForThread();
         }
 

@@ -18,6 +18,7 @@ internal static class Headroom
     // The thread pool may take half of them when the load has ended.
     private const int SpareThreads = 16;
     private const long MostSpareBytes = 64 << 20;
+    private const long LeastMarginBytes = 16 << 20;
     private const long MostMarginBytes = 256 << 20;
 
     // In bytes per second. Measured: one thread gets 25 GB of new arrays, because their pages aren't touched.
@@ -125,7 +126,8 @@ internal static class Headroom
 
     private static void MeasureHeap(long now)
     {
-        var margin = Math.Min(_heapLimit / 10, MostMarginBytes);
+        // The limit also counts what the collector keeps for itself, which is much of a small heap.
+        var margin = Math.Clamp(_heapLimit / 10, Math.Min(_heapLimit / 4, LeastMarginBytes), MostMarginBytes);
         var room = _heapLimit - margin - GC.GetTotalMemory(forceFullCollection: false);
         _checkMemoryAt = now + (long)(room / FastestGrowth * TimeProvider.System.TimestampFrequency);
         if (Exhausted is not null || room > 0)
