@@ -23,14 +23,13 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
             return new(ExitCode.BadInput, null, problems);
         }
 
-        string[] conditions = [.. rules.Conditions.Select(condition => condition.Text)];
-        output.WriteLine($"Searching from {Show(search.From)} up to {Show(search.Max)} for the highest rate of '{rules.Scenario.Name}' with {string.Join(", ", conditions)}");
+        var trials = new SearchTrials(plan, rules, search);
+        output.WriteLine($"Searching from {Show(search.From)} up to {Show(search.Max)} for the highest rate of '{rules.Scenario.Name}' with {Show(rules)}");
         int? stopped = null;
-        var rows = new SeriesRows();
-        while (search.Next is { } trial)
+        while (trials.Search.Next is { } trial)
         {
             var title = $"{trial.Kind.ToString().ToLowerInvariant(),-7} {Show(trial.Rate),9} ";
-            var running = run(rows.Next.AddTo(rules.CreatePlan(plan, search, trial)), Path.Combine(folder, "trials"));
+            var running = run(trials.CreatePlan(trial), Path.Combine(folder, "trials"));
             var result = await output.WatchAsync(title, EstimateTimeLeft(), running).ConfigureAwait(false);
             if (result.Report is not { Verdict: not Verdict.Aborted } report)
             {
@@ -38,28 +37,29 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
                 break;
             }
 
-            rows.Add(report);
-            rows.BeginRound();
-            var judged = rules.Judge(trial, report);
-            search = search.After(judged);
-            output.WriteLine($"{title} {judged.Verdict.ToString().ToLowerInvariant(),-8} p99 {Figures.Time(judged.P99),-8} {Figures.Percent(judged.Failed),6} failed", EstimateTimeLeft());
+            var judged = trials.Add(trial, report);
+            output.WriteLine($"{title} {CapacityAnswer.Describe(judged)}", EstimateTimeLeft());
         }
 
-        if (stopped is not null && search.Trials.IsEmpty)
+        if (stopped is not null && trials.Search.Trials.IsEmpty)
         {
             return output.GiveUp(folder, stopped.Value);
         }
 
-        var capacity = search.Conclude() with { Scenario = rules.Scenario.Name, Conditions = [.. conditions] };
-        return await output.FinishAsync(new CapacityAnswer(capacity, rules), folder, stopped ?? capacity.ExitCode).ConfigureAwait(false) with { Capacity = capacity };
+        var capacity = trials.Conclude();
+        var finished = await output.FinishAsync(new CapacityAnswer(capacity, rules), folder, stopped ?? capacity.ExitCode).ConfigureAwait(false);
+        return finished with { Capacity = capacity };
 
         // Each run also takes time to start, above all on a swarm.
         TimeSpan EstimateTimeLeft()
         {
-            var start = search.Trials is [_, .., var last] ? output.LastDuration - last.Duration : TimeSpan.Zero;
-            return search.Forecast().Aggregate(search.Pause, (sum, next) => sum + start + rules.CreatePlan(plan, search, next).Duration - search.Pause);
+            var soFar = trials.Search;
+            var start = soFar.Trials is [_, .., var last] ? output.LastDuration - last.Duration : TimeSpan.Zero;
+            return soFar.Forecast().Aggregate(soFar.Pause, (sum, next) => sum + start + trials.CreatePlan(next).Duration - soFar.Pause);
         }
     }
+
+    private static string Show(TrialRules rules) => string.Join(", ", rules.Conditions.Select(condition => condition.Text));
 
     private static string Show(decimal rate) => Figures.Rate((double)rate);
 

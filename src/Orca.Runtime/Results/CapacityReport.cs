@@ -23,10 +23,10 @@ public sealed record CapacityReport
     /// <summary>Gets the lowest rate that failed, or <see langword="null"/> if none did.</summary>
     public decimal? FailedRate { get; init; }
 
-    /// <summary>Gets the exit code: 0 for a confirmed rate, 1 if no rate passed or the target stayed down, 3 if the search was stopped, and 4 if the generator was the limit.</summary>
+    /// <summary>Gets the exit code: 0 for a confirmed rate, 1 if no rate passed or the target stayed down, 3 if the search was stopped, and 4 if the generator or the test was the limit.</summary>
     public int ExitCode => Limit switch
     {
-        CapacityLimit.Generator => Orca.ExitCode.Invalid,
+        CapacityLimit.Generator or CapacityLimit.Test => Orca.ExitCode.Invalid,
         CapacityLimit.Stopped => Orca.ExitCode.Aborted,
         _ => Limit != CapacityLimit.TargetDown && Confirmed ? Orca.ExitCode.Passed : Orca.ExitCode.Failed,
     };
@@ -58,6 +58,9 @@ public enum CapacityLimit
 
     /// <summary>The search was stopped, or a run was aborted.</summary>
     Stopped,
+
+    /// <summary>The test met a limit of its own, such as rows that ran out, or too few users for its think time.</summary>
+    Test,
 }
 
 /// <summary>One run of a search, at a constant rate.</summary>
@@ -65,7 +68,7 @@ public enum CapacityLimit
 /// <param name="Rate">The iterations per second.</param>
 public sealed record CapacityTrial(TrialKind Kind, decimal Rate)
 {
-    /// <summary>Gets whether the target met the conditions. Invalid if the drones didn't keep up.</summary>
+    /// <summary>Gets whether the target met the conditions. Invalid if the drones or the test were the limit.</summary>
     public Verdict Verdict { get; init; }
 
     /// <summary>Gets why the trial didn't pass, or <see langword="null"/>.</summary>
@@ -82,6 +85,9 @@ public sealed record CapacityTrial(TrialKind Kind, decimal Rate)
 
     /// <summary>Gets the run ID.</summary>
     public string RunId { get; init; } = "";
+
+    /// <summary>Gets whose limit the trial met, if no further trial can get past it.</summary>
+    internal CapacityLimit? MetLimit { get; init; }
 }
 
 /// <summary>Why a trial runs.</summary>

@@ -11,7 +11,8 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
 {
     public override string Label => report.Limit switch
     {
-        CapacityLimit.Generator => "generator too slow",
+        CapacityLimit.Generator => "limit of the generator",
+        CapacityLimit.Test => "limit of the test",
         CapacityLimit.TargetDown => "target down",
         CapacityLimit.Stopped => "stopped",
         CapacityLimit.Maximum => "maximum reached",
@@ -38,6 +39,13 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
                 [trial.Kind.ToString().ToLowerInvariant(), Figures.Rate((double)trial.Rate), Figures.Clock(trial.Duration), Figures.Time(trial.P99), Figures.Percent(trial.Failed), trial.Reason ?? "passed"])),
         ]);
 
+    /// <summary>Words a trial for a line of progress. If it didn't pass although nothing failed, the line says why.</summary>
+    public static string Describe(CapacityTrial trial)
+    {
+        var detail = trial is { Failed: 0, Reason: { } reason } ? reason : $"{Figures.Percent(trial.Failed),6} failed";
+        return $"{trial.Verdict.ToString().ToLowerInvariant(),-8} p99 {Figures.Time(trial.P99),-8} {detail}";
+    }
+
     public override string ToJson() => JsonSerializer.Serialize(report, AnswerJson.Readable.CapacityReport);
 
     public override void WriteDetails(Markup page)
@@ -52,7 +60,7 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
             new("", "faint", Points(null)),
             new("passed", "good", Points(Verdict.Passed)) { Symbol = "●" },
             new("failed", "bad", Points(Verdict.Failed)) { Symbol = "✕" },
-            new("generator too slow", "warn", Points(Verdict.Invalid)) { Symbol = "▲" },
+            new("invalid", "warn", Points(Verdict.Invalid)) { Symbol = "▲" },
         ];
         page.Add($"<section><h2 class=\"unseen\">Chart</h2>");
         new Chart("p99 at each rate", rates, ChartAxis.Logarithmic(lines.SelectMany(line => line.Points).Select(point => point.Y), Figures.Time), lines)

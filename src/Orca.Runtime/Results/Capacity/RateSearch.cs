@@ -33,10 +33,12 @@ internal sealed record RateSearch(decimal From, decimal Max, TimeSpan Length)
 
     private TimeSpan Unrecovered => TimeSpan.FromTicks(Trials.Reverse().TakeWhile(trial => trial is { Kind: TrialKind.Recover, Verdict: not Verdict.Passed }).Sum(trial => trial.Duration.Ticks));
 
-    private CapacityLimit? Obstacle =>
-        Unrecovered >= LongFactor * Length ? Trials[^1].Verdict == Verdict.Invalid ? CapacityLimit.Generator : CapacityLimit.TargetDown
-        : Loads is [.., { Verdict: Verdict.Invalid } last] && IsRepeated(last) ? CapacityLimit.Generator
-        : null;
+    private CapacityLimit? Obstacle => Trials switch
+    {
+        [.., { MetLimit: { } limit }] => limit,
+        [.., var last] when Unrecovered >= LongFactor * Length => last.Verdict == Verdict.Invalid ? CapacityLimit.Generator : CapacityLimit.TargetDown,
+        _ => Loads is [.., { Verdict: Verdict.Invalid } last] && IsRepeated(last) ? CapacityLimit.Generator : null,
+    };
 
     public RateSearch After(CapacityTrial trial) => this with { Trials = Trials.Add(trial) };
 
@@ -106,6 +108,7 @@ internal sealed record RateSearch(decimal From, decimal Max, TimeSpan Length)
         {
             CapacityLimit.Maximum => $"The target takes at least {Show(Floor!)}, which is the maximum of this search.",
             CapacityLimit.Generator => $"The limit is the generator, not the target. {passed} At {Show(Trials[^1])}: {Trials[^1].Reason}",
+            CapacityLimit.Test => $"The limit is the test, not the target. {passed} At {Show(Trials[^1])}: {Trials[^1].Reason}",
             CapacityLimit.TargetDown => $"The target went down at {Show(Loads[^1])}, and still failed at {Show(Trials[^1])} after {Figures.Clock(Unrecovered)}: {Trials[^1].Reason} {passed}",
             CapacityLimit.Stopped => $"The search was stopped. {passed}{(Ceiling is null ? "" : $" At {Show(Ceiling)}: {Ceiling.Reason}")}",
             _ when Floor is null => $"The target fails even at {Show(Ceiling!)}, the lowest rate of this search: {Ceiling!.Reason}",

@@ -58,16 +58,29 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     public CapacityTrial Judge(CapacityTrial trial, RunReport report)
     {
         var work = report.Scenarios[0].Measured;
-        var reason = !report.LoadChanges.IsEmpty ? new() { Verdict = Verdict.Invalid, Text = "The load was changed by hand." }
-            : report.Reasons.Select(found => Weigh(found, trial, report)).Append(FindRejections(report)).OfType<VerdictReason>().MaxBy(found => found.Verdict);
-        return trial with
+        trial = trial with
         {
-            Verdict = reason?.Verdict ?? Verdict.Passed,
-            Reason = reason?.Verdict == Verdict.Invalid ? $"{reason.Text} {reason.Advice}".TrimEnd() : reason?.Text,
             P99 = work.Response?.P99,
             Failed = Failures.Of(report.Scenarios[0]).Worst.Share,
             Duration = report.EndTime - report.StartTime is { } whole && whole > report.RunTime ? whole : report.RunTime,
             RunId = report.RunId,
+        };
+        if (!report.LoadChanges.IsEmpty)
+        {
+            return trial with { Verdict = Verdict.Invalid, Reason = "The load was changed by hand." };
+        }
+
+        if (OwnLimit.Find(report) is { } limit)
+        {
+            return trial with { Verdict = Verdict.Invalid, Reason = limit.Text, MetLimit = limit.Owner };
+        }
+
+        var reasons = report.Reasons.Select(found => Weigh(found, trial, report)).Append(FindRejections(report));
+        var reason = reasons.OfType<VerdictReason>().MaxBy(found => found.Verdict);
+        return trial with
+        {
+            Verdict = reason?.Verdict ?? Verdict.Passed,
+            Reason = reason?.Verdict == Verdict.Invalid ? $"{reason.Text} {reason.Advice}".TrimEnd() : reason?.Text,
         };
     }
 

@@ -17,6 +17,7 @@ internal static class Comparability
     public static string? FindFlaw(RunReport run) =>
         run.Verdict is Verdict.Aborted or Verdict.Invalid ? $"Run {run.RunId} is {run.Verdict.ToString().ToLowerInvariant()}: {run.Sentence}"
         : run.Reasons.FirstOrDefault(reason => reason is { Verdict: Verdict.Invalid, Threshold: null }) is { } gap ? $"Run {run.RunId} didn't deliver its load: {gap.Text}"
+        : OwnLimit.Find(run) is { } limit ? $"Run {run.RunId} met a limit that isn't the target's: {limit.Text}"
         : !run.LoadChanges.IsEmpty ? $"The load of run {run.RunId} was changed by hand."
         : run.Scenarios.All(scenario => Failures.Of(scenario).Worst.All == 0) ? $"Run {run.RunId} measured nothing."
         : null;

@@ -1,3 +1,4 @@
+using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Capacity;
@@ -57,6 +58,39 @@ public sealed class TrialRulesTests
 
         Assert.Equal(expected, Workshop.Good(TrialRules.Create(Plan, "a", Until)).Judge(Trial, report).Verdict);
     }
+
+    [Theory]
+    [InlineData(nameof(DataFeedExhaustedException), CapacityLimit.Test, "The limit is the test, not the target.", "ran out of rows")]
+    [InlineData(LimitKind.OpenFiles, CapacityLimit.Generator, "The limit is the generator, not the target.", "ran out of open files")]
+    public void Judge_LimitOfTheTestOrTheGenerator_EndsTheSearchWithoutAnAnswer(string kind, CapacityLimit limit, string start, string name)
+    {
+        var trials = new SearchTrials(Plan, Workshop.Good(TrialRules.Create(Plan, "a", null)), new(10, 100, TimeSpan.FromSeconds(5)));
+        var failed = Report(500) with { Verdict = Verdict.Failed, Reasons = [new() { Verdict = Verdict.Failed, Text = "Slow." }] };
+        var scenario = failed.Scenarios[0];
+
+        trials.Add(trials.Search.Next!, Report(0));
+        trials.Add(trials.Search.Next!, failed with { Scenarios = [scenario with { Measured = scenario.Measured with { Errors = [new(kind, 1, null)] } }] });
+
+        var found = trials.Conclude();
+        Assert.Null(trials.Search.Next);
+        Assert.Equal((limit, ExitCode.Invalid, null), (found.Limit, found.ExitCode, found.FailedRate));
+        Assert.StartsWith(start, found.Sentence);
+        Assert.Contains(name, found.Sentence);
+    }
+
+    [Fact]
+    public void Judge_TargetDownSinceTheWarmUp_ShowsItsFailures()
+    {
+        ScenarioReport scenario = new() { Name = "a", Test = "a", Measured = new(), WarmUp = new() { Finished = 10, Failed = 10 } };
+
+        Assert.Equal(1, Workshop.Good(TrialRules.Create(Plan, "a", null)).Judge(Trial, Report(0) with { Scenarios = [scenario] }).Failed);
+    }
+
+    [Theory]
+    [InlineData(0, "failed   p99 2 s      It was slow.")]
+    [InlineData(0.5, "failed   p99 2 s         50% failed")]
+    public void Describe_FailedTrial_ShowsItsFailuresOrElseWhyItFailed(double failed, string expected) =>
+        Assert.Equal(expected, CapacityAnswer.Describe(Trial with { Verdict = Verdict.Failed, P99 = 2000, Failed = failed, Reason = "It was slow." }));
 
     private static RunReport Report(int rejected) => new()
     {

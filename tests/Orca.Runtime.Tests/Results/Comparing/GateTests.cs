@@ -1,3 +1,4 @@
+using Orca.Measurement;
 using Orca.Results;
 using Orca.TestKit;
 
@@ -31,10 +32,21 @@ public sealed class GateTests(ITestOutputHelper output)
         Assert.Contains("The baseline mostly fails in run r5", comparison.Sentence);
     }
 
+    [Theory]
+    [InlineData(nameof(DataFeedExhaustedException), "ran out of rows")]
+    [InlineData(LimitKind.Ports, "ran out of local ports")]
+    public void Of_LimitOfTheTestOrTheGenerator_IsNotBlamedOnTheNewBuild(string kind, string name)
+    {
+        var comparison = RunComparison.Of([Run()], [Run(errors: (kind, 400))]);
+
+        Assert.Equal(ExitCode.Invalid, comparison.ExitCode);
+        Assert.Contains(name, comparison.Sentence);
+    }
+
     [Fact]
     public void Of_NewBuildWhoseUsersCannotStart_Fails()
     {
-        var down = With(Run(), _ => new() { Steps = [new() { Name = Orca.Measurement.StepMeasurement.StartUser, Failed = 20 }] });
+        var down = With(Run(), _ => new() { Steps = [new() { Name = StepMeasurement.StartUser, Failed = 20 }] });
 
         Assert.Equal(ExitCode.Failed, RunComparison.Of([Run()], [down]).ExitCode);
     }

@@ -1,0 +1,28 @@
+using Orca.Plans;
+
+namespace Orca.Results.Capacity;
+
+/// <summary>Plans the runs of a search, each with rows that the target hasn't seen, and judges their reports.</summary>
+internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch search)
+{
+    private readonly SeriesRows _rows = new();
+
+    public TrialRules Rules => rules;
+
+    public RateSearch Search { get; private set; } = search;
+
+    public RunPlan CreatePlan(CapacityTrial trial) => _rows.Next.AddTo(Rules.CreatePlan(plan, Search, trial));
+
+    /// <summary>Judges a trial.</summary>
+    public CapacityTrial Add(CapacityTrial trial, RunReport report)
+    {
+        _rows.Add(report);
+        _rows.BeginRound();
+        var judged = Rules.Judge(trial, report);
+        Search = Search.After(judged);
+        return judged;
+    }
+
+    public CapacityReport Conclude() =>
+        Search.Conclude() with { Scenario = Rules.Scenario.Name, Conditions = [.. Rules.Conditions.Select(condition => condition.Text)] };
+}

@@ -1,0 +1,29 @@
+using Orca.Measurement;
+using Orca.Results.Judging;
+
+namespace Orca.Results.Comparing;
+
+/// <summary>A limit of the test or the generator that a run has met. Such a run says nothing about how much its target can do.</summary>
+/// <param name="Owner">Whose limit it is.</param>
+/// <param name="Text">The limit, and how to raise it.</param>
+internal sealed record OwnLimit(CapacityLimit Owner, string Text)
+{
+    /// <summary>Finds a limit by the kinds of a run's errors, which stored reports have too; null if it met none.</summary>
+    public static OwnLimit? Find(RunReport run)
+    {
+        List<string> kinds = [.. run.Scenarios.SelectMany(ListErrors).Select(error => error.Kind)];
+        if (kinds.Find(LimitKind.Contains) is { } kind)
+        {
+            return new(CapacityLimit.Generator, $"The load generator ran out of {GeneratorLimits.NameOf(kind)}. {GeneratorLimits.AdviceFor(kind)}");
+        }
+
+        return kinds.Contains(nameof(DataFeedExhaustedException))
+            ? new(CapacityLimit.Test, "A unique feed ran out of rows. Provide enough for all runs together, or use Circular or Random.")
+            : null;
+    }
+
+    private static IEnumerable<ErrorStatistics> ListErrors(ScenarioReport scenario) =>
+        from work in new[] { scenario.Measured, scenario.WarmUp }.OfType<WorkStatistics>()
+        from error in work.Errors.Concat(work.Steps.SelectMany(step => step.Errors.Concat(step.Http?.Failures ?? [])))
+        select error;
+}
