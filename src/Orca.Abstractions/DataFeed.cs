@@ -8,7 +8,7 @@ public static class DataFeed
     /// <summary>Creates a feed that goes through the rows in order and starts again after the last one.</summary>
     /// <remarks>
     /// The iteration determines the row, so every run of the same plan uses the same rows, on any number of drones. With open load or
-    /// fixed iterations, iteration k gets row k. Under a users stage with at most n users, user u gets the rows u, u + n, u + 2n, and so on.
+    /// fixed iterations, iteration k gets row k. Under a users stage with at most n users, user u gets the rows u, u + n, and so on.
     /// Further calls in the same iteration return the same row. In <see cref="ILoadTest.StartUserAsync"/> and
     /// <see cref="ILoadTest.StopUserAsync"/>, user u gets row u. In a comparison or a search, iterations go on where the last run stopped.
     /// </remarks>
@@ -96,13 +96,15 @@ internal sealed class UniqueFeed<T> : DataFeed<T>
         var drone = _owner ?? user.Context.Drone;
         if (!_deals.TryGetValue(drone.Count, out var deal))
         {
-            var (counts, used) = drone == user.Context.Drone ? user.Context.DealRows(Rows.Length) : (Deal.Evenly(Rows.Length, drone.Count), 0);
+            var (counts, used) = drone == user.Context.Drone
+                ? user.Context.DealRows(Rows.Length)
+                : (Deal.Evenly(Rows.Length, drone.Count), 0);
             deal = _deals.GetOrAdd(drone.Count, new Deal(counts, used));
         }
 
         return deal.Take(drone.Index) ?? throw new DataFeedExhaustedException(
-            $"Drone {drone.Index} has used all of its {deal.CountOf(drone.Index)} rows. The feed has {Rows.Length} rows for {drone.Count} drones. "
-            + "Provide more rows than iterations, or use Circular or Random.");
+            $"Drone {drone.Index} has used all of its {deal.CountOf(drone.Index)} rows. "
+            + $"The feed has {Rows.Length} rows for {drone.Count} drones. Provide more rows than iterations, or use Circular or Random.");
     }
 }
 
@@ -113,7 +115,8 @@ internal sealed class Deal(int[] counts, long used)
 {
     private readonly long[] _taken = new long[counts.Length];
 
-    public static int[] Evenly(int rows, int drones) => [.. Enumerable.Range(0, drones).Select(drone => (rows - drone + drones - 1) / drones)];
+    public static int[] Evenly(int rows, int drones) =>
+        [.. Enumerable.Range(0, drones).Select(drone => (rows - drone + drones - 1) / drones)];
 
     public int CountOf(int drone) => counts[drone];
 

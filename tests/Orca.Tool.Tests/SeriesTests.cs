@@ -72,7 +72,8 @@ public sealed class SeriesTests : IDisposable
     {
         const string Iteration = """
             await user.Http.GetStringAsync(
-                $"/{DataFeed.Circular(System.Linq.Enumerable.Range(0, 99)).Next(user)}/{DataFeed.Unique(System.Linq.Enumerable.Range(0, 99)).Next(user)}", ct)
+                $"/{DataFeed.Circular(System.Linq.Enumerable.Range(0, 99)).Next(user)}"
+                + $"/{DataFeed.Unique(System.Linq.Enumerable.Range(0, 99)).Next(user)}", ct)
             """;
         await using var target = await RecordingTarget.StartAsync();
         using var other = new TempFolder();

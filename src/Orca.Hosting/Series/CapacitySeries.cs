@@ -24,7 +24,8 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
         }
 
         var trials = new SearchTrials(plan, rules, search);
-        output.WriteLine($"Searching from {Show(search.From)} up to {Show(search.Max)} for the highest rate of '{rules.Scenario.Name}' with {Show(rules)}");
+        var range = $"from {Show(search.From)} up to {Show(search.Max)}";
+        output.WriteLine($"Searching {range} for the highest rate of '{rules.Scenario.Name}' with {Show(rules)}");
         int? stopped = null;
         while (trials.Search.Next is { } trial)
         {
@@ -47,7 +48,8 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
         }
 
         var capacity = trials.Conclude();
-        var finished = await output.FinishAsync(new CapacityAnswer(capacity, rules), folder, stopped ?? capacity.ExitCode).ConfigureAwait(false);
+        var answer = new CapacityAnswer(capacity, trials.Rules);
+        var finished = await output.FinishAsync(answer, folder, stopped ?? capacity.ExitCode).ConfigureAwait(false);
         return finished with { Capacity = capacity };
 
         // Each run also takes time to start, above all on a swarm.

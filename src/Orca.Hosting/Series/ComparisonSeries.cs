@@ -74,7 +74,8 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
         }
 
         var comparison = rounds.Conclude();
-        var finished = await output.FinishAsync(new ComparisonAnswer(comparison), folder, stopped ?? comparison.ExitCode).ConfigureAwait(false);
+        var answer = new ComparisonAnswer(comparison);
+        var finished = await output.FinishAsync(answer, folder, stopped ?? comparison.ExitCode).ConfigureAwait(false);
         return finished with { Comparison = comparison };
     }
 

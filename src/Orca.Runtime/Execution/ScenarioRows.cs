@@ -7,7 +7,7 @@ using Orca.Plans;
 
 namespace Orca.Execution;
 
-/// <summary>Chooses the rows of a scenario's circular feeds, and notes how far its feeds came, for the next run of a series. Thread-safe.</summary>
+/// <summary>Chooses the rows of a scenario's circular feeds, and notes for a series how far its feeds came. Thread-safe.</summary>
 internal sealed class ScenarioRows
 {
     private readonly ConcurrentDictionary<object, StrongBox<long>> _taken = new(ReferenceEqualityComparer.Instance);

@@ -3,8 +3,8 @@ using System.Globalization;
 
 namespace Orca.Plans;
 
-/// <summary>Where the feeds of a run begin, after the earlier runs of its series. It travels as a tag, which older drones ignore.</summary>
-/// <param name="Unique">How many of its rows each drone skips in a unique feed. It is one number, because scenarios can share a feed.</param>
+/// <summary>Where the feeds begin in a run of a series. It travels as a tag, which older drones ignore.</summary>
+/// <param name="Unique">How many of its rows each drone skips in a unique feed, which scenarios can share.</param>
 /// <param name="Circular">The first row of circular feeds, for each scenario in the order of the plan.</param>
 internal sealed record FeedPositions(long Unique, ImmutableArray<long> Circular)
 {
@@ -21,8 +21,10 @@ internal sealed record FeedPositions(long Unique, ImmutableArray<long> Circular)
             return null;
         }
 
-        long[] numbers = [.. text.Split(',').Select(part => long.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var row) ? row : 0)];
+        long[] numbers = [.. text.Split(',').Select(Read)];
         return new(numbers[0], [.. numbers[1..]]);
+
+        static long Read(string part) => long.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var row) ? row : 0;
     }
 
     public RunPlan AddTo(RunPlan plan) =>

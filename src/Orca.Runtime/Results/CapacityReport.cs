@@ -23,7 +23,10 @@ public sealed record CapacityReport
     /// <summary>Gets the lowest rate that failed, or <see langword="null"/> if none did.</summary>
     public decimal? FailedRate { get; init; }
 
-    /// <summary>Gets the exit code: 0 for a confirmed rate, 1 if no rate passed or the target stayed down, 3 if the search was stopped, and 4 if the generator or the test was the limit.</summary>
+    /// <summary>
+    /// Gets the exit code: 0 for a confirmed rate, 1 if no rate passed or the target stayed down, 3 if the search was stopped,
+    /// and 4 if the generator or the test was the limit.
+    /// </summary>
     public int ExitCode => Limit switch
     {
         CapacityLimit.Generator or CapacityLimit.Test => Orca.ExitCode.Invalid,

@@ -115,7 +115,8 @@ public sealed record ComparedRow(string Kind, string Scenario, string Name, Immu
 
 /// <summary>One figure on both sides of a comparison.</summary>
 /// <param name="Name"><c>p50</c>, <c>p95</c>, <c>p99</c>, or <c>failed</c>.</param>
-/// <param name="Baseline">The time of a typical run of the baseline (the geometric mean) in milliseconds, or its mean share of failures from 0 to 1.</param>
+/// <param name="Baseline">The time of a typical run of the baseline (the geometric mean) in milliseconds,
+/// or its mean share of failures from 0 to 1.</param>
 /// <param name="Candidate">The same for the candidate.</param>
 public sealed record ComparedFigure(string Name, double Baseline, double Candidate)
 {
@@ -124,7 +125,7 @@ public sealed record ComparedFigure(string Name, double Baseline, double Candida
     /// <summary>Gets the finding.</summary>
     public Finding Finding { get; init; }
 
-    /// <summary>Gets the kind of failure that decided, such as <c>500</c>; <see langword="null"/> for all kinds together, and for times.</summary>
+    /// <summary>Gets the kind of failure that decided, such as <c>500</c>; <see langword="null"/> for all together.</summary>
     public string? Failure { get; init; }
 
     /// <summary>Gets the change of a time: 0.2 is 20% slower. <see langword="null"/> for failures.</summary>

@@ -69,7 +69,10 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
         return CommandHost.Show(result, parsed, output).ExitCode;
 
         Task<LoadTestResult> RunSideAsync(Turn turn, string folder) => RunOneAsync(
-            turn.IsBaseline ? baseline : candidate, [.. rest, RunOptions.Set.Name, $"tags.{FeedPositions.Name}={turn.Rows}"], folder, stopping.Token);
+            turn.IsBaseline ? baseline : candidate,
+            [.. rest, RunOptions.Set.Name, $"tags.{FeedPositions.Name}={turn.Rows}"],
+            folder,
+            stopping.Token);
 
         void Stop(PosixSignalContext signal)
         {

@@ -144,14 +144,17 @@ public sealed class FeedRowsTests
                     return user.ThinkAsync(TimeSpan.FromMilliseconds(30 + (5 * user.Id)));
                 },
             };
-            await using var engine = await new DrivenEngine(test, new Setting { Rank = rank, Drones = drones, Rows = positions }, load).StartedAsync();
+            var setting = new Setting { Rank = rank, Drones = drones, Rows = positions };
+            await using var engine = await new DrivenEngine(test, setting, load).StartedAsync();
             engine.Advance(load.Length + 0.2);
             Assert.Null(await engine.Engine.TearDownAsync(TestContext.Current.CancellationToken));
-            attachments.AddRange(engine.Recorder.Cut(new("d", "i", 0, 1, TimeSpan.Zero, true), new() { SchedulingDelay = new(3) }).Attachments
+            var snapshot = engine.Recorder.Cut(new("d", "i", 0, 1, TimeSpan.Zero, true), new() { SchedulingDelay = new(3) });
+            attachments.AddRange(snapshot.Attachments
                 .Select(attached => new AttachmentReport("drone", attached.Scenario, attached.Name, JsonElement.Parse(attached.Json))));
         }
 
         ScenarioReport scenario = new() { Name = DrivenEngine.Scenario, Test = "fake", Measured = new() };
-        return (taken, new() { RunId = "r", Verdict = Verdict.Passed, ExitCode = 0, Scenarios = [scenario], Attachments = [.. attachments] });
+        RunReport report = new() { RunId = "r", Verdict = Verdict.Passed, ExitCode = 0, Scenarios = [scenario] };
+        return (taken, report with { Attachments = [.. attachments] });
     }
 }

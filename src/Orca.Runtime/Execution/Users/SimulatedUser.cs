@@ -239,7 +239,9 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     protected override int TakeRow(object feed, Func<VirtualUser, int> takeNew)
     {
         Load.Rows.CountUnique(feed);
-        return _isStarting ? LazyInitializer.EnsureInitialized(ref OwnExtras.StartRows, static () => new()).Take(feed, takeNew, this) : takeNew(this);
+        return _isStarting
+            ? LazyInitializer.EnsureInitialized(ref OwnExtras.StartRows, static () => new()).Take(feed, takeNew, this)
+            : takeNew(this);
     }
 
     private void FailByStatus(StatusFailure? status, Exception? failure)

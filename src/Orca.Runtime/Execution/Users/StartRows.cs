@@ -1,6 +1,6 @@
 namespace Orca.Execution.Users;
 
-/// <summary>The rows of unique feeds that a user took in its start. It gets them again if the plan dismisses it and wants it back.</summary>
+/// <summary>The rows of unique feeds that a user took in its start. It gets them again when it returns.</summary>
 internal sealed class StartRows
 {
     private readonly Lock _lock = new();

@@ -46,7 +46,7 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
 
     public bool IsStarted { get; set; }
 
-    /// <summary>Gets or sets whether the user starts again after the plan had dismissed it. Its start then gets the same rows as before.</summary>
+    /// <summary>Gets or sets whether the user starts again after the plan had dismissed it, with the same rows as before.</summary>
     public bool IsReturning { get; set; }
 
     public bool IsIdle => Volatile.Read(ref _phase) == (int)UserPhase.Idle;

@@ -36,7 +36,8 @@ internal sealed record RateSearch(decimal From, decimal Max, TimeSpan Length)
     private CapacityLimit? Obstacle => Trials switch
     {
         [.., { MetLimit: { } limit }] => limit,
-        [.., var last] when Unrecovered >= LongFactor * Length => last.Verdict == Verdict.Invalid ? CapacityLimit.Generator : CapacityLimit.TargetDown,
+        [.., var last] when Unrecovered >= LongFactor * Length =>
+            last.Verdict == Verdict.Invalid ? CapacityLimit.Generator : CapacityLimit.TargetDown,
         _ => Loads is [.., { Verdict: Verdict.Invalid } last] && IsRepeated(last) ? CapacityLimit.Generator : null,
     };
 

@@ -77,8 +77,12 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     // Intervals have no endpoints, and an only scenario is in the charts of all.
     private bool HasOwnChart(ComparedRow row) => row.Kind == Subject.StepKind || (row.Kind == Subject.ScenarioKind && comparison.Baseline[0].Scenarios.Length > 1);
 
-    private AnswerRow CreateRow(string name, ComparedFigure figure) =>
-        new(ToneOf(figure.Finding), [name, Name(figure), Value(figure, figure.Baseline), Value(figure, figure.Candidate), Change(figure), Word(figure, comparison.Tolerance)]);
+    private AnswerRow CreateRow(string name, ComparedFigure figure) => new(
+        ToneOf(figure.Finding),
+        [
+            name, Name(figure), Value(figure, figure.Baseline), Value(figure, figure.Candidate),
+            Change(figure), Word(figure, comparison.Tolerance),
+        ]);
 
     private AnswerTable ListRuns() => new(
         ["run", "iterations", "failed", "p50", "p95", "p99", "side"],

@@ -129,7 +129,8 @@ internal sealed class ComparisonJudge
 
     private IEnumerable<ComparedFigure> JudgeFigures()
     {
-        var estimates = _canShuffle ? Permutation.Compare([.. _figures.Select(figure => figure.ListValues())], _runs.Baseline.Length) : null;
+        var values = _figures.Select(figure => figure.ListValues());
+        var estimates = _canShuffle ? Permutation.Compare([.. values], _runs.Baseline.Length) : null;
         var judged = _figures.Select((figure, i) => (Figure: figure, Result: Judge(figure, estimates?[i]))).ToList();
 
         // A failure is often quick, and it takes load off the rest of the target. So the side that fails more often never wins.
@@ -138,7 +139,8 @@ internal sealed class ComparisonJudge
             .Select(pair => pair.Figure.Subject.Scenario).ToHashSet();
         return judged.Select(pair => pair.Result.Finding switch
         {
-            Finding.Faster when failsMore || mayFailMore.Contains(pair.Figure.Subject.Scenario) => pair.Result with { Finding = Finding.CannotTell },
+            Finding.Faster when failsMore || mayFailMore.Contains(pair.Figure.Subject.Scenario) =>
+                pair.Result with { Finding = Finding.CannotTell },
             Finding.Slower when IsExplainedByRepair(pair.Figure) => pair.Result with { Finding = Finding.CannotTell },
             _ => pair.Result,
         });
@@ -151,7 +153,8 @@ internal sealed class ComparisonJudge
         _ => JudgeTime((TimeFigure)figure, estimate),
     };
 
-    private static bool IsObviouslySlower(Figure figure) => figure is TimeFigure time && time.Percentile == Percentile.Median && Obvious.IsSlower(time.Times);
+    private static bool IsObviouslySlower(Figure figure) =>
+        figure is TimeFigure time && time.Percentile == Percentile.Median && Obvious.IsSlower(time.Times);
 
     // Quick failures explain an obvious rise of the median only if the baseline's median was the time of a failure.
     private bool IsExplainedByRepair(Figure slower) => _figures.OfType<FailureFigure>()
@@ -184,7 +187,8 @@ internal sealed class ComparisonJudge
     {
         var (subject, percentile) = (figure.Subject, figure.Percentile);
         var within = FewRuns.MarginWithin(ReadIntervals(_runs.Baseline), ReadIntervals(_runs.Candidate));
-        var between = FewRuns.MarginBetween(ToLogs([.. figure.Times.Baseline, .. _earlier.Select(run => run.GetValueOrDefault(subject)?.Times)]));
+        var earlier = _earlier.Select(run => run.GetValueOrDefault(subject)?.Times);
+        var between = FewRuns.MarginBetween(ToLogs([.. figure.Times.Baseline, .. earlier]));
         var result = figure.Measure();
         if ((within ?? between) is not null)
         {
@@ -225,7 +229,9 @@ internal sealed class ComparisonJudge
 
         // One bad run of the baseline can outweigh a rise in all runs of the new build.
         var mayHaveRisen = rose || (shares.Runs > 0 && Median(shares.Candidate) - Median(shares.Baseline) >= FailureShare.Tolerance);
-        return mayHaveRisen ? measured with { Finding = Finding.CannotTell, MoreRuns = CountMoreRuns(estimate, 0) } : measured with { Finding = Finding.Same };
+        return mayHaveRisen
+            ? measured with { Finding = Finding.CannotTell, MoreRuns = CountMoreRuns(estimate, 0) }
+            : measured with { Finding = Finding.Same };
 
         static double Median(FailureShare[] runs) => runs.Select(run => run.Share).Order().ElementAt((runs.Length - 1) / 2);
     }

@@ -17,9 +17,10 @@ internal static class ComparisonWording
         var (name, figure) = (Name(comparison, rows[0]), rows[0].Decisive);
         var values = $"from {Value(figure, figure.Baseline)} to {Value(figure, figure.Candidate)}";
         var others = rows.Count == 1 ? "" : $" This also holds for {List([.. rows.Skip(1).Select(row => Name(comparison, row))])}.";
+        var down = comparison.Candidate.Count(Comparability.MostlyFailed);
         return comparison.Finding switch
         {
-            Finding.MoreFailures when comparison.Candidate.Count(Comparability.MostlyFailed) is > 0 and var down && down < comparison.Candidate.Length =>
+            Finding.MoreFailures when down > 0 && down < comparison.Candidate.Length =>
                 $"The new build mostly failed in {down} of {Figures.Count(comparison.Candidate.Length, "run")}.",
             Finding.MoreFailures => $"{name} fails more often: its failures{InParentheses(figure.Failure)} went {values}.{others}",
             Finding.Slower or Finding.Faster => $"{name} is {Word(comparison.Finding)}: its {figure.Name} went {values}, {Change(figure)}.{others}",
@@ -29,7 +30,8 @@ internal static class ComparisonWording
     }
 
     public static string Describe(RunComparison comparison, ThresholdResult broken) =>
-        $"The new build broke '{broken.Text}' in all {comparison.Candidate.Length} runs, and the baseline in none. {broken.Reason}".TrimEnd();
+        $"The new build broke '{broken.Text}' in all {comparison.Candidate.Length} runs, and the baseline in none. {broken.Reason}"
+            .TrimEnd();
 
     public static IEnumerable<string> ListNotes(RunComparison comparison, int earlier)
     {
@@ -58,7 +60,8 @@ internal static class ComparisonWording
     {
         if (notInAllRuns.Count > 0)
         {
-            yield return $"Not compared, because some runs lack them: {List([.. notInAllRuns.Select(subject => $"{subject.Kind} {subject.Name}")])}.";
+            var names = List([.. notInAllRuns.Select(subject => $"{subject.Kind} {subject.Name}")]);
+            yield return $"Not compared, because some runs lack them: {names}.";
         }
 
         var parts = tooFewSamples.GroupBy(pair => pair.Subject, pair => pair.Percentile.Name)

@@ -13,9 +13,10 @@ internal sealed class Failures
     public IEnumerable<FailureKind> Kinds => _shares.Keys;
 
     /// <summary>Gets the failures of all work, all requests, or all checks, whichever share is highest.</summary>
-    public FailureShare Worst => Kinds.Where(kind => kind.IsTotal).Select(kind => _shares[kind]).DefaultIfEmpty().MaxBy(share => share.Share);
+    public FailureShare Worst =>
+        Kinds.Where(kind => kind.IsTotal).Select(kind => _shares[kind]).DefaultIfEmpty().MaxBy(share => share.Share);
 
-    /// <summary>Gets the share of a kind. An error that didn't occur failed none of the work, but a check that didn't occur says nothing.</summary>
+    /// <summary>Gets the share of a kind. It is 0 for an error that didn't occur, and empty for such a check.</summary>
     public FailureShare this[FailureKind kind]
     {
         get
@@ -32,8 +33,8 @@ internal sealed class Failures
     public static Failures Of(ScenarioReport scenario)
     {
         // A target that is down can end a run before anything is measured.
-        var work = scenario is { Measured.Started: 0, Measured.Finished: 0, WarmUp: { } warmUp } && Of(warmUp).Worst.IsMost ? warmUp : scenario.Measured;
-        return Of(work);
+        var warmUp = scenario is { Measured.Started: 0, Measured.Finished: 0, WarmUp: { } work } ? Of(work) : None;
+        return warmUp.Worst.IsMost ? warmUp : Of(scenario.Measured);
     }
 
     public static Failures Of(StepStatistics step) =>

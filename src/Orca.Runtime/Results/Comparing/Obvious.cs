@@ -15,7 +15,7 @@ internal static class Obvious
     public static bool StoppedWorking(FailureFigure figure) =>
         figure is { Subject.Kind: Subject.ScenarioKind, Kind.IsTotal: true } && figure.Shares.Candidate.Any(run => run.IsMost);
 
-    /// <summary>Returns whether the new build fails far more than the baseline's worst run, or always far more than all its other runs.</summary>
+    /// <summary>Returns whether the new build fails far more than the baseline's worst run, or always than its other runs.</summary>
     public static bool FailsMore(Sides<FailureShare> shares)
     {
         if (shares.Runs == 0)
@@ -31,7 +31,7 @@ internal static class Obvious
     /// <summary>Returns whether each run of the baseline failed far more than those of the new build.</summary>
     public static bool WasRepaired(Sides<FailureShare> shares) => shares.Runs > 0 && IsAlwaysFarAbove(shares.Baseline, shares.Candidate);
 
-    /// <summary>Returns whether the median of the new build's best run is three times that of the baseline's worst, and 100 ms more.</summary>
+    /// <summary>Returns whether the new build's best median is three times the baseline's worst, and 100 ms more.</summary>
     public static bool IsSlower(Sides<TimeStatistics> times)
     {
         var (best, worst) = (times.Candidate.Min(run => run.P50), times.Baseline.Max(run => run.P50));
@@ -41,7 +41,7 @@ internal static class Obvious
         return isSteady && best >= MedianFactor * worst && best >= worst + MedianRiseMilliseconds;
     }
 
-    /// <summary>Lists the thresholds that the baseline holds in every run and the new build breaks in every run, as of its last run.</summary>
+    /// <summary>Lists the thresholds that the baseline always holds and the new build always breaks, as of its last run.</summary>
     public static List<ThresholdResult> ListBrokenThresholds(Sides<RunReport> runs)
     {
         if (runs.Runs < Permutation.FewestRuns)

@@ -49,7 +49,8 @@ internal sealed record Reading(TimeStatistics? Times, Failures Failures)
 internal sealed record Percentile(string Name, double Above, int FewestSamples, Func<TimeStatistics, double> Of)
 {
     public static readonly Percentile Median = new("p50", 0.5, 1, times => times.P50);
-    public static readonly Percentile[] All = [Median, new("p95", 0.05, 200, times => times.P95), new("p99", 0.01, 1000, times => times.P99)];
+    public static readonly Percentile[] All =
+        [Median, new("p95", 0.05, 200, times => times.P95), new("p99", 0.01, 1000, times => times.P99)];
 
     public double LogOf(TimeStatistics times) => Math.Log(Math.Clamp(Of(times), Tail.ShortestTime, Tail.LongestTime));
 }

@@ -29,7 +29,8 @@ internal static class Permutation
 
         var splits = ListSplits(figures[0].Length, first);
         var observed = figures.Select(values => Measure(values, splits[0], first)).ToList();
-        var aligned = figures.Select((values, figure) => values.Select((value, run) => run < first ? value : value - observed[figure].Difference).ToArray());
+        var aligned = figures.Select((values, figure) =>
+            values.Select((value, run) => run < first ? value : value - observed[figure].Difference).ToArray());
 
         // The values as they are give an exact test. But a real difference would narrow their intervals, so it is also taken out.
         var factor = Math.Max(FindFactor(figures, splits, first), FindFactor(aligned, splits, first));

@@ -1,6 +1,6 @@
 namespace Orca.Results.Statistics;
 
-/// <summary>Estimates the slow end of several runs together. A report has no histograms, so this interpolates between its percentiles.</summary>
+/// <summary>Estimates the slow end of several runs together. Reports have no histograms, so it interpolates percentiles.</summary>
 internal static class Tail
 {
     // Histograms hold times from 1 ns to 1 h.
@@ -26,7 +26,10 @@ internal static class Tail
     public static double ShareFrom(TimeStatistics run, double time)
     {
         ReadOnlySpan<(double Rank, double Time)> known =
-            [(0, run.Min), (0.5, run.P50), (0.75, run.P75), (0.9, run.P90), (0.95, run.P95), (0.99, run.P99), (0.999, run.P999), (1, run.Max)];
+        [
+            (0, run.Min), (0.5, run.P50), (0.75, run.P75), (0.9, run.P90),
+            (0.95, run.P95), (0.99, run.P99), (0.999, run.P999), (1, run.Max),
+        ];
         var below = (Share: 1.0, Time: ShortestTime);
         foreach (var (rank, reached) in known)
         {

@@ -62,14 +62,14 @@ public sealed class TrialRulesTests
     [Theory]
     [InlineData(nameof(DataFeedExhaustedException), CapacityLimit.Test, "The limit is the test, not the target.", "ran out of rows")]
     [InlineData(LimitKind.OpenFiles, CapacityLimit.Generator, "The limit is the generator, not the target.", "ran out of open files")]
-    public void Judge_LimitOfTheTestOrTheGenerator_EndsTheSearchWithoutAnAnswer(string kind, CapacityLimit limit, string start, string name)
+    public void Judge_LimitOfTheTestOrTheGenerator_EndsTheSearch(string kind, CapacityLimit limit, string start, string name)
     {
         var trials = new SearchTrials(Plan, Workshop.Good(TrialRules.Create(Plan, "a", null)), new(10, 100, TimeSpan.FromSeconds(5)));
         var failed = Report(500) with { Verdict = Verdict.Failed, Reasons = [new() { Verdict = Verdict.Failed, Text = "Slow." }] };
-        var scenario = failed.Scenarios[0];
+        var scenario = failed.Scenarios[0] with { Measured = failed.Scenarios[0].Measured with { Errors = [new(kind, 1, null)] } };
 
         trials.Add(trials.Search.Next!, Report(0));
-        trials.Add(trials.Search.Next!, failed with { Scenarios = [scenario with { Measured = scenario.Measured with { Errors = [new(kind, 1, null)] } }] });
+        trials.Add(trials.Search.Next!, failed with { Scenarios = [scenario] });
 
         var found = trials.Conclude();
         Assert.Null(trials.Search.Next);
@@ -89,8 +89,8 @@ public sealed class TrialRulesTests
     [Theory]
     [InlineData(0, "failed   p99 2 s      It was slow.")]
     [InlineData(0.5, "failed   p99 2 s         50% failed")]
-    public void Describe_FailedTrial_ShowsItsFailuresOrElseWhyItFailed(double failed, string expected) =>
-        Assert.Equal(expected, CapacityAnswer.Describe(Trial with { Verdict = Verdict.Failed, P99 = 2000, Failed = failed, Reason = "It was slow." }));
+    public void Describe_FailedTrial_ShowsItsFailuresOrElseWhyItFailed(double failed, string expected) => Assert.Equal(
+        expected, CapacityAnswer.Describe(Trial with { Verdict = Verdict.Failed, P99 = 2000, Failed = failed, Reason = "It was slow." }));
 
     private static RunReport Report(int rejected) => new()
     {

@@ -13,7 +13,9 @@ public sealed class GateTests(ITestOutputHelper output)
     [Fact]
     public void Of_NewBuildDownInOneShortRun_Fails()
     {
-        var comparison = RunComparison.Of(Runs(30, _ => Run()), Runs(30, run => run < 29 ? Run() : Run(count: 11, errors: ("refused", 11))));
+        var comparison = RunComparison.Of(
+            Runs(30, _ => Run()),
+            Runs(30, run => run < 29 ? Run() : Run(count: 11, errors: ("refused", 11))));
 
         Assert.Equal((ExitCode.Failed, "The new build mostly failed in 1 of 30 runs."), (comparison.ExitCode, comparison.Sentence));
         Assert.Equal(1.0 / 30, comparison.Rows[0].Figures[^1].Candidate, 9);
@@ -84,7 +86,8 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData("500", 64, Finding.MoreFailures)]
     [InlineData("500", 12, Finding.CannotTell)]
     public void Of_OneBadRunOfTheBaseline_DoesNotHideErrorsInAllNewRuns(string kind, int failed, Finding expected) => Assert.Equal(
-        expected, RunComparison.Of(Runs(5, run => Run(errors: (kind, run == 2 ? 190 : 0))), Runs(5, _ => Run(errors: ("500", failed)))).Finding);
+        expected,
+        RunComparison.Of(Runs(5, run => Run(errors: (kind, run == 2 ? 190 : 0))), Runs(5, _ => Run(errors: ("500", failed)))).Finding);
 
     [Fact]
     public void Of_OneBadRunOfTheBaseline_DoesNotExcuseASlowerBuild() => Assert.Equal(
@@ -109,14 +112,18 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData(3, 3, 0, "ms", Finding.CannotTell)]
     [InlineData(5, 4, 0, "ms", Finding.Same)]
     [InlineData(5, 5, 1, "ms", Finding.Same)]
-    public void Of_BrokenThreshold_CountsIfAllOfFourRunsAgree(int runs, int brokenInNew, int brokenInBaseline, string unit, Finding expected)
+    public void Of_BrokenThreshold_CountsIfAllRunsAgree(int runs, int brokenInNew, int brokenInBaseline, string unit, Finding expected)
     {
-        var comparison = RunComparison.Of(Runs(runs, run => Judged(run >= brokenInBaseline)), Runs(runs, run => Judged(run >= brokenInNew)));
+        var comparison = RunComparison.Of(
+            Runs(runs, run => Judged(run >= brokenInBaseline)),
+            Runs(runs, run => Judged(run >= brokenInNew)));
 
         Assert.Equal(expected, comparison.Finding);
-        Assert.Equal(expected >= Finding.Slower, comparison.Sentence == "The new build broke 'x < 1' in all 4 runs, and the baseline in none. It was 2.");
+        var isNamed = comparison.Sentence == "The new build broke 'x < 1' in all 4 runs, and the baseline in none. It was 2.";
+        Assert.Equal(expected >= Finding.Slower, isNamed);
 
-        RunReport Judged(bool holds) => Run(draw: () => 20) with { Thresholds = [new() { Text = "x < 1", Passed = holds, Unit = unit, Reason = "It was 2." }] };
+        RunReport Judged(bool holds) =>
+            Run(draw: () => 20) with { Thresholds = [new() { Text = "x < 1", Passed = holds, Unit = unit, Reason = "It was 2." }] };
     }
 
     [Theory]
@@ -153,7 +160,8 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData(2, 800, "p99 of shop and GET /a")]
     public void Of_TooFewSamples_NamesWhatWasLeftOut(int runs, int count, string? expected) => Assert.Equal(
         expected is null ? [] : [$"Not compared, because the runs have too few samples: {expected}."],
-        RunComparison.Of(Runs(runs, _ => Run(count: count)), Runs(runs, _ => Run(count: count))).Notes.Where(note => note.Contains("samples")));
+        RunComparison.Of(Runs(runs, _ => Run(count: count)), Runs(runs, _ => Run(count: count)))
+            .Notes.Where(note => note.Contains("samples")));
 
     // Each rule gets its chance: the machine is busy now and then, tails are rare, requests fail in three ways,
     // some runs have an outage, and three thresholds hold every other time.
@@ -201,14 +209,27 @@ public sealed class GateTests(ITestOutputHelper output)
         double[] all = [.. Enumerable.Range(0, count).Select(_ => draw?.Invoke() ?? Draw(time)).Order()];
         var times = new TimeStatistics
         {
-            Count = count, Min = all[0], P50 = At(50), P75 = At(75), P90 = At(90), P95 = At(95), P99 = At(99), P999 = At(99.9m), Max = all[^1],
+            Count = count,
+            Min = all[0],
+            P50 = At(50),
+            P75 = At(75),
+            P90 = At(90),
+            P95 = At(95),
+            P99 = At(99),
+            P999 = At(99.9m),
+            Max = all[^1],
         };
-        var http = new HttpStatistics { Requests = count, Total = times, Errors = [.. errors.Select(error => new ErrorStatistics(error.Kind, error.Count, null))] };
+        var failures = errors.Select(error => new ErrorStatistics(error.Kind, error.Count, null));
+        var http = new HttpStatistics { Requests = count, Total = times, Errors = [.. failures] };
         var work = new WorkStatistics
         {
-            Finished = count, Response = times, Steps = [new() { Name = "(http)", Http = http }], Endpoints = [new() { Name = "GET /a", Http = http }],
+            Finished = count,
+            Response = times,
+            Steps = [new() { Name = "(http)", Http = http }],
+            Endpoints = [new() { Name = "GET /a", Http = http }],
         };
-        return new() { RunId = $"r{++_runs}", Verdict = Verdict.Passed, ExitCode = 0, Scenarios = [new() { Name = "shop", Test = "shop", Measured = work }] };
+        var scenario = new ScenarioReport { Name = "shop", Test = "shop", Measured = work };
+        return new() { RunId = $"r{++_runs}", Verdict = Verdict.Passed, ExitCode = 0, Scenarios = [scenario] };
 
         double At(decimal percentile) => all[(int)Math.Ceiling(percentile * count / 100) - 1];
     }
