@@ -12,16 +12,21 @@ internal sealed record OrcaProcess(int ExitCode, string Output, string Error)
     private const string Configuration = "Release";
 #endif
 
-    private static readonly string Program = Repository.PathOf("src", "Orca.Tool", "bin", Configuration, "net10.0", "Orca.Tool.dll");
+    public static readonly string Program = Repository.PathOf("src", "Orca.Tool", "bin", Configuration, "net10.0", "Orca.Tool.dll");
 
     public static Task<OrcaProcess> RunAsync(string folder, params string[] arguments) => RunProgramAsync(Program, folder, arguments);
 
     public static Task<OrcaProcess> RunAsync(string folder, (string Name, string Value) variable, params string[] arguments) => RunProgramAsync(Program, folder, arguments, variable);
 
-    public static async Task<OrcaProcess> RunProgramAsync(string program, string folder, string[] arguments, params (string Name, string Value)[] variables)
+    public static Task<OrcaProcess> RunProgramAsync(
+        string program, string folder, string[] arguments, params (string Name, string Value)[] variables) =>
+        RunCommandAsync(["dotnet", program, .. arguments], folder, variables);
+
+    /// <summary>Runs any command, such as one that starts Orca under a limit.</summary>
+    public static async Task<OrcaProcess> RunCommandAsync(string[] command, string folder, params (string Name, string Value)[] variables)
     {
         var ct = TestContext.Current.CancellationToken;
-        var start = new ProcessStartInfo("dotnet", [program, .. arguments])
+        var start = new ProcessStartInfo(command[0], command[1..])
         {
             WorkingDirectory = folder,
             RedirectStandardInput = true,

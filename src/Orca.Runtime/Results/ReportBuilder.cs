@@ -20,8 +20,9 @@ internal static class ReportBuilder
     {
         var (plan, ending) = (run.Plan, run.Ending);
         var loads = ending.Started ? [.. Enumerable.Range(0, plan.Scenarios.Length).Select(run.Judged.GetLoad)] : ImmutableArray<ScenarioCompleteness>.Empty;
+        thresholds = GeneratorLimits.Weigh(run, thresholds);
         var wording = new VerdictWording(run, thresholds);
-        var reasons = new VerdictJudge(run, thresholds, loads, wording).Judge();
+        var reasons = GeneratorLimits.Weigh(run, thresholds, new VerdictJudge(run, thresholds, loads, wording).Judge());
         var verdict = VerdictJudge.Decide(reasons);
         var roster = run.Started.Drones.ToDictionary(drone => new MemberKey(drone.Id, drone.Life));
         return new()

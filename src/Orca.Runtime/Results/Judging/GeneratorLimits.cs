@@ -1,9 +1,11 @@
+using System.Collections.Immutable;
 using Orca.Measurement;
+using Orca.Plans;
 using Orca.Results.Console;
 
 namespace Orca.Results.Judging;
 
-/// <summary>Finds the limits of the drones' processes and machines that a run has met, and says how to raise them.</summary>
+/// <summary>Finds the limits of the drones' processes and machines that a run has met, and keeps them from counting against the target.</summary>
 internal static class GeneratorLimits
 {
     /// <summary>Returns the limits that were met: first the one that ended the load, then by their number of failures.</summary>
@@ -18,9 +20,32 @@ internal static class GeneratorLimits
            select limit,
     ];
 
-    /// <summary>Returns how many of some errors the limits have caused.</summary>
-    public static long Count(Dictionary<string, ErrorCount> errors) =>
-        errors.Where(error => LimitKind.Contains(error.Key)).Sum(error => error.Value.Count);
+    /// <summary>Marks the failed thresholds as undecided that a limit can have failed.</summary>
+    public static ImmutableArray<ThresholdResult> Weigh(RunOutcome run, ImmutableArray<ThresholdResult> results) =>
+        Find(run) is [var limit, ..]
+            ? [.. run.Plan.Thresholds.Zip(results, (planned, result) => Weigh(planned, result, limit, run.Judged))]
+            : results;
+
+    /// <summary>Puts the limits before the other reasons, and leaves out those that a limit can have caused.</summary>
+    public static ImmutableArray<VerdictReason> Weigh(
+        RunOutcome run, ImmutableArray<ThresholdResult> results, ImmutableArray<VerdictReason> reasons)
+    {
+        if (Find(run) is not [var first, ..] limits)
+        {
+            return reasons;
+        }
+
+        return
+        [
+            .. reasons.Where(reason => reason.Verdict == Verdict.Aborted),
+            .. limits.Select(limit => Invalid(limit.Describe(run.Ending.RunTime)) with { Advice = limit.Advice }),
+            .. reasons.Where(reason => !first.EndedLoad && StandsAlone(reason, run)),
+            .. results.Where(result => result.Undecided)
+                .Select(result => Invalid($"'{result.Text}' is undecided. {result.Reason}") with { Threshold = result.Text }),
+        ];
+
+        static VerdictReason Invalid(string text) => new() { Verdict = Verdict.Invalid, Text = text, Cause = InvalidCause.Generator };
+    }
 
     /// <summary>Returns what a drone has run out of.</summary>
     public static string NameOf(string kind) => kind switch
@@ -35,13 +60,73 @@ internal static class GeneratorLimits
 
     public static string AdviceFor(string kind) => kind switch
     {
-        LimitKind.OpenFiles => "Each connection needs one. Raise the hard limit (ulimit -n, or LimitNOFILE), or add drones.",
+        LimitKind.OpenFiles => "Connections are open files too. Raise the hard limit (ulimit -n, or LimitNOFILE), or add drones.",
         LimitKind.Ports => "Reuse connections, allow more ports (net.ipv4.ip_local_port_range on Linux), or use more machines.",
         LimitKind.Threads => "Await instead of blocking, raise the limit (ulimit -u, or the pids limit of a container), or add drones.",
         LimitKind.Memory => "Keep less in the test, raise the limit (--memory-limit of a drone, or that of a container), or add drones.",
         LimitKind.Disk => "Free space on the disk that the test writes to.",
         _ => "Raise that limit, or add drones.",
     };
+
+    // A limit that only the warm-up has met changes no figure, unless the run never got further.
+    private static List<MetLimit> Find(RunOutcome run) => Find(
+        [.. run.Totals.Measured, .. run.Totals.WarmUp.Where((_, scenario) => run.Totals.Measured[scenario].Finished == 0)],
+        run.Ending.Limit);
+
+    private static ThresholdResult Weigh(Threshold planned, ThresholdResult result, MetLimit limit, JudgedWork work)
+    {
+        if (result.Passed || (!limit.EndedLoad && FailsWithoutLimits(planned, result, work)))
+        {
+            return result;
+        }
+
+        return result with { Undecided = true, Reason = $"{result.Reason} The load generator ran out of {NameOf(limit.Kind)}." };
+    }
+
+    // A process at a limit is also slow, and does less. So only a number of failures can be judged without the limit's part.
+    private static bool FailsWithoutLimits(Threshold planned, ThresholdResult result, JudgedWork work)
+    {
+        if (result is not { Value: { } value, Undecided: false } || planned.Operator is not ("<" or "<=" or "==")
+            || work.FindScenario(planned.Scenario) is not { } set)
+        {
+            return false;
+        }
+
+        var errors = planned.Statistic switch
+        {
+            { Kind: StatisticKind.HttpErrors } => set.RequestsOf(planned.Step).SelectMany(http => http.Errors),
+            { Kind: StatisticKind.Errors } or { Kind: StatisticKind.Count or StatisticKind.Rate, Ok: false } =>
+                planned.Step is null ? set.Errors : set.Steps.GetValueOrDefault(planned.Step)?.Errors ?? [],
+            _ => [],
+        };
+        var (ofLimits, others) = Split(errors);
+        return others > 0 && value * others / (ofLimits + others) > result.Limit;
+    }
+
+    // The reason of a failed scenario is about its most frequent failure.
+    private static bool StandsAlone(VerdictReason reason, RunOutcome run)
+    {
+        if (reason.Threshold is not null)
+        {
+            return reason.Verdict == Verdict.Failed;
+        }
+
+        if (reason.Verdict != Verdict.Failed)
+        {
+            return reason.Cause is InvalidCause.DroneLost or InvalidCause.Medium;
+        }
+
+        var work = run.Judged.FindScenario(reason.Scenario ?? JudgedWork.SwarmName)!;
+        var (ofLimits, others) = Split(work.Errors);
+        return others > ofLimits && others > VerdictJudge.DefaultErrors * work.Finished;
+    }
+
+    private static (long OfLimits, long Others) Split(IEnumerable<KeyValuePair<string, ErrorCount>> errors)
+    {
+        var counts = errors.Where(error => error.Key != HttpMeasurement.Interrupted)
+            .ToLookup(error => LimitKind.Contains(error.Key), error => error.Value.Count);
+        return (counts[true].Sum(), counts[false].Sum());
+    }
 
     private static IEnumerable<string> KindsOf(ScenarioMeasurement work) => work.Errors.Keys
         .Concat(work.Steps.Values.SelectMany(step => step.Errors.Keys))
