@@ -73,6 +73,12 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
         }
     }
 
+    /// <summary>Runs code of the test on the thread pool, because it may block.</summary>
+    public virtual Task RunAsideAsync(Func<Task> work) => Task.Run(work, CancellationToken.None);
+
+    /// <summary>Cancels a token at once, and runs the test's callbacks on the thread pool.</summary>
+    public virtual Task CancelAsync(CancellationTokenSource source) => source.CancelAsync();
+
     public virtual async ValueTask DisposeAsync()
     {
         _isStopping = true;

@@ -321,7 +321,7 @@ internal sealed class LoadEngine : IAsyncDisposable
     {
         try
         {
-            await _cut.CancelAsync();
+            await _dispatcher.CancelAsync(_cut);
         }
         catch (AggregateException e)
         {

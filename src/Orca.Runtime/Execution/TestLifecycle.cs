@@ -86,7 +86,7 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
         try
         {
             // A hook may block its thread, so it runs on another than the one that stops waiting for it.
-            await Task.Run(() => call(load.Context, ct).AsTask(), CancellationToken.None).WaitAsync(ct);
+            await load.Run.Dispatcher.RunAsideAsync(() => call(load.Context, ct).AsTask()).WaitAsync(ct);
             return null;
         }
         catch (Exception e)
@@ -117,7 +117,8 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
 
         try
         {
-            await Task.WhenAll(Enumerable.Range(0, Math.Min(MaxConcurrency, users.Count)).Select(_ => Task.Run(WorkAsync, CancellationToken.None))).WaitAsync(ct);
+            var workers = Enumerable.Range(0, Math.Min(MaxConcurrency, users.Count)).Select(_ => load.Run.Dispatcher.RunAsideAsync(WorkAsync));
+            await Task.WhenAll(workers).WaitAsync(ct);
         }
         catch (OperationCanceledException e)
         {

@@ -4,7 +4,7 @@ namespace Orca.Tests.Execution;
 
 /// <summary>Runs an engine on the thread that advances its clock, so that everything happens in the same order in each run.</summary>
 /// <remarks>A test that never awaits would run forever here: the clock stands still while it runs.</remarks>
-internal sealed class DrivenDispatcher : Dispatcher
+internal class DrivenDispatcher : Dispatcher
 {
     private readonly RunClock _clock;
     private readonly ITimer _timer;

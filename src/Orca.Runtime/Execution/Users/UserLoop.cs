@@ -154,7 +154,7 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     {
         try
         {
-            await (Volatile.Read(ref _cut)?.CancelAsync() ?? Task.CompletedTask);
+            await (Volatile.Read(ref _cut) is { } own ? Load.Run.Dispatcher.CancelAsync(own) : Task.CompletedTask);
         }
         catch (AggregateException e)
         {

@@ -1,0 +1,207 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orca.Execution;
+using Orca.Execution.Http;
+using Orca.Measurement;
+using Orca.Measurement.Wire;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Plans.Schedule;
+using Orca.Results;
+using Orca.Results.Merging;
+using Orca.Tests.Execution;
+using Orca.Tests.Simulation;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>Runs a case on real engines and a real ledger, on one thread and in simulated time.</summary>
+/// <remarks>The runs of one object share their clock, their target, and their feeds, as the runs of a series do.</remarks>
+internal sealed class OracleRun
+{
+    private static readonly TimeSpan SetUpTime = TimeSpan.FromSeconds(100);
+    private static readonly IConfiguration NoParameters = new ConfigurationBuilder().Build();
+
+    private readonly SimulatedTime _time = new();
+    private readonly Dictionary<string, DataFeed<int>?> _feeds;
+
+    public OracleRun(Case run, int seed = 0)
+    {
+        (Case, Target) = (run, new(run.Target, _time, seed));
+        _feeds = run.Scripts.ToDictionary(script => script.Name, script => script.Feed switch
+        {
+            null => null,
+            { IsUnique: true } => DataFeed.Unique(Enumerable.Range(0, script.Feed.Rows)),
+            _ => DataFeed.Circular(Enumerable.Range(0, script.Feed.Rows)),
+        });
+    }
+
+    public Case Case { get; }
+
+    public SimulatedTarget Target { get; }
+
+    /// <summary>Gets what the users did in the last run.</summary>
+    public List<Visit> Visits { get; } = [];
+
+    public RunPlan Plan => new()
+    {
+        Name = "oracle",
+        Seed = 42,
+        Target = new("http://shop.test/"),
+        WarmUp = TimeSpan.FromSeconds(Case.WarmUp),
+        Grace = TimeSpan.FromSeconds(Case.Grace),
+        Thresholds = [.. Case.Limits.Select(Parse)],
+        Scenarios =
+        [
+            .. Case.Scripts.Select(script => new Scenario
+            {
+                Name = script.Name,
+                Test = script.Name,
+                Load = script.Load,
+                MaxUsers = script.MaxUsers,
+                Pace = TimeSpan.FromSeconds(script.Pace),
+                Http = new() { Timeout = TimeSpan.FromSeconds(Case.Timeout) },
+            }),
+        ],
+    };
+
+    /// <summary>Runs a plan whose scenarios have the names of the case's scripts. Default: that of the case.</summary>
+    public RunReport Run(RunPlan? plan = null)
+    {
+        RunReport? report = null;
+        DrivenEngine.OffContext(() => report = Lead(plan ?? Plan));
+        return report!;
+    }
+
+    private static Threshold Parse(Limit limit) => ThresholdText.Parse($"{limit}").TryGet(out var threshold, out var problems)
+        ? threshold with { Abort = limit.Aborts }
+        : throw new ArgumentException(problems[0].What);
+
+    private RunReport Lead(RunPlan plan)
+    {
+        var start = _time.Now + SetUpTime;
+        Target.Start = start.Ticks;
+        Visits.Clear();
+        var drones = Enumerable.Range(0, Case.Drones).Select(rank => StartDrone(plan, rank, start)).ToList();
+        var ledger = new RunLedger(new()
+        {
+            RunId = "run-1",
+            Swarm = "default",
+            Plan = plan,
+            Packages = [new("Oracle", "1.0.0", "abc=")],
+            Drones = [.. drones.Select((drone, rank) => new ReportedDrone(drone.Key.Drone, drone.Key.Life, rank, "host"))],
+            StartTime = _time.GetUtcNow(),
+        });
+        ledger.Follow(Case.Changes);
+        var ending = new RunEnding { EndTime = _time.GetUtcNow(), RunTime = plan.Duration };
+        for (var at = plan.Interval; drones.Exists(drone => !drone.IsOver); at += plan.Interval)
+        {
+            Assert.True(at < plan.Duration + (3 * plan.Grace) + TimeSpan.FromSeconds(10), "The run doesn't end.");
+            while (drones.Exists(drone => !drone.Ending.IsCompleted) && _time.FireNext(start + at))
+            {
+            }
+
+            drones.Where(drone => !drone.IsOver).ToList().ForEach(drone => ledger.Add(drone.Cut(at)));
+            ledger.CloseIntervals([.. drones.Select(drone => drone.Key)], _time.Now - start);
+            var (isBroken, isDone) = (ledger.BrokenAbortingThresholds().Count > 0, drones.TrueForAll(drone => drone.Engine.IsDone));
+            if (at < ending.RunTime && (isBroken || isDone))
+            {
+                ending = ending with { RunTime = at, AbortedByThreshold = isBroken, IsDone = !isBroken };
+                drones.ForEach(drone => drone.Engine.Stop());
+            }
+        }
+
+        return ledger.Complete(ending);
+    }
+
+    private SimulatedDrone StartDrone(RunPlan plan, int rank, TimeSpan start)
+    {
+        var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);
+        var engine = new LoadEngine(new()
+        {
+            RunId = "run-1",
+            Plan = plan,
+            Tests = [.. plan.Scenarios.Select(CreateTest)],
+            Drone = new(rank, Case.Drones),
+            Recorder = recorder,
+            Clock = _time,
+            Dispatcher = new OneThreadDispatcher(_time),
+            Logger = NullLogger.Instance,
+        });
+        var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(rank, Case.Drones));
+        var setUp = engine.SetUpAsync(share, CancellationToken.None);
+        while (!setUp.IsCompleted && _time.FireNext(start))
+        {
+        }
+
+        Assert.True(setUp.IsCompletedSuccessfully, "The setup didn't end.");
+        engine.ExtendLease(long.MaxValue);
+        engine.Start(share, start.Ticks);
+        engine.Follow(Case.Changes);
+        return new(new($"d{rank}", "life"), engine, recorder, plan, _time);
+    }
+
+    private ScenarioTest CreateTest(Scenario scenario)
+    {
+        var script = Case.Scripts.Single(known => known.Name == scenario.Name);
+        return new(scenario, new ScriptedTest(script, Target, _time, _feeds[script.Name], Visits), NoParameters, NullLogger.Instance)
+        {
+            StartsUsers = script.LogsIn,
+            HttpSetUp = new HttpSetUp { Transport = () => Target },
+        };
+    }
+
+    private sealed class SimulatedDrone
+    {
+        private readonly Recorder _recorder;
+        private TimeSpan _endedAt;
+        private long _sequence;
+
+        public SimulatedDrone(MemberKey key, LoadEngine engine, Recorder recorder, RunPlan plan, SimulatedTime time)
+        {
+            (Key, Engine, _recorder) = (key, engine, recorder);
+            Ending = EndAsync(plan, time);
+        }
+
+        public MemberKey Key { get; }
+
+        public LoadEngine Engine { get; }
+
+        public Task Ending { get; }
+
+        public bool IsOver { get; private set; }
+
+        public Snapshot Cut(TimeSpan at)
+        {
+            Assert.Null(Ending.Exception);
+            IsOver = Ending.IsCompleted;
+            var header = new SnapshotHeader(Key.Drone, Key.Life, 0, ++_sequence, IsOver ? _endedAt : at, IsOver);
+            var bytes = SnapshotCodec.Encode(_recorder.Cut(header, new() { SchedulingDelay = new(_recorder.Precision) }));
+            Assert.True(SnapshotCodec.Decode(bytes).TryGet(out var snapshot, out _));
+            return snapshot;
+        }
+
+        private async Task EndAsync(RunPlan plan, SimulatedTime time)
+        {
+            // The engine's task would continue on the thread pool.
+            var drained = new TaskCompletionSource();
+            void Poll() => time.After(TimeSpan.FromSeconds(0.1), Engine.Completion.IsCompleted ? drained.SetResult : Poll);
+            Poll();
+            await drained.Task;
+            await Engine.Completion;
+            using var grace = new CancellationTokenSource(plan.Grace, time);
+            await Engine.TearDownAsync(grace.Token);
+            _endedAt = Engine.RunTime;
+        }
+    }
+
+    private sealed class OneThreadDispatcher(TimeProvider clock) : DrivenDispatcher(clock)
+    {
+        public override Task RunAsideAsync(Func<Task> work) => work();
+
+        public override Task CancelAsync(CancellationTokenSource source)
+        {
+            source.Cancel();
+            return Task.CompletedTask;
+        }
+    }
+}

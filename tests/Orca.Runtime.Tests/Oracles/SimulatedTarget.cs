@@ -1,0 +1,128 @@
+using System.Net;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>How a target behaves. Times are in seconds; those of its faults count from the start of the load.</summary>
+internal sealed record TargetKind
+{
+    public double Latency { get; init; } = 0.02;
+
+    /// <summary>Gets the most time that is added at random.</summary>
+    public double Jitter { get; init; }
+
+    /// <summary>Gets how many requests it finishes in a second, one after the other; 0 without a queue.</summary>
+    public double Capacity { get; init; }
+
+    /// <summary>Gets whether it answers at once if it has seen the request's query before.</summary>
+    public bool Caches { get; init; }
+
+    /// <summary>Gets which requests take <see cref="Outlier"/>: every n-th, or none for 0.</summary>
+    public int OutlierEvery { get; init; }
+
+    public double Outlier { get; init; }
+
+    /// <summary>Gets the paths that answer <see cref="Status"/>, separated by spaces; <c>*</c> stands for all.</summary>
+    public string Failing { get; init; } = "";
+
+    public int Status { get; init; } = 500;
+
+    public int FailsEvery { get; init; } = 1;
+
+    public double FailsFrom { get; init; }
+
+    public double FailsTo { get; init; } = 1e6;
+
+    public double FrozenFrom { get; init; } = 1e6;
+
+    public double FrozenTo { get; init; } = 1e6;
+
+    /// <summary>Gets the time from which it refuses connections.</summary>
+    public double DeadFrom { get; init; } = 1e6;
+
+    public double DeadTo { get; init; } = 1e6;
+}
+
+/// <summary>A line in the log of a target.</summary>
+internal sealed record Served(string Path, string Query, double Arrived, int Status)
+{
+    /// <summary>Gets or sets when the answer left; null if nobody waited for it that long.</summary>
+    public double? Answered { get; set; }
+}
+
+/// <summary>A server in memory that keeps a log. Without a start, its time begins with the first request.</summary>
+internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int seed = 0) : HttpMessageHandler
+{
+    private readonly Random _random = new(seed);
+    private readonly HashSet<string> _cached = [];
+    private readonly Dictionary<string, int> _calls = [];
+    private double _busyUntil = double.MinValue;
+
+    /// <summary>Gets or sets the timestamp at which the load starts.</summary>
+    public long? Start { get; set; }
+
+    public List<Served> Log { get; } = [];
+
+    private double Now => clock.GetElapsedTime(Start ??= clock.GetTimestamp()).TotalSeconds;
+
+    public async Task<int> ServeAsync(string path, string query, CancellationToken ct)
+    {
+        ct.ThrowIfCancellationRequested();
+        var (served, wait) = Accept(path, query);
+        var due = new TaskCompletionSource();
+        using var timer = clock.CreateTimer(_ => due.TrySetResult(), null, TimeSpan.FromSeconds(wait), Timeout.InfiniteTimeSpan);
+        using var canceling = ct.Register(() => due.TrySetCanceled(ct));
+        await due.Task;
+        if (served.Status == 0)
+        {
+            throw new HttpRequestException(HttpRequestError.ConnectionError, "Connection refused");
+        }
+
+        served.Answered = Now;
+        return served.Status;
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct) =>
+        new((HttpStatusCode)await ServeAsync(request.RequestUri!.AbsolutePath, request.RequestUri.Query, ct))
+        {
+            Content = new ByteArrayContent([]),
+        };
+
+    private (Served Served, double Wait) Accept(string path, string query)
+    {
+        lock (Log)
+        {
+            var now = Now;
+            Log.Add(new(path, query, now, StatusOf(path, now)));
+            if (Log[^1].Status == 0)
+            {
+                return (Log[^1], 0.01);
+            }
+
+            var end = now + (kind.Caches && !_cached.Add(path + query) ? 0.01 : TimeOfWork(now));
+            return (Log[^1], (end >= kind.FrozenFrom && now < kind.FrozenTo ? Math.Max(end, kind.FrozenTo) : end) - now);
+        }
+    }
+
+    private int StatusOf(string path, double now)
+    {
+        if (now >= kind.DeadFrom && now < kind.DeadTo)
+        {
+            return 0;
+        }
+
+        var call = _calls[path] = _calls.GetValueOrDefault(path) + 1;
+        var isFailing = kind.Failing == "*" || kind.Failing.Split(' ').Contains(path);
+        return isFailing && now >= kind.FailsFrom && now < kind.FailsTo && call % kind.FailsEvery == 0 ? kind.Status : 200;
+    }
+
+    private double TimeOfWork(double now)
+    {
+        if (kind.OutlierEvery > 0 && Log.Count % kind.OutlierEvery == 0)
+        {
+            return kind.Outlier;
+        }
+
+        var queued = kind.Capacity > 0 ? (_busyUntil = Math.Max(_busyUntil, now) + (1 / kind.Capacity)) - now : 0;
+        return queued + kind.Latency + (kind.Jitter * _random.NextDouble());
+    }
+}
