@@ -17,6 +17,27 @@ internal static class Snippets
             .RunAsync();
     }
 
+    public static async Task StopEarlyAsync(string[] args)
+    {
+        var test = LoadTest.Create(args).Target("http://localhost:5000/");
+        var coupons = DataFeed.Unique(test.Data("coupons.csv").ReadCsv(row => row["code"]));
+
+        await test
+            .Scenario("redeem", Load.Users(5).For(minutes: 10), async (user, ct) =>
+            {
+                try
+                {
+                    await user.Http.PostAsync($"coupons/{coupons.Next(user)}", null, ct);
+                }
+                catch (DataFeedExhaustedException)
+                {
+                    user.Context.StopRun("all coupons are used");
+                }
+            })
+            .Plan(plan => plan.Threshold("redeem errors < 5%", abort: true))
+            .RunAsync();
+    }
+
     public static async Task RunVisitAsync(string[] args)
     {
         await LoadTest.Create(args)

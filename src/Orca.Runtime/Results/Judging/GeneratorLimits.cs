@@ -5,7 +5,7 @@ using Orca.Results.Console;
 
 namespace Orca.Results.Judging;
 
-/// <summary>Finds the limits of the drones' processes and machines that a run has met, and keeps them from counting against the target.</summary>
+/// <summary>Finds the limits of the drones that a run has met, and keeps them from counting against the target.</summary>
 internal static class GeneratorLimits
 {
     /// <summary>Returns the limits that were met: first the one that ended the load, then by their number of failures.</summary>
