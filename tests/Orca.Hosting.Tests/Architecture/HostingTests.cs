@@ -33,7 +33,8 @@ public sealed class HostingTests
     [Fact]
     public void Libraries_NeverChangeTheHostsProcess()
     {
-        string[] calls = ["Console::SetOut", "Console::SetError", "Console::SetIn", "ThreadPool::SetMinThreads", "ThreadPool::SetMaxThreads", "GCSettings::set_LatencyMode", "ExtraThreads::Allow", "OwnProcess::Tune", "Terminal::Prepare"];
+        string[] calls = ["Console::SetOut", "Console::SetError", "Console::SetIn", "ThreadPool::SetMinThreads", "ThreadPool::SetMaxThreads", "GCSettings::set_LatencyMode",
+            "ExtraThreads::Allow", "Headroom::TurnOn", "OwnProcess::Tune", "Terminal::Prepare"];
         Faults.None(
             from library in (Assembly[])[Library, typeof(Problem).Assembly]
             from type in AssemblyDefinition.ReadAssembly(library.Location).MainModule.GetTypes()

@@ -1,3 +1,4 @@
+using Orca.Execution.Tuning;
 using Orca.Measurement;
 
 namespace Orca.Execution.Limits;
@@ -112,10 +113,7 @@ internal static class Headroom
         }
 
         // The thread pool doesn't ask, and can't handle a thread that fails to start.
-        ThreadPool.GetMinThreads(out var least, out _);
-        ThreadPool.GetMaxThreads(out _, out var io);
-        var most = Math.Min(_poolLimit, ThreadPool.ThreadCount + left - (SpareThreads / 2));
-        ThreadPool.SetMaxThreads(Math.Max(most, Math.Max(least, Environment.ProcessorCount)), io);
+        ExtraThreads.LimitTo(Math.Min(_poolLimit, ThreadPool.ThreadCount + left - (SpareThreads / 2)));
         if (left <= SpareThreads)
         {
             Exhaust(LimitKind.Threads);

@@ -24,6 +24,17 @@ internal static class ExtraThreads
         }
     }
 
+    /// <summary>Keeps the thread pool from growing past a number of threads, if this process allows it.</summary>
+    public static void LimitTo(int threads)
+    {
+        if (_isAllowed)
+        {
+            ThreadPool.GetMinThreads(out var least, out _);
+            ThreadPool.GetMaxThreads(out _, out var io);
+            ThreadPool.SetMaxThreads(Math.Max(threads, Math.Max(least, Environment.ProcessorCount)), io);
+        }
+    }
+
     /// <summary>Removes the threads again, for the next run.</summary>
     public static void Remove()
     {
