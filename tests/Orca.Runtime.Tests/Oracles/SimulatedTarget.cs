@@ -57,8 +57,8 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
     private readonly Dictionary<string, int> _calls = [];
     private double _busyUntil = double.MinValue;
 
-    /// <summary>Gets or sets the timestamp at which the load starts.</summary>
-    public long? Start { get; set; }
+    /// <summary>Gets or sets the timestamp at which the load starts. Each run finds the queue empty.</summary>
+    public long? Start { get; set => (field, _busyUntil) = (value, double.MinValue); }
 
     public List<Served> Log { get; } = [];
 

@@ -1,0 +1,41 @@
+using System.Collections.Concurrent;
+using Orca.TestKit;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>Comparisons and searches against targets whose true difference and capacity are known, seed after seed.</summary>
+[CollectionDefinition(DisableParallelization = true)] // It takes all processors.
+public sealed class SeriesOracleTests(ITestOutputHelper output)
+{
+    [Fact]
+    public void Comparisons_KnownDifference_EndWithItsExitCode() =>
+        Check(ComparisonCase.Kinds * Seeds.Count(few: 1, many: 20), seed => ComparisonCase.Draw(seed).FindFault(seed));
+
+    [Fact]
+    public void Searches_KnownCapacity_FindItOrNameTheLimitOfTheTest() =>
+        Check(SearchCase.Kinds * Seeds.Count(few: 1, many: 20), seed => SearchCase.Draw(seed).FindFault(seed));
+
+    [Fact]
+    public void Comparisons_EqualBuilds_RaiseAtMostFiveAlarmsInHundred()
+    {
+        var seeds = Seeds.Count(few: 4, many: 200);
+
+        var alarms = Find(seeds, seed => ComparisonCase.DrawEqual(seed).FindFault(seed));
+
+        output.WriteLine($"{alarms.Count} alarms in {seeds} comparisons.");
+        Assert.True(alarms.Count <= seeds / 20, string.Join('\n', alarms));
+    }
+
+    private static void Check(int seeds, Func<int, string?> findFault)
+    {
+        var faults = Find(seeds, findFault);
+        Assert.True(faults.Count == 0, string.Join('\n', faults));
+    }
+
+    private static List<string> Find(int seeds, Func<int, string?> findFault)
+    {
+        ConcurrentDictionary<int, string?> faults = [];
+        Parallel.For(0, seeds, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed => faults[seed] = findFault(seed));
+        return [.. from fault in faults where fault.Value is not null orderby fault.Key select $"Seed {fault.Key}: {fault.Value}"];
+    }
+}
