@@ -13,7 +13,7 @@ public interface ILoadTest
     /// <remarks>If it throws, this drone leaves the run before the load starts.</remarks>
     ValueTask SetUpAsync(LoadTestContext context, CancellationToken ct) => default;
 
-    /// <summary>Prepares a virtual user, for example by logging in. Called once per user, and again after it was restarted or canceled.</summary>
+    /// <summary>Prepares a virtual user, for example by logging in. Called once per user, and again if it returns after a stop.</summary>
     /// <param name="user">The user.</param>
     /// <param name="ct">Canceled when the run is stopped and its grace period has passed.</param>
     /// <remarks>If it throws, the arrival that needs the user fails. With closed load, the user tries again after 1 s. If every user that starts before the load fails, this drone leaves the run.</remarks>
@@ -25,7 +25,7 @@ public interface ILoadTest
     /// <remarks>If it throws, the iteration fails, with the exception's type as the error kind. The user continues with the next iteration.</remarks>
     ValueTask RunAsync(VirtualUser user, CancellationToken ct);
 
-    /// <summary>Releases the resources of a virtual user. Called once for each user that started.</summary>
+    /// <summary>Releases the resources of a virtual user. Called once for each start, when the plan no longer wants the user.</summary>
     /// <param name="user">The user.</param>
     /// <param name="ct">Canceled when the run's grace period has passed.</param>
     ValueTask StopUserAsync(VirtualUser user, CancellationToken ct) => default;

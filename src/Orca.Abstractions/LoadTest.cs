@@ -1,15 +1,16 @@
+using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
 
 namespace Orca;
 
 /// <summary>A load test that keeps a state for each user, passes it to each method, and disposes it with the user.</summary>
-/// <typeparam name="TState">The state of a user. The items of a tuple are disposed, the last one first.</typeparam>
+/// <typeparam name="TState">The state of a user. The items of a tuple are disposed, the last one first. A WebSocket is closed first.</typeparam>
 public abstract class LoadTest<TState> : ILoadTest
 {
     /// <inheritdoc cref="ILoadTest.SetUpAsync"/>
     public virtual ValueTask SetUpAsync(LoadTestContext context, CancellationToken ct) => default;
 
-    /// <summary>Creates a user's state. Called once per user, and again after it was restarted or canceled.</summary>
+    /// <summary>Creates a user's state. Called once per user, and again if it returns after a stop.</summary>
     /// <param name="user">The user.</param>
     /// <param name="ct">Canceled when the run is stopped and its grace period has passed.</param>
     protected abstract ValueTask<TState> StartUserAsync(VirtualUser user, CancellationToken ct);
@@ -56,6 +57,9 @@ public abstract class LoadTest<TState> : ILoadTest
     {
         switch (state)
         {
+            case WebSocket socket:
+                await CloseAsync(socket).ConfigureAwait(false);
+                break;
             case IAsyncDisposable disposable:
                 await disposable.DisposeAsync().ConfigureAwait(false);
                 break;
@@ -71,6 +75,24 @@ public abstract class LoadTest<TState> : ILoadTest
                 break;
             default:
                 break;
+        }
+    }
+
+    // As a browser does when its tab is closed. Disposing alone would look like a lost connection to the server.
+    private static async ValueTask CloseAsync(WebSocket socket)
+    {
+        using var disposing = socket;
+        using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(500));
+        try
+        {
+            if (socket.State is WebSocketState.Open or WebSocketState.CloseReceived)
+            {
+                await socket.CloseAsync(WebSocketCloseStatus.EndpointUnavailable, null, limit.Token).ConfigureAwait(false);
+            }
+        }
+        catch (Exception e) when (e is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException)
+        {
+            // The server is gone or silent, which the iterations have shown.
         }
     }
 }

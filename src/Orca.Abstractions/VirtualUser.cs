@@ -29,7 +29,7 @@ public abstract class VirtualUser
 
     /// <summary>Gets this user's HTTP client, which measures every request. It has its own cookies, the target as the base address, and a timeout (default: 30 s).</summary>
     /// <remarks>
-    /// A request counts in the step opened last, or in <c>(http)</c> outside any step. If steps overlap, use <see cref="Step.Http"/>.
+    /// A request counts in the step whose action sent it, also in parallel branches, or in <c>(http)</c> outside any step.
     /// Do not dispose it.
     /// </remarks>
     public abstract HttpClient Http { get; }

@@ -394,12 +394,12 @@ internal sealed record ScenarioTest(Scenario Scenario, ILoadTest Test, IConfigur
     public Http.HttpSetUp? HttpSetUp { get; init; }
 
     /// <summary>Gets whether starting a user is measured, as a step.</summary>
-    public bool StartsUsers { get; init; } = ImplementsStartUser(Test);
+    public bool StartsUsers { get; init; } = Implements(Test, nameof(ILoadTest.StartUserAsync));
 
-    /// <summary>Returns whether a test has its own <see cref="ILoadTest.StartUserAsync"/>.</summary>
-    public static bool ImplementsStartUser(ILoadTest test)
+    /// <summary>Returns whether a test has its own version of a method of <see cref="ILoadTest"/>.</summary>
+    public static bool Implements(ILoadTest test, string hook)
     {
         var map = test.GetType().GetInterfaceMap(typeof(ILoadTest));
-        return map.TargetMethods[Array.FindIndex(map.InterfaceMethods, method => method.Name == nameof(ILoadTest.StartUserAsync))]?.DeclaringType != typeof(ILoadTest);
+        return map.TargetMethods[Array.FindIndex(map.InterfaceMethods, method => method.Name == hook)]?.DeclaringType != typeof(ILoadTest);
     }
 }

@@ -63,5 +63,8 @@ internal sealed class RunClock
     public long Nanoseconds(long units) =>
         _nanosecondsPerUnit != 0 ? units * _nanosecondsPerUnit : (long)((Int128)units * NanosecondsPerSecond / _frequency);
 
+    public long FromNanoseconds(long nanoseconds) =>
+        _nanosecondsPerUnit != 0 ? nanoseconds / _nanosecondsPerUnit : (long)((Int128)nanoseconds * _frequency / NanosecondsPerSecond);
+
     public TimeSpan Duration(long units) => TimeSpan.FromTicks(Nanoseconds(units) / 100);
 }

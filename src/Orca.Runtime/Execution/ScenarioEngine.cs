@@ -15,6 +15,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     private readonly OpenLoadScheduler _arrivals;
     private readonly ClosedLoadScheduler _users;
     private bool _isSetUp;
+    private bool _hasDismissedAll;
     private long _dismissAt = long.MaxValue;
     private Task _canceling = Task.CompletedTask;
     private Task<Problem?> _stoppingLost = Task.FromResult<Problem?>(null);
@@ -23,7 +24,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     {
         _load = load;
         _logger = logger;
-        _hooks = new TestLifecycle(load, logger);
+        _hooks = load.Lifecycle;
         _arrivals = new OpenLoadScheduler(load);
         _users = new ClosedLoadScheduler(load);
         if (load.Dismissals.ArePossible)
@@ -61,6 +62,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
             AllUsers().ForEach(_load.Dismissals.Add);
         }
 
+        DismissAllIfOver();
         return Math.Min(Math.Min(next, _dismissAt), _load.Dismissals.Advance(now));
     }
 
@@ -74,8 +76,10 @@ internal sealed class ScenarioEngine : IAsyncDisposable
 
     public void Stop(long now)
     {
+        _load.Stop(now);
         _arrivals.Stop(now);
         _users.Advance(now);
+        DismissAllIfOver();
     }
 
     /// <summary>Counts the arrivals as missed that a new share adds too late.</summary>
@@ -103,23 +107,34 @@ internal sealed class ScenarioEngine : IAsyncDisposable
 
         _isSetUp = false;
         var lost = await _stoppingLost;
-        _load.TearDownToken = ct;
+        var dismissed = await _hooks.WaitForDismissedAsync(ct);
         var stopped = await _hooks.StopUsersAsync(AllUsers(), ct);
         _load.Rows.Report();
         var tornDown = await _hooks.TearDownAsync(ct);
-        return lost ?? stopped ?? tornDown;
+        return lost ?? dismissed ?? stopped ?? tornDown;
     }
 
     public async ValueTask DisposeAsync()
     {
         await _canceling;
         await _stoppingLost;
+        await _hooks.CancelDismissedAsync();
         foreach (var user in AllUsers())
         {
             user.Release();
         }
 
         _load.Dispose();
+    }
+
+    // Users that have nothing to say or to close can wait for the teardown, if that comes next.
+    private void DismissAllIfOver()
+    {
+        if (IsOver && !_hasDismissedAll && (_load.StopsUsers || _load.Dismissals.EndsEarly))
+        {
+            _hasDismissedAll = true;
+            AllUsers().ForEach(user => user.Dismiss());
+        }
     }
 
     private List<SimulatedUser> AllUsers() => [.. _users.Users.All, .. _arrivals.Users.All];

@@ -13,7 +13,6 @@ internal sealed class ScenarioLoad : IDisposable
 {
     private readonly ConcurrentDictionary<string, string?> _errorPlaces = new(StringComparer.Ordinal);
     private readonly TimeSpan _warmUp;
-    private long _measuredFrom;
 
     public ScenarioLoad(LoadEngineOptions options, int index, RunState run)
     {
@@ -22,7 +21,9 @@ internal sealed class ScenarioLoad : IDisposable
         Dismissals = new Dismissals(options.Plan, test.Scenario, run.Clock);
         Scenario = test.Scenario;
         Test = test.Test;
-        StartsUsers = test.StartsUsers;
+        (StartsUsers, StopsUsers) = (test.StartsUsers, ScenarioTest.Implements(test.Test, nameof(ILoadTest.StopUserAsync)));
+        Lifecycle = new(this, options);
+        Cover = new(options.Plan, Scenario.Name);
         Recorder = options.Recorder[index];
         Context = new ScenarioContext(options, test, this);
         Drone = options.Drone;
@@ -36,7 +37,7 @@ internal sealed class ScenarioLoad : IDisposable
         _warmUp = options.Plan.WarmUp;
 
         // Without a warm-up, what users do before the load is measured too, such as logging in.
-        _measuredFrom = _warmUp > TimeSpan.Zero ? long.MaxValue : long.MinValue;
+        MeasuredFrom = _warmUp > TimeSpan.Zero ? long.MaxValue : long.MinValue;
         HttpStep = Recorder.StepOf(StepMeasurement.OutsideSteps);
 
         // Endpoints that thresholds name must not end up among those beyond the limit.
@@ -48,8 +49,24 @@ internal sealed class ScenarioLoad : IDisposable
 
     public RunState Run { get; }
 
-    /// <summary>Gets or sets the token that steps get in the teardown, as the end of the run may have canceled that of the iterations.</summary>
-    public CancellationToken? TearDownToken { get; set; }
+    public TestLifecycle Lifecycle { get; }
+
+    public FailureCover Cover { get; }
+
+    /// <summary>Gets the timestamp at which the warm-up ends.</summary>
+    public long MeasuredFrom { get; private set; }
+
+    /// <summary>Gets the timestamp at which the scenario ends, or at which the run was stopped.</summary>
+    public long EndsAt { get; private set; } = long.MaxValue;
+
+    /// <summary>Gets the timestamp before which arrivals are due that show how long an arrival takes without a backlog.</summary>
+    public long FirstArrivalsTo { get; private set; }
+
+    /// <summary>Gets the timestamp after which a dismissed user is one of the scenario's last.</summary>
+    public long LastUsersFrom { get; private set; }
+
+    /// <summary>Gets or sets the think time of the first iteration that had any, for users that fail before they have thought.</summary>
+    public long FirstThinkTime { get; set; }
 
     public Dismissals Dismissals { get; }
 
@@ -58,6 +75,8 @@ internal sealed class ScenarioLoad : IDisposable
     public ILoadTest Test { get; set; }
 
     public bool StartsUsers { get; }
+
+    public bool StopsUsers { get; }
 
     public TargetRules Targets { get; }
 
@@ -84,14 +103,20 @@ internal sealed class ScenarioLoad : IDisposable
     public int HttpStep { get; }
 
     /// <summary>Returns the part of the measurements that an iteration due at a timestamp counts in.</summary>
-    public MeasuredPart PartAt(long intended) => intended < _measuredFrom ? MeasuredPart.WarmUp : MeasuredPart.Measured;
+    public MeasuredPart PartAt(long intended) => intended < MeasuredFrom ? MeasuredPart.WarmUp : MeasuredPart.Measured;
 
     /// <summary>Called when the start of the run is known.</summary>
     public void Begin()
     {
-        _measuredFrom = Run.Clock.TimestampAt(_warmUp);
+        MeasuredFrom = Run.Clock.TimestampAt(_warmUp);
+        EndsAt = Run.Clock.TimestampAt(Scenario.End);
+        FirstArrivalsTo = Run.Clock.TimestampAt(Scenario.FirstArrivals(_warmUp).To);
+        LastUsersFrom = Run.Clock.TimestampAt(Scenario.LastUsers.From);
         Recorder.LoadBegins();
     }
+
+    /// <summary>Called when the run is stopped before its end.</summary>
+    public void Stop(long now) => EndsAt = Math.Min(EndsAt, now);
 
     /// <summary>Records user time from one run time to another, divided between warm-up and the rest.</summary>
     public void RecordUserTime(long users, TimeSpan from, TimeSpan to)

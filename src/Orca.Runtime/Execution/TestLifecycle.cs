@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Orca.Execution.Limits;
 using Orca.Execution.Users;
 using Orca.Measurement;
@@ -6,9 +5,17 @@ using Orca.Measurement;
 namespace Orca.Execution;
 
 /// <summary>Calls the setup and teardown methods of a scenario's test, and stops waiting for them when their time is over.</summary>
-internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
+internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options)
 {
     private const int MaxConcurrency = 64;
+
+    private readonly SemaphoreSlim _stopSlots = new(MaxConcurrency);
+    private readonly CancellationTokenSource _over = new();
+    private readonly TaskCompletionSource _dismissedStopped = new();
+    private Problem? _stopProblem;
+
+    // The teardown counts as one, so that the number reaches zero only once.
+    private int _stopping = 1;
 
     public Task<Problem?> SetUpAsync(CancellationToken ct) =>
         CallAsync(nameof(ILoadTest.SetUpAsync), load.Test.SetUpAsync, ct);
@@ -27,6 +34,67 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
     public Task<Problem?> StopUsersAsync(IReadOnlyList<SimulatedUser> users, CancellationToken ct) =>
         ForEachAsync(nameof(ILoadTest.StopUserAsync), users, StopUserAsync, ct);
 
+    /// <summary>Stops a user that the plan has dismissed, within the plan's grace. Never throws: the teardown reports a problem.</summary>
+    public async Task StopDismissedAsync(UserLoop user)
+    {
+        if (!load.StopsUsers)
+        {
+            await StopStartedAsync(user, CancellationToken.None);
+            return;
+        }
+
+        Interlocked.Increment(ref _stopping);
+        user.IsStarted = false;
+        await _stopSlots.WaitAsync(CancellationToken.None);
+        using (var grace = new CancellationTokenSource(options.Plan.Grace, options.Clock))
+        using (var either = CancellationTokenSource.CreateLinkedTokenSource(grace.Token, _over.Token))
+        {
+            Interlocked.CompareExchange(ref _stopProblem, await StopStartedAsync(user, either.Token), null);
+        }
+
+        _stopSlots.Release();
+        EndOneStop();
+    }
+
+    /// <summary>Waits for the stops of dismissed users, and returns their first problem.</summary>
+    public async Task<Problem?> WaitForDismissedAsync(CancellationToken ct)
+    {
+        try
+        {
+            EndOneStop();
+            await _dismissedStopped.Task.WaitAsync(ct);
+            return _stopProblem;
+        }
+        catch (OperationCanceledException e)
+        {
+            await CancelDismissedAsync();
+            return _stopProblem ?? Failed(nameof(ILoadTest.StopUserAsync), e, ct);
+        }
+    }
+
+    public async Task CancelDismissedAsync()
+    {
+        try
+        {
+            await load.Run.Dispatcher.CancelAsync(_over);
+        }
+        catch (AggregateException e)
+        {
+            ExecutionLog.CallbackFailed(options.Logger, e);
+        }
+    }
+
+    /// <summary>Waits for a hook, but not after its time is over.</summary>
+    public static ValueTask WaitAsync(ValueTask hook, CancellationToken ct) => hook.IsCompleted ? hook : new(hook.AsTask().WaitAsync(ct));
+
+    private void EndOneStop()
+    {
+        if (Interlocked.Decrement(ref _stopping) == 0)
+        {
+            _dismissedStopped.TrySetResult();
+        }
+    }
+
     private async Task<Problem?> StartUserAsync(SimulatedUser user, CancellationToken ct)
     {
         Headroom.CheckMemory(load.Run.Clock.Now);
@@ -36,11 +104,11 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
         }
 
         user.BeginStart(load.Run.Clock.Now);
-        user.BeginStartStep();
         try
         {
-            await WaitAsync(load.Test.StartUserAsync(user, ct), ct);
+            await WaitAsync(user.CallStartAsync(ct), ct);
             user.EndStartStep(null);
+            user.Activity.End(load.Run.Clock.Now, isGivenUp: false);
             user.IsStarted = true;
             load.Recorder.UsersStarted();
             return null;
@@ -48,6 +116,7 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
         catch (Exception e)
         {
             user.EndStartStep(e);
+            user.Activity.End(load.Run.Clock.Now, isGivenUp: false);
 
             // The user starts again with the load. If the target still doesn't answer then, the run fails, and the report says why.
             var kind = ErrorKind.From(e);
@@ -58,26 +127,23 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
 
     private async Task<Problem?> StopUserAsync(SimulatedUser user, CancellationToken ct)
     {
-        if (!user.IsStarted)
-        {
-            user.Release();
-            return null;
-        }
+        user.Activity.Leave();
+        var problem = user.IsStarted ? await StopStartedAsync(user, ct) : null;
+        user.Release();
+        return problem;
+    }
 
-        user.IsStarted = false;
+    private async Task<Problem?> StopStartedAsync(UserLoop user, CancellationToken ct)
+    {
         try
         {
-            await WaitAsync(load.Test.StopUserAsync(user, ct), ct);
+            user.Activity.Leave();
+            await user.StopAsync(ct);
             return null;
         }
         catch (Exception e)
         {
             return Failed(nameof(ILoadTest.StopUserAsync), e, ct);
-        }
-        finally
-        {
-            load.Recorder.UsersStopped();
-            user.Release();
         }
     }
 
@@ -128,12 +194,9 @@ internal sealed class TestLifecycle(ScenarioLoad load, ILogger logger)
         return first;
     }
 
-    private static ValueTask WaitAsync(ValueTask hook, CancellationToken ct) =>
-        hook.IsCompleted ? hook : new ValueTask(hook.AsTask().WaitAsync(ct));
-
     private Problem Failed(string hook, Exception exception, CancellationToken ct)
     {
-        ExecutionLog.HookFailed(logger, exception, hook, load.Scenario.Name);
+        ExecutionLog.HookFailed(options.Logger, exception, hook, load.Scenario.Name);
         var test = load.Scenario.Test == load.Scenario.Name ? "" : $" (test '{load.Scenario.Test}')";
         var what = $"{hook} of scenario '{load.Scenario.Name}'{test}";
         return exception is OperationCanceledException && ct.IsCancellationRequested

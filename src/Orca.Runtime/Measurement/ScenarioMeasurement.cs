@@ -34,7 +34,7 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>Times from the intended to the actual start of arrivals.</summary>
     public Histogram Lateness = new(precision);
 
-    /// <summary>Unexpected responses from 400 to 499 after which a check passed, before the user's next request.</summary>
+    /// <summary>Unexpected responses from 400 to 499 after which a check passed and none failed, before the user's next request.</summary>
     public long CheckedRejections;
 
     /// <summary>Requests that succeeded while users started before the load.</summary>
@@ -42,6 +42,35 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     /// <summary>The new connections, or null if there were none.</summary>
     public ConnectionMeasurement? Connections;
+
+    /// <summary>The interrupted iterations whose steps and requests count their own interruption. Of the others, any can be missing.</summary>
+    public long InterruptedInPlace;
+
+    /// <summary>Of those, the ones that only thought at that moment.</summary>
+    public long InterruptedThinking;
+
+    /// <summary>The interrupted iterations that had failed before.</summary>
+    public long InterruptedFailed;
+
+    /// <summary>Of those, the ones in <see cref="Uncovered"/>.</summary>
+    public long InterruptedUncovered;
+
+    /// <summary>The iterations that began in the warm-up and ended after it, without a failure after it.</summary>
+    public long CarriedOk;
+
+    /// <summary>The iterations that began in the warm-up and failed after it.</summary>
+    public long CarriedFailed;
+
+    /// <summary>The failed iterations whose failures all count in a threshold on a step or on requests.</summary>
+    public long Covered;
+
+    /// <summary>The iterations with think time, or null if there were none.</summary>
+    public ThinkMeasurement? Thinking;
+
+    /// <summary>The active times of the first arrivals, which met no backlog yet.</summary>
+    public Histogram FirstArrivals = new(precision);
+
+    public EdgeMeasurement? Edges;
 
     /// <summary>The figures of what has ended.</summary>
     public static FigureList<ScenarioMeasurement> Ends { get; } = new FigureList<ScenarioMeasurement>()
@@ -58,7 +87,19 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Part(17, static set => ref set.Connections)
         .Count(18, static set => ref set.CheckedRejections)
         .Parts(19, static set => set.Notes)
-        .Count(20, static set => ref set.AnsweredBeforeLoad);
+        .Count(20, static set => ref set.AnsweredBeforeLoad)
+        .Count(21, static set => ref set.InterruptedInPlace)
+        .Count(22, static set => ref set.InterruptedThinking)
+        .Count(23, static set => ref set.InterruptedFailed)
+        .Count(24, static set => ref set.InterruptedUncovered)
+        .Count(25, static set => ref set.CarriedOk)
+        .Count(26, static set => ref set.CarriedFailed)
+        .Count(27, static set => ref set.Covered)
+        .Parts(28, static set => set.Uncovered)
+        .Parts(29, static set => set.Stuck)
+        .Part(30, static set => ref set.Thinking)
+        .Histogram(31, static set => ref set.FirstArrivals)
+        .Part(32, static set => ref set.Edges);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()
@@ -72,6 +113,12 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     /// <summary>The errors of iterations, by kind.</summary>
     public Dictionary<string, ErrorCount> Errors { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>The failed iterations that aren't <see cref="Covered"/>, by the kind of their first such failure.</summary>
+    public Dictionary<string, ErrorCount> Uncovered { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>The stuck users, by step.</summary>
+    public Dictionary<string, StuckMeasurement> Stuck { get; init; } = new(StringComparer.Ordinal);
 
     public Dictionary<string, StepMeasurement> Steps { get; init; } = new(StringComparer.Ordinal);
 
@@ -100,6 +147,14 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     public bool IsEmpty => Figures.IsZero(this);
 
     public static ScenarioMeasurement Create(int precision) => new(precision);
+
+    /// <summary>Returns the active times of the iterations that passed, that failed, or of all for null.</summary>
+    public Histogram Active(bool? ok = null) => ok switch
+    {
+        true => Thinking is null ? ResponseOk : ResponseOk.Since(Thinking.ResponseOk).Plus(Thinking.ActiveOk),
+        false => Thinking is null ? ResponseFailed : ResponseFailed.Since(Thinking.ResponseFailed).Plus(Thinking.ActiveFailed),
+        null => Active(true).Plus(Active(false)),
+    };
 
     /// <summary>Returns how often a step or endpoint occurred.</summary>
     public long CountOf(string name) => Steps.TryGetValue(name, out var step) ? step.Ok + step.Failed : Endpoints.GetValueOrDefault(name)?.Http.Requests ?? 0;

@@ -5,6 +5,8 @@ namespace Orca.Measurement;
 /// <summary>What one thread has recorded for one scenario.</summary>
 internal sealed class ScenarioShard(int precision)
 {
+    private WaitTimes?[] _waits = [];
+
     public PartShard WarmUp { get; } = new(precision);
 
     public PartShard Measured { get; } = new(precision);
@@ -22,6 +24,11 @@ internal sealed class ScenarioShard(int precision)
     public Thread Owner { get; set; } = Thread.CurrentThread;
 
     public PartShard this[MeasuredPart part] => part == MeasuredPart.Measured ? Measured : WarmUp;
+
+    /// <summary>Gets the waits, by the number of their step.</summary>
+    public WaitTimes?[] AllWaits => Volatile.Read(ref _waits);
+
+    public WaitTimes Waits(int step) => ((uint)step < (uint)_waits.Length ? _waits[step] : null) ?? PartShard.Put(ref _waits, step, new());
 }
 
 /// <summary>What one thread has recorded for one scenario during the warm-up, or after it.</summary>
@@ -65,7 +72,7 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
         counts[number]++;
     }
 
-    private static T Put<T>(ref T?[] shards, int number, T shard)
+    public static T Put<T>(ref T?[] shards, int number, T shard)
         where T : class
     {
         if (number >= shards.Length)

@@ -31,4 +31,22 @@ public sealed partial record Scenario
 
     /// <summary>Gets the run time at which the last stage ends.</summary>
     public TimeSpan End => StartAfter + TimeSpan.FromTicks(Load.Sum(stage => stage.Duration.Ticks));
+
+    /// <summary>Gets the last second of the last <c>users</c> stage that has any. Its users are those at the scenario's end.</summary>
+    internal (TimeSpan From, TimeSpan To) LastUsers
+    {
+        get
+        {
+            var after = Load.Reverse().TakeWhile(stage => stage is not UsersStage users || users.From + users.To == 0);
+            var to = End - TimeSpan.FromTicks(after.Sum(stage => stage.Duration.Ticks));
+            return (TimeSpan.FromTicks(Math.Max(StartAfter.Ticks, to.Ticks - TimeSpan.TicksPerSecond)), to);
+        }
+    }
+
+    /// <summary>Returns the first quarter of the measured time, up to 10 s. Its arrivals show how long one takes without a backlog.</summary>
+    internal (TimeSpan From, TimeSpan To) FirstArrivals(TimeSpan warmUp)
+    {
+        var from = warmUp > StartAfter ? warmUp : StartAfter;
+        return (from, from + TimeSpan.FromTicks(Math.Clamp((End - from).Ticks / 4, 0, 10 * TimeSpan.TicksPerSecond)));
+    }
 }

@@ -32,6 +32,11 @@ public sealed record Threshold
 
     /// <summary>Gets whether the plan compares a custom metric with a time, such as <c>500ms</c>.</summary>
     internal bool IsMetricTime { get; init; }
+
+    /// <summary>Gets whether the threshold is about how often its iterations, step, or endpoint failed.</summary>
+    internal bool CountsFailures => Statistic is { Kind: StatisticKind.Errors } or { Kind: StatisticKind.Count or StatisticKind.Rate, Ok: false };
+
+    internal bool IsAbout(string scenario) => Scenario == scenario || Scenario == LoadChange.AllScenarios;
 }
 
 /// <summary>The statistic that a threshold compares.</summary>
@@ -43,6 +48,9 @@ public sealed record Statistic(StatisticKind Kind)
 
     /// <summary>Gets whether the statistic is about service time (<c>service.p99</c>) instead of response time.</summary>
     public bool OfService { get; init; }
+
+    /// <summary>Gets whether the statistic is about active time (<c>active.p99</c>): response time without think time.</summary>
+    public bool OfActive { get; init; }
 
     /// <summary>Gets which iterations count: all finished ones (<see langword="null"/>), <c>ok.…</c> (true) or <c>failed.…</c> (false).</summary>
     public bool? Ok { get; init; }
@@ -89,4 +97,7 @@ public enum StatisticKind
 
     /// <summary>Failed requests, as a count or a share of all requests.</summary>
     HttpErrors,
+
+    /// <summary>The share of the planned user time in which users were stuck, or of the arrivals that were canceled while stuck.</summary>
+    Stuck,
 }

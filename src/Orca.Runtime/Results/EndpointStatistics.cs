@@ -9,11 +9,14 @@ public sealed record EndpointStatistics
     /// <summary>Gets the endpoint's name, such as <c>GET /posts/{id}</c>, or <c>(other)</c> for those beyond a scenario's 200.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Gets the number of requests per second.</summary>
+    /// <summary>Gets how many requests the target finished per second.</summary>
     public double Rate { get; init; }
 
     /// <summary>Gets the requests. Their total times include those of broken requests, up to the failure.</summary>
     public required HttpStatistics Http { get; init; }
+
+    /// <summary>Gets the highest known percentile of its times; <see langword="null"/> in intervals, and in reports before 2.2.</summary>
+    public double? KnownPercentile { get; init; }
 
     /// <summary>Gets the mean time that a request spent on opening a connection, in milliseconds.</summary>
     public double Connecting { get; init; }

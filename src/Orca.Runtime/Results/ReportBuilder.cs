@@ -22,7 +22,7 @@ internal static class ReportBuilder
         var loads = ending.Started ? [.. Enumerable.Range(0, plan.Scenarios.Length).Select(run.Judged.GetLoad)] : ImmutableArray<ScenarioCompleteness>.Empty;
         thresholds = GeneratorLimits.Weigh(run, thresholds);
         var wording = new VerdictWording(run, thresholds);
-        var reasons = GeneratorLimits.Weigh(run, thresholds, new VerdictJudge(run, thresholds, loads, wording).Judge());
+        var reasons = VerdictJudge.Judge(run, thresholds, wording);
         var verdict = VerdictJudge.Decide(reasons);
         var roster = run.Started.Drones.ToDictionary(drone => new MemberKey(drone.Id, drone.Life));
         return new()
@@ -34,7 +34,7 @@ internal static class ReportBuilder
             Verdict = verdict,
             ExitCode = VerdictJudge.ExitCode(verdict, ending),
             Reasons = reasons,
-            Notes = wording.Notes(),
+            Notes = wording.Notes(verdict),
             StartTime = ending.Started ? run.Started.StartTime : null,
             EndTime = ending.EndTime,
             RunTime = ending.RunTime,
@@ -45,7 +45,7 @@ internal static class ReportBuilder
             Packages = run.Started.Packages,
             Tags = Redaction.HideCredentials(plan).Tags,
             Thresholds = thresholds,
-            Totals = WorkStatistics.Create(run.Judged.Swarm, run.Judged.GetSpan(JudgedWork.SwarmName), withSteps: false, run.Judged.UnknownShare(JudgedWork.SwarmName)),
+            Totals = BuildMeasured(run.Judged, JudgedWork.SwarmName),
             Scenarios = [.. plan.Scenarios.Select((scenario, i) => BuildScenario(run, scenario, i))],
             Intervals = [.. run.Series.Closed.SkipLast(last.Count), .. last],
             Drones = [.. run.Members.Select(member => BuildDrone(run, member, roster.GetValueOrDefault(member.Key)))],
@@ -67,13 +67,41 @@ internal static class ReportBuilder
     {
         Name = scenario.Name,
         Test = scenario.Test,
-        Measured = WorkStatistics.Create(run.Totals.Measured[index], run.Judged.GetSpan(scenario.Name), withSteps: true, run.Judged.UnknownShare(scenario.Name)),
+        Measured = BuildMeasured(run.Judged, scenario.Name),
         WarmUp = run.Plan.WarmUp > TimeSpan.Zero
             ? WorkStatistics.Create(run.Totals.WarmUp[index], GetWarmUpSpan(run, scenario), withSteps: true)
             : null,
         NamesOverCap = run.Members.Where(member => member.Newest is not null).Sum(member => run.Totals.FindScenario(member.Newest!, index)?.NamesOverCap ?? 0),
         Transcript = [.. run.Members.Where(member => member.Newest is not null).SelectMany(member => run.Totals.FindScenario(member.Newest!, index)?.Transcript ?? [])],
     };
+
+    /// <summary>Gives the figures the rates and the known percentiles that thresholds get.</summary>
+    private static WorkStatistics BuildMeasured(JudgedWork judged, string scenario)
+    {
+        var (span, rate) = (judged.GetSpan(scenario), judged.GetRate(scenario));
+        var work = WorkStatistics.Create(judged.FindScenario(scenario)!, span, withSteps: scenario != JudgedWork.SwarmName);
+        return work with
+        {
+            Rate = rate,
+            Span = rate > 0 && work.Finished > 0 && rate != work.Rate ? TimeSpan.FromSeconds(Math.Min(work.Finished / rate, 1e9)) : span,
+            Stuck = judged.GetStuckShare(scenario),
+            KnownPercentile = Known(Counted.Iterations, ""),
+            Steps = [.. work.Steps.Select(step => step with { Rate = Rate(Counted.Step, step.Name), KnownPercentile = Known(Counted.Step, step.Name) })],
+            Endpoints =
+            [
+                .. work.Endpoints.Select(endpoint => endpoint with
+                {
+                    Rate = endpoint.Name == NameTable.OtherName ? endpoint.Rate : Rate(Counted.Endpoint, endpoint.Name),
+                    KnownPercentile = Known(Counted.Endpoint, endpoint.Name),
+                }),
+            ],
+            Metrics = [.. work.Metrics.Select(metric => metric with { Rate = Rate(Counted.Metric, metric.Name) })],
+        };
+
+        double Rate(Counted kind, string name) => judged.GetRate(scenario, kind, name);
+
+        double Known(Counted kind, string name) => 100 * (1 - judged.UnknownShare(scenario, kind, name));
+    }
 
     private static TimeSpan GetWarmUpSpan(RunOutcome run, Scenario scenario)
     {

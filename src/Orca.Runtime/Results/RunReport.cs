@@ -214,4 +214,30 @@ public sealed record VerdictReason
 
     /// <summary>Gets the periods in which the problem occurred; empty if they aren't known.</summary>
     public ImmutableArray<RunWindow> Windows { get; init; } = [];
+
+    /// <summary>Gets whose limit the run has met. Not stored, like the following.</summary>
+    internal LimitOwner Limit { get; init; }
+
+    /// <summary>Gets the first failed request that the reason is about, or null.</summary>
+    internal FailedRequest? Request { get; init; }
+
+    /// <summary>Gets how many failed requests the reason accounts for.</summary>
+    internal long RequestsTold { get; init; }
+
+    /// <summary>Gets the length of a sentence about the cause at the start of <see cref="Text"/>, or 0.</summary>
+    internal int LeadLength { get; init; }
+
+    internal bool NamesStuckUsers { get; init; }
+}
+
+/// <summary>Whose limit a run has met.</summary>
+internal enum LimitOwner
+{
+    Target,
+
+    /// <summary>Its rows, its users, or its time.</summary>
+    Test,
+
+    /// <summary>Its open files, ports, threads, memory, or disk.</summary>
+    Generator,
 }

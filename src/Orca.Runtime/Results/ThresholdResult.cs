@@ -33,7 +33,7 @@ public sealed record ThresholdResult
     /// <summary>Gets whether the threshold failed, but possibly because of the drones and not the target. The run is then invalid, not failed.</summary>
     public bool Undecided { get; init; }
 
-    /// <summary>Gets whether fewer than 10 samples are above the percentile.</summary>
+    /// <summary>Gets whether fewer than 10 samples are above the percentile, and more could change the result.</summary>
     public bool Few { get; init; }
 
     /// <summary>Gets whether the threshold ended the run.</summary>

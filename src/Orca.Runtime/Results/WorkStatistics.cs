@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Orca.Measurement;
 
 namespace Orca.Results;
@@ -18,6 +19,14 @@ public sealed record WorkStatistics
     /// <summary>Gets the number of iterations that failed.</summary>
     public long Failed { get; init; }
 
+    /// <summary>Gets the number of iterations that began in the warm-up and failed after it. The verdict counts them; <see cref="Failed"/> doesn't.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long FailedAfterWarmUp { get; init; }
+
+    /// <summary>Gets the share of the planned user time in which users were stuck, or of the arrivals that were canceled while stuck, 0 to 1.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double Stuck { get; init; }
+
     /// <summary>Gets the number of dropped arrivals: no virtual user was free.</summary>
     public long Dropped { get; init; }
 
@@ -30,10 +39,10 @@ public sealed record WorkStatistics
     /// <summary>Gets the time that virtual users of <c>users</c> stages were active, added up.</summary>
     public TimeSpan UserTime { get; init; }
 
-    /// <summary>Gets the number of finished iterations per second of <see cref="Span"/>.</summary>
+    /// <summary>Gets how many iterations the target finished per second.</summary>
     public double Rate { get; init; }
 
-    /// <summary>Gets the time that <see cref="Rate"/> is based on.</summary>
+    /// <summary>Gets the time in which <see cref="Finished"/> iterations finish at <see cref="Rate"/>.</summary>
     public TimeSpan Span { get; init; }
 
     /// <summary>Gets the highest known percentile. Dropped, missed, and interrupted work has no time, and could be slower than all other work. 100 if there was none.</summary>
@@ -41,6 +50,9 @@ public sealed record WorkStatistics
 
     /// <summary>Gets the response times of finished iterations, measured from their intended start; <see langword="null"/> if there were none.</summary>
     public TimeStatistics? Response { get; init; }
+
+    /// <summary>Gets the response times without the time in which the user only thought; <see langword="null"/> if no user did.</summary>
+    public TimeStatistics? Active { get; init; }
 
     /// <summary>Gets the service times of finished iterations, measured from their actual start.</summary>
     public TimeStatistics? Service { get; init; }
@@ -73,7 +85,7 @@ public sealed record WorkStatistics
     public ImmutableArray<MetricStatistics> Metrics { get; init; } = [];
 
     /// <summary>Computes the figures from measurements.</summary>
-    internal static WorkStatistics Create(ScenarioMeasurement set, TimeSpan span, bool withSteps, double unknownShare = 0, bool withBuckets = false)
+    internal static WorkStatistics Create(ScenarioMeasurement set, TimeSpan span, bool withSteps, bool withBuckets = false)
     {
         var seconds = span.TotalSeconds;
         return new()
@@ -88,7 +100,8 @@ public sealed record WorkStatistics
             UserTime = set.UserTime,
             Rate = seconds > 0 ? set.Finished / seconds : 0,
             Span = span,
-            KnownPercentile = 100 * (1 - unknownShare),
+            FailedAfterWarmUp = set.CarriedFailed,
+            Active = set.Thinking is null ? null : TimeStatistics.Create(set.Active(), withBuckets),
             Response = TimeStatistics.Create(set.ResponseOk.Plus(set.ResponseFailed), withBuckets),
             Service = TimeStatistics.Create(set.ServiceOk.Plus(set.ServiceFailed), withBuckets),
             ResponseOk = TimeStatistics.Create(set.ResponseOk),

@@ -230,6 +230,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     private void Complete()
     {
         var (result, response) = (_result, _response!);
+        _meter.Returned();
         if (_meter.IsRecorded)
         {
             Reset();
@@ -269,6 +270,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     private void Fail(Exception failure, bool hasMetClose = false)
     {
         _meter.Broke(failure, hasMetClose);
+        _meter.Returned();
         _response?.Dispose();
         var result = _result;
         Reset();

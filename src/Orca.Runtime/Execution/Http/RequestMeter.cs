@@ -61,6 +61,8 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     private bool IsOpenEnded => IsGrpc || ContentType.StartsWith("text/event-stream", StringComparison.OrdinalIgnoreCase)
         || _response!.StatusCode == HttpStatusCode.SwitchingProtocols || _request!.Method == HttpMethod.Connect;
 
+    private StepUse Scope => new(_owner.Step, _owner.StepUse);
+
     private long Elapsed => _clock.Nanoseconds(_clock.Now - _began);
 
     /// <summary>Takes a request of the test.</summary>
@@ -69,7 +71,8 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         (_request, _endpoint, _ct, _step) = (request, endpoint, ct, step?.Number ?? user.Load.HttpStep);
         _known = user.Load.Http.Addresses.Find(request);
         request.RequestUri = _known?.Address ?? request.RequestUri;
-        _owner = http.Outcomes.RequestBegins(step);
+        _owner = http.Outcomes.RequestBegins(step, user.Part == MeasuredPart.Measured ? user.Part : user.PartAt(_clock.Now));
+        user.Activity.BeginWork(Scope);
         _expected = user.Load.Http.Expected | http.Outcomes.Expected | (step?.Expected ?? default);
     }
 
@@ -113,13 +116,38 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
             (_waited, _connecting) = (-1, user.Load.Http.Connections.HasOpenedSince(_began) ? ConnectionOpener.OpenedFor(_request!)?.After(_began) ?? 0 : 0);
         }
 
-        (_response, _firstByte) = (response, Elapsed);
+        var now = _clock.Now;
+        (_response, _firstByte) = (response, _clock.Nanoseconds(now - _began));
+        user.Activity.Received(_owner.Step, now);
         ContentType = Header(response.Content.Headers, "Content-Type") ?? "";
         HasErrorStatus = response.StatusCode >= HttpStatusCode.BadRequest && !_expected.Contains((int)response.StatusCode);
     }
 
     /// <summary>Records a response that the exchange has read.</summary>
     public void Ended(bool isEndlessRedirect) => RecordResponse(Elapsed, isEndlessRedirect);
+
+    /// <summary>Called when the test gets the response or the exception.</summary>
+    public void Returned() => user.Activity.EndWork(Scope);
+
+    /// <summary>Called when a read of a long body has to wait. A user that only listens to a stream can think meanwhile.</summary>
+    public void BeginRead()
+    {
+        if (!IsOpenEnded)
+        {
+            user.Activity.BeginWork(Scope);
+        }
+    }
+
+    public void EndRead()
+    {
+        if (!IsOpenEnded)
+        {
+            user.Activity.EndWork(Scope);
+        }
+    }
+
+    /// <summary>Called when bytes of a long body have arrived.</summary>
+    public void Received() => user.Activity.Received(user.CurrentStep, _clock.Now);
 
     /// <summary>Records a request without a complete response. An error status says more than what became of its body.</summary>
     public void Broke(Exception failure, bool hasMetClose = false)
@@ -132,7 +160,9 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         else if (TryClaim())
         {
             var (kind, message) = hasMetClose ? (HttpMeasurement.KeepAlive, KeepAliveException.Explanation) : Explain(failure);
-            Record(Measure() with { Total = Elapsed, Failure = Failure(kind, message) }, $"{kind}: {message}");
+            var measured = Measure() with { Total = Elapsed, Failure = Failure(kind, message) };
+            Record(measured, $"{kind}: {message}");
+            _ = kind == HttpMeasurement.Interrupted ? null : user.Failures.OfRequest(kind, _owner.Step, measured.Endpoint);
         }
     }
 
@@ -149,7 +179,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     public void BodyBroke(Exception failure, CancellationToken ct)
     {
         // A stream of events may have no end, so it isn't a failure if the test or the run ends it.
-        if (failure is OperationCanceledException && (user.Cut.IsCancellationRequested || (IsOpenEnded && !IsClients(ct))))
+        if (failure is OperationCanceledException && (user.IsCut || (IsOpenEnded && !IsClients(ct))))
         {
             RecordRead(isComplete: false);
         }
@@ -166,7 +196,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
 
     private bool IsClients(CancellationToken ct) => ct.CanBeCanceled && ct == _ct;
 
-    private bool TryClaim() => Interlocked.Exchange(ref _isRecorded, 1) == 0 && !user.Load.Run.IsClosed;
+    private bool TryClaim() => Interlocked.Exchange(ref _isRecorded, 1) == 0 && !user.IsMuted;
 
     private void RecordRead(bool isComplete)
     {
@@ -190,23 +220,22 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
             : HasErrorStatus ? Failure($"{status}", message: null)
             : grpc is > 0 && !_expected.ContainsGrpc(grpc.Value) ? Failure(grpcName!, Uri.UnescapeDataString(GrpcHeader("grpc-message") ?? ""))
             : null;
-        Record(
-            Measure() with
-            {
-                Status = status,
-                GrpcStatus = grpc,
-                BytesReceived = Body?.EncodedBytes ?? ShortLength,
-                BytesDecompressed = Body?.Bytes ?? ShortLength,
-                Waited = _clock.Nanoseconds(_waited),
-                Connecting = Math.Min(_firstByte, _clock.Nanoseconds(_connecting)),
-                FirstByte = _firstByte,
-                Total = total,
-                Failure = failure,
-            },
-            grpcName);
+        var measured = Measure() with
+        {
+            Status = status,
+            GrpcStatus = grpc,
+            BytesReceived = Body?.EncodedBytes ?? ShortLength,
+            BytesDecompressed = Body?.Bytes ?? ShortLength,
+            Waited = _clock.Nanoseconds(_waited),
+            Connecting = Math.Min(_firstByte, _clock.Nanoseconds(_connecting)),
+            FirstByte = _firstByte,
+            Total = total,
+            Failure = failure,
+        };
+        Record(measured, grpcName);
         if (failure is not null)
         {
-            http.Outcomes.Add(_owner, status, failure);
+            http.Outcomes.Add(_owner, status, failure, user.Failures.OfRequest(failure.Kind, _owner.Step, measured.Endpoint));
         }
     }
 
@@ -245,6 +274,15 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     {
         var recorder = user.Load.Recorder;
         recorder.Request(_owner.Part, measured);
+
+        // A stream that the run cuts off has had its response, but it isn't progress.
+        var isGivenUp = measured.Failure?.Kind is { } kind && (kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind));
+        if (isGivenUp || measured.Total >= 0 || !user.IsCut)
+        {
+            var end = measured.Total >= 0 ? _began + _clock.FromNanoseconds(measured.Total) : _clock.Now;
+            user.Ended(Counted.Endpoint, measured.Endpoint, _owner.Part, _owner.Step, end, isGivenUp);
+        }
+
         if (recorder.HasTranscript)
         {
             recorder.Transcribe(measured, RequestText.Line(_request!, _response, (outcome ?? $"{measured.Status}") + (IsResent ? " (resent)" : "")), Example());
@@ -255,7 +293,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     private (string Kind, string Message) Explain(Exception failure) => failure switch
     {
         OperationCanceledException => (
-            user.Cut.IsCancellationRequested ? HttpMeasurement.Interrupted : nameof(TimeoutException),
+            user.IsCut ? HttpMeasurement.Interrupted : nameof(TimeoutException),
             string.Create(CultureInfo.InvariantCulture, $"no {(_response is null ? "" : "complete ")}response within {Elapsed / 1e9:0.#} s")),
         InvalidDataException when _response is not null => (HttpMeasurement.UndecodableBody, failure.Message),
         HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } when Body is not null =>

@@ -5,7 +5,7 @@ using Orca.Plans;
 namespace Orca.Execution.Http;
 
 /// <summary>Decides what unexpected statuses mean for the steps and iterations of one user. Thread-safe.</summary>
-/// <remarks>A 4xx, a 503, or a gRPC error stays open until a check passes, the user's next request begins, or the iteration ends.</remarks>
+/// <remarks>A 4xx, a 503, or a gRPC error stays open for checks until the user's next request begins, or the iteration ends.</remarks>
 internal sealed class RequestOutcomes(SimulatedUser user)
 {
     private readonly Lock _lock = new();
@@ -24,14 +24,15 @@ internal sealed class RequestOutcomes(SimulatedUser user)
         }
     }
 
-    public RequestOwner RequestBegins(UserStep? step)
+    public RequestOwner RequestBegins(UserStep? step, MeasuredPart part)
     {
-        Settle(isChecked: false);
-        return new(user.Part, _iteration, step, step?.Use ?? 0);
+        Settle();
+        step?.HasRequests = true;
+        return new(part, _iteration, step, step?.Use ?? 0);
     }
 
     /// <summary>Adds a request that has failed although it has a response.</summary>
-    public void Add(RequestOwner owner, int status, RequestFailure request)
+    public void Add(RequestOwner owner, int status, RequestFailure request, Failure fact)
     {
         StatusFailure? failure = request.Kind == HttpMeasurement.TooManyRedirects ? new(request.Kind, $"{request.Request} led to {request.Detail()}.")
             : status >= 500 ? new(HttpMeasurement.StatusPrefix + request.Kind, $"{request.Request} answered {request.Kind}.")
@@ -45,19 +46,30 @@ internal sealed class RequestOutcomes(SimulatedUser user)
 
             if (failure is null || status == 503)
             {
-                (_open ??= []).Add(new(owner, failure));
+                (_open ??= []).Add(new(owner, failure, fact));
             }
             else
             {
-                Fail(owner, failure);
+                Fail(owner, failure, fact);
             }
         }
     }
 
-    public void CheckPassed() => Settle(isChecked: true);
+    public void Checked(bool passed)
+    {
+        if (_open is not { Count: > 0 })
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            _open.ForEach(open => open.IsChecked = passed && open.IsChecked != false);
+        }
+    }
 
     /// <summary>Takes over recording a step that has ended with an open 503, as the check can follow the step. Returns false if it has none.</summary>
-    public bool TryHold(UserStep step, long time)
+    public bool TryHold(UserStep step, MeasuredPart part, long time)
     {
         if (_open is not { Count: > 0 })
         {
@@ -70,7 +82,7 @@ internal sealed class RequestOutcomes(SimulatedUser user)
             {
                 if (open.Failure is not null && open.Owner.Step == step && open.Owner.StepUse == step.Use)
                 {
-                    open.EndedStep = (step.Number, time);
+                    open.EndedStep = (part, step.Number, time);
                     return true;
                 }
             }
@@ -82,15 +94,15 @@ internal sealed class RequestOutcomes(SimulatedUser user)
     /// <summary>Ends an iteration or the user's start. Returns the first status that fails it, or null.</summary>
     public StatusFailure? End()
     {
-        Settle(isChecked: false);
+        Settle();
         var failure = _failure;
         (_iteration, _failure, Expected) = (_iteration + 1, null, default);
         return failure;
     }
 
-    private void Settle(bool isChecked)
+    private void Settle()
     {
-        if (_open is not { Count: > 0 } || user.Load.Run.IsClosed)
+        if (_open is not { Count: > 0 } || user.IsMuted)
         {
             return;
         }
@@ -99,19 +111,20 @@ internal sealed class RequestOutcomes(SimulatedUser user)
         {
             foreach (var open in _open)
             {
+                var isChecked = open.IsChecked == true;
                 var failure = isChecked ? null : open.Failure;
                 if (failure is not null)
                 {
-                    Fail(open.Owner, failure);
+                    Fail(open.Owner, failure, open.Fact);
                 }
                 else if (isChecked && open.Failure is null)
                 {
                     user.Load.Recorder.RejectionsChecked(open.Owner.Part);
                 }
 
-                if (open.EndedStep is var (number, time))
+                if (open.EndedStep is var (part, number, time))
                 {
-                    user.Load.Recorder.Step(open.Owner.Part, number, time, failure?.Kind, failure?.Message);
+                    user.Load.Recorder.Step(part, number, time, failure?.Kind, failure?.Message);
                 }
             }
 
@@ -119,18 +132,23 @@ internal sealed class RequestOutcomes(SimulatedUser user)
         }
     }
 
-    private void Fail(RequestOwner owner, StatusFailure failure)
+    private void Fail(RequestOwner owner, StatusFailure failure, Failure fact)
     {
         _failure ??= failure;
+        fact.FailIteration(failure.Kind, failure.Message);
+        fact.IsCovered |= user.Load.Cover.CoversStep(owner.Step?.Name);
         if (owner.Step is { } step && step.Use == owner.StepUse)
         {
             step.StatusFailure ??= failure;
         }
     }
 
-    private sealed record Open(RequestOwner Owner, StatusFailure? Failure)
+    private sealed record Open(RequestOwner Owner, StatusFailure? Failure, Failure Fact)
     {
-        public (int Number, long Time)? EndedStep { get; set; }
+        /// <summary>Gets or sets whether all checks since the response have passed; null before the first.</summary>
+        public bool? IsChecked { get; set; }
+
+        public (MeasuredPart Part, int Number, long Time)? EndedStep { get; set; }
     }
 }
 

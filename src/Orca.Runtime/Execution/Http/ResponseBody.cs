@@ -136,16 +136,25 @@ internal sealed class ResponseBody : HttpContent
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
         {
             int read;
+            RequestMeter? waiting = null;
             try
             {
-                read = await (body._meter?.MaxSilence(ct) is { } limit ? ReadWithinAsync(buffer, limit, ct) : Inner.ReadAsync(buffer, ct));
+                var reading = body._meter?.MaxSilence(ct) is { } limit ? ReadWithinAsync(buffer, limit, ct) : Inner.ReadAsync(buffer, ct);
+                waiting = reading.IsCompleted ? null : body._meter;
+                waiting?.BeginRead();
+                read = await reading;
             }
             catch (Exception e)
             {
                 body._meter?.BodyBroke(e, ct);
                 throw;
             }
+            finally
+            {
+                waiting?.EndRead();
+            }
 
+            body._meter?.Received();
             body.Bytes += read;
             body.Start = body.Start is { } start ? RequestText.Extend(start, buffer.Span[..read]) : null;
             if (read == 0 && !buffer.IsEmpty)

@@ -39,7 +39,7 @@ internal sealed class UserHttp : IDisposable
         }
     }
 
-    /// <summary>Gets the user's client. Its requests count in the step opened last.</summary>
+    /// <summary>Gets the user's client. Its requests count in the step of their flow.</summary>
     public HttpClient Client { get; }
 
     /// <summary>Gets the handler for the test's own clients.</summary>
@@ -183,7 +183,7 @@ internal sealed class UserHttp : IDisposable
 
     private Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, UserStep? step, bool isDirect, CancellationToken ct)
     {
-        step ??= _user.LastStep;
+        step ??= _user.CurrentStep;
         var endpoint = _nextEndpoint is null ? null : Interlocked.Exchange(ref _nextEndpoint, null);
         if (_user.Load.Http.Handlers.IsEmpty)
         {
@@ -247,7 +247,7 @@ internal sealed class UserHttp : IDisposable
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)
         {
-            var (step, endpoint) = request.Options.TryGetValue(Route, out var route) ? route : (http._user.LastStep, null);
+            var (step, endpoint) = request.Options.TryGetValue(Route, out var route) ? route : (http._user.CurrentStep, null);
             return http.MeasureAsync(request, step, endpoint, isDirect: false, ct);
         }
     }

@@ -1,4 +1,5 @@
 using Orca.Execution.Users;
+using Orca.Measurement;
 
 namespace Orca.Execution.Schedulers;
 
@@ -23,11 +24,46 @@ internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler 
 
     protected override long IterationDue => Due;
 
+    protected override bool MustLeave => Arrival < 0 && base.MustLeave;
+
     protected override UserAction Next(long now) => scheduler.Next(this, now);
 
     protected override void StartFailed(long now) => scheduler.StartFailed(this);
 
     protected override void AbandonedInQueue() => scheduler.AbandonedInQueue(this);
+
+    // Think time delays work without any fault of the target. So an event is in the backlog only if it would be there without it.
+    protected override void CountForRate(Counted kind, int number, MeasuredPart part, long now, long amount)
+    {
+        if ((Part == MeasuredPart.Measured && now <= Load.EndsAt) || now < Load.MeasuredFrom || amount <= 0)
+        {
+            return;
+        }
+
+        var end = now - Activity.ThinkTime(now);
+        var atStart = Part == MeasuredPart.WarmUp && end >= Load.MeasuredFrom;
+        Load.Recorder.Rare.Backlog(kind, number, atStart ? amount : 0, end > Load.EndsAt ? amount : 0, carried: part != Part ? amount : 0);
+    }
+
+    protected override void EndForRate(IterationEnd end, long now, long thinkTime)
+    {
+        var clock = Load.Run.Clock;
+        if (end != IterationEnd.TimedOut && now - thinkTime > Load.EndsAt)
+        {
+            Load.Recorder.Rare.Overdue(clock.Nanoseconds(now - thinkTime - Load.EndsAt), isInterrupted: end == IterationEnd.Interrupted);
+        }
+
+        if (end is IterationEnd.TimedOut or IterationEnd.Interrupted)
+        {
+            return;
+        }
+
+        CountForRate(Counted.Iterations, 0, Part, now, 1);
+        if (Part == MeasuredPart.Measured && Due < Load.FirstArrivalsTo)
+        {
+            Load.Recorder.FirstArrival(clock.Nanoseconds(now - thinkTime - Due));
+        }
+    }
 }
 
 /// <summary>The users that open load has created on this drone, and those of them that are idle.</summary>

@@ -24,6 +24,7 @@ internal sealed class ClosedLoadScheduler
     // Users that are held back: any thread adds to the first queue, and the dispatcher moves them to the second.
     private readonly ConcurrentQueue<Hold> _newHolds = new();
     private readonly PriorityQueue<Hold, long> _holds = new();
+    private readonly List<ClosedUser> _dismissed = [];
     private ScenarioSchedule _schedule;
     private ShareTimeline? _timeline;
     private Share? _share;
@@ -106,6 +107,7 @@ internal sealed class ClosedLoadScheduler
             Apply(at);
         }
 
+        LetDismissedLeave(at);
         _account.RecordUpTo(at);
         _account.NoteLease(now);
         if (at >= _schedule.End || _run.IsStopped)
@@ -159,6 +161,12 @@ internal sealed class ClosedLoadScheduler
     public void Rest(ClosedUser user)
     {
         user.Park();
+        Wake(user);
+    }
+
+    /// <summary>Starts an idle user if the load wants it.</summary>
+    public void Wake(ClosedUser user)
+    {
         if (Launch(user))
         {
             _run.Queue.Flush();
@@ -172,10 +180,10 @@ internal sealed class ClosedLoadScheduler
         HoldBack(new(user, now + _run.Clock.Units(StepMeasurement.RetryStartAfter), FailedToStart: true));
     }
 
-    /// <summary>Parks a user until its next iteration is due, by the scenario's pace or after a pause. Returns false if it's due now.</summary>
+    /// <summary>Parks a user until its next iteration is due, by the pace, after a failure, or after a pause. Returns false if it's due now.</summary>
     public bool TryPace(ClosedUser user, long now)
     {
-        var due = user.PausedAt == 0 ? user.Began + _pace : EndPause(user, now);
+        var due = user.PausedAt == 0 ? Math.Max(user.Began + _pace, user.ThinksUntil) : EndPause(user, now);
         if (!user.HasIterated || now >= due)
         {
             return false;
@@ -212,6 +220,7 @@ internal sealed class ClosedLoadScheduler
 
     private void Apply(TimeSpan at)
     {
+        var dismissedBefore = _dismissed.Count;
         Dismiss(Blocks.EndingAt(at));
         var share = _timeline!.At(at);
         var users = _schedule.UsersAt(at);
@@ -231,6 +240,24 @@ internal sealed class ClosedLoadScheduler
         _nextChange = _schedule.NextUserChange(at);
         Engage(Blocks.Begin(at));
         Blocks.SetTaken(share);
+        foreach (var user in _dismissed.Skip(dismissedBefore).Where(user => !user.IsActive && at < _schedule.End))
+        {
+            user.EndTimeAt(_run.Clock.TimestampAt(at));
+        }
+    }
+
+    // Not before, because the next stage can want the same users at once. At the end, the scenario dismisses all.
+    private void LetDismissedLeave(TimeSpan at)
+    {
+        foreach (var user in _dismissed)
+        {
+            if (!user.IsActive && at < _schedule.End)
+            {
+                user.Dismiss();
+            }
+        }
+
+        _dismissed.Clear();
     }
 
     /// <summary>Starts the users in a range that the users stage needs and this drone owns, and stops the others.</summary>
@@ -290,12 +317,14 @@ internal sealed class ClosedLoadScheduler
     {
         user.IsActive = false;
         _dismissals.Add(user);
+        _dismissed.Add(user);
     }
 
     private void Engage(int number, IterationSource source)
     {
         var user = Users.GetOrAdd(number, source);
         user.Source = source;
+        user.Keep();
         user.IsActive = true;
         _dismissals.Remove(user);
         Launch(user);

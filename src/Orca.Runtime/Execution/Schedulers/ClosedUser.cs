@@ -1,4 +1,5 @@
 using Orca.Execution.Users;
+using Orca.Measurement;
 
 namespace Orca.Execution.Schedulers;
 
@@ -8,6 +9,9 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
     private IterationSource _source = source;
     private volatile bool _isActive;
     private volatile bool _isHeldBack;
+    private bool _hasReturned;
+    private long _events;
+    private long _lastThought;
 
     // Kept in 32 bits, because a drone can have 100,000 users.
     public override long Id => id;
@@ -45,6 +49,11 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
         set => Volatile.Write(ref _source, value);
     }
 
+    /// <summary>Gets the timestamp until which the user makes up for think time that an exception has skipped.</summary>
+    public long ThinksUntil { get; private set; } = long.MinValue;
+
+    public override bool HasPlannedTime => Source is EndlessIterationSource;
+
     protected override ulong SeedOfIteration => Source.SeedOf(this);
 
     protected override long PlaceOfIteration => Source.PlaceOf(this);
@@ -56,6 +65,48 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
     protected override UserAction Next(long now) => Source.Next(this, now);
 
     protected override void StartFailed(long now) => Source.Scheduler.RetryStart(this, now);
+
+    protected override void Left() => Source.Scheduler.Wake(this);
+
+    protected override void CountForRate(Counted kind, int number, MeasuredPart part, long now, long amount) =>
+        _events += part == MeasuredPart.Measured ? 1 : 0;
+
+    // An iteration across an edge of the user's time counts by the part that lies inside.
+    protected override void EndForRate(IterationEnd end, long now, long thinkTime)
+    {
+        KeepThinkTime(end, now, thinkTime);
+        var (events, from, to) = (_events, Math.Max(Began, Load.MeasuredFrom), Math.Max(Began, DismissedAt));
+        _events = 0;
+        if ((Part == MeasuredPart.Measured && now <= to) || now <= from)
+        {
+            return;
+        }
+
+        var (inside, length) = ((double)Math.Max(0, Math.Min(now, to) - from), now - Began);
+        var share = end is IterationEnd.TimedOut or IterationEnd.Interrupted ? (double?)null : inside / length;
+        Load.Recorder.Rare.Parts(
+            carried: Part == MeasuredPart.WarmUp ? share ?? 0 : 0,
+            over: Part == MeasuredPart.Measured ? 1 - (share ?? 1) : 0,
+            eventsOver: events * (1 - (inside / (now - from))));
+    }
+
+    private void KeepThinkTime(IterationEnd end, long now, long thinkTime)
+    {
+        if (end == IterationEnd.Returned)
+        {
+            _lastThought = thinkTime;
+            if (thinkTime > 0 && Load.FirstThinkTime == 0)
+            {
+                Load.FirstThinkTime = thinkTime;
+            }
+
+            _hasReturned = true;
+        }
+        else if (end != IterationEnd.Interrupted)
+        {
+            ThinksUntil = now + (_hasReturned ? _lastThought : Load.FirstThinkTime) - thinkTime;
+        }
+    }
 }
 
 /// <summary>The users that closed load has created on this drone, by number.</summary>

@@ -11,8 +11,8 @@ internal sealed class ActionStep : UserStep, IValueTaskSource
     private ManualResetValueTaskSourceCore<bool> _ended;
     private ValueTaskAwaiter _action;
 
-    public ActionStep(SimulatedUser user)
-        : base(user) => _actionEnded = ActionEnded;
+    public ActionStep(SimulatedUser user, string name)
+        : base(user, name) => _actionEnded = ActionEnded;
 
     /// <summary>The task of the step while its action is running.</summary>
     public ValueTask Await(ValueTask action)
@@ -28,6 +28,7 @@ internal sealed class ActionStep : UserStep, IValueTaskSource
     {
         var action = _action;
         _action = default;
+        var context = LeaveFlow();
         try
         {
             action.GetResult();
@@ -36,11 +37,13 @@ internal sealed class ActionStep : UserStep, IValueTaskSource
         {
             End(e);
             _ended.SetException(e);
+            Restore(context);
             return;
         }
 
         End(null);
         _ended.SetResult(true);
+        Restore(context);
     }
 
     void IValueTaskSource.GetResult(short token)

@@ -11,8 +11,8 @@ internal sealed class FunctionStep<T> : UserStep, IValueTaskSource<T>
     private ManualResetValueTaskSourceCore<T> _ended;
     private ValueTaskAwaiter<T> _action;
 
-    public FunctionStep(SimulatedUser user)
-        : base(user) => _actionEnded = ActionEnded;
+    public FunctionStep(SimulatedUser user, string name)
+        : base(user, name) => _actionEnded = ActionEnded;
 
     /// <summary>The task of the step while its action is running.</summary>
     public ValueTask<T> Await(ValueTask<T> action)
@@ -28,6 +28,7 @@ internal sealed class FunctionStep<T> : UserStep, IValueTaskSource<T>
     {
         var action = _action;
         _action = default;
+        var context = LeaveFlow();
         T result;
         try
         {
@@ -37,11 +38,13 @@ internal sealed class FunctionStep<T> : UserStep, IValueTaskSource<T>
         {
             End(e);
             _ended.SetException(e);
+            Restore(context);
             return;
         }
 
         End(null);
         _ended.SetResult(result);
+        Restore(context);
     }
 
     T IValueTaskSource<T>.GetResult(short token)

@@ -1,111 +1,82 @@
 namespace Orca.Execution.Users;
 
-/// <summary>The open steps of one user, and closed ones to use again. Thread-safe.</summary>
+/// <summary>Opens the steps of one user, and keeps closed ones to use again. Thread-safe.</summary>
 internal sealed class OpenSteps(SimulatedUser user)
 {
-    private UserStep? _last;
-    private UserStep? _spare;
-    private long _thinkTime;
-    private int _gate;
+    private const int MostSpares = 32;
 
-    /// <summary>Gets how long the user has been thinking in total, in timestamp units.</summary>
-    public long ThinkTime => Volatile.Read(ref _thinkTime);
+    private StepUse _lastOuter;
+    private UserStep? _spare;
+    private int _spares;
+    private SpinGate _gate;
 
     /// <summary>Gets or sets the step that times the user's start.</summary>
     public UserStep? Start { get; set; }
 
-    public bool IsEmpty => Volatile.Read(ref _last) is null;
+    public ActionStep BeginAction(string name) => Open(TakeSpare<ActionStep>(name) ?? new ActionStep(user, name));
 
-    /// <summary>Gets the step opened last, which a request counts in.</summary>
-    public UserStep? Last => Volatile.Read(ref _last);
-
-    /// <summary>Adds the time since a timestamp to <see cref="ThinkTime"/>.</summary>
-    public void AddThinkTime(long since) => Interlocked.Add(ref _thinkTime, user.Load.Run.Clock.Now - since);
-
-    public ActionStep BeginAction(string name) => Open(TakeSpare<ActionStep>() ?? new ActionStep(user), name);
-
-    public FunctionStep<T> BeginFunction<T>(string name) => Open(TakeSpare<FunctionStep<T>>() ?? new FunctionStep<T>(user), name);
-
-    public void Close(UserStep step)
-    {
-        Enter();
-        if (ReferenceEquals(_last, step))
-        {
-            _last = step.Previous;
-        }
-        else
-        {
-            var later = _last!;
-            while (!ReferenceEquals(later.Previous, step))
-            {
-                later = later.Previous!;
-            }
-
-            later.Previous = step.Previous;
-        }
-
-        step.Previous = null;
-        Leave();
-    }
+    public FunctionStep<T> BeginFunction<T>(string name) => Open(TakeSpare<FunctionStep<T>>(name) ?? new FunctionStep<T>(user, name));
 
     /// <summary>Keeps a closed step for reuse, once its result was taken.</summary>
     public void Return(UserStep step)
     {
-        Enter();
-        step.Previous = _spare;
-        _spare = step;
-        Leave();
+        _gate.Enter();
+        if (_spares < MostSpares)
+        {
+            (step.NextSpare, _spare, _spares) = (_spare, step, _spares + 1);
+        }
+
+        _gate.Leave();
     }
 
-    private TStep Open<TStep>(TStep step, string name)
+    private TStep Open<TStep>(TStep step)
         where TStep : UserStep
     {
-        step.Begin(name, user.Load.Run.Clock.Now);
-        Enter();
-        step.Previous = _last;
-        _last = step;
-        Leave();
+        var parent = UserStep.FindCurrent(user);
+        step.Begin(parent, user.Load.Run.Clock.Now);
+        if ((parent?.LastInner ?? _lastOuter) is { Step: { } sibling, HasEnded: false })
+        {
+            sibling.IsParallel = step.IsParallel = true;
+        }
+
+        if (parent is null)
+        {
+            _lastOuter = new(step);
+        }
+        else
+        {
+            parent.LastInner = new(step);
+        }
+
         return step;
     }
 
-    private TStep? TakeSpare<TStep>()
+    private TStep? TakeSpare<TStep>(string name)
         where TStep : UserStep
     {
-        Enter();
+        _gate.Enter();
         UserStep? later = null;
         var spare = _spare;
-        while (spare is not null and not TStep)
+        while (spare is not null && (spare is not TStep || spare.Name != name))
         {
-            (later, spare) = (spare, spare.Previous);
+            (later, spare) = (spare, spare.NextSpare);
         }
 
         if (spare is not null)
         {
             if (later is null)
             {
-                _spare = spare.Previous;
+                _spare = spare.NextSpare;
             }
             else
             {
-                later.Previous = spare.Previous;
+                later.NextSpare = spare.NextSpare;
             }
 
-            spare.Previous = null;
+            (spare.NextSpare, _spares) = (null, _spares - 1);
         }
 
-        Leave();
+        _gate.Leave();
         return (TStep?)spare;
     }
-
-    // Held for a few instructions, and rarely contended.
-    private void Enter()
-    {
-        var spin = default(SpinWait);
-        while (Interlocked.Exchange(ref _gate, 1) != 0)
-        {
-            spin.SpinOnce();
-        }
-    }
-
-    private void Leave() => Volatile.Write(ref _gate, 0);
 }

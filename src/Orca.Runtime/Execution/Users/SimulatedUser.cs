@@ -15,7 +15,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     public OpenSteps Steps => Extras?.Steps ?? AddSteps();
 
     // An interrupted iteration that is still running must not begin another step while the tests are torn down.
-    private CancellationToken StepToken => IsInterrupted ? Cut : Load.TearDownToken ?? Cut;
+    private CancellationToken StepToken => IsInterrupted ? Cut : Extras?.StopToken ?? Cut;
 
     private UserRandom OwnRandom => OwnExtras.Random ?? Interlocked.CompareExchange(ref OwnExtras.Random, new UserRandom(this), null) ?? OwnExtras.Random;
 
@@ -29,7 +29,8 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 
     public override UserCookies Cookies => OwnHttp.Cookies;
 
-    public UserStep? LastStep => Extras?.Steps?.Last;
+    /// <summary>Gets the step in whose flow the caller runs, or null.</summary>
+    public UserStep? CurrentStep => Extras is null ? null : UserStep.FindCurrent(this);
 
     public RequestOutcomes? Outcomes => _http?.Outcomes;
 
@@ -61,7 +62,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         var step = Steps.BeginAction(name);
         try
         {
-            var running = action(state, step, StepToken);
+            var running = Run(step, state, action);
             if (!running.IsCompleted)
             {
                 return step.Await(running);
@@ -89,7 +90,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         T result;
         try
         {
-            var running = action(state, step, StepToken);
+            var running = Run(step, state, action);
             if (!running.IsCompleted)
             {
                 return step.Await(running);
@@ -111,14 +112,12 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 
     public override bool Check(string name, bool passed)
     {
-        if (passed)
+        Outcomes?.Checked(passed);
+        if (!IsMuted)
         {
-            Outcomes?.CheckPassed();
-        }
-
-        if (!Load.Run.IsClosed)
-        {
-            Load.Recorder.Check(Part, name, passed);
+            var now = Load.Run.Clock.Now;
+            Activity.EndWait(CurrentStep, now);
+            Load.Recorder.Check(PartAt(now), name, passed);
         }
 
         return passed;
@@ -126,41 +125,41 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 
     public override void Count(string metric, long amount = 1)
     {
-        if (!Load.Run.IsClosed)
+        if (BeginMetric(metric, amount) is { } part)
         {
-            Load.Recorder.Count(Part, metric, amount);
+            Load.Recorder.Count(part, metric, amount);
         }
     }
 
     public override void Gauge(string metric, double value)
     {
-        if (!Load.Run.IsClosed)
+        if (BeginMetric(metric) is { } part)
         {
-            Load.Recorder.Gauge(Part, metric, value);
+            Load.Recorder.Gauge(part, metric, value);
         }
     }
 
     public override void Record(string metric, long value)
     {
-        if (!Load.Run.IsClosed)
+        if (BeginMetric(metric) is { } part)
         {
-            Load.Recorder.Record(Part, metric, value);
+            Load.Recorder.Record(part, metric, value);
         }
     }
 
     public override void Record(string metric, double value)
     {
-        if (!Load.Run.IsClosed)
+        if (BeginMetric(metric) is { } part)
         {
-            Load.Recorder.Record(Part, metric, value);
+            Load.Recorder.Record(part, metric, value);
         }
     }
 
     public override void Record(string metric, TimeSpan value)
     {
-        if (!Load.Run.IsClosed)
+        if (BeginMetric(metric) is { } part)
         {
-            Load.Recorder.Record(Part, metric, value);
+            Load.Recorder.Record(part, metric, value);
         }
     }
 
@@ -184,8 +183,6 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         return WaitUntil(Began + Load.Run.Clock.Units(period), Load.Run.Clock.Now);
     }
 
-    public override void AddThinkTime(long since) => Extras?.Steps?.AddThinkTime(since);
-
     /// <summary>Cancels the user's work and its waits. Called by the dispatcher.</summary>
     public void CutShort()
     {
@@ -199,22 +196,44 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     /// <summary>Closes the user's connections after it has stopped.</summary>
     public void Release() => _http?.Dispose();
 
-    protected override void Reset()
+    public override async ValueTask StopAsync(CancellationToken ct)
     {
-        // Spare steps have clients with the old cookies and connections.
-        DropClosedSteps();
-        Interlocked.Exchange(ref _http, null)?.Dispose();
+        IsStarted = false;
+        try
+        {
+            if (Load.StopsUsers)
+            {
+                BeginStop(ct);
+                await TestLifecycle.WaitAsync(StepAsync(StepMeasurement.StopUser, ct, (token, _, _) => Load.Test.StopUserAsync(this, token)), ct);
+            }
+        }
+        finally
+        {
+            Load.Recorder.UsersStopped();
+            Reset();
+        }
     }
 
-    public override void BeginStartStep()
+    protected override void Reset()
     {
-        _isStarting = true;
-        Extras?.StartRows?.Begin(IsReturning);
-        Extras?.Random?.Reset();
-        if (Load.StartsUsers)
+        State = null;
+        IterationEnded(null);
+        if (Extras is { } extras)
         {
-            Steps.Start = Steps.BeginAction(StepMeasurement.StartUser);
+            // Spare steps have clients with the old cookies and connections.
+            (extras.Steps, extras.StopToken) = (null, null);
         }
+
+        // A user that was given up may still be running, and must not get a new client.
+        (IsInterrupted ? _http : Interlocked.Exchange(ref _http, null))?.Dispose();
+    }
+
+    public override ValueTask CallStartAsync(CancellationToken ct)
+    {
+        BeginStartStep();
+        return Extras?.Steps?.Start is { } step
+            ? Run(step, (User: this, ct), static (start, _, _) => start.User.Load.Test.StartUserAsync(start.User, start.ct))
+            : Load.Test.StartUserAsync(this, ct);
     }
 
     public override void EndStartStep(Exception? failure)
@@ -225,7 +244,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         Extras?.Random?.Reset();
 
         // Many users wait after their start without any step. Those that need the list create it again.
-        DropClosedSteps();
+        Extras?.Steps = null;
     }
 
     protected override void IterationEnded(Exception? failure)
@@ -244,11 +263,48 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
             : takeNew(this);
     }
 
+    private void BeginStartStep()
+    {
+        _isStarting = true;
+        Extras?.StartRows?.Begin(IsReturning);
+        Extras?.Random?.Reset();
+        if (Load.StartsUsers)
+        {
+            Steps.Start = Steps.BeginAction(StepMeasurement.StartUser);
+        }
+    }
+
+    private TResult Run<TState, TResult>(UserStep step, TState state, Func<TState, Step, CancellationToken, TResult> action)
+    {
+        step.Enter();
+        try
+        {
+            return action(state, step, StepToken);
+        }
+        finally
+        {
+            step.Exit();
+        }
+    }
+
+    /// <summary>Returns the part that a metric's value counts in, or null if nothing is recorded anymore.</summary>
+    private MeasuredPart? BeginMetric(string name, long amount = 1)
+    {
+        if (IsMuted)
+        {
+            return null;
+        }
+
+        var now = Load.Run.Clock.Now;
+        Ended(Counted.Metric, Load.Recorder.MetricOf(name), PartAt(now), CurrentStep, now, isGivenUp: false, amount);
+        return PartAt(now);
+    }
+
     private void FailByStatus(StatusFailure? status, Exception? failure)
     {
         if (status is not null && failure is null)
         {
-            Fail(status.Kind, status.Message);
+            KeepFirstFailure(status.Kind, status.Message);
         }
     }
 
@@ -265,11 +321,11 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         }
 
         // A user can wait in several places at once. Only then is another object needed.
-        var think = Volatile.Read(ref _think);
-        if (think is null || !think.TryBegin(now, out var wait))
+        var (think, scope) = (Volatile.Read(ref _think), new StepUse(CurrentStep));
+        if (think is null || !think.TryBegin(scope, out var wait))
         {
             think = new ThinkTime(this);
-            think.TryBegin(now, out wait);
+            think.TryBegin(scope, out wait);
             Volatile.Write(ref _think, think);
         }
 
@@ -278,12 +334,4 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     }
 
     private OpenSteps AddSteps() => Interlocked.CompareExchange(ref OwnExtras.Steps, new OpenSteps(this), null) ?? OwnExtras.Steps;
-
-    private void DropClosedSteps()
-    {
-        if (Extras is { Steps.IsEmpty: true } extras)
-        {
-            extras.Steps = null;
-        }
-    }
 }

@@ -13,7 +13,7 @@ internal sealed class ThinkTime(UserLoop user) : IValueTaskSource, IThreadPoolWo
 
     private Action<object?>? _continuation;
     private object? _awaiter;
-    private long _began;
+    private StepUse _scope;
 
     // The number of uses and the stage of the current one, in one value: a change made for one use can't affect the next.
     private int _state;
@@ -38,7 +38,7 @@ internal sealed class ThinkTime(UserLoop user) : IValueTaskSource, IThreadPoolWo
     public bool IsUserCut => user.Cut.IsCancellationRequested;
 
     /// <summary>Begins a wait, unless another one is running.</summary>
-    public bool TryBegin(long now, out ValueTask wait)
+    public bool TryBegin(StepUse scope, out ValueTask wait)
     {
         var idle = Volatile.Read(ref _state);
         var use = (idle >> StageBits) + 1;
@@ -48,7 +48,8 @@ internal sealed class ThinkTime(UserLoop user) : IValueTaskSource, IThreadPoolWo
             return false;
         }
 
-        (_began, IsCancelled) = (now, false);
+        (_scope, IsCancelled) = (scope, false);
+        user.Activity.BeginThink(scope);
         wait = new ValueTask(this, (short)use);
         return true;
     }
@@ -68,7 +69,7 @@ internal sealed class ThinkTime(UserLoop user) : IValueTaskSource, IThreadPoolWo
 
     void IThreadPoolWorkItem.Execute()
     {
-        user.AddThinkTime(_began);
+        user.Activity.EndThink(_scope, IsCancelled);
         var state = Volatile.Read(ref _state);
         for (int found; (found = Interlocked.CompareExchange(ref _state, With(state, Stage.Ended), state)) != state;)
         {

@@ -14,6 +14,15 @@ internal sealed class UserExtras
 
     public string? FailMessage;
 
+    /// <summary>All failures of the current iteration, or null.</summary>
+    public IterationFailures? Failures;
+
+    /// <summary>The timestamp at which the plan dismissed the user before the end of its scenario.</summary>
+    public long DismissedAt = long.MaxValue;
+
+    /// <summary>The token of the user's stop, while it lasts.</summary>
+    public CancellationToken? StopToken;
+
     /// <summary>The timestamp since which the user waits for a lease, or 0.</summary>
     public long PausedAt;
 }

@@ -6,7 +6,7 @@ using Orca.Measurement;
 namespace Orca.Execution.Users;
 
 /// <summary>The iteration loop of one user. It has no state machine and allocates nothing; it waits only while the test's own code does.</summary>
-internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWorkItem
+internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWorkItem
 {
     private const int IterationsPerTurn = 4;
 
@@ -19,6 +19,7 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     private int _phase;
     private bool _isPendingStart;
     private volatile bool _restarts;
+    private volatile bool _isDismissed;
 
     public ScenarioLoad Load { get; } = load;
 
@@ -54,13 +55,22 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     /// <summary>Gets the token of the user's work, canceled when its grace or that of the run is over. What fails afterwards counts as interrupted.</summary>
     public CancellationToken Cut => Load.Dismissals.ArePossible ? OwnCut() : Load.Run.Cut;
 
+    /// <summary>Gets whether Orca has canceled what the user is doing.</summary>
+    public bool IsCut => (Extras?.StopToken ?? Cut).IsCancellationRequested;
+
+    /// <summary>Gets the timestamp from which the plan doesn't want the user anymore.</summary>
+    public long DismissedAt => Math.Min(Extras?.DismissedAt ?? long.MaxValue, Load.EndsAt);
+
+    /// <summary>Gets whether the user must stop before it does anything else.</summary>
+    protected virtual bool MustLeave => _isDismissed && IsStarted && !Load.Run.Cut.IsCancellationRequested;
+
     /// <summary>Gets the extras, if the user has needed any.</summary>
     protected UserExtras? Extras => Volatile.Read(ref _extras);
 
     protected UserExtras OwnExtras => LazyInitializer.EnsureInitialized(ref _extras, static () => new());
 
     /// <summary>Gets whether the user was given up during an iteration, which may still be running.</summary>
-    protected bool IsInterrupted { get; private set; }
+    public bool IsInterrupted { get; private set; }
 
     /// <summary>Gets the seed of the current iteration or, while the user starts or stops, of the user.</summary>
     public ulong Seed => IsStarted ? SeedOfIteration : SeededRandom.Mix(SeededRandom.Mix(Load.Seed, (ulong)Id), ulong.MaxValue);
@@ -93,21 +103,46 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     public void Park()
     {
         Interlocked.CompareExchange(ref _phase, (int)UserPhase.Idle, (int)UserPhase.Between);
+
+        // Either the dispatcher finds the user idle when it dismisses it, or this thread finds it dismissed.
+        if (MustLeave && TryQueue())
+        {
+            Load.Run.Queue.Flush();
+        }
+
         Load.Run.UserIdle();
     }
 
+    /// <summary>Stops the user as soon as its iteration has ended. Called by the dispatcher.</summary>
+    public void Dismiss()
+    {
+        _isDismissed = true;
+        Interlocked.MemoryBarrier();
+        _ = MustLeave && TryQueue();
+    }
+
+    /// <summary>Notes when a user's time ends, if that is before the end of its scenario. Called by the dispatcher.</summary>
+    public void EndTimeAt(long timestamp) => OwnExtras.DismissedAt = timestamp;
+
+    /// <summary>Takes a dismissal back, as the plan wants the user again. Called by the dispatcher.</summary>
+    public void Keep()
+    {
+        _isDismissed = false;
+        Extras?.DismissedAt = long.MaxValue;
+    }
+
     /// <summary>Begins the user's start, outside any iteration.</summary>
-    public void BeginStart(long now) => (_began, Part) = (now, Load.PartAt(now));
+    public void BeginStart(long now)
+    {
+        (_began, Part) = (now, Load.PartAt(now));
+        Activity.Begin(now);
+    }
 
     /// <summary>Begins an iteration.</summary>
     public void Begin(long number, long now, MeasuredPart part)
     {
         (_iteration, _began, Part) = (number, now, part);
-        if (_extras is { FailKind: not null } failed)
-        {
-            (failed.FailKind, failed.FailMessage) = (null, null);
-        }
-
+        BeginRecord(now);
         Load.Recorder.Started(part);
         Volatile.Write(ref _phase, (int)UserPhase.Iterating);
     }
@@ -120,8 +155,11 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
         {
             case UserPhase.Iterating:
                 IsInterrupted = true;
-                Load.Recorder.Interrupted(Part);
+                RecordAbandoned();
                 return true;
+            case UserPhase.Between when _isPendingStart && !IsStarted:
+                Activity.End(Load.Run.Clock.Now, isGivenUp: true);
+                return false;
             case UserPhase.Queued:
                 AbandonedInQueue();
                 return false;
@@ -135,15 +173,6 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
         if (Interlocked.CompareExchange(ref _phase, (int)UserPhase.Between, (int)UserPhase.Queued) == (int)UserPhase.Queued)
         {
             TakeTurn(Load.Run.Clock.Now);
-        }
-    }
-
-    public sealed override void Fail(string kind, string? message = null)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(kind);
-        if (Interlocked.CompareExchange(ref OwnExtras.FailKind, kind, null) is null)
-        {
-            OwnExtras.FailMessage = message;
         }
     }
 
@@ -175,11 +204,11 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
         }
     }
 
-    /// <summary>Adds the time since a timestamp to the user's think time, which counts in no step.</summary>
-    public abstract void AddThinkTime(long since);
+    /// <summary>Calls the test's stop as a step, and then forgets the user's state, cookies, and connections. Throws what the test throws.</summary>
+    public abstract ValueTask StopAsync(CancellationToken ct);
 
-    /// <summary>Begins the step that times the user's start, if the test has something to do there.</summary>
-    public abstract void BeginStartStep();
+    /// <summary>Calls the test's start, in a step if the test has something to do there.</summary>
+    public abstract ValueTask CallStartAsync(CancellationToken ct);
 
     /// <summary>Ends that step.</summary>
     public abstract void EndStartStep(Exception? failure);
@@ -187,7 +216,7 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     /// <summary>Called when an iteration has ended, before the next one begins.</summary>
     protected abstract void IterationEnded(Exception? failure);
 
-    /// <summary>Closes the user's connections and forgets its cookies and headers, before it starts again.</summary>
+    /// <summary>Closes the user's connections and forgets its state, cookies, and headers, before it starts again.</summary>
     protected abstract void Reset();
 
     /// <summary>Decides what the user does now, and prepares it: begins the iteration, or parks the user.</summary>
@@ -195,6 +224,11 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
 
     /// <summary>Called when the user could not be started.</summary>
     protected abstract void StartFailed(long now);
+
+    /// <summary>Called when a dismissed user has stopped and is idle. The plan may want it again by now.</summary>
+    protected virtual void Left()
+    {
+    }
 
     /// <summary>Called when a queued user is abandoned.</summary>
     protected virtual void AbandonedInQueue()
@@ -226,7 +260,13 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
             // Cancellation breaks what a user keeps, such as a socket. So a canceled user is stopped too.
             if ((_restarts || _cut is { IsCancellationRequested: true }) && !Load.Run.Cut.IsCancellationRequested)
             {
-                _ = StopAsync();
+                _ = RestartAsync();
+                return;
+            }
+
+            if (MustLeave)
+            {
+                _ = LeaveAsync();
                 return;
             }
 
@@ -274,10 +314,9 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     private bool Start(ref long now)
     {
         Exception? failure = null;
-        BeginStartStep();
         try
         {
-            var starting = Load.Test.StartUserAsync(this, Cut);
+            var starting = CallStartAsync(Cut);
             if (!starting.IsCompleted)
             {
                 Await(starting, isStart: true);
@@ -296,36 +335,45 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     }
 
     /// <summary>Stops the user between iterations, and continues the loop, which starts it when it is needed. The user is busy meanwhile, so the run waits for it.</summary>
-    private async Task StopAsync()
+    private async Task RestartAsync()
     {
-        var wasStarted = IsStarted;
-        (IsStarted, _restarts) = (false, false);
+        (IsReturning, _restarts) = (!_restarts, false);
         if (_cut is { IsCancellationRequested: true })
         {
             Volatile.Write(ref _cut, null);
         }
 
-        if (wasStarted)
+        try
         {
-            try
+            if (IsStarted)
             {
-                await Load.Test.StopUserAsync(this, Cut);
+                await StopAsync(Cut);
             }
-            catch (Exception e)
+            else
             {
-                // A goodbye on a broken connection is expected to fail.
-                ExecutionLog.HookFailed(Context.Logger, e, nameof(ILoadTest.StopUserAsync), Load.Scenario.Name);
+                Reset();
             }
-
-            Load.Recorder.UsersStopped();
+        }
+        catch (Exception e)
+        {
+            // A goodbye on a broken connection is expected to fail.
+            ExecutionLog.HookFailed(Context.Logger, e, nameof(ILoadTest.StopUserAsync), Load.Scenario.Name);
         }
 
-        State = null;
-        IterationEnded(null);
-        Reset();
         Interlocked.CompareExchange(ref _phase, (int)UserPhase.Queued, (int)UserPhase.Between);
         Load.Run.Queue.Add(this);
         Load.Run.Queue.Flush();
+    }
+
+    /// <summary>Stops a dismissed user. That has a grace of its own, so the teardown waits for it, and not the end of the load.</summary>
+    private async Task LeaveAsync()
+    {
+        var stopping = Load.Lifecycle.StopDismissedAsync(this);
+        Load.Run.UserIdle();
+        await stopping;
+        IsReturning = true;
+        Interlocked.CompareExchange(ref _phase, (int)UserPhase.Idle, (int)UserPhase.Between);
+        Left();
     }
 
     private void Await(ValueTask task, bool isStart)
@@ -364,9 +412,14 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
     {
         EndStartStep(failure);
         var isInIteration = Volatile.Read(ref _phase) == (int)UserPhase.Iterating;
+        if (!isInIteration)
+        {
+            Activity.End(now, IsGivenUp(failure));
+        }
+
         if (failure is null)
         {
-            IsStarted = true;
+            (IsStarted, IsReturning) = (true, false);
             Load.Recorder.UsersStarted();
             return !isInIteration || Iterate(ref now);
         }
@@ -393,34 +446,8 @@ internal abstract class UserLoop(ScenarioLoad load) : VirtualUser, IThreadPoolWo
             return false;
         }
 
-        if (failure is null && _extras?.FailKind is null)
-        {
-            var service = Load.Run.Clock.Nanoseconds(now - _began);
-            var due = IterationDue;
-            var response = due == _began ? service : Load.Run.Clock.Nanoseconds(now - due);
-            Load.Recorder.Iteration(Part, response, service);
-        }
-        else
-        {
-            RecordFailure(failure, now);
-        }
-
+        Record(failure, now);
         return true;
-    }
-
-    private void RecordFailure(Exception? failure, long now)
-    {
-        if (failure is not null && Cut.IsCancellationRequested)
-        {
-            Load.Recorder.Interrupted(Part);
-            return;
-        }
-
-        var kind = _extras?.FailKind ?? ErrorKind.From(failure!);
-        var description = failure is null ? null : Load.DescribeError(kind, failure);
-        var message = _extras is { FailKind: not null } ? _extras.FailMessage : description;
-        var clock = Load.Run.Clock;
-        Load.Recorder.Iteration(Part, clock.Nanoseconds(now - IterationDue), clock.Nanoseconds(now - _began), kind, message);
     }
 
     /// <summary>What a user is doing. The thread that changes the phase owns the user.</summary>

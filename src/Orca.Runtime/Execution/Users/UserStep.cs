@@ -4,48 +4,92 @@ using Orca.Plans;
 
 namespace Orca.Execution.Users;
 
-/// <summary>A step of a user. It is used again after it has ended and its result was taken.</summary>
-internal abstract class UserStep : Step
+/// <summary>A step of a user. It is used again for the same name, after it has ended and its result was taken.</summary>
+internal abstract class UserStep(SimulatedUser user, string name) : Step
 {
-    private readonly SimulatedUser _user;
+    /// <summary>What goes on in the step. <see cref="UserActivity"/> changes it.</summary>
+    public Activity Activity;
+
+    private static readonly AsyncLocal<UserStep?> Flow = new();
+
     private MeasuredPart _part;
     private HttpClient? _http;
-    private string _name = "";
     private string? _failKind;
     private string? _failMessage;
     private long _began;
-    private long _thinkTimeBefore;
 
-    protected UserStep(SimulatedUser user) => _user = user;
+    // The contexts around and inside the last action. With the same one around the next, entering the flow allocates nothing.
+    private ExecutionContext? _outer;
+    private ExecutionContext? _inner;
 
-    public override string Name => _name;
+    public override string Name => name;
 
-    public override HttpClient Http => _http = _user.OwnHttp.ClientOf(this, _http);
+    public override HttpClient Http => _http = user.OwnHttp.ClientOf(this, _http);
 
     /// <summary>Gets the recorder's number for the step's name.</summary>
-    public int Number { get; private set; }
+    public int Number { get; } = user.Load.Recorder.StepOf(name);
 
-    /// <summary>Gets or sets the next step in the list that this one is in: the open ones, opened before, or the spare ones.</summary>
-    public UserStep? Previous { get; set; }
+    /// <summary>Gets or sets the next step in the list of spare ones.</summary>
+    public UserStep? NextSpare { get; set; }
 
     /// <summary>Gets a number that changes each time this object is used again.</summary>
     public int Use { get; private set; }
+
+    /// <summary>Gets the step in whose flow this one began.</summary>
+    public StepUse Parent { get; private set; }
+
+    public bool IsOpen { get; set; }
+
+    /// <summary>Gets or sets whether another step began in the same flow while this one was open, or the other way around.</summary>
+    public bool IsParallel { get; set; }
+
+    public bool HasRequests { get; set; }
+
+    /// <summary>Gets or sets the last step that began in this one.</summary>
+    public StepUse LastInner { get; set; }
 
     public StatusSet Expected { get; private set; }
 
     public StatusFailure? StatusFailure { get; set; }
 
-    protected SimulatedUser User => _user;
+    protected SimulatedUser User => user;
 
-    public void Begin(string name, long now)
+    /// <summary>Returns the open step of a user in whose flow the caller runs, or null.</summary>
+    public static UserStep? FindCurrent(SimulatedUser user) => Flow.Value is { IsOpen: true } step && step.User == user ? step : null;
+
+    public void Begin(UserStep? parent, long now)
     {
-        _name = name;
-        _part = _user.Part;
-        (_failKind, _failMessage) = (null, null);
-        (Use, Expected, StatusFailure) = (Use + 1, default, null);
-        _thinkTimeBefore = _user.Steps.ThinkTime;
-        Number = _user.Load.Recorder.StepOf(name);
-        _began = now;
+        (_part, _began, _failKind, _failMessage) = (user.PartAt(now), now, null, null);
+        (Use, Expected, StatusFailure, Activity) = (Use + 1, default, null, default);
+        (Parent, IsOpen, IsParallel, HasRequests) = (new(parent), true, false, false);
+        user.Activity.BeginWork(Parent);
+    }
+
+    /// <summary>Makes this the step of the caller's flow, and of all flows that start from it, until <see cref="Exit"/>.</summary>
+    public void Enter()
+    {
+        var outer = ExecutionContext.Capture();
+        if (outer is not null && outer == _outer)
+        {
+            ExecutionContext.Restore(_inner!);
+            return;
+        }
+
+        Flow.Value = this;
+        (_outer, _inner) = (outer, ExecutionContext.Capture());
+    }
+
+    public void Exit()
+    {
+        if (_outer is not null && ExecutionContext.Capture() == _inner)
+        {
+            ExecutionContext.Restore(_outer);
+        }
+        else
+        {
+            // The action has set values of its own, which stay.
+            Flow.Value = Parent.Step;
+        }
     }
 
     public override void Expect(params int[] statuses) => Expected |= StatusSet.Of(statuses);
@@ -60,28 +104,72 @@ internal abstract class UserStep : Step
             _failMessage = message;
         }
 
-        _user.Fail(kind, message);
+        user.Fail(kind, message, this);
     }
 
-    /// <summary>Closes the step and records it, unless the end of the run interrupted it.</summary>
+    /// <summary>Closes the step and records it.</summary>
     public void End(Exception? failure)
     {
-        var run = _user.Load.Run;
-        var time = run.Clock.Now - _began;
-        _user.Steps.Close(this);
-        if (run.IsClosed || (failure is not null && _user.Cut.IsCancellationRequested))
+        var (recorder, clock) = (user.Load.Recorder, user.Load.Run.Clock);
+        var now = clock.Now;
+        var time = clock.Nanoseconds(Math.Max(0, now - _began - Activity.ThinkTime(now)));
+        var (isCut, kind) = (failure is not null && user.IsCut, _failKind ?? (failure is null ? null : ErrorKind.From(failure)));
+        user.Activity.EndStep(this);
+        user.Ended(Counted.Step, Number, _part, this, now, isGivenUp: isCut || (kind is not null && HttpMeasurement.IsTimeout(kind)));
+
+        // Most stops only dispose something, which isn't worth a row.
+        if (user.IsMuted || (name == StepMeasurement.StopUser && !HasRequests))
         {
             return;
         }
 
-        time = run.Clock.Nanoseconds(Math.Max(0, time - (_user.Steps.ThinkTime - _thinkTimeBefore)));
-        if (_failKind is not null || failure is not null)
+        if (isCut)
         {
-            _user.Load.Recorder.Step(_part, Number, time, _failKind ?? ErrorKind.From(failure!), _failMessage ?? (failure is null ? null : ErrorKind.GetMessage(failure)));
+            recorder.StepInterrupted(_part, Number);
         }
-        else if (StatusFailure is not null || _user.Outcomes?.TryHold(this, time) != true)
+        else if (failure is not null)
         {
-            _user.Load.Recorder.Step(_part, Number, time, StatusFailure?.Kind, StatusFailure?.Message);
+            user.Failures.LeftStep(failure, this);
+            recorder.Step(_part, Number, time, kind, _failMessage ?? ErrorKind.GetMessage(failure));
+        }
+        else if (kind is not null)
+        {
+            recorder.Step(_part, Number, time, kind, _failMessage);
+        }
+        else if (StatusFailure is not null || user.Outcomes?.TryHold(this, _part, time) != true)
+        {
+            recorder.Step(_part, Number, time, StatusFailure?.Kind, StatusFailure?.Message);
         }
     }
+
+    /// <summary>Leaves the flow of an action that has ended, for the code that awaits the step. Returns the context to restore afterwards.</summary>
+    protected ExecutionContext? LeaveFlow()
+    {
+        if (_outer is null || ExecutionContext.Capture() is not { } current)
+        {
+            return null;
+        }
+
+        ExecutionContext.Restore(_outer);
+        return current;
+    }
+
+    protected static void Restore(ExecutionContext? context)
+    {
+        if (context is not null)
+        {
+            ExecutionContext.Restore(context);
+        }
+    }
+}
+
+/// <summary>One use of a step. Without a step, it stands for the user outside all steps.</summary>
+internal readonly record struct StepUse(UserStep? Step, int Use)
+{
+    public StepUse(UserStep? step)
+        : this(step, step?.Use ?? 0)
+    {
+    }
+
+    public bool HasEnded => Step is not null && (!Step.IsOpen || Step.Use != Use);
 }

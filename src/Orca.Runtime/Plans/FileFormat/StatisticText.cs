@@ -7,13 +7,14 @@ namespace Orca.Plans.FileFormat;
 internal static partial class StatisticText
 {
     private const string ServicePrefix = "service.";
+    private const string ActivePrefix = "active.";
     private const string OkPrefix = "ok.";
     private const string FailedPrefix = "failed.";
     private const string ChecksPrefix = "checks.";
     private const string MetricPrefix = "metric.";
 
     private static readonly string[] Known =
-        ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "ok.p99", "failed.p99", "rate", "count", "errors", "http.errors", "dropped", "checks.<name>", "metric.<name>.<statistic>"];
+        ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "active.p99", "ok.p99", "failed.p99", "rate", "count", "errors", "http.errors", "dropped", "stuck", "checks.<name>", "metric.<name>.<statistic>"];
 
     public static bool IsTime(Statistic statistic) =>
         statistic.Kind is StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Min or StatisticKind.Max;
@@ -22,7 +23,7 @@ internal static partial class StatisticText
     public static bool CanBeTime(Statistic statistic) => statistic is { Kind: StatisticKind.Metric, MetricStatistic: not ("count" or "rate" or "last") };
 
     public static bool IsShare(Statistic statistic) =>
-        statistic.Kind is StatisticKind.Errors or StatisticKind.HttpErrors or StatisticKind.Checks or StatisticKind.Dropped;
+        statistic.Kind is StatisticKind.Errors or StatisticKind.HttpErrors or StatisticKind.Checks or StatisticKind.Dropped or StatisticKind.Stuck;
 
     public static bool IsRate(Statistic statistic) =>
         statistic is { Kind: StatisticKind.Rate } or { Kind: StatisticKind.Metric, MetricStatistic: "rate" };
@@ -30,6 +31,7 @@ internal static partial class StatisticText
     /// <summary>Describes the values that the statistic can be compared with.</summary>
     public static string DescribeValue(Statistic statistic) =>
         IsTime(statistic) ? "a time with its unit, such as 250ms or 1.5s"
+        : statistic.Kind == StatisticKind.Stuck ? "a share of at most 100%, such as 5%"
         : IsShare(statistic) ? "a share of at most 100%, such as 0.5%, or a count"
         : IsRate(statistic) ? "a rate, such as 150/s"
         : CanBeTime(statistic) ? "a number without a unit, or a time such as 500ms"
@@ -55,29 +57,30 @@ internal static partial class StatisticText
             return RejectForStep(Named(StatisticKind.Metric, text[MetricPrefix.Length..match.Index], UsualSpelling(match.Value[1..])), forStep, ref error);
         }
 
-        var (service, ok, figure) = Prefixes(text);
-        if (Plain(UsualSpelling(figure)) is not { } plain || (service && !IsTime(plain)) || (ok is not null && !IsTime(plain) && plain.Kind is not (StatisticKind.Rate or StatisticKind.Count)))
+        var (time, ok, figure) = Prefixes(text);
+        if (Plain(UsualSpelling(figure)) is not { } plain || (time is not null && !IsTime(plain)) || (ok is not null && !IsTime(plain) && plain.Kind is not (StatisticKind.Rate or StatisticKind.Count)))
         {
             return null;
         }
 
-        if (forStep && (plain.Kind == StatisticKind.Dropped || (ok is not null && IsTime(plain))))
+        if (forStep && (plain.Kind is StatisticKind.Dropped or StatisticKind.Stuck || (ok is not null && IsTime(plain))))
         {
             error = ($"'{Redaction.ForDisplay(text)}' is measured for iterations, not for steps", "Remove the step, or use another statistic.");
             return null;
         }
 
-        return plain with { OfService = service, Ok = ok };
+        return plain with { OfService = time == ServicePrefix, OfActive = time == ActivePrefix, Ok = ok };
     }
 
-    private static (bool Service, bool? Ok, string Figure) Prefixes(string text)
+    private static (string? Time, bool? Ok, string Figure) Prefixes(string text)
     {
-        var (service, ok) = (false, (bool?)null);
+        var (time, ok) = ((string?)null, (bool?)null);
         while (true)
         {
-            if (!service && text.StartsWith(ServicePrefix, StringComparison.OrdinalIgnoreCase))
+            var prefix = text.StartsWith(ActivePrefix, StringComparison.OrdinalIgnoreCase) ? ActivePrefix : ServicePrefix;
+            if (time is null && text.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))
             {
-                (service, text) = (true, text[ServicePrefix.Length..]);
+                (time, text) = (prefix, text[prefix.Length..]);
             }
             else if (ok is null && text.StartsWith(OkPrefix, StringComparison.OrdinalIgnoreCase))
             {
@@ -89,7 +92,7 @@ internal static partial class StatisticText
             }
             else
             {
-                return (service, ok, text);
+                return (time, ok, text);
             }
         }
     }
@@ -114,6 +117,7 @@ internal static partial class StatisticText
         "errors" => new Statistic(StatisticKind.Errors),
         "http.errors" => new Statistic(StatisticKind.HttpErrors),
         "dropped" => new Statistic(StatisticKind.Dropped),
+        "stuck" => new Statistic(StatisticKind.Stuck),
         ['p', .. var digits] when TryPercentile(digits, out var percentile) => new Statistic(StatisticKind.Percentile) { Percentile = percentile },
         _ => null,
     };

@@ -188,6 +188,11 @@ internal sealed class ThresholdText
             return null;
         }
 
+        if (statistic.Kind == StatisticKind.Stuck && !inPercent)
+        {
+            return amount < 1 ? ((double)amount, true) : null;
+        }
+
         return !inPercent ? ((double)amount, IsFraction(statistic, amount))
             : StatisticText.IsShare(statistic) && amount <= 100 ? ((double)(amount / 100), true)
             : null;

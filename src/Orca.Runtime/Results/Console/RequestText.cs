@@ -53,14 +53,20 @@ internal static class RequestText
         return requests == 0 ? null : $"{Figures.Count(requests, "request")}{rate} · {Figures.Count(failed)} failed{share}{(resent > 0 ? $" · {Figures.Count(resent)} resent" : "")}";
     }
 
-    /// <summary>Names the slowest of several endpoints and where its time went, unless the report's sentence does.</summary>
-    public static string? Slowest(RunReport report) =>
-        Endpoints(report) is { Count: > 1 } endpoints && Slowest(endpoints) is var text && text != report.Sentence.Advice ? text : null;
-
-    /// <summary>Names the slowest endpoint and where its time went; null if there is none.</summary>
-    public static string? Slowest(IReadOnlyList<EndpointStatistics> endpoints)
+    /// <summary>Names the slowest of several endpoints, unless a failed time has a lead already, or it is far below all limits.</summary>
+    public static string? Slowest(RunReport report)
     {
-        if (endpoints.MaxBy(endpoint => endpoint.Times?.P95) is not { Times: { } times } slowest)
+        var (endpoints, limits) = (Endpoints(report), report.Thresholds.Where(threshold => threshold.Unit == "ms").ToList());
+        var hasLead = limits.Exists(limit => !limit.Passed);
+        var cannotMatter = limits.Count > 0 && endpoints.TrueForAll(endpoint =>
+            limits.TrueForAll(limit => !(endpoint.Times?.P95 >= Judging.VerdictWording.NotableOfLimit * limit.Limit)));
+        return endpoints.Count > 1 && !hasLead && !cannotMatter ? Slowest(endpoints, "p95", endpoint => endpoint.Times?.P95) : null;
+    }
+
+    /// <summary>Names the endpoint that is slowest by a statistic, and where its time went; null if there is none.</summary>
+    public static string? Slowest(IReadOnlyList<EndpointStatistics> endpoints, string statistic, Func<EndpointStatistics, double?> read)
+    {
+        if (endpoints.MaxBy(read) is not { } slowest || read(slowest) is not { } value)
         {
             return null;
         }
@@ -68,6 +74,6 @@ internal static class RequestText
         (string Name, double Time)[] phases = [("waiting for the response", slowest.Waiting), ("connecting", slowest.Connecting), ("the download", slowest.Download)];
         var (phase, time) = phases.MaxBy(phase => phase.Time);
         var share = time > 0 ? time / phases.Sum(phase => phase.Time) : 1;
-        return $"{slowest.Name} {(endpoints.Count > 1 ? "was the slowest endpoint, with" : "had")} a p95 of {Figures.Time(times.P95)}; {Figures.Percent(share)} of its time was {phase}.";
+        return $"{slowest.Name} {(endpoints.Count > 1 ? "was the slowest endpoint, with" : "had")} a {statistic} of {Figures.Time(value)}; {Figures.Percent(share)} of its time was {phase}.";
     }
 }

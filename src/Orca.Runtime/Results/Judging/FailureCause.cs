@@ -10,6 +10,7 @@ namespace Orca.Results.Judging;
 internal sealed record FailureCause(string What, string Advice)
 {
     private const string GrpcError = "RpcException";
+    private const string NoRowsAdvice = "Provide a row for each call of the feed, or use Circular or Random.";
 
     /// <summary>The status or error kind of the failed requests; empty if the test itself failed.</summary>
     public string Kind { get; init; } = "";
@@ -20,27 +21,17 @@ internal sealed record FailureCause(string What, string Advice)
     /// <summary>The number of failures with this cause.</summary>
     public required long Count { get; init; }
 
+    /// <summary>Whether a unique feed had no rows left, which is a limit of the test.</summary>
+    public bool IsOutOfRows { get; init; }
+
     /// <summary>Whether every request of the step was answered with the same status code.</summary>
     public bool IsOnlyResponse { get; init; }
 
-    /// <summary>Explains why iterations failed, except those with an error kind that is excused.</summary>
-    public static FailureCause Find(ScenarioMeasurement work, string? excused) => Find(
-        work.Errors.Where(error => error.Key != excused).ToDictionary(StringComparer.Ordinal),
-        work.Steps.Values,
-        work.ResponseFailed.Count - work.Errors.Where(error => error.Key == excused).Sum(error => error.Value.Count),
-        isDown: work.ResponseFailed.Count == work.Finished,
-        work);
-
     /// <summary>Explains the most frequent failure among some of a scenario's requests; null if none failed.</summary>
     public static FailureCause? FindAmong(List<HttpMeasurement> requests, ScenarioMeasurement work) => requests
-        .SelectMany(http => ErrorStatistics.Create(http.Errors).Where(error => error.Kind != HttpMeasurement.Interrupted).Select(error => (Http: http, Error: error)))
+        .SelectMany(http => ErrorStatistics.Create(http.Errors).Where(error => error.Kind != HttpMeasurement.Interrupted && !LimitKind.Contains(error.Kind)).Select(error => (Http: http, Error: error)))
         .OrderByDescending(found => found.Error.Count).ThenBy(found => found.Error.Sample, StringComparer.Ordinal)
         .Select(found => FromRequest(found.Http, found.Error, isDown: requests.TrueForAll(http => http.Failed == http.Requests), work)).FirstOrDefault();
-
-    /// <summary>Whether the error kind of an iteration says that a request failed.</summary>
-    public static bool IsOfRequest(string kind) => kind.StartsWith(HttpMeasurement.StatusPrefix, StringComparison.Ordinal)
-        || kind.Split('.')[0] is nameof(TimeoutException) or nameof(HttpRequestException) or nameof(HttpIOException) or GrpcError or "ApiException"
-            or HttpMeasurement.TooManyRedirects or HttpMeasurement.KeepAlive or HttpMeasurement.UndecodableBody or HttpMeasurement.BodyTooLarge;
 
     /// <summary>Explains why a step failed that belongs to no iteration.</summary>
     public static FailureCause Find(StepMeasurement step) => Find(step.Errors, [step], step.Failed, isDown: step.Ok == 0);
@@ -70,10 +61,16 @@ internal sealed record FailureCause(string What, string Advice)
         bool IsNoChance(List<(TimeSpan From, TimeSpan To, long Failed, long Ok)> passed) => Math.Pow(passes, passed.Sum(interval => interval.Ok)) < 0.001;
     }
 
-    private static FailureCause Find(Dictionary<string, ErrorCount> errors, IEnumerable<StepMeasurement> steps, long failed, bool isDown, ScenarioMeasurement? work = null)
+    /// <summary>Explains some errors by the requests of some steps, or else by the test.</summary>
+    public static FailureCause Find(Dictionary<string, ErrorCount> errors, IEnumerable<StepMeasurement> steps, long failed, bool isDown, ScenarioMeasurement? work = null)
     {
         var thrown = ErrorStatistics.Create(errors).FirstOrDefault();
-        var isRequest = thrown is null || IsOfRequest(thrown.Kind);
+        if (thrown?.Kind == DroneDelays.NoRowLeft)
+        {
+            return new("The test ran out of unique rows", NoRowsAdvice) { Count = thrown.Count, IsOutOfRows = true };
+        }
+
+        var isRequest = thrown is null || HttpMeasurement.IsOfRequest(thrown.Kind);
 
         // A test can ask for a status on purpose, so prefer the one that the iterations' error names, and steps that failed.
         var candidates = (from step in steps
@@ -92,7 +89,7 @@ internal sealed record FailureCause(string What, string Advice)
     /// <summary>Whether the error of an iteration is that of a failed request of one kind.</summary>
     private static bool Names(ErrorStatistics? thrown, string kind) => thrown is not null
         && (thrown.Kind == kind || thrown.Kind == HttpMeasurement.StatusPrefix + kind || thrown.Kind == kind.Replace(GrpcStatus.Prefix, GrpcError + ".", StringComparison.Ordinal)
-            || (IsOfRequest(thrown.Kind) && thrown.Sample?.Contains($": {kind}", StringComparison.Ordinal) == true));
+            || (HttpMeasurement.IsOfRequest(thrown.Kind) && thrown.Sample?.Contains($": {kind}", StringComparison.Ordinal) == true));
 
     /// <summary>Names the endpoints behind the part that several failed addresses share; null if they aren't known.</summary>
     private static string? NameEndpoints(ScenarioMeasurement? work, string kind, string shared)

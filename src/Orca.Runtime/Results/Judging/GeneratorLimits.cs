@@ -44,7 +44,8 @@ internal static class GeneratorLimits
                 .Select(result => Invalid($"'{result.Text}' is undecided. {result.Reason}") with { Threshold = result.Text }),
         ];
 
-        static VerdictReason Invalid(string text) => new() { Verdict = Verdict.Invalid, Text = text, Cause = InvalidCause.Generator };
+        static VerdictReason Invalid(string text) =>
+            new() { Verdict = Verdict.Invalid, Text = text, Cause = InvalidCause.Generator, Limit = LimitOwner.Generator };
     }
 
     /// <summary>Returns what a drone has run out of.</summary>

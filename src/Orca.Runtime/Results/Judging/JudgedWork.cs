@@ -8,11 +8,19 @@ namespace Orca.Results.Judging;
 /// <summary>Compares the measured work with the planned load, up to a run time.</summary>
 internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> planned, MeasuredWork work, IReadOnlyList<TimeSpan> lastFinished, TimeSpan to, DroneDelays delays)
 {
+    private readonly WorkRates?[] _rates = new WorkRates?[plan.Scenarios.Length];
     private ScenarioMeasurement? _swarm;
 
     public const string SwarmName = "swarm";
 
     public DroneDelays Delays => delays;
+
+    public ImmutableArray<PlannedLoad> Planned => planned;
+
+    public ImmutableArray<ScenarioMeasurement> Measured => work.Measured;
+
+    /// <summary>The stuck users of each scenario that has any.</summary>
+    public List<StuckUsers> Stuck => field ??= [.. Enumerable.Range(0, planned.Length).Select(i => StuckUsers.Find(this, i)).OfType<StuckUsers>()];
 
     /// <summary>Whether all work was done before the plan's end. The iterations of all stages are then expected.</summary>
     public bool IsDone { get; init; }
@@ -28,15 +36,31 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         (scenario == SwarmName ? Merge(work.WarmUp) : work.WarmUp[IndexOf(scenario)]) is var warmUp && warmUp.CountOf(name) is > 0 and var count && count <= warmUp.CountOf(StepMeasurement.StartUser) ? warmUp : null;
 
     /// <summary>Gets how long a scenario was measured: the time of its stages, without the warm-up. A last stage of iterations ends when they are done.</summary>
-    public TimeSpan GetSpan(string scenario)
+    public TimeSpan GetSpan(string scenario) => GetSpan(scenario, to);
+
+    /// <summary>Gets the run time at which a scenario ends, or its iterations were done.</summary>
+    public TimeSpan EndOf(int scenario) =>
+        IsEndedByIterations(scenario) && lastFinished[scenario] < plan.Scenarios[scenario].End ? lastFinished[scenario] : plan.Scenarios[scenario].End;
+
+    public WorkRates RatesOf(int scenario) => _rates[scenario] ??= new(work.Measured[scenario], planned[scenario], WindowOf([scenario], to));
+
+    /// <summary>Gets how often the target finished an iteration, a step, a request, or a metric's value in a second.</summary>
+    public double GetRate(string scenario, Counted kind = Counted.Iterations, string name = "") =>
+        GetSpan(scenario).TotalSeconds is > 0 and var seconds ? IndexesOf(scenario).Sum(i => RatesOf(i).Count(kind, name)) / seconds : 0;
+
+    /// <summary>Estimates, during the run, what a rate can be at the end, if the rest of the plan runs without a further backlog.</summary>
+    public double GetReachableRate(string scenario, double rateSoFar)
     {
-        var scenarios = scenario == SwarmName ? Enumerable.Range(0, plan.Scenarios.Length) : [IndexOf(scenario)];
-        var from = scenarios.Min(index => plan.Scenarios[index].StartAfter);
-        var end = scenarios.Max(index => IsEndedByIterations(index) ? lastFinished[index] : plan.Scenarios[index].End);
-        from = from > plan.WarmUp ? from : plan.WarmUp;
-        end = end < to ? end : to;
-        return end > from ? end - from : TimeSpan.Zero;
+        var (soFar, whole) = (GetRate(scenario), GetSpan(scenario, TimeSpan.MaxValue).TotalSeconds);
+        var count = IndexesOf(scenario).Sum(i => RatesOf(i).CountReachable(Running(work.Measured[i]) + Running(work.WarmUp[i])));
+        return soFar > 0 && whole > 0 ? Math.Max(rateSoFar, rateSoFar / soFar * count / whole) : double.PositiveInfinity;
+
+        static long Running(ScenarioMeasurement set) => Math.Max(0, set.Started - set.Finished - set.Interrupted);
     }
+
+    /// <summary>Gets the statistic <c>stuck</c>. For the swarm, it is the highest of any scenario.</summary>
+    public double GetStuckShare(string scenario) =>
+        Stuck.Where(stuck => scenario == SwarmName || stuck.Scenario == scenario).Select(stuck => stuck.Share).DefaultIfEmpty().Max();
 
     /// <summary>Counts all arrivals: started, dropped, or missed.</summary>
     public long ArrivalsDue(string scenario) => scenario == SwarmName
@@ -95,19 +119,50 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     }
 
     /// <summary>Gets the share of the work that has no time, because it was dropped, missed, interrupted, or lost with a drone. If it's 5%, percentiles above p95 are unknown.</summary>
-    public double UnknownShare(string scenario)
+    /// <param name="scenario">The scenario.</param>
+    /// <param name="kind">Whose times are meant. An interruption hides only what it cut.</param>
+    /// <param name="name">The name of the step or endpoint.</param>
+    /// <param name="ofTarget">Whether to count only what the drones can't have caused.</param>
+    public double UnknownShare(string scenario, Counted kind = Counted.Iterations, string name = "", bool ofTarget = false)
     {
         var (set, lost) = (FindScenario(scenario)!, LostArrivals(scenario));
-        return Share(set.Dropped + set.Missed + set.Interrupted + lost, set.Started + set.Dropped + set.Missed + lost);
+        var notStarted = set.Dropped + set.Missed + lost;
+        var counted = ofTarget ? DroppedByTarget(set) : notStarted;
+        var interrupted = set.Interrupted - kind switch
+        {
+            Counted.Iterations => 0,
+            Counted.Metric => set.InterruptedThinking,
+            _ => set.InterruptedInPlace,
+        };
+        var cut = kind switch
+        {
+            Counted.Step when set.Steps.GetValueOrDefault(name) is { } step => Share(step.Interrupted, step.Ok + step.Failed + step.Interrupted),
+            Counted.Endpoint when set.Endpoints.GetValueOrDefault(name)?.Http is { } http =>
+                Share(http.CountErrors(error => error == HttpMeasurement.Interrupted), http.Requests),
+            _ => 0,
+        };
+        var ofIterations = Share(counted + Math.Max(0, interrupted), set.Started + notStarted);
+        return ofIterations + cut - (ofIterations * cut);
     }
 
-    /// <summary>Gets the part of <see cref="UnknownShare"/> that only the target can have caused.</summary>
-    public double UnknownShareOfTarget(string scenario)
+    private long DroppedByTarget(ScenarioMeasurement set) => delays.LostDrone || !delays.KeptUp(set) ? 0 : set.Dropped;
+
+    private TimeSpan GetSpan(string scenario, TimeSpan until)
     {
-        var (set, lost) = (FindScenario(scenario)!, LostArrivals(scenario));
-        var dropped = delays.LostDrone || !delays.KeptUp(set) ? 0 : set.Dropped;
-        return Share(dropped + set.Interrupted, set.Started + set.Dropped + set.Missed + lost);
+        var window = WindowOf([.. IndexesOf(scenario)], until);
+        return window.To - window.From;
     }
+
+    private RunWindow WindowOf(int[] scenarios, TimeSpan until)
+    {
+        var from = scenarios.Min(index => plan.Scenarios[index].StartAfter);
+        var end = scenarios.Max(EndOf);
+        from = from > plan.WarmUp ? from : plan.WarmUp;
+        end = end < until ? end : until;
+        return new(from, end > from ? end : from);
+    }
+
+    private IEnumerable<int> IndexesOf(string scenario) => scenario == SwarmName ? Enumerable.Range(0, plan.Scenarios.Length) : [IndexOf(scenario)];
 
     private static double Share(long part, long whole) => whole == 0 ? 0 : (double)part / whole;
 

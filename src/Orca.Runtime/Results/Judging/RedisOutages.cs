@@ -38,7 +38,7 @@ internal sealed class RedisOutages(RunOutcome run)
             end = to > end ? to : end;
         }
 
-        var whom = Drones.Length < run.Started.Drones.Length - run.Lost.Length ? $" for {VerdictWording.Names(Drones)}" : "";
+        var whom = Drones.Length < run.Started.Drones.Length - run.Lost.Length ? $" for {ReasonWording.Names(Drones)}" : "";
         var (first, last) = (Figures.Clock(_outages[0].Away.From), Figures.Clock(end));
         return $"Redis was away{whom} {(times == 1 ? $"from {first} to {last}" : $"{times} times between {first} and {last}")}";
     }

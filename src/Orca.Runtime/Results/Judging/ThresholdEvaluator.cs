@@ -9,8 +9,6 @@ namespace Orca.Results.Judging;
 /// <summary>Gets the value of a threshold's statistic from the measured work.</summary>
 internal static class ThresholdEvaluator
 {
-    private const int FewSamples = 10;
-
     public static ThresholdReading Read(Threshold threshold, JudgedWork work)
     {
         var statistic = threshold.Statistic;
@@ -31,12 +29,16 @@ internal static class ThresholdEvaluator
             case StatisticKind.Checks:
                 return Check(threshold, set);
             case StatisticKind.Metric:
-                return Metric(threshold, set, span);
+                return Metric(threshold, set, span > 0 ? work.GetRate(threshold.Scenario, Counted.Metric, statistic.Name ?? "") : null);
             case StatisticKind.HttpErrors:
                 var requests = set.RequestsOf(threshold.Step).Sum(sent => sent.Requests);
                 return requests == 0
                     ? ThresholdReading.Missing($"{Name(threshold)} sent no request through user.Http in the measured time.")
                     : Part(threshold, set.RequestsOf(threshold.Step).Sum(sent => sent.Failed), requests);
+            case StatisticKind.Stuck:
+                return new(100 * work.GetStuckShare(threshold.Scenario), "%");
+            case StatisticKind.Errors when threshold.Step is null && Tally.OfIterations(set) is { Of: > 0 } tally:
+                return Part(threshold, threshold.InPercent ? tally.Count : set.ResponseFailed.Count + set.CarriedFailed + set.InterruptedFailed, tally.Of);
             case StatisticKind.Dropped:
                 var due = work.ArrivalsDue(threshold.Scenario);
                 return due == 0
@@ -57,11 +59,33 @@ internal static class ThresholdEvaluator
         return statistic.Kind switch
         {
             StatisticKind.Rate => span > 0
-                ? new(counted / span, "/s")
+                ? new(Rate(threshold, work, counted, span), "/s")
                 : ThresholdReading.Missing("The run ended before any time was measured.", "/s"),
             StatisticKind.Count => new(counted, ""),
             StatisticKind.Errors => Part(threshold, failed, ok + failed),
             _ => Time(threshold, times),
+        };
+    }
+
+    /// <summary>Gets what a threshold's statistic is about: iterations, a step, an endpoint, or a metric.</summary>
+    public static (Counted Kind, string Name) SubjectOf(Threshold threshold, ScenarioMeasurement set) => threshold switch
+    {
+        { Statistic.Kind: StatisticKind.Metric } => (Counted.Metric, threshold.Statistic.Name ?? ""),
+        { Step: { } name } => (set.Steps.ContainsKey(name) ? Counted.Step : Counted.Endpoint, name),
+        _ => (Counted.Iterations, ""),
+    };
+
+    // Timeouts count in the rate of failures, though the target didn't finish them.
+    private static double Rate(Threshold threshold, JudgedWork work, long counted, double span)
+    {
+        var set = work.FindScenario(threshold.Scenario)!;
+        var (kind, name) = SubjectOf(threshold, set);
+        var (rate, finished) = (work.GetRate(threshold.Scenario, kind, name), WorkRates.CountFinished(set, kind, name));
+        return threshold.Statistic.Ok switch
+        {
+            null => rate,
+            true => rate * counted / Math.Max(1, finished),
+            false => finished > 0 && rate > 0 ? rate * counted / finished : counted / span,
         };
     }
 
@@ -88,16 +112,16 @@ internal static class ThresholdEvaluator
         {
             StatisticKind.Mean => new(times.Mean / 1e6, "ms"),
             StatisticKind.Min => new(times.Min / 1e6, "ms"),
-            StatisticKind.Max => Percentile(times, 100, 1e6, "ms") with { Few = false },
-            _ => Percentile(times, statistic.Percentile, 1e6, "ms"),
+            StatisticKind.Max => Percentile(threshold, times, 100, 1e6, "ms") with { Few = false },
+            _ => Percentile(threshold, times, statistic.Percentile, 1e6, "ms"),
         };
     }
 
-    private static ThresholdReading Percentile(Histogram times, double percentile, double scale, string unit) =>
+    private static ThresholdReading Percentile(Threshold threshold, Histogram times, double percentile, double scale, string unit) =>
         new(times.ValueAt(percentile) / scale, unit)
         {
             Percentile = percentile,
-            Few = times.Count * (1 - (percentile / 100)) < FewSamples - 1e-6,
+            Few = SampleSize.IsTooSmall(times, percentile, threshold.Value * scale),
         };
 
     private static ThresholdReading Part(Threshold threshold, long part, long whole) =>
@@ -111,7 +135,7 @@ internal static class ThresholdEvaluator
             : ThresholdReading.Missing($"Check '{name}' of {Name(threshold)} never occurred.{Overflow(set.Checks.ContainsKey(NameTable.OtherName))}");
     }
 
-    private static ThresholdReading Metric(Threshold threshold, ScenarioMeasurement set, double span)
+    private static ThresholdReading Metric(Threshold threshold, ScenarioMeasurement set, double? rate)
     {
         var name = threshold.Statistic.Name ?? "";
         var asked = threshold.Statistic.MetricStatistic ?? "count";
@@ -132,7 +156,7 @@ internal static class ThresholdEvaluator
             "count" => new(counted, ""),
             "sum" when metric.Kind == MetricKind.Counter => new(metric.Count, ""),
             "sum" when values is not null => new((double)values.Sum / metric.Scale, unit),
-            "rate" => span > 0 ? new(counted / span, "/s") : ThresholdReading.Missing("The run ended before any time was measured.", "/s"),
+            "rate" => rate is not null ? new(rate, "/s") : ThresholdReading.Missing("The run ended before any time was measured.", "/s"),
             "last" when metric.Kind == MetricKind.Gauge => new(metric.Last, ""),
             "min" when metric.Kind == MetricKind.Gauge => new(metric.Min, ""),
             "max" when metric.Kind == MetricKind.Gauge => new(metric.Max, ""),
@@ -141,7 +165,7 @@ internal static class ThresholdEvaluator
             "mean" when values is not null => new(values.Mean / metric.Scale, unit),
             ['p', .. var digits] when values is not null
                 && double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percentile)
-                && percentile is > 0 and <= 100 => Percentile(values, percentile, metric.Scale, unit),
+                && percentile is > 0 and <= 100 => Percentile(threshold, values, percentile, metric.Scale, unit),
             _ => null,
         };
         return reading ?? ThresholdReading.Missing($"Metric '{name}' is a {metric.KindName} and has no '{asked}'.");
@@ -149,6 +173,11 @@ internal static class ThresholdEvaluator
 
     private static Histogram IterationTimes(ScenarioMeasurement set, Statistic statistic)
     {
+        if (statistic.OfActive)
+        {
+            return set.Active(statistic.Ok);
+        }
+
         var (ok, failed) = statistic.OfService ? (set.ServiceOk, set.ServiceFailed) : (set.ResponseOk, set.ResponseFailed);
         return statistic.Ok switch { true => ok, false => failed, _ => ok.Plus(failed) };
     }
@@ -173,7 +202,7 @@ internal sealed record ThresholdReading(double? Value, string Unit)
     /// <summary>The percentile, or null for other statistics.</summary>
     public double? Percentile { get; init; }
 
-    /// <summary>Whether fewer than 10 samples are above the percentile.</summary>
+    /// <summary>Whether there are so few samples that more could change the result.</summary>
     public bool Few { get; init; }
 
     public static ThresholdReading Missing(string why, string unit = "") => new(null, unit) { Why = why };

@@ -19,12 +19,13 @@ internal static class ThresholdJudge
         }
 
         result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
-        if (reading.Percentile is { } percentile && work.UnknownShare(threshold.Scenario) is var unknown && IsUnknown(percentile, unknown))
+        var (kind, name) = ThresholdEvaluator.SubjectOf(threshold, work.FindScenario(threshold.Scenario)!);
+        if (reading.Percentile is { } percentile && work.UnknownShare(threshold.Scenario, kind, name) is var unknown && IsUnknown(percentile, unknown))
         {
             return result with
             {
                 Unknown = true,
-                Undecided = !IsUnknown(percentile, work.UnknownShareOfTarget(threshold.Scenario)),
+                Undecided = !IsUnknown(percentile, work.UnknownShare(threshold.Scenario, kind, name, ofTarget: true)),
                 Reason = $"It is unknown: {Figures.Percent(unknown)} of the work was dropped, missed, interrupted, or lost, so no percentile above {Figures.Number(100 * (1 - unknown))} is known.",
             };
         }
@@ -79,9 +80,9 @@ internal static class ThresholdJudge
         || statistic is { Kind: StatisticKind.Metric, MetricStatistic: null or "count" or "sum" or "rate" };
 
     /// <summary>Whether a threshold counts as failed before the end of the run. For example, <c>count &gt; 100</c> doesn't, because the count still grows.</summary>
-    public static bool IsBrokenEarly(Threshold threshold, ThresholdResult result)
+    public static bool IsBrokenEarly(Threshold threshold, ThresholdResult result, JudgedWork work)
     {
-        if (result.Passed || result.Undecided || result.Value is not { } value)
+        if (result.Passed || result.Undecided || result.Value is not { } value || CanStillBeReached(threshold, result, work))
         {
             return false;
         }
@@ -95,6 +96,11 @@ internal static class ThresholdJudge
             _ => !grows && !shrinks,
         };
     }
+
+    /// <summary>Whether a threshold is a lower limit on a rate that the rest of the plan could reach.</summary>
+    public static bool CanStillBeReached(Threshold threshold, ThresholdResult result, JudgedWork work) =>
+        StatisticText.IsRate(threshold.Statistic) && threshold.Operator is ">" or ">=" && result.Value is { } rate
+        && Holds(threshold.Operator, work.GetReachableRate(threshold.Scenario, rate), result.Limit);
 
     // Counts and maximums only grow, and minimums only shrink.
     private static (bool Grows, bool Shrinks) GetTrend(Threshold threshold) => threshold.Statistic switch

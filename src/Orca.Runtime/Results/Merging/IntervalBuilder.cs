@@ -29,7 +29,10 @@ internal sealed class IntervalBuilder(RunStarted started)
 
         return bounds with
         {
-            Total = BuildTotal(bounds, scenarios, warmUp, all.Response, all.Service, all.Lateness, all.Http),
+            Total = BuildTotal(bounds, scenarios, warmUp, all.Response, all.Service, all.Lateness, all.Http) with
+            {
+                Active = BuildActive([.. work.Measured, .. work.WarmUp]),
+            },
             Scenarios = scenarios.MoveToImmutable(),
             WarmUp = warmUp.ToImmutable(),
             Detail = new(work.Measured, work.WarmUp),
@@ -79,6 +82,7 @@ internal sealed class IntervalBuilder(RunStarted started)
             Rate = set.Finished / RateSeconds(bounds),
             Response = TimeStatistics.CreateForInterval(response),
             Service = TimeStatistics.CreateForInterval(service),
+            Active = BuildActive([set]),
             Spread = TimeSpread.Create(response),
             LatenessP99 = P99(set.Lateness),
             Http = BuildHttp(http),
@@ -135,6 +139,10 @@ internal sealed class IntervalBuilder(RunStarted started)
                 .OrderByDescending(error => error.Count).ThenBy(error => error.Kind, StringComparer.Ordinal)],
         };
     }
+
+    private static TimeStatistics? BuildActive(ScenarioMeasurement[] sets) => sets.All(set => set.Thinking is null)
+        ? null
+        : TimeStatistics.CreateForInterval(sets.Select(set => set.Active()).Aggregate((sum, times) => sum.Plus(times)));
 
     private static HttpStatistics? BuildHttp(HttpMeasurement http) =>
         http.Requests == 0 ? null : HttpStatistics.Create(http)! with { Waited = null, FirstByte = null, Total = null, Errors = [] };

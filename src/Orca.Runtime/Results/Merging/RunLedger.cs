@@ -237,16 +237,23 @@ internal sealed class RunLedger
         return ReportBuilder.Build(outcome, CheckThresholdsAtEnd(outcome), last);
     }
 
+    // A target that takes no connection ends the run within three intervals, unless a threshold still allows for that.
     private bool IsTargetUnreachable()
     {
-        if (_series.Closed.Count is 0 or > 3)
+        var plan = _started.Plan;
+        var allowed = plan.Thresholds.Where(threshold => threshold is { Step: null, InPercent: true, Value: > VerdictJudge.DefaultErrors })
+            .Where(threshold => threshold.Statistic.Kind is StatisticKind.Errors or StatisticKind.HttpErrors)
+            .Select(threshold => threshold.Value).DefaultIfEmpty().Min();
+        var from = plan.WarmUp + ((plan.Duration - plan.WarmUp) * allowed);
+        if (_series.ClosedTo <= from || _series.Closed.Reverse().TakeWhile(interval => interval.To > from).Skip(3).Any())
         {
             return false;
         }
 
         var work = _series.ClosedWork;
         var steps = work.Measured.Concat(work.WarmUp).SelectMany(set => set.Requests).ToList();
-        return steps.Exists(http => http.Broken > 0) && steps.TrueForAll(http => http.Broken == http.Requests && http.Errors.All(error => error.Value.Count == 0 || HttpMeasurement.IsUnreachable(error.Key)));
+        return work.Measured.SelectMany(set => set.Requests).Any(http => http.Broken > 0)
+            && steps.TrueForAll(http => http.Broken == http.Requests && http.CountErrors(kind => !HttpMeasurement.IsUnreachable(kind)) == 0);
     }
 
     private LedgerMember GetMember(MemberKey key)
@@ -275,7 +282,7 @@ internal sealed class RunLedger
         {
             var result = ThresholdJudge.Judge(threshold, work);
             // A percentile of few samples is often too high at first.
-            if (at >= threshold.After && ThresholdJudge.IsBrokenEarly(threshold, result) && (threshold.Abort || !result.Few))
+            if (at >= threshold.After && ThresholdJudge.IsBrokenEarly(threshold, result, work) && (threshold.Abort || !result.Few))
             {
                 AddFailure(threshold, result, at);
             }
@@ -301,10 +308,10 @@ internal sealed class RunLedger
         }
     }
 
-    private static string FailureText(Threshold threshold) => $"Threshold '{threshold.Text}' failed.";
+    private static string FailureText(Threshold threshold) => $"Threshold '{threshold.Text}' {(threshold.Abort ? "failed" : "is failing so far")}.";
 
     private static bool IsFailureOf(Threshold threshold, RunEvent happened) =>
-        happened.Kind == RunEventKind.ThresholdFailed && happened.Text.StartsWith(FailureText(threshold), StringComparison.Ordinal);
+        happened.Kind == RunEventKind.ThresholdFailed && happened.Text.Contains($"'{threshold.Text}'", StringComparison.Ordinal);
 
     private ThresholdResult WithHistory(Threshold threshold, ThresholdResult result) =>
         _firstFailed.TryGetValue(threshold, out var at) ? result with { FirstFailedAt = at } : result;

@@ -1,0 +1,150 @@
+using Orca.Measurement;
+using Orca.Plans;
+
+namespace Orca.Execution.Users;
+
+/// <summary>The failures of a user's current iteration, and whether a threshold on a step or on requests counts each. Thread-safe.</summary>
+internal sealed class IterationFailures(ScenarioLoad load)
+{
+    // An iteration can last for the whole run.
+    private const int MostKept = 32;
+
+    private readonly Lock _lock = new();
+    private readonly List<Failure> _all = [];
+
+    /// <summary>Adds a failed request. It fails the iteration only by its status, or if the test throws because of it.</summary>
+    public Failure OfRequest(string kind, UserStep? step, int endpoint)
+    {
+        var isCovered = load.Cover.CoversRequest(step?.Name ?? StepMeasurement.OutsideSteps, load.Recorder.Endpoints.NameOf(endpoint));
+        return Add(new(kind) { IsCovered = isCovered, IsOfRequest = true });
+    }
+
+    /// <summary>Adds a failure that the test has declared.</summary>
+    public void Declared(string kind, string? message, UserStep? step)
+    {
+        var failure = FindRequest(kind, null) ?? Add(new(kind));
+        failure.FailIteration(kind, message);
+        failure.IsCovered |= load.Cover.CoversStep(step?.Name);
+    }
+
+    /// <summary>Notes that an exception has left a step. Of parallel steps, <c>Task.WhenAll</c> passes on only one exception.</summary>
+    public void LeftStep(Exception exception, UserStep step)
+    {
+        var failure = Find(exception);
+        failure.IsCovered |= load.Cover.CoversStep(step.Name);
+        failure.MayBeHidden |= step.IsParallel;
+    }
+
+    /// <summary>Ends an iteration. Returns whether it failed after the warm-up, and its first such failure that nothing covers.</summary>
+    public (bool HasFailed, Failure? Uncovered) End(Exception? thrown, string? description)
+    {
+        if (thrown is not null)
+        {
+            Find(thrown).FailIteration(ErrorKind.From(thrown), description, replaces: true);
+        }
+
+        lock (_lock)
+        {
+            var fatal = _all.FindAll(failure => failure.IsAfterWarmUp && (failure.FailsIteration || (thrown is not null && failure.MayBeHidden)));
+            return (fatal.Count > 0, fatal.Find(failure => !failure.IsCovered));
+        }
+    }
+
+    private Failure Find(Exception exception)
+    {
+        lock (_lock)
+        {
+            if (_all.Find(known => known.Exception == exception) is { } known)
+            {
+                return known;
+            }
+        }
+
+        var kind = ErrorKind.From(exception);
+        var status = exception is HttpRequestException { StatusCode: { } code } ? $"{(int)code}" : kind;
+        var failure = FindRequest(kind, status) ?? Add(new(kind) { Message = ErrorKind.GetMessage(exception) });
+        failure.Exception = exception;
+        return failure;
+    }
+
+    private Failure? FindRequest(string kind, string? status)
+    {
+        if (!HttpMeasurement.IsOfRequest(kind) && !HttpMeasurement.IsTimeout(kind))
+        {
+            return null;
+        }
+
+        lock (_lock)
+        {
+            var requests = _all.FindAll(failure => failure is { IsOfRequest: true, Exception: null });
+            return requests.FindLast(failure => failure.FirstKind == status) ?? requests.LastOrDefault();
+        }
+    }
+
+    private Failure Add(Failure failure)
+    {
+        failure.IsAfterWarmUp = load.PartAt(load.Run.Clock.Now) == MeasuredPart.Measured;
+        lock (_lock)
+        {
+            if (_all.Count == MostKept)
+            {
+                var weightiest = _all.MaxBy(old => old is { IsAfterWarmUp: true, FailsIteration: true } ? old.IsCovered ? 1 : 2 : 0);
+                _all.RemoveAt(_all[0] == weightiest ? 1 : 0);
+            }
+
+            _all.Add(failure);
+        }
+
+        return failure;
+    }
+}
+
+/// <summary>One failure, however many requests, steps, and exceptions it shows in.</summary>
+internal sealed class Failure(string firstKind)
+{
+    /// <summary>Gets the error kind under which it first showed.</summary>
+    public string FirstKind { get; } = firstKind;
+
+    /// <summary>Gets the error kind that it has as the failure of an iteration.</summary>
+    public string Kind { get; private set; } = firstKind;
+
+    public string? Message { get; set; }
+
+    public Exception? Exception { get; set; }
+
+    public bool IsOfRequest { get; init; }
+
+    public bool IsAfterWarmUp { get; set; }
+
+    public bool IsCovered { get; set; }
+
+    public bool FailsIteration { get; private set; }
+
+    /// <summary>Gets or sets whether it has left a parallel step, so that the exception of another can hide it.</summary>
+    public bool MayBeHidden { get; set; }
+
+    public void FailIteration(string kind, string? message, bool replaces = false)
+    {
+        (Kind, Message) = FailsIteration && !replaces ? (Kind, Message) : (kind, message);
+        FailsIteration = true;
+    }
+}
+
+/// <summary>The places of a scenario whose failures a threshold counts.</summary>
+internal sealed class FailureCover
+{
+    private readonly HashSet<string?> _failures;
+    private readonly HashSet<string?> _requests;
+
+    public FailureCover(RunPlan plan, string scenario)
+    {
+        var own = plan.Thresholds.Where(threshold => threshold.IsAbout(scenario)).ToList();
+        _failures = [.. own.Where(threshold => threshold is { CountsFailures: true, Step: not null }).Select(threshold => threshold.Step)];
+        _requests = [.. own.Where(threshold => threshold.Statistic.Kind == StatisticKind.HttpErrors).Select(threshold => threshold.Step)];
+    }
+
+    public bool CoversStep(string? step) => _failures.Contains(step);
+
+    public bool CoversRequest(string step, string endpoint) =>
+        _requests.Contains(null) || _requests.Contains(step) || _requests.Contains(endpoint) || _failures.Contains(endpoint);
+}

@@ -1,0 +1,140 @@
+using Orca.Measurement;
+
+namespace Orca.Execution.Users;
+
+/// <summary>How a user's iterations, and the events in them, are recorded.</summary>
+internal abstract partial class UserLoop
+{
+    public UserActivity Activity => field ??= new(this);
+
+    public IterationFailures Failures => OwnExtras.Failures ?? Interlocked.CompareExchange(ref OwnExtras.Failures, new(Load), null) ?? OwnExtras.Failures;
+
+    /// <summary>Gets whether nothing more is recorded of the user: the measurements are final, except for the stops of the teardown.</summary>
+    public bool IsMuted => Load.Run.IsClosed && (IsInterrupted || Extras?.StopToken is null);
+
+    /// <summary>Gets whether the user works under a <c>users</c> stage, which plans its time and not its iterations.</summary>
+    public virtual bool HasPlannedTime => false;
+
+    protected bool IsIterating => Volatile.Read(ref _phase) == (int)UserPhase.Iterating;
+
+    /// <summary>Returns the part that an event counts in if it begins at a timestamp.</summary>
+    public MeasuredPart PartAt(long now) => Part == MeasuredPart.Measured ? Part : Load.PartAt(now);
+
+    public sealed override void Fail(string kind, string? message = null) => Fail(kind, message, step: null);
+
+    /// <summary>Fails the iteration, because of a step or on its own.</summary>
+    public void Fail(string kind, string? message, UserStep? step)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(kind);
+        KeepFirstFailure(kind, message);
+        Failures.Declared(kind, message, step);
+    }
+
+    /// <summary>Notes the end of a step, a request, or a metric's value. It is progress and counts in a rate, unless it was given up.</summary>
+    public void Ended(Counted kind, int number, MeasuredPart part, UserStep? step, long now, bool isGivenUp, long amount = 1)
+    {
+        if (isGivenUp)
+        {
+            Activity.Stall(step, now);
+            return;
+        }
+
+        Activity.EndWait(step, now);
+        if (IsIterating)
+        {
+            CountForRate(kind, number, part, now, amount);
+        }
+    }
+
+    protected void KeepFirstFailure(string kind, string? message)
+    {
+        if (Interlocked.CompareExchange(ref OwnExtras.FailKind, kind, null) is null)
+        {
+            OwnExtras.FailMessage = message;
+        }
+    }
+
+    protected void BeginStop(CancellationToken ct) => (OwnExtras.StopToken, Part) = (ct, Load.PartAt(Load.Run.Clock.Now));
+
+    /// <summary>Notes an event of the iteration, so that its rate can leave out what lies outside the measured time.</summary>
+    protected abstract void CountForRate(Counted kind, int number, MeasuredPart part, long now, long amount);
+
+    /// <summary>Does the same for the iteration.</summary>
+    protected abstract void EndForRate(IterationEnd end, long now, long thinkTime);
+
+    private bool IsGivenUp(Exception? failure) => failure is not null && (IsCut || HttpMeasurement.IsTimeout(ErrorKind.From(failure)));
+
+    private void BeginRecord(long now)
+    {
+        if (_extras is { } extras)
+        {
+            (extras.FailKind, extras.FailMessage, extras.Failures) = (null, null, null);
+        }
+
+        Activity.Begin(now);
+    }
+
+    private void Record(Exception? failure, long now)
+    {
+        var (recorder, clock, thinkTime) = (Load.Recorder, Load.Run.Clock, Activity.ThinkTime(now));
+        Activity.End(now, IsGivenUp(failure));
+        if (failure is not null && IsCut)
+        {
+            recorder.InterruptedInPlace(Part, Activity.WasCutThinking);
+            EndInterrupted(now, thinkTime);
+            return;
+        }
+
+        var kind = _extras?.FailKind ?? (failure is null ? null : ErrorKind.From(failure));
+        var description = failure is null ? null : Load.DescribeError(kind!, failure);
+        var (service, response) = (clock.Nanoseconds(now - _began), clock.Nanoseconds(now - IterationDue));
+        recorder.Iteration(Part, response, service, kind, _extras?.FailKind is null ? description : _extras.FailMessage);
+        if (thinkTime > 0)
+        {
+            recorder.Thought(Part, response, response - clock.Nanoseconds(thinkTime), hasPassed: kind is null);
+        }
+
+        var hasFailed = kind is not null && RecordFailure(failure, description, isInterrupted: false);
+        if (Part == MeasuredPart.WarmUp && PartAt(now) == MeasuredPart.Measured)
+        {
+            recorder.Rare.CarriedOver(hasFailed);
+        }
+
+        var end = failure is null ? IterationEnd.Returned : IterationEnd.Threw;
+        EndForRate(kind is not null && HttpMeasurement.IsTimeout(kind) ? IterationEnd.TimedOut : end, now, thinkTime);
+    }
+
+    private void RecordAbandoned()
+    {
+        var now = Load.Run.Clock.Now;
+        Activity.End(now, isGivenUp: true);
+        Load.Recorder.Interrupted(Part);
+        EndInterrupted(now, Activity.ThinkTime(now));
+    }
+
+    private void EndInterrupted(long now, long thinkTime)
+    {
+        _ = _extras?.Failures is not null && RecordFailure(null, null, isInterrupted: true);
+        EndForRate(IterationEnd.Interrupted, now, thinkTime);
+    }
+
+    /// <summary>Records whether thresholds cover the iteration's failures. Returns false if it has none after the warm-up.</summary>
+    private bool RecordFailure(Exception? thrown, string? description, bool isInterrupted)
+    {
+        var (hasFailed, uncovered) = Failures.End(thrown, description);
+        if (hasFailed)
+        {
+            Load.Recorder.Rare.Failed(uncovered?.Kind, uncovered?.Message, isInterrupted);
+        }
+
+        return hasFailed;
+    }
+}
+
+internal enum IterationEnd
+{
+    Returned,
+    Threw,
+    TimedOut,
+    Interrupted,
+}

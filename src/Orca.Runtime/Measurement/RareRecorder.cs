@@ -1,0 +1,97 @@
+namespace Orca.Measurement;
+
+/// <summary>Records, under a lock, what a healthy run has little of: failures, stuck users, and work at its edges. All of it counts as measured.</summary>
+internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<string, string> mask)
+{
+    private readonly Lock _lock = new();
+    private readonly ScenarioMeasurement _work = new(precision);
+    private readonly Dictionary<(Counted Kind, int Number), Backlog> _backlogs = [];
+
+    private EdgeMeasurement Edges => _work.Edges ??= new(precision);
+
+    /// <summary>Records an iteration that began in the warm-up and finished after it.</summary>
+    public void CarriedOver(bool hasFailed)
+    {
+        lock (_lock)
+        {
+            _ = hasFailed ? _work.CarriedFailed++ : _work.CarriedOk++;
+        }
+    }
+
+    /// <summary>Records a failed iteration, with its first failure that no threshold on a step or on requests covers, if any.</summary>
+    public void Failed(string? uncoveredKind, string? message, bool isInterrupted)
+    {
+        lock (_lock)
+        {
+            _work.InterruptedFailed += isInterrupted ? 1 : 0;
+            if (uncoveredKind is null)
+            {
+                _work.Covered += isInterrupted ? 0 : 1;
+                return;
+            }
+
+            _work.InterruptedUncovered += isInterrupted ? 1 : 0;
+            var error = _work.Uncovered.GetOrAdd(texts.ErrorKinds.NameOf(texts.ErrorKinds.NumberOf(uncoveredKind)), static () => new(0, null));
+            error.Count++;
+            error.Sample ??= message is null ? null : NameTable.Shorten(mask(message), ErrorSamples.MaxCharacters);
+        }
+    }
+
+    public void Stuck(int step, Action<StuckMeasurement> record)
+    {
+        lock (_lock)
+        {
+            record(_work.Stuck.GetOrAdd(texts.Steps.NameOf(step), () => new(precision)));
+        }
+    }
+
+    /// <summary>Records the parts of a closed iteration that lie across an edge, as shares of an iteration and as a number of events.</summary>
+    public void Parts(double carried, double over, double eventsOver)
+    {
+        lock (_lock)
+        {
+            Edges.IterationsCarried += (long)(carried * EdgeMeasurement.Whole);
+            Edges.IterationsOver += (long)(over * EdgeMeasurement.Whole);
+            Edges.EventsOver += (long)(eventsOver * EdgeMeasurement.Whole);
+        }
+    }
+
+    public void Backlog(Counted kind, int number, long atStart, long atEnd, long carried)
+    {
+        lock (_lock)
+        {
+            if (!_backlogs.TryGetValue((kind, number), out var backlog))
+            {
+                _backlogs[(kind, number)] = backlog = Edges.Backlogs.GetOrAdd(EdgeMeasurement.KeyOf(kind, NameOf(kind, number)), static () => new());
+            }
+
+            (backlog.AtStart, backlog.AtEnd, backlog.Carried) = (backlog.AtStart + atStart, backlog.AtEnd + atEnd, backlog.Carried + carried);
+        }
+    }
+
+    /// <summary>Records an arrival that ended some nanoseconds after the end, or never did.</summary>
+    public void Overdue(long time, bool isInterrupted)
+    {
+        lock (_lock)
+        {
+            Edges.OverdueCut += isInterrupted ? 1 : 0;
+            Edges.Overdue.RecordIfKnown(isInterrupted ? -1 : time);
+        }
+    }
+
+    public void AddTo(ScenarioMeasurement measured)
+    {
+        lock (_lock)
+        {
+            measured.Add(_work);
+        }
+    }
+
+    private string NameOf(Counted kind, int number) => kind switch
+    {
+        Counted.Step => texts.Steps.NameOf(number),
+        Counted.Endpoint => texts.Endpoints.NameOf(number),
+        Counted.Metric => texts.Metrics.NameOf(number),
+        _ => "",
+    };
+}
