@@ -39,7 +39,16 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
             }
 
             var judged = trials.Add(trial, report);
-            output.WriteLine($"{title} {CapacityAnswer.Describe(judged)}", EstimateTimeLeft());
+            if (trials.Rules != rules)
+            {
+                rules = trials.Rules;
+                output.WriteLine($"The scenario thinks, so the search leaves think time out, and continues with {Show(rules)}");
+            }
+
+            if (judged is not null)
+            {
+                output.WriteLine($"{title} {CapacityAnswer.Describe(judged, rules)}", EstimateTimeLeft());
+            }
         }
 
         if (stopped is not null && trials.Search.Trials.IsEmpty)

@@ -81,7 +81,8 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
 
     private static string Describe(RunReport report)
     {
-        var (times, failed) = (report.Totals.Response, report.Scenarios.Max(scenario => Failures.Of(scenario).Worst.Share));
-        return $"p50 {Figures.Time(times?.P50),-8} p99 {Figures.Time(times?.P99),-8} {Figures.Percent(failed)} failed";
+        var (times, active) = report.Totals.Active is null ? (report.Totals.Response, "") : (report.Totals.Active, "active.");
+        var failed = report.Scenarios.Max(scenario => Failures.Of(scenario).Worst.Share);
+        return $"{active}p50 {Figures.Time(times?.P50),-8} {active}p99 {Figures.Time(times?.P99),-8} {Figures.Percent(failed)} failed";
     }
 }

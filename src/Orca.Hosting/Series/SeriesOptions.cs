@@ -26,7 +26,7 @@ internal static class SeriesOptions
         Check = text => Change(new(), text) is null ? "isn't a difference. Write a share such as 5%, or a time such as 2ms." : null,
     };
 
-    public static readonly CommandOption Until = new("--until", "conditions", "What must hold, such as \"p99 < 200ms, errors < 0.1%\". Default: the plan's thresholds, and p99 < 1s if none is about time.");
+    public static readonly CommandOption Until = new("--until", "conditions", "What must hold, such as \"p99 < 200ms, errors < 0.1%\". Default: the plan's thresholds, and p99 < 1s, without think time, if none is about time.");
     public static readonly CommandOption Scenario = new("--scenario", "name", "The scenario to run, if the plan has several.");
     public static readonly CommandOption From = new("--from", "rate", "The first rate. Default: 10/s.") { Check = RunOptions.Rate.Check };
     public static readonly CommandOption Max = new("--max", "rate", "The rate that the search never exceeds. Default: 10,000/s.") { Check = RunOptions.Rate.Check };

@@ -77,7 +77,7 @@ public sealed record CapacityTrial(TrialKind Kind, decimal Rate)
     /// <summary>Gets why the trial didn't pass, or <see langword="null"/>.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Gets the p99 of the response times in milliseconds, or <see langword="null"/> if no iteration finished.</summary>
+    /// <summary>Gets the p99 in milliseconds, of active times if a condition names them; <see langword="null"/> if unknown.</summary>
     public double? P99 { get; init; }
 
     /// <summary>Gets the share of failed iterations, requests, or checks, whichever is highest, from 0 to 1.</summary>

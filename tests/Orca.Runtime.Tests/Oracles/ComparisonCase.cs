@@ -11,7 +11,7 @@ namespace Orca.Tests.Oracles;
 /// <param name="Expected">The finding. <see cref="Finding.Same"/> also allows <see cref="Finding.CannotTell"/>.</param>
 internal sealed record ComparisonCase(string Name, Case Baseline, TargetKind New, Finding Expected)
 {
-    public const int Kinds = 12;
+    public const int Kinds = 13;
 
     private const int ManyRows = 100_000;
 
@@ -40,6 +40,10 @@ internal sealed record ComparisonCase(string Name, Case Baseline, TargetKind New
             8 => new("new build dies", usual, target, Finding.MoreFailures) { Outage = (round, false, dead) },
             9 => new("baseline dies", usual, slower, Finding.NotComparable) { Outage = (round, true, dead) },
             10 => new("rows run out", open.With(script => script with { Feed = new(IsUnique: true, 230) }), target, Finding.NotComparable),
+            11 => new("new build freezes", Single(usual, Users(5), 4), target, Finding.MoreFailures)
+            {
+                Outage = (round, false, target with { FrozenFrom = 1.5 }),
+            },
             _ => new("over a threshold", open with { Limits = [new("shop", null, "max", "< 700ms")] }, Rare(target), Finding.Slower),
         };
     }

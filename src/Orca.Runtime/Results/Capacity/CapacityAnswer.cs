@@ -32,7 +32,7 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
     public override string JsonName => "capacity.json";
 
     public override AnswerTable Table => new(
-        ["trial", "rate", "length", "p99", "failed", "result"],
+        ["trial", "rate", "length", rules.P99Name, "failed", "result"],
         [
             .. report.Trials.Select(trial => new AnswerRow(
                 trial.Verdict switch { Verdict.Failed => Tone.Bad, Verdict.Invalid => Tone.Doubtful, _ => trial.Kind == TrialKind.Confirm ? Tone.Good : Tone.Plain },
@@ -40,10 +40,10 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
         ]);
 
     /// <summary>Words a trial for a line of progress. If it didn't pass although nothing failed, the line says why.</summary>
-    public static string Describe(CapacityTrial trial)
+    public static string Describe(CapacityTrial trial, TrialRules rules)
     {
         var detail = trial is { Failed: 0, Reason: { } reason } ? reason : $"{Figures.Percent(trial.Failed),6} failed";
-        return $"{trial.Verdict.ToString().ToLowerInvariant(),-8} p99 {Figures.Time(trial.P99),-8} {detail}";
+        return $"{trial.Verdict.ToString().ToLowerInvariant(),-8} {rules.P99Name} {Figures.Time(trial.P99),-8} {detail}";
     }
 
     public override string ToJson() => JsonSerializer.Serialize(report, AnswerJson.Readable.CapacityReport);
@@ -63,7 +63,7 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
             new("invalid", "warn", Points(Verdict.Invalid)) { Symbol = "▲" },
         ];
         page.Add($"<section><h2 class=\"unseen\">Chart</h2>");
-        new Chart("p99 at each rate", rates, ChartAxis.Logarithmic(lines.SelectMany(line => line.Points).Select(point => point.Y), Figures.Time), lines)
+        new Chart($"{rules.P99Name} at each rate", rates, ChartAxis.Logarithmic(lines.SelectMany(line => line.Points).Select(point => point.Y), Figures.Time), lines)
         {
             Height = 300,
             Mark = (double?)report.Rate is { } rate ? (rate, $"{(report.Limit == CapacityLimit.Target ? "knee" : "passed")}: {Figures.Rate(rate)}") : null,

@@ -7,18 +7,27 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
 {
     private readonly SeriesRows _rows = new();
 
-    public TrialRules Rules => rules;
+    public TrialRules Rules { get; private set; } = rules;
 
     public RateSearch Search { get; private set; } = search;
 
     public RunPlan CreatePlan(CapacityTrial trial) => _rows.Next.AddTo(Rules.CreatePlan(plan, Search, trial));
 
-    /// <summary>Judges a trial.</summary>
-    public CapacityTrial Add(CapacityTrial trial, RunReport report)
+    /// <summary>Judges a trial. Returns null if it must run again, because think time may have broken the default condition.</summary>
+    public CapacityTrial? Add(CapacityTrial trial, RunReport report)
     {
         _rows.Add(report);
         _rows.BeginRound();
         var judged = Rules.Judge(trial, report);
+        if (Rules.LeaveOutThinking(report) is { } active)
+        {
+            Rules = active;
+            if (judged is { Verdict: not Verdict.Passed, MetLimit: null })
+            {
+                return null;
+            }
+        }
+
         Search = Search.After(judged);
         return judged;
     }

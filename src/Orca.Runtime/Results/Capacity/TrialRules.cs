@@ -12,10 +12,19 @@ namespace Orca.Results.Capacity;
 internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Threshold> Conditions)
 {
     private const string DefaultTime = "p99 < 1s";
+    private const string DefaultActiveTime = "active.p99 < 1s";
     private const double WarmUpShare = 0.2;
 
     // The share of a limit up to which the drones' own delay doesn't make them the bottleneck.
     private const double SmallDelay = 0.1;
+
+    /// <summary>Gets the name of the time that trials show.</summary>
+    public string P99Name => IsAboutActive ? "active.p99" : "p99";
+
+    private bool IsAboutActive => Conditions.Any(condition => condition.Statistic.OfActive);
+
+    /// <summary>Gets whether the last condition is the one that Orca adds if no other is about time.</summary>
+    private bool HasDefaultTime { get; init; }
 
     /// <summary>Chooses the scenario and the conditions. Without any, the plan's thresholds apply, as far as they hold at any rate.</summary>
     public static Outcome<TrialRules> Create(RunPlan plan, string? name, string? until)
@@ -29,7 +38,9 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         }
 
         List<Threshold> conditions = until is not null ? [] : [.. plan.Thresholds.Where(threshold => FindFault(threshold, scenario) is null).Select(threshold => threshold with { Abort = false, After = default })];
-        foreach (var text in until is not null ? Commas().Split(until) : conditions.Exists(condition => StatisticText.IsTime(condition.Statistic)) ? [] : [DefaultTime])
+        var needsTime = until is null && !conditions.Exists(condition => StatisticText.IsTime(condition.Statistic));
+        string[] defaults = needsTime ? [DefaultTime] : [];
+        foreach (var text in until is null ? defaults : Commas().Split(until))
         {
             if (!ThresholdText.Parse(PlainText.OneLine(text).Trim()).TryGet(out var condition, out var problems))
             {
@@ -44,8 +55,16 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             conditions.Add(condition);
         }
 
-        return new TrialRules(scenario, [.. conditions]);
+        return new TrialRules(scenario, [.. conditions]) { HasDefaultTime = needsTime };
     }
+
+    /// <summary>Returns rules whose default condition leaves out think time, once a trial has thought; otherwise null.</summary>
+    /// <remarks>A search doesn't begin with them, because drones before 2.2 reject a plan with that statistic.</remarks>
+    public TrialRules? LeaveOutThinking(RunReport report) =>
+        HasDefaultTime && report.Scenarios[0].Measured.Active is not null
+        && ThresholdText.Parse(DefaultActiveTime).TryGet(out var active, out _)
+            ? new(Scenario, Conditions.SetItem(Conditions.Length - 1, active))
+            : null;
 
     public RunPlan CreatePlan(RunPlan plan, RateSearch search, CapacityTrial trial)
     {
@@ -60,7 +79,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         var work = report.Scenarios[0].Measured;
         trial = trial with
         {
-            P99 = work.Response?.P99,
+            P99 = ((IsAboutActive ? work.Active : null) ?? work.Response)?.P99,
             Failed = Failures.Of(report.Scenarios[0]).Worst.Share,
             Duration = report.EndTime - report.StartTime is { } whole && whole > report.RunTime ? whole : report.RunTime,
             RunId = report.RunId,

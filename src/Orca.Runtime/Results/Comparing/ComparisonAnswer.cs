@@ -35,6 +35,10 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         .GroupBy(row => (row.Scenario, row.Name, row.Finding)).Select(alike => alike.Last())
         .OrderByDescending(row => row.Finding).Select(row => CreateRow(Name(comparison, row), row.Decisive)));
 
+    private HashSet<string> Thinking { get; } = Subject.FindThinking([.. comparison.Baseline, .. comparison.Candidate]);
+
+    private string Active => Thinking.Count > 0 ? "active." : "";
+
     public override string ToJson() => JsonSerializer.Serialize(comparison, AnswerJson.Readable.RunComparison);
 
     public override void WriteDetails(Markup page)
@@ -48,12 +52,19 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         page.Add($"<section><h2>All runs over each other</h2><div class=\"charts\">");
         foreach (var row in comparison.Rows.Where(row => row is { Finding: Finding.Slower or Finding.Faster } && HasOwnChart(row)).OrderByDescending(row => row.Decisive.Change).Take(MostChangedCharts))
         {
-            var (subject, percentile) = (new Subject(row.Kind, row.Scenario, row.Name), Percentile.All.Single(known => known.Name == row.Decisive.Name));
-            WriteChart(page, $"{percentile.Name} of {Name(comparison, row)}", Figures.Time, interval => subject.TimesIn(interval) is { } times ? percentile.Of(times) : null);
+            var isActive = row.Kind == Subject.ScenarioKind && Thinking.Contains(row.Name);
+            var subject = new Subject(row.Kind, row.Scenario, row.Name) { IsActive = isActive };
+            var percentile = Percentile.All.Single(known => subject.NameOf(known) == row.Decisive.Name);
+            var title = $"{row.Decisive.Name} of {Name(comparison, row)}";
+            WriteChart(page, title, Figures.Time, interval => Read(percentile, subject.TimesIn(interval)));
         }
 
-        WriteChart(page, "p50 of all scenarios", Figures.Time, interval => interval.Total.Response?.P50);
-        WriteChart(page, "p95 of all scenarios", Figures.Time, interval => interval.Total.Response?.P95);
+        foreach (var percentile in Percentile.All[..2])
+        {
+            var title = $"{Active}{percentile.Name} of all scenarios";
+            WriteChart(page, title, Figures.Time, interval => Read(percentile, TimesOf(interval.Total)));
+        }
+
         WriteChart(page, "Finished iterations", Figures.Rate, interval => interval.Total.Rate);
         WriteChart(page, "Failures", Figures.Rate, interval => Math.Max(interval.Total.Failed, interval.Total.Http?.Failed ?? 0) / interval.Seconds);
         page.Add($"</div></section>");
@@ -74,6 +85,10 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
 
     private static AnswerTable CreateTable(IEnumerable<AnswerRow> rows) => new(["name", "figure", "baseline", "new", "change (interval)", "finding"], [.. rows]);
 
+    private static double? Read(Percentile percentile, TimeStatistics? times) => times is null ? null : percentile.Of(times);
+
+    private TimeStatistics? TimesOf(IntervalFigures figures) => (Thinking.Count > 0 ? figures.Active : null) ?? figures.Response;
+
     // Intervals have no endpoints, and an only scenario is in the charts of all.
     private bool HasOwnChart(ComparedRow row) => row.Kind == Subject.StepKind || (row.Kind == Subject.ScenarioKind && comparison.Baseline[0].Scenarios.Length > 1);
 
@@ -85,11 +100,11 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         ]);
 
     private AnswerTable ListRuns() => new(
-        ["run", "iterations", "failed", "p50", "p95", "p99", "side"],
+        ["run", "iterations", "failed", $"{Active}p50", $"{Active}p95", $"{Active}p99", "side"],
         [
             .. from side in new[] { (Name: "baseline", Runs: comparison.Baseline), (Name: "new", Runs: comparison.Candidate) }
                from run in side.Runs
-               let times = run.Totals.Response
+               let times = Thinking.Count > 0 ? run.Totals.Active : run.Totals.Response
                orderby run.EndTime
                select new AnswerRow(Tone.Plain, [run.RunId, Figures.Count(run.Totals.Finished), Figures.Count(run.Totals.Failed), Figures.Time(times?.P50), Figures.Time(times?.P95), Figures.Time(times?.P99), side.Name]),
         ]);

@@ -19,9 +19,10 @@ internal sealed class ComparisonJudge
     private ComparisonJudge(RunComparison sides, IEnumerable<RunReport> earlier)
     {
         (_tolerance, _runs) = (sides.Tolerance, new([.. sides.Baseline], [.. sides.Candidate]));
-        _earlier = [.. earlier.Select(Subject.ReadAll)];
+        var thinking = Subject.FindThinking(_runs.All);
+        _earlier = [.. earlier.Select(run => Subject.ReadAll(run, thinking))];
         _canShuffle = Permutation.Suffices(sides.Baseline.Length, sides.Candidate.Length);
-        var readings = _runs.Select(Subject.ReadAll);
+        var readings = _runs.Select(run => Subject.ReadAll(run, thinking));
         foreach (var subject in readings.All.SelectMany(run => run.Keys).Distinct())
         {
             AddFigures(subject, readings.Select(run => run.GetValueOrDefault(subject, Reading.None)));

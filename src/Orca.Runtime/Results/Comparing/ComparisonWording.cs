@@ -44,6 +44,11 @@ internal static class ComparisonWording
             }
         }
 
+        if (Subject.FindThinking([.. baseline, .. candidate]) is { Count: > 0 } thinking)
+        {
+            yield return $"The times of {List([.. thinking])} are active times: they leave out think time.";
+        }
+
         if (comparison.Finding is Finding.Slower or Finding.Faster
             && (baseline.Max(run => run.EndTime) < candidate.Min(run => run.EndTime) || candidate.Max(run => run.EndTime) < baseline.Min(run => run.EndTime)))
         {
@@ -64,7 +69,7 @@ internal static class ComparisonWording
             yield return $"Not compared, because some runs lack them: {names}.";
         }
 
-        var parts = tooFewSamples.GroupBy(pair => pair.Subject, pair => pair.Percentile.Name)
+        var parts = tooFewSamples.GroupBy(pair => pair.Subject, pair => pair.Subject.NameOf(pair.Percentile))
             .GroupBy(percentiles => List([.. percentiles]), percentiles => percentiles.Key.Name)
             .Select(names => $"{names.Key} of {List([.. names.Distinct()])}").ToList();
         if (parts.Count > 0)

@@ -47,10 +47,13 @@ internal sealed class Failures
         // Users that can't start have no iterations that could fail.
         var starts = work.Finished > 0 ? 0 : work.Steps.Where(step => step.Name == StepMeasurement.StartUser).Sum(step => step.Failed);
         var all = work.Finished + work.Dropped + work.Interrupted + starts;
+
+        // An interrupted iteration has failed only if it was stuck, and then it counts by its time. One that timed out has failed already.
+        var stuck = work.Stuck * all;
         return new Failures()
-            .Add(FailureSource.Work, new(work.Failed + work.Dropped + work.Interrupted + starts, all), work.Errors)
+            .Add(FailureSource.Work, new(Math.Max(work.Failed + work.Dropped + starts, stuck), all), work.Errors)
             .Add(FailureSource.Dropped, new(work.Dropped, all), [])
-            .Add(FailureSource.Stuck, new(work.Interrupted, all), [])
+            .Add(FailureSource.Stuck, new(stuck, all), [])
             .AddRequests(work.Steps.Select(step => step.Http))
             .AddChecks(work.Checks);
     }

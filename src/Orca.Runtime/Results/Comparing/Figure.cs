@@ -17,8 +17,10 @@ internal sealed record TimeFigure(Subject Subject, Percentile Percentile, Sides<
 {
     public override double[] ListValues() => [.. Times.All.Select(Percentile.LogOf)];
 
-    public override ComparedFigure Measure() =>
-        new(Percentile.Name, Math.Exp(Times.Baseline.Average(Percentile.LogOf)), Math.Exp(Times.Candidate.Average(Percentile.LogOf)));
+    public override ComparedFigure Measure() => new(
+        Subject.NameOf(Percentile),
+        Math.Exp(Times.Baseline.Average(Percentile.LogOf)),
+        Math.Exp(Times.Candidate.Average(Percentile.LogOf)));
 }
 
 /// <summary>A percentile that only a side's runs together have enough samples for. Each run counts with its share of slow times.</summary>
@@ -32,7 +34,7 @@ internal sealed record TailFigure(Subject Subject, Percentile Percentile, Sides<
     }
 
     public override ComparedFigure Measure() =>
-        new(Percentile.Name, Tail.FindTime(Times.Baseline, Percentile.Above), Tail.FindTime(Times.Candidate, Percentile.Above));
+        new(Subject.NameOf(Percentile), Tail.FindTime(Times.Baseline, Percentile.Above), Tail.FindTime(Times.Candidate, Percentile.Above));
 }
 
 /// <summary>The share of one kind of failure.</summary>

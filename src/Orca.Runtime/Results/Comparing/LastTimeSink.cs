@@ -9,13 +9,17 @@ internal sealed class LastTimeSink(string folder) : IRunSink
 
     public ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct)
     {
-        if (report is not { Verdict: not Verdict.Aborted, LoadChanges.IsEmpty: true, Totals.Response: { } times } || StoredRun.ListAlike(folder, report).FirstOrDefault(run => run.P99 is not null) is not { } last)
+        if (report is not { Verdict: not Verdict.Aborted, LoadChanges.IsEmpty: true, Totals.Response: { } times }
+            || StoredRun.ListAlike(folder, report).FirstOrDefault(run => run.P99 is not null) is not { } last)
         {
             return new(report);
         }
 
         var target = last.Plan.Target();
         var where = target.Length == 0 || target == report.Plan.Target() ? "" : $", on {target}";
-        return new(report with { Notes = report.Notes.Add($"p99 {Figures.Time(times.P99)} ({Figures.Time(last.P99)} last time{where})") });
+        var (name, now, before) = (report.Totals.Active, last.ActiveP99) is ({ } active, { } lastActive)
+            ? ("active.p99", active.P99, lastActive)
+            : ("p99", times.P99, last.P99);
+        return new(report with { Notes = report.Notes.Add($"{name} {Figures.Time(now)} ({Figures.Time(before)} last time{where})") });
     }
 }

@@ -7,13 +7,19 @@ internal static class Obvious
 {
     private const double FailureRise = 0.05;
     private const double FailureErrors = 4;
+    private const double StuckShare = 0.1;
     private const double MedianFactor = 3;
     private const double MedianRiseMilliseconds = 100;
     private const int FewestForMedian = 10;
 
-    /// <summary>Returns whether more than half of a scenario failed in any run of the new build.</summary>
-    public static bool StoppedWorking(FailureFigure figure) =>
-        figure is { Subject.Kind: Subject.ScenarioKind, Kind.IsTotal: true } && figure.Shares.Candidate.Any(run => run.IsMost);
+    /// <summary>Returns whether a scenario mostly failed in any run of the new build, or was stuck as the baseline never was.</summary>
+    public static bool StoppedWorking(FailureFigure figure) => figure switch
+    {
+        { Subject.Kind: Subject.ScenarioKind, Kind.IsTotal: true } => figure.Shares.Candidate.Any(run => run.IsMost),
+        { Kind.Source: FailureSource.Stuck } =>
+            figure.Shares.Candidate.Any(run => run.Share > StuckShare) && figure.Shares.Baseline.All(run => run.Share == 0),
+        _ => false,
+    };
 
     /// <summary>Returns whether the new build fails far more than the baseline's worst run, or always than its other runs.</summary>
     public static bool FailsMore(Sides<FailureShare> shares)

@@ -4,7 +4,8 @@ using Orca.Results.Files;
 namespace Orca.Results.Comparing;
 
 /// <summary>What the start of a stored report says. Reading only that keeps a search among many long runs quick.</summary>
-internal sealed record StoredRun(string File, string RunId, DateTimeOffset EndTime, JsonElement Plan, bool RanItsPlan, double? P99)
+internal sealed record StoredRun(
+    string File, string RunId, DateTimeOffset EndTime, JsonElement Plan, bool RanItsPlan, double? P99, double? ActiveP99)
 {
     private const int HeadBytes = 256 * 1024;
 
@@ -36,8 +37,11 @@ internal sealed record StoredRun(string File, string RunId, DateTimeOffset EndTi
             }
 
             var ranItsPlan = !head["verdict"].ValueEquals("aborted") && !(head.TryGetValue("loadChanges", out var changes) && changes.GetArrayLength() > 0);
-            var p99 = head["totals"].Member("response").Member("p99");
-            return new(path, head["runId"].ToString(), head["endTime"].GetDateTimeOffset(), head["plan"], ranItsPlan, p99.ValueKind == JsonValueKind.Number ? p99.GetDouble() : null);
+            var endTime = head["endTime"].GetDateTimeOffset();
+            return new(path, head["runId"].ToString(), endTime, head["plan"], ranItsPlan, P99Of("response"), P99Of("active"));
+
+            double? P99Of(string times) =>
+                head["totals"].Member(times).Member("p99") is { ValueKind: JsonValueKind.Number } p99 ? p99.GetDouble() : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
         {

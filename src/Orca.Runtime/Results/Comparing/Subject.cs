@@ -9,14 +9,25 @@ internal sealed record Subject(string Kind, string Scenario, string Name)
     public const string StepKind = "step";
     public const string EndpointKind = "endpoint";
 
-    /// <summary>Reads all subjects that occurred in a run.</summary>
-    public static OrderedDictionary<Subject, Reading> ReadAll(RunReport run)
+    /// <summary>Gets whether the times are a scenario's active times, without think time.</summary>
+    public bool IsActive { get; init; }
+
+    /// <summary>Finds the scenarios that have active times in all runs. Reports before 2.2 have none.</summary>
+    public static HashSet<string> FindThinking(IReadOnlyCollection<RunReport> runs) =>
+    [
+        .. runs.SelectMany(run => run.Scenarios).Where(scenario => scenario.Measured.Active is not null)
+            .CountBy(scenario => scenario.Name).Where(scenario => scenario.Value == runs.Count).Select(scenario => scenario.Key),
+    ];
+
+    /// <summary>Reads all subjects that occurred in a run, with the active times of some scenarios.</summary>
+    public static OrderedDictionary<Subject, Reading> ReadAll(RunReport run, HashSet<string> thinking)
     {
         OrderedDictionary<Subject, Reading> all = [];
         foreach (var scenario in run.Scenarios)
         {
-            var (name, work) = (scenario.Name, scenario.Measured);
-            all[new(ScenarioKind, name, name)] = new(work.Response, Failures.Of(scenario));
+            var (name, work, isActive) = (scenario.Name, scenario.Measured, thinking.Contains(scenario.Name));
+            var times = isActive ? work.Active : work.Response;
+            all[new(ScenarioKind, name, name) { IsActive = isActive }] = new(times, Failures.Of(scenario));
             foreach (var step in work.Steps.Where(step => step.Service is not null))
             {
                 all[new(StepKind, name, step.Name)] = new(step.Service, Failures.Of(step));
@@ -31,11 +42,19 @@ internal sealed record Subject(string Kind, string Scenario, string Name)
         return all;
     }
 
+    /// <summary>Names a percentile of the times as thresholds do.</summary>
+    public string NameOf(Percentile percentile) => IsActive ? $"active.{percentile.Name}" : percentile.Name;
+
     /// <summary>Gets the times in an interval, or null. Intervals have none for endpoints.</summary>
     public TimeStatistics? TimesIn(RunInterval interval)
     {
         var scenario = interval.Scenarios.FirstOrDefault(figures => figures.Name == Scenario);
-        return Kind == ScenarioKind ? scenario?.Response : scenario?.Steps.FirstOrDefault(step => Kind == StepKind && step.Name == Name)?.Service;
+        return Kind switch
+        {
+            ScenarioKind => IsActive ? scenario?.Active : scenario?.Response,
+            StepKind => scenario?.Steps.FirstOrDefault(step => step.Name == Name)?.Service,
+            _ => null,
+        };
     }
 }
 

@@ -89,8 +89,26 @@ public sealed class TrialRulesTests
     [Theory]
     [InlineData(0, "failed   p99 2 s      It was slow.")]
     [InlineData(0.5, "failed   p99 2 s         50% failed")]
-    public void Describe_FailedTrial_ShowsItsFailuresOrElseWhyItFailed(double failed, string expected) => Assert.Equal(
-        expected, CapacityAnswer.Describe(Trial with { Verdict = Verdict.Failed, P99 = 2000, Failed = failed, Reason = "It was slow." }));
+    public void Describe_FailedTrial_ShowsItsFailuresOrElseWhyItFailed(double failed, string expected)
+    {
+        var trial = Trial with { Verdict = Verdict.Failed, P99 = 2000, Failed = failed, Reason = "It was slow." };
+
+        Assert.Equal(expected, CapacityAnswer.Describe(trial, Workshop.Good(TrialRules.Create(Plan, "a", null))));
+    }
+
+    [Theory]
+    [InlineData(null, true, "active.p99 < 1s", 0)]
+    [InlineData(null, false, "p99 < 1s", 1)]
+    [InlineData("p99 < 1s", true, "p99 < 1s", 1)]
+    public void Add_SlowTrial_IsRepeatedWithoutThinkTimeOnlyUnderTheDefault(string? until, bool thinks, string condition, int counted)
+    {
+        var trials = new SearchTrials(Plan, Workshop.Good(TrialRules.Create(Plan, "a", until)), new(10, 100, TimeSpan.FromSeconds(5)));
+        ScenarioReport scenario = new() { Name = "a", Test = "a", Measured = new() { Finished = 10, Active = thinks ? new() : null } };
+
+        trials.Add(Trial, Report(0) with { Scenarios = [scenario], Reasons = [new() { Verdict = Verdict.Failed, Text = "Slow." }] });
+
+        Assert.Equal((condition, counted), (trials.CreatePlan(Trial).Thresholds[^1].Text, trials.Search.Trials.Count));
+    }
 
     private static RunReport Report(int rejected) => new()
     {

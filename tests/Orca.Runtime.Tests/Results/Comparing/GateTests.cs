@@ -45,6 +45,16 @@ public sealed class GateTests(ITestOutputHelper output)
         Assert.Contains(name, comparison.Sentence);
     }
 
+    [Theory]
+    [InlineData(5, 0.11, ExitCode.Failed)]
+    [InlineData(500, 0, ExitCode.Passed)]
+    public void Of_InterruptedIterationsInOneRun_HaveFailedOnlyIfTheyWereStuck(int interrupted, double stuck, int expected)
+    {
+        var cut = With(Run(), work => work with { Interrupted = interrupted, Stuck = stuck });
+
+        Assert.Equal(expected, RunComparison.Of(Runs(5, _ => Run()), Runs(4, _ => Run()).Append(cut)).ExitCode);
+    }
+
     [Fact]
     public void Of_NewBuildWhoseUsersCannotStart_Fails()
     {
@@ -134,6 +144,21 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData(262, 4440, 9, Finding.CannotTell)]
     public void Of_OneRunOnEachSide_IsSlowerFromThreeTimesAnd100Milliseconds(int before, int after, int count, Finding expected) =>
         Assert.Equal(expected, RunComparison.Of([Run(count: count, draw: () => before)], [Run(count: count, draw: () => after)]).Finding);
+
+    [Theory]
+    [InlineData(true, "active.p50", Finding.Slower)]
+    [InlineData(false, "p50", Finding.Same)]
+    public void Of_ScenarioThatThinks_ComparesActiveTimesIfBothSidesHaveThem(bool baselineHasThem, string name, Finding expected)
+    {
+        var comparison = RunComparison.Of(Runs(5, _ => Thinking(20, baselineHasThem)), Runs(5, _ => Thinking(40, true)));
+
+        Assert.Equal((name, expected), (comparison.Rows[0].Figures[0].Name, comparison.Finding));
+        Assert.Equal(baselineHasThem, comparison.Notes.Contains("The times of shop are active times: they leave out think time."));
+        Assert.Contains($"{name} of all scenarios", comparison.ToHtml());
+
+        RunReport Thinking(double time, bool hasActive) =>
+            With(Run(2000 + time), work => work with { Active = hasActive ? Run(time).Scenarios[0].Measured.Response : null });
+    }
 
     [Fact]
     public void Of_EqualBuildsThatHitACacheHalfOfTheTime_AreNotSlower() => Assert.DoesNotContain(
