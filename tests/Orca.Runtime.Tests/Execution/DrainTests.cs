@@ -29,7 +29,7 @@ public sealed class DrainTests
         await engine.Engine.Completion.WaitAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal((4, 0, 4), (engine.Measured.Started, engine.Measured.Finished, engine.Measured.Interrupted));
-        Assert.False(engine.Measured.Steps.ContainsKey("wait"));
+        Assert.True(engine.Measured.Steps["wait"] is { Ok: 0, Failed: 0, Service.Count: 0, Interrupted: 4 });
         Assert.Empty(engine.Measured.Errors);
     }
 

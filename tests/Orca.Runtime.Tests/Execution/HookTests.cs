@@ -139,7 +139,7 @@ public sealed class HookTests
         var problem = await engine.Engine.TearDownAsync(TestContext.Current.CancellationToken);
 
         Assert.Contains("IOException: gone", problem?.What, StringComparison.Ordinal);
-        Assert.Equal([0, 1], stopped);
+        Assert.Equal([0, 1], stopped.Order());
     }
 
     [Fact]

@@ -125,7 +125,7 @@ public class RunSentenceTests
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 1)) with { Thresholds = [Thresholds.That("pay p50 < 20ms", Thresholds.Percentile(50), "<", 20)] });
         run.Drones[0].Iterate(100, milliseconds: 64).Step("cart", 100, 4).Step("card", 100, 60);
 
-        Assert.Equal("pay p50 was 64.1 ms. It must be less than 20 ms. Look at step 'card' first: its p99 was 60 ms.", run.Finish(1).Sentence.ToString());
+        Assert.Equal("pay p50 was 64.1 ms. It must be less than 20 ms. Look at step 'card' first: its p50 was 60 ms.", run.Finish(1).Sentence.ToString());
     }
 
     [Theory]

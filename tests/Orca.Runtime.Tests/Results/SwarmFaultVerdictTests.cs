@@ -50,7 +50,7 @@ public sealed class SwarmFaultVerdictTests
     [Theory]
     [InlineData(true, 0, Verdict.Invalid, "Orca lost drone d2, and the other drones ran out of unique rows: 200 of 2,000 iterations (10%) of 'pay' failed.")]
     [InlineData(true, 50, Verdict.Failed, "50 of 2,000 iterations of 'pay' failed with Refused")]
-    [InlineData(false, 0, Verdict.Failed, "200 of 2,000 iterations of 'pay' failed with DataFeedExhaustedException")]
+    [InlineData(false, 0, Verdict.Failed, "The test ran out of unique rows: 200 of 2,000 iterations of 'pay' failed.")]
     public void Judge_RowsRanOut_IsInvalidOnlyIfALostDroneExplainsTheFailures(bool isLost, int refused, Verdict verdict, string text)
     {
         var report = RunOutOfRows(isLost, refused);

@@ -82,7 +82,25 @@ public class VerdictJudgeTests
     {
         var limit = Thresholds.That(text, new(StatisticKind.Errors), "<", 0.05, percent: true);
 
-        Assert.Equal(Verdict.Passed, Arrivals(1, (drone, _) => drone.Iterate(96).Iterate(4, error: "Refused").Step("card", 100), limit).Finish(1).Verdict);
+        Assert.Equal(Verdict.Passed, Arrivals(1, (drone, _) => drone.Iterate(96).Iterate(4, error: "Refused").Step("card", 100, failed: 4), limit).Finish(1).Verdict);
+    }
+
+    [Fact]
+    public void Judge_ThresholdOnAStepThatDidNotFail_LeavesTheDefaultLimit()
+    {
+        var limit = Thresholds.That("pay/card errors < 5%", new(StatisticKind.Errors), "<", 0.05, percent: true);
+
+        var run = Arrivals(1, (drone, _) => drone.Iterate(96).Iterate(4, error: "Refused").Step("card", 100), limit);
+
+        Assert.Equal(Verdict.Failed, run.Finish(1).Verdict);
+    }
+
+    [Fact]
+    public void Judge_PassedWithADelayFarBelowItsLimit_HasNoNote()
+    {
+        var threshold = Thresholds.That("pay p99 < 250ms", Thresholds.Percentile(99), "<", 250);
+
+        Assert.Empty(Arrivals(10, (drone, _) => drone.Iterate(100, 10, late: 5), threshold).Finish(10).Notes);
     }
 
     [Fact]
@@ -339,7 +357,7 @@ public class VerdictJudgeTests
 
         Assert.Equal(Verdict.Failed, report.Verdict);
         Assert.Equal("The load was too short, or the target too slow: no iteration of 'chat' finished in the measured time.", report.Reasons[0].Text);
-        Assert.DoesNotContain(report.Reasons, reason => reason.Advice!.Contains("name", StringComparison.Ordinal));
+        Assert.DoesNotContain(report.Reasons, reason => $"{reason.Advice}".Contains("name", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -372,7 +390,7 @@ public class VerdictJudgeTests
     [InlineData(10, 40, false)]
     public void Judge_ThresholdPassesDespiteDelay_NotesLargeOne(int seconds, int milliseconds, bool noted)
     {
-        var threshold = Thresholds.That("pay p99 < 250ms", Thresholds.Percentile(99), "<", 250);
+        var threshold = Thresholds.That("pay p99 < 48ms", Thresholds.Percentile(99), "<", 48);
 
         var report = Arrivals(seconds, (drone, _) => drone.Iterate(100, milliseconds, late: 5), threshold).Finish(seconds);
 
@@ -434,7 +452,7 @@ public class VerdictJudgeTests
     [Fact]
     public void Judge_DelayWithoutTestCode_DoesNotAskForBlockingCode()
     {
-        var threshold = Thresholds.That("pay p99 < 250ms", Thresholds.Percentile(99), "<", 250);
+        var threshold = Thresholds.That("pay p99 < 48ms", Thresholds.Percentile(99), "<", 48);
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 10)) with { Thresholds = [threshold] }, package: "Orca.Http");
         run.Drones[0].Iterate(1_000, 10, late: 5);
 

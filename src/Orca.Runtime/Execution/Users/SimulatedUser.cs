@@ -218,11 +218,9 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     {
         State = null;
         IterationEnded(null);
-        if (Extras is { } extras)
-        {
-            // Spare steps have clients with the old cookies and connections.
-            (extras.Steps, extras.StopToken) = (null, null);
-        }
+
+        // Spare steps have clients with the old cookies and connections.
+        Extras?.Steps = null;
 
         // A user that was given up may still be running, and must not get a new client.
         (IsInterrupted ? _http : Interlocked.Exchange(ref _http, null))?.Dispose();
@@ -230,6 +228,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 
     public override ValueTask CallStartAsync(CancellationToken ct)
     {
+        Extras?.StopToken = null;
         BeginStartStep();
         return Extras?.Steps?.Start is { } step
             ? Run(step, (User: this, ct), static (start, _, _) => start.User.Load.Test.StartUserAsync(start.User, start.ct))

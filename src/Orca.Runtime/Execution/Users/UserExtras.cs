@@ -20,7 +20,7 @@ internal sealed class UserExtras
     /// <summary>The timestamp at which the plan dismissed the user before the end of its scenario.</summary>
     public long DismissedAt = long.MaxValue;
 
-    /// <summary>The token of the user's stop, while it lasts.</summary>
+    /// <summary>The token of the user's stop, until it starts again.</summary>
     public CancellationToken? StopToken;
 
     /// <summary>The timestamp since which the user waits for a lease, or 0.</summary>

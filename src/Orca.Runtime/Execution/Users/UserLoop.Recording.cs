@@ -68,7 +68,7 @@ internal abstract partial class UserLoop
     {
         if (_extras is { } extras)
         {
-            (extras.FailKind, extras.FailMessage, extras.Failures) = (null, null, null);
+            (extras.FailKind, extras.FailMessage, extras.Failures, extras.StopToken) = (null, null, null, null);
         }
 
         Activity.Begin(now);

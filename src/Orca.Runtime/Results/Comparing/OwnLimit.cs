@@ -8,7 +8,7 @@ namespace Orca.Results.Comparing;
 /// <param name="Text">The limit, and how to raise it.</param>
 internal sealed record OwnLimit(CapacityLimit Owner, string Text)
 {
-    /// <summary>Finds a limit by the kinds of a run's errors, which stored reports have too; null if it met none.</summary>
+    /// <summary>Finds a limit by the kinds of a run's errors, which stored reports have too, or by its reasons; null if it met none.</summary>
     public static OwnLimit? Find(RunReport run)
     {
         List<string> kinds = [.. run.Scenarios.SelectMany(ListErrors).Select(error => error.Kind)];
@@ -18,8 +18,13 @@ internal sealed record OwnLimit(CapacityLimit Owner, string Text)
             return new(CapacityLimit.Generator, $"The load generator ran out of {name}. {advice}");
         }
 
-        return kinds.Contains(nameof(DataFeedExhaustedException))
-            ? new(CapacityLimit.Test, "A unique feed ran out of rows. Provide enough for all runs together, or use Circular or Random.")
+        if (kinds.Contains(nameof(DataFeedExhaustedException)))
+        {
+            return new(CapacityLimit.Test, "A unique feed ran out of rows. Provide enough for all runs together, or use Circular or Random.");
+        }
+
+        return run.Reasons.FirstOrDefault(reason => reason.Limit != LimitOwner.Target) is { } met
+            ? new(met.Limit == LimitOwner.Test ? CapacityLimit.Test : CapacityLimit.Generator, $"{met.Text} {met.Advice}".TrimEnd())
             : null;
     }
 

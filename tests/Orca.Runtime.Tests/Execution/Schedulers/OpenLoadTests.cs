@@ -231,7 +231,7 @@ public sealed class OpenLoadTests
         };
         await using var engine = await new DrivenEngine(test, Rate(10, 0.3) with { Users = 0 }).StartedAsync();
 
-        engine.Advance(1);
+        engine.Advance(0.29);
 
         var measured = engine.Measured;
         Assert.Equal((3, 3, 1), (measured.Started, measured.Finished, measured.ResponseFailed.Count));

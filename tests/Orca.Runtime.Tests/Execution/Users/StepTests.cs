@@ -151,7 +151,7 @@ public sealed class StepTests
     }
 
     [Fact]
-    public async Task Steps_Overlapping_CountRequestsInTheOneOpenedLast()
+    public async Task Steps_Overlapping_CountRequestsInTheStepOfTheirFlow()
     {
         var seen = new List<string>();
         var measured = await RunOnceAsync(async user =>
@@ -180,7 +180,7 @@ public sealed class StepTests
             See();
         });
 
-        Assert.Equal(["(http)", "outer", "a", "b", "b", "b", "outer", "(http)"], seen);
+        Assert.Equal(["(http)", "outer", "a", "b", "b", "a", "outer", "(http)"], seen);
         Assert.Equal(200_000_000, measured.Steps["a"].Service.Max);
         Assert.Equal(300_000_000, measured.Steps["b"].Service.Max);
     }
@@ -235,7 +235,7 @@ public sealed class StepTests
     private static string StepOf(VirtualUser user, params string[] names)
     {
         var simulated = (SimulatedUser)user;
-        return names.Append("(http)").Single(name => simulated.Load.Recorder.StepOf(name) == (simulated.LastStep?.Number ?? simulated.Load.HttpStep));
+        return names.Append("(http)").Single(name => simulated.Load.Recorder.StepOf(name) == (simulated.CurrentStep?.Number ?? simulated.Load.HttpStep));
     }
 
     // Waits without the engine's knowledge.

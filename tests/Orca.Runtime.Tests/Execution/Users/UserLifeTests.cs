@@ -24,20 +24,20 @@ public sealed class UserLifeTests
         engine.Advance(2);
         await Task.WhenAny(Task.WhenAll(test.Tokens.Select(token => Task.Delay(Timeout.Infinite, token)))).WaitAsync(30 * Second, TestContext.Current.CancellationToken);
         Assert.Equal((0, 13), (engine.Measured.Finished, engine.Measured.Interrupted));
-        Assert.False(engine.Measured.Steps.ContainsKey("wait"));
+        Assert.True(engine.Measured.Steps["wait"] is { Ok: 0, Failed: 0, Service.Count: 0, Interrupted: 13 });
     }
 
     [Theory]
-    [InlineData(1.5, 2)]
-    [InlineData(60, 0.5)]
-    public async Task RampDown_UserEndsOrIsWantedAgainInTheGrace_KeepsItsState(double iteration, double pause)
+    [InlineData(1.5, 2, 6)]
+    [InlineData(60, 0.5, 3)]
+    public async Task RampDown_UserIsWantedAgain_StartsAgainIfItsIterationHadEnded(double iteration, double pause, int starts)
     {
         var test = new Connected((user, _) => user.ThinkAsync(iteration * Second));
         await using var engine = await new DrivenEngine(test, ShortGrace, Users(3, 1), Load.Pause(seconds: pause), Users(3, 5)).StartedAsync();
 
         engine.Advance(4);
 
-        Assert.Equal((3, 3, 0), (test.Opened, test.Open, engine.Measured.Interrupted));
+        Assert.Equal((starts, 3, 0), (test.Opened, test.Open, engine.Measured.Interrupted));
     }
 
     [Theory]
