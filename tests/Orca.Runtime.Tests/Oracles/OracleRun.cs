@@ -46,6 +46,7 @@ internal sealed class OracleRun
     {
         Name = "oracle",
         Seed = 42,
+        Precision = 2,
         Target = new("http://shop.test/"),
         WarmUp = TimeSpan.FromSeconds(Case.WarmUp),
         Grace = TimeSpan.FromSeconds(Case.Grace),
@@ -93,6 +94,11 @@ internal sealed class OracleRun
         });
         ledger.Follow(Case.Changes);
         var ending = new RunEnding { EndTime = _time.GetUtcNow(), RunTime = plan.Duration };
+        if (drones.Select(drone => drone.Problem).OfType<Problem>().FirstOrDefault() is { } problem)
+        {
+            return ledger.Complete(ending with { RunTime = TimeSpan.Zero, Started = false, Aborted = problem });
+        }
+
         for (var at = plan.Interval; drones.Exists(drone => !drone.IsOver); at += plan.Interval)
         {
             Assert.True(at < plan.Duration + (3 * plan.Grace) + TimeSpan.FromSeconds(10), "The run doesn't end.");
@@ -134,10 +140,14 @@ internal sealed class OracleRun
         }
 
         Assert.True(setUp.IsCompletedSuccessfully, "The setup didn't end.");
+        Problem? problem = null;
+        _ = KeepProblemAsync();
         engine.ExtendLease(long.MaxValue);
         engine.Start(share, start.Ticks);
         engine.Follow(Case.Changes);
-        return new(new($"d{rank}", "life"), engine, recorder, plan, _time);
+        return new(new($"d{rank}", "life"), engine, recorder, plan, _time) { Problem = problem };
+
+        async Task KeepProblemAsync() => problem = await setUp;
     }
 
     private ScenarioTest CreateTest(Scenario scenario)
@@ -167,6 +177,9 @@ internal sealed class OracleRun
         public LoadEngine Engine { get; }
 
         public Task Ending { get; }
+
+        /// <summary>Gets why the drone can't take part, or null.</summary>
+        public Problem? Problem { get; init; }
 
         public bool IsOver { get; private set; }
 

@@ -1,0 +1,163 @@
+using Orca.Plans;
+using Orca.Results;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>Examples of the laws with their right values, on the real engine in simulated time.</summary>
+public sealed class ExampleTests
+{
+    private static readonly TimeSpan Ten = TimeSpan.FromSeconds(10);
+    private static readonly LoadStage Twenty = new RateStage(20, 20, Ten);
+    private static readonly TargetKind Queue = new() { Latency = 0, Capacity = 9.2 };
+    private static readonly Act Home = Step("home");
+
+    [Theory]
+    [InlineData(30, 0)]
+    [InlineData(1, 0)]
+    [InlineData(1, 5)]
+    public void Rate_BacklogGrows_IsWhatTheTargetFinished(double grace, double warmUp)
+    {
+        var report = Run(Shop(Twenty, Queue, Home) with { Grace = grace, WarmUp = warmUp, Limits = [new("shop", null, "rate", "> 19/s")] });
+
+        var work = report.Scenarios[0].Measured;
+        Assert.All([work.Rate, work.Steps[0].Rate, work.Endpoints[0].Rate], rate => Assert.Equal(9.2, rate, 0.21));
+        Assert.Equal(Verdict.Failed, report.Verdict);
+        Assert.Matches(@"^The target finished 9(\.[1-4])?/s of the 20/s asked\.$", report.Sentence.Text);
+    }
+
+    [Theory]
+    [InlineData(1, 5, 0, 0.02, 0, 0)]
+    [InlineData(0, 0, 0, 0.02, 0, 200)]
+    [InlineData(4, 4, 5, 0.02, 0, 0)]
+    [InlineData(0, 0, 0, 4, 0, 0)]
+    [InlineData(0, 0, 0, 1, 4, 0)]
+    public void Rate_HealthyTarget_IsTheRateAsked(double thinkMin, double thinkMax, double warmUp, double latency, double jitter, int outlier)
+    {
+        var target = new TargetKind { Latency = latency, Jitter = jitter, OutlierEvery = outlier, Outlier = 29 };
+
+        var work = Run(Shop(Twenty, target, new Think(thinkMin, thinkMax), Home) with { WarmUp = warmUp }).Scenarios[0].Measured;
+
+        Assert.Equal((20, 20, 20), (work.Rate, work.Steps[0].Rate, work.Endpoints[0].Rate));
+    }
+
+    [Theory]
+    [InlineData(8, 0)]
+    [InlineData(0.5, 7.5)]
+    public void Rate_ClosedIterationsOfEightSeconds_GoesByTheUsersTime(double latency, double think)
+    {
+        var work = Run(Shop(Users(10), new() { Latency = latency }, Home, new Think(think, think))).Scenarios[0].Measured;
+
+        Assert.All([work.Rate, work.Steps[0].Rate, work.Endpoints[0].Rate], rate => Assert.Equal(1.25, rate, 0.001));
+    }
+
+    [Fact]
+    public void Rate_OneLastClosedRequestIsSlow_HardlyChanges() =>
+        Assert.Equal(100, Run(Shop(Users(10), new() { Latency = 0.1, OutlierEvery = 995, Outlier = 29 }, Home)).Totals.Rate, 1.0);
+
+    [Theory]
+    [InlineData(0, 40, 60, false)]
+    [InlineData(20, 20, 9.2, true)]
+    public void AbortingRate_RestOfThePlanCouldReachIt_Waits(int from, int to, double capacity, bool ends)
+    {
+        var run = Shop(new RateStage(from, to, 4 * Ten), Queue with { Capacity = capacity }, Home);
+
+        var report = Run(run with { Limits = [new("shop", null, "rate", "> 19/s", Aborts: true)] });
+
+        Assert.Equal((ends, !ends), (report.Thresholds[0].EndedRun, report.Thresholds[0].Passed));
+    }
+
+    [Theory]
+    [InlineData(1, 30)]
+    [InlineData(30, 30)]
+    [InlineData(30, 0.5)]
+    public void Stuck_ServerFreezes_FailsAndSaysSinceWhen(double grace, double timeout)
+    {
+        var report = Run(Shop(Users(5), new() { FrozenFrom = 5.01 }, Home) with { Grace = grace, Timeout = timeout });
+
+        Assert.Equal((Verdict.Failed, "All 5 users of 'shop' were stuck in step 'home' from 5s on."), (report.Verdict, report.Sentence.Text));
+        Assert.Equal(0.5, report.Totals.Stuck, 0.001);
+        Assert.Equal(125, report.Totals.Rate, 0.5);
+    }
+
+    [Fact]
+    public void Stuck_ThresholdAllowsIt_PassesAndNamesIt()
+    {
+        var report = Run(Shop(Users(5), new() { FrozenFrom = 5.01 }, new Call("/chat")) with { Limits = [new("shop", null, "stuck", "< 60%")] });
+
+        Assert.Equal((Verdict.Passed, "All 5 users of 'shop' were stuck from 5s on."), (report.Verdict, report.Sentence.Text));
+    }
+
+    [Fact]
+    public void Stuck_SilenceBeginsWhenAnotherScenarioEnds_IsOnlyNamed()
+    {
+        var publisher = new Script("publisher", [new UsersStage(1, 1, Ten / 2)], [new Think(0.1, 0.1)]);
+        var run = Shop(Users(5), new() { FrozenFrom = 5.01 }, new Call("/listen"));
+
+        var report = Run(run with { Scripts = [.. run.Scripts, publisher] });
+
+        Assert.Equal((Verdict.Passed, "Users of 'shop' were stuck from 5s on, when 'publisher' ended."), (report.Verdict, report.Sentence.Text));
+    }
+
+    [Fact]
+    public void WarmUp_VisitFailsAfterIt_Counts()
+    {
+        var visit = new Repeat(10) { Parts = [new Get("/page", Handling.Ignore), new Think(0.5, 0.5)] };
+
+        var report = Run(Shop(Users(5), new() { Failing = "*", FailsFrom = 2, FailsTo = 4 }, visit) with { WarmUp = 1 });
+
+        Assert.Equal((Verdict.Failed, 5, 20), (report.Verdict, report.Totals.FailedAfterWarmUp, report.Scenarios[0].Measured.Endpoints[0].Http.Failed));
+    }
+
+    [Theory]
+    [InlineData(5, "", 10)]
+    [InlineData(0, "", 1)]
+    [InlineData(2, "", 3)]
+    [InlineData(0, "< 50%", 10)]
+    public void Unreachable_ForThreeSeconds_EndsTheRunOnlyAfterTheWarmUpAndWithoutAllowance(double warmUp, string limit, double end)
+    {
+        var run = Shop(Twenty, new() { DeadFrom = 0, DeadTo = 3.01 }, Home) with { WarmUp = warmUp };
+
+        Assert.Equal(end, Run(limit == "" ? run : run with { Limits = [new("shop", null, "http.errors", limit)] }).RunTime.TotalSeconds);
+    }
+
+    [Fact]
+    public void Interrupted_VisitHadFailedBefore_Counts()
+    {
+        var visit = new Repeat(3) { Parts = [new Get("/page", Handling.Ignore), new Think(2, 2)] };
+
+        var report = Run(Shop(Users(5), new() { Failing = "*", FailsFrom = 7, FailsTo = 9 }, visit) with { Grace = 1 });
+
+        Assert.Equal((Verdict.Failed, 0, 5), (report.Verdict, report.Totals.Failed, report.Totals.Interrupted));
+    }
+
+    [Theory]
+    [InlineData("home", Verdict.Failed)]
+    [InlineData("pay", Verdict.Passed)]
+    [InlineData("GET /home", Verdict.Failed)]
+    [InlineData("GET /pay", Verdict.Passed)]
+    public void Threshold_OnOnePlace_ExcusesOnlyItsFailures(string place, Verdict verdict)
+    {
+        var run = Shop(Twenty, new() { Failing = "/pay", FailsEvery = 2 }, Home, Step("pay"));
+
+        Assert.Equal(verdict, Run(run with { Limits = [new("shop", place, "errors", "< 60%")] }).Verdict);
+    }
+
+    [Fact]
+    public void ThinkTime_BreaksAThreshold_IsNamedAndLeftOutOfActiveTime()
+    {
+        var run = Shop(Twenty, new(), Home, new Think(1.2, 1.2));
+
+        var report = Run(run with { Limits = [new("shop", null, "p99", "< 1s"), new("shop", null, "active.p99", "< 1s")] });
+
+        Assert.Equal([false, true], report.Thresholds.Select(result => result.Passed));
+        Assert.Equal("That includes think time: without it, it was 20 ms. To judge only the target, write active.p99.", report.Sentence.Advice);
+    }
+
+    private static InStep Step(string name) => new(name) { Parts = [new Get($"/{name}", Handling.Ensure)] };
+
+    private static UsersStage Users(int users) => new(users, users, Ten);
+
+    private static Case Shop(LoadStage load, TargetKind target, params Act[] acts) => new([new("shop", [load], [.. acts])], target);
+
+    private static RunReport Run(Case run) => new OracleRun(run).Run();
+}

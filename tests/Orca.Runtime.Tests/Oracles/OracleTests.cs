@@ -1,0 +1,60 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Orca.TestKit;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>The laws of figures and verdicts, seed after seed. A failing seed prints a small case as a load.cs; see README.md.</summary>
+[CollectionDefinition(DisableParallelization = true)] // It takes all processors, for minutes in a long run.
+public sealed class OracleTests
+{
+    [Fact]
+    public void Seeds_OneAfterAnother_BreakNoLaw()
+    {
+        // ORCA_SEED is one seed or a range, such as 17 or 1-500.
+        var range = (Environment.GetEnvironmentVariable("ORCA_SEED") ?? "1-300").Split('-');
+        var (first, last) = (int.Parse(range[0], CultureInfo.InvariantCulture), int.Parse(range[^1], CultureInfo.InvariantCulture));
+        ConcurrentBag<(int Seed, Violation Violation)> found = [];
+        Parallel.For(first, last + 1, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
+        {
+            foreach (var violation in Check(new CaseGenerator(seed).Draw(), seed).DistinctBy(violation => violation.Fault))
+            {
+                found.Add((seed, violation));
+            }
+        });
+
+        var faults = found.OrderBy(one => one.Seed).GroupBy(one => (one.Violation.Law, one.Violation.Fault)).OrderBy(fault => fault.Key).ToList();
+        var lines = faults.Select(fault => $"{fault.Count()} seeds ({string.Join(", ", fault.Take(5).Select(one => one.Seed))}): {fault.First().Violation}");
+        Assert.True(faults.Count == 0, string.Join('\n', lines.Concat(faults.Take(1).Select(fault => Explain(fault.First().Seed, fault.Key.Fault)))));
+    }
+
+    [Fact]
+    public void Switches_OfEachLaw_MatchOnePlaceInTheSource()
+    {
+        var file = Repository.PathOf("tests", "Orca.Runtime.Tests", "Oracles", "switches.tsv");
+        var switches = File.ReadLines(file).Select(line => line.Split('\t')).ToList();
+
+        Assert.Equal(Enumerable.Range(1, 12).Select(law => $"{law}"), switches.Select(fields => fields[0]));
+        Assert.All(switches, fields => Assert.Equal(2, File.ReadAllText(Repository.PathOf(fields[1])).Split(fields[2]).Length));
+    }
+
+    private static List<Violation> Check(Case drawn, int seed)
+    {
+        var run = new OracleRun(drawn, seed);
+        var report = run.Run();
+        if (report.StartTime is null)
+        {
+            return [];
+        }
+
+        var violations = Laws.Check(run, report);
+        var relation = Relations.All[seed % Relations.All.Length](drawn, report);
+        return relation is null ? violations : [.. violations, relation];
+    }
+
+    private static string Explain(int seed, string fault)
+    {
+        var small = Shrinker.Shrink(new CaseGenerator(seed).Draw(), smaller => Check(smaller, seed).Exists(violation => violation.Fault == fault));
+        return $"\nSeed {seed}, made smaller: {Check(small, seed).Find(violation => violation.Fault == fault)}\n\n{CaseProgram.Write(small)}";
+    }
+}

@@ -1,0 +1,110 @@
+using Orca.Plans;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>The figures of one scenario, from the plain list of what its users did. It shares no code with Orca.</summary>
+internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
+{
+    public List<Visit> Visits { get; } = [.. all.Where(visit => visit.Scenario == script.Name)];
+
+    public List<Visit> Iterations => field ??= [.. Visits.Where(visit => visit.Kind == VisitKind.Iteration)];
+
+    public List<Deed> Deeds => field ??= [.. Visits.SelectMany(visit => visit.Deeds)];
+
+    public List<Visit> Finished => field ??= [.. Iterations.Where(visit => !visit.IsCut && IsMeasured(DueOf(visit)))];
+
+    /// <summary>Gets the iterations that began in the warm-up and ended after it.</summary>
+    public List<Visit> CarriedOver => field ??= [.. Iterations.Where(visit => !visit.IsCut && !IsMeasured(DueOf(visit)) && IsMeasured(visit.Ended))];
+
+    public double Span => Math.Max(0, script.End - run.WarmUp);
+
+    /// <summary>Gets whether no wait was canceled or timed out.</summary>
+    public bool AllEnded => !Visits.Exists(visit => visit.IsCut) && !Deeds.Exists(deed => deed.HasTimedOut);
+
+    /// <summary>Gets the number of users, if it is the same throughout.</summary>
+    public int? SteadyUsers => run.Changes.IsEmpty && script.Load is [UsersStage stage] && stage.From == stage.To ? stage.To : null;
+
+    public bool IsMeasured(double at) => run.WarmUp == 0 || at >= run.WarmUp;
+
+    /// <summary>Returns the intended start. A new user of open load starts inside its first arrival.</summary>
+    public double DueOf(Visit iteration) => script.IsOpen && script.LogsIn && StartBefore(iteration) is { Began: >= 0 } start
+        ? start.Began
+        : iteration.Began;
+
+    public IEnumerable<Deed> Measured<TAct>(Func<TAct, bool> isIt) => Deeds.Where(deed => deed.Act is TAct act && isIt(act) && IsMeasured(deed.Began));
+
+    /// <summary>Returns the time of an iteration, or of one of its steps, in which the user only thought.</summary>
+    public static double ThinkTime(Visit visit, Deed? step = null)
+    {
+        var inside = visit.Deeds.Where(deed => step is null || deed.Steps.Contains(step)).ToList();
+        if (!inside.Exists(deed => deed.Act is Think))
+        {
+            return 0;
+        }
+
+        var borders = inside.SelectMany(deed => (double[])[deed.Began, deed.Ended]).Distinct().Order().ToList();
+        return borders.Zip(borders.Skip(1)).Where(part => OnlyThinks(step, (part.First + part.Second) / 2)).Sum(part => part.Second - part.First);
+
+        bool OnlyThinks(Deed? scope, double at)
+        {
+            var running = inside.Where(deed => deed.Step == scope && deed.Act is Think or Get or InStep && deed.Began < at && at < deed.Ended);
+            return running.Any() && running.All(deed => deed.Act is Think || (deed.Act is InStep && OnlyThinks(deed, at)));
+        }
+    }
+
+    /// <summary>Returns whether a request has no response, or an error status that the test didn't expect.</summary>
+    public static bool HasFailed(Visit visit, Deed request) => request.Status == 0
+        ? !request.IsCut
+        : request.Status >= 400 && !visit.Deeds.TakeWhile(deed => deed != request).Append(request).Any(deed => deed.Act is Get { Handling: Handling.Expect });
+
+    /// <summary>Returns the deeds that fail an iteration.</summary>
+    public static IEnumerable<Deed> FailuresOf(Visit visit) => visit.Deeds.Where(deed => deed.Act switch
+    {
+        Get when deed.Status >= 500 && HasFailed(visit, deed) && !(deed.Status == 503 && IsChecked(visit, deed)) => true,
+        Get { Handling: not Handling.Catch } or Call => deed.Thrown is not null,
+        _ => deed.HasFailed,
+    });
+
+    /// <summary>Returns whether an iteration failed after the warm-up.</summary>
+    public bool FailedInMeasuredTime(Visit visit) =>
+        visit.Thrown is not null ? IsMeasured(visit.Ended) : FailuresOf(visit).Any(deed => IsMeasured(deed.Ended));
+
+    /// <summary>Returns whether a threshold counts this very failure.</summary>
+    public bool IsCovered(Visit visit, Deed failure) => run.Limits.Any(limit => limit.Scenario == script.Name && limit.Statistic switch
+    {
+        "errors" when limit.Place is null => true,
+        "errors" or "http.errors" when failure.Act is Get get && limit.Place == $"GET {get.Path}" => HasFailed(visit, failure),
+        "errors" when failure.Thrown is not null => failure.Steps.Any(step => NameOf(step) == limit.Place),
+        "errors" => failure.Act is Get && NameOf(failure.Step) == limit.Place,
+        "http.errors" => failure.Act is Get && HasFailed(visit, failure) && (limit.Place is null || NameOf(failure.Step) == limit.Place),
+        _ => false,
+    });
+
+    /// <summary>Returns the visits that Orca canceled, or that timed out, after a silence that leaves no doubt. Each comes with its start.</summary>
+    public IEnumerable<(Visit Visit, double Since)> SurelyStuck()
+    {
+        var waits = Deeds.Where(deed => deed.Act is Get or Call && deed.Thrown is null).Select(deed => deed.Time).DefaultIfEmpty().Max();
+        var longest = waits * script.AllActs.Sum(act => act is Repeat repeat ? repeat.Times * act.WithParts.Count() : act is Get or Call ? 1 : 0);
+        return Iterations.Where(visit => visit.IsCut || visit.HasTimedOut)
+            .Select(visit => (Visit: visit, Since: visit.Deeds.SelectMany(deed => (double[])[deed.Began, deed.Ended]).Where(at => at < visit.Ended)
+                .Append(visit.Began).Max()))
+            .Where(found => found.Visit.Ended - found.Since > Math.Max(1, 10 * longest) + 0.01)
+            .Where(found => !found.Visit.Deeds.Exists(deed => deed.Act is Think && deed.Ended > found.Since));
+    }
+
+    public static string? NameOf(Deed? step) => (step?.Act as InStep)?.Name;
+
+    private Visit? StartBefore(Visit iteration)
+    {
+        var before = Visits.FindLastIndex(Visits.IndexOf(iteration), visit => visit != iteration && visit.User == iteration.User);
+        return Visits[before].Kind == VisitKind.Start ? Visits[before] : null;
+    }
+
+    // A check passed after the response and none failed, before the user's next request.
+    private static bool IsChecked(Visit visit, Deed request)
+    {
+        var checks = visit.Deeds.SkipWhile(deed => deed != request).Skip(1).Where(deed => deed.Began >= request.Ended)
+            .TakeWhile(deed => deed.Act is not Get).Select(deed => deed.Act).OfType<Check>().ToList();
+        return checks.Count > 0 && checks.TrueForAll(check => check.Passes);
+    }
+}

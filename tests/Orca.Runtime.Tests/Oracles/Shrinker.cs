@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+using Orca.Plans;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>Makes a case smaller for as long as it shows the same fault.</summary>
+internal static class Shrinker
+{
+    public static Case Shrink(Case run, Func<Case, bool> stillFails)
+    {
+        while (Smaller(run).FirstOrDefault(stillFails) is { } smaller)
+        {
+            run = smaller;
+        }
+
+        return run;
+    }
+
+    private static IEnumerable<Case> Smaller(Case run)
+    {
+        Case[] plain =
+        [
+            run with { Drones = 1 }, run with { WarmUp = 0 }, run with { Grace = 30 }, run with { Timeout = 30 }, run with { Changes = [] },
+            run with { Target = new() { Latency = run.Target.Latency } }, run with { Target = run.Target with { Jitter = 0 } },
+        ];
+        var fewerScripts = run.Scripts.Where(_ => run.Scripts.Length > 1).Select(script => run with
+        {
+            Scripts = run.Scripts.Remove(script),
+            Limits = run.Limits.RemoveAll(limit => limit.Scenario == script.Name),
+        });
+        return plain.Where(smaller => smaller != run)
+            .Concat(fewerScripts)
+            .Concat(run.Limits.Select(limit => run with { Limits = run.Limits.Remove(limit) }))
+            .Concat(run.Scripts.SelectMany(script => Smaller(script).Select(smaller => run with { Scripts = run.Scripts.Replace(script, smaller) })));
+    }
+
+    private static IEnumerable<Script> Smaller(Script script)
+    {
+        Script[] plain = [script with { Pace = 0 }, script with { LogsIn = false }, script with { Feed = null }, script with { MaxUsers = 2_000 }];
+        var oneStage = script.Load.Where(stage => script.Load.Length > 1 && stage is not PauseStage).Select(stage => script with { Load = [stage] });
+
+        // A closed user that never waits for the target would keep the simulated clock from moving.
+        var fewerActs = Smaller(script.Acts).Select(acts => script with { Acts = acts })
+            .Where(smaller => smaller.AllActs.FirstOrDefault(act => act is Get or Call or Fail) is Get or Call);
+        return plain.Where(smaller => smaller != script).Concat(oneStage).Concat(fewerActs);
+    }
+
+    private static IEnumerable<ImmutableArray<Act>> Smaller(ImmutableArray<Act> acts)
+    {
+        foreach (var (i, act) in acts.Index())
+        {
+            yield return acts.RemoveAt(i);
+            if (!act.Parts.IsEmpty)
+            {
+                yield return acts.RemoveAt(i).InsertRange(i, act.Parts);
+            }
+
+            foreach (var parts in Smaller(act.Parts))
+            {
+                yield return acts.SetItem(i, act with { Parts = parts });
+            }
+        }
+    }
+}
