@@ -82,7 +82,7 @@ public abstract class LoadTest<TState> : ILoadTest
     private static async ValueTask CloseAsync(WebSocket socket)
     {
         using var disposing = socket;
-        using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(500));
+        using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(500), TimeProvider.System);
         try
         {
             if (socket.State is WebSocketState.Open or WebSocketState.CloseReceived)
