@@ -8,6 +8,7 @@ Func<VirtualUser, CancellationToken, ValueTask> iteration = test.Parameter("work
     "block" => BlockAsync,
     "idle" => IdleAsync,
     "addresses" => async (user, ct) => await user.Http.GetStringAsync($"/wiki/user{user.Id}page{user.Iteration}", ct),
+    "step" => async (user, ct) => await user.StepAsync("home", ct => user.Http.GetStringAsync("/", ct)),
     "faults" => FaultAsync,
     _ => async (user, ct) => await user.Http.GetStringAsync("/", ct),
 };

@@ -45,6 +45,36 @@ internal static class HttpRows
         return [Cost(rounds, "tls", "wrk"), WarmCost(rounds, "tls")];
     }
 
+    /// <summary>Lets this version and the one of <c>--before</c> take turns, which shows differences of a few percent.</summary>
+    public static async Task<IReadOnlyList<Figure>> ChangeAsync(RowSettings settings)
+    {
+        if (await settings.InstallBeforeAsync() is not { } before)
+        {
+            return [];
+        }
+
+        var orca = await settings.InstallAsync();
+        await using var target = await Nginx.StartAsync();
+        string[] works = ["get", "step"];
+        var rounds = await Rounds.RunAsync(settings.Rounds, [.. works.Select(work => new Subject(work, () => MeasureBothAsync(work)))]);
+        return
+        [
+            .. works.Select(work => new Figure(
+                $"change.{work}", rounds.Median(work, r => r["own"]), "µs/request", "before", rounds.Median(work, r => r["own"] / r["before"]))),
+        ];
+
+        async Task<Reading> MeasureBothAsync(string work)
+        {
+            using var awake = Machine.KeepAwake();
+            var (load, counted) = ($"--target {target.Url} --seconds 120 --work {work}", await target.SettleAsync());
+            using var generator = new Observed($"{orca.Program} {load}", folder: orca.Folder);
+            await generator.WaitForLoadAsync(target, counted);
+            await Task.Delay(TimeSpan.FromSeconds(Seconds));
+            var (own, other) = await TakeTurnsAsync(target, generator, $"{before.Program} {load}", before.Folder, warmUp: Seconds);
+            return new() { ["own"] = own, ["before"] = other };
+        }
+    }
+
     public static Task<Reading> MeasureWrkAsync(Nginx target, Uri url) => MeasureAsync(target, Yardstick.Wrk.Line(url, 60));
 
     private static Figure Cost(Rounds rounds, string name, string yardstick) =>
@@ -63,23 +93,24 @@ internal static class HttpRows
         if (warmBeside is not null)
         {
             await Task.Delay(TimeSpan.FromSeconds(WarmFrom - Seconds));
-            (reading["warm"], reading["warm wrk"]) = await TakeTurnsAsync(target, generator, warmBeside);
+            (reading["warm"], reading["warm wrk"]) = await TakeTurnsAsync(target, generator, Yardstick.Wrk.Line(warmBeside, 60));
         }
 
         return reading;
     }
 
-    /// <summary>Returns the cost of a running generator and of wrk, which take short turns until each has had 10 s.</summary>
+    /// <summary>Returns the cost of a running generator and of another tool, which take short turns until each has had 10 s.</summary>
     /// <remarks>A shared host changes speed by a third from one 10 s to the next. In turns, both meet the same speeds. Orca also pays for the intervals that pass while it is stopped.</remarks>
-    private static async Task<(double Own, double Wrk)> TakeTurnsAsync(Nginx target, Observed generator, Uri url)
+    private static async Task<(double Own, double Other)> TakeTurnsAsync(
+        Nginx target, Observed generator, string line, string? folder = null, double warmUp = 0.5)
     {
         var counted = await StopAsync(generator);
-        using var wrk = new Observed(Yardstick.Wrk.Line(url, 60));
-        await wrk.WaitForLoadAsync(target, counted);
-        await Task.Delay(TimeSpan.FromSeconds(0.5));
-        counted = await StopAsync(wrk);
+        using var other = new Observed(line, folder: folder);
+        await other.WaitForLoadAsync(target, counted);
+        await Task.Delay(TimeSpan.FromSeconds(warmUp));
+        counted = await StopAsync(other);
 
-        Observed[] tools = [generator, wrk];
+        Observed[] tools = [generator, other];
         var (cpu, requests) = (Array.ConvertAll(tools, tool => tool.Cpu), new long[tools.Length]);
         for (var turn = 0; turn < Turns * tools.Length; turn++)
         {

@@ -14,6 +14,7 @@ internal sealed record Row(string Name, string Work, Func<RowSettings, Task<IRea
         new("arrivals", "arrivals until the user's code runs, on one core", EngineRows.ArrivalsAsync),
         new("cost", "64 users request 13 bytes, from the first second on", HttpRows.CostAsync),
         new("tls", "the same with TLS", HttpRows.TlsAsync),
+        new("change", "the same without and inside a step, in turns with the version of --before", HttpRows.ChangeAsync),
         new("rate", "the highest rate that it keeps, and twice what it can do", FaultRows.RateAsync),
         new("freeze", "a target that stands still for 1 s in 10 s at 2,000/s", FaultRows.FreezeAsync),
         new("blocking", "one user in 17 blocks its thread for 100 ms", FaultRows.BlockingAsync),

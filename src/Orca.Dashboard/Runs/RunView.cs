@@ -82,7 +82,11 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
     // A threshold such as 'count > 1000' isn't broken while the run can still reach it.
     private static RunView Judge(RunProgress run, RunReport report)
     {
-        var thresholds = run.Plan.Thresholds.Zip(report.Thresholds, (threshold, result) => result with { Undecided = !result.Passed && !ThresholdJudge.IsBrokenEarly(threshold, result) }).ToImmutableArray();
+        var thresholds = run.Plan.Thresholds.Zip(report.Thresholds, (threshold, result) => result with
+        {
+            Undecided = !result.Passed
+                && !(ThresholdJudge.IsBrokenEarly(threshold, result) && report.Reasons.Any(reason => reason.Threshold == result.Text)),
+        }).ToImmutableArray();
         var reasons = report.Reasons.RemoveAll(reason => thresholds.Any(result => result.Undecided && result.Text == reason.Threshold));
         var view = new RunView(report with { Thresholds = thresholds, Reasons = reasons }, Progress: run);
         if (reasons is [var first, ..])

@@ -80,9 +80,9 @@ internal static class ThresholdJudge
         || statistic is { Kind: StatisticKind.Metric, MetricStatistic: null or "count" or "sum" or "rate" };
 
     /// <summary>Whether a threshold counts as failed before the end of the run. For example, <c>count &gt; 100</c> doesn't, because the count still grows.</summary>
-    public static bool IsBrokenEarly(Threshold threshold, ThresholdResult result, JudgedWork work)
+    public static bool IsBrokenEarly(Threshold threshold, ThresholdResult result)
     {
-        if (result.Passed || result.Undecided || result.Value is not { } value || CanStillBeReached(threshold, result, work))
+        if (result.Passed || result.Undecided || result.Value is not { } value)
         {
             return false;
         }

@@ -282,7 +282,8 @@ internal sealed class RunLedger
         {
             var result = ThresholdJudge.Judge(threshold, work);
             // A percentile of few samples is often too high at first.
-            if (at >= threshold.After && ThresholdJudge.IsBrokenEarly(threshold, result, work) && (threshold.Abort || !result.Few))
+            var isBroken = ThresholdJudge.IsBrokenEarly(threshold, result) && !ThresholdJudge.CanStillBeReached(threshold, result, work);
+            if (at >= threshold.After && isBroken && (threshold.Abort || !result.Few))
             {
                 AddFailure(threshold, result, at);
             }
