@@ -73,6 +73,21 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
         }
     }
 
+    /// <summary>Counts the threads that lost their reactor, and the busy pool threads if each processor has one.</summary>
+    public int CountOccupiedThreads()
+    {
+        // Without the dispatcher's thread, the users run on the caller's, whatever the rest of the process does.
+        if (!_isStarted)
+        {
+            return 0;
+        }
+
+        ThreadPool.GetMaxThreads(out var most, out _);
+        ThreadPool.GetAvailableThreads(out var available, out _);
+        var busy = most - available;
+        return (busy >= Environment.ProcessorCount ? busy : 0) + (_usesReactors ? Reactor.CountBlocked() : 0);
+    }
+
     /// <summary>Runs code of the test on the thread pool, because it may block.</summary>
     public virtual Task RunAsideAsync(Func<Task> work) => Task.Run(work, CancellationToken.None);
 

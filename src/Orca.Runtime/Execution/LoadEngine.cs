@@ -95,7 +95,8 @@ internal sealed class LoadEngine : IAsyncDisposable
     }
 
     /// <summary>Begins to measure the process, and how long the users wait for a thread. Call it just before <see cref="Start"/>.</summary>
-    public DroneHealthProbe MeasureHealth() => _health = new(_options.Plan.Precision, _options.Clock, _dispatcher.RunAfterBacklog);
+    public DroneHealthProbe MeasureHealth() =>
+        _health = new(_options.Plan.Precision, _options.Clock, _dispatcher.RunAfterBacklog, _dispatcher.CountOccupiedThreads);
 
     /// <summary>Takes a share of a higher epoch, which applies from its own run time on.</summary>
     public void Update(Share share)

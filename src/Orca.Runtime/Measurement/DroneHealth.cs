@@ -34,6 +34,9 @@ internal sealed record DroneHealth
     /// <summary>Gets how long work items waited for a thread, in nanoseconds, measured every 20 ms.</summary>
     public required Histogram SchedulingDelay { get; init; }
 
+    /// <summary>Gets for how long threads that run users were blocked, measured every 20 ms; zero from drones before 2.2.</summary>
+    public TimeSpan Blocked { get; init; }
+
     /// <summary>Gets the share of its processors that the process used, 0 to 1.</summary>
     public double ProcessorShare => Elapsed > TimeSpan.Zero && Processors > 0 ? Processor / Elapsed / Allowed : 0;
 
@@ -48,6 +51,7 @@ internal sealed record DroneHealth
         MachineBusy = Counts.Since(MachineBusy, earlier.MachineBusy),
         MachineTotal = Counts.Since(MachineTotal, earlier.MachineTotal),
         GcPause = Counts.Since(GcPause, earlier.GcPause),
+        Blocked = Counts.Since(Blocked, earlier.Blocked),
         SchedulingDelay = SchedulingDelay.Since(earlier.SchedulingDelay),
     };
 }

@@ -11,6 +11,8 @@ internal sealed class DroneHealthProbe
     private readonly TimeProvider _clock;
     private readonly Histogram _delays;
     private readonly SchedulingProbe _probe;
+    private readonly BlockedThreadProbe _blocked;
+    private readonly Func<int>? _countOccupied;
     private readonly Lock _readingMachine = new();
     private readonly long _started;
     private readonly TimeSpan _processor;
@@ -23,9 +25,11 @@ internal sealed class DroneHealthProbe
     /// <param name="precision">The significant digits of the delays.</param>
     /// <param name="clock">The clock.</param>
     /// <param name="queue">Runs a work item where the users run.</param>
-    public DroneHealthProbe(int precision, TimeProvider clock, Action<IThreadPoolWorkItem> queue)
+    /// <param name="countOccupied">Counts the occupied threads that other users would have to wait for.</param>
+    public DroneHealthProbe(int precision, TimeProvider clock, Action<IThreadPoolWorkItem> queue, Func<int>? countOccupied = null)
     {
-        _clock = clock;
+        (_clock, _countOccupied) = (clock, countOccupied);
+        _blocked = new(Environment.ProcessorCount, clock, () => Environment.CpuUsage.TotalTime);
         _delays = new(precision);
         _probe = new(_delays, Period, clock, queue);
         (_processor, _gcPause, _machine) = (Environment.CpuUsage.TotalTime, GC.GetTotalPauseDuration(), ReadMachine());
@@ -39,6 +43,7 @@ internal sealed class DroneHealthProbe
         var period = (long)(Period.TotalSeconds * _clock.TimestampFrequency);
         if (now >= _due)
         {
+            _blocked.Probe(now, _countOccupied?.Invoke() ?? 0);
             _probe.Queue(due: _due + (period / 2));
             _due += period * (1 + ((now - _due) / period));
         }
@@ -63,6 +68,7 @@ internal sealed class DroneHealthProbe
             GcPause = GC.GetTotalPauseDuration() - _gcPause,
             WorkingSet = Environment.WorkingSet,
             SchedulingDelay = delays,
+            Blocked = _blocked.Count * Period,
         };
     }
 

@@ -34,6 +34,9 @@ internal sealed class FakeDrone
     /// <summary>The used share of the machine's processors. The drone itself uses a quarter of all processors.</summary>
     public double MachineShare { get; set; } = 0.5;
 
+    /// <summary>The share of the time in which threads were blocked.</summary>
+    public double BlockedShare { get; set; }
+
     public List<Attachment> Attachments { get; } = [];
 
     public ScenarioMeasurement this[int scenario] => _measured[scenario];
@@ -155,6 +158,7 @@ internal sealed class FakeDrone
             MachineBusy = TimeSpan.FromSeconds(seconds * 2 * MachineShare),
             MachineTotal = TimeSpan.FromSeconds(seconds * 2),
             GcPause = TimeSpan.FromMilliseconds(seconds),
+            Blocked = TimeSpan.FromSeconds(seconds * BlockedShare),
             WorkingSet = 100 << 20,
             SchedulingDelay = Copy(_schedulingDelay),
         },

@@ -72,6 +72,9 @@ internal sealed class Reactor
     /// <summary>Gets the reactor of this thread, or null.</summary>
     public static Reactor? Current => _current;
 
+    /// <summary>Adds up <see cref="Blocked"/> of all reactors.</summary>
+    public static int CountBlocked() => Started.Sum(reactor => reactor?.Blocked ?? 0);
+
     /// <summary>Returns the reactors in turn.</summary>
     public static Reactor Next()
     {

@@ -138,7 +138,7 @@ internal sealed class SnapshotReader
     {
         var (processor, elapsed, processors, gcPause, workingSet, precision, machineBusy, machineTotal) = (0L, 0L, 0, 0L, 0L, 0, 0L, 0L);
         Histogram? delay = null;
-        var quota = 0.0;
+        var (quota, blocked) = (0.0, 0L);
         while (!Failed && fields.Next())
         {
             switch (fields.Field)
@@ -153,6 +153,7 @@ internal sealed class SnapshotReader
                 case SnapshotFields.OfHealth.MachineBusy: machineBusy = fields.Count(MostTicks); break;
                 case SnapshotFields.OfHealth.MachineTotal: machineTotal = fields.Count(MostTicks); break;
                 case SnapshotFields.OfHealth.Quota: quota = fields.Count(int.MaxValue) / 1e3; break;
+                case SnapshotFields.OfHealth.Blocked: blocked = fields.Count(MostTicks); break;
             }
         }
 
@@ -165,6 +166,7 @@ internal sealed class SnapshotReader
                 Elapsed = new(elapsed),
                 Processors = processors,
                 Quota = quota,
+                Blocked = new(blocked),
                 GcPause = new(gcPause),
                 WorkingSet = workingSet,
                 MachineBusy = new(machineBusy),

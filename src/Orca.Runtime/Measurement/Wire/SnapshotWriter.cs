@@ -86,6 +86,7 @@ internal sealed class SnapshotWriter : IDisposable
         Body.Number(SnapshotFields.OfHealth.MachineBusy, health.MachineBusy.Ticks);
         Body.Number(SnapshotFields.OfHealth.MachineTotal, health.MachineTotal.Ticks);
         Body.Number(SnapshotFields.OfHealth.Quota, (long)Math.Round(health.Quota * 1e3));
+        Body.Number(SnapshotFields.OfHealth.Blocked, health.Blocked.Ticks);
         Body.End(start);
     }
 

@@ -20,6 +20,9 @@ internal sealed class DroneDelays
     /// <summary>The share of its processors at which a drone still starts arrivals on time.</summary>
     private const double HealthyShare = 0.6;
 
+    /// <summary>The share of the run from which blocked threads are no accident of a few probes.</summary>
+    private const double BlockedShare = 0.02;
+
     private readonly RunStarted _run;
     private readonly IReadOnlyList<LedgerMember> _members;
     private readonly Lazy<Histogram> _schedulingDelay;
@@ -91,7 +94,7 @@ internal sealed class DroneDelays
         {
             return (
                 $"The drones didn't keep up, though {machine} had free processors ({WholePercent(inUse)} in use).",
-                _run.Packages is [{ Id: BuiltInPackage.Id }]
+                _run.Packages is [{ Id: BuiltInPackage.Id }] || !_members.Any(HadBlockedThreads)
                     ? "Something held them up for moments, such as another program or a virtual machine's host. Run again, or on a quieter machine."
                     : "Check the test for code that blocks a thread, such as .Result or Thread.Sleep.");
         }
@@ -110,6 +113,9 @@ internal sealed class DroneDelays
         var needed = Math.Max(drones + 1, (long)Math.Ceiling(used * (work.Started + work.Missed + work.Dropped) / Math.Max(1, work.Started) / HealthyShare));
         return $"This plan needs {(work.Lateness.Count > 0 ? "about" : "at least")} {Figures.Count(needed)} drones of this size, each with separate processors. Or allow more processors, or lower the load.";
     }
+
+    private static bool HadBlockedThreads(LedgerMember member) =>
+        member.Newest is { Health: var health } && health.Blocked > BlockedShare * health.Elapsed;
 
     private static string WholePercent(double share) => Figures.Percent(Math.Round(share, 2));
 

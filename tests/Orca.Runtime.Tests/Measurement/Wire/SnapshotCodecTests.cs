@@ -227,6 +227,7 @@ public class SnapshotCodecTests
                 Processors = 2,
                 GcPause = TimeSpan.FromMilliseconds(3),
                 WorkingSet = 80 << 20,
+                Blocked = TimeSpan.FromMilliseconds(60),
                 SchedulingDelay = MeasuredValues.Recorded(MeasuredValues.Of(random, 100)),
             });
     }
