@@ -37,6 +37,20 @@ public sealed class HistoryTests : HostedDashboard
     }
 
     [Fact]
+    public async Task Trend_UsersThink_ShowsActiveTimesIfAllReportsHaveThem()
+    {
+        var active = Sample.Totals.Response! with { P99 = 7 };
+        Write("thinks", RunReportJson.Write(Sample with { Totals = Sample.Totals with { Active = active } }));
+        Assert.Matches("<b>7 ms</b>.*last p99 without think time", await Client.GetStringAsync("./", Ct));
+
+        Write("older", Json);
+        var page = await Client.GetStringAsync("./", Ct);
+        Assert.Contains("<small>last p99</small>", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("<b>7 ms</b>", page, StringComparison.Ordinal);
+        Assert.Contains(">7 ms<br><small>without think time", page, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Reports_Damaged_AreMarkedAndHideNoOther()
     {
         Write("whole", Json);

@@ -32,6 +32,9 @@ internal sealed class PastRun(string folder, FileInfo file)
 
     public double? P99 => Head?.Totals.Response?.P99;
 
+    /// <summary>Gets the p99 without think time, or null if nobody thought or the report is from before 2.2.</summary>
+    public double? ActiveP99 => Head?.Totals.Active?.P99;
+
     public static async Task<PastRun> OpenAsync(string folder, FileInfo file, CancellationToken ct)
     {
         var run = new PastRun(folder, file);
@@ -54,7 +57,7 @@ internal sealed class PastRun(string folder, FileInfo file)
             return problems;
         }
 
-        if (head.Totals.Response?.P99 is < 0 or > int.MaxValue)
+        if (head.Totals.Response?.P99 is < 0 or > int.MaxValue || head.Totals.Active?.P99 is < 0 or > int.MaxValue)
         {
             return new Problem("The report's p99 isn't a possible time.");
         }

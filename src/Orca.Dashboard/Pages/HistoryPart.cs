@@ -12,6 +12,7 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<PastRun> all)
 {
     private const int MostTrends = 8;
     private const int MostPoints = 30;
+    private const string ActiveMark = $"<br><small>{WorkText.WithoutThinking}</small>";
 
     private readonly string _plan = visit.Query("plan");
 
@@ -51,11 +52,18 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<PastRun> all)
     {
         var (latest, shown) = (runs[0], runs.Take(MostPoints).Reverse().ToList());
         var host = StoredReport.GetTarget(latest.Head!)?.Host is { } name && name != latest.Head!.Name ? $" · {name}" : "";
-        var top = Math.Max(shown.Max(run => run.P99!.Value), 1e-9);
-        var points = shown.Select((run, i) => string.Create(CultureInfo.InvariantCulture, $"{(shown.Count == 1 ? 100 : 100.0 * i / (shown.Count - 1)):0.#},{95 - (85 * run.P99 / top):0.#}")).ToList();
+
+        // A trend that mixed both times would show a gain that never was.
+        var isActive = shown.TrueForAll(run => run.ActiveP99 is not null);
+        var times = shown.ConvertAll(run => isActive ? run.ActiveP99!.Value : run.P99!.Value);
+        var top = Math.Max(times.Max(), 1e-9);
+        var points = times.Select((time, i) => (X: shown.Count == 1 ? 100 : 100.0 * i / (shown.Count - 1), Y: 95 - (85 * time / top)))
+            .Select(point => string.Create(CultureInfo.InvariantCulture, $"{point.X:0.#},{point.Y:0.#}")).ToList();
+        var about = $"{Figures.Count(runs.Count, "run")} · {Figures.Rate(Math.Round(latest.Head!.Totals.Rate, 1))}{host}";
+        var label = isActive ? $"last p99 {WorkText.WithoutThinking}" : "last p99";
         page.Add($"""
             <button type="button" class="card" name="plan" value="{latest.Plan}" data-key="{latest.Plan}" aria-pressed="{(latest.Plan == _plan ? "true" : "false")}">
-            <span>{latest.Head!.Name}</span><b>{Figures.Time(latest.P99)}</b><small>{Figures.Count(runs.Count, "run")} · {Figures.Rate(Math.Round(latest.Head.Totals.Rate, 1))}{host}</small><small>last p99</small>
+            <span>{latest.Head!.Name}</span><b>{Figures.Time(times[^1])}</b><small>{about}</small><small>{label}</small>
             <svg class="trend" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true"><polygon points="{(shown.Count == 1 ? 100 : 0)},100 {string.Join(' ', points)} 100,100"/><polyline points="{string.Join(' ', points)}"/>
             """);
         foreach (var (run, point) in shown.Zip(points).Where(dot => dot.First == latest || dot.First.Head!.Verdict != Verdict.Passed))
@@ -96,7 +104,8 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<PastRun> all)
         <tr data-key="{run.Folder}"><td><input type="checkbox" value="{run.Folder}" aria-label="Compare {run.Folder}"{Trusted.If(run.IsDamaged, " disabled")}></td>
         <td><span class="verdict {(run.IsDamaged ? "invalid" : GetTone(run.Head!))}">{run.Word}</span></td>
         <th scope="row" class="wrap"><a href="{run.GetLink(visit.Root)}">{run.Sentence}</a></th>
-        <td class="label">{run.Head?.Name}</td><td class="label mono">{string.Join(' ', GetTags(run))}</td><td class="n">{Figures.Time(run.P99)}</td>
+        <td class="label">{run.Head?.Name}</td><td class="label mono">{string.Join(' ', GetTags(run))}</td>
+        <td class="n">{Figures.Time(run.ActiveP99 ?? run.P99)}{Trusted.If(run.ActiveP99 is not null, ActiveMark)}</td>
         <td class="n"><time datetime="{run.Time.UtcDateTime:O}">{run.Time.UtcDateTime:yyyy-MM-dd HH:mm} UTC</time></td></tr>
         """);
 }

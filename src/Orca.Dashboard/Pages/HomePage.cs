@@ -49,7 +49,7 @@ internal sealed class HomePage(Visit visit, IReadOnlyList<RunView> going, SwarmW
         LoadShape.Of(plan.Scenarios, view.Changes)?.Draw(report.RunTime, page);
         page.Add($"""
             <dl><div><dt>rate now</dt><dd>{Figures.Rate(view.Latest?.Rate ?? 0)}</dd></div>
-            <div><dt>p99 now</dt><dd>{Figures.Time(view.Latest?.Response?.P99)}</dd></div>
+            <div><dt>p99 now{WorkText.Qualify(view.Latest?.Active)}</dt><dd>{Figures.Time(view.LatestP99)}</dd></div>
             <div><dt>failed so far</dt><dd>{Figures.Percent((double)report.Totals.Failed / Math.Max(1, report.Totals.Finished))}</dd></div>
             <div><dt>of {Figures.Clock(plan.Duration)}</dt><dd>{Figures.Clock(report.RunTime)}</dd></div></dl></a>
             """);

@@ -27,7 +27,9 @@ internal static class RunPage
         Blocks = blocks ?? PageData.Blocks(view.Report, _ => view is { IsOver: true, Report.StartTime: not null }),
     }.Show(page => WriteContent(visit, view, page));
 
-    public static string GetTitle(RunView view) => $"{view.Word} · {(view is { IsOver: false, Latest.Response: { } times } ? $"p99 {Figures.Time(times.P99)} · " : "")}{view.Report.Name}";
+    public static string GetTitle(RunView view) => view is { IsOver: false, LatestP99: { } p99 }
+        ? $"{view.Word} · p99 {Figures.Time(p99)}{WorkText.Qualify(view.Latest?.Active)} · {view.Report.Name}"
+        : $"{view.Word} · {view.Report.Name}";
 
     public static string GetInk(RunReport report) => report.Verdict switch
     {

@@ -31,6 +31,9 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
     /// <summary>Gets the figures of the last interval, or null.</summary>
     public IntervalFigures? Latest => Report.Intervals.LastOrDefault()?.Total;
 
+    /// <summary>Gets the p99 of the last interval, without think time, or null.</summary>
+    public double? LatestP99 => (Latest?.Active ?? Latest?.Response)?.P99;
+
     public static RunView Unannounced(string id) => new RunView(new RunReport { RunId = id, Verdict = default, ExitCode = 0 }).Saying("waiting", Verdict.Aborted, new("Waiting for the run to be announced."));
 
     public static RunView Of(RunProgress run)
@@ -108,7 +111,8 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
         var (rate, totals) = (Figures.Rate(Latest?.Rate ?? 0), Report.Totals);
         if (Report.Thresholds.Where(result => result is { Passed: true, Value: not null }).MinBy(result => result.Margin ?? 1) is not { } closest)
         {
-            return $"{Figures.Percent((double)totals.Ok / totals.Finished)} of the iterations pass at {rate}, with a p99 of {Figures.Time(totals.Response?.P99)} so far.";
+            var p99 = Figures.Time((totals.Active ?? totals.Response)?.P99) + WorkText.Qualify(totals.Active);
+            return $"{Figures.Percent((double)totals.Ok / totals.Finished)} of the iterations pass at {rate}, with a p99 of {p99} so far.";
         }
 
         var value = Figures.InUnit(closest.Value!.Value, closest.Unit);

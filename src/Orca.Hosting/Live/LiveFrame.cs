@@ -1,3 +1,5 @@
+using Orca.Results.Console;
+
 namespace Orca.Hosting.Live;
 
 /// <summary>Lays the live view out for any terminal size. The most important sections come first; the others share the remaining lines.</summary>
@@ -14,6 +16,8 @@ internal static class LiveFrame
         lines.AddRange(width >= WideFrom ? Wide(view, width, left) : Stacked(view, width, left));
         return [.. lines.Take(height).Select(line => line.Cut(width))];
     }
+
+    private static string GetChartTitle(LiveView view) => view.Thinks ? $"response times {WorkText.WithoutThinking}" : "response times";
 
     private static List<LiveLine> Stacked(LiveView view, int width, int height)
     {
@@ -45,7 +49,7 @@ internal static class LiveFrame
         List<LiveLine> lines = [];
         if (chart > 0)
         {
-            lines.Add(LiveSections.Title("response times", width));
+            lines.Add(LiveSections.Title(GetChartTitle(view), width));
             lines.AddRange(LiveChart.Draw(view, width, chart - 1));
         }
 
@@ -67,7 +71,7 @@ internal static class LiveFrame
         var needed = Math.Max(thresholds.Count + drones.Count + 2, height / 2);
         var below = Math.Min(notes.Count, Math.Max(Math.Max(3, height / 5), height - needed));
         var middle = height - below;
-        List<LiveLine> left = [LiveSections.Title("response times", main), .. LiveChart.Draw(view, main, middle - 2), LiveLine.Empty];
+        List<LiveLine> left = [LiveSections.Title(GetChartTitle(view), main), .. LiveChart.Draw(view, main, middle - 2), LiveLine.Empty];
         var forThresholds = Math.Min(thresholds.Count, Math.Max(middle - drones.Count - 1, middle * 3 / 5));
         List<LiveLine> right = [.. Shortened(thresholds, forThresholds, newest: false)];
         if (right.Count > 0)

@@ -22,6 +22,7 @@ internal sealed class LiveState(TimeProvider clock)
     private long _begun;
     private TimeSpan _untilStart;
     private bool _stopped;
+    private bool _thinks;
     private (long Asked, long Arrived, long Finished, long Failed, long Dropped, long Missed) _sums;
     private (long All, long Failed) _requests;
 
@@ -50,11 +51,12 @@ internal sealed class LiveState(TimeProvider clock)
             }
 
             _last = interval;
-            _course.Add(new(interval.To, total.Response));
+            _course.Add(new(interval.To, total.Active ?? total.Response));
+            _thinks |= total.Active is not null;
             Trim(_course, MostPoints);
             foreach (var figures in interval.WarmUp.Concat(interval.Scenarios).Where(figures => figures.Response is not null))
             {
-                _times[figures.Name] = figures.Response!;
+                _times[figures.Name] = figures.Active ?? figures.Response!;
             }
 
             foreach (var parts in interval.Scenarios.Concat(interval.WarmUp).GroupBy(figures => figures.Name, StringComparer.Ordinal))
@@ -111,6 +113,7 @@ internal sealed class LiveState(TimeProvider clock)
                 Elapsed = elapsed,
                 Draining = _stopped || elapsed >= started.Plan.Duration,
                 Last = _last,
+                Thinks = _thinks,
                 Times = _times.ToImmutableDictionary(StringComparer.Ordinal),
                 Steps = _steps.ToImmutableDictionary(StringComparer.Ordinal),
                 Course = [.. _course],

@@ -19,6 +19,9 @@ internal sealed record LiveView
     /// <summary>Whether the latest figures are too old, because a drone doesn't report.</summary>
     public bool IsBehind => Last is { } last && !Draining && Elapsed - last.To > 3 * Started.Interval;
 
+    /// <summary>Whether a user has thought. All times leave that out.</summary>
+    public bool Thinks { get; init; }
+
     /// <summary>The response times of each scenario in the last interval in which an iteration finished, including the warm-up.</summary>
     public ImmutableDictionary<string, TimeStatistics> Times { get; init; } = ImmutableDictionary<string, TimeStatistics>.Empty;
 

@@ -55,6 +55,22 @@ public class LiveViewTests
     }
 
     [Fact]
+    public void Lay_UsersThink_ShowsActiveTimesAndSaysSo()
+    {
+        var plain = ViewOf(drones: 1);
+        var (last, active) = (plain.Last!, plain.Last!.Total.Response! with { P99 = 7 });
+        var state = new LiveState(new FakeTimeProvider(plain.Started.StartTime));
+        state.Begin(plain.Started);
+        state.Add(last with { Total = last.Total with { Active = active }, Scenarios = [last.Scenarios[0] with { Active = active }] });
+
+        var text = string.Join('\n', LiveFrame.Layout(state.View()!, 100, 40).Select(line => line.Plain));
+
+        Assert.Matches("pay .* 7 ms", text);
+        Assert.Contains("response times without think time", text, StringComparison.Ordinal);
+        Assert.Equal(active, Assert.Single(state.View()!.Course).Times);
+    }
+
+    [Fact]
     public void Lay_DroneThatDoesNotReport_ShowsItAsSilentAndHowOldTheFiguresAre()
     {
         var view = ViewOf(drones: 3) with { Lost = [] };

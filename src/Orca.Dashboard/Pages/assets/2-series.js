@@ -17,6 +17,8 @@ const appendScope = (old, more, lengths) => {
   const scope = appendColumns(old, more, lengths, 0);
   scope.limits = more.limits;
   for (const name of ['response', 'service', 'heat']) if (scope[name]) scope[name] = appendColumns(old[name] ?? {}, more[name] ?? {}, lengths, null);
+  // Where nobody has thought, the active times are the response times.
+  if (scope.active) scope.active = appendColumns(old.active ?? old.response, more.active ?? more.response, lengths, null);
   for (const name of ['errors', 'statuses']) scope[name] = appendEach('kind', old[name] ?? [], more[name] ?? [], lengths, 0).slice(0, MOST_KINDS);
   return scope;
 };

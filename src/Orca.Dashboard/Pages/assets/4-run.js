@@ -72,7 +72,7 @@ const showReport = async ({ blocks }) => {
 const showCharts = isFirst => {
   setUpCharts();
   measure();
-  one('#base').hidden = Boolean(view.scope.step);
+  showBase();
   // A screen reader would read it every second.
   one('#window').ariaLive = 'off';
   one('main').style.setProperty('--latest', `"in the last ${view.run.interval === 1 ? 'second' : clock(view.run.interval)}"`);

@@ -6,6 +6,7 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
     private const int LinesToHeader = 20;
 
     private int _lines;
+    private bool _hasNamedActive;
 
     /// <summary>Whether to highlight an event.</summary>
     public static bool IsGrave(RunEvent happened) =>
@@ -27,9 +28,17 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
         if (_lines++ % LinesToHeader == 0)
         {
             yield return ink.Faint(Line("time", "users", "of", "rate", "due", "p50", "p95", "p99", "failed", "drop+miss", "drones"));
+            _hasNamedActive = false;
         }
 
         var total = interval.Total;
+        if (total.Active is not null && !_hasNamedActive)
+        {
+            _hasNamedActive = true;
+            yield return ink.Faint($"{"",8} · Times are {WorkText.WithoutThinking}.");
+        }
+
+        var times = total.Active ?? total.Response;
         var finished = total.Ok + total.Failed;
         var due = Math.Round(total.ArrivalsAsked / interval.Seconds, 1);
         var lost = total.Dropped + total.Missed;
@@ -41,9 +50,9 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
 
             // The rate also counts the iterations of closed load, which no arrivals are due for.
             total is { ArrivalsAsked: > 0, UsersAsked: 0 } ? Figures.Rate(due) : "–",
-            Figures.Time(total.Response?.P50),
-            Figures.Time(total.Response?.P95),
-            Figures.Time(total.Response?.P99),
+            Figures.Time(times?.P50),
+            Figures.Time(times?.P95),
+            Figures.Time(times?.P99),
             total.Failed > 0 ? Figures.Percent((double)total.Failed / finished) : "–",
             lost > 0 ? Figures.Count(lost) : "–",
             Figures.Count(interval.Drones.Select(drone => drone.Drone).Distinct().Count()));

@@ -78,6 +78,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         var warmUp = report.WarmUp > TimeSpan.Zero ? $", of which {Figures.Clock(report.WarmUp)} warm-up" : "";
         _lines.Add("");
         WriteWrapped(" ", $"{Figures.Count(totals.Finished, "iteration")} · {Figures.Rate(totals.Rate)} · {Figures.Count(totals.Failed)} failed{share} · {Figures.Clock(report.RunTime)} of load{warmUp} on {Figures.Count(report.Drones.Length, "drone")}", Same);
+        WriteWrapped(" ", string.Join(" · ", WorkText.ListUncounted(totals)), ink.Doubtful);
         WriteWrapped(" ", RequestText.Totals(report) ?? "", Same);
     }
 
@@ -105,15 +106,28 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         foreach (var scenario in report.Scenarios)
         {
             var work = scenario.Measured;
-            unsure |= work.KnownPercentile < 100;
+            unsure |= WorkText.HasUnknown(work);
             WriteRow(Same, _table.Row(scenario.Name, work.Finished, work.Failed, work.Rate, work.Response, work.KnownPercentile));
+            if (work.Active is { } active)
+            {
+                WriteRow(Same, _table.Row("  " + WorkText.ActiveRow, work.Finished, work.Failed, work.Rate, active, work.KnownPercentile));
+            }
+
             WriteSome([.. work.Steps.Where(step => step.Service is not null)], MostRows, (StepStatistics step) =>
-                WriteRow(Same, _table.Row("  " + step.Name, step.Ok + step.Failed, step.Failed, step.Rate, step.Service, work.KnownPercentile)));
+            {
+                var known = WorkText.GetKnown(step, work);
+                WriteRow(Same, _table.Row("  " + step.Name, step.Ok + step.Failed, step.Failed, step.Rate, step.Service, known));
+            });
+        }
+
+        if (report.Totals.Active is not null)
+        {
+            WriteWrapped(" ", WorkText.ActiveNote, ink.Faint);
         }
 
         if (unsure)
         {
-            WriteWrapped(" ", "? The true value could be higher, because work was dropped, missed, or interrupted.", Same);
+            WriteWrapped(" ", WorkText.UnknownNote, Same);
         }
     }
 
@@ -150,8 +164,14 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
                 WriteRow(Same, $" {Column.OneLine(endpoint.Name)}");
             }
 
-            WriteRow(Same, _table.Row(isLong ? "" : endpoint.Name, endpoint.Http.Requests, endpoint.Http.Failed, endpoint.Rate, endpoint.Times, 100));
+            var (http, known) = (endpoint.Http, endpoint.KnownPercentile ?? 100);
+            WriteRow(Same, _table.Row(isLong ? "" : endpoint.Name, http.Requests, http.Failed, endpoint.Rate, endpoint.Times, known));
         });
+        if (endpoints.Take(MostErrors).Any(WorkText.HasUnknown) && !report.Scenarios.Any(some => WorkText.HasUnknown(some.Measured)))
+        {
+            WriteWrapped(" ", WorkText.UnknownNote, Same);
+        }
+
         if (report.Totals.Connections is { } opened)
         {
             WriteWrapped(" ", $"{Figures.Count(opened.Count, "new connection")}, p95: {string.Join(", ", opened.Phases.Select(phase => $"{phase.Name} {Figures.Time(phase.Times.P95)}"))}", ink.Faint);

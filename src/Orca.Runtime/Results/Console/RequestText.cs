@@ -48,7 +48,7 @@ internal static class RequestText
     {
         var steps = OfSteps(report).ToList();
         var (requests, failed, resent) = (steps.Sum(http => http.Requests), steps.Sum(http => http.Failed), steps.Sum(http => http.Resent));
-        var rate = report.Totals.Span > TimeSpan.Zero ? $" · {Figures.Rate(requests / report.Totals.Span.TotalSeconds)}" : "";
+        var rate = GetRate(report, requests) is { } known ? $" · {Figures.Rate(known)}" : "";
         var share = failed > 0 ? $" ({Figures.Percent((double)failed / requests)})" : "";
         return requests == 0 ? null : $"{Figures.Count(requests, "request")}{rate} · {Figures.Count(failed)} failed{share}{(resent > 0 ? $" · {Figures.Count(resent)} resent" : "")}";
     }
@@ -75,5 +75,16 @@ internal static class RequestText
         var (phase, time) = phases.MaxBy(phase => phase.Time);
         var share = time > 0 ? time / phases.Sum(phase => phase.Time) : 1;
         return $"{slowest.Name} {(endpoints.Count > 1 ? "was the slowest endpoint, with" : "had")} a {statistic} of {Figures.Time(value)}; {Figures.Percent(share)} of its time was {phase}.";
+    }
+
+    // The span belongs to iterations, which can finish at another pace than requests. Drones and reports of 2.0 have no endpoints.
+    private static double? GetRate(RunReport report, long requests)
+    {
+        if (Endpoints(report) is [_, ..] endpoints)
+        {
+            return endpoints.Sum(endpoint => endpoint.Rate);
+        }
+
+        return report.Totals.Span > TimeSpan.Zero ? requests / report.Totals.Span.TotalSeconds : null;
     }
 }

@@ -41,5 +41,5 @@ internal sealed class SummaryTable
     private static string Cell(string text, int width) => width == 0 ? "" : Column.Right(text, width);
 
     private static string Time(double? milliseconds, double percentile, double known) =>
-        milliseconds is { } time ? Figures.Time(time) + (percentile > known + 1e-9 ? "?" : "") : "–";
+        Figures.Time(milliseconds) + WorkText.MarkUnknown(milliseconds, percentile, known);
 }

@@ -34,7 +34,7 @@ internal static partial class SummaryFile
         }
 
         Line();
-        Line(Escape(Totals(report)));
+        Line(Escape(Totals(report) + string.Concat(WorkText.ListUncounted(report.Totals).Select(part => $" {part}."))));
         if (RequestText.Totals(report) is { } requests)
         {
             Line();
@@ -67,11 +67,21 @@ internal static partial class SummaryFile
     // A comment in a pull request shows the scenarios. Readers can expand the steps.
     private static void WriteStatistics(RunReport report, Action<string> line)
     {
-        var steps = report.Scenarios.SelectMany(scenario => scenario.Measured.Steps.Where(step => step.Service is not null).Select(step => (scenario.Name, Step: step))).ToList();
-        Table(Head("scenario"), [.. report.Scenarios.Select(scenario => Row($"**{Escape(scenario.Name)}**", scenario.Measured.Finished, scenario.Measured.Failed, scenario.Measured.Rate, scenario.Measured.Response))]);
+        var endpoints = RequestText.Endpoints(report);
+        Table(Head("scenario"), [.. report.Scenarios.SelectMany(ScenarioRows)]);
+        if (report.Totals.Active is not null)
+        {
+            line($"\n{WorkText.ActiveNote}");
+        }
+
+        if (report.Scenarios.Any(scenario => WorkText.HasUnknown(scenario.Measured)) || endpoints.Exists(WorkText.HasUnknown))
+        {
+            line($"\n{WorkText.UnknownNote}");
+        }
+
         Fold("request error", "| failed requests | result | count |\n|---|---|---:|", [.. RequestText.Failures(report).Select(failure => $"| {Escape(failure.Where)} | {Escape(RequestText.ShortKind(failure.Error.Kind))} | {Figures.Count(failure.Error.Count)} |")]);
-        Fold("step", Head("step"), [.. steps.Select(step => Row(Escape($"{step.Name} / {step.Step.Name}"), step.Step.Ok + step.Step.Failed, step.Step.Failed, step.Step.Rate, step.Step.Service))]);
-        Fold("endpoint", Head("endpoint"), [.. RequestText.Endpoints(report).Select(endpoint => Row(Escape(endpoint.Name), endpoint.Http.Requests, endpoint.Http.Failed, endpoint.Rate, endpoint.Times))]);
+        Fold("step", Head("step"), [.. report.Scenarios.SelectMany(StepRows)]);
+        Fold("endpoint", Head("endpoint"), [.. endpoints.Select(EndpointRow)]);
         Fold("metric", "| metric | values |\n|---|---|", [.. report.Scenarios.SelectMany(scenario => scenario.Measured.Metrics.Select(metric => $"| {Escape($"{scenario.Name} / {metric.Name}")} | {metric.Summary} |"))]);
 
         static string Head(string what) => $"| {what} | count | failed | rate | p50 | p95 | p99 | max |\n|---|---:|---:|---:|---:|---:|---:|---:|";
@@ -111,8 +121,32 @@ internal static partial class SummaryFile
         ? $"Run {report.RunId} never began."
         : $"{Figures.Count(report.Totals.Finished, "iteration")} at {Figures.Rate(report.Totals.Rate)}, {Figures.Count(report.Totals.Failed)} failed, in {Figures.Clock(report.RunTime)} on {Figures.Count(report.Drones.Length, "drone")}.");
 
-    private static string Row(string name, long count, long failed, double rate, TimeStatistics? times) =>
-        $"| {name} | {Figures.Count(count)} | {Figures.Count(failed)} | {Figures.Rate(rate)} | {Figures.Time(times?.P50)} | {Figures.Time(times?.P95)} | {Figures.Time(times?.P99)} | {Figures.Time(times?.Max)} |";
+    private static IEnumerable<string> ScenarioRows(ScenarioReport scenario)
+    {
+        var (name, work) = (Escape(scenario.Name), scenario.Measured);
+        yield return Row($"**{name}**", work.Finished, work.Failed, work.Rate, work.Response, work.KnownPercentile);
+        if (work.Active is { } active)
+        {
+            yield return Row($"{name} {WorkText.ActiveRow}", work.Finished, work.Failed, work.Rate, active, work.KnownPercentile);
+        }
+    }
+
+    private static IEnumerable<string> StepRows(ScenarioReport scenario) =>
+        from step in scenario.Measured.Steps
+        where step.Service is not null
+        let known = WorkText.GetKnown(step, scenario.Measured)
+        select Row(Escape($"{scenario.Name} / {step.Name}"), step.Ok + step.Failed, step.Failed, step.Rate, step.Service, known);
+
+    private static string EndpointRow(EndpointStatistics some) => Row(
+        Escape(some.Name), some.Http.Requests, some.Http.Failed, some.Rate, some.Times, some.KnownPercentile ?? 100);
+
+    private static string Row(string name, long count, long failed, double rate, TimeStatistics? times, double known)
+    {
+        return $"| {name} | {Figures.Count(count)} | {Figures.Count(failed)} | {Figures.Rate(rate)} "
+            + $"| {Time(times?.P50, 50)} | {Time(times?.P95, 95)} | {Time(times?.P99, 99)} | {Time(times?.Max, 100)} |";
+
+        string Time(double? time, double percentile) => Figures.Time(time) + WorkText.MarkUnknown(time, percentile, known);
+    }
 
     // GitHub finds mentions and references to issues also after a backslash, but not across a word joiner.
     public static string Escape(string text) => SpecialCharacters().Replace(PlainText.OneLine(text.ReplaceLineEndings(" ")), static found => found.Value switch

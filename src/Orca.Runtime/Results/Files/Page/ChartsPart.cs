@@ -27,7 +27,9 @@ internal static class ChartsPart
         }
 
         page.Add($"</select></label>");
-        page.Add($"<span class=\"segments\" id=\"base\" role=\"group\" aria-label=\"Which times\"><button type=\"button\" value=\"response\" aria-pressed=\"true\" title=\"From the intended start, including waiting\">response</button><button type=\"button\" value=\"service\" aria-pressed=\"false\" title=\"From the actual start\">service</button></span>");
+        page.Add($"<span class=\"segments\" id=\"base\" role=\"group\" aria-label=\"Which times\">");
+        page.Add($"<button type=\"button\" value=\"active\" aria-pressed=\"false\" title=\"Without think time\" hidden>active</button>");
+        page.Add($"<button type=\"button\" value=\"response\" aria-pressed=\"true\" title=\"From the intended start, including waiting\">response</button><button type=\"button\" value=\"service\" aria-pressed=\"false\" title=\"From the actual start\">service</button></span>");
         page.Add($"<span class=\"segments\" id=\"scale\" role=\"group\" aria-label=\"Scale of times\"><button type=\"button\" value=\"linear\" aria-pressed=\"true\">linear</button><button type=\"button\" value=\"log\" aria-pressed=\"false\">log</button></span>");
         page.Add($"<button id=\"zoom-out\" type=\"button\" disabled>Whole run</button><span class=\"window\" id=\"window\" role=\"status\"></span></div>");
         Figure(page, "rate", "Load");

@@ -36,11 +36,15 @@ internal static class PageData
     {
         var intervals = GetRegularIntervals(report);
         yield return ("run", json => PageTimeline.Write(report, intervals, json));
-        yield return ("all", json => WriteScope(json, intervals, interval => interval.Total, GetExactTimes(report, report.Totals), GetLimits(report, report.Scenarios is [var only] ? only.Name : JudgedWork.SwarmName)));
+        yield return ("all", json => WriteScope(
+            json, intervals, interval => interval.Total, GetExact(report, report.Totals),
+            GetLimits(report, report.Scenarios is [var only] ? only.Name : JudgedWork.SwarmName)));
         yield return ("drones", json => WriteDrones(json, report, intervals));
         foreach (var (i, scenario) in report.Scenarios.Index())
         {
-            yield return ($"s{i}", json => WriteScope(json, intervals, interval => FindFigures(interval, scenario.Name), GetExactTimes(report, scenario.Measured), GetLimits(report, scenario.Name)));
+            yield return ($"s{i}", json => WriteScope(
+                json, intervals, interval => FindFigures(interval, scenario.Name), GetExact(report, scenario.Measured),
+                GetLimits(report, scenario.Name)));
         }
 
         foreach (var (id, scenario, step) in Steps(report))
@@ -59,8 +63,8 @@ internal static class PageData
         return warmUp is null || warmUp.Started + warmUp.Ok + warmUp.Failed < (measured?.Started + measured?.Ok + measured?.Failed ?? 0) ? measured : warmUp;
     }
 
-    /// <summary>Gets the exact response times of the whole run, unless there was a warm-up, which the charts include.</summary>
-    private static TimeStatistics? GetExactTimes(RunReport report, WorkStatistics work) => report.WarmUp > TimeSpan.Zero ? null : work.Response;
+    /// <summary>Gets the exact figures of the whole run, unless there was a warm-up, which the charts include.</summary>
+    private static WorkStatistics? GetExact(RunReport report, WorkStatistics work) => report.WarmUp > TimeSpan.Zero ? null : work;
 
     /// <summary>Gets the thresholds that limit the times of a scenario or step.</summary>
     private static IEnumerable<ThresholdResult> GetLimits(RunReport report, string scenario, string? step = null) => report.Thresholds.Where(result =>
@@ -74,13 +78,16 @@ internal static class PageData
             json.WriteStartObject();
             json.WriteString("of", threshold.Subject[(threshold.Subject.LastIndexOf(' ') + 1)..]);
             json.WriteNumber("limit", threshold.Limit);
+            json.WriteBoolean("active", ThresholdText.Parse(threshold.Text).TryGet(out var parsed, out _) && parsed.Statistic.OfActive);
             json.WriteEndObject();
         }
 
         json.WriteEndArray();
     }
 
-    private static void WriteScope(Utf8JsonWriter json, List<RunInterval> intervals, Func<RunInterval, IntervalFigures?> of, TimeStatistics? exact, IEnumerable<ThresholdResult> limits)
+    private static void WriteScope(
+        Utf8JsonWriter json, List<RunInterval> intervals, Func<RunInterval, IntervalFigures?> of, WorkStatistics? exact,
+        IEnumerable<ThresholdResult> limits)
     {
         WriteLimits(json, limits);
         IntervalFigures?[] all = [.. intervals.Select(of)];
@@ -100,18 +107,30 @@ internal static class PageData
         Column("received", (figures, interval) => (figures.Http?.BytesReceived ?? 0) / interval.Seconds);
         Times("response", figures => figures.Response);
         Times("service", figures => figures.Service);
-        if (exact is not null)
+        if (all.Any(figures => figures?.Active is not null))
         {
-            json.WriteStartObject("exact");
-            json.WriteNumber("p50", exact.P50);
-            json.WriteNumber("p95", exact.P95);
-            json.WriteNumber("p99", exact.P99);
-            json.WriteEndObject();
+            Times("active", figures => figures.Active ?? figures.Response);
         }
 
+        WriteExact(json, "exact", exact?.Response);
+        WriteExact(json, "exactActive", exact?.Active);
         WriteKinds(json, "errors", intervals, [.. all.Select(figures => figures?.Errors.Select(error => (error.Kind, error.Count)).ToList())]);
         WriteKinds(json, "statuses", intervals, [.. all.Select(figures => figures is null ? null : CountResponses(figures.Http))]);
         WriteHeat(json, all);
+    }
+
+    private static void WriteExact(Utf8JsonWriter json, string name, TimeStatistics? times)
+    {
+        if (times is null)
+        {
+            return;
+        }
+
+        json.WriteStartObject(name);
+        json.WriteNumber("p50", times.P50);
+        json.WriteNumber("p95", times.P95);
+        json.WriteNumber("p99", times.P99);
+        json.WriteEndObject();
     }
 
     private static List<(string Kind, long Count)> CountResponses(HttpStatistics? http) =>

@@ -47,11 +47,21 @@ internal static class RequestsPart
             var http = endpoint.Http;
             WriteCounts(page, endpoint.Name, http);
             page.Add($"<td class=\"n\" data-v=\"{endpoint.Rate}\">{Figures.Rate(endpoint.Rate)}</td>");
-            WriteTimes(page, http.FirstByte?.P95, http.Total?.P50, http.Total?.P95, http.Total?.P99, http.Total?.Max, endpoint.Connecting, endpoint.Waiting, endpoint.Download);
+            (double? Time, double Percentile)[] cells =
+                [(http.FirstByte?.P95, 95), (http.Total?.P50, 50), (http.Total?.P95, 95), (http.Total?.P99, 99), (http.Total?.Max, 100)];
+            foreach (var (time, percentile) in cells)
+            {
+                var mark = WorkText.MarkUnknown(time, percentile, endpoint.KnownPercentile ?? 100);
+                page.Add($"<td class=\"n\" data-v=\"{time}\">{Figures.Time(time)}{mark}</td>");
+            }
+
+            WriteTimes(page, endpoint.Connecting, endpoint.Waiting, endpoint.Download);
             page.Add($"</tr>");
         }
 
-        page.Add($"</tbody></table></div><p class=\"note\">Connecting, waiting, and download are means over all requests. Each redirect is a request.</p></div>");
+        var unknown = endpoints.Exists(WorkText.HasUnknown) ? $" {WorkText.UnknownNote}" : "";
+        page.Add($"</tbody></table></div><p class=\"note\">Connecting, waiting, and download are means over all requests. ");
+        page.Add($"Each redirect is a request.{unknown}</p></div>");
     }
 
     private static void WriteSteps(RunReport report, Markup page)

@@ -16,9 +16,14 @@ internal static class StatisticsPart
         page.Add($"<section id=\"statistics\"><h2>Statistics</h2>");
         var unsure = WriteTable(page, "Scenarios and steps", [.. report.Scenarios.Select(scenario => (scenario.Name, scenario.Measured))]);
         page.Add($"<p class=\"note\">Response times begin at the intended start, so they include waiting. Service times and the times of steps begin at the actual start. All include failed iterations.</p>");
+        if (report.Totals.Active is not null)
+        {
+            page.Add($"<p class=\"note\">{WorkText.ActiveNote}</p>");
+        }
+
         if (unsure)
         {
-            page.Add($"<p class=\"note\">? The true value could be higher, because work was dropped, missed, or interrupted.</p>");
+            page.Add($"<p class=\"note\">{WorkText.UnknownNote}</p>");
         }
 
         if (report.Scenarios.Any(scenario => scenario.WarmUp is { Finished: > 0 } or { Steps.IsEmpty: false }))
@@ -33,7 +38,9 @@ internal static class StatisticsPart
 
     private static bool WriteTable(Markup page, string caption, IReadOnlyList<(string Name, WorkStatistics Work)> scenarios)
     {
-        var all = scenarios.SelectMany(scenario => (TimeStatistics?[])[scenario.Work.Response, scenario.Work.Service, .. scenario.Work.Steps.Select(step => step.Service)]).OfType<TimeStatistics>().ToList();
+        var all = scenarios.Select(scenario => scenario.Work)
+            .SelectMany(work => work.Steps.Select(step => step.Service).Concat([work.Response, work.Active, work.Service]))
+            .OfType<TimeStatistics>().ToList();
         var plot = all.Count == 0 ? null : new RangePlot(all.Min(times => times.P50), all.Max(times => times.P99));
         var unsure = false;
         page.Add($"<div class=\"card\"><div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"{caption}\"><table class=\"sortable wide\"><caption class=\"unseen\">{caption}</caption><thead><tr><th scope=\"col\">scenario / step</th><th scope=\"col\" class=\"n\">count</th><th scope=\"col\" class=\"n\">failed</th><th scope=\"col\" class=\"n\">failed %</th><th scope=\"col\" class=\"n\">rate</th><th scope=\"col\" class=\"range\" data-still>p50 – p95 – p99</th>");
@@ -45,9 +52,14 @@ internal static class StatisticsPart
         page.Add($"</tr></thead>");
         foreach (var (name, work) in scenarios)
         {
-            unsure |= work.KnownPercentile < 100;
+            unsure |= WorkText.HasUnknown(work);
             page.Add($"<tbody>");
             Row("scenario", name, work.Finished, work.Failed, work.Rate, work.Response, work.KnownPercentile);
+            if (work.Active is not null)
+            {
+                Row("step", WorkText.ActiveRow, work.Finished, work.Failed, work.Rate, work.Active, work.KnownPercentile);
+            }
+
             if (work.Response is not null && work.Service != work.Response)
             {
                 Row("step", "(service time)", work.Finished, work.Failed, work.Rate, work.Service, work.KnownPercentile);
@@ -55,7 +67,7 @@ internal static class StatisticsPart
 
             foreach (var step in work.Steps.Where(step => step.Service is not null))
             {
-                Row("step", step.Name, step.Ok + step.Failed, step.Failed, step.Rate, step.Service, work.KnownPercentile);
+                Row("step", step.Name, step.Ok + step.Failed, step.Failed, step.Rate, step.Service, WorkText.GetKnown(step, work));
             }
 
             page.Add($"</tbody>");

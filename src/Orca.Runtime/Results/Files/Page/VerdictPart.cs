@@ -69,6 +69,11 @@ internal static class VerdictPart
             var lost = report.Drones.Count(drone => drone.Lost);
             page.Add($"<span><b>{Figures.Clock(report.RunTime)}</b> of {(extras.IsLive ? Figures.Clock(extras.Duration) : "load")}{warmUp}</span>");
             page.Add($"<span><b>{Figures.Count(report.Totals.Finished)}</b> {(report.Totals.Finished == 1 ? "iteration" : "iterations")}, {Figures.Rate(report.Totals.Rate)}</span>");
+            foreach (var part in WorkText.ListUncounted(report.Totals))
+            {
+                page.Add($"<span class=\"is-bad\">{part}</span>");
+            }
+
             if (RequestText.Totals(report) is { } requests)
             {
                 page.Add($"<span>{requests}</span>{RequestsPart.ListResponses(RequestText.OfSteps(report))}");

@@ -49,6 +49,31 @@ const resize = () => {
   fit();
 };
 
+/** @type {() => 'active' | 'response' | 'service'} The times that the chart shows. Only users who think have active times. */
+const shownBase = () => {
+  if (view.scope.step) return 'service';
+  return view.base === 'active' && !view.scope.active ? 'response' : view.base;
+};
+
+/** @type {() => void} Shows which times the chart has, and which others it can have. */
+const showBase = () => {
+  const base = shownBase();
+  byId('base').hidden = Boolean(view.scope.step);
+  for (const button of byId('base').querySelectorAll('button')) {
+    button.hidden = button.value === 'active' && !view.scope.active;
+    button.setAttribute('aria-pressed', String(button.value === base));
+  }
+  const about = base === 'active' ? 'without think time' : 'with think time';
+  byId('latency-title').nextElementSibling.textContent = view.scope.active ? about : '';
+};
+
+/** @type {() => object[]} The thresholds on the times that the chart shows. */
+const shownLimits = () => {
+  const { limits = [], step, active } = view.scope, base = shownBase();
+  if (base === 'service' && !step) return [];
+  return limits.filter(limit => !active || limit.active === (base === 'active'));
+};
+
 const describeCharts = () => {
   const filled = { width: 2, fill: () => color('accent') + '22' };
   const s = () => view.scope;
@@ -64,7 +89,7 @@ const describeCharts = () => {
     ...view.live?.describeLoad(filled),
   }));
   chart('chart-latency', () => {
-    const ofService = isStep() || view.base === 'service', of = ofService ? s().service : s().response, limits = view.base === 'service' && !isStep() ? [] : s().limits ?? [];
+    const of = s()[shownBase()], limits = shownLimits();
     return {
       format: time, height: 190, limits, y: view.log ? { distr: 3, range: logRange } : { range: withLimits(limits, fromZero) }, nothing: 'No iteration finished.',
       lines: [line('p99', of.p99, 'p99', time, { width: 2 }), line('p95', of.p95, 'p95', time), line('p90', of.p90, 'p90', time, { show: false }), line('p50', of.p50, 'p50', time), line('max', of.max, 'faint', time, { width: 1, show: false, dash: [4, 3] })],
@@ -111,8 +136,10 @@ const windowFigures = () => {
   if (view.scope.heat) {
     const sum = within(view.scope, view.from, view.to);
     // The exact percentiles are only known for the whole run.
-    const exact = whole ? view.scope.exact : null, equal = exact ? '' : '≈ ';
+    const active = whole && shownBase() === 'active' ? view.scope.exactActive : null;
+    const exact = active ?? (whole ? view.scope.exact : null), equal = exact ? '' : '≈ ';
     if (sum.count) text.append(` · ${grouped(sum.count)} iterations`, ...[50, 95, 99].flatMap(p => [` · p${p} ${equal}`, bold(time(exact ? exact['p' + p] : quantile(sum, p / 100)))]));
+    if (sum.count && view.scope.active) text.append(active ? ' without think time' : ' with think time');
     spread(sum);
   } else {
     spread({ count: 0, buckets: [] });
@@ -144,7 +171,7 @@ const choose = async id => {
   const found = await block(id);
   const run = view.run;
   view.scope = { from: run.from, to: run.to, response: {}, service: {}, ...found };
-  byId('base').hidden = Boolean(found.step);
+  showBase();
   strip();
   windowFigures();
   await redraw();
@@ -164,7 +191,10 @@ const setUpCharts = () => {
     apply(button.value);
     redraw();
   }));
-  segments('base', value => { view.base = value; });
+  segments('base', value => {
+    view.base = value;
+    if (view.scope) { showBase(); windowFigures(); }
+  });
   segments('scale', value => { view.log = value === 'log'; });
   byId('health')?.addEventListener('change', event => { view.health = event.target.value; redraw(); });
   document.addEventListener('click', event => {
