@@ -68,6 +68,7 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
         catch (OperationCanceledException e)
         {
             await CancelDismissedAsync();
+            await LetUnwindAsync(_dismissedStopped.Task);
             return _stopProblem ?? Failed(nameof(ILoadTest.StopUserAsync), e, ct);
         }
     }
@@ -84,8 +85,8 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
         }
     }
 
-    /// <summary>Waits for a hook, but not after its time is over.</summary>
-    public static ValueTask WaitAsync(ValueTask hook, CancellationToken ct) => hook.IsCompleted ? hook : new(hook.AsTask().WaitAsync(ct));
+    /// <summary>Gives canceled code a moment, so that its requests are recorded before the last snapshot.</summary>
+    public static Task LetUnwindAsync(Task canceled) => Task.WhenAny(canceled, Task.Delay(TimeSpan.FromMilliseconds(250), TimeProvider.System));
 
     private void EndOneStop()
     {
@@ -193,6 +194,9 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
 
         return first;
     }
+
+    private static ValueTask WaitAsync(ValueTask hook, CancellationToken ct) =>
+        hook.IsCompleted ? hook : new ValueTask(hook.AsTask().WaitAsync(ct));
 
     private Problem Failed(string hook, Exception exception, CancellationToken ct)
     {

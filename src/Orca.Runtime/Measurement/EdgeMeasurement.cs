@@ -23,13 +23,17 @@ internal sealed class EdgeMeasurement(int precision) : IMeasured<EdgeMeasurement
     /// <summary>Open load: the arrivals that were interrupted after the end, also without their think time.</summary>
     public long OverdueCut;
 
+    /// <summary>Fixed iterations: the run times at which the last ones ended, in microseconds.</summary>
+    public Histogram LastEnds = new(precision);
+
     public static FigureList<EdgeMeasurement> Figures { get; } = new FigureList<EdgeMeasurement>()
         .Count(2, static edges => ref edges.IterationsCarried)
         .Count(3, static edges => ref edges.IterationsOver)
         .Count(4, static edges => ref edges.EventsOver)
         .Histogram(5, static edges => ref edges.Overdue)
         .Count(6, static edges => ref edges.OverdueCut)
-        .Parts(7, static edges => edges.Backlogs);
+        .Parts(7, static edges => edges.Backlogs)
+        .Histogram(8, static edges => ref edges.LastEnds);
 
     /// <summary>Open load: the backlog of the iterations, and of each step, endpoint, and metric, by <see cref="KeyOf"/>.</summary>
     public Dictionary<string, Backlog> Backlogs { get; } = new(StringComparer.Ordinal);

@@ -31,9 +31,25 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
             }
 
             _work.InterruptedUncovered += isInterrupted ? 1 : 0;
-            var error = _work.Uncovered.GetOrAdd(texts.ErrorKinds.NameOf(texts.ErrorKinds.NumberOf(uncoveredKind)), static () => new(0, null));
-            error.Count++;
-            error.Sample ??= message is null ? null : NameTable.Shorten(mask(message), ErrorSamples.MaxCharacters);
+            Count(_work.Uncovered, uncoveredKind, message);
+        }
+    }
+
+    /// <summary>Records the error of a failed iteration that began in the warm-up, or was interrupted later.</summary>
+    public void FailedWithoutTime(string kind, string? message)
+    {
+        lock (_lock)
+        {
+            Count(_work.ErrorsWithoutTime, kind, message);
+        }
+    }
+
+    /// <summary>Records when one of the last iterations of an <c>iterations</c> stage ended.</summary>
+    public void LastIterationEnded(TimeSpan runTime)
+    {
+        lock (_lock)
+        {
+            Edges.LastEnds.Record(runTime.Ticks / TimeSpan.TicksPerMicrosecond);
         }
     }
 
@@ -85,6 +101,13 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         {
             measured.Add(_work);
         }
+    }
+
+    private void Count(Dictionary<string, ErrorCount> errors, string kind, string? message)
+    {
+        var error = errors.GetOrAdd(texts.ErrorKinds.NameOf(texts.ErrorKinds.NumberOf(kind)), static () => new(0, null));
+        error.Count++;
+        error.Sample ??= message is null ? null : NameTable.Shorten(mask(message), ErrorSamples.MaxCharacters);
     }
 
     private string NameOf(Counted kind, int number) => kind switch

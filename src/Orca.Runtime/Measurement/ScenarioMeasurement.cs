@@ -99,7 +99,8 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Parts(29, static set => set.Stuck)
         .Part(30, static set => ref set.Thinking)
         .Histogram(31, static set => ref set.FirstArrivals)
-        .Part(32, static set => ref set.Edges);
+        .Part(32, static set => ref set.Edges)
+        .Parts(33, static set => set.ErrorsWithoutTime);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()
@@ -116,6 +117,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     /// <summary>The failed iterations that aren't <see cref="Covered"/>, by the kind of their first such failure.</summary>
     public Dictionary<string, ErrorCount> Uncovered { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>The errors of <see cref="CarriedFailed"/> and <see cref="InterruptedFailed"/>, by kind.</summary>
+    public Dictionary<string, ErrorCount> ErrorsWithoutTime { get; init; } = new(StringComparer.Ordinal);
 
     /// <summary>The stuck users, by step.</summary>
     public Dictionary<string, StuckMeasurement> Stuck { get; init; } = new(StringComparer.Ordinal);

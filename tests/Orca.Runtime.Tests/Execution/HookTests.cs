@@ -134,12 +134,13 @@ public sealed class HookTests
         Assert.Null(await engine.Engine.SetUpAsync(engine.Share, TestContext.Current.CancellationToken));
         engine.Engine.ExtendLease(long.MaxValue);
         engine.Engine.Start(new Share(1, TimeSpan.Zero, SlotSet.ForRank(1, 2)), engine.Clock.GetTimestamp());
+        Assert.True(SpinWait.SpinUntil(() => stopped.Count == 1, TimeSpan.FromSeconds(30)), "The users of the other drone didn't stop.");
         engine.Advance(2);
 
         var problem = await engine.Engine.TearDownAsync(TestContext.Current.CancellationToken);
 
         Assert.Contains("IOException: gone", problem?.What, StringComparison.Ordinal);
-        Assert.Equal([0, 1], stopped.Order());
+        Assert.Equal([0, 1], stopped);
     }
 
     [Fact]

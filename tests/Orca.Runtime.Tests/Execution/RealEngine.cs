@@ -18,7 +18,7 @@ internal sealed class RealEngine : IAsyncDisposable
 
     public static RealEngine Of(FakeLoadTest test, params LoadStage[] load) => Of(test, new Setting(), load);
 
-    public static RealEngine Of(FakeLoadTest test, Setting setting, params LoadStage[] load)
+    public static RealEngine Of(ILoadTest test, Setting setting, params LoadStage[] load)
     {
         setting = TestContext.Current.TestClassInstance is IWithoutReactor ? setting with { Http = setting.Http with { Reactor = false } } : setting;
         var plan = DrivenEngine.PlanOf(setting, load);

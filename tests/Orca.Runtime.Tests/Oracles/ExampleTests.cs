@@ -153,6 +153,31 @@ public sealed class ExampleTests
         Assert.Equal("That includes think time: without it, it was 20 ms. To judge only the target, write active.p99.", report.Sentence.Advice);
     }
 
+    [Fact]
+    public void Rate_FixedIterations_EndsWithTheLastOne() =>
+        Assert.Equal(50, Run(Shop(new IterationsStage(4, 1, Ten), new(), Home)).Totals.Rate, 0.001);
+
+    [Fact]
+    public void WarmUp_ItsRequestsFailAfterIt_NamesTheFailure()
+    {
+        var run = Shop(Twenty, new() { Latency = 1.5, Failing = "*", FailsTo = 1.5 }, new Get("/page", Handling.Ignore)) with { WarmUp = 2 };
+
+        var report = Run(run with { Limits = [new("shop", null, "errors", "< 1%"), new("shop", null, "http.errors", "< 1%")] });
+
+        Assert.Equal("20 of 190 iterations of 'shop' failed with HTTP 500: GET http://shop.test/page answered 500.", report.Sentence.Text);
+    }
+
+    [Fact]
+    public void Stop_LogoutHangs_CountsAsFailed()
+    {
+        var run = Shop(Users(4), new() { FrozenFrom = 10.1 }, Home, new Think(0.5, 0.5)).With(script => script with { LogsIn = true });
+
+        var report = Run(run with { Grace = 2, Limits = [new("shop", null, "http.errors", "< 1%")] });
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+        Assert.Equal("4 of 88 requests (4.55%) failed: GET /logout gave no response within 2 s.", report.Sentence.Text);
+    }
+
     private static InStep Step(string name) => new(name) { Parts = [new Get($"/{name}", Handling.Ensure)] };
 
     private static UsersStage Users(int users) => new(users, users, Ten);

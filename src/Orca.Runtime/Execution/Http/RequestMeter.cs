@@ -178,8 +178,8 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     /// <summary>Records the request when reading a long body has failed.</summary>
     public void BodyBroke(Exception failure, CancellationToken ct)
     {
-        // A stream of events may have no end, so it isn't a failure if the test or the run ends it.
-        if (failure is OperationCanceledException && (user.IsCut || (IsOpenEnded && !IsClients(ct))))
+        // A stream may have no end, so it isn't a failure if the test or the run ends it. A body that the client buffers must have one.
+        if (failure is OperationCanceledException && (user.IsCut || IsOpenEnded) && !IsClients(ct))
         {
             RecordRead(isComplete: false);
         }
@@ -289,11 +289,11 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         }
     }
 
-    // Before the end of the run, only a timeout of the client or the test cancels a request.
+    // Before the end of the run, only a timeout of the client or the test cancels a request. A stop's grace is one too.
     private (string Kind, string Message) Explain(Exception failure) => failure switch
     {
         OperationCanceledException => (
-            user.IsCut ? HttpMeasurement.Interrupted : nameof(TimeoutException),
+            user.IsCut && !user.IsStopping ? HttpMeasurement.Interrupted : nameof(TimeoutException),
             string.Create(CultureInfo.InvariantCulture, $"no {(_response is null ? "" : "complete ")}response within {Elapsed / 1e9:0.#} s")),
         InvalidDataException when _response is not null => (HttpMeasurement.UndecodableBody, failure.Message),
         HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } when Body is not null =>

@@ -75,6 +75,11 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
     protected override void EndForRate(IterationEnd end, long now, long thinkTime)
     {
         KeepThinkTime(end, now, thinkTime);
+        if (!Source.HasWork)
+        {
+            Load.Recorder.Rare.LastIterationEnded(Load.Run.Clock.At(now));
+        }
+
         var (events, from, to) = (_events, Math.Max(Began, Load.MeasuredFrom), Math.Max(Began, DismissedAt));
         _events = 0;
         if ((Part == MeasuredPart.Measured && now <= to) || now <= from)

@@ -35,8 +35,8 @@ internal sealed class IterationFailures(ScenarioLoad load)
         failure.MayBeHidden |= step.IsParallel;
     }
 
-    /// <summary>Ends an iteration. Returns whether it failed after the warm-up, and its first such failure that nothing covers.</summary>
-    public (bool HasFailed, Failure? Uncovered) End(Exception? thrown, string? description)
+    /// <summary>Ends an iteration. Returns its first failure after the warm-up, and the first such failure that nothing covers.</summary>
+    public (Failure? First, Failure? Uncovered) End(Exception? thrown, string? description)
     {
         if (thrown is not null)
         {
@@ -46,7 +46,7 @@ internal sealed class IterationFailures(ScenarioLoad load)
         lock (_lock)
         {
             var fatal = _all.FindAll(failure => failure.IsAfterWarmUp && (failure.FailsIteration || (thrown is not null && failure.MayBeHidden)));
-            return (fatal.Count > 0, fatal.Find(failure => !failure.IsCovered));
+            return (fatal.FirstOrDefault(), fatal.Find(failure => !failure.IsCovered));
         }
     }
 

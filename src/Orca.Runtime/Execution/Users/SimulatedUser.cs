@@ -199,16 +199,23 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     public override async ValueTask StopAsync(CancellationToken ct)
     {
         IsStarted = false;
+        var stopping = Task.CompletedTask;
         try
         {
             if (Load.StopsUsers)
             {
                 BeginStop(ct);
-                await TestLifecycle.WaitAsync(StepAsync(StepMeasurement.StopUser, ct, (token, _, _) => Load.Test.StopUserAsync(this, token)), ct);
+                stopping = StepAsync(StepMeasurement.StopUser, ct, (token, _, _) => Load.Test.StopUserAsync(this, token)).AsTask();
+                await stopping.WaitAsync(ct);
             }
         }
         finally
         {
+            if (!stopping.IsCompleted)
+            {
+                await TestLifecycle.LetUnwindAsync(stopping);
+            }
+
             Load.Recorder.UsersStopped();
             Reset();
         }

@@ -10,7 +10,10 @@ internal abstract partial class UserLoop
     public IterationFailures Failures => OwnExtras.Failures ?? Interlocked.CompareExchange(ref OwnExtras.Failures, new(Load), null) ?? OwnExtras.Failures;
 
     /// <summary>Gets whether nothing more is recorded of the user: the measurements are final, except for the stops of the teardown.</summary>
-    public bool IsMuted => Load.Run.IsClosed && (IsInterrupted || Extras?.StopToken is null);
+    public bool IsMuted => Load.Run.IsClosed && !IsStopping;
+
+    /// <summary>Gets whether what the user does now is its stop.</summary>
+    public bool IsStopping => !IsInterrupted && Extras?.StopToken is not null;
 
     /// <summary>Gets whether the user works under a <c>users</c> stage, which plans its time and not its iterations.</summary>
     public virtual bool HasPlannedTime => false;
@@ -121,13 +124,19 @@ internal abstract partial class UserLoop
     /// <summary>Records whether thresholds cover the iteration's failures. Returns false if it has none after the warm-up.</summary>
     private bool RecordFailure(Exception? thrown, string? description, bool isInterrupted)
     {
-        var (hasFailed, uncovered) = Failures.End(thrown, description);
-        if (hasFailed)
+        var (first, uncovered) = Failures.End(thrown, description);
+        if (first is null)
         {
-            Load.Recorder.Rare.Failed(uncovered?.Kind, uncovered?.Message, isInterrupted);
+            return false;
         }
 
-        return hasFailed;
+        Load.Recorder.Rare.Failed(uncovered?.Kind, uncovered?.Message, isInterrupted);
+        if (isInterrupted || Part == MeasuredPart.WarmUp)
+        {
+            Load.Recorder.Rare.FailedWithoutTime(first.Kind, first.Message);
+        }
+
+        return true;
     }
 }
 

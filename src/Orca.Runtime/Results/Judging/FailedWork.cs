@@ -86,8 +86,10 @@ internal sealed class FailedWork
     /// <summary>Explains why iterations failed, except for one error kind. While all thresholds hold, it looks past what they cover.</summary>
     public FailureCause Explain(string? excused)
     {
-        var isPart = Work.Uncovered.Count > 0 && ((Work.Covered > 0 && !HasBrokenLimit) || Work.CarriedFailed + Work.InterruptedFailed > 0);
-        var errors = (isPart ? Work.Uncovered : Work.Errors).Where(error => error.Key != excused).ToDictionary(StringComparer.Ordinal);
+        var isPart = Work.Uncovered.Count > 0 && Work.Covered > 0 && !HasBrokenLimit;
+        var errors = (isPart ? Work.Uncovered : Work.Errors.Concat(Work.ErrorsWithoutTime)).Where(error => error.Key != excused)
+            .GroupBy(error => error.Key, error => error.Value, StringComparer.Ordinal)
+            .ToDictionary(kind => kind.Key, kind => new ErrorCount(kind.Sum(error => error.Count), kind.First().Sample), StringComparer.Ordinal);
         var covered = _limits.Where(_ => isPart).Select(limit => limit.Planned.Step).ToHashSet();
         var places = Work.Endpoints.Keys.Any(covered.Contains)
             ? Work.Endpoints.Select(endpoint => KeyValuePair.Create(endpoint.Key, new StepMeasurement(Work.Precision) { Http = endpoint.Value.Http }))

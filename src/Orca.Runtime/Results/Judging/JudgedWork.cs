@@ -39,8 +39,12 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     public TimeSpan GetSpan(string scenario) => GetSpan(scenario, to);
 
     /// <summary>Gets the run time at which a scenario ends, or its iterations were done.</summary>
-    public TimeSpan EndOf(int scenario) =>
-        IsEndedByIterations(scenario) && lastFinished[scenario] < plan.Scenarios[scenario].End ? lastFinished[scenario] : plan.Scenarios[scenario].End;
+    public TimeSpan EndOf(int scenario)
+    {
+        // Drones before 2.2 only show the interval in which that was.
+        var done = work.Measured[scenario].Edges?.LastEnds.Max is > 0 and var last ? TimeSpan.FromMicroseconds(last) : lastFinished[scenario];
+        return IsEndedByIterations(scenario) && done < plan.Scenarios[scenario].End ? done : plan.Scenarios[scenario].End;
+    }
 
     public WorkRates RatesOf(int scenario) => _rates[scenario] ??= new(work.Measured[scenario], planned[scenario], WindowOf([scenario], to));
 

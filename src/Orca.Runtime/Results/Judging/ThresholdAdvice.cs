@@ -16,7 +16,13 @@ internal static class ThresholdAdvice
         var (work, statistic) = (judged.FindScenario(planned.Scenario)!, planned.Statistic);
         if (result.Value is null)
         {
-            return work.Finished == 0 ? ReasonWording.NoneFinishedAdvice : "Correct the name in the threshold, or the test.";
+            var zero = statistic.MetricStatistic is "count" or "sum" or "rate" ? " If a counter may stay at zero, also call Count with 0." : "";
+            return work.Finished == 0 ? ReasonWording.NoneFinishedAdvice : $"Correct the name in the threshold, or the test.{zero}";
+        }
+
+        if (result.Unknown && planned.Step is null && 2 * work.InterruptedThinking > work.Interrupted + work.Dropped)
+        {
+            return "The grace ended while users thought. Raise it, or put the threshold on a step.";
         }
 
         if (!StatisticText.IsTime(statistic))

@@ -198,6 +198,12 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
             yield return $"During the warm-up of '{name}', {DescribeFailures(warmUp.Requests, cause)}";
         }
 
+        if (work.CarriedFailed + work.InterruptedFailed is > 0 and var untimed)
+        {
+            yield return $"In '{name}', {Figures.Count(untimed, "failed iteration")} began in the warm-up or didn't finish. "
+                + "The verdict counts them, but the tables don't.";
+        }
+
         if (run.Members.Any(member => member.Newest is { } newest && run.Totals.FindScenario(newest, scenario)?.Measured is { Endpoints.Count: 0 } own && own.Requests.Any()) && work.Endpoints.Count > 0)
         {
             yield return $"The endpoints of '{name}' lack the requests of drones that run Orca 2.0. Update these drones.";

@@ -196,6 +196,7 @@ public sealed class ClosedLoadTests
 
         engine.Engine.ExtendLease(long.MaxValue);
         engine.Engine.Start(new Share(1, TimeSpan.Zero, SlotSet.ForRank(1, 2)), engine.Clock.GetTimestamp());
+        Assert.True(SpinWait.SpinUntil(() => stopped.Count == 3, TimeSpan.FromSeconds(30)), "The users of the other drone didn't stop.");
         engine.Advance(3);
 
         Assert.Equal([1, 3, 5], started.Skip(3));
