@@ -178,6 +178,24 @@ public sealed class ExampleTests
         Assert.Equal("4 of 88 requests (4.55%) failed: GET /logout gave no response within 2 s.", report.Sentence.Text);
     }
 
+    [Fact]
+    public void Rate_LaterArrivalsLogInFirst_IsTheRateAsked()
+    {
+        var run = Shop(new RateStage(0, 20, Ten), new() { Latency = 0.8 }, Home, Step("pay")).With(script => script with { LogsIn = true });
+
+        Assert.Equal(10, Run(run).Totals.Rate);
+    }
+
+    [Fact]
+    public void WarmUp_OneScenarioDoesAllItsWorkThere_Passes()
+    {
+        var run = Shop(Twenty, new(), Home) with { WarmUp = 2 };
+
+        var report = Run(run with { Scripts = [.. run.Scripts, new("fill", [new IterationsStage(5, 1, Ten)], [Step("fill")])] });
+
+        Assert.Equal(Verdict.Passed, report.Verdict);
+    }
+
     private static InStep Step(string name) => new(name) { Parts = [new Get($"/{name}", Handling.Ensure)] };
 
     private static UsersStage Users(int users) => new(users, users, Ten);

@@ -37,7 +37,11 @@ internal static class Relations
     {
         var end = TimeSpan.FromSeconds(run.Scripts.Max(script => script.End) + 5);
         var healthy = new Script("healthy", [new RateStage(10, 10, end)], [new Think(0.1, 0.1)]);
-        return StillFails(report, run with { Scripts = [.. run.Scripts, healthy] }, 5, "A healthy scenario hides one that failed");
+
+        // A run must measure something, but one scenario may do all its work in the warm-up.
+        return report.Totals is { Started: 0, FailedAfterWarmUp: 0 }
+            ? null
+            : StillFails(report, run with { Scripts = [.. run.Scripts, healthy] }, 5, "A healthy scenario hides one that failed");
     }
 
     private static Violation? HealthyTarget(Case run, RunReport report)

@@ -84,10 +84,11 @@ internal sealed class WorkRates(ScenarioMeasurement work, PlannedLoad planned, R
         return CountArrivalsInLast(2 * work.FirstArrivals.ValueAt(50)) + 1;
     }
 
-    // An arrival that the drone started late isn't in the target's backlog.
+    // An arrival isn't in a backlog because the drone started it late, or because its user was new and had to log in.
     private long CountLeftOver()
     {
-        var usual = UsualTime + (work.Lateness.Count == 0 ? 0 : work.Lateness.ValueAt(99));
+        var start = work.Steps.GetValueOrDefault(StepMeasurement.StartUser)?.Service is { Count: > 0 } starts ? starts.ValueAt(25) : 0;
+        var usual = UsualTime + start + (work.Lateness.Count == 0 ? 0 : work.Lateness.ValueAt(99));
         var late = _edges.Overdue.Buckets.Where(bucket => bucket.Lowest > usual).Sum(bucket => bucket.Count);
         return late + _edges.OverdueCut + CountTimeouts(work.Errors) + work.Dropped;
     }
