@@ -17,7 +17,8 @@ public sealed class ExampleTests
     [InlineData(1, 5)]
     public void Rate_BacklogGrows_IsWhatTheTargetFinished(double grace, double warmUp)
     {
-        var report = Run(Shop(Twenty, Queue, Home) with { Grace = grace, WarmUp = warmUp, Limits = [new("shop", null, "rate", "> 19/s")] });
+        var report = Run(
+            Shop(Twenty, Queue, Home) with { Grace = grace, WarmUp = warmUp, Limits = [new("shop", null, "rate", "> 19/s")] });
 
         var work = report.Scenarios[0].Measured;
         Assert.All([work.Rate, work.Steps[0].Rate, work.Endpoints[0].Rate], rate => Assert.Equal(9.2, rate, 0.21));
@@ -31,7 +32,8 @@ public sealed class ExampleTests
     [InlineData(4, 4, 5, 0.02, 0, 0)]
     [InlineData(0, 0, 0, 4, 0, 0)]
     [InlineData(0, 0, 0, 1, 4, 0)]
-    public void Rate_HealthyTarget_IsTheRateAsked(double thinkMin, double thinkMax, double warmUp, double latency, double jitter, int outlier)
+    public void Rate_HealthyTarget_IsTheRateAsked(
+        double thinkMin, double thinkMax, double warmUp, double latency, double jitter, int outlier)
     {
         var target = new TargetKind { Latency = latency, Jitter = jitter, OutlierEvery = outlier, Outlier = 29 };
 
@@ -74,7 +76,8 @@ public sealed class ExampleTests
     {
         var report = Run(Shop(Users(5), new() { FrozenFrom = 5.01 }, Home) with { Grace = grace, Timeout = timeout });
 
-        Assert.Equal((Verdict.Failed, "All 5 users of 'shop' were stuck in step 'home' from 5s on."), (report.Verdict, report.Sentence.Text));
+        Assert.Equal(
+            (Verdict.Failed, "All 5 users of 'shop' were stuck in step 'home' from 5s on."), (report.Verdict, report.Sentence.Text));
         Assert.Equal(0.5, report.Totals.Stuck, 0.001);
         Assert.Equal(125, report.Totals.Rate, 0.5);
     }
@@ -82,7 +85,8 @@ public sealed class ExampleTests
     [Fact]
     public void Stuck_ThresholdAllowsIt_PassesAndNamesIt()
     {
-        var report = Run(Shop(Users(5), new() { FrozenFrom = 5.01 }, new Call("/chat")) with { Limits = [new("shop", null, "stuck", "< 60%")] });
+        var report = Run(
+            Shop(Users(5), new() { FrozenFrom = 5.01 }, new Call("/chat")) with { Limits = [new("shop", null, "stuck", "< 60%")] });
 
         Assert.Equal((Verdict.Passed, "All 5 users of 'shop' were stuck from 5s on."), (report.Verdict, report.Sentence.Text));
     }
@@ -95,7 +99,8 @@ public sealed class ExampleTests
 
         var report = Run(run with { Scripts = [.. run.Scripts, publisher] });
 
-        Assert.Equal((Verdict.Passed, "Users of 'shop' were stuck from 5s on, when 'publisher' ended."), (report.Verdict, report.Sentence.Text));
+        Assert.Equal(
+            (Verdict.Passed, "Users of 'shop' were stuck from 5s on, when 'publisher' ended."), (report.Verdict, report.Sentence.Text));
     }
 
     [Fact]
@@ -105,7 +110,8 @@ public sealed class ExampleTests
 
         var report = Run(Shop(Users(5), new() { Failing = "*", FailsFrom = 2, FailsTo = 4 }, visit) with { WarmUp = 1 });
 
-        Assert.Equal((Verdict.Failed, 5, 20), (report.Verdict, report.Totals.FailedAfterWarmUp, report.Scenarios[0].Measured.Endpoints[0].Http.Failed));
+        Assert.Equal((Verdict.Failed, 5, 20),
+            (report.Verdict, report.Totals.FailedAfterWarmUp, report.Scenarios[0].Measured.Endpoints[0].Http.Failed));
     }
 
     [Theory]
@@ -150,7 +156,8 @@ public sealed class ExampleTests
         var report = Run(run with { Limits = [new("shop", null, "p99", "< 1s"), new("shop", null, "active.p99", "< 1s")] });
 
         Assert.Equal([false, true], report.Thresholds.Select(result => result.Passed));
-        Assert.Equal("That includes think time: without it, it was 20 ms. To judge only the target, write active.p99.", report.Sentence.Advice);
+        Assert.Equal(
+            "That includes think time: without it, it was 20 ms. To judge only the target, write active.p99.", report.Sentence.Advice);
     }
 
     [Fact]
@@ -160,7 +167,8 @@ public sealed class ExampleTests
     [Fact]
     public void WarmUp_ItsRequestsFailAfterIt_NamesTheFailure()
     {
-        var run = Shop(Twenty, new() { Latency = 1.5, Failing = "*", FailsTo = 1.5 }, new Get("/page", Handling.Ignore)) with { WarmUp = 2 };
+        var run = Shop(
+            Twenty, new() { Latency = 1.5, Failing = "*", FailsTo = 1.5 }, new Get("/page", Handling.Ignore)) with { WarmUp = 2 };
 
         var report = Run(run with { Limits = [new("shop", null, "errors", "< 1%"), new("shop", null, "http.errors", "< 1%")] });
 
@@ -181,7 +189,8 @@ public sealed class ExampleTests
     [Fact]
     public void Rate_LaterArrivalsLogInFirst_IsTheRateAsked()
     {
-        var run = Shop(new RateStage(0, 20, Ten), new() { Latency = 0.8 }, Home, Step("pay")).With(script => script with { LogsIn = true });
+        var run = Shop(new RateStage(0, 20, Ten), new() { Latency = 0.8 }, Home, Step("pay"))
+            .With(script => script with { LogsIn = true });
 
         Assert.Equal(10, Run(run).Totals.Rate);
     }
@@ -194,6 +203,16 @@ public sealed class ExampleTests
         var report = Run(run with { Scripts = [.. run.Scripts, new("fill", [new IterationsStage(5, 1, Ten)], [Step("fill")])] });
 
         Assert.Equal(Verdict.Passed, report.Verdict);
+    }
+
+    [Fact]
+    public void Stuck_LoginTimesOutBeforeTheLoad_DoesNotCount()
+    {
+        var run = Shop(Users(2), new() { FrozenFrom = -99.985, FrozenTo = -50, Latency = 0, Capacity = 100 }, Home);
+
+        var report = Run(run.With(script => script with { LogsIn = true }));
+
+        Assert.Equal((Verdict.Passed, 1, 0), (report.Verdict, report.Scenarios[0].Measured.Steps[0].Failed, report.Totals.Stuck));
     }
 
     private static InStep Step(string name) => new(name) { Parts = [new Get($"/{name}", Handling.Ensure)] };

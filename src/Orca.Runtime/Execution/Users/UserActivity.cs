@@ -96,8 +96,10 @@ internal sealed class UserActivity(UserLoop user)
     /// <summary>Notes that a wait was canceled or timed out. Such waits add up to one silence until the user makes progress.</summary>
     public void Stall(UserStep? step, long now)
     {
+        // A start that times out before the load is tried again with it.
+        var isUnderLoad = Load.EndsAt != long.MaxValue && !Load.Run.IsClosed;
         _gate.Enter();
-        var (from, isWaiting) = (Math.Min(_waitsSince, now), _isAtWork && !OnlyThinks && !Load.Run.IsClosed);
+        var (from, isWaiting) = (Math.Min(_waitsSince, now), _isAtWork && !OnlyThinks && isUnderLoad);
         (_waitsSince, _hasStalled) = (now, true);
         var silence = isWaiting ? _silence ??= new(user, step?.Number ?? Load.HttpStep, from) : null;
         _gate.Leave();
