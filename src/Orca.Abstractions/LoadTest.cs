@@ -4,7 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Orca;
 
 /// <summary>A load test that keeps a state for each user, passes it to each method, and disposes it with the user.</summary>
-/// <typeparam name="TState">The state of a user. The items of a tuple are disposed, the last one first. A WebSocket is closed first.</typeparam>
+/// <typeparam name="TState">The state of a user. The items of a tuple are disposed, the last one first. A WebSocket is closed
+/// first.</typeparam>
 public abstract class LoadTest<TState> : ILoadTest
 {
     /// <inheritdoc cref="ILoadTest.SetUpAsync"/>

@@ -6,7 +6,9 @@ public abstract class Step
     /// <summary>Gets the step's name.</summary>
     public abstract string Name { get; }
 
-    /// <summary>Gets the user's <see cref="VirtualUser.Http"/>, with every request counted in this step, even if other code sends it.</summary>
+    /// <summary>
+    /// Gets the user's <see cref="VirtualUser.Http"/>, with every request counted in this step, even if other code sends it.
+    /// </summary>
     public abstract HttpClient Http { get; }
 
     /// <summary>Expects error statuses for the requests that follow in this step, so that they don't count as failed.</summary>

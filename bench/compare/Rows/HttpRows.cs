@@ -60,7 +60,8 @@ internal static class HttpRows
         return
         [
             .. works.Select(work => new Figure(
-                $"change.{work}", rounds.Median(work, r => r["own"]), "µs/request", "before", rounds.Median(work, r => r["own"] / r["before"]))),
+                $"change.{work}", rounds.Median(work, r => r["own"]), "µs/request", "before",
+                    rounds.Median(work, r => r["own"] / r["before"]))),
         ];
 
         async Task<Reading> MeasureBothAsync(string work)

@@ -85,7 +85,8 @@ internal sealed class SeriesOutput(OrcaOptions options, TimeProvider clock) : IR
 
         if (options.Console != ConsoleOutput.None)
         {
-            await ConsoleSink.ForStandardOutput(quiet: options.Console == ConsoleOutput.Verdict || !answer.ListsOnConsole).WriteAsync(answer, saved, CancellationToken.None).ConfigureAwait(false);
+            await ConsoleSink.ForStandardOutput(quiet: options.Console == ConsoleOutput.Verdict || !answer.ListsOnConsole)
+                .WriteAsync(answer, saved, CancellationToken.None).ConfigureAwait(false);
         }
 
         return new(exitCode, null, [.. DistinctProblems]) { Answer = answer, Folder = saved };

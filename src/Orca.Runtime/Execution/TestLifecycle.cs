@@ -86,7 +86,8 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
     }
 
     /// <summary>Gives canceled code a moment, so that its requests are recorded before the last snapshot.</summary>
-    public static Task LetUnwindAsync(Task canceled) => Task.WhenAny(canceled, Task.Delay(TimeSpan.FromMilliseconds(250), TimeProvider.System));
+    public static Task LetUnwindAsync(Task canceled) =>
+        Task.WhenAny(canceled, Task.Delay(TimeSpan.FromMilliseconds(250), TimeProvider.System));
 
     private void EndOneStop()
     {
@@ -184,7 +185,8 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
 
         try
         {
-            var workers = Enumerable.Range(0, Math.Min(MaxConcurrency, users.Count)).Select(_ => load.Run.Dispatcher.RunAsideAsync(WorkAsync));
+            var workers = Enumerable.Range(0, Math.Min(MaxConcurrency, users.Count))
+                .Select(_ => load.Run.Dispatcher.RunAsideAsync(WorkAsync));
             await Task.WhenAll(workers).WaitAsync(ct);
         }
         catch (OperationCanceledException e)

@@ -2,7 +2,9 @@ using Orca.Measurement.Histograms;
 
 namespace Orca.Measurement;
 
-/// <summary>The work that crosses the start or the end of the measured time. With it, a count and its time cover the same period.</summary>
+/// <summary>
+/// The work that crosses the start or the end of the measured time. With it, a count and its time cover the same period.
+/// </summary>
 internal sealed class EdgeMeasurement(int precision) : IMeasured<EdgeMeasurement>
 {
     /// <summary>Parts of iterations are counted in millionths.</summary>
@@ -52,7 +54,9 @@ internal enum Counted
     Metric = 3,
 }
 
-/// <summary>The work of arrivals that wasn't finished at an edge of the measured time, and wouldn't have been without think time.</summary>
+/// <summary>
+/// The work of arrivals that wasn't finished at an edge of the measured time, and wouldn't have been without think time.
+/// </summary>
 internal sealed class Backlog : IMeasured<Backlog>
 {
     public long AtStart;

@@ -1,6 +1,8 @@
 namespace Orca.Measurement;
 
-/// <summary>Records, under a lock, what a healthy run has little of: failures, stuck users, and work at its edges. All of it counts as measured.</summary>
+/// <summary>
+/// Records, under a lock, what a healthy run has little of: failures, stuck users, and work at its edges. All of it counts as measured.
+/// </summary>
 internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<string, string> mask)
 {
     private readonly Lock _lock = new();
@@ -61,7 +63,9 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
-    /// <summary>Records the parts of a closed iteration that lie across an edge, as shares of an iteration and as a number of events.</summary>
+    /// <summary>
+    /// Records the parts of a closed iteration that lie across an edge, as shares of an iteration and as a number of events.
+    /// </summary>
     public void Parts(double carried, double over, double eventsOver)
     {
         lock (_lock)
@@ -78,10 +82,12 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         {
             if (!_backlogs.TryGetValue((kind, number), out var backlog))
             {
-                _backlogs[(kind, number)] = backlog = Edges.Backlogs.GetOrAdd(EdgeMeasurement.KeyOf(kind, NameOf(kind, number)), static () => new());
+                _backlogs[(kind, number)] = backlog =
+                    Edges.Backlogs.GetOrAdd(EdgeMeasurement.KeyOf(kind, NameOf(kind, number)), static () => new());
             }
 
-            (backlog.AtStart, backlog.AtEnd, backlog.Carried) = (backlog.AtStart + atStart, backlog.AtEnd + atEnd, backlog.Carried + carried);
+            (backlog.AtStart, backlog.AtEnd, backlog.Carried) =
+                (backlog.AtStart + atStart, backlog.AtEnd + atEnd, backlog.Carried + carried);
         }
     }
 

@@ -43,7 +43,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>The new connections, or null if there were none.</summary>
     public ConnectionMeasurement? Connections;
 
-    /// <summary>The interrupted iterations whose steps and requests count their own interruption. Of the others, any can be missing.</summary>
+    /// <summary>
+    /// The interrupted iterations whose steps and requests count their own interruption. Of the others, any can be missing.
+    /// </summary>
     public long InterruptedInPlace;
 
     /// <summary>Of those, the ones that only thought at that moment.</summary>

@@ -2,7 +2,9 @@ using Orca.Measurement.Histograms;
 
 namespace Orca.Measurement;
 
-/// <summary>The times of the iterations that had think time. Those of all others are their active times too, and cost nothing more.</summary>
+/// <summary>
+/// The times of the iterations that had think time. Those of all others are their active times too, and cost nothing more.
+/// </summary>
 internal sealed class ThinkMeasurement(int precision) : IMeasured<ThinkMeasurement>
 {
     public Histogram ResponseOk = new(precision);

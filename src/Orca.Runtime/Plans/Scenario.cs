@@ -43,7 +43,9 @@ public sealed partial record Scenario
         }
     }
 
-    /// <summary>Returns the first quarter of the measured time, up to 10 s. Its arrivals show how long one takes without a backlog.</summary>
+    /// <summary>
+    /// Returns the first quarter of the measured time, up to 10 s. Its arrivals show how long one takes without a backlog.
+    /// </summary>
     internal (TimeSpan From, TimeSpan To) FirstArrivals(TimeSpan warmUp)
     {
         var from = warmUp > StartAfter ? warmUp : StartAfter;

@@ -34,7 +34,8 @@ public sealed record Threshold
     internal bool IsMetricTime { get; init; }
 
     /// <summary>Gets whether the threshold is about how often its iterations, step, or endpoint failed.</summary>
-    internal bool CountsFailures => Statistic is { Kind: StatisticKind.Errors } or { Kind: StatisticKind.Count or StatisticKind.Rate, Ok: false };
+    internal bool CountsFailures =>
+        Statistic is { Kind: StatisticKind.Errors } or { Kind: StatisticKind.Count or StatisticKind.Rate, Ok: false };
 
     internal bool IsAbout(string scenario) => Scenario == scenario || Scenario == LoadChange.AllScenarios;
 }

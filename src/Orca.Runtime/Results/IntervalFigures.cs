@@ -52,7 +52,9 @@ public sealed partial record IntervalFigures
     /// <summary>Gets the response times of finished iterations, measured from their intended start; <see langword="null"/> if there were none.</summary>
     public TimeStatistics? Response { get; init; }
 
-    /// <summary>Gets the response times without the time in which the user only thought; <see langword="null"/> until a user has.</summary>
+    /// <summary>
+    /// Gets the response times without the time in which the user only thought; <see langword="null"/> until a user has.
+    /// </summary>
     public TimeStatistics? Active { get; init; }
 
     /// <summary>Gets the service times of finished iterations, measured from their actual start; <see langword="null"/> if there were none.</summary>

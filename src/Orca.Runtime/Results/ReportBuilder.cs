@@ -86,7 +86,8 @@ internal static class ReportBuilder
             Span = rate > 0 && work.Finished > 0 && rate != work.Rate ? TimeSpan.FromSeconds(Math.Min(work.Finished / rate, 1e9)) : span,
             Stuck = judged.GetStuckShare(scenario),
             KnownPercentile = Known(Counted.Iterations, ""),
-            Steps = [.. work.Steps.Select(step => step with { Rate = Rate(Counted.Step, step.Name), KnownPercentile = Known(Counted.Step, step.Name) })],
+            Steps = [.. work.Steps.Select(
+                step => step with { Rate = Rate(Counted.Step, step.Name), KnownPercentile = Known(Counted.Step, step.Name) })],
             Endpoints =
             [
                 .. work.Endpoints.Select(endpoint => endpoint with

@@ -13,7 +13,9 @@ public sealed record RunSentence(string Text)
     /// <summary>Gets the first request that failed, or <see langword="null"/> if the sentence isn't about failed requests.</summary>
     public FailedRequest? Request { get; init; }
 
-    /// <summary>Gets whether the run passed with stuck users, a growing backlog, or failed requests that no threshold allowed for.</summary>
+    /// <summary>
+    /// Gets whether the run passed with stuck users, a growing backlog, or failed requests that no threshold allowed for.
+    /// </summary>
     public bool IsWarning { get; init; }
 
     /// <summary>Returns everything except the request as one line.</summary>

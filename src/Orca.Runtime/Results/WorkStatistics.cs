@@ -19,11 +19,15 @@ public sealed record WorkStatistics
     /// <summary>Gets the number of iterations that failed.</summary>
     public long Failed { get; init; }
 
-    /// <summary>Gets the number of iterations that began in the warm-up and failed after it. The verdict counts them; <see cref="Failed"/> doesn't.</summary>
+    /// <summary>
+    /// Gets the number of iterations that began in the warm-up and failed after it. The verdict counts them; <see cref="Failed"/> doesn't.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long FailedAfterWarmUp { get; init; }
 
-    /// <summary>Gets the share of the planned user time in which users were stuck, or of the arrivals that were canceled while stuck, 0 to 1.</summary>
+    /// <summary>
+    /// Gets the share of the planned user time in which users were stuck, or of the arrivals that were canceled while stuck, 0 to 1.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public double Stuck { get; init; }
 

@@ -109,7 +109,9 @@ internal sealed record StopRequest(string Reason, bool Interrupted = false)
 {
     public const string Prefix = "request/";
 
-    /// <summary>The error kind of the limit that a drone has met, or null. A leader before Orca 2.2 skips it, and aborts the run.</summary>
+    /// <summary>
+    /// The error kind of the limit that a drone has met, or null. A leader before Orca 2.2 skips it, and aborts the run.
+    /// </summary>
     public string? Limit { get; init; }
 }
 

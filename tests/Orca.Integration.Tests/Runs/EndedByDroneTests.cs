@@ -78,7 +78,8 @@ public sealed class EndedByDroneTests : IDisposable
         var result = await swarm.RunAsync(Plan);
 
         var report = result.Report!;
-        Assert.StartsWith("The load generator ran out of memory, so Orca ended the load", report.Reasons[0].Text, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "The load generator ran out of memory, so Orca ended the load", report.Reasons[0].Text, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Invalid, result.ExitCode);
         Assert.Contains(report.Events, happened => happened.Text == "drone-2 ran out of memory");
         Assert.All(report.Drones, drone => Assert.True(drone is { Finished: true, Started: > 0 }));

@@ -63,7 +63,8 @@ internal sealed class CaseGenerator(int seed)
             return [];
         }
 
-        var changed = new LoadChange("1", script.Name, Any("pause", script.IsOpen ? "15/s" : "3 users"), TimeSpan.FromSeconds(1.5), "oracle");
+        var changed = new LoadChange(
+            "1", script.Name, Any("pause", script.IsOpen ? "15/s" : "3 users"), TimeSpan.FromSeconds(1.5), "oracle");
         return Chance(0.5) ? [changed] : [changed, new("2", script.Name, "planned", TimeSpan.FromSeconds(3), "oracle")];
     }
 

@@ -68,7 +68,8 @@ internal static class CaseProgram
         var time = $"seconds: {Write(stage.Duration.TotalSeconds)}";
         return stage switch
         {
-            RateStage rate => $"Load.RampRate({rate.From}, {rate.To}).For({time}){(rate.Arrivals == ArrivalPattern.Poisson ? ".Poisson()" : "")}",
+            RateStage rate =>
+                $"Load.RampRate({rate.From}, {rate.To}).For({time}){(rate.Arrivals == ArrivalPattern.Poisson ? ".Poisson()" : "")}",
             UsersStage users => $"Load.RampUsers({users.From}, {users.To}).For({time})",
             IterationsStage fixedCount => $"Load.Iterations({fixedCount.Iterations}, users: {fixedCount.Users}).For({time})",
             _ => $"Load.Pause({time})",
@@ -81,7 +82,8 @@ internal static class CaseProgram
         Call call => [$"await target.ServeAsync(\"{call.Path}\", \"\", ct);"],
         Think think => [$"await user.ThinkAsync(TimeSpan.FromSeconds({Write(think.Min)}), TimeSpan.FromSeconds({Write(think.Max)}));"],
         InStep step => [$"await user.StepAsync(\"{step.Name}\", async ct =>", .. Block(Write(step.Parts, query), ");")],
-        Together => ["await Task.WhenAll([", .. act.Parts.SelectMany(branch => Block(Write([branch], query), "),").Prepend("Task.Run(async () =>")), "]);"],
+        Together => ["await Task.WhenAll([",
+            .. act.Parts.SelectMany(branch => Block(Write([branch], query), "),").Prepend("Task.Run(async () =>")), "]);"],
         Repeat repeat => [$"foreach (var _ in Enumerable.Range(0, {repeat.Times}))", .. Block(Write(repeat.Parts, query), "")],
         Check check => [$"user.Check(\"{check.Name}\", {Write(check.Passes)});"],
         Count count => [$"user.Count(\"{count.Metric}\");"],

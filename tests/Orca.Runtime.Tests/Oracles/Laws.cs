@@ -28,7 +28,8 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
 
     private bool IsAlone => _case.Scripts.Length == 1;
 
-    private bool AllStarted => Number(work["dropped"]) == 0 && _reference.Visits.TrueForAll(visit => visit.Kind != VisitKind.Start || visit.Thrown is null);
+    private bool AllStarted =>
+        Number(work["dropped"]) == 0 && _reference.Visits.TrueForAll(visit => visit.Kind != VisitKind.Start || visit.Thrown is null);
 
     private bool HasRowsLeft => !run.Visits.Exists(visit => visit.Thrown is DataFeedExhaustedException);
 
@@ -70,8 +71,11 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
             var logged = run.Target.Log.Count(line => line.Path == path && _reference.IsMeasured(line.Arrived));
             var counted = Number(Named("endpoints", $"GET {path}")?["http"]?["requests"]);
             var sentAfterCut = _reference.Measured<Get>(get => get.Path == path).Count(deed => deed.IsCut && deed.Time == 0);
-            var (law, fault) = path == "/logout" ? (9, "The requests of a stop aren't reported") : (1, "Requests differ from the target's log");
-            Expect((!IsAlone && path.StartsWith("/log", StringComparison.Ordinal)) || (counted >= logged && counted <= logged + sentAfterCut),
+            var (law, fault) = path == "/logout"
+                ? (9, "The requests of a stop aren't reported")
+                : (1, "Requests differ from the target's log");
+            Expect((!IsAlone && path.StartsWith("/log", StringComparison.Ordinal))
+                || (counted >= logged && counted <= logged + sentAfterCut),
                 law, fault, $"{path}: {counted} for {logged}.");
         }
 
@@ -85,17 +89,21 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
                 _ => (double?)null,
             };
             var done = _reference.Measured<Act>(known => ReferenceEquals(known, act)).Count(deed => !deed.IsCut);
-            Expect(counted is null || counted == done, 1, "Steps, checks, or metrics are filed under another time", $"{act.GetType().Name}: {counted} for {done}.");
+            Expect(counted is null || counted == done, 1, "Steps, checks, or metrics are filed under another time",
+                $"{act.GetType().Name}: {counted} for {done}.");
         }
 
         var all = _reference.Finished.Concat(_reference.CarriedOver).ToList();
-        foreach (var (limit, result) in Limits.Where(limit => limit.Limit is { Place: null, Statistic: "errors" } && IsPlain(limit.Result)))
+        foreach (var (limit, result) in Limits.Where(
+            limit => limit.Limit is { Place: null, Statistic: "errors" } && IsPlain(limit.Result)))
         {
             var (failed, cut) = (all.Count(_reference.FailedInMeasuredTime), _reference.Iterations.FindAll(visit => visit.IsCut));
-            var cutFailed = cut.Count(visit => Reference.FailuresOf(visit).Any(deed => deed.Thrown is null && _reference.IsMeasured(deed.Ended)));
+            var cutFailed =
+                cut.Count(visit => Reference.FailuresOf(visit).Any(deed => deed.Thrown is null && _reference.IsMeasured(deed.Ended)));
             var withCut = all.Count + Math.Max(cutFailed, cut.Count(visit => _reference.IsMeasured(_reference.DueOf(visit))));
             var share = 100 * Math.Max((double)failed / Math.Max(1, all.Count), (double)(failed + cutFailed) / Math.Max(1, withCut));
-            Expect(!HasPlainFailures || IsNear(result.Value ?? 0, share, 0.001), 1, "Failures after the warm-up don't count", $"{limit}: {result.Value} for {share}.");
+            Expect(!HasPlainFailures || IsNear(result.Value ?? 0, share, 0.001), 1, "Failures after the warm-up don't count",
+                $"{limit}: {result.Value} for {share}.");
         }
     }
 
@@ -115,7 +123,8 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         foreach (var (name, reported, count) in Rates(_reference.Finished))
         {
             var asked = count / _reference.Span;
-            Expect(!RanToItsEnd || IsNear(reported, asked, tolerance), 2, "The rate of a healthy target isn't the rate asked", $"{name}: {reported} for {asked}.");
+            Expect(!RanToItsEnd || IsNear(reported, asked, tolerance), 2, "The rate of a healthy target isn't the rate asked",
+                $"{name}: {reported} for {asked}.");
         }
 
         foreach (var (limit, result) in Limits.Where(limit => limit.Limit is { Statistic: "rate", Place: null } && limit.Result.EndedRun))
@@ -128,7 +137,8 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
     private void RateIsWhatTheTargetFinished()
     {
         var isSteady = script.Load is [RateStage stage] && stage.From == stage.To && _case.Changes.IsEmpty;
-        if (!isSteady || !IsAlone || !RanToItsEnd || script.AllActs.Any(act => act is Think or Call) || script.LogsIn || _case.Target.DeadFrom < script.End)
+        if (!isSteady || !IsAlone || !RanToItsEnd || script.AllActs.Any(act => act is Think or Call) || script.LogsIn
+            || _case.Target.DeadFrom < script.End)
         {
             return;
         }
@@ -164,8 +174,10 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
 
     private void StuckWorkCounts()
     {
-        var isSaid = Sentence.Contains("was stuck ", StringComparison.Ordinal) || Sentence.Contains("were stuck ", StringComparison.Ordinal);
-        Expect(!isSaid || !IsAlone || !IsTargetHealthy || _case.Target.Latency > 0.5 || _case.Timeout < 1, 3, "Users of a healthy target are stuck", Sentence);
+        var isSaid = Sentence.Contains("was stuck ", StringComparison.Ordinal)
+            || Sentence.Contains("were stuck ", StringComparison.Ordinal);
+        Expect(!isSaid || !IsAlone || !IsTargetHealthy || _case.Target.Latency > 0.5
+            || _case.Timeout < 1, 3, "Users of a healthy target are stuck", Sentence);
         if (!IsAlone || !RanToItsEnd || _case.Limits.Any(limit => limit.Statistic == "stuck"))
         {
             return;
@@ -174,25 +186,31 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         var stuck = _reference.SurelyStuck().ToList();
         var time = stuck.Sum(found => Math.Max(0, Math.Min(found.Visit.Ended, script.End) - Math.Max(found.Since, _case.WarmUp)));
         var fails = _reference.SteadyUsers is { } users
-            ? time > 0.101 * users * _reference.Span || 2 * stuck.Count(found => found.Since < script.End && found.Visit.Ended > script.End) > users
-            : script.IsOpen && stuck.Count(found => found.Visit.IsCut && _reference.IsMeasured(_reference.DueOf(found.Visit))) > 0.01 * Number(work["started"]);
+            ? time > 0.101 * users * _reference.Span
+            || 2 * stuck.Count(found => found.Since < script.End && found.Visit.Ended > script.End) > users
+            : script.IsOpen && stuck.Count(
+            found => found.Visit.IsCut && _reference.IsMeasured(_reference.DueOf(found.Visit))) > 0.01 * Number(work["started"]);
         Expect(!fails || report.Verdict != Verdict.Passed, 3, "A run with stuck users passes", Sentence);
         Expect(!fails || report.Verdict == Verdict.Passed || isSaid, 3, "The report doesn't name stuck users", Sentence);
 
         // Short timeouts don't hide a server that stays silent.
         var silence = script.End - Math.Max(_case.Target.FrozenFrom, _case.WarmUp);
         var onlyAsks = script.AllActs.All(act => act is not (Think or Call or Fail)) && script.Pace == 0 && _case.Target.Latency < 0.1;
-        Expect(_reference.SteadyUsers is null || _case.Target.FrozenTo < 1e6 || silence < 2 || !onlyAsks || report.Verdict != Verdict.Passed,
+        Expect(_reference.SteadyUsers is null || _case.Target.FrozenTo < 1e6 || silence < 2 || !onlyAsks
+            || report.Verdict != Verdict.Passed,
             3, "A server that stays frozen passes", Sentence);
     }
 
     private void InterruptionHidesOnlyWhatItCut()
     {
-        foreach (var (limit, result) in Limits.Where(limit => limit.Limit is { Place: not null, Statistic: ['p', ..] } && IsPlain(limit.Result)))
+        foreach (var (limit, result) in Limits.Where(
+            limit => limit.Limit is { Place: not null, Statistic: ['p', ..] } && IsPlain(limit.Result)))
         {
-            var deeds = _reference.Measured<Act>(act => limit.Place == (act is Get get ? $"GET {get.Path}" : (act as InStep)?.Name)).ToList();
+            var deeds = _reference.Measured<Act>(act => limit.Place == (act is Get get ? $"GET {get.Path}" : (act as InStep)?.Name))
+                .ToList();
             var cut = deeds.Count(deed => deed.IsCut);
-            Expect(!result.Unknown || cut > 0 || Number(work["dropped"]) > 0, 4, "A percentile is unknown, though nothing of it was cut", $"{limit}");
+            Expect(!result.Unknown || cut > 0
+                || Number(work["dropped"]) > 0, 4, "A percentile is unknown, though nothing of it was cut", $"{limit}");
             Expect(!result.Passed || 2 * cut <= deeds.Count, 4, "A percentile holds, though most of it was cut", $"{limit}");
         }
     }
@@ -205,16 +223,22 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         }
 
         var all = _reference.Finished.Concat(_reference.CarriedOver).ToList();
-        var uncovered = all.Count(visit => Reference.FailuresOf(visit).Any(deed => _reference.IsMeasured(deed.Ended) && !_reference.IsCovered(visit, deed)));
+        var uncovered = all.Count(
+            visit => Reference.FailuresOf(visit).Any(deed => _reference.IsMeasured(deed.Ended) && !_reference.IsCovered(visit, deed)));
         var isTooMany = uncovered > 0.01 * all.Count;
         var fault = _case.WarmUp > 0 && _case.Limits.IsEmpty ? "Failures after the warm-up pass" : "Something else excuses failures";
-        Expect(!isTooMany || report.Verdict != Verdict.Passed, _case.WarmUp > 0 && _case.Limits.IsEmpty ? 1 : 5, fault, $"{uncovered} of {all.Count}. {Sentence}");
+        Expect(!isTooMany || report.Verdict != Verdict.Passed, _case.WarmUp > 0 && _case.Limits.IsEmpty
+            ? 1
+            : 5, fault, $"{uncovered} of {all.Count}. {Sentence}");
 
-        var requests = _reference.Visits.SelectMany(visit => visit.Deeds.Where(deed => deed.Act is Get && _reference.IsMeasured(deed.Began))).ToList();
-        var mostlyWorked = requests.Count(deed => deed.Status != 200) * 2 <= requests.Count(deed => deed.Act is Get { Path: not ("/login" or "/logout") })
+        var requests = _reference.Visits.SelectMany(
+            visit => visit.Deeds.Where(deed => deed.Act is Get && _reference.IsMeasured(deed.Began))).ToList();
+        var mostlyWorked =
+            requests.Count(deed => deed.Status != 200) * 2 <= requests.Count(deed => deed.Act is Get { Path: not ("/login" or "/logout") })
             && _reference.Finished.Exists(visit => !Reference.FailuresOf(visit).Any());
         var isComplete = IsAlone && RanToItsEnd && _reference.AllEnded && script.Load[0] is not IterationsStage;
-        Expect(isTooMany || !mostlyWorked || !isComplete || !report.Thresholds.All(result => result.Passed) || report.Verdict == Verdict.Passed,
+        Expect(isTooMany || !mostlyWorked || !isComplete || !report.Thresholds.All(result => result.Passed)
+            || report.Verdict == Verdict.Passed,
             5, "A run fails, though its thresholds hold and cover its failures", Sentence);
     }
 
@@ -223,28 +247,35 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         foreach (var step in script.AllActs.OfType<InStep>().Where(_ => _case.WarmUp == 0))
         {
             var reported = Named("steps", step.Name);
-            var (counted, sent) = (Number(reported?["http"]?["requests"]), _reference.Measured<Get>(_ => true).Count(deed => Reference.NameOf(deed.Step) == step.Name));
+            var (counted, sent) = (Number(reported?["http"]?["requests"]),
+                _reference.Measured<Get>(_ => true).Count(deed => Reference.NameOf(deed.Step) == step.Name));
             Expect(counted == sent, 6, "A step has the requests of another branch", $"{step.Name}: {counted} for {sent}.");
 
             var times = _reference.Visits.SelectMany(visit => visit.Deeds.Where(deed => ReferenceEquals(deed.Act, step) && !deed.IsCut)
                 .Select(deed => 1000 * (deed.Time - Reference.ThinkTime(visit, deed)))).DefaultIfEmpty().Average();
-            Expect(IsNear(Number(reported?["service"]?["mean"]), times, 0.001), 6, "Think time of another branch shortens a step", $"{step.Name}: {reported?["service"]?["mean"]} for {times}.");
+            Expect(IsNear(Number(reported?["service"]?["mean"]), times, 0.001), 6, "Think time of another branch shortens a step",
+                $"{step.Name}: {reported?["service"]?["mean"]} for {times}.");
         }
     }
 
     private void LimitOfTheTestIsNotTheTargets()
     {
-        if (!IsAlone || !IsTargetHealthy || _case.Timeout < 30 || script.AllActs.Any(act => act is Fail) || report.Verdict == Verdict.Passed)
+        if (!IsAlone || !IsTargetHealthy || _case.Timeout < 30 || script.AllActs.Any(act => act is Fail)
+            || report.Verdict == Verdict.Passed)
         {
             return;
         }
 
-        var isTargetBlamed = AllReasons.Contains("target was too slow", StringComparison.Ordinal) || AllReasons.Contains("Make the target faster", StringComparison.Ordinal);
-        var active = _reference.Finished.Select(visit => visit.Ended - _reference.DueOf(visit) - Reference.ThinkTime(visit)).DefaultIfEmpty(1e6).Max();
-        var isByThinking = Number(work["dropped"]) > 0.01 * (Number(work["started"]) + Number(work["dropped"])) && active * 20 < 0.5 * script.MaxUsers;
+        var isTargetBlamed = AllReasons.Contains("target was too slow", StringComparison.Ordinal)
+            || AllReasons.Contains("Make the target faster", StringComparison.Ordinal);
+        var active = _reference.Finished.Select(visit => visit.Ended - _reference.DueOf(visit) - Reference.ThinkTime(visit))
+            .DefaultIfEmpty(1e6).Max();
+        var isByThinking = Number(work["dropped"]) > 0.01 * (Number(work["started"]) + Number(work["dropped"]))
+            && active * 20 < 0.5 * script.MaxUsers;
         Expect(!isByThinking || !isTargetBlamed, 7, "The target is blamed for users that think", Sentence);
         var withoutRow = _reference.Finished.Count(visit => visit.Thrown is DataFeedExhaustedException);
-        Expect(withoutRow <= 0.01 * _reference.Finished.Count || !_case.Limits.IsEmpty || Sentence.Contains("test ran out of", StringComparison.Ordinal),
+        Expect(withoutRow <= 0.01 * _reference.Finished.Count || !_case.Limits.IsEmpty
+            || Sentence.Contains("test ran out of", StringComparison.Ordinal),
             7, "The sentence doesn't say that the test's rows ran out", Sentence);
     }
 
@@ -253,7 +284,8 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         if (_reference.Finished.Exists(visit => Reference.ThinkTime(visit) > 0) && AllStarted)
         {
             var active = _reference.Finished.Average(visit => 1000 * (visit.Ended - _reference.DueOf(visit) - Reference.ThinkTime(visit)));
-            Expect(IsNear(Number(work["active"]?["mean"]), active, 0.001), 8, "No figure leaves think time out", $"{work["active"]?["mean"]} for {active}.");
+            Expect(IsNear(Number(work["active"]?["mean"]), active, 0.001), 8, "No figure leaves think time out",
+                $"{work["active"]?["mean"]} for {active}.");
         }
     }
 
@@ -273,16 +305,21 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
                     9, "A user stays that the plan no longer wants", $"User {stop.User} stopped at {stop.Began}, not at {due}.");
             }
 
-            var (starts, stops) = (visits.Count(visit => visit is { Kind: VisitKind.Start, Thrown: null }), visits.Count(visit => visit.Kind == VisitKind.Stop));
-            Expect(starts == stops || _case.Grace < 30 || !_reference.AllEnded, 9, "A user isn't stopped once for each start", $"{starts} starts, {stops} stops.");
-            var rows = visits.Where(visit => visit is { Kind: VisitKind.Start, Row: not null }).Select(visit => visit.Row).Distinct().Count();
-            Expect(rows <= 1 || !_reference.AllEnded || !AllStarted, 9, "A user that returns gets other rows", $"User {visits[0].User} got {rows}.");
+            var (starts, stops) = (visits.Count(visit => visit is { Kind: VisitKind.Start, Thrown: null }),
+                visits.Count(visit => visit.Kind == VisitKind.Stop));
+            Expect(starts == stops || _case.Grace < 30
+                || !_reference.AllEnded, 9, "A user isn't stopped once for each start", $"{starts} starts, {stops} stops.");
+            var rows = visits.Where(visit => visit is { Kind: VisitKind.Start, Row: not null }).Select(visit => visit.Row).Distinct()
+                .Count();
+            Expect(rows <= 1 || !_reference.AllEnded
+                || !AllStarted, 9, "A user that returns gets other rows", $"User {visits[0].User} got {rows}.");
         }
     }
 
     private void FailuresCauseNoStorm()
     {
-        foreach (var visits in _reference.Visits.Where(_ => _reference.SteadyUsers is not null).GroupBy(visit => visit.User).Select(user => user.ToList()))
+        foreach (var visits in _reference.Visits.Where(_ => _reference.SteadyUsers is not null).GroupBy(visit => visit.User)
+            .Select(user => user.ToList()))
         {
             var thought = 0.0;
             foreach (var (visit, next) in visits.Zip(visits.Skip(1)).Where(pair => pair.First.Kind == VisitKind.Iteration))
@@ -298,7 +335,8 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
     private void RowsAreNotRepeated()
     {
         var rows = _reference.Iterations.Where(visit => visit.Row is not null).Select(visit => visit.Row).ToList();
-        Expect(rows.Distinct().Count() == rows.Count || rows.Count > 1_000, 10, "Rows repeat while most are unused", $"{rows.Distinct().Count()} rows in {rows.Count} iterations.");
+        Expect(rows.Distinct().Count() == rows.Count
+            || rows.Count > 1_000, 10, "Rows repeat while most are unused", $"{rows.Distinct().Count()} rows in {rows.Count} iterations.");
         var hasEnough = script is { Load: [IterationsStage stage], Feed: { } feed, LogsIn: false } && feed.Rows >= stage.Iterations;
         Expect(!hasEnough || _reference.Iterations.TrueForAll(visit => visit.Thrown is not DataFeedExhaustedException),
             10, "As many rows as iterations don't suffice", Sentence);
@@ -306,24 +344,31 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
 
     private void AdviceHasEvidence()
     {
-        foreach (var (limit, result) in Limits.Where(limit => limit.Limit is { Place: null, Statistic: "p95" or "p99" } && IsPlain(limit.Result)))
+        foreach (var (limit, result) in Limits.Where(
+            limit => limit.Limit is { Place: null, Statistic: "p95" or "p99" } && IsPlain(limit.Result)))
         {
             var slow = _reference.Finished.Count(visit => 1000 * visit.Time > 1.02 * result.Limit);
             var isClear = slow >= 10 && 2 * slow > _reference.Finished.Count;
-            Expect(!isClear || !result.Few, 12, "Few samples are named, though more can't change the verdict", $"{limit}: {result.Reason}");
+            Expect(!isClear
+                || !result.Few, 12, "Few samples are named, though more can't change the verdict", $"{limit}: {result.Reason}");
         }
 
-        if (report.Reasons is [{ Threshold: { } text }, ..] && Limits.FirstOrDefault(limit => $"{limit.Limit}" == text).Limit is { Place: null, Statistic: "p50" or "mean" } failed)
+        if (report.Reasons is [{ Threshold: { } text }, ..]
+            && Limits.FirstOrDefault(limit => $"{limit.Limit}" == text).Limit is { Place: null, Statistic: "p50" or "mean" } failed)
         {
             var steps = work["steps"]!.AsArray().Where(step => $"{step!["name"]}"[0] != '(' && step["service"] is not null).ToList();
             var slowest = steps.Select(step => Number(step!["service"]![failed.Statistic])).DefaultIfEmpty().Max();
             var lead = steps.Find(step => Sentence.Contains($"Look at step '{step!["name"]}'", StringComparison.Ordinal));
-            Expect(lead is null || IsNear(Number(lead["service"]![failed.Statistic]), slowest, 0.01), 12, "The lead goes by another statistic than the one that failed", Sentence);
+            Expect(lead is null || IsNear(Number(lead["service"]![failed.Statistic]), slowest, 0.01), 12,
+                "The lead goes by another statistic than the one that failed", Sentence);
         }
     }
 
-    /// <summary>Gets whether the failures of iterations follow from the reference alone: checks of parallel branches can come in any order.</summary>
-    private bool HasPlainFailures => AllStarted && HasRowsLeft && !(_case.Target.Status == 503 && script.AllActs.Any(act => act is Together));
+    /// <summary>
+    /// Gets whether the failures of iterations follow from the reference alone: checks of parallel branches can come in any order.
+    /// </summary>
+    private bool HasPlainFailures =>
+        AllStarted && HasRowsLeft && !(_case.Target.Status == 503 && script.AllActs.Any(act => act is Together));
 
     private static bool IsPlain(ThresholdResult result) => !result.EndedRun;
 
@@ -341,7 +386,8 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
             };
             if (reported is not null)
             {
-                yield return ($"{reported["name"]}", Number(reported["rate"]), finished.Sum(visit => visit.Deeds.Count(deed => ReferenceEquals(deed.Act, act))));
+                yield return ($"{reported["name"]}", Number(reported["rate"]),
+                    finished.Sum(visit => visit.Deeds.Count(deed => ReferenceEquals(deed.Act, act))));
             }
         }
     }

@@ -23,9 +23,12 @@ public sealed class OracleTests
             }
         });
 
-        var faults = found.OrderBy(one => one.Seed).GroupBy(one => (one.Violation.Law, one.Violation.Fault)).OrderBy(fault => fault.Key).ToList();
-        var lines = faults.Select(fault => $"{fault.Count()} seeds ({string.Join(", ", fault.Take(5).Select(one => one.Seed))}): {fault.First().Violation}");
-        Assert.True(faults.Count == 0, string.Join('\n', lines.Concat(faults.Take(1).Select(fault => Explain(fault.First().Seed, fault.Key.Fault)))));
+        var faults = found.OrderBy(one => one.Seed).GroupBy(one => (one.Violation.Law, one.Violation.Fault)).OrderBy(fault => fault.Key)
+            .ToList();
+        var lines = faults.Select(
+            fault => $"{fault.Count()} seeds ({string.Join(", ", fault.Take(5).Select(one => one.Seed))}): {fault.First().Violation}");
+        Assert.True(faults.Count == 0,
+            string.Join('\n', lines.Concat(faults.Take(1).Select(fault => Explain(fault.First().Seed, fault.Key.Fault)))));
     }
 
     [Fact]
@@ -54,7 +57,8 @@ public sealed class OracleTests
 
     private static string Explain(int seed, string fault)
     {
-        var small = Shrinker.Shrink(new CaseGenerator(seed).Draw(), smaller => Check(smaller, seed).Exists(violation => violation.Fault == fault));
+        var small = Shrinker.Shrink(
+            new CaseGenerator(seed).Draw(), smaller => Check(smaller, seed).Exists(violation => violation.Fault == fault));
         return $"\nSeed {seed}, made smaller: {Check(small, seed).Find(violation => violation.Fault == fault)}\n\n{CaseProgram.Write(small)}";
     }
 }

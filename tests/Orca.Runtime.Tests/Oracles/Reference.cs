@@ -14,7 +14,8 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     public List<Visit> Finished => field ??= [.. Iterations.Where(visit => !visit.IsCut && IsMeasured(DueOf(visit)))];
 
     /// <summary>Gets the iterations that began in the warm-up and ended after it.</summary>
-    public List<Visit> CarriedOver => field ??= [.. Iterations.Where(visit => !visit.IsCut && !IsMeasured(DueOf(visit)) && IsMeasured(visit.Ended))];
+    public List<Visit> CarriedOver =>
+        field ??= [.. Iterations.Where(visit => !visit.IsCut && !IsMeasured(DueOf(visit)) && IsMeasured(visit.Ended))];
 
     public double Span => Math.Max(0, script.End - run.WarmUp);
 
@@ -31,7 +32,8 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
         ? start.Began
         : iteration.Began;
 
-    public IEnumerable<Deed> Measured<TAct>(Func<TAct, bool> isIt) => Deeds.Where(deed => deed.Act is TAct act && isIt(act) && IsMeasured(deed.Began));
+    public IEnumerable<Deed> Measured<TAct>(Func<TAct, bool> isIt) =>
+        Deeds.Where(deed => deed.Act is TAct act && isIt(act) && IsMeasured(deed.Began));
 
     /// <summary>Returns the time of an iteration, or of one of its steps, in which the user only thought.</summary>
     public static double ThinkTime(Visit visit, Deed? step = null)
@@ -43,11 +45,13 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
         }
 
         var borders = inside.SelectMany(deed => (double[])[deed.Began, deed.Ended]).Distinct().Order().ToList();
-        return borders.Zip(borders.Skip(1)).Where(part => OnlyThinks(step, (part.First + part.Second) / 2)).Sum(part => part.Second - part.First);
+        return borders.Zip(borders.Skip(1)).Where(part => OnlyThinks(step, (part.First + part.Second) / 2))
+            .Sum(part => part.Second - part.First);
 
         bool OnlyThinks(Deed? scope, double at)
         {
-            var running = inside.Where(deed => deed.Step == scope && deed.Act is Think or Get or InStep && deed.Began < at && at < deed.Ended);
+            var running = inside.Where(
+                deed => deed.Step == scope && deed.Act is Think or Get or InStep && deed.Began < at && at < deed.Ended);
             return running.Any() && running.All(deed => deed.Act is Think || (deed.Act is InStep && OnlyThinks(deed, at)));
         }
     }
@@ -55,7 +59,8 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     /// <summary>Returns whether a request has no response, or an error status that the test didn't expect.</summary>
     public static bool HasFailed(Visit visit, Deed request) => request.Status == 0
         ? !request.IsCut
-        : request.Status >= 400 && !visit.Deeds.TakeWhile(deed => deed != request).Append(request).Any(deed => deed.Act is Get { Handling: Handling.Expect });
+        : request.Status >= 400
+        && !visit.Deeds.TakeWhile(deed => deed != request).Append(request).Any(deed => deed.Act is Get { Handling: Handling.Expect });
 
     /// <summary>Returns the deeds that fail an iteration.</summary>
     public static IEnumerable<Deed> FailuresOf(Visit visit) => visit.Deeds.Where(deed => deed.Act switch
@@ -80,13 +85,17 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
         _ => false,
     });
 
-    /// <summary>Returns the visits that Orca canceled, or that timed out, after a silence that leaves no doubt. Each comes with its start.</summary>
+    /// <summary>
+    /// Returns the visits that Orca canceled, or that timed out, after a silence that leaves no doubt. Each comes with its start.
+    /// </summary>
     public IEnumerable<(Visit Visit, double Since)> SurelyStuck()
     {
         var waits = Deeds.Where(deed => deed.Act is Get or Call && deed.Thrown is null).Select(deed => deed.Time).DefaultIfEmpty().Max();
-        var longest = waits * script.AllActs.Sum(act => act is Repeat repeat ? repeat.Times * act.WithParts.Count() : act is Get or Call ? 1 : 0);
+        var longest = waits * script.AllActs.Sum(
+            act => act is Repeat repeat ? repeat.Times * act.WithParts.Count() : act is Get or Call ? 1 : 0);
         return Iterations.Where(visit => visit.IsCut || visit.HasTimedOut)
-            .Select(visit => (Visit: visit, Since: visit.Deeds.SelectMany(deed => (double[])[deed.Began, deed.Ended]).Where(at => at < visit.Ended)
+            .Select(visit =>
+            (Visit: visit, Since: visit.Deeds.SelectMany(deed => (double[])[deed.Began, deed.Ended]).Where(at => at < visit.Ended)
                 .Append(visit.Began).Max()))
             .Where(found => found.Visit.Ended - found.Since > Math.Max(1, 10 * longest) + 0.01)
             .Where(found => !found.Visit.Deeds.Exists(deed => deed.Act is Think && deed.Ended > found.Since));

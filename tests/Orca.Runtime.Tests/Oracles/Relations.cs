@@ -17,20 +17,23 @@ internal static class Relations
         var isTimeless = run.Target is { FailsFrom: 0, FailsTo: >= 1e6, FrozenFrom: >= 1e6, DeadFrom: >= 1e6, OutlierEvery: 0 };
         var failsByPlace = run.Target.Failing == "" || run.Target.FailsEvery == 1;
         var isOpen = run.Scripts.All(script => script is { IsOpen: true, MaxUsers: > 1_000, Feed: null });
-        return isTimeless && failsByPlace && isOpen && run is { Grace: 30, Timeout: 30, WarmUp: 0 } && run.Limits.All(limit => limit.Statistic != "rate")
+        return isTimeless && failsByPlace && isOpen && run is { Grace: 30, Timeout: 30, WarmUp: 0 }
+            && run.Limits.All(limit => limit.Statistic != "rate")
             ? StillFails(report, run with { Target = run.Target with { Latency = run.Target.Latency + 0.3 } }, 3, "A slower target passes")
             : null;
     }
 
     private static Violation? PassingCheck(Case run, RunReport report) =>
-        StillFails(report, run.With(script => script with { Acts = [new Check("fine", true), .. script.Acts] }), 5, "A passing check excuses a failure");
+        StillFails(report, run.With(script => script with { Acts = [new Check("fine", true), .. script.Acts] }), 5,
+            "A passing check excuses a failure");
 
     private static Violation? OtherThreshold(Case run, RunReport report)
     {
         var idle = new InStep("idle") { Parts = [new Check("fine", true)] };
         var changed = run.With(script => script with { Acts = [idle, .. script.Acts] });
         var limits = run.Scripts.Select(script => new Limit(script.Name, idle.Name, "errors", "< 1%"));
-        return StillFails(report, changed with { Limits = [.. run.Limits, .. limits] }, 5, "A threshold about something else excuses a failure");
+        return StillFails(
+            report, changed with { Limits = [.. run.Limits, .. limits] }, 5, "A threshold about something else excuses a failure");
     }
 
     private static Violation? HealthyScenario(Case run, RunReport report)
@@ -49,7 +52,8 @@ internal static class Relations
         var changed = run.With(script => script with { MaxUsers = 2_000, Feed = null, Acts = Without<Fail>(script.Acts) }) with
         {
             Target = new() { Latency = 0.05, Jitter = 0.05 },
-            Limits = [.. run.Limits.Where(limit => limit.Statistic is "errors" or "stuck" || limit is { Place: not null, Condition: "< 20000ms" })],
+            Limits = [.. run.Limits.Where(
+                limit => limit.Statistic is "errors" or "stuck" || limit is { Place: not null, Condition: "< 20000ms" })],
             Changes = [],
             Grace = 300,
             WarmUp = 0,
@@ -68,17 +72,22 @@ internal static class Relations
         var before = RequestTimes(report);
         var after = RequestTimes(new OracleRun(run.With(script => script with { Acts = Without<Think>(script.Acts), Pace = 0.5 })).Run());
         var changed = before.Keys.Intersect(after.Keys).FirstOrDefault(name => Math.Abs(before[name] - after[name]) > 0.01);
-        return changed is null ? null : new(8, "Think time changes a request's time", $"{changed}: {before[changed]} and {after[changed]}.");
+        return changed is null
+            ? null
+            : new(8, "Think time changes a request's time", $"{changed}: {before[changed]} and {after[changed]}.");
 
         static Dictionary<string, double> RequestTimes(RunReport of) => of.Scenarios[0].Measured.Endpoints
-            .Where(endpoint => endpoint.Http.FirstByte is not null).ToDictionary(endpoint => endpoint.Name, endpoint => endpoint.Http.FirstByte!.Mean);
+            .Where(endpoint => endpoint.Http.FirstByte is not null)
+            .ToDictionary(endpoint => endpoint.Name, endpoint => endpoint.Http.FirstByte!.Mean);
     }
 
     private static Violation? OtherDrones(Case run, RunReport report)
     {
         var other = new OracleRun(run with { Drones = (run.Drones % 3) + 1 }).Run();
         var (before, after) = (Planned(report), Planned(other));
-        return other.RunTime != report.RunTime || before == after ? null : new(2, "The number of drones changes the load", $"{before} and {after}.");
+        return other.RunTime != report.RunTime || before == after
+            ? null
+            : new(2, "The number of drones changes the load", $"{before} and {after}.");
 
         static string Planned(RunReport of) => string.Join(", ", of.Completeness.Scenarios.Select(load =>
             $"{load.ArrivalsPlanned} {load.ArrivalsStarted + load.Dropped} {load.UserTimePlanned} {load.IterationsPlanned}"));
@@ -88,7 +97,8 @@ internal static class Relations
     {
         const double Longer = 60;
         if (run.Scripts is not [{ Load: [UsersStage stage] } script] || stage.From != stage.To || !run.Changes.IsEmpty || run.Grace < 5
-            || run.Target is not { FrozenFrom: < 1e6, FrozenTo: >= 1e6, Latency: < 0.2 } || script.AllActs.Any(act => act is Think or Fail))
+            || run.Target is not { FrozenFrom: < 1e6, FrozenTo: >= 1e6, Latency: < 0.2 }
+            || script.AllActs.Any(act => act is Think or Fail))
         {
             return null;
         }

@@ -23,7 +23,9 @@ internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimePr
         using var http = new HttpClient(user.HttpHandler, disposeHandler: false) { Timeout = Timeout.InfiniteTimeSpan };
         try
         {
-            visit.Row = feed is not null && kind == (script.LogsIn ? VisitKind.Start : VisitKind.Iteration) ? await TakeRowAsync(user) : null;
+            visit.Row = feed is not null && kind == (script.LogsIn ? VisitKind.Start : VisitKind.Iteration)
+                ? await TakeRowAsync(user)
+                : null;
             await DoAsync(acts, new(user, http, visit, null, ct));
         }
         catch (Exception e)

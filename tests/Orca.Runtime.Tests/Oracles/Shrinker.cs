@@ -20,7 +20,8 @@ internal static class Shrinker
     {
         Case[] plain =
         [
-            run with { Drones = 1 }, run with { WarmUp = 0 }, run with { Grace = 30 }, run with { Timeout = 30 }, run with { Changes = [] },
+            run with { Drones = 1 }, run with { WarmUp = 0 }, run with { Grace = 30 }, run with { Timeout = 30 },
+                run with { Changes = [] },
             run with { Target = new() { Latency = run.Target.Latency } }, run with { Target = run.Target with { Jitter = 0 } },
         ];
         var fewerScripts = run.Scripts.Where(_ => run.Scripts.Length > 1).Select(script => run with
@@ -31,13 +32,16 @@ internal static class Shrinker
         return plain.Where(smaller => smaller != run)
             .Concat(fewerScripts)
             .Concat(run.Limits.Select(limit => run with { Limits = run.Limits.Remove(limit) }))
-            .Concat(run.Scripts.SelectMany(script => Smaller(script).Select(smaller => run with { Scripts = run.Scripts.Replace(script, smaller) })));
+            .Concat(run.Scripts.SelectMany(
+            script => Smaller(script).Select(smaller => run with { Scripts = run.Scripts.Replace(script, smaller) })));
     }
 
     private static IEnumerable<Script> Smaller(Script script)
     {
-        Script[] plain = [script with { Pace = 0 }, script with { LogsIn = false }, script with { Feed = null }, script with { MaxUsers = 2_000 }];
-        var oneStage = script.Load.Where(stage => script.Load.Length > 1 && stage is not PauseStage).Select(stage => script with { Load = [stage] });
+        Script[] plain =
+            [script with { Pace = 0 }, script with { LogsIn = false }, script with { Feed = null }, script with { MaxUsers = 2_000 }];
+        var oneStage = script.Load.Where(stage => script.Load.Length > 1 && stage is not PauseStage)
+            .Select(stage => script with { Load = [stage] });
 
         // A closed user that never waits for the target would keep the simulated clock from moving.
         var fewerActs = Smaller(script.Acts).Select(acts => script with { Acts = acts })

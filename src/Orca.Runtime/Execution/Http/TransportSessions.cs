@@ -3,7 +3,8 @@ using System.Net;
 namespace Orca.Execution.Http;
 
 /// <summary>Takes cookies and redirects away from a test's transport, which all users share.</summary>
-/// <remarks>Its one container would mix their sessions, and a redirect that it follows would hide a login's cookie from its user.</remarks>
+/// <remarks>Its one container would mix their sessions, and a redirect that it follows would hide a login's cookie from its
+/// user.</remarks>
 internal static class TransportSessions
 {
     /// <summary>Turns both off in the innermost handler. Returns false if it has sent requests, and can't be changed any more.</summary>

@@ -57,7 +57,9 @@ internal static partial class OpenFiles
         return socket;
     }
 
-    /// <summary>Lowers the limit a little, so that a test's own sockets can't take the descriptors that the end of the run needs.</summary>
+    /// <summary>
+    /// Lowers the limit a little, so that a test's own sockets can't take the descriptors that the end of the run needs.
+    /// </summary>
     public static void Reserve()
     {
         if (!Original.IsNone && Original.Soft > KeptFromConnections)

@@ -180,7 +180,9 @@ internal sealed class ClosedLoadScheduler
         HoldBack(new(user, now + _run.Clock.Units(StepMeasurement.RetryStartAfter), FailedToStart: true));
     }
 
-    /// <summary>Parks a user until its next iteration is due, by the pace, after a failure, or after a pause. Returns false if it's due now.</summary>
+    /// <summary>
+    /// Parks a user until its next iteration is due, by the pace, after a failure, or after a pause. Returns false if it's due now.
+    /// </summary>
     public bool TryPace(ClosedUser user, long now)
     {
         var due = user.PausedAt == 0 ? Math.Max(user.Began + _pace, user.ThinksUntil) : EndPause(user, now);

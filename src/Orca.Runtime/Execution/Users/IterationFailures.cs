@@ -3,7 +3,9 @@ using Orca.Plans;
 
 namespace Orca.Execution.Users;
 
-/// <summary>The failures of a user's current iteration, and whether a threshold on a step or on requests counts each. Thread-safe.</summary>
+/// <summary>
+/// The failures of a user's current iteration, and whether a threshold on a step or on requests counts each. Thread-safe.
+/// </summary>
 internal sealed class IterationFailures(ScenarioLoad load)
 {
     // An iteration can last for the whole run.
@@ -45,7 +47,8 @@ internal sealed class IterationFailures(ScenarioLoad load)
 
         lock (_lock)
         {
-            var fatal = _all.FindAll(failure => failure.IsAfterWarmUp && (failure.FailsIteration || (thrown is not null && failure.MayBeHidden)));
+            var fatal = _all.FindAll(
+                failure => failure.IsAfterWarmUp && (failure.FailsIteration || (thrown is not null && failure.MayBeHidden)));
             return (fatal.FirstOrDefault(), fatal.Find(failure => !failure.IsCovered));
         }
     }

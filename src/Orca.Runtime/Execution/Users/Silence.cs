@@ -1,6 +1,8 @@
 namespace Orca.Execution.Users;
 
-/// <summary>The waits of a user that were given up, with no progress between them. Once they are long enough, the user is stuck. Thread-safe.</summary>
+/// <summary>
+/// The waits of a user that were given up, with no progress between them. Once they are long enough, the user is stuck. Thread-safe.
+/// </summary>
 internal sealed class Silence(UserLoop user, int step, long since)
 {
     private const int UsualWaits = 10;

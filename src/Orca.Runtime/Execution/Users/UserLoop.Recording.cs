@@ -7,9 +7,12 @@ internal abstract partial class UserLoop
 {
     public UserActivity Activity => field ??= new(this);
 
-    public IterationFailures Failures => OwnExtras.Failures ?? Interlocked.CompareExchange(ref OwnExtras.Failures, new(Load), null) ?? OwnExtras.Failures;
+    public IterationFailures Failures =>
+        OwnExtras.Failures ?? Interlocked.CompareExchange(ref OwnExtras.Failures, new(Load), null) ?? OwnExtras.Failures;
 
-    /// <summary>Gets whether nothing more is recorded of the user: the measurements are final, except for the stops of the teardown.</summary>
+    /// <summary>
+    /// Gets whether nothing more is recorded of the user: the measurements are final, except for the stops of the teardown.
+    /// </summary>
     public bool IsMuted => Load.Run.IsClosed && !IsStopping;
 
     /// <summary>Gets whether what the user does now is its stop.</summary>
@@ -33,7 +36,9 @@ internal abstract partial class UserLoop
         Failures.Declared(kind, message, step);
     }
 
-    /// <summary>Notes the end of a step, a request, or a metric's value. It is progress and counts in a rate, unless it was given up.</summary>
+    /// <summary>
+    /// Notes the end of a step, a request, or a metric's value. It is progress and counts in a rate, unless it was given up.
+    /// </summary>
     public void Ended(Counted kind, int number, MeasuredPart part, UserStep? step, long now, bool isGivenUp, long amount = 1)
     {
         if (isGivenUp)

@@ -204,7 +204,9 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
         }
     }
 
-    /// <summary>Calls the test's stop as a step, and then forgets the user's state, cookies, and connections. Throws what the test throws.</summary>
+    /// <summary>
+    /// Calls the test's stop as a step, and then forgets the user's state, cookies, and connections. Throws what the test throws.
+    /// </summary>
     public abstract ValueTask StopAsync(CancellationToken ct);
 
     /// <summary>Calls the test's start, in a step if the test has something to do there.</summary>

@@ -142,7 +142,9 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         }
     }
 
-    /// <summary>Leaves the flow of an action that has ended, for the code that awaits the step. Returns the context to restore afterwards.</summary>
+    /// <summary>
+    /// Leaves the flow of an action that has ended, for the code that awaits the step. Returns the context to restore afterwards.
+    /// </summary>
     protected ExecutionContext? LeaveFlow()
     {
         if (_outer is null || ExecutionContext.Capture() is not { } current)

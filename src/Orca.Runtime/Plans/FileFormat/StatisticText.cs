@@ -14,7 +14,8 @@ internal static partial class StatisticText
     private const string MetricPrefix = "metric.";
 
     private static readonly string[] Known =
-        ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "active.p99", "ok.p99", "failed.p99", "rate", "count", "errors", "http.errors", "dropped", "stuck", "checks.<name>", "metric.<name>.<statistic>"];
+        ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "active.p99", "ok.p99", "failed.p99", "rate", "count",
+            "errors", "http.errors", "dropped", "stuck", "checks.<name>", "metric.<name>.<statistic>"];
 
     public static bool IsTime(Statistic statistic) =>
         statistic.Kind is StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Min or StatisticKind.Max;
@@ -58,7 +59,8 @@ internal static partial class StatisticText
         }
 
         var (time, ok, figure) = Prefixes(text);
-        if (Plain(UsualSpelling(figure)) is not { } plain || (time is not null && !IsTime(plain)) || (ok is not null && !IsTime(plain) && plain.Kind is not (StatisticKind.Rate or StatisticKind.Count)))
+        if (Plain(UsualSpelling(figure)) is not { } plain || (time is not null && !IsTime(plain))
+            || (ok is not null && !IsTime(plain) && plain.Kind is not (StatisticKind.Rate or StatisticKind.Count)))
         {
             return null;
         }

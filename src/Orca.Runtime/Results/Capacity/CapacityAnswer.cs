@@ -63,7 +63,8 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
             new("invalid", "warn", Points(Verdict.Invalid)) { Symbol = "▲" },
         ];
         page.Add($"<section><h2 class=\"unseen\">Chart</h2>");
-        new Chart($"{rules.P99Name} at each rate", rates, ChartAxis.Logarithmic(lines.SelectMany(line => line.Points).Select(point => point.Y), Figures.Time), lines)
+        new Chart($"{rules.P99Name} at each rate", rates,
+            ChartAxis.Logarithmic(lines.SelectMany(line => line.Points).Select(point => point.Y), Figures.Time), lines)
         {
             Height = 300,
             Mark = (double?)report.Rate is { } rate ? (rate, $"{(report.Limit == CapacityLimit.Target ? "knee" : "passed")}: {Figures.Rate(rate)}") : null,

@@ -8,7 +8,9 @@ namespace Orca.Results.Comparing;
 /// <param name="Text">The limit, and how to raise it.</param>
 internal sealed record OwnLimit(CapacityLimit Owner, string Text)
 {
-    /// <summary>Finds a limit by the kinds of a run's errors, which stored reports have too, or by its reasons; null if it met none.</summary>
+    /// <summary>
+    /// Finds a limit by the kinds of a run's errors, which stored reports have too, or by its reasons; null if it met none.
+    /// </summary>
     public static OwnLimit? Find(RunReport run)
     {
         List<string> kinds = [.. run.Scenarios.SelectMany(ListErrors).Select(error => error.Kind)];
@@ -20,7 +22,8 @@ internal sealed record OwnLimit(CapacityLimit Owner, string Text)
 
         if (kinds.Contains(nameof(DataFeedExhaustedException)))
         {
-            return new(CapacityLimit.Test, "A unique feed ran out of rows. Provide enough for all runs together, or use Circular or Random.");
+            return new(CapacityLimit.Test,
+                "A unique feed ran out of rows. Provide enough for all runs together, or use Circular or Random.");
         }
 
         return run.Reasons.FirstOrDefault(reason => reason.Limit != LimitOwner.Target) is { } met

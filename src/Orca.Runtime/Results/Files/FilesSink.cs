@@ -93,7 +93,8 @@ public sealed class FilesSink(string folder) : IRunSink
     public async ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct)
     {
         ArgumentNullException.ThrowIfNull(report);
-        var outcome = await ReportFiles.WriteAsync(report, Folder, () => GetOrCreateFolder(report.RunId, report.Name, report.StartTime ?? report.EndTime), ct);
+        var outcome = await ReportFiles.WriteAsync(
+            report, Folder, () => GetOrCreateFolder(report.RunId, report.Name, report.StartTime ?? report.EndTime), ct);
         _unstoredRun = outcome.TryGet(out var stored, out _) ? null : report.RunId;
         _stored = stored ?? _stored;
         return outcome;

@@ -51,9 +51,12 @@ internal sealed class FailedWork
 
     /// <summary>Gets whether every request got no response, or an unexpected status from 500 on.</summary>
     public bool NoRequestSucceeded =>
-        RequestsOfLoad > 0 && RequestsBeforeStop.Sum(http => http.Broken + http.CountErrors(kind => kind is [>= '5' and <= '9', _, _])) >= RequestsOfLoad;
+        RequestsOfLoad > 0
+            && RequestsBeforeStop.Sum(http => http.Broken + http.CountErrors(kind => kind is [>= '5' and <= '9', _, _])) >= RequestsOfLoad;
 
-    /// <summary>Gets whether the target rejected more than half of the requests, and neither a threshold nor the test's checks deal with that.</summary>
+    /// <summary>
+    /// Gets whether the target rejected more than half of the requests, and neither a threshold nor the test's checks deal with that.
+    /// </summary>
     public bool MostWereRejected
     {
         get
@@ -80,19 +83,23 @@ internal sealed class FailedWork
     private long RequestsOfLoad => RequestsBeforeStop.Sum(http => http.Requests) - Work.AnsweredBeforeLoad;
 
     /// <summary>Finds the requests that broke a threshold on them, or returns null.</summary>
-    public List<HttpMeasurement>? FindOverLimit() => RequestLimits.Where(limit => !limit.Result.Passed && limit.Result.Value >= limit.Result.Limit)
-        .Select(limit => Work.RequestsOf(limit.Planned.Step).ToList()).FirstOrDefault(requests => requests.Exists(http => http.Failed > 0));
+    public List<HttpMeasurement>? FindOverLimit() => RequestLimits
+        .Where(limit => !limit.Result.Passed && limit.Result.Value >= limit.Result.Limit)
+        .Select(limit => Work.RequestsOf(limit.Planned.Step).ToList())
+        .FirstOrDefault(requests => requests.Exists(http => http.Failed > 0));
 
-    /// <summary>Explains why iterations failed, except for one error kind. While all thresholds hold, it looks past what they cover.</summary>
+    /// <summary>
+    /// Explains why iterations failed, except for one error kind. While all thresholds hold, it looks past what they cover.
+    /// </summary>
     public FailureCause Explain(string? excused)
     {
         var isPart = Work.Uncovered.Count > 0 && Work.Covered > 0 && !HasBrokenLimit;
         var errors = (isPart ? Work.Uncovered : Work.Errors.Concat(Work.ErrorsWithoutTime)).Where(error => error.Key != excused)
-            .GroupBy(error => error.Key, error => error.Value, StringComparer.Ordinal)
-            .ToDictionary(kind => kind.Key, kind => new ErrorCount(kind.Sum(error => error.Count), kind.First().Sample), StringComparer.Ordinal);
+            .GroupBy(error => error.Key, error => error.Value)
+            .ToDictionary(kind => kind.Key, kind => new ErrorCount(kind.Sum(error => error.Count), kind.First().Sample));
         var covered = _limits.Where(_ => isPart).Select(limit => limit.Planned.Step).ToHashSet();
         var places = Work.Endpoints.Keys.Any(covered.Contains)
-            ? Work.Endpoints.Select(endpoint => KeyValuePair.Create(endpoint.Key, new StepMeasurement(Work.Precision) { Http = endpoint.Value.Http }))
+            ? Work.Endpoints.ToDictionary(place => place.Key, place => new StepMeasurement(Work.Precision) { Http = place.Value.Http })
             : Work.Steps;
         var steps = places.Where(place => !covered.Contains(place.Key)).Select(place => place.Value);
         return FailureCause.Find(errors, steps, errors.Values.Sum(error => error.Count), isDown: Iterations.Count == Iterations.Of, Work);
@@ -101,7 +108,8 @@ internal sealed class FailedWork
     private long EstimateCovered()
     {
         var held = RequestLimits.Where(limit => limit.Result.Passed).ToList();
-        var ofRequests = Work.Errors.Where(error => error.Key != HttpMeasurement.TooManyRedirects && HttpMeasurement.IsOfRequest(error.Key));
+        var ofRequests =
+            Work.Errors.Where(error => error.Key != HttpMeasurement.TooManyRedirects && HttpMeasurement.IsOfRequest(error.Key));
         var elsewhere = Work.Requests.Sum(Fatal) - CountCovered(held, Fatal);
         var inSteps = _limits.Where(limit => limit.Planned.CountsFailures).Select(limit => limit.Planned.Step).Distinct()
             .Sum(step => Work.Steps.GetValueOrDefault(step ?? "")?.Failed ?? 0);
@@ -113,7 +121,8 @@ internal sealed class FailedWork
     // If all that the test asked for was rejected after a redirect, that is more than half.
     private long Redirected(long rejected)
     {
-        var redirects = Work.Requests.SelectMany(http => http.Statuses).Where(status => status.Key is 301 or 302 or 303 or 307 or 308).Sum(status => status.Value);
+        var redirects = Work.Requests.SelectMany(http => http.Statuses).Where(status => status.Key is 301 or 302 or 303 or 307 or 308)
+            .Sum(status => status.Value);
         return redirects + rejected >= RequestsOfLoad && redirects <= 3 * rejected ? redirects : 0;
     }
 
@@ -129,7 +138,8 @@ internal readonly record struct Tally(long Count, long Of)
     public double Share => Of == 0 ? 0 : (double)Count / Of;
 
     /// <summary>Counts the iterations that failed after the warm-up, whenever they began.</summary>
-    public static Tally OfIterations(ScenarioMeasurement work) => Among(work, work.ResponseFailed.Count + work.CarriedFailed, work.InterruptedFailed);
+    public static Tally OfIterations(ScenarioMeasurement work) =>
+        Among(work, work.ResponseFailed.Count + work.CarriedFailed, work.InterruptedFailed);
 
     /// <summary>Counts failures among the iterations that ended. Interrupted ones join them if they failed more often before.</summary>
     public static Tally Among(ScenarioMeasurement work, long ofEnded, long ofInterrupted)

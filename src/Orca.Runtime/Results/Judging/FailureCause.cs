@@ -29,7 +29,8 @@ internal sealed record FailureCause(string What, string Advice)
 
     /// <summary>Explains the most frequent failure among some of a scenario's requests; null if none failed.</summary>
     public static FailureCause? FindAmong(List<HttpMeasurement> requests, ScenarioMeasurement work) => requests
-        .SelectMany(http => ErrorStatistics.Create(http.Errors).Where(error => error.Kind != HttpMeasurement.Interrupted && !LimitKind.Contains(error.Kind)).Select(error => (Http: http, Error: error)))
+        .SelectMany(http => ErrorStatistics.Create(http.Errors).Select(error => (Http: http, Error: error)))
+        .Where(found => found.Error.Kind != HttpMeasurement.Interrupted && !LimitKind.Contains(found.Error.Kind))
         .OrderByDescending(found => found.Error.Count).ThenBy(found => found.Error.Sample, StringComparer.Ordinal)
         .Select(found => FromRequest(found.Http, found.Error, isDown: requests.TrueForAll(http => http.Failed == http.Requests), work)).FirstOrDefault();
 
@@ -62,7 +63,8 @@ internal sealed record FailureCause(string What, string Advice)
     }
 
     /// <summary>Explains some errors by the requests of some steps, or else by the test.</summary>
-    public static FailureCause Find(Dictionary<string, ErrorCount> errors, IEnumerable<StepMeasurement> steps, long failed, bool isDown, ScenarioMeasurement? work = null)
+    public static FailureCause Find(Dictionary<string, ErrorCount> errors, IEnumerable<StepMeasurement> steps, long failed, bool isDown,
+        ScenarioMeasurement? work = null)
     {
         var thrown = ErrorStatistics.Create(errors).FirstOrDefault();
         if (thrown?.Kind == DroneDelays.NoRowLeft)

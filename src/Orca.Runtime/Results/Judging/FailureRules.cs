@@ -51,15 +51,18 @@ internal sealed class FailureRules(RunOutcome run, ImmutableArray<ThresholdResul
 
     public void ThresholdsMustHold()
     {
-        foreach (var (planned, result) in run.Plan.Thresholds.Zip(thresholds).Where(limit => !limit.Second.Passed && !IsOpen(limit.First, limit.Second)))
+        foreach (var (planned, result) in run.Plan.Thresholds.Zip(thresholds)
+            .Where(limit => !limit.Second.Passed && !IsOpen(limit.First, limit.Second)))
         {
             if (result.Undecided)
             {
-                reasons.AddUndecided(result, isByOutage: (result.Unknown || !StatisticText.IsTime(planned.Statistic)) && HadOutage(planned));
+                reasons.AddUndecided(
+                    result, isByOutage: (result.Unknown || !StatisticText.IsTime(planned.Statistic)) && HadOutage(planned));
             }
             else
             {
-                reasons.Add(ReasonWording.BrokenThreshold(planned, result) with { Advice = ThresholdAdvice.For(planned, result, run.Judged) });
+                var advice = ThresholdAdvice.For(planned, result, run.Judged);
+                reasons.Add(ReasonWording.BrokenThreshold(planned, result) with { Advice = advice });
             }
         }
 

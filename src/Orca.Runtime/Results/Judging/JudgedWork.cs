@@ -20,7 +20,8 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     public ImmutableArray<ScenarioMeasurement> Measured => work.Measured;
 
     /// <summary>The stuck users of each scenario that has any.</summary>
-    public List<StuckUsers> Stuck => field ??= [.. Enumerable.Range(0, planned.Length).Select(i => StuckUsers.Find(this, i)).OfType<StuckUsers>()];
+    public List<StuckUsers> Stuck =>
+        field ??= [.. Enumerable.Range(0, planned.Length).Select(i => StuckUsers.Find(this, i)).OfType<StuckUsers>()];
 
     /// <summary>Whether all work was done before the plan's end. The iterations of all stages are then expected.</summary>
     public bool IsDone { get; init; }
@@ -42,17 +43,22 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     public TimeSpan EndOf(int scenario)
     {
         // Drones before 2.2 only show the interval in which that was.
-        var done = work.Measured[scenario].Edges?.LastEnds.Max is > 0 and var last ? TimeSpan.FromMicroseconds(last) : lastFinished[scenario];
+        var done = work.Measured[scenario].Edges?.LastEnds.Max is > 0 and var last
+            ? TimeSpan.FromMicroseconds(last)
+            : lastFinished[scenario];
         return IsEndedByIterations(scenario) && done < plan.Scenarios[scenario].End ? done : plan.Scenarios[scenario].End;
     }
 
-    public WorkRates RatesOf(int scenario) => _rates[scenario] ??= new(work.Measured[scenario], planned[scenario], WindowOf([scenario], to));
+    public WorkRates RatesOf(int scenario) =>
+        _rates[scenario] ??= new(work.Measured[scenario], planned[scenario], WindowOf([scenario], to));
 
     /// <summary>Gets how often the target finished an iteration, a step, a request, or a metric's value in a second.</summary>
     public double GetRate(string scenario, Counted kind = Counted.Iterations, string name = "") =>
         GetSpan(scenario).TotalSeconds is > 0 and var seconds ? IndexesOf(scenario).Sum(i => RatesOf(i).Count(kind, name)) / seconds : 0;
 
-    /// <summary>Estimates, during the run, what a rate can be at the end, if the rest of the plan runs without a further backlog.</summary>
+    /// <summary>
+    /// Estimates, during the run, what a rate can be at the end, if the rest of the plan runs without a further backlog.
+    /// </summary>
     public double GetReachableRate(string scenario, double rateSoFar)
     {
         var (soFar, whole) = (GetRate(scenario), GetSpan(scenario, TimeSpan.MaxValue).TotalSeconds);
@@ -140,7 +146,8 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         };
         var cut = kind switch
         {
-            Counted.Step when set.Steps.GetValueOrDefault(name) is { } step => Share(step.Interrupted, step.Ok + step.Failed + step.Interrupted),
+            Counted.Step when set.Steps.GetValueOrDefault(name) is { } step =>
+                Share(step.Interrupted, step.Ok + step.Failed + step.Interrupted),
             Counted.Endpoint when set.Endpoints.GetValueOrDefault(name)?.Http is { } http =>
                 Share(http.CountErrors(error => error == HttpMeasurement.Interrupted), http.Requests),
             _ => 0,
@@ -166,7 +173,8 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         return new(from, end > from ? end : from);
     }
 
-    private IEnumerable<int> IndexesOf(string scenario) => scenario == SwarmName ? Enumerable.Range(0, plan.Scenarios.Length) : [IndexOf(scenario)];
+    private IEnumerable<int> IndexesOf(string scenario) =>
+        scenario == SwarmName ? Enumerable.Range(0, plan.Scenarios.Length) : [IndexOf(scenario)];
 
     private static double Share(long part, long whole) => whole == 0 ? 0 : (double)part / whole;
 

@@ -13,7 +13,8 @@ internal sealed class LoadRules(RunOutcome run, Reasons reasons)
     private readonly ScenarioCompleteness[] _loads = [.. Enumerable.Range(0, run.Plan.Scenarios.Length).Select(run.Judged.GetLoad)];
 
     private Dictionary<TimeSpan, RunInterval> Intervals => field ??=
-        run.Series.Closed.Where(interval => !interval.Correction).DistinctBy(interval => interval.From).ToDictionary(interval => interval.From);
+        run.Series.Closed.Where(interval => !interval.Correction).DistinctBy(interval => interval.From)
+            .ToDictionary(interval => interval.From);
 
     private ValidityLimits Limits => run.Plan.Limits;
 
@@ -26,7 +27,8 @@ internal sealed class LoadRules(RunOutcome run, Reasons reasons)
             return;
         }
 
-        var windows = WindowsWhere(scenario, (_, figures) => figures.Dropped > Limits.NotStarted * (figures.Arrivals + figures.Dropped + figures.Missed));
+        var windows = WindowsWhere(
+            scenario, (_, figures) => figures.Dropped > Limits.NotStarted * (figures.Arrivals + figures.Dropped + figures.Missed));
         var shortfall = ReasonWording.Dropped(load, due, maxUsers, WhoseLimit(run, scenario, due, maxUsers));
         reasons.AddUnlessDronesCaused(scenario, shortfall, InvalidCause.UsersExhausted, windows);
     }
@@ -35,10 +37,12 @@ internal sealed class LoadRules(RunOutcome run, Reasons reasons)
     {
         var (load, work) = (_loads[scenario], run.Totals.Measured[scenario]);
         var missing = load.IterationsPlanned - load.IterationsFinished;
-        if (missing > 0 && (work.Interrupted > 0 || !AddFailedStarts(scenario, TimeSpan.FromMilliseconds(missing.Value * work.ServiceOk.Mean / 1e6))))
+        if (missing > 0
+            && (work.Interrupted > 0 || !AddFailedStarts(scenario, TimeSpan.FromMilliseconds(missing.Value * work.ServiceOk.Mean / 1e6))))
         {
             var users = run.Plan.Scenarios[scenario].Load.OfType<IterationsStage>().Min(stage => stage.Users);
-            reasons.AddUnlessDronesCaused(scenario, ReasonWording.Unfinished(load, WhoseLimit(run, scenario, load.IterationsPlanned, users)));
+            reasons.AddUnlessDronesCaused(
+                scenario, ReasonWording.Unfinished(load, WhoseLimit(run, scenario, load.IterationsPlanned, users)));
         }
     }
 
@@ -58,13 +62,15 @@ internal sealed class LoadRules(RunOutcome run, Reasons reasons)
         var load = _loads[scenario];
         var lost = Math.Max(0, load.ArrivalsUnaccounted);
         var undelivered = load.Missed + lost;
-        if (run.Ending.Aborted is not null || undelivered < FewestUndelivered || undelivered <= (1 - Limits.Delivered) * load.ArrivalsPlanned)
+        if (run.Ending.Aborted is not null || undelivered < FewestUndelivered
+            || undelivered <= (1 - Limits.Delivered) * load.ArrivalsPlanned)
         {
             return;
         }
 
         var windows = WindowsWhere(scenario, (interval, figures) =>
-            figures.ArrivalsAsked > 0 && figures.Arrivals + figures.Dropped < Limits.Delivered * figures.ArrivalsAsked && !StartedInNext(interval, scenario));
+            figures.ArrivalsAsked > 0 && figures.Arrivals + figures.Dropped < Limits.Delivered * figures.ArrivalsAsked
+                && !StartedInNext(interval, scenario));
         var cause = lost >= load.Missed ? reasons.CauseOfGap : InvalidCause.Generator;
         reasons.AddUndelivered(scenario, cause, ReasonWording.MissingArrivals(load, undelivered, areUnknown: lost > 0), windows);
     }
@@ -81,7 +87,8 @@ internal sealed class LoadRules(RunOutcome run, Reasons reasons)
         }
 
         var windows = WindowsWhere(scenario, (_, figures) => figures.UserTime < Limits.Delivered * figures.UserTimeAsked);
-        reasons.AddUndelivered(scenario, reasons.CauseOfGap, ReasonWording.MissingUserTime(load, isUnknown: !run.Unfinished.IsEmpty), windows);
+        reasons.AddUndelivered(
+            scenario, reasons.CauseOfGap, ReasonWording.MissingUserTime(load, isUnknown: !run.Unfinished.IsEmpty), windows);
     }
 
     /// <summary>Makes sure that a run without a measured iteration never passes, if no other rule has found the cause.</summary>

@@ -37,12 +37,14 @@ internal static class ReasonWording
         }
 
         // Why drones didn't take part says more than how many are missing.
-        var refusals = run.Events.Where(happened => happened is { Kind: RunEventKind.DroneDeclined or RunEventKind.DroneDropped, Drone: not null })
+        var refusals = run.Events
+            .Where(happened => happened is { Kind: RunEventKind.DroneDeclined or RunEventKind.DroneDropped, Drone: not null })
             .GroupBy(happened => happened.Text[(happened.Text.IndexOf(": ", StringComparison.Ordinal) + 2)..], StringComparer.Ordinal)
             .Where(reason => !run.Ending.Started && problem.What.Contains(reason.Key, StringComparison.Ordinal))
             .OrderByDescending(reason => reason.Count())
-            .Select(reason => Aborted(reason.Count() == 1 ? reason.Key : $"{reason.Key} This kept {reason.Count()} drones from taking part.") with
+            .Select(reason => Aborted(reason.Key) with
             {
+                Text = reason.Count() == 1 ? reason.Key : $"{reason.Key} This kept {reason.Count()} drones from taking part.",
                 Drones = [.. reason.Select(happened => happened.Drone!)],
             });
         var what = problem.Where is null ? problem.What : $"{problem.Where}: {problem.What}";
@@ -91,7 +93,9 @@ internal static class ReasonWording
         var since = FailureCause.Since(run, [.. group.Select(found => found.Work.Index)]);
         var (all, failed) = (group.Sum(found => found.Work.Iterations.Of), group.Sum(found => found.Work.Iterations.Count));
         var count = group.Sum(found => found.Cause.Count);
-        var iterations = failed == all ? All(failed, "iteration") : $"{Figures.Count(Math.Min(count, failed))} of {Figures.Count(all, "iteration")}";
+        var iterations = failed == all
+            ? All(failed, "iteration")
+            : $"{Figures.Count(Math.Min(count, failed))} of {Figures.Count(all, "iteration")}";
         var text = cause switch
         {
             { IsOutOfRows: true } => $"{cause.What}{since}: {iterations} of '{name}' failed",
@@ -123,13 +127,14 @@ internal static class ReasonWording
     public static string CountStarts(string scenario, StepMeasurement start) =>
         $"starting a user of '{scenario}' failed {Figures.Count(start.Failed, "time")}";
 
-    public static string WithoutRows(FailedWork work, long count) => $"{Part(count, work.Work.Finished, "iterations")} of '{work.Name}' failed";
+    public static string WithoutRows(FailedWork work, long count) =>
+        $"{Part(count, work.Work.Finished, "iterations")} of '{work.Name}' failed";
 
     public static Shortfall Dropped(ScenarioCompleteness load, long due, int users, LimitOwner limit)
     {
         var what = $"{Part(load.Dropped, due, "arrivals")} of '{load.Name}' found none of its {Figures.Count(users)} users free";
         return limit == LimitOwner.Test
-            ? new(what, "The test has too few users for its think time", "Raise 'maxUsers' to the rate times the length of an iteration.", limit)
+            ? new(what, "The test has too few users for its think time", "Raise 'maxUsers' to the rate times an iteration's time.", limit)
             : new(what, TooSlow, "Make the target faster, lower the rate, or raise 'maxUsers'.", limit);
     }
 
@@ -145,7 +150,7 @@ internal static class ReasonWording
     {
         var what = $"no iteration of '{scenario}' finished in the measured time";
         return limit == LimitOwner.Test
-            ? new(what, "The load was too short for the test's think time", "Make the load or the grace longer than one iteration takes.", limit)
+            ? new(what, "The load was too short for the test's think time", "Make the load or the grace longer than an iteration.", limit)
             : new(what, "The load was too short, or the target too slow", NoneFinishedAdvice, limit);
     }
 
@@ -161,8 +166,11 @@ internal static class ReasonWording
 
     public static VerdictReason BrokenThreshold(Threshold planned, ThresholdResult result)
     {
-        var required = result is { Value: not null, Unknown: false } ? $" It must be {Name(planned.Operator)}{Figures.InUnit(result.Limit, result.Unit)}." : "";
-        return Failed((result.Value is null ? result.Reason : result.Subject + Predicate(result)) + required, null) with { Threshold = result.Text };
+        var required = result is { Value: not null, Unknown: false }
+            ? $" It must be {Name(planned.Operator)}{Figures.InUnit(result.Limit, result.Unit)}."
+            : "";
+        var what = result.Value is null ? result.Reason : result.Subject + Predicate(result);
+        return Failed(what + required, null) with { Threshold = result.Text };
     }
 
     public static string Undecided(ThresholdResult result) =>
@@ -199,7 +207,9 @@ internal static class ReasonWording
     }
 
     public static string AdviseToExpect(FailureCause cause) =>
-        HttpMeasurement.IsStatus(cause.Kind) ? $"If the test asks for this status, call user.Expect({(char.IsAsciiDigit(cause.Kind[0]) ? cause.Kind : $"\"{cause.Kind}\"")}) first." : "";
+        HttpMeasurement.IsStatus(cause.Kind)
+            ? $"If the test asks for this status, call user.Expect({(char.IsAsciiDigit(cause.Kind[0]) ? cause.Kind : $"\"{cause.Kind}\"")}) first."
+            : "";
 
     private static string All(long count, string one) => count == 1 ? $"the only {one}" : $"all {Figures.Count(count, one)}";
 
@@ -211,10 +221,11 @@ internal static class ReasonWording
     private static VerdictReason Failed(string text, string? advice, string? scenario = null) =>
         new() { Verdict = Verdict.Failed, Text = text, Advice = advice, Scenario = scenario };
 
-    private static VerdictReason Failed(string text, FailureCause cause, long requests, string? scenario) => Failed(text, cause.Advice, scenario) with
-    {
-        Request = cause.Request,
-        RequestsTold = cause.Request is null ? 0 : requests,
-        Limit = cause.IsOutOfRows ? LimitOwner.Test : LimitOwner.Target,
-    };
+    private static VerdictReason Failed(string text, FailureCause cause, long requests, string? scenario) =>
+        Failed(text, cause.Advice, scenario) with
+        {
+            Request = cause.Request,
+            RequestsTold = cause.Request is null ? 0 : requests,
+            Limit = cause.IsOutOfRows ? LimitOwner.Test : LimitOwner.Target,
+        };
 }

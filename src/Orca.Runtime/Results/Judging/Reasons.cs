@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace Orca.Results.Judging;
 
-/// <summary>Collects the reasons for a verdict. If Redis or the drones can have caused a problem, the run is invalid, not failed.</summary>
+/// <summary>
+/// Collects the reasons for a verdict. If Redis or the drones can have caused a problem, the run is invalid, not failed.
+/// </summary>
 internal sealed class Reasons(RunOutcome run, VerdictWording wording) : List<VerdictReason>
 {
     private readonly DroneDelays _delays = run.Judged.Delays;
@@ -18,7 +20,8 @@ internal sealed class Reasons(RunOutcome run, VerdictWording wording) : List<Ver
         : "Check the log of the drone.";
 
     /// <summary>Adds a shortfall that fails the run, unless the swarm may have caused it.</summary>
-    public void AddUnlessDronesCaused(int scenario, Shortfall shortfall, InvalidCause? cause = null, ImmutableArray<RunWindow>? windows = null)
+    public void AddUnlessDronesCaused(
+        int scenario, Shortfall shortfall, InvalidCause? cause = null, ImmutableArray<RunWindow>? windows = null)
     {
         var load = run.Judged.GetLoad(scenario);
         var about = new VerdictReason { Verdict = Verdict.Invalid, Text = "", Scenario = load.Name, Windows = windows ?? [] };
@@ -63,7 +66,8 @@ internal sealed class Reasons(RunOutcome run, VerdictWording wording) : List<Ver
     /// <summary>Adds a threshold that the swarm may have broken.</summary>
     public void AddUndecided(ThresholdResult threshold, bool isByOutage)
     {
-        var (about, what) = (new VerdictReason { Verdict = Verdict.Invalid, Text = "", Threshold = threshold.Text }, ReasonWording.Undecided(threshold));
+        var (about, what) =
+            (new VerdictReason { Verdict = Verdict.Invalid, Text = "", Threshold = threshold.Text }, ReasonWording.Undecided(threshold));
         if (isByOutage)
         {
             AddOutage($"so {what}", about);
@@ -81,7 +85,8 @@ internal sealed class Reasons(RunOutcome run, VerdictWording wording) : List<Ver
     /// <summary>Adds failures for lack of the unique rows that a lost drone took with it.</summary>
     public void AddLostRows(string scenario, string what)
     {
-        AddLostDrones($"and the other drones ran out of unique rows: {what}.", new() { Verdict = Verdict.Invalid, Text = "", Scenario = scenario });
+        AddLostDrones(
+            $"and the other drones ran out of unique rows: {what}.", new() { Verdict = Verdict.Invalid, Text = "", Scenario = scenario });
         this[^1] = this[^1] with { Advice = $"{LostAdvice} The rows of a lost drone stay unused, so provide spare rows." };
     }
 
@@ -104,7 +109,8 @@ internal sealed class Reasons(RunOutcome run, VerdictWording wording) : List<Ver
 
     private ImmutableArray<string> DronesThatMissed(int scenario) =>
     [
-        .. run.Members.Where(member => member.Newest is { } newest && run.Totals.FindScenario(newest, scenario) is { Measured.Missed: > 0 })
+        .. run.Members
+            .Where(member => member.Newest is { } newest && run.Totals.FindScenario(newest, scenario) is { Measured.Missed: > 0 })
             .Select(member => member.Key.Drone).Distinct().Order(StringComparer.Ordinal),
     ];
 }

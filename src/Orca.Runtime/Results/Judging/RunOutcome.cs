@@ -35,7 +35,8 @@ internal sealed class RunOutcome(
 
     public IReadOnlyList<RunEvent> Events => events;
 
-    public bool EndedEarly => ending is { AbortedByThreshold: true } or { Interrupted: true } or { Aborted: not null } or { Limit: not null };
+    public bool EndedEarly =>
+        ending is { AbortedByThreshold: true } or { Interrupted: true } or { Aborted: not null } or { Limit: not null };
 
     /// <summary>The drones that were lost during the load.</summary>
     public ImmutableArray<string> Lost { get; } =

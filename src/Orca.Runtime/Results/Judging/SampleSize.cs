@@ -8,7 +8,9 @@ internal static class SampleSize
     private const int FewestAbove = 10;
     private const double Unlikely = 0.001;
 
-    /// <summary>Returns whether few samples are above a percentile, and a target right at the limit could have given them by chance.</summary>
+    /// <summary>
+    /// Returns whether few samples are above a percentile, and a target right at the limit could have given them by chance.
+    /// </summary>
     public static bool IsTooSmall(Histogram samples, double percentile, double limit)
     {
         var tail = 1 - (percentile / 100);

@@ -49,12 +49,13 @@ internal sealed record StuckUsers(string Scenario, string Step, TimeSpan Since, 
         var counted = steps.Where(step => step.AfterEndOf is null).Select(step => step.Stuck).ToList();
         var worst = steps.MaxBy(step => (step.AfterEndOf is null, step.Stuck.AtEnd + step.Stuck.Canceled, step.Stuck.UserTicks));
         var (userTime, last) = (work.GetLoad(scenario).UserTimePlanned, planned.Scenario.LastUsers);
+        var started = planned.HasUsers && planned.IsOpen ? planned.ArrivalsStarted(set) : set.Started;
         var tick = TimeSpan.FromTicks(1);
         return new(planned.Scenario.Name, worst.Name, FindStart(worst.Stuck), steps.Sum(step => step.Stuck.Since.Count))
         {
             TimeShare = userTime > TimeSpan.Zero ? (double)counted.Sum(stuck => stuck.UserTicks) / userTime.Ticks : 0,
-            AtEnd = (counted.Sum(stuck => stuck.AtEnd), planned.HasUsers ? Math.Max(planned.UsersAt(last.From), planned.UsersAt(last.To - tick)) : 0),
-            Canceled = (counted.Sum(stuck => stuck.Canceled), planned.HasUsers && planned.IsOpen ? planned.ArrivalsStarted(set) : set.Started),
+            AtEnd = (counted.Sum(stuck => stuck.AtEnd), Math.Max(planned.UsersAt(last.From), planned.UsersAt(last.To - tick))),
+            Canceled = (counted.Sum(stuck => stuck.Canceled), started),
             AfterEndOf = worst.AfterEndOf,
         };
     }
@@ -63,7 +64,8 @@ internal sealed record StuckUsers(string Scenario, string Step, TimeSpan Since, 
     private static TimeSpan FindStart(StuckMeasurement stuck)
     {
         var earlier = stuck.AtEnd > 0 ? Math.Max(0, stuck.Since.Count - stuck.AtEnd) : 0;
-        return TimeSpan.FromMilliseconds(earlier == 0 ? stuck.Since.Min : stuck.Since.ValueAt(100.0 * (earlier + 0.5) / stuck.Since.Count));
+        return TimeSpan.FromMilliseconds(
+            earlier == 0 ? stuck.Since.Min : stuck.Since.ValueAt(100.0 * (earlier + 0.5) / stuck.Since.Count));
     }
 
     // A listener hears nothing once its publisher has ended. If that one was stuck too, the target has stopped both.

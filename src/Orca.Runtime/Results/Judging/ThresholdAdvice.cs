@@ -16,7 +16,9 @@ internal static class ThresholdAdvice
         var (work, statistic) = (judged.FindScenario(planned.Scenario)!, planned.Statistic);
         if (result.Value is null)
         {
-            var zero = statistic.MetricStatistic is "count" or "sum" or "rate" ? " If a counter may stay at zero, also call Count with 0." : "";
+            var zero = statistic.MetricStatistic is "count" or "sum" or "rate"
+                ? " If a counter may stay at zero, also call Count with 0."
+                : "";
             return work.Finished == 0 ? ReasonWording.NoneFinishedAdvice : $"Correct the name in the threshold, or the test.{zero}";
         }
 
@@ -30,8 +32,12 @@ internal static class ThresholdAdvice
             return SeeCharts;
         }
 
-        var name = statistic.Kind == StatisticKind.Percentile ? $"p{Figures.Number(statistic.Percentile)}" : $"{statistic.Kind}".ToLowerInvariant();
-        var active = work.Thinking is not null && planned is { Step: null, Statistic.OfActive: false, Operator: "<" or "<=" } ? Read(work.Active()) : (double?)null;
+        var name = statistic.Kind == StatisticKind.Percentile
+            ? $"p{Figures.Number(statistic.Percentile)}"
+            : $"{statistic.Kind}".ToLowerInvariant();
+        var active = work.Thinking is not null && planned is { Step: null, Statistic.OfActive: false, Operator: "<" or "<=" }
+            ? Read(work.Active())
+            : (double?)null;
         if (active < result.Limit)
         {
             return $"That includes think time: without it, it was {Figures.Time(active)}. To judge only the target, write active.{name}.";

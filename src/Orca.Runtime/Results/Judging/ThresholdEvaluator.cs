@@ -38,7 +38,8 @@ internal static class ThresholdEvaluator
             case StatisticKind.Stuck:
                 return new(100 * work.GetStuckShare(threshold.Scenario), "%");
             case StatisticKind.Errors when threshold.Step is null && Tally.OfIterations(set) is { Of: > 0 } tally:
-                return Part(threshold, threshold.InPercent ? tally.Count : set.ResponseFailed.Count + set.CarriedFailed + set.InterruptedFailed, tally.Of);
+                var allFailed = set.ResponseFailed.Count + set.CarriedFailed + set.InterruptedFailed;
+                return Part(threshold, threshold.InPercent ? tally.Count : allFailed, tally.Of);
             case StatisticKind.Dropped:
                 var due = work.ArrivalsDue(threshold.Scenario);
                 return due == 0

@@ -20,7 +20,8 @@ internal static class ThresholdJudge
 
         result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
         var (kind, name) = ThresholdEvaluator.SubjectOf(threshold, work.FindScenario(threshold.Scenario)!);
-        if (reading.Percentile is { } percentile && work.UnknownShare(threshold.Scenario, kind, name) is var unknown && IsUnknown(percentile, unknown))
+        if (reading.Percentile is { } percentile && work.UnknownShare(threshold.Scenario, kind, name) is var unknown
+            && IsUnknown(percentile, unknown))
         {
             return result with
             {

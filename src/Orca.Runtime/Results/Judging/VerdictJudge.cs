@@ -3,7 +3,9 @@ using Orca.Results.Merging;
 
 namespace Orca.Results.Judging;
 
-/// <summary>Applies the rules of docs/how-it-measures.md to a run. Aborted outweighs failed, which outweighs invalid, which outweighs passed.</summary>
+/// <summary>
+/// Applies the rules of docs/how-it-measures.md to a run. Aborted outweighs failed, which outweighs invalid, which outweighs passed.
+/// </summary>
 /// <remarks>
 /// The facts are in <see cref="JudgedWork"/>, <see cref="FailedWork"/>, and <see cref="StuckUsers"/>. The rules decide on those alone,
 /// <see cref="Reasons"/> decides whose fault a shortfall was, and <see cref="ReasonWording"/> has the words.

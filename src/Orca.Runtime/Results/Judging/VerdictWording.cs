@@ -77,7 +77,8 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
         let name = scenario.Item.Name
         let asked = run.Judged.ArrivalsDue(name) / run.Judged.GetSpan(name).TotalSeconds
         let finished = run.Judged.GetRate(name)
-        where finished < 0.98 * asked && LoadRules.WhoseLimit(run, scenario.Index, run.Judged.ArrivalsDue(name), run.Planned[scenario.Index].MaxUsers) is var limit
+        where finished < 0.98 * asked
+            && LoadRules.WhoseLimit(run, scenario.Index, run.Judged.ArrivalsDue(name), run.Planned[scenario.Index].MaxUsers) is var limit
             && (limit == LimitOwner.Target || run.Totals.Measured[scenario.Index].Dropped == 0)
         let of = run.Plan.Scenarios.Length > 1 ? $" by '{name}'" : ""
         select $"The target finished {Rate(finished)} of the {Rate(asked)} asked{of}.").FirstOrDefault();
@@ -108,7 +109,8 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
         var p99 = TimeStatistics.Milliseconds(work.Active().ValueAt(99));
         var delay = Math.Min(p99, _delays.EstimateDelay(new(StatisticKind.Percentile) { Percentile = 99 }, isResponse: true, work));
         var limits = run.Plan.Thresholds.Zip(thresholds).Where(limit => limit.First.IsAbout(name)).Select(limit => limit.Second).ToList();
-        var canMatter = limits.Count == 0 || limits.Exists(limit => limit.Unit == "ms" ? delay >= NotableOfLimit * limit.Limit : limit.Unit == "/s");
+        var canMatter = limits.Count == 0
+            || limits.Exists(limit => limit.Unit == "ms" ? delay >= NotableOfLimit * limit.Limit : limit.Unit == "/s");
         if (delay < NotableDelay * p99 || (verdict == Verdict.Passed && !canMatter))
         {
             return null;
@@ -117,13 +119,15 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
         var (cause, advice) = ExplainDelays();
         var rate = run.Planned[scenario].HasUsers ? "It also lowered the rate." : null;
         var statistic = work.Thinking is null ? "p99" : "active.p99";
-        return Join($"Up to {Figures.Time(delay)} of the {statistic} of '{name}' ({Figures.Time(p99)}) was the drones' own delay.", rate, cause + advice);
+        return Join($"Up to {Figures.Time(delay)} of the {statistic} of '{name}' ({Figures.Time(p99)}) was the drones' own delay.", rate,
+            cause + advice);
     }
 
     private string DescribeChanges()
     {
         const int Most = 6;
-        var shown = run.Changes.Take(Most).Select(change => $"{(run.Plan.Scenarios.Length > 1 ? $"{change.Scenario} " : "")}{change.Load} from {Figures.Clock(change.From)}");
+        var shown = run.Changes.Take(Most).Select(
+            change => $"{(run.Plan.Scenarios.Length > 1 ? $"{change.Scenario} " : "")}{change.Load} from {Figures.Clock(change.From)}");
         var more = run.Changes.Length > Most ? $", and {run.Changes.Length - Most} more" : "";
         return $"The load was changed by hand: {string.Join(", ", shown)}{more}. All figures and thresholds cover the changed load.";
     }
@@ -172,7 +176,9 @@ internal sealed class VerdictWording(RunOutcome run, ImmutableArray<ThresholdRes
         var (statistic, without) = work.Thinking is null ? ("p99", "") : ("active.p99", " without think time");
         return new($"{(failed == 0 ? $"All {Figures.Count(passed)}" : $"{Figures.Count(passed)} of {Figures.Count(passed + failed)}")} iterations passed at {rate}, with a p99 of {Figures.Time(p99)}{without}.")
         {
-            Advice = thresholds.IsEmpty ? $"To fail a run that is too slow, add a threshold such as '{run.Plan.Scenarios[0].Name} {statistic} < {Math.Ceiling(p99 / 10) * 20:0}ms'." : null,
+            Advice = thresholds.IsEmpty
+                ? $"To fail a run that is too slow, add a threshold such as '{run.Plan.Scenarios[0].Name} {statistic} < {Math.Ceiling(p99 / 10) * 20:0}ms'."
+                : null,
         };
     }
 

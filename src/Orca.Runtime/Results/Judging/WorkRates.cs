@@ -76,7 +76,8 @@ internal sealed class WorkRates(ScenarioMeasurement work, PlannedLoad planned, R
     private long CountRunningWithoutBacklog()
     {
         var first = planned.Scenario.FirstArrivals(measured.From);
-        if (!planned.IsOpenOnly || work.Thinking is not null || work.FirstArrivals.Count < Math.Max(1, planned.Arrivals(first.From, first.To)))
+        if (!planned.IsOpenOnly || work.Thinking is not null
+            || work.FirstArrivals.Count < Math.Max(1, planned.Arrivals(first.From, first.To)))
         {
             return long.MaxValue;
         }

@@ -253,7 +253,8 @@ internal sealed class RunLedger
         var work = _series.ClosedWork;
         var steps = work.Measured.Concat(work.WarmUp).SelectMany(set => set.Requests).ToList();
         return work.Measured.SelectMany(set => set.Requests).Any(http => http.Broken > 0)
-            && steps.TrueForAll(http => http.Broken == http.Requests && http.CountErrors(kind => !HttpMeasurement.IsUnreachable(kind)) == 0);
+            && steps.TrueForAll(
+            http => http.Broken == http.Requests && http.CountErrors(kind => !HttpMeasurement.IsUnreachable(kind)) == 0);
     }
 
     private LedgerMember GetMember(MemberKey key)
@@ -309,7 +310,8 @@ internal sealed class RunLedger
         }
     }
 
-    private static string FailureText(Threshold threshold) => $"Threshold '{threshold.Text}' {(threshold.Abort ? "failed" : "is failing so far")}.";
+    private static string FailureText(Threshold threshold) =>
+        $"Threshold '{threshold.Text}' {(threshold.Abort ? "failed" : "is failing so far")}.";
 
     private static bool IsFailureOf(Threshold threshold, RunEvent happened) =>
         happened.Kind == RunEventKind.ThresholdFailed && happened.Text.Contains($"'{threshold.Text}'", StringComparison.Ordinal);

@@ -20,7 +20,8 @@ public sealed class EndOfLoadTests
             await Task.WhenAny(Task.Delay(Timeout.Infinite, context.RequestAborted));
         });
         var test = new FakeLoadTest { Run = async (user, ct) => await user.Http.GetAsync("/", ct) };
-        await using var engine = RealEngine.Of(test, new Setting { Target = server.Address(), Grace = Second }, new IterationsStage(1, 1, 2 * Second));
+        await using var engine =
+            RealEngine.Of(test, new Setting { Target = server.Address(), Grace = Second }, new IterationsStage(1, 1, 2 * Second));
 
         await engine.RunUntilAsync(() => engine.Measured.Interrupted == 1);
 
@@ -55,6 +56,7 @@ public sealed class EndOfLoadTests
             return socket;
         }
 
-        protected override ValueTask RunAsync(VirtualUser user, ClientWebSocket state, CancellationToken ct) => user.ThinkAsync(Second / 10);
+        protected override ValueTask RunAsync(VirtualUser user, ClientWebSocket state, CancellationToken ct) =>
+            user.ThinkAsync(Second / 10);
     }
 }
