@@ -58,6 +58,10 @@ public sealed class ReleasedResultsTests : IDisposable
         Assert.NotEmpty((string)current["sentence"]!);
         Assert.NotEmpty(current["notes"]!.AsArray());
         (stored["sentence"], stored["notes"]) = (null, null);
+
+        // Each row also has a p95, which takes all runs together.
+        Assert.All(current["rows"]!.AsArray(), row =>
+            Assert.Equal(1, row!["figures"]!.AsArray().RemoveAll(figure => (string?)figure!["name"] == "p95")));
         Faults.None(ReleasedRecord.FindLosses(stored, current));
         Assert.Equal(ExitCode.Failed, ended.ExitCode);
     }
