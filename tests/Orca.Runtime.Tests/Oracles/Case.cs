@@ -10,6 +10,9 @@ internal sealed record Case(ImmutableArray<Script> Scripts, TargetKind Target)
 
     public ImmutableArray<LoadChange> Changes { get; init; } = [];
 
+    /// <summary>Gets the seed of the target's random times.</summary>
+    public int Seed { get; init; }
+
     public int Drones { get; init; } = 1;
 
     public double WarmUp { get; init; }

@@ -16,6 +16,7 @@ internal sealed class CaseGenerator(int seed)
             : [DrawScript("shop", length)];
         return new(scripts, DrawTarget(scripts, length))
         {
+            Seed = seed,
             Drones = Any(1, 1, 2, 3),
             WarmUp = Chance(0.3) ? Any(1, 1.5, length / 2.0) : 0,
             Grace = Any(30, 30, 5, 1, 1),

@@ -215,6 +215,16 @@ public sealed class ExampleTests
         Assert.Equal((Verdict.Passed, 1, 0), (report.Verdict, report.Scenarios[0].Measured.Steps[0].Failed, report.Totals.Stuck));
     }
 
+    [Fact]
+    public void Threshold_OnOneBranch_LeavesTheExceptionOfAnother()
+    {
+        var both = new Together { Parts = [Home, new Get("/pay", Handling.Ignore)] };
+
+        var run = Shop(Twenty, new() { DeadFrom = 8 }, both) with { Limits = [new("shop", "home", "http.errors", "< 60%")] };
+
+        Assert.Equal(Verdict.Failed, Run(run).Verdict);
+    }
+
     private static InStep Step(string name) => new(name) { Parts = [new Get($"/{name}", Handling.Ensure)] };
 
     private static UsersStage Users(int users) => new(users, users, Ten);

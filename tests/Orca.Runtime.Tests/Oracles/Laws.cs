@@ -237,6 +237,9 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
             requests.Count(deed => deed.Status != 200) * 2 <= requests.Count(deed => deed.Act is Get { Path: not ("/login" or "/logout") })
             && _reference.Finished.Exists(visit => !Reference.FailuresOf(visit).Any());
         var isComplete = IsAlone && RanToItsEnd && _reference.AllEnded && script.Load[0] is not IterationsStage;
+
+        // Orca can't see whether a parallel branch has caught its exception.
+        isComplete &= !IsParallel || !requests.Exists(deed => deed is { Act: Get { Handling: Handling.Catch }, Thrown: not null });
         Expect(isTooMany || !mostlyWorked || !isComplete || !report.Thresholds.All(result => result.Passed)
             || report.Verdict == Verdict.Passed,
             5, "A run fails, though its thresholds hold and cover its failures", Sentence);
@@ -337,7 +340,9 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         var rows = _reference.Iterations.Where(visit => visit.Row is not null).Select(visit => visit.Row).ToList();
         Expect(rows.Distinct().Count() == rows.Count
             || rows.Count > 1_000, 10, "Rows repeat while most are unused", $"{rows.Distinct().Count()} rows in {rows.Count} iterations.");
-        var hasEnough = script is { Load: [IterationsStage stage], Feed: { } feed, LogsIn: false } && feed.Rows >= stage.Iterations;
+
+        // With several scenarios, the plan doesn't say which one a feed is for.
+        var hasEnough = IsAlone && script is { Load: [IterationsStage stage], Feed: { } feed, LogsIn: false } && feed.Rows >= stage.Iterations;
         Expect(!hasEnough || _reference.Iterations.TrueForAll(visit => visit.Thrown is not DataFeedExhaustedException),
             10, "As many rows as iterations don't suffice", Sentence);
     }
@@ -364,11 +369,10 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         }
     }
 
-    /// <summary>
-    /// Gets whether the failures of iterations follow from the reference alone: checks of parallel branches can come in any order.
-    /// </summary>
-    private bool HasPlainFailures =>
-        AllStarted && HasRowsLeft && !(_case.Target.Status == 503 && script.AllActs.Any(act => act is Together));
+    /// <summary>Gets whether the reference alone decides which iterations failed. Parallel branches blur the order of events.</summary>
+    private bool HasPlainFailures => AllStarted && HasRowsLeft && !(IsParallel && (_case.Target.Status == 503 || _case.WarmUp > 0));
+
+    private bool IsParallel => script.AllActs.Any(act => act is Together);
 
     private static bool IsPlain(ThresholdResult result) => !result.EndedRun;
 

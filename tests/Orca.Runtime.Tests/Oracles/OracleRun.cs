@@ -24,9 +24,9 @@ internal sealed class OracleRun
     private readonly SimulatedTime _time = new();
     private readonly Dictionary<string, DataFeed<int>?> _feeds;
 
-    public OracleRun(Case run, int seed = 0)
+    public OracleRun(Case run, int? seed = null)
     {
-        (Case, Target) = (run, new(run.Target, _time, seed));
+        (Case, Target) = (run, new(run.Target, _time, seed ?? run.Seed));
         _feeds = run.Scripts.ToDictionary(script => script.Name, script => script.Feed switch
         {
             null => null,

@@ -43,7 +43,7 @@ public sealed class OracleTests
 
     private static List<Violation> Check(Case drawn, int seed)
     {
-        var run = new OracleRun(drawn, seed);
+        var run = new OracleRun(drawn);
         var report = run.Run();
         if (report.StartTime is null)
         {

@@ -103,6 +103,12 @@ internal static class Relations
             return null;
         }
 
+        // A short timeout ends the only wait before it has lasted a second.
+        if (run.Timeout < 1 && script.End - run.Target.FrozenFrom < 2)
+        {
+            return null;
+        }
+
         var longer = script with { Load = [stage with { Duration = stage.Duration + TimeSpan.FromSeconds(Longer) }], Pace = 0.3, Feed = null };
         var changed = run with { Scripts = [longer], Limits = [], Target = run.Target with { FrozenFrom = run.Target.FrozenFrom + Longer } };
         var result = new OracleRun(changed).Run();

@@ -18,7 +18,7 @@ internal sealed class IterationFailures(ScenarioLoad load)
     public Failure OfRequest(string kind, UserStep? step, int endpoint)
     {
         var isCovered = load.Cover.CoversRequest(step?.Name ?? StepMeasurement.OutsideSteps, load.Recorder.Endpoints.NameOf(endpoint));
-        return Add(new(kind) { IsCovered = isCovered, IsOfRequest = true });
+        return Add(new(kind) { IsCovered = isCovered, IsOfRequest = true, HasThrown = !HttpMeasurement.IsStatus(kind) });
     }
 
     /// <summary>Adds a failure that the test has declared.</summary>
@@ -29,16 +29,16 @@ internal sealed class IterationFailures(ScenarioLoad load)
         failure.IsCovered |= load.Cover.CoversStep(step?.Name);
     }
 
-    /// <summary>Notes that an exception has left a step. Of parallel steps, <c>Task.WhenAll</c> passes on only one exception.</summary>
+    /// <summary>Notes that an exception has left a step.</summary>
     public void LeftStep(Exception exception, UserStep step)
     {
         var failure = Find(exception);
         failure.IsCovered |= load.Cover.CoversStep(step.Name);
-        failure.MayBeHidden |= step.IsParallel;
+        failure.HasThrown = true;
     }
 
     /// <summary>Ends an iteration. Returns its first failure after the warm-up, and the first such failure that nothing covers.</summary>
-    public (Failure? First, Failure? Uncovered) End(Exception? thrown, string? description)
+    public (Failure? First, Failure? Uncovered) End(Exception? thrown, string? description, bool wasParallel)
     {
         if (thrown is not null)
         {
@@ -47,8 +47,9 @@ internal sealed class IterationFailures(ScenarioLoad load)
 
         lock (_lock)
         {
-            var fatal = _all.FindAll(
-                failure => failure.IsAfterWarmUp && (failure.FailsIteration || (thrown is not null && failure.MayBeHidden)));
+            // Of parallel branches, Task.WhenAll passes on only one exception. It must not hide the others.
+            var mayHide = thrown is not null && wasParallel;
+            var fatal = _all.FindAll(failure => failure.IsAfterWarmUp && (failure.FailsIteration || (mayHide && failure.HasThrown)));
             return (fatal.FirstOrDefault(), fatal.Find(failure => !failure.IsCovered));
         }
     }
@@ -123,8 +124,8 @@ internal sealed class Failure(string firstKind)
 
     public bool FailsIteration { get; private set; }
 
-    /// <summary>Gets or sets whether it has left a parallel step, so that the exception of another can hide it.</summary>
-    public bool MayBeHidden { get; set; }
+    /// <summary>Gets or sets whether it was an exception, which the test may have caught.</summary>
+    public bool HasThrown { get; set; }
 
     public void FailIteration(string kind, string? message, bool replaces = false)
     {

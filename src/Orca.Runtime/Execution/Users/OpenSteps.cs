@@ -5,7 +5,6 @@ internal sealed class OpenSteps(SimulatedUser user)
 {
     private const int MostSpares = 32;
 
-    private StepUse _lastOuter;
     private UserStep? _spare;
     private int _spares;
     private SpinGate _gate;
@@ -32,22 +31,7 @@ internal sealed class OpenSteps(SimulatedUser user)
     private TStep Open<TStep>(TStep step)
         where TStep : UserStep
     {
-        var parent = UserStep.FindCurrent(user);
-        step.Begin(parent, user.Load.Run.Clock.Now);
-        if ((parent?.LastInner ?? _lastOuter) is { Step: { } sibling, HasEnded: false })
-        {
-            sibling.IsParallel = step.IsParallel = true;
-        }
-
-        if (parent is null)
-        {
-            _lastOuter = new(step);
-        }
-        else
-        {
-            parent.LastInner = new(step);
-        }
-
+        step.Begin(UserStep.FindCurrent(user), user.Load.Run.Clock.Now);
         return step;
     }
 

@@ -17,6 +17,9 @@ internal sealed class UserActivity(UserLoop user)
     /// <summary>Gets whether the iteration was canceled while the user only thought.</summary>
     public bool WasCutThinking { get; private set; }
 
+    /// <summary>Gets whether the iteration has done several things at once.</summary>
+    public bool WasParallel { get; private set; }
+
     public bool OnlyThinks => _own.OnlyThinks;
 
     private ScenarioLoad Load => user.Load;
@@ -28,7 +31,7 @@ internal sealed class UserActivity(UserLoop user)
     public void Begin(long now)
     {
         (_own.Thought, _own.Since, _waitsSince) = (0, now, now);
-        (_isAtWork, _hasStalled, WasCutThinking) = (true, false, false);
+        (_isAtWork, _hasStalled, WasCutThinking, WasParallel) = (true, false, false, false);
     }
 
     /// <summary>Ends it. Unless it was given up, its end is progress.</summary>
@@ -123,6 +126,7 @@ internal sealed class UserActivity(UserLoop user)
             ref var activity = ref scope.Step is null ? ref _own : ref scope.Step.Activity;
             var onlyThought = activity.OnlyThinks;
             (activity.Thinking, activity.Working) = (activity.Thinking + thinking, activity.Working + working);
+            WasParallel |= activity.Thinking + activity.Working > 1;
             if (activity.OnlyThinks == onlyThought)
             {
                 return;

@@ -129,7 +129,7 @@ internal abstract partial class UserLoop
     /// <summary>Records whether thresholds cover the iteration's failures. Returns false if it has none after the warm-up.</summary>
     private bool RecordFailure(Exception? thrown, string? description, bool isInterrupted)
     {
-        var (first, uncovered) = Failures.End(thrown, description);
+        var (first, uncovered) = Failures.End(thrown, description, Activity.WasParallel);
         if (first is null)
         {
             return false;

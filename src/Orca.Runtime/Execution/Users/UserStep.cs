@@ -40,13 +40,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
 
     public bool IsOpen { get; set; }
 
-    /// <summary>Gets or sets whether another step began in the same flow while this one was open, or the other way around.</summary>
-    public bool IsParallel { get; set; }
-
     public bool HasRequests { get; set; }
-
-    /// <summary>Gets or sets the last step that began in this one.</summary>
-    public StepUse LastInner { get; set; }
 
     public StatusSet Expected { get; private set; }
 
@@ -61,7 +55,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
     {
         (_part, _began, _failKind, _failMessage) = (user.PartAt(now), now, null, null);
         (Use, Expected, StatusFailure, Activity) = (Use + 1, default, null, default);
-        (Parent, IsOpen, IsParallel, HasRequests) = (new(parent), true, false, false);
+        (Parent, IsOpen, HasRequests) = (new(parent), true, false);
         user.Activity.BeginWork(Parent);
     }
 

@@ -42,11 +42,16 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     /// <summary>Gets the run time at which a scenario ends, or its iterations were done.</summary>
     public TimeSpan EndOf(int scenario)
     {
+        var planEnd = plan.Scenarios[scenario].End;
+        if (!IsEndedByIterations(scenario))
+        {
+            return planEnd;
+        }
+
         // Drones before 2.2 only show the interval in which that was.
-        var done = work.Measured[scenario].Edges?.LastEnds.Max is > 0 and var last
-            ? TimeSpan.FromMicroseconds(last)
-            : lastFinished[scenario];
-        return IsEndedByIterations(scenario) && done < plan.Scenarios[scenario].End ? done : plan.Scenarios[scenario].End;
+        var last = work.Measured[scenario].Edges?.LastEnds.Max ?? 0;
+        var done = last > 0 ? TimeSpan.FromMicroseconds(last) : lastFinished[scenario];
+        return done < planEnd ? done : planEnd;
     }
 
     public WorkRates RatesOf(int scenario) =>

@@ -21,7 +21,10 @@ internal sealed class WorkRates(ScenarioMeasurement work, PlannedLoad planned, R
     public bool HasBacklogGrown => _hasBacklogGrown ??= planned.IsOpen && CountLeftOver() is var left
         && left > NotableShare * work.Started && left > 2 + (2 * ExpectLeftOver());
 
-    private long UsualTime => work.FirstArrivals.Count == 0 ? 0 : work.FirstArrivals.ValueAt(UsualPercentile);
+    // The fewer first arrivals there are, the less they show of the slow ones. A load that begins with a pause has none.
+    private long UsualTime => work.FirstArrivals.Count == 0
+        ? 2 * work.Active(ok: true).Min
+        : (long)(work.FirstArrivals.ValueAt(UsualPercentile) * (1 + (1 / Math.Sqrt(work.FirstArrivals.Count))));
 
     /// <summary>Returns how many iterations, or occurrences of a step, endpoint, or metric, belong to the measured time.</summary>
     public double Count(Counted kind, string name)
@@ -37,8 +40,10 @@ internal sealed class WorkRates(ScenarioMeasurement work, PlannedLoad planned, R
             own *= Math.Max(0, 1 - (_edges.EventsOver / EdgeMeasurement.Whole / Math.Max(1, CountEvents())));
         }
 
+        var all = own + backlog.AtStart;
+        var count = HasBacklogGrown ? Math.Min(all, (all - backlog.AtEnd) / ShareWithAnswers(kind, name)) : own;
+
         // A counter can go below zero.
-        var count = HasBacklogGrown ? Math.Min(own + backlog.AtStart, (own + backlog.AtStart - backlog.AtEnd) / ShareWithAnswers()) : own;
         return kind == Counted.Metric ? count : Math.Max(0, count);
     }
 
@@ -91,20 +96,28 @@ internal sealed class WorkRates(ScenarioMeasurement work, PlannedLoad planned, R
         var start = work.Steps.GetValueOrDefault(StepMeasurement.StartUser)?.Service is { Count: > 0 } starts ? starts.ValueAt(25) : 0;
         var usual = UsualTime + start + (work.Lateness.Count == 0 ? 0 : work.Lateness.ValueAt(99));
         var late = _edges.Overdue.Buckets.Where(bucket => bucket.Lowest > usual).Sum(bucket => bucket.Count);
-        return late + _edges.OverdueCut + CountTimeouts(work.Errors) + work.Dropped;
+        var timeouts = Math.Max(CountTimeouts(work.Errors), work.Requests.Sum(http => CountTimeouts(http.Errors)));
+        return late + _edges.OverdueCut + timeouts + work.Dropped;
     }
 
     // Each hundredth of the first arrivals that took longer than usual stands for as many of the last ones.
     private double ExpectLeftOver() => work.FirstArrivals.Count == 0 ? 0 : Enumerable.Range(0, 100 - (int)UsualPercentile)
-        .Sum(i => CountArrivalsInLast(work.FirstArrivals.ValueAt(UsualPercentile + i + 0.5) - UsualTime) / 100.0);
+        .Sum(i => CountArrivalsInLast(Math.Max(0, work.FirstArrivals.ValueAt(UsualPercentile + i + 0.5) - UsualTime)) / 100.0);
 
     private long CountArrivalsInLast(long nanoseconds) =>
         planned.Arrivals(TimeSpan.FromTicks(Math.Max(measured.From.Ticks, measured.To.Ticks - (nanoseconds / 100))), measured.To);
 
-    // Nothing can finish before the quickest iteration has had its time.
-    private double ShareWithAnswers()
+    // Nothing can finish before the quickest of its kind has had its time.
+    private double ShareWithAnswers(Counted kind, string name)
     {
-        var quickest = TimeSpan.FromTicks(work.Active(ok: true).Min / 100);
+        var times = kind switch
+        {
+            Counted.Iterations => work.Active(ok: true),
+            Counted.Step => work.Steps.GetValueOrDefault(name)?.Service,
+            Counted.Endpoint => work.Endpoints.GetValueOrDefault(name)?.Http.FirstByte,
+            _ => null,
+        };
+        var quickest = TimeSpan.FromTicks((times?.Min ?? 0) / 100);
         var hadWarmUp = measured.From > planned.Scenario.StartAfter;
         return hadWarmUp || measured.To <= measured.From ? 1 : Math.Max(0.5, 1 - (quickest / (measured.To - measured.From)));
     }
