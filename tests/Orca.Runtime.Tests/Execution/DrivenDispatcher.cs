@@ -4,7 +4,7 @@ namespace Orca.Tests.Execution;
 
 /// <summary>Runs an engine on the thread that advances its clock, so that everything happens in the same order in each run.</summary>
 /// <remarks>A test that never awaits would run forever here: the clock stands still while it runs.</remarks>
-internal class DrivenDispatcher : Dispatcher
+internal sealed class DrivenDispatcher : Dispatcher
 {
     private readonly RunClock _clock;
     private readonly ITimer _timer;
@@ -27,7 +27,23 @@ internal class DrivenDispatcher : Dispatcher
         _timer = time.CreateTimer(_ => WakeBy(long.MinValue), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
+    /// <summary>Gets whether the test's hooks and cancellation callbacks stay on the same thread too. They must not block then.</summary>
+    public bool HasOneThread { get; init; }
+
     public override long Backlog => 0;
+
+    public override Task RunAsideAsync(Func<Task> work) => HasOneThread ? work() : base.RunAsideAsync(work);
+
+    public override Task CancelAsync(CancellationTokenSource source)
+    {
+        if (!HasOneThread)
+        {
+            return base.CancelAsync(source);
+        }
+
+        source.Cancel();
+        return Task.CompletedTask;
+    }
 
     public override void Start(Func<long, long> advance, Action<Exception> failed)
     {

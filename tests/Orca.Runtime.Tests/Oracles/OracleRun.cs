@@ -130,7 +130,7 @@ internal sealed class OracleRun
             Drone = new(rank, Case.Drones),
             Recorder = recorder,
             Clock = _time,
-            Dispatcher = new OneThreadDispatcher(_time),
+            Dispatcher = new DrivenDispatcher(_time) { HasOneThread = true },
             Logger = NullLogger.Instance,
         });
         var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(rank, Case.Drones));
@@ -204,17 +204,6 @@ internal sealed class OracleRun
             using var grace = new CancellationTokenSource(plan.Grace, time);
             await Engine.TearDownAsync(grace.Token);
             _endedAt = Engine.RunTime;
-        }
-    }
-
-    private sealed class OneThreadDispatcher(TimeProvider clock) : DrivenDispatcher(clock)
-    {
-        public override Task RunAsideAsync(Func<Task> work) => work();
-
-        public override Task CancelAsync(CancellationTokenSource source)
-        {
-            source.Cancel();
-            return Task.CompletedTask;
         }
     }
 }
