@@ -118,8 +118,10 @@ internal sealed record ComparisonCase(string Name, Case Baseline, TargetKind New
     });
 
     private static Case Caching(Case usual) =>
-        usual.With(script => script with { Feed = new(IsUnique: false, ManyRows) })
-            with { Target = usual.Target with { Caches = true } };
+        usual.With(script => script with { Feed = new(IsUnique: false, ManyRows) }) with
+        {
+            Target = usual.Target with { Caches = true },
+        };
 
     private static Case Failing(Case usual, string path, int status, int every) =>
         usual with { Target = usual.Target with { Failing = path, Status = status, FailsEvery = every } };

@@ -167,8 +167,8 @@ public sealed class ExampleTests
     [Fact]
     public void WarmUp_ItsRequestsFailAfterIt_NamesTheFailure()
     {
-        var run = Shop(
-            Twenty, new() { Latency = 1.5, Failing = "*", FailsTo = 1.5 }, new Get("/page", Handling.Ignore)) with { WarmUp = 2 };
+        var cold = new TargetKind { Latency = 1.5, Failing = "*", FailsTo = 1.5 };
+        var run = Shop(Twenty, cold, new Get("/page", Handling.Ignore)) with { WarmUp = 2 };
 
         var report = Run(run with { Limits = [new("shop", null, "errors", "< 1%"), new("shop", null, "http.errors", "< 1%")] });
 

@@ -53,10 +53,11 @@ internal static class ReasonWording
         static VerdictReason Aborted(string text) => new() { Verdict = Verdict.Aborted, Text = text };
     }
 
-    public static VerdictReason Stuck(StuckUsers stuck) => Failed(
-        DescribeStuck(stuck),
-        "Check the target's log from that time on. If the test means to wait that long, allow it with a threshold on 'stuck'.",
-        stuck.Scenario) with { NamesStuckUsers = true };
+    public static VerdictReason Stuck(StuckUsers stuck) => Failed(DescribeStuck(stuck), null, stuck.Scenario) with
+    {
+        Advice = "Check the target's log from that time on. If the test means to wait that long, allow it with a threshold on 'stuck'.",
+        NamesStuckUsers = true,
+    };
 
     public static string DescribeStuck(StuckUsers stuck)
     {
