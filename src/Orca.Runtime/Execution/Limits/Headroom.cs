@@ -25,6 +25,9 @@ internal static class Headroom
     // In bytes per second. Measured: one thread gets 25 GB of new arrays, because their pages aren't touched.
     private const double FastestGrowth = 1e11;
 
+    // In threads per second. Starting one takes tens of microseconds.
+    private const double FastestStarts = 1e5;
+
     private static readonly Lock Changing = new();
     private static volatile Action<string>? _engines;
     private static volatile ThreadLimit? _threads;
@@ -32,6 +35,7 @@ internal static class Headroom
     private static byte[]? _spareBytes;
     private static long _heapLimit;
     private static long _checkMemoryAt = long.MaxValue;
+    private static long _checkThreadsAt = long.MaxValue;
     private static int _poolLimit;
 
     [ThreadStatic]
@@ -104,6 +108,16 @@ internal static class Headroom
         }
     }
 
+    /// <summary>Does the same for threads, which a test can start faster than the dispatcher looks.</summary>
+    public static void CheckThreads(long now)
+    {
+        if (now >= _checkThreadsAt && _threads is { Left: var left })
+        {
+            _checkThreadsAt = now + (long)((left - SpareThreads) / FastestStarts * TimeProvider.System.TimestampFrequency);
+            _ = left > SpareThreads || HasRoomForThread();
+        }
+    }
+
     /// <summary>Returns whether Orca may start a thread. If not, it ends the load.</summary>
     public static bool HasRoomForThread()
     {
@@ -151,7 +165,7 @@ internal static class Headroom
         Volatile.Write(ref _exhausted, null);
         _threads ??= ThreadLimit.Find();
         _heapLimit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        _checkMemoryAt = 0;
+        (_checkMemoryAt, _checkThreadsAt) = (0, _threads is null ? long.MaxValue : 0);
         OpenFiles.Reserve();
 
         // Its pages are never touched, so they count only against the heap's own limit, which .NET also sets in a container.

@@ -273,6 +273,7 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
             }
 
             Headroom.CheckMemory(now);
+            Headroom.CheckThreads(now);
             var continues = Next(now) switch
             {
                 UserAction.Start => Start(ref now),
