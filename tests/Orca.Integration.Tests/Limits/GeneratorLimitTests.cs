@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
+using Orca.TestKit;
+using Orca.TestKit.Servers;
 using Orca.Tests.Execution.Http;
 using Orca.Tests.Runs;
 using Orca.Tests.Tool;
-using Orca.TestKit;
-using Orca.TestKit.Servers;
 
 namespace Orca.Tests.Limits;
 
