@@ -49,9 +49,17 @@ public sealed class TraitTests : IAsyncDisposable
     {
         var result = await RunAsync(new Trait("OutOfMemory"));
 
-        Assert.True(
-            result.Report!.Scenarios.Any(scenario => scenario.Measured.Errors.Any(error => error.Kind.Contains("OutOfMemory", StringComparison.Ordinal)))
-            || result.Report.Events.Any(happened => happened.Kind == RunEventKind.DroneLost));
+        if (result.Report!.Events.Any(happened => happened.Kind == RunEventKind.DroneLost))
+        {
+            Assert.Equal(ExitCode.Aborted, result.ExitCode);
+        }
+        else
+        {
+            Assert.Equal(ExitCode.Invalid, result.ExitCode);
+            Assert.Contains("Generator.Memory", result.Report.Scenarios.SelectMany(run => run.Measured.Errors).Select(error => error.Kind));
+            Assert.Contains("ran out of memory", result.Report.Sentence.Text, StringComparison.Ordinal);
+        }
+
         await AssertRunsAGoodTestAsync();
     }
 
