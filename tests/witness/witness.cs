@@ -390,7 +390,7 @@ static string WithoutTimes(string text)
     text = Regex.Replace(text, @"\b\d\d:\d\d:\d\d\.\d+|\b\d+(\.\d+)?( ?(ms|µs|s|m)\b|/s)( \d\ds)?", "#");
 
     // A late start gives this event a time, and moves the break in the line after it.
-    text = Regex.Replace(text, @" +(# )?· The load starts", "      # · The load starts");
+    text = Regex.Replace(text, @" +(# )?· The load starts", "    # · The load starts");
     text = Regex.Replace(text, @"from\s+that\s+time on", "from that time on");
     return Regex.Replace(text, @"(?<=\S) {2,}", "  ");
 }
