@@ -42,7 +42,7 @@ internal static class StreamWording
         var channel = run.Judged.Swarm.Deliveries.Where(named => named.Value.Delay.Count > 0).Select(named => named.Key)
             .Min(StringComparer.Ordinal);
         var example = channel is null ? "gap.max < 5s" : $"delivery.{channel}.p99 < 100ms";
-        return new($"{Figures.Count(users.Listeners, "user")} listened, and received {Figures.Count(users.Messages, "message")}.")
+        return new($"{Figures.Count(users.Listeners, "user")} received {Figures.Count(users.Messages, "message")} while listening.")
         {
             Advice = run.Plan is { Thresholds.IsEmpty: true, IsOnce: false }
                 ? $"To fail a run that is too slow, add a threshold such as '{example}'."
