@@ -124,7 +124,8 @@ internal sealed class DocumentSender : IAsyncDisposable
 
                 if (failures++ == 0)
                 {
-                    failingSince = began;
+                    // A connection that breaks gets another try, however long the request had taken.
+                    failingSince = failure == StoreResponse.TimedOut ? began : _clock.GetTimestamp();
                 }
 
                 if (!failure.IsTemporary)

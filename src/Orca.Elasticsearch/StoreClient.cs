@@ -101,7 +101,7 @@ internal sealed class StoreClient : IDisposable
         ct.ThrowIfCancellationRequested();
         if (timeout.IsCancellationRequested)
         {
-            return StoreResponse.None("no response in time");
+            return StoreResponse.TimedOut;
         }
 
         var wasSent = true;
@@ -141,6 +141,8 @@ internal sealed record StoreResponse(int Status, JsonNode? Body)
     private static readonly string[] ReasonFields = ["reason", "message"];
 
     private readonly string? _reason;
+
+    public static StoreResponse TimedOut { get; } = None("no response in time");
 
     /// <summary>Gets whether the server may have carried out the request, although it didn't say so.</summary>
     public bool MayHaveSucceeded { get; private init; } = Status >= 500;

@@ -112,6 +112,23 @@ public sealed class ElasticsearchSinkTests
         Assert.Equal(StoreSetting.Expect(Run), server.Documents);
     }
 
+    [Fact]
+    public async Task EndAsync_ConnectionBreaksLateInARequest_TriesAgain()
+    {
+        await using var server = await FakeElasticsearch.StartAsync();
+        server.Fault = (number, _) =>
+        {
+            Thread.Sleep(number == 1 ? 500 : 0);
+            return new() { LosesResponse = number == 1 };
+        };
+        await using var setting = new StoreSetting(server.Url, new FastClock());
+
+        var sink = await setting.StoreAsync(ShortRun);
+
+        Assert.Empty(sink.Problems);
+        Assert.Equal(StoreSetting.Expect(ShortRun), server.Documents);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
