@@ -387,7 +387,7 @@ static string WithoutTimes(string text)
     text = Regex.Replace(text, @"\d+ new connections?", "# new connections");
     text = Regex.Replace(text, @"[\d.]+%\s+of\s+its\s+time\s+was\s+[^.]+", "# of its time was PHASE");
     text = Regex.Replace(text, @" +at [\w.]+\(.*", "");
-    text = Regex.Replace(text, @"\b\d\d:\d\d:\d\d\.\d+|\b\d+(\.\d+)?( ?(ms|µs|s|m)\b|/s)( \d\ds)?", "#");
+    text = Regex.Replace(text, @"\b\d\d:\d\d:\d\d\.\d+|\b\d+(,\d{3})*(\.\d+)?( ?(ms|µs|s|m)\b|/s)( \d\ds)?", "#");
 
     // A late start gives this event a time, and moves the break in the line after it.
     text = Regex.Replace(text, @" +(# )?· The load starts", "    # · The load starts");
