@@ -5,7 +5,7 @@ using Orca.TestKit;
 namespace Orca.Tests.Simulation;
 
 /// <summary>The protocol against an adversary, seed after seed. A failing seed prints its trace and runs alone with ORCA_SEED; see README.md.</summary>
-[CollectionDefinition(DisableParallelization = true)] // It takes all threads of the thread pool, for minutes in a long run.
+[CollectionDefinition(DisableParallelization = true)] // It takes all processors, for minutes in a long run.
 public sealed class SimulationTests
 {
     /// <summary>The mutations that one of the first seeds catches and, in a long run, those that take hundreds.</summary>
@@ -40,7 +40,7 @@ public sealed class SimulationTests
         var isTraced = Environment.GetEnvironmentVariable("ORCA_TRACE") == "1";
         var failures = new SortedDictionary<int, string>();
         var verdicts = new ConcurrentBag<string>();
-        Parallel.For(first, first + count, seed =>
+        Parallel.For(first, first + count, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
         {
             var run = new SimulatedRun(seed, mutation);
             var (violations, trace) = run.Run();
