@@ -70,11 +70,25 @@ internal sealed class Leader
         }
 
         await using var listening = await _options.Store.ListenAsync(_options.Names.LeaderChannel(_options.RunId), _changed, ct);
-        if (await (_prepared is null ? TakeOverAsync(ct) : AnnounceAsync(_prepared, ct)) is { } failure)
+        while (true)
         {
-            return failure;
-        }
+            if (await (_prepared is null ? TakeOverAsync(ct) : AnnounceAsync(_prepared, ct)) is { } failure)
+            {
+                return failure;
+            }
 
+            // The leader that replaces this one may be dead: drones restore its document if the store has lost data.
+            // So a standby waits again, unless its sinks have begun with this run's load.
+            var result = await LeadAsync(ct);
+            if (Leads || !_options.StandsBy || _results.Ledger is not null)
+            {
+                return result;
+            }
+        }
+    }
+
+    private async Task<RunResult> LeadAsync(CancellationToken ct)
+    {
         ListRun();
         await using var beating = new OwnedLoop(BeatAsync);
         await using var searching = new OwnedLoop(ListDronesAsync);
@@ -192,7 +206,11 @@ internal sealed class Leader
         var pause = await _view.ReadAsync(ct);
         if (!Leads)
         {
-            return new(ExitCode.Aborted, null, [new($"Another leader has taken over run {_options.RunId}; this one stops.") { Advice = "The report comes from the other one." }]);
+            var replaced = new Problem($"Another leader has taken over run {_options.RunId}; this one stops.")
+            {
+                Advice = $"The report comes from the other one. If that one is lost too, run 'orca resume {_options.RunId}'.",
+            };
+            return new(ExitCode.Aborted, null, [replaced]);
         }
 
         // 2. Take their measurements, and tell what has happened.

@@ -56,7 +56,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         }
 
         // If all drones are in this process, no other leader can take over.
-        _saving = options.LocalDrones is null ? new OwnedLoop(SaveAsync) : null;
+        _saving ??= options.LocalDrones is null ? new OwnedLoop(SaveAsync) : null;
     }
 
     /// <summary>Reads the intervals and events that leaders have saved. Returns the number of events.</summary>
@@ -65,9 +65,10 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         _earlierIntervals = await ReadEarlierAsync("interval", ct);
         var events = await ReadEarlierAsync("event", ct);
         _events = events.Count;
+        var known = _eventsBeforeStart.Select(happened => happened.Text).ToHashSet(StringComparer.Ordinal);
         foreach (var json in events)
         {
-            if (StoredResults.DecodeEvent(json).TryGet(out var happened, out _))
+            if (StoredResults.DecodeEvent(json).TryGet(out var happened, out _) && !known.Contains(happened.Text))
             {
                 _eventsBeforeStart.Add(happened);
                 _noted.Add(happened.Text);

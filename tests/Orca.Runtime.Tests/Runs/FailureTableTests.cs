@@ -321,6 +321,33 @@ public sealed class FailureTableTests
     }
 
     [Fact]
+    public async Task DocumentOfADeadLeaderReturnsBeforeTheLoad_TheStandByTakesOverAgain()
+    {
+        var (_, _, leader) = _swarm.Lead(DrivenSwarm.Plan(2, seconds: 10));
+        Assert.True(_swarm.World.Run(() => _swarm.IsAnnounced, TimeSpan.FromMinutes(1)));
+        var early = _swarm.Copy();
+        foreach (var term in (int[])[2, 3])
+        {
+            leader.Kill();
+            (_, leader) = _swarm.StandBy($"dead-{term}");
+            Assert.True(_swarm.World.Run(() => _swarm.Term == term, TimeSpan.FromMinutes(1)));
+        }
+
+        var late = _swarm.Copy();
+        leader.Kill();
+        _swarm.SetBackTo(early);
+        var (result, _) = _swarm.StandBy("standby");
+        Assert.True(_swarm.World.Run(() => _swarm.Term == 2, TimeSpan.FromMinutes(1)));
+        _swarm.World.Run(() => false, TimeSpan.FromSeconds(1));
+        _swarm.SetBackTo(late);
+        _swarm.AddDrones(2);
+        var ended = await _swarm.World.RunAsync(result, TimeSpan.FromMinutes(2));
+
+        Assert.Equal((ExitCode.Passed, 1_000, 4), (ended.ExitCode, ended.Report?.Totals.Finished, _swarm.Term));
+        Assert.Distinct(ended.Report!.Events.Select(happened => happened.Text));
+    }
+
+    [Fact]
     public async Task TheMediumIsWiped_EveryonePutsBackWhatItOwns_TotalsStayExact()
     {
         _swarm.AddDrones(3);
