@@ -128,7 +128,7 @@ internal sealed class Leader
             Changes = [],
         };
         _version = RunVersion.NextTerm(0, _options.Random);
-        var began = _options.Clock.GetTimestamp();
+        var (tried, failingFor) = (_options.Clock.GetTimestamp(), TimeSpan.Zero);
         while (!await WriteAsync(document, [], ct))
         {
             await _view.ReadAsync(ct);
@@ -139,7 +139,10 @@ internal sealed class Leader
                     : new($"Run {_options.RunId} has another leader.") { Advice = "Wait until it is gone, or start a new run." }]);
             }
 
-            if ((_view.Problem ?? _view.WriteProblem) is { } problem && (_stop is not null || _options.Clock.GetElapsedTime(began) >= ConnectTimeout))
+            // One try never uses up the time, because this process may have stood still in it.
+            failingFor += TimeSpan.FromTicks(Math.Min(_options.Clock.GetElapsedTime(tried).Ticks, ConnectTimeout.Ticks / 2));
+            tried = _options.Clock.GetTimestamp();
+            if ((_view.Problem ?? _view.WriteProblem) is { } problem && (_stop is not null || failingFor >= ConnectTimeout))
             {
                 return new(ExitCode.Aborted, null, [problem]);
             }

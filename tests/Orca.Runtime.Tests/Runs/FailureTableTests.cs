@@ -321,6 +321,22 @@ public sealed class FailureTableTests
     }
 
     [Fact]
+    public async Task LeaderStandsStillWhileItAnnounces_ItTriesAgain()
+    {
+        _swarm.AddDrones(1);
+        var (_, result, leader) = _swarm.Lead(DrivenSwarm.Plan(1, seconds: 10));
+        leader.IsDeaf = true;
+        Assert.True(_swarm.World.Run(() => _swarm.IsAnnounced, TimeSpan.FromMinutes(1)));
+
+        leader.Freeze();
+        _swarm.World.Run(() => false, TimeSpan.FromSeconds(30));
+        leader.IsDeaf = false;
+        leader.Thaw();
+
+        AssertPassed(await _swarm.World.RunAsync(result, TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
     public async Task DocumentOfADeadLeaderReturnsBeforeTheLoad_TheStandByTakesOverAgain()
     {
         var (_, _, leader) = _swarm.Lead(DrivenSwarm.Plan(2, seconds: 10));
