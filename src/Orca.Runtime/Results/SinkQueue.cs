@@ -135,8 +135,15 @@ internal sealed class SinkQueue : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        await foreach (var (kind, call) in _calls.Reader.ReadAllAsync())
+        // ReadAllAsync would continue on the thread pool instead of the caller's context.
+        while (await _calls.Reader.WaitToReadAsync())
         {
+            if (!_calls.Reader.TryRead(out var next))
+            {
+                continue;
+            }
+
+            var (kind, call) = next;
             if (_failure is null && !_canceled.IsCancellationRequested)
             {
                 await CallAsync(call);

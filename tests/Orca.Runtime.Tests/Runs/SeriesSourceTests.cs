@@ -60,6 +60,17 @@ public class SeriesSourceTests
         Assert.Contains(report.Events, happened => happened.Text == "The series of 'clock' end early: IOException: gone");
     }
 
+    // Work on another thread would race with the simulated time.
+    [Fact]
+    public async Task Sink_InASimulatedRun_NeedsNoOtherThread()
+    {
+        _swarm.AddDrones(1);
+        var (_, result, _) = _swarm.Lead(DrivenSwarm.Plan(1), sinks: [new Clock(0)]);
+
+        Assert.Empty((await _swarm.World.RunAsync(result, Patience)).Problems);
+        Assert.Equal([Environment.CurrentManagedThreadId], _swarm.World.Threads);
+    }
+
     private static IEnumerable<SeriesValue> OfTarget(RunInterval interval) =>
         interval.Series.Where(value => value.Group == RunSeries.Target);
 

@@ -213,6 +213,9 @@ internal sealed class DrivenSwarm
     {
         var process = World.NewProcess("leader");
         var options = CreateLeaderOptions(process) with { LocalDrones = drones, RunId = id, Sinks = sinks ?? [] };
+
+        // The loops of the sinks begin with the leader.
+        using var context = new ContextScope(process);
         var run = new Leader(options, new PreparedRun(plan, CreateLock(), []));
         return (run, process.Start(() => run.RunAsync(CancellationToken.None)), process);
     }

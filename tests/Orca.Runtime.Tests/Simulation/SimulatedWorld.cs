@@ -8,6 +8,9 @@ internal sealed class SimulatedWorld
 
     public SimulatedTime Time { get; } = new();
 
+    /// <summary>The threads that have given the world something to do.</summary>
+    public HashSet<int> Threads { get; } = [];
+
     public SimulatedProcess NewProcess(string name) => new(this, name);
 
     public void Do(Action action)
@@ -15,6 +18,7 @@ internal sealed class SimulatedWorld
         lock (_lock)
         {
             _due.Enqueue(action);
+            Threads.Add(Environment.CurrentManagedThreadId);
         }
     }
 
