@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.2.0
+#:sdk Orca.Sdk@2.3.0
 using Acme;
 using Microsoft.Net.Http.Headers;
 

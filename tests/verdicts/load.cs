@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.2.0
+#:sdk Orca.Sdk@2.3.0
 using Orca.Plans;
 
 // The test that .ci/verdicts runs. Both kinds of load ask for 20 requests a second.
