@@ -37,6 +37,11 @@ internal static class Rules
         "A time has no unit",
         "'{1}' means hours here. Name the unit, such as {0}(seconds: {1}) or {0}(hours: {1}).");
 
+    public static readonly DiagnosticDescriptor AsyncWithoutTask = Rule(
+        "ORCA007",
+        "Asynchronous code returns no task",
+        "This asynchronous {0} returns void, so nothing waits for it, and an exception in it ends the run. Return a task, and await it.");
+
     private static DiagnosticDescriptor Rule(string id, string title, string message) =>
         new(id, title, message, Category, DiagnosticSeverity.Warning, isEnabledByDefault: true);
 }

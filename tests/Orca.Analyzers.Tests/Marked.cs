@@ -40,7 +40,9 @@ internal static partial class Marked
         var compilation = TestCompiler.Parse("Marked", source).AddReferences(MetadataReference.CreateFromFile(typeof(Load).Assembly.Location));
         Assert.DoesNotContain(compilation.GetDiagnostics(TestContext.Current.CancellationToken), diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
 
-        var found = await compilation.WithAnalyzers([new LoadTestAnalyzer(), new StepNotAwaitedAnalyzer(), new TimeWithoutUnitAnalyzer()]).GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
+        var found = await compilation
+            .WithAnalyzers([new LoadTestAnalyzer(), new StepNotAwaitedAnalyzer(), new TimeWithoutUnitAnalyzer(), new AsyncWithoutTaskAnalyzer()])
+            .GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(
             Marks().Matches(source).Select(mark => Place(source, mark.Index + mark.Length, mark.Groups["id"].Value)),
