@@ -3,21 +3,28 @@ using Orca.Plans.FileFormat;
 
 namespace Orca.Hosting.Commands;
 
-/// <summary>The options that change the load of all scenarios, or add thresholds. Their settings depend on the plan below them.</summary>
+/// <summary>The options that choose scenarios, change their load, or add thresholds. Their settings depend on the plan below them.</summary>
 internal sealed class LoadOverride
 {
+    private static readonly TimeSpan TimeForIterations = TimeSpan.FromHours(24);
+
     public string? Rate { get; set; }
 
     public int? Users { get; set; }
 
+    public long? Iterations { get; set; }
+
     public TimeSpan? For { get; set; }
+
+    /// <summary>Gets the scenarios to run. Default: none, so all run.</summary>
+    public List<string> Scenarios { get; } = [];
 
     public List<string> Thresholds { get; } = [];
 
     /// <summary>Gets or sets whether the plan already has these options, so that they only have to outlast further settings.</summary>
     public bool IsApplied { get; set; }
 
-    private bool SetsLoad => this is not { Rate: null, Users: null, For: null };
+    private bool SetsLoad => this is not { Rate: null, Users: null, Iterations: null, For: null };
 
     /// <summary>Combines the options with settings. A setting of a whole load comes before them, and all others after them, because a pace or a warm-up must fit the new load.</summary>
     public Outcome<PlanLayer[]> ToLayers(IReadOnlyDictionary<string, string> settings)
@@ -36,6 +43,7 @@ internal sealed class LoadOverride
             derives ? new("command line", "{}") { Derive = Derive } : null,
             isEarly.Contains(false) ? late : null,
             SetsLoad || Thresholds.Count > 0 ? new("command line", "{}") { Derive = Finish } : null,
+            Scenarios.Count > 0 ? new("command line", "{}") { OnlyScenarios = [.. Scenarios] } : null,
         ];
         return layers.OfType<PlanLayer>().ToArray();
     }
@@ -50,7 +58,7 @@ internal sealed class LoadOverride
     // Checks that no setting undid an option, and adds the thresholds.
     private Outcome<PlanLayer> Finish(RunPlan plan)
     {
-        foreach (var scenario in plan.Scenarios)
+        foreach (var scenario in Chosen(plan))
         {
             if (FindUndone(scenario) is { } option)
             {
@@ -58,13 +66,36 @@ internal sealed class LoadOverride
             }
         }
 
-        var missing = Thresholds.Where(text => !IsApplied || !plan.Thresholds.Any(threshold => threshold.Text.Trim() == text.Trim()));
+        var missing = Thresholds.Where(text => !IsApplied || !plan.Thresholds.Any(threshold => threshold.Text.Trim() == text.Trim()))
+            .Where(text => !IsApplied || !IsLeftOut(text));
         return PlanLayer.FromSettings("command line", missing.Index().ToDictionary(added => $"thresholds[{plan.Thresholds.Length + added.Index}]", added => RunOptions.Quote(added.Item)));
     }
 
+    private IEnumerable<Scenario> Chosen(RunPlan plan) =>
+        plan.Scenarios.Where(scenario => Scenarios is [] || Scenarios.Contains(scenario.Name));
+
+    private bool IsLeftOut(string threshold) =>
+        Scenarios.Count > 0 && ThresholdText.Parse(threshold).TryGet(out var read, out _) && !Scenarios.Exists(read.IsAbout);
+
+    // Without --users, a scenario keeps the most users that its own load has.
+    private long CountUsers(Scenario scenario, long iterations) => Math.Clamp(
+        Users ?? scenario.Load.Max(stage => stage switch
+        {
+            UsersStage users => Math.Max(users.From, users.To),
+            IterationsStage shared => shared.Users,
+            _ => 1,
+        }),
+        1,
+        iterations);
+
+    private bool HasIterations(Scenario scenario) =>
+        scenario.Load is [IterationsStage(var count, var users, _)] && count == Iterations && Math.Min(Users ?? users, count) == users;
+
     private CommandOption? FindUndone(Scenario scenario) =>
         ValueText.TryParseRate(Rate ?? "", out var rate, out _) && !scenario.Load.All(stage => stage is RateStage(var first, var last, _) && first == rate && last == rate) ? RunOptions.Rate
-        : Users is not null && !scenario.Load.All(stage => stage is UsersStage(var first, var last, _) && first == Users && last == Users) ? RunOptions.Users
+        : Iterations is not null && !HasIterations(scenario) ? RunOptions.Iterations
+        : Iterations is null && Users is not null
+            && !scenario.Load.All(stage => stage is UsersStage(var first, var last, _) && first == Users && last == Users) ? RunOptions.Users
         : For is not null && scenario.End - scenario.StartAfter != For ? RunOptions.For
         : null;
 
@@ -75,8 +106,13 @@ internal sealed class LoadOverride
             return new Problem("'--rate' and '--users' both set the load.") { Advice = "Use only one of them." };
         }
 
+        if (this is { Rate: not null, Iterations: not null })
+        {
+            return new Problem("'--rate' and '--iterations' both set the load.") { Advice = "Use only one of them." };
+        }
+
         Dictionary<string, string> settings = [];
-        foreach (var scenario in plan.Scenarios)
+        foreach (var scenario in Chosen(plan))
         {
             var (path, time) = ($"scenarios['{scenario.Name}']", DurationText.Format(For ?? scenario.End - scenario.StartAfter));
             if (ValueText.TryParseRate(Rate ?? "", out var rate, out _))
@@ -86,6 +122,14 @@ internal sealed class LoadOverride
 
                 // A packed plan has the default for its former load written out.
                 settings[$"{path}.maxUsers"] = $"{ScenarioReader.MaxUsersUnder(scenario, [new RateStage(rate, rate, default)])}";
+            }
+            else if (Iterations is { } count)
+            {
+                var (users, limit) = (CountUsers(scenario, count), DurationText.Format(For ?? TimeForIterations));
+                settings[$"{path}.load"] = $$"""[{ "iterations": {{count}}, "users": {{users}}, "for": "{{limit}}" }]""";
+
+                // They could all end within a warm-up that was meant for another load.
+                settings["warmUp"] = "0s";
             }
             else if (Users is not null)
             {

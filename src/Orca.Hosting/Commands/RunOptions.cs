@@ -19,6 +19,23 @@ internal static class RunOptions
         Check = Between(1, PlanLimits.MaxUsers, "isn't a number of users. Write 1 to 1,000,000."),
     };
 
+    public static readonly CommandOption Iterations = new(
+        "--iterations -n",
+        "n",
+        "Run exactly this many iterations in each scenario, shared by --users.",
+        (options, text) => options.Load.Iterations = Read<long>(text))
+    {
+        Check = text => ValueText.TryParse(text, out long count, out _) && count is >= 1 and <= PlanLimits.MaxIterations
+            ? null
+            : "isn't a number of iterations. Write 1 to 1,000,000,000,000.",
+    };
+
+    public static readonly CommandOption Scenario = new(
+        "--scenario",
+        "name",
+        "Run only this scenario, without the thresholds of the others. Can be repeated.",
+        (options, text) => options.Load.Scenarios.Add(text));
+
     public static readonly CommandOption For = new("--for", "time", "How long each scenario runs, such as 30s or 5m.", (options, text) => options.Load.For = Read<TimeSpan>(text))
     {
         Check = text => ValueText.TryParse(text, out TimeSpan time, out var fault) && (time <= TimeSpan.Zero || time > PlanLimits.MaxScenarioDuration) ? "isn't a valid length. Write more than 0, and at most 7 days." : fault,
@@ -105,8 +122,8 @@ internal static class RunOptions
     public static readonly CommandOption Elastic = new("--elastic", "url", "The address of Elasticsearch or OpenSearch. Separate several nodes with commas. Set credentials in the environment, such as Orca__Elasticsearch__ApiKey.");
     public static readonly CommandOption Kibana = new("--kibana", "url", "The address of Kibana, for dashboards and a link to the run. To use a space, add /s/ and its name.");
 
-    public static readonly CommandOption[] Load = [Rate, Users, For, Threshold];
-    public static readonly CommandOption[] Plan = [.. Load, Set, Target, Quorum, Param, Environment, .. HttpOptions.All];
+    public static readonly CommandOption[] Load = [Rate, Users, Iterations, For, Threshold];
+    public static readonly CommandOption[] Plan = [.. Load, Scenario, Set, Target, Quorum, Param, Environment, .. HttpOptions.All];
     public static readonly CommandOption[] Connection = [Redis, Swarm, Tenant];
     public static readonly CommandOption[] Packages = [Feed, Cache];
     public static readonly CommandOption[] Diagnosis = [Diagnose, DiagnoseProcess, DiagnoseOtlp];

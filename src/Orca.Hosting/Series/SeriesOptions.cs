@@ -36,7 +36,9 @@ internal static class SeriesOptions
     public static readonly CommandOption[] Search = [Until, Scenario, From, Max, For];
 
     /// <summary>Lists all options of a search, or of a run that may be a comparison.</summary>
-    public static CommandOption[] List(bool isSearch) => isSearch ? [.. Search, .. RunOptions.All.Except([.. RunOptions.Load, RunOptions.Once])] : [.. RunOptions.All, .. Comparison];
+    public static CommandOption[] List(bool isSearch) => isSearch
+        ? [.. Search, .. RunOptions.All.Except([.. RunOptions.Load, RunOptions.Scenario, RunOptions.Once])]
+        : [.. RunOptions.All, .. Comparison];
 
     /// <summary>Checks that valid options fit each other, and the series that a program's code asks for.</summary>
     public static Problem? Check(ParseResult parsed, IRunSeries? inCode) =>

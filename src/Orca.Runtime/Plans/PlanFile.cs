@@ -18,6 +18,7 @@ internal static class PlanFile
         }
 
         var problems = new PlanProblems();
+        var warnings = new LayerWarnings();
         var merged = new PlanNode(JsonValueKind.Object, new PlanSource("the plan", -1, 0));
         foreach (var (order, layer) in layers.Index())
         {
@@ -28,14 +29,21 @@ internal static class PlanFile
                     CheckScenarios(merged, root, problems);
                 }
 
+                var before = merged;
                 merged = PlanMerge.Merge(merged, root, "", problems);
+                warnings.Add(before, merged, layer.Name);
             }
         }
 
         // Without the broken layers, validation would report keys as missing that those layers may define.
-        return problems.Any
-            ? problems.ToImmutable()
-            : new PlanReader(new PlanSection(merged, "", problems), options).Read();
+        if (problems.Any)
+        {
+            return problems.ToImmutable();
+        }
+
+        return new PlanReader(new PlanSection(merged, "", problems), options).Read().TryGet(out var plan, out var invalid)
+            ? ScenarioChoice.Keep(plan with { Warnings = warnings.Find(plan) }, [.. layers.SelectMany(layer => layer.OnlyScenarios)])
+            : invalid;
     }
 
     // A setting with a misspelled name would otherwise create a scenario.

@@ -17,6 +17,9 @@ internal sealed record PlanLayer(string Name, string Json)
     /// <summary>Creates the layer that takes the place of this one, from the plan of the layers below it. Default: none.</summary>
     public Func<RunPlan, Outcome<PlanLayer>>? Derive { get; init; }
 
+    /// <summary>The scenarios that remain when all layers are merged. Default: none, so all remain.</summary>
+    public ImmutableArray<string> OnlyScenarios { get; init; } = [];
+
     /// <summary>Creates a layer from <c>path=value</c> settings, such as <c>scenarios.browse.load[0].for=10s</c>.</summary>
     /// <remarks>
     /// Values that are valid JSON are read as JSON: numbers, true, false, null, quoted texts, arrays, and objects. All other values are texts.

@@ -44,7 +44,7 @@ public sealed record RunPlan
     /// <summary>Gets how long running iterations can continue after the last stage. Default: 30 s.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Gets how long the setup on a drone can take. Default: 60 s.</summary>
+    /// <summary>Gets how long each setup can take. Default: 60 s, and no limit for a program's <c>SetUp</c>.</summary>
     public TimeSpan SetUpTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Gets how long the leader waits for the quorum. Default: 2 min.</summary>
@@ -67,6 +67,21 @@ public sealed record RunPlan
 
     /// <summary>Gets whether each scenario has a single iteration, as with <c>--once</c>.</summary>
     internal bool IsOnce => Scenarios.All(scenario => scenario.Load is [IterationsStage(1, _, _)]);
+
+    /// <summary>Gets the thresholds that <c>--once</c> took out of the plan, or null without that option.</summary>
+    internal ImmutableArray<Threshold>? ThresholdsBeforeOnce { get; init; }
+
+    /// <summary>Gets whether the plan names <see cref="SetUpTimeout"/> itself.</summary>
+    internal bool HasSetUpTimeout { get; init; }
+
+    /// <summary>Gets the time for the last stops of users, and then for each kind of teardown. They need some even without a grace.</summary>
+    internal TimeSpan CleanUpTime => TimeSpan.FromTicks(Math.Max(Grace.Ticks, TimeSpan.TicksPerSecond));
+
+    /// <summary>Gets how long a drone can take after the load: for running iterations, the stops of users, and the teardown.</summary>
+    internal TimeSpan EndingTime => Grace + (2 * CleanUpTime);
+
+    /// <summary>Gets what the user gave that has no effect, such as a threshold that an environment replaced.</summary>
+    internal ImmutableArray<string> Warnings { get; init; } = [];
 }
 
 /// <summary>What happens if a drone is lost under load.</summary>

@@ -73,6 +73,7 @@ internal sealed class ProgramWriter(IReadOnlyList<RequestTemplate> requests, Run
             RateStage(var rate, _, _) =>
                 $"Rate({rate.ToString("0.######", CultureInfo.InvariantCulture)}{(decimal.IsInteger(rate) ? "" : "m")})",
             UsersStage(var users, _, _) => $"Users({users})",
+            IterationsStage(var iterations, var users, _) => $"Iterations({iterations}, users: {users})",
             var other => throw new InvalidOperationException($"No option creates {other}."),
         };
         var seconds = ValueText.Format(plan.Duration.TotalSeconds);

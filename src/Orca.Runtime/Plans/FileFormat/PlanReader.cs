@@ -40,6 +40,7 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
             WarmUp = warmUp,
             Grace = root.Time("grace", TimeSpan.Zero, MaxDuration) ?? TimeSpan.FromSeconds(30),
             SetUpTimeout = root.Time("setUpTimeout", Tick, MaxDuration) ?? TimeSpan.FromSeconds(60),
+            HasSetUpTimeout = root.Has("setUpTimeout"),
             JoinTimeout = root.Time("joinTimeout", Tick, MaxDuration) ?? TimeSpan.FromMinutes(2),
             LeaderTimeout = root.Time("leaderTimeout", Tick, MaxDuration) ?? TimeSpan.FromSeconds(60),
             OnDroneLost = root.Word("onDroneLost", PlanKeys.OnDroneLost) ?? LostDronePolicy.Redistribute,

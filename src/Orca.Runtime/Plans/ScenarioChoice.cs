@@ -1,0 +1,36 @@
+namespace Orca.Plans;
+
+/// <summary>Reduces a plan to some of its scenarios.</summary>
+internal static class ScenarioChoice
+{
+    /// <summary>Leaves out the other scenarios, their thresholds, and the wait for them. Without names, the plan stays as it is.</summary>
+    public static Outcome<RunPlan> Keep(RunPlan plan, string[] names)
+    {
+        string[] known = [.. plan.Scenarios.Select(scenario => scenario.Name)];
+        if (names.Except(known).FirstOrDefault() is { } unknown)
+        {
+            var advice = NearestName.Advice(unknown, known);
+            return new Problem($"The plan has no scenario '{Redaction.ForDisplay(unknown)}'.") { Advice = advice };
+        }
+
+        if (names is [])
+        {
+            return plan;
+        }
+
+        var kept = plan.Scenarios.RemoveAll(scenario => !names.Contains(scenario.Name));
+        var wait = kept.Min(scenario => scenario.StartAfter) - plan.Scenarios.Min(scenario => scenario.StartAfter);
+        var thresholds = plan.Thresholds.Where(threshold => names.Any(threshold.IsAbout));
+        plan = plan with
+        {
+            Scenarios = [.. kept.Select(scenario => scenario with { StartAfter = Advance(scenario.StartAfter) })],
+            Thresholds = [.. thresholds.Select(threshold => threshold with { After = Advance(threshold.After) })],
+            WarmUp = Advance(plan.WarmUp),
+        };
+        return plan.WarmUp < plan.Duration
+            ? plan
+            : new Problem($"'{names[0]}' ends within the warm-up, so nothing would be measured.") { Advice = "Add --set warmUp=0s." };
+
+        TimeSpan Advance(TimeSpan time) => time > wait ? time - wait : TimeSpan.Zero;
+    }
+}
