@@ -33,6 +33,6 @@ public interface ILoadTest
     /// <summary>Releases the resources of the test. Called once per drone and scenario, after all users have stopped.</summary>
     /// <param name="context">The scenario that uses this test.</param>
     /// <param name="ct">Canceled when the run's grace period has passed.</param>
-    /// <remarks>Also called if <see cref="SetUpAsync"/> failed.</remarks>
+    /// <remarks>Also called if <see cref="SetUpAsync"/> failed. If it throws or outlasts its time, the run fails.</remarks>
     ValueTask TearDownAsync(LoadTestContext context, CancellationToken ct) => default;
 }

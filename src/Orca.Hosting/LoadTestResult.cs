@@ -43,6 +43,15 @@ public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableAr
         }
     }
 
+    /// <summary>Sets the exit code of the process. A run that passed keeps that of an earlier run.</summary>
+    internal void SetExitCode()
+    {
+        if (ExitCode != Orca.ExitCode.Passed)
+        {
+            Environment.ExitCode = ExitCode;
+        }
+    }
+
     /// <summary>Throws if the load test didn't pass. The message says why.</summary>
     /// <returns>This result.</returns>
     /// <exception cref="LoadTestFailedException">The load test didn't pass.</exception>

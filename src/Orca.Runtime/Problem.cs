@@ -45,4 +45,16 @@ internal enum ProblemCode
 
     /// <summary>A length was given without a load, for a scenario with several stages.</summary>
     SeveralStages,
+
+    /// <summary>A drone's setup failed, and the run went on without that drone.</summary>
+    FailedSetUp,
+
+    /// <summary>A user's stop threw, or outlasted its time.</summary>
+    FailedStop,
+
+    /// <summary>A teardown threw, or outlasted its time.</summary>
+    FailedTearDown,
+
+    /// <summary>Code that nothing awaited threw.</summary>
+    Unhandled,
 }

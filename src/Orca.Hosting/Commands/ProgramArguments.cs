@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using Orca.Hosting.Series;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
@@ -39,6 +40,14 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
         }
 
         return value;
+    }
+
+    // Tests may expect .NET's usual text, but for times it leaves out seconds, fractions, or the zone.
+    public static string FormatParameter<T>(T value)
+        where T : IParsable<T>
+    {
+        var (usual, exact) = (string.Create(CultureInfo.InvariantCulture, $"{value}"), ValueText.Format(value));
+        return value is TimeOnly or DateTime or DateTimeOffset && !(ValueText.TryParse<T>(usual, out var read, out _) && ValueText.Format(read) == exact) ? exact : usual;
     }
 
     public ParseResult Parse() => new Command(_isSearch ? SeriesOptions.Find : "load-test").AddOptions(Options).Parse(_rest, Syntax);

@@ -115,7 +115,8 @@ public static class LoadTestHost
 
         var span = Clock.GetElapsedTime(start);
         using var tearDown = CreateLimit(TearDownLimit);
-        result.Add(await engine.TearDownAsync(tearDown.Token), tearDown.Token);
+        var (stopped, tornDown) = (await engine.StopUsersAsync(tearDown.Token), await engine.TearDownTestsAsync(tearDown.Token));
+        result.Add(stopped ?? tornDown, tearDown.Token);
         var snapshot = engineOptions.Recorder.Cut(new("once", "once", 0, 1, span, true), new() { SchedulingDelay = new(engineOptions.Plan.Precision) });
 
         var work = WorkStatistics.Create(snapshot.Scenarios[0].Measured, span, withSteps: true);

@@ -141,6 +141,7 @@ internal sealed class RunLauncher(
     private static RunPlan TakeOnce(RunPlan plan) => plan with
     {
         Thresholds = [],
+        ThresholdsBeforeOnce = plan.Thresholds,
         WarmUp = TimeSpan.Zero,
         Scenarios = [.. plan.Scenarios.Select(scenario => scenario with { Load = [new IterationsStage(1, 1, TimeSpan.FromHours(1))], StartAfter = TimeSpan.Zero })],
     };

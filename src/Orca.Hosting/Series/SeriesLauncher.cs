@@ -38,7 +38,10 @@ internal sealed class SeriesLauncher(IRunSeries series, RunLauncher launcher, Si
 
         // Each side of a comparison has its own listener, but both have the same named processes.
         var options = _options.ForSeries(folder, watchedBefore: !_watched.Add(_options.Diagnose ? plan.Target : null));
-        var run = launcher.Start(options, new PreparedSource(prepared with { Plan = plan }, tests?.Tests), [output, .. sinks.Create()]);
+
+        // A program tears down once, after all runs.
+        var source = new PreparedSource(prepared with { Plan = plan, TearDown = null }, tests?.Tests);
+        var run = launcher.Start(options, source, [output, .. sinks.Create()]);
         await using var stopping = whole.Stopping.Register(() => run.Stop(whole.StopRequest ?? new("the host stops", Interrupted: false))).ConfigureAwait(false);
         await using var abandoning = whole.Abandoned.Register(run.Abandon).ConfigureAwait(false);
         var result = await run.Completion.ConfigureAwait(false);

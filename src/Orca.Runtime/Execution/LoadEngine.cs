@@ -164,17 +164,17 @@ internal sealed class LoadEngine : IAsyncDisposable
     }
 
     /// <summary>Stops the users and tears the tests down. A problem leaves the measurements valid.</summary>
+    /// <param name="ct">Ends the time of the stops. The teardowns have their own, so that a stop that hangs doesn't fail them.</param>
     public async Task<Problem?> TearDownAsync(CancellationToken ct)
     {
-        Problem? first = null;
-        foreach (var scenario in _scenarios)
-        {
-            var problem = await scenario.TearDownAsync(ct);
-            first ??= problem;
-        }
-
-        return first;
+        var stopped = await StopUsersAsync(ct);
+        using var limit = new CancellationTokenSource(_options.Plan.CleanUpTime, _options.Clock);
+        return await TearDownTestsAsync(limit.Token) ?? stopped;
     }
+
+    public Task<Problem?> StopUsersAsync(CancellationToken ct) => ForEachAsync(scenario => scenario.StopUsersAsync(ct));
+
+    public Task<Problem?> TearDownTestsAsync(CancellationToken ct) => ForEachAsync(scenario => scenario.TearDownAsync(ct));
 
     public async ValueTask DisposeAsync()
     {
@@ -193,6 +193,19 @@ internal sealed class LoadEngine : IAsyncDisposable
 
         _cut.Dispose();
         ExtraThreads.Remove();
+    }
+
+    // Returns the first problem.
+    private async Task<Problem?> ForEachAsync(Func<ScenarioEngine, Task<Problem?>> call)
+    {
+        Problem? first = null;
+        foreach (var scenario in _scenarios)
+        {
+            var problem = await call(scenario);
+            first ??= problem;
+        }
+
+        return first;
     }
 
     // Called by the dispatcher.

@@ -14,6 +14,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     private readonly TestLifecycle _hooks;
     private readonly OpenLoadScheduler _arrivals;
     private readonly ClosedLoadScheduler _users;
+    private readonly bool _hasTearDown;
     private bool _isSetUp;
     private bool _hasDismissedAll;
     private long _dismissAt = long.MaxValue;
@@ -25,6 +26,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         _load = load;
         _logger = logger;
         _hooks = load.Lifecycle;
+        _hasTearDown = ScenarioTest.Implements(load.Test, nameof(ILoadTest.TearDownAsync));
         _arrivals = new OpenLoadScheduler(load);
         _users = new ClosedLoadScheduler(load);
         if (load.Dismissals.ArePossible)
@@ -98,20 +100,25 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     /// <summary>Gives up all users, and returns how many iterations that interrupts.</summary>
     public int Abandon() => AllUsers().Count(user => user.Abandon());
 
-    public async Task<Problem?> TearDownAsync(CancellationToken ct)
+    public async Task<Problem?> StopUsersAsync(CancellationToken ct)
     {
         if (!_isSetUp)
         {
             return null;
         }
 
-        _isSetUp = false;
         var lost = await _stoppingLost;
         var dismissed = await _hooks.WaitForDismissedAsync(ct);
         var stopped = await _hooks.StopUsersAsync(AllUsers(), ct);
         _load.Rows.Report();
-        var tornDown = await _hooks.TearDownAsync(ct);
-        return lost ?? dismissed ?? stopped ?? tornDown;
+        return _load.StopsUsers && (lost ?? dismissed ?? stopped) is { } problem ? problem with { Code = ProblemCode.FailedStop } : null;
+    }
+
+    public async Task<Problem?> TearDownAsync(CancellationToken ct)
+    {
+        var isDue = _isSetUp && _hasTearDown;
+        _isSetUp = false;
+        return isDue && await _hooks.TearDownAsync(ct) is { } problem ? problem with { Code = ProblemCode.FailedTearDown } : null;
     }
 
     public async ValueTask DisposeAsync()

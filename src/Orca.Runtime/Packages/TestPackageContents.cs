@@ -106,7 +106,8 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
     private static IEnumerable<string> FindLeaderCalls(AssemblyMetadata assembly) =>
         from member in assembly.Reader.MemberReferences.Select(assembly.Reader.GetMemberReference)
         let name = assembly.Reader.GetString(member.Name)
-        where name is "SetUp" or "Results" && member.Parent.Kind == HandleKind.TypeReference && assembly.Resolve(member.Parent)?.FullName == "Orca.LoadTest"
+        where name is "SetUp" or "TearDown" or "Results"
+            && member.Parent.Kind == HandleKind.TypeReference && assembly.Resolve(member.Parent)?.FullName == "Orca.LoadTest"
         select name;
 
     private static TestDescription Describe(AssemblyMetadata assembly, TypeDefinitionHandle handle)

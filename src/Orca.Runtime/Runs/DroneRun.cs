@@ -157,7 +157,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
     }
 
     private Task<Problem?> TearDownSwarmAsync(ITestWorker worker, CancellationToken ct) =>
-        TimeLimit.RunAsync("The teardown for the swarm (grace)", membership.Plan!.Grace, options.Clock, worker.TearDownSwarmAsync, ct);
+        TimeLimit.RunAsync("The teardown for the swarm (grace)", membership.Plan!.CleanUpTime, options.Clock, worker.TearDownSwarmAsync, ct);
 
     // Returns true when this drone should set up, and false if it doesn't take part.
     private async Task<bool> AwaitSwarmSetUpAsync(ITestWorker worker, CancellationToken ct)
@@ -171,7 +171,12 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
 
             if (!_hasSetUpSwarm && Document.SwarmSetUpBy == membership.Name)
             {
-                var outcome = await TimeLimit.RunAsync("The setup for the swarm", RunTimings.SwarmSetUp, options.Clock, token => worker.SetUpSwarmAsync(Place, token), ct);
+                var outcome = await TimeLimit.RunAsync(
+                    "The setup for the swarm (setUpTimeout)",
+                    membership.Plan!.SetUpTimeout,
+                    options.Clock,
+                    token => worker.SetUpSwarmAsync(Place, token),
+                    ct);
                 if (!outcome.TryGet(out var result, out var problems))
                 {
                     await FailAsync(problems[0], ct);
@@ -245,7 +250,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
         await membership.LeaveAsync(over);
 
         // Running iterations have their grace period, and so has the teardown of the tests.
-        await Task.Delay((membership.Plan!.Grace * 2) + RunTimings.FinalWait, options.Clock, over);
+        await Task.Delay(membership.Plan!.EndingTime + RunTimings.FinalWait, options.Clock, over);
         timeout.Cancel();
     }
 
@@ -282,7 +287,14 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
             DroneLog.Failed(options.Logger, options.Drone, Document.Run, problem);
         }
 
-        while (!await membership.SendAsync(newest, own => own with { State = MemberState.Finished, Reason = problem?.ToString() ?? membership.UnknownChanges }, ct))
+        MemberRecord Finish(MemberRecord own) => own with
+        {
+            State = MemberState.Finished,
+            Reason = problem?.ToString() ?? membership.UnknownChanges,
+            Failures = problem is null ? [] : [PartFailure.From(problem)],
+        };
+
+        while (!await membership.SendAsync(newest, Finish, ct))
         {
             await Task.Delay(RunTimings.HeartbeatPeriod, options.Clock, ct);
         }

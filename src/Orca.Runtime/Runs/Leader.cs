@@ -37,7 +37,7 @@ internal sealed class Leader
     /// <param name="prepared">The run to start, or null to take over the run with the ID in the options.</param>
     public Leader(LeaderOptions options, PreparedRun? prepared)
     {
-        (_options, _prepared, _plan) = (options, prepared, prepared?.Plan);
+        (_options, _prepared, _plan, _stop) = (options, prepared, prepared?.Plan, prepared?.Stop);
         _hash = options.Names.Run(options.RunId);
         _view = new(options);
         _results = new(options);
@@ -94,7 +94,7 @@ internal sealed class Leader
         await using var searching = new OwnedLoop(ListDronesAsync);
         await using var sending = _options.Sender is { } sender ? new OwnedLoop(over => sender.RunAsync(_options, () => Document, reason => RequestStop(reason, false), over)) : null;
         await _results.OpenAsync(_version, ct);
-        foreach (var warning in _prepared?.Warnings ?? [])
+        foreach (var warning in _prepared?.Warnings.AddRange(_prepared.Plan.Warnings) ?? [])
         {
             _results.Note(RunEventKind.Warning, warning);
         }
@@ -126,6 +126,7 @@ internal sealed class Leader
             LeaderSendsPackages = prepared.LeaderSendsPackages,
             Culture = prepared.Culture,
             Changes = [],
+            Warnings = prepared.Plan.Warnings.IsEmpty ? null : prepared.Plan.Warnings,
         };
         _version = RunVersion.NextTerm(0, _options.Random);
         var (tried, failingFor) = (_options.Clock.GetTimestamp(), TimeSpan.Zero);
@@ -380,11 +381,14 @@ internal sealed class Leader
                 await Task.Delay(RunTimings.HeartbeatPeriod, _options.Clock, ct);
             }
 
-            members = _view.GetMembers();
-            if (last.SwarmTearsDown && members[last.SwarmSetUpBy!] is var setUp
-                && (setUp.State == MemberState.SwarmTornDown ? setUp.Record.Reason : $"{setUp.Record.Drone} didn't say whether the teardown for the swarm is done.") is { } reason)
+            if (PartFailures.OfSwarm(last, _view.GetMembers()) is { } failure)
             {
-                _results.Note(RunEventKind.Warning, reason, setUp.Record.Drone);
+                _results.Note(RunEventKind.Warning, failure.Text, failure.Drone);
+            }
+
+            if (_prepared?.TearDown is { } tearDown && await tearDown().WaitAsync(ct) is { } unclean)
+            {
+                last = last with { TearDownFailure = PartFailure.From(unclean) };
             }
 
             ending = RunOutline.End(_options, _plan!, last, _view, _results.RunTime.Value);

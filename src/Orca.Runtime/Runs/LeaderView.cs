@@ -107,6 +107,7 @@ internal sealed class LeaderView(LeaderOptions options)
                 member.Value.Record, member.Value.Version, Since(member.Value.Known), GetSilence(member.Key), member.Value.IsFinal)
             {
                 MoveVersion = _registers.GetValueOrDefault(MemberRecord.MovePrefix + member.Key).Register.Version,
+                FinishedWith = member.Value.FinishedWith,
             },
             StringComparer.Ordinal);
     }
@@ -196,6 +197,7 @@ internal sealed class LeaderView(LeaderOptions options)
             }
 
             (member.Record, member.Version) = (record, register.Version);
+            member.FinishedWith ??= record.State == MemberState.Finished ? record.Reason : null;
 
             if (record.RunTimeMs is { } runTime)
             {
@@ -249,5 +251,7 @@ internal sealed class LeaderView(LeaderOptions options)
         public Register Snapshot { get; set; }
 
         public bool IsFinal { get; set; }
+
+        public string? FinishedWith { get; set; }
     }
 }

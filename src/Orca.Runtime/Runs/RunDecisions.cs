@@ -71,7 +71,7 @@ internal static class RunDecisions
             return new(document with { SwarmIsSetUp = true, SwarmState = record.SwarmState ?? document.SwarmState });
         }
 
-        var isOverdue = run.SinceLastStep >= RunTimings.SwarmSetUp + RunTimings.LostAfter;
+        var isOverdue = run.SinceLastStep >= run.Plan.SetUpTimeout + RunTimings.LostAfter;
         return DropMembers(run, member => isOverdue && member.Name == document.SwarmSetUpBy);
     }
 
@@ -215,7 +215,7 @@ internal static class RunDecisions
 
         var sinceEnd = run.RunTime - (document.Ended is { } ended ? TimeSpan.FromMilliseconds(ended.AtMs) : run.Plan.Duration);
         var waited = sinceEnd < run.InTouchFor ? sinceEnd : run.InTouchFor;
-        if (waited < (run.Plan.Grace * 2) + RunTimings.FinalWait
+        if (waited < run.Plan.EndingTime + RunTimings.FinalWait
             && document.Roster.Any(entry => entry.State != RosterState.Dropped && run.Find(entry.Member) is { HasEnded: false }))
         {
             return null;
@@ -229,7 +229,7 @@ internal static class RunDecisions
             return new(document with { SwarmTearsDown = true, SwarmSetUpBy = present.Contains(by.Name) ? by.Name : present.FirstOrDefault(by.Name) });
         }
 
-        return document.SwarmTearsDown && by is { IsLost: false, State: not MemberState.SwarmTornDown } && run.SinceLastStep < run.Plan.Grace + RunTimings.LostAfter
+        return document.SwarmTearsDown && by is { IsLost: false, State: not MemberState.SwarmTornDown } && run.SinceLastStep < run.Plan.CleanUpTime + RunTimings.LostAfter
             ? null
             : new(document with { Phase = RunPhase.Completed });
     }
@@ -293,6 +293,9 @@ internal sealed record MemberView(MemberRecord Record, long Version, TimeSpan Kn
 
     /// <summary>The version of its last move to an older run, or 0.</summary>
     public long MoveVersion { get; init; }
+
+    /// <summary>The reason that it gave when it finished, or null. In its record, the teardown for the swarm replaces that.</summary>
+    public string? FinishedWith { get; init; }
 
     public MemberState State => Record.State;
 

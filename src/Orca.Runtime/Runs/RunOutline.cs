@@ -12,7 +12,7 @@ internal static class RunOutline
     {
         RunId = options.RunId,
         Swarm = options.Names.Swarm,
-        Plan = plan,
+        Plan = document.Warnings is { } warnings ? plan with { Warnings = warnings } : plan,
         Packages = [.. document.Lock.Packages.Select(package => new ReportedPackage(package.Id, package.Version, package.Sha512))],
         Drones = [.. document.Roster.Where(entry => entry.State != RosterState.Dropped).Select((entry, rank) => new ReportedDrone(entry.Drone, entry.Life, rank, entry.Host))],
         StartTime = startTime,
@@ -33,6 +33,7 @@ internal static class RunOutline
             Interrupted = last.Ended is { Interrupted: true },
             AbortedByThreshold = last.Ended is { ByThreshold: true },
             Unfinished = [.. last.Active.Where(entry => !members[entry.Member].IsFinal).Select(entry => new MemberKey(entry.Drone, entry.Life))],
+            Failures = [.. PartFailures.GetAll(plan, last, members)],
             Outages = options.LocalDrones is null ? [.. view.GetOutages(elapsed)] : [],
         };
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Packages;
 using Orca.Plans;
+using Orca.Swarm;
 
 namespace Orca.Runs;
 
@@ -250,4 +251,10 @@ internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArra
 
     /// <summary>The name of the current culture for the tests. Default: each drone's own.</summary>
     public string? Culture { get; init; }
+
+    /// <summary>A stop that came before the run had a leader, or null. The run then only writes its report.</summary>
+    public StopRequest? Stop { get; init; }
+
+    /// <summary>The teardown of the program that leads the run, or null. It runs between the load and the report.</summary>
+    public Func<Task<Problem?>>? TearDown { get; init; }
 }

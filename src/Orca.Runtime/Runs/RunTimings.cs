@@ -44,9 +44,6 @@ internal static class RunTimings
     /// <summary>A member counts for the quorum while it was seen so recently.</summary>
     public static readonly TimeSpan SeenWithin = TimeSpan.FromSeconds(2);
 
-    /// <summary>The time limit of the setup for the swarm.</summary>
-    public static readonly TimeSpan SwarmSetUp = TimeSpan.FromSeconds(60);
-
     /// <summary>How long before the common start the leader announces it. By then, all members have read it.</summary>
     public static readonly TimeSpan StartAhead = TimeSpan.FromSeconds(2);
 

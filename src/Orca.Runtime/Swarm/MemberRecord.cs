@@ -22,6 +22,9 @@ internal sealed record MemberRecord
     /// <summary>Why it declined or failed.</summary>
     public string? Reason { get; init; }
 
+    /// <summary>What failed outside its iterations, once it has finished. Drones before Orca 2.3 give only a reason.</summary>
+    public ImmutableArray<PartFailure>? Failures { get; init; }
+
     /// <summary>The older run for which it has declined this one for now, or null.</summary>
     public string? MovesTo { get; init; }
 

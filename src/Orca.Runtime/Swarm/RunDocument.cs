@@ -61,6 +61,12 @@ internal sealed record RunDocument
     /// <summary>How the load ended early, or null.</summary>
     public EarlyEnd? Ended { get; init; }
 
+    /// <summary>The plan's warnings, which its file doesn't have, or null.</summary>
+    public ImmutableArray<string>? Warnings { get; init; }
+
+    /// <summary>How the teardown of the program that leads the run failed, or null.</summary>
+    public PartFailure? TearDownFailure { get; init; }
+
     /// <summary>Why the run was aborted, or null.</summary>
     public string? Reason { get; init; }
 

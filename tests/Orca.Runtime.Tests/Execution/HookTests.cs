@@ -99,7 +99,7 @@ public sealed class HookTests
     }
 
     [Fact]
-    public async Task TearDown_StopUserThrows_ContinuesAndReturnsTheFirstProblem()
+    public async Task TearDown_StopUserThrows_ContinuesAndTheFailedTeardownOutweighsIt()
     {
         var calls = new ConcurrentQueue<string>();
         var test = new FakeLoadTest
@@ -116,7 +116,8 @@ public sealed class HookTests
 
         Assert.Equal(["stop 0", "stop 1"], calls.Take(2).Order());
         Assert.Equal("tear down", Assert.Single(calls.Skip(2)));
-        Assert.Matches(@"^StopUserAsync of scenario 'browse' \(test 'fake'\) failed at HookTests.cs:\d+ with IOException: gone\.$", problem?.What);
+        Assert.Matches(@"^TearDownAsync of scenario 'browse' \(test 'fake'\) failed at HookTests.cs:\d+ with \w+: too\.$", problem?.What);
+        Assert.Equal(ProblemCode.FailedTearDown, problem?.Code);
         Assert.Equal(before, engine.Measured.Finished);
         Assert.Null(await engine.Engine.TearDownAsync(TestContext.Current.CancellationToken));
     }
@@ -140,6 +141,7 @@ public sealed class HookTests
         var problem = await engine.Engine.TearDownAsync(TestContext.Current.CancellationToken);
 
         Assert.Contains("IOException: gone", problem?.What, StringComparison.Ordinal);
+        Assert.Equal(ProblemCode.FailedStop, problem?.Code);
         Assert.Equal([0, 1], stopped);
     }
 

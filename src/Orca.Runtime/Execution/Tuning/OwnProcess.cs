@@ -13,6 +13,7 @@ internal static partial class OwnProcess
     {
         ExtraThreads.Allow();
         Headroom.TurnOn();
+        StrayExceptions.Allow();
         if (OperatingSystem.IsLinux())
         {
             _trimming ??= TimeProvider.System.CreateTimer(static _ => TryReturnFreeMemory(), null, TrimEvery, TrimEvery);

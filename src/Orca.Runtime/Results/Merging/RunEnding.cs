@@ -33,6 +33,9 @@ internal sealed record RunEnding
     public IReadOnlyCollection<MemberKey> Unfinished { get; init; } = [];
 
     public IReadOnlyCollection<Outage> Outages { get; init; } = [];
+
+    /// <summary>What failed outside the iterations.</summary>
+    public IReadOnlyCollection<PartFailure> Failures { get; init; } = [];
 }
 
 /// <summary>A time in which a drone couldn't reach Redis.</summary>

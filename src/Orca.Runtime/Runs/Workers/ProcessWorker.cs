@@ -245,9 +245,9 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
                     head[16] != 0,
                     frame.Body[17..]));
                 break;
-            case FrameKind.Completed:
+            case FrameKind.Completed when FrameCodec.Body<ResponseBody>(frame) is var end:
                 Interlocked.Exchange(ref _deadline, long.MaxValue);
-                _completion.TrySetResult(FrameCodec.Body<ResponseBody>(frame).Problem);
+                _completion.TrySetResult(end.Problem is null ? null : end.Problem with { Code = end.Code });
                 _snapshots.Writer.TryComplete();
                 break;
             case FrameKind.Heartbeat:
@@ -280,7 +280,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
 
     private void LimitEnd(long from, TimeSpan load)
     {
-        var allowed = load + (Plan.Grace * 2) + InterruptTimeout;
+        var allowed = load + Plan.EndingTime + InterruptTimeout;
         var deadline = from + (long)(allowed.TotalSeconds * options.Clock.TimestampFrequency);
         var seen = Interlocked.Read(ref _deadline);
         if (deadline < seen)
@@ -296,7 +296,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         {
             if (options.Clock.GetTimestamp() > Interlocked.Read(ref _deadline))
             {
-                _child!.Kill($"it was still running {InterruptTimeout.TotalSeconds:0} s after its load and two grace periods. Its iterations may never return and block all threads");
+                _child!.Kill($"it was still running {InterruptTimeout.TotalSeconds:0} s after its load and its grace periods. Its iterations may never return and block all threads");
                 return;
             }
 

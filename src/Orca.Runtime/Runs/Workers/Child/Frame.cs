@@ -48,6 +48,9 @@ internal sealed record HeartbeatBody(long Timestamp, bool IsDone, int Epoch);
 /// <summary>The response to a request. Number 0 reports the end of the load.</summary>
 internal sealed record ResponseBody(int Request, Problem? Problem)
 {
+    /// <summary>The problem's code, which its JSON lacks.</summary>
+    public ProblemCode Code { get; init; } = Problem?.Code ?? ProblemCode.None;
+
     public bool WaitsForCompiler { get; init; }
 
     /// <summary>Whether any test has a setup for the swarm.</summary>
