@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.IO.Compression;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -16,6 +15,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Orca.Execution.Http;
 
 namespace Orca.Diagnostics.Otlp;
 
@@ -138,14 +138,14 @@ internal sealed class OtlpServer : IHttpApplication<HttpContext>, IAsyncDisposab
             throw new RefusalException(Refusal.WrongFormat);
         }
 
-        using var gzip = isCompressed ? new GZipStream(request.Body, CompressionMode.Decompress, leaveOpen: true) : null;
+        using var gzip = isCompressed ? new DecodingStream(request.Body, "gzip") : null;
         var (source, message) = (gzip ?? request.Body, new ArrayBufferWriter<byte>());
         while (await source.ReadAsync(message.GetMemory(16_384), ct).ConfigureAwait(false) is > 0 and var count)
         {
             message.Advance(message.WrittenCount + count <= MaxMessage ? count : throw new RefusalException(Refusal.TooLarge));
         }
 
-        var isWhole = isCompressed || length is null || length == message.WrittenCount;
+        var isWhole = gzip is not { EncodedBytes: 0 } && (length is null || length == (gzip?.EncodedBytes ?? message.WrittenCount));
         return isWhole ? message.WrittenMemory : throw new RefusalException(Refusal.Invalid);
     }
 

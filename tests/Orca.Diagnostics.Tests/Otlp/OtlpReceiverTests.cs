@@ -161,6 +161,25 @@ public sealed class OtlpReceiverTests : IAsyncDisposable
         Assert.Contains(Refusal.TooLarge.Text, (await EndRunAsync(model, source)).Gaps);
     }
 
+    [Theory]
+    [InlineData(Grpc, "", 3)]
+    [InlineData(Json, "/v1/traces", 400)]
+    [InlineData(Protobuf, "/v1/traces", 400)]
+    [InlineData(Protobuf, "/v1/metrics", 400)]
+    [InlineData(Json, "/v1/logs", 400)]
+    public async Task Receive_GzipThatIsCutAnywhere_IsRefused(string type, string path, int expected)
+    {
+        var (model, source) = await StartRunAsync();
+        var whole = Gzip(Encode(OneSpan, type == Json));
+
+        for (var length = 0; length < whole.Length; length++)
+        {
+            Assert.Equal((length, expected), (length, await SendAsync(type, whole[..length], isCompressed: true, path)));
+        }
+
+        Assert.Contains(Refusal.Invalid.Text, (await EndRunAsync(model, source)).Gaps);
+    }
+
     [Fact]
     public async Task Fuzz_MutatedRequests_AreTakenOrRefusedAsInvalid()
     {
