@@ -156,7 +156,7 @@ internal sealed class ThresholdText
         var token = _text[start.._at];
         if (inside)
         {
-            Fail(start, "a single quote isn't closed");
+            Fail(start, "a single quote isn't closed", "Close it. In a name, double the quote, as in 'user''s list'.");
             return null;
         }
 

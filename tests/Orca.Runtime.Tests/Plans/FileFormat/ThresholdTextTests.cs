@@ -60,6 +60,7 @@ public sealed class ThresholdTextTests
     [InlineData("a p99 < 5x", "found '5x'")]
     [InlineData("a p99 < 5s extra", "found '5s extra'")]
     [InlineData("a/GET /cart p95 < 5s", "in single quotes")]
+    [InlineData("a/'user's list' p95 < 5s", "double the quote, as in 'user''s list'")]
     [InlineData("a p0 < 5s", "'p0' isn't a statistic")]
     [InlineData("a p101 < 5s", "'p101' isn't a statistic")]
     [InlineData("a p < 5s", "'p' isn't a statistic")]
