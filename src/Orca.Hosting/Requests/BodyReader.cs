@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using Orca.Execution.Requests;
 using static Orca.Hosting.Requests.RequestParts;
@@ -10,9 +9,11 @@ namespace Orca.Hosting.Requests;
 /// <param name="variables">The variables, prepared for the block.</param>
 /// <param name="rest">The lines below the headers.</param>
 /// <param name="endOfHeaders">The number of the line above them.</param>
-internal sealed partial class BodyReader(HttpBlock block, HttpVariables variables, IEnumerable<HttpLine> rest, int endOfHeaders)
+internal sealed partial class BodyReader(HttpBlock block, HttpVariables variables, ArraySegment<HttpLine> rest, int endOfHeaders)
 {
-    private readonly List<HttpLine> _lines = [.. rest.SkipWhile(IsBlank).Reverse().SkipWhile(IsBlank).Reverse()];
+    private const int LinesToJoin = 1_000;
+
+    private readonly ArraySegment<HttpLine> _lines = TrimBlankLines(rest);
 
     public static void RefuseVariable(HttpBlock block, HttpLine variable) => block.Refuse(
         variable.Number,
@@ -31,23 +32,26 @@ internal sealed partial class BodyReader(HttpBlock block, HttpVariables variable
             return [];
         }
 
-        var lineEnd = Text(isMultipart ? "\r\n" : "\n");
-        List<RequestPart> body = [];
-        foreach (var next in _lines)
-        {
-            block.Try(next.Number, () => body.AddRange(ReadLine(next, isForm)));
-            body.Add(isForm ? Text("") : lineEnd);
-        }
-
         // Only these formats end their last line.
-        return isMultipart || type.Contains("ndjson", StringComparison.Ordinal) ? body : [.. body.SkipLast(1)];
+        var endsLastLine = isMultipart || type.Contains("ndjson", StringComparison.Ordinal);
+        var lineEnd = Text(isMultipart ? "\r\n" : "\n");
+
+        // A part takes far more memory than a short line.
+        return [.. _lines.Chunk(LinesToJoin).SelectMany(lines => Join([.. lines.SelectMany(ReadWithEnd)]))];
+
+        List<RequestPart> ReadWithEnd(HttpLine next)
+        {
+            List<RequestPart> parts = [];
+            block.Try(next.Number, () => parts = ReadLine(next, isForm));
+            return isForm || (next == _lines[^1] && !endsLastLine) ? parts : [.. parts, lineEnd];
+        }
     }
 
     /// <summary>Reads a query, and the JSON object with its variables below it, as the JSON that a server expects.</summary>
     public List<RequestPart> ReadGraphQl()
     {
         List<RequestPart> parts = [.. Read("application/graphql+json")
-            .Select(part => part.Bytes is { } file ? Text(Encoding.UTF8.GetString(file).TrimStart('\uFEFF')) : part)];
+            .Select(part => part.Kind is PartKind.Bytes or PartKind.File ? Text(AsText(part).Text.TrimStart('\uFEFF')) : part)];
         var text = Show(parts);
         var start = FindGraphQlVariables(text);
         var query = Encode(Slice(parts, "query", 0, text[..start].TrimEnd().Length), PartEncoding.Json);
@@ -60,7 +64,7 @@ internal sealed partial class BodyReader(HttpBlock block, HttpVariables variable
     private static int FindGraphQlVariables(string text)
     {
         var depth = 0;
-        foreach (Match token in GraphQlToken().Matches(text))
+        foreach (var token in GraphQlToken().Scan(text))
         {
             if (token.Value == "{" && depth == 0 && token.Index > 0 && text.AsSpan(token.Index + 1).TrimStart() is ['"' or '}', ..])
             {
@@ -96,7 +100,7 @@ internal sealed partial class BodyReader(HttpBlock block, HttpVariables variable
         var name = include.Groups["file"].Value;
         return include.Groups["expands"].Value.ToLowerInvariant() switch
         {
-            "" => [new(PartKind.Bytes) { Bytes = variables.ReadFile(name, line) }],
+            "" => [variables.ReadBody(name, line)],
             "@" or "@utf8" or "@utf-8" => variables.Expand(RequestFiles.ReadText(variables.ExpandPath(name, line)), line),
             _ => throw new FormatException("Orca reads text only as Unicode. Save the file as UTF-8, and write '<@ ./file'."),
         };
@@ -149,7 +153,20 @@ internal sealed partial class BodyReader(HttpBlock block, HttpVariables variable
         }
     }
 
-    private static bool IsBlank(HttpLine line) => string.IsNullOrWhiteSpace(line.Text);
+    private static ArraySegment<HttpLine> TrimBlankLines(ArraySegment<HttpLine> lines)
+    {
+        while (lines is [var first, ..] && string.IsNullOrWhiteSpace(first.Text))
+        {
+            lines = lines[1..];
+        }
+
+        while (lines is [.., var last] && string.IsNullOrWhiteSpace(last.Text))
+        {
+            lines = lines[..^1];
+        }
+
+        return lines;
+    }
 
     [GeneratedRegex(@"^\s*(" + RequestReader.Methods + @")\s+(https?://|\{\{|/|[\w.-]+:\d)", RegexOptions.IgnoreCase)]
     private static partial Regex NextRequest();
@@ -161,6 +178,6 @@ internal sealed partial class BodyReader(HttpBlock block, HttpVariables variable
     private static partial Regex Include();
 
     // Texts and comments may contain brackets.
-    [GeneratedRegex("""("(\\.|[^"\\\n])*"?|#.*|[{}()])""")]
+    [GeneratedRegex("""("(?>\\.|[^"\\\n]+)*"?|#.*|[{}()])""")]
     private static partial Regex GraphQlToken();
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using Orca.Execution.Requests;
 using static Orca.Hosting.Requests.RequestParts;
@@ -16,8 +15,6 @@ internal sealed partial class CurlBody(HttpVariables variables, int line)
 
     /// <summary>Gets the type that curl gives the body, or null.</summary>
     public string? ContentType { get; private set; }
-
-    public static RequestPart AsText(RequestPart part) => part.Bytes is { } bytes ? Text(Encoding.UTF8.GetString(bytes)) : part;
 
     /// <summary>Adds the value of an option, by its long name.</summary>
     public void Add(string option, string value)
@@ -98,7 +95,7 @@ internal sealed partial class CurlBody(HttpVariables variables, int line)
         return [.. variables.Expand(head, line), Text("\r\n\r\n"), .. content, Text("\r\n")];
     }
 
-    private RequestPart ReadFile(string name) => new(PartKind.Bytes) { Bytes = variables.ReadFile(name, line) };
+    private RequestPart ReadFile(string name) => variables.ReadBody(name, line);
 
     private static string Unquote(string text) => text is ['"', .. var inner, '"'] ? Escaped().Replace(inner, "$1") : text.Trim();
 
@@ -117,7 +114,7 @@ internal sealed partial class CurlBody(HttpVariables variables, int line)
         _ => "application/octet-stream",
     };
 
-    [GeneratedRegex("""^(?<from>[@<])?(?<value>"(\\.|[^"\\])*"|[^;]*)(; *(type=(?<type>[^;\r\n]+)|filename=(?<name>[^;\r\n]+)))*\z""")]
+    [GeneratedRegex("""^(?<from>[@<])?(?<value>"(?>\\.|[^"\\]+)*"|[^;]*)(; *(type=(?<type>[^;\r\n]+)|filename=(?<name>[^;\r\n]+)))*\z""")]
     private static partial Regex Field();
 
     [GeneratedRegex("""\\(["\\])""")]

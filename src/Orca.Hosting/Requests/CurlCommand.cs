@@ -17,6 +17,7 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
         ['d'] = "data",
         ['D'] = "dump-header",
         ['e'] = "referer",
+        ['E'] = "cert",
         ['f'] = "fail",
         ['F'] = "form",
         ['g'] = "globoff",
@@ -37,13 +38,24 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
         ['v'] = "verbose",
         ['w'] = "write-out",
         ['X'] = "request",
+        ['0'] = "http1.0",
         ['#'] = "progress-bar",
+    };
+
+    private static readonly Dictionary<string, (int Number, HttpVersionPolicy Policy)> Versions = new()
+    {
+        ["http1.0"] = (1, HttpVersionPolicy.RequestVersionExact),
+        ["http1.1"] = (0, HttpVersionPolicy.RequestVersionExact),
+        ["http2"] = (2, HttpVersionPolicy.RequestVersionOrLower),
+        ["http2-prior-knowledge"] = (2, HttpVersionPolicy.RequestVersionExact),
+        ["http3"] = (3, HttpVersionPolicy.RequestVersionOrLower),
+        ["http3-only"] = (3, HttpVersionPolicy.RequestVersionExact),
     };
 
     // Options that change no request.
     private static readonly string[] Switches =
     [
-        "compressed", "fail", "fail-with-body", "http1.1", "include", "insecure", "no-buffer", "no-progress-meter",
+        "compressed", "fail", "fail-with-body", "include", "insecure", "no-buffer", "no-progress-meter",
         "progress-bar", "remote-name", "show-error", "silent", "verbose",
     ];
 
@@ -83,7 +95,7 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
         var body = _body.Finish();
         if (_isQuery && body is not null && _upload is null)
         {
-            url = [.. url, Text(Show(url).Contains('?') ? "&" : "?"), .. body.Select(CurlBody.AsText)];
+            url = [.. url, Text(Show(url).Contains('?') ? "&" : "?"), .. body.Select(AsText)];
             body = null;
         }
 
@@ -238,8 +250,29 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
             case "max-time":
                 _request = _request with { Timeout = HttpDocument.ReadTimeout(take()) };
                 break;
-            case "http2" or "http2-prior-knowledge" or "http3":
-                _request = _request with { Version = name[4] - '0' };
+            case "cacert":
+                connection.Trust = FindFile(take());
+                break;
+            case "cert":
+                ReadCertificate(take());
+                break;
+            case "key":
+                connection.CertificateKey = FindFile(take());
+                break;
+            case "pass":
+                connection.CertificatePassword = RequestConnection.ReadFixed(variables.Expand(take(), line));
+                break;
+            case "cert-type" or "key-type":
+                if (take().ToUpperInvariant() is not ("PEM" or "P12"))
+                {
+                    throw new FormatException($"Orca reads a certificate or key as PEM or P12. Convert it, and change '{written}'.");
+                }
+
+                break;
+            case "capath":
+                throw new FormatException("Orca reads no folder of certificates. Join them in one PEM file, and name it with --cacert.");
+            case var _ when Versions.TryGetValue(name, out var version):
+                _request = _request with { Version = version.Number, VersionPolicy = version.Policy };
                 break;
             case var _ when Settings.Contains(name):
                 take();
@@ -250,6 +283,16 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
                 throw new FormatException(
                     $"Orca doesn't support curl's option '{Redaction.ForDisplay(written.Split('=')[0])}'. Remove it.");
         }
+    }
+
+    private string FindFile(string name) => RequestFiles.Find(variables.ExpandPath(name, line));
+
+    private void ReadCertificate(string written)
+    {
+        var text = RequestConnection.ReadFixed(variables.Expand(written, line));
+        var pair = BeforePassword().Split(text, 2);
+        connection.Certificate = FindFile(pair[0].Replace(@"\:", ":", StringComparison.Ordinal));
+        connection.CertificatePassword = pair is [_, [_, ..] password] ? password : connection.CertificatePassword;
     }
 
     private void SetAddress(string url) => _url = _url is null
@@ -311,6 +354,10 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
 
     [GeneratedRegex(@"^\s*curl(\.exe)?(\s|$)", RegexOptions.IgnoreCase)]
     private static partial Regex Start();
+
+    // A colon that is neither escaped nor that of a drive.
+    [GeneratedRegex(@"(?<!\\):(?!(?<=^[A-Za-z]:)[\\/])")]
+    private static partial Regex BeforePassword();
 
     // A placeholder, [], an IPv6 address, an escaped mark, or the mark of a pattern.
     [GeneratedRegex(@"\{\{[^{}]*\}\}|\[\]|\[[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(%\w+)?\]|\\?[\[\]{}]")]

@@ -10,6 +10,7 @@ internal sealed partial class HttpDocument
     private readonly HandlerTranslator? _translate;
     private readonly string[] _lines;
     private int _line;
+    private int _requests;
     private bool _hasRequestEnded;
 
     public HttpDocument(string file, HandlerTranslator? translate)
@@ -17,13 +18,12 @@ internal sealed partial class HttpDocument
         (File, _translate) = (file, translate);
         _lines = RequestFiles.ReadText(file).TrimEnd('\u001A').Split(["\r\r\n", "\r\n", "\n", "\r"], StringSplitOptions.None);
         Blocks = [new(this, "")];
-        while (_line < _lines.Length)
+        while (_line < _lines.Length && _requests <= HttpFile.MaxRequests)
         {
             Sort(_lines[_line++].TrimStart('\uFEFF'), Blocks[^1]);
         }
 
-        // The REST Client skips a response that was pasted as a block.
-        Blocks.RemoveAll(block => block.Lines is [var first, ..] && StatusLine().IsMatch(first.Text));
+        EndBlock();
         Variables = _variables.ToLookup(variable => variable.Name, variable => variable.Value);
     }
 
@@ -40,12 +40,27 @@ internal sealed partial class HttpDocument
     public string Locate(string name) =>
         Path.Combine(Path.GetDirectoryName(Path.GetFullPath(File))!, name.Replace('\\', Path.DirectorySeparatorChar));
 
+    // Keeps a block only for its request, or for problems that will be shown. The REST Client skips a pasted response.
+    private void EndBlock()
+    {
+        var block = Blocks[^1];
+        if (block.Lines is [var first, ..] && !StatusLine().IsMatch(first.Text))
+        {
+            _requests++;
+        }
+        else if (block.Lines.Count > 0 || block.Problems.Count == 0 || Blocks.Count - _requests > HttpFile.MaxProblems)
+        {
+            Blocks.RemoveAt(Blocks.Count - 1);
+        }
+    }
+
     private void Sort(string line, HttpBlock block)
     {
         var text = line.Trim();
         if (text.StartsWith("###", StringComparison.Ordinal))
         {
             var title = Name().Match(text) is { Success: true } named ? named.Groups["name"].Value : text.Trim('#', '-', '=', ' ', '\t');
+            EndBlock();
             Blocks.Add(new(this, title));
             _hasRequestEnded = false;
         }
@@ -78,6 +93,7 @@ internal sealed partial class HttpDocument
         else if (_hasRequestEnded)
         {
             block.Refuse(_line, "This line follows the end of a request. Put a line with ### above it.");
+            EndBlock();
             Blocks.Add(new(this, "") { Lines = { new(_line, line) } });
             _hasRequestEnded = false;
         }
@@ -170,7 +186,7 @@ internal sealed partial class HttpDocument
         }
 
         // A request that uses a value of this script has no problem of its own.
-        foreach (var name in Setter().Matches(script).Select(setter => setter.Groups["name"].Value))
+        foreach (var name in Setter().Scan(script).Select(setter => setter.Groups["name"].Value))
         {
             Keep([new(ActionKind.Capture, name, new(Operation.Text, "1"))], isBefore, block);
         }

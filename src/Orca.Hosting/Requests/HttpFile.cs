@@ -8,8 +8,8 @@ namespace Orca.Hosting.Requests;
 /// <summary>Reads a .http file as Visual Studio, Rider, and VS Code write it. What Orca can't do is a problem with its line.</summary>
 internal sealed class HttpFile(string file)
 {
-    private const int MaxRequests = 500;
-    private const int MaxProblems = 100;
+    public const int MaxRequests = 500;
+    public const int MaxProblems = 100;
 
     public string FileName => file;
 

@@ -11,12 +11,14 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
     private const int MaxDepth = 20;
     private const int MaxPlaceholders = 10_000;
 
-    private readonly Dictionary<(string Variable, int Piece), int> _shared = [];
+    private readonly Dictionary<(string Variable, string Value, int Piece), int> _shared = [];
+    private readonly HashSet<string> _resolving = [];
     private readonly List<(HttpBlock Block, HttpLine Variable)> _doubtful = [];
     private HttpBlock _block = null!;
     private EarlierRequests _earlier = null!;
     private int _placeholders;
     private long _size;
+    private long _roomForFiles = RequestFiles.MaxSize;
 
     /// <summary>Gets the names of the variables that were used.</summary>
     public HashSet<string> Used { get; } = [];
@@ -58,6 +60,14 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
     }
 
     /// <summary>Reads a file that is sent as it is.</summary>
+    public RequestPart ReadBody(string name, int line)
+    {
+        var part = RequestFiles.ReadBody(ExpandPath(name, line), _roomForFiles);
+        _roomForFiles -= part.Bytes?.Length ?? 0;
+        return _roomForFiles >= 0 ? part : throw new FormatException(RequestFiles.TooLarge);
+    }
+
+    /// <summary>Reads a file that is changed before it is sent.</summary>
     public byte[] ReadFile(string name, int line)
     {
         var bytes = RequestFiles.ReadBytes(ExpandPath(name, line));
@@ -78,7 +88,7 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
             var lines = documents.SelectMany(document => document.Requests.SelectMany(block => block.Lines)
                 .Concat(document.Variables.SelectMany(values => values)));
             Used.UnionWith(
-                lines.SelectMany(line => Placeholder().Matches(line.Text)).Select(found => found.Groups[1].Value.Trim(' ', '%')));
+                lines.SelectMany(line => Placeholder().Scan(line.Text)).Select(found => found.Groups[1].Value.Trim(' ', '%')));
         }
 
         foreach (var (block, variable) in _doubtful.Where(doubtful => !Used.Contains(doubtful.Variable.Text)))
@@ -114,8 +124,8 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
             var resolved = i % 2 == 1 ? Resolve(piece.Trim(), line, depth + 1) : ReadText(piece);
             if (i % 2 == 1 && piece.TrimStart().StartsWith('$') && resolved is [{ Kind: not PartKind.Text, Shared: 0 } value, ..])
             {
-                _shared.TryAdd((variable, i), _shared.Count + 1);
-                resolved[0] = value with { Shared = _shared[(variable, i)] };
+                _shared.TryAdd((variable, text, i), _shared.Count + 1);
+                resolved[0] = value with { Shared = _shared[(variable, text, i)] };
             }
 
             parts.AddRange(resolved);
@@ -136,15 +146,36 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
             throw new FormatException("The file uses more than 10,000 placeholders. Split it.");
         }
 
-        return name switch
+        var plain = name.TrimStart('%');
+        var parts = plain switch
         {
-            ['%', .. var plain] => RequestParts.Encode(Resolve(plain, line, depth + 1), PartEncoding.Percent),
-            ['$', ..] => ResolveFunction(name, line, depth),
-            _ => _earlier.Resolve(name) is { } part ? [part] : ResolveVariable(name, line, depth),
+            ['$', ..] => ResolveFunction(plain, line, depth),
+            _ when _earlier.Resolve(plain) is { } part => [part],
+            _ => _resolving.Contains(plain) ? ResolveHidden(plain, line, depth) : ResolveVariable(plain, line, depth),
         };
+        return name.Take(Math.Min(name.Length - plain.Length, MaxDepth))
+            .Aggregate(parts, (encoded, _) => RequestParts.Encode(encoded, PartEncoding.Percent));
     }
 
+    // Inside its own definition, a name means the environment's value.
+    private List<RequestPart> ResolveHidden(string name, int line, int depth) => environment.Find(name) is { } hidden
+        ? ExpandVariable(name, hidden, line, depth)
+        : throw Refuse(name, $"refers to itself. {AdviseEnvironment(name) ?? "Give it a value, here or in an environment."}");
+
     private List<RequestPart> ResolveVariable(string name, int line, int depth)
+    {
+        _resolving.Add(name);
+        try
+        {
+            return ChooseValue(name, line, depth);
+        }
+        finally
+        {
+            _resolving.Remove(name);
+        }
+    }
+
+    private List<RequestPart> ChooseValue(string name, int line, int depth)
     {
         Used.Add(name);
         if (parameters.TryGetValue(name, out var given) || _block.Constants.TryGetValue(name, out given))
@@ -162,7 +193,7 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
         if (isCertain is null)
         {
             return value is null
-                ? throw Refuse(name, $"isn't defined. {Advise(name)}{environment.Unreadable}")
+                ? throw Refuse(name, $"isn't defined. {AdviseEnvironment(name) ?? Advise(name)}{environment.Unreadable}")
                 : ExpandVariable(name, value, line, depth);
         }
 
@@ -191,13 +222,11 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
                 : part;
     }
 
+    private string? AdviseEnvironment(string name) =>
+        environment.Miss(name) is [_, ..] known ? $"Choose an environment that has it: -e {string.Join(", -e ", known)}." : null;
+
     private string Advise(string name)
     {
-        if (environment.Miss(name) is [_, ..] known)
-        {
-            return $"Choose an environment that has it: -e {string.Join(", -e ", known)}.";
-        }
-
         if (_block.Document.Requests.Any(block => block.Sets.ContainsKey(name)))
         {
             return "A handler sets it only after this request. Move its request up, or pass a value with --param.";
@@ -211,7 +240,7 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
 
     private List<RequestPart> ResolveFunction(string call, int line, int depth)
     {
-        string[] words = [.. Word().Matches(call).Select(word => word.Value)];
+        string[] words = [.. Word().Scan(call).Select(word => word.Value)];
         return (words[0].ToLowerInvariant(), words[1..]) switch
         {
             ("$processenv", [var name]) => [ReadPrivate(name, Environment.GetEnvironmentVariable, "the environment")],

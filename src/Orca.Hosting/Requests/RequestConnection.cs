@@ -13,10 +13,18 @@ internal sealed partial class RequestConnection
 
     public List<string> Resolve { get; } = [];
 
+    public string? Trust { get; set; }
+
+    public string? Certificate { get; set; }
+
+    public string? CertificateKey { get; set; }
+
+    public string? CertificatePassword { get; set; }
+
     /// <summary>Returns the text of a value that must be the same for the whole run.</summary>
     public static string ReadFixed(IReadOnlyCollection<RequestPart> parts) => parts.All(part => part.Kind == PartKind.Text)
         ? RequestParts.Show(parts)
-        : throw new FormatException("An account, a socket, or a resolved name can't change during the run. Give it a fixed value.");
+        : throw new FormatException("An account, certificate, or resolved name can't change during the run. Give it a fixed value.");
 
     /// <summary>Takes the log-in of a header such as <c>Authorization: Digest user password</c>. Returns false for any other.</summary>
     public bool TryReadHeader(string name, IReadOnlyCollection<RequestPart> value)
@@ -39,6 +47,7 @@ internal sealed partial class RequestConnection
     /// <summary>Adds these to the settings of the requests so far, which are null if none has any.</summary>
     public HttpSettings? AddTo(HttpSettings? settings, bool isForTarget)
     {
+        settings = (Trust ?? Certificate ?? CertificateKey) is null ? settings : AddCertificates(settings ?? new());
         if (Auth is null && UnixSocket is null && Resolve is [])
         {
             return settings;
@@ -58,6 +67,27 @@ internal sealed partial class RequestConnection
         }
 
         return settings with { Auth = Auth ?? settings.Auth, UnixSocket = UnixSocket ?? settings.UnixSocket, Resolve = [.. resolve] };
+    }
+
+    private HttpSettings AddCertificates(HttpSettings settings)
+    {
+        if (Certificate is null && CertificateKey is not null)
+        {
+            throw new FormatException("This command has a key, but no certificate. Add --cert.");
+        }
+
+        if (Differ(Trust, settings.Trust == HttpSettings.TrustMachine ? null : settings.Trust)
+            || Differ(Certificate, settings.Certificate) || Differ(CertificateKey, settings.CertificateKey))
+        {
+            throw new FormatException("An earlier request has another --cacert, --cert, or --key, but a run has one. Choose with --only.");
+        }
+
+        return settings with
+        {
+            Trust = Trust ?? settings.Trust,
+            Certificate = Certificate ?? settings.Certificate,
+            CertificateKey = CertificateKey ?? settings.CertificateKey,
+        };
     }
 
     private static bool Differ(object? one, object? other) => one is not null && other is not null && !one.Equals(other);

@@ -1,4 +1,5 @@
 using System.Text;
+using Orca.Execution.Requests;
 
 namespace Orca.Hosting.Requests;
 
@@ -8,16 +9,39 @@ internal static class RequestFiles
     /// <summary>The limit for one file, and for all requests together. They travel in the plan.</summary>
     public const int MaxSize = 1 << 20;
 
-    public const string TooLarge = "The requests are larger than the limit of 1 MiB. Send large bodies from a load.cs, out of its folder 'data'.";
+    public const string TooLarge = "The requests are larger than the limit of 1 MiB. "
+        + "Send a large body as it is in a file, with '< ./file', --body @file, or curl's --data-binary @file.";
 
-    public static byte[] ReadBytes(string file)
+    private const int MaxUpload = 1 << 30;
+
+    public static byte[] ReadBytes(string file) => Open(file, ReadAll);
+
+    /// <summary>Reads a file that is sent as it is. If the plan has no room for it, it stays on the disk.</summary>
+    public static RequestPart ReadBody(string file, long room) => Open(file, stream => (stream.CanSeek ? stream.Length : 0) switch
+    {
+        > MaxUpload => throw new FormatException($"{Path.GetFileName(file)} is larger than the limit of 1 GiB. Send it from a load.cs."),
+        var length when length > room => UploadFile.Offer(stream),
+        _ => new RequestPart(PartKind.Bytes) { Bytes = ReadAll(stream) },
+    });
+
+    /// <summary>Returns the full path of a file that can be read.</summary>
+    public static string Find(string file) => Open(file, stream => stream.Name);
+
+    private static byte[] ReadAll(FileStream stream)
+    {
+        // A pipe has no length.
+        var size = stream is { CanSeek: true, Length: > 0 and < MaxSize } ? (int)stream.Length : MaxSize + 1;
+        var bytes = GC.AllocateUninitializedArray<byte>(size);
+        var length = stream.ReadAtLeast(bytes, size, throwOnEndOfStream: false);
+        return length <= MaxSize ? bytes[..length] : throw new FormatException(TooLarge);
+    }
+
+    private static T Open<T>(string file, Func<FileStream, T> read)
     {
         try
         {
-            // A pipe has no length.
             using var stream = File.OpenRead(file);
-            var bytes = GC.AllocateUninitializedArray<byte>(stream is { CanSeek: true, Length: > 0 and < MaxSize } ? (int)stream.Length : MaxSize + 1);
-            return stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) is <= MaxSize and var length ? bytes[..length] : throw new FormatException(TooLarge);
+            return read(stream);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -25,6 +25,9 @@ internal sealed partial class RequestList
     /// <summary>Gets the settings that the requests ask for, or null.</summary>
     public HttpSettings? Http { get; private set; }
 
+    /// <summary>Gets the password of the client certificate, or null.</summary>
+    public string? CertificatePassword { get; private set; }
+
     /// <summary>Gets what Orca has chosen for the user, in sentences.</summary>
     public List<string> Notes { get; } = [];
 
@@ -57,10 +60,16 @@ internal sealed partial class RequestList
     /// <summary>Adds a request. One without a name is named after its method and path.</summary>
     public void Add(RequestTemplate request, RequestConnection? connection = null)
     {
+        if (request.Body.Any(part => part.Kind == PartKind.File) && request.Reads(Operation.SentBody))
+        {
+            throw new FormatException("A later request takes a value from this body, which is too large for that. Use a variable.");
+        }
+
         // The length is that of the body as it is sent.
         request = request with { Headers = [.. request.Headers.Where(header => !header.Name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase))] };
         request = request.Url is [{ Request: not null } or { Kind: PartKind.Captured }, ..] ? request : Locate(request);
         Http = connection?.AddTo(Http, isForTarget: request.Url is [{ Kind: PartKind.Text, Text: ['/', ..] }, ..]) ?? Http;
+        CertificatePassword ??= connection?.CertificatePassword;
         var path = string.Concat(request.Url.Select(part => part is { Kind: PartKind.Text, Secret: null } ? part.Text : "{id}")).Split('?', '#')[0];
         var name = string.Concat(PlainText.OneLine(request.Name.Length > 0 ? request.Name : $"{request.Method} {path}").EnumerateRunes().Take(MaxNameLength));
         var taken = _requests.Select(other => other.Name).ToHashSet();

@@ -1,3 +1,4 @@
+using System.Text;
 using Orca.Execution.Requests;
 
 namespace Orca.Hosting.Requests;
@@ -6,6 +7,14 @@ namespace Orca.Hosting.Requests;
 internal static class RequestParts
 {
     public static RequestPart Text(string text) => new(PartKind.Text, text);
+
+    /// <summary>Returns the content of a file as a text, and any other part as it is.</summary>
+    public static RequestPart AsText(RequestPart part) => part switch
+    {
+        { Kind: PartKind.File } => throw new FormatException(RequestFiles.TooLarge),
+        { Bytes: { } bytes } => Text(Encoding.UTF8.GetString(bytes)),
+        _ => part,
+    };
 
     /// <summary>Returns the text. An open value counts as one character, here and in <see cref="Slice"/>.</summary>
     public static string Show(IEnumerable<RequestPart> parts) =>

@@ -16,7 +16,7 @@ internal sealed partial class RequestReader(HttpBlock block, HttpVariables varia
 
     private const string GraphQlHeader = "X-Request-Type";
 
-    private readonly Queue<HttpLine> _lines = new(block.Lines);
+    private ArraySegment<HttpLine> _lines = block.Lines.ToArray();
     private int _lastRead;
 
     public RequestTemplate Read()
@@ -95,9 +95,9 @@ internal sealed partial class RequestReader(HttpBlock block, HttpVariables varia
 
     private RequestTemplate ReadRequestLine()
     {
-        var first = _lines.Peek();
+        var first = _lines[0];
         List<string> pieces = [Take().Trim()];
-        while (_lines.TryPeek(out var next) && ContinuesAddress(first.Text, next.Text))
+        while (_lines is [var next, ..] && ContinuesAddress(first.Text, next.Text))
         {
             pieces.Add(Take().Trim() is var piece && piece.StartsWith("HTTP/", StringComparison.Ordinal) ? $" {piece}" : piece);
         }
@@ -151,7 +151,8 @@ internal sealed partial class RequestReader(HttpBlock block, HttpVariables varia
 
     private string Take()
     {
-        (_lastRead, var text) = _lines.Dequeue();
+        (_lastRead, var text) = _lines[0];
+        _lines = _lines[1..];
         return text;
     }
 

@@ -118,6 +118,11 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             builder.Http(http);
         }
 
+        if (List.CertificatePassword is { } password)
+        {
+            builder.Parameter(TlsFiles.PasswordParameter, password);
+        }
+
         if (!options.Load.Thresholds.Any(AllHttpErrors().IsMatch))
         {
             builder.Threshold("http.errors < 1%");
@@ -142,21 +147,42 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             : new Problem("The first request has no HTTP server.") { Advice = "Write its whole address, or add --target https://localhost:5001." };
     }
 
-    public Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) => Task.FromResult<Outcome<PreparedRun>>(
-        BuildPlan(options, drones).TryGet(out var plan, out var problems)
+    public Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) =>
+        Task.FromResult(Prepare(options, drones));
+
+    private Outcome<PreparedRun> Prepare(OrcaOptions options, int? drones)
+    {
+        if ((drones is null || options.Isolation == TestIsolation.Process)
+            && List.Requests.SelectMany(request => request.Body).FirstOrDefault(part => part.Kind == PartKind.File) is { } file)
+        {
+            return new Problem($"With {Path.GetFileName(file.Text)}, the files exceed the 1 MiB that drones in other processes can get.")
+            {
+                Advice = "Use 'orca run' without --redis, or send the file from a load.cs, out of its folder 'data'.",
+            };
+        }
+
+        return BuildPlan(options, drones).TryGet(out var plan, out var problems)
             ? new PreparedRun(plan with { Seed = plan.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue) }, BuiltInPackage.CreateLock(), [])
-            : problems);
+            : problems;
+    }
 
     private static RequestRun ReadUrl(string url, HeaderTemplate[] headers, ParseResult parsed)
     {
-        var body = parsed.Get(Body) is not { } text ? null : text is ['@', .. var file] ? RequestFiles.ReadBytes(file) : Encoding.UTF8.GetBytes(text);
+        var body = parsed.Get(Body) switch
+        {
+            null => null,
+            ['@', .. var file] => RequestFiles.ReadBody(file, RequestFiles.MaxSize),
+            var text => new RequestPart(PartKind.Bytes) { Bytes = Encoding.UTF8.GetBytes(text) },
+        };
         if (body is not null && RequestList.Find(headers, "Content-Type") is null)
         {
-            headers = [.. headers, new("Content-Type", [new(PartKind.Text, GuessType(Encoding.UTF8.GetString(body).TrimStart('\uFEFF').Trim()))])];
+            // The start of a file can end inside a character.
+            var start = UploadFile.Of(body) is { } large ? Encoding.UTF8.GetString(large.Start)[..^1] : RequestParts.AsText(body).Text;
+            headers = [.. headers, new("Content-Type", [new(PartKind.Text, GuessType(start.TrimStart('\uFEFF').Trim()))])];
         }
 
         var list = new RequestList();
-        list.Add(new("", parsed.Get(Method)?.ToUpperInvariant() ?? (body is null ? "GET" : "POST"), [new(PartKind.Text, url)], headers, body is null ? [] : [new(PartKind.Bytes) { Bytes = body }]));
+        list.Add(new("", parsed.Get(Method)?.ToUpperInvariant() ?? (body is null ? "GET" : "POST"), [new(PartKind.Text, url)], headers, body is null ? [] : [body]));
         return new(new Uri(list.Target!).Host, list, IsUrl: true);
     }
 

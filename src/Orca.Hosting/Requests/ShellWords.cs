@@ -18,7 +18,7 @@ internal static partial class ShellWords
     {
         List<string> words = [];
         StringBuilder? word = null;
-        foreach (Match token in BashToken().Matches(command + "\n"))
+        foreach (var token in BashToken().Scan(command + "\n"))
         {
             if (token.Groups["space"].Success || token.Groups["end"].Success)
             {
@@ -78,7 +78,7 @@ internal static partial class ShellWords
     // cmd removes its carets outside quotes. One at the end of a line escapes the first character of the next.
     private static string RemoveCarets(string command)
     {
-        var tokens = CmdToken().Matches(command).TakeWhile(token => !token.Groups["end"].Success);
+        var tokens = CmdToken().Scan(command).TakeWhile(token => !token.Groups["end"].Success);
         return string.Concat(tokens.Select(token => token.Groups["escaped"] is { Success: true } escaped ? escaped.Value : token.Value));
     }
 
@@ -88,7 +88,7 @@ internal static partial class ShellWords
         List<string> words = [];
         StringBuilder? word = null;
         var (isQuoted, hasJustClosed) = (false, false);
-        foreach (Match token in WindowsToken().Matches(command + "\n"))
+        foreach (var token in WindowsToken().Scan(command + "\n"))
         {
             var (text, followsQuote) = (token.Value, hasJustClosed);
             hasJustClosed = false;
@@ -122,7 +122,7 @@ internal static partial class ShellWords
     [GeneratedRegex(
         """
         (?<skip>\\[ \t]*\n) | (?<space>\s | ;(?=\s) | (?<=\s)\#.*) | (?<end>(?<=\s)(\|\s* | 2?>)) | \{\{[^{}\n]*\}\}
-        | \$'(\\[\s\S]|[^'\\])*' | '[^']*' | "(\\[\s\S]|[^"\\])*" | \\. | \$[A-Za-z_{(] | .
+        | \$'(?>\\[\s\S]|[^'\\]+)*' | '[^']*' | "(?>\\[\s\S]|[^"\\]+)*" | \\. | \$[A-Za-z_{(] | \w+ | .
         """,
         RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex BashToken();
@@ -130,7 +130,7 @@ internal static partial class ShellWords
     [GeneratedRegex("""\{\{[^{}\n"\\]*\}\}|\\[$`"\\\n]|\$[A-Za-z_{(]|`""")]
     private static partial Regex InDoubleQuotes();
 
-    [GeneratedRegex(@"(\\(?<byte>x[0-9A-Fa-f]{1,2}|[0-7]{1,3}))+|\\u[0-9A-Fa-f]{1,4}|\\.")]
+    [GeneratedRegex(@"(?>\\(?<byte>x[0-9A-Fa-f]{1,2}|[0-7]{1,3}))+|\\u[0-9A-Fa-f]{1,4}|\\.")]
     private static partial Regex Escape();
 
     [GeneratedRegex("""\^(\n|(?<=\s\^)[ \t]+\n)?(?<escaped>[\s\S]?)|"[^"\n]*"?|(?<end>(?<=\s)[|>])|[\s\S]""")]

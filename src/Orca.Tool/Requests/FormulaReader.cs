@@ -10,20 +10,22 @@ namespace Orca.Tool.Requests;
 /// <summary>Translates an expression of a script, or throws an <see cref="UnsupportedScriptException"/>.</summary>
 internal sealed class FormulaReader
 {
-    private const int MaxSize = 100;
+    private const int MaxTerms = 100;
+    private const int MaxDepth = 150;
 
-    private readonly IReadOnlyDictionary<string, Formula> _scope;
-    private int _size;
+    private readonly ScriptScope _scope;
+    private int _terms;
+    private int _depth;
 
-    private FormulaReader(IReadOnlyDictionary<string, Formula> scope) => _scope = scope;
+    private FormulaReader(ScriptScope scope) => _scope = scope;
 
     public static Formula Null { get; } = new(Operation.Json, "null");
 
     /// <summary>Reads an expression, with the constants that it can use.</summary>
-    public static Formula Read(Node node, IReadOnlyDictionary<string, Formula> scope) => new FormulaReader(scope).Read(node);
+    public static Formula Read(Node node, ScriptScope scope) => new FormulaReader(scope).Read(node);
 
     /// <summary>Reads an expression that must be a fixed text.</summary>
-    public static string ReadName(Node node, IReadOnlyDictionary<string, Formula> scope) => new FormulaReader(scope).ReadName(node);
+    public static string ReadName(Node node, ScriptScope scope) => new FormulaReader(scope).ReadName(node);
 
     /// <summary>Returns a name with up to two dots, such as <c>client.global.set</c>, or null for any other expression.</summary>
     public static string? GetPath(Node node, int dots = 2) => node switch
@@ -38,16 +40,31 @@ internal sealed class FormulaReader
     private string ReadName(Node node) =>
         Read(node) is { Operation: Operation.Text } name ? name.Text : throw new UnsupportedScriptException(node);
 
-    private Formula Read(Node node) => node switch
+    // A term is a value with no other inside it, such as 1 or response.body.id.
+    private Formula Read(Node node)
     {
-        _ when ++_size > MaxSize => throw new UnsupportedScriptException(node),
+        if (++_depth > MaxDepth)
+        {
+            throw new UnsupportedScriptException(node, $"This expression is nested more than {MaxDepth} deep.");
+        }
+
+        var before = _terms;
+        var formula = Translate(node);
+        (_terms, _depth) = (Math.Max(_terms, before + 1), _depth - 1);
+        return _terms <= MaxTerms
+            ? formula
+            : throw new UnsupportedScriptException(node, $"This expression has more than {MaxTerms} terms.");
+    }
+
+    private Formula Translate(Node node) => node switch
+    {
         StringLiteral text => new(Operation.Text, text.Value),
         NumericLiteral number when double.IsFinite(number.Value) => Number(number.Value),
         UnaryExpression { Operator: Operator.UnaryNegation, Argument: NumericLiteral number } when double.IsFinite(number.Value) =>
             Number(-number.Value),
         BooleanLiteral truth => new(Operation.Json, truth.Value ? "true" : "false"),
         NullLiteral or Identifier { Name: "undefined" } => Null,
-        Identifier name when _scope.TryGetValue(name.Name, out var value) => value,
+        Identifier name when _scope.Find(name.Name) is { } value => value,
         TemplateLiteral template => ReadTemplate(template),
         ChainExpression chain => Read(chain.Expression),
         MemberExpression member => ReadMember(member),
@@ -89,7 +106,7 @@ internal sealed class FormulaReader
         "response.contentType.mimeType" => new(Operation.MediaType),
         _ when member is { Computed: true, Property: NumericLiteral { Value: 0 }, Object: CallExpression { Arguments: [var name] } call }
             && GetPath(call.Callee) == "response.headers.valuesOf" => new(Operation.FirstHeader, ReadName(name)),
-        not null when member.Object is Identifier owner && !_scope.ContainsKey(owner.Name) => throw new UnsupportedScriptException(member),
+        not null when member.Object is Identifier owner && _scope.Find(owner.Name) is null => throw new UnsupportedScriptException(member),
         _ => Call(
             Operation.Member,
             Read(member.Object),
@@ -106,7 +123,7 @@ internal sealed class FormulaReader
         ("Number", [var value]) => Call(Operation.AsNumber, Read(value)),
         ("String", [var value]) => AsText(Read(value)),
         ("jsonPath", [var value, var path])
-            when EarlierRequests.ReadPath(ReadName(path)) is { } steps && (_size += steps.Length) < MaxSize =>
+            when EarlierRequests.ReadPath(ReadName(path)) is { } steps && (_terms += steps.Length) < MaxTerms =>
             Read(value).Follow(steps),
         _ when call.Callee is MemberExpression { Computed: false, Property: Identifier method } member =>
             ReadMethod(call, member.Object, method.Name),
@@ -123,8 +140,29 @@ internal sealed class FormulaReader
         ("startsWith", [var part]) => Call(Operation.StartsWith, Read(owner), Read(part)),
         ("hasOwnProperty", [var name]) => Call(Operation.HasMember, Read(owner), Read(name)),
         ("toString", []) => AsText(Read(owner)),
+        ("trim", []) => Call(Operation.Trim, Read(owner)),
+        ("split", { Length: <= 2 } given) => ReadCut(Operation.Split, owner, given),
+        ("slice", { Length: <= 2 } given) => ReadCut(Operation.Slice, owner, given),
+        ("substring", { Length: <= 2 } given) => ReadCut(Operation.Substring, owner, given),
+        ("replace", { Length: 2 } given) => ReadCut(Operation.Replace, owner, given),
         _ => throw new UnsupportedScriptException(call),
     };
+
+    // Null stands for an argument that is left out. JavaScript's own null would mean 0 or "null".
+    private Formula ReadCut(Operation method, Node owner, Expression[] given)
+    {
+        return Call(method, Read(owner), ReadArgument(0), ReadArgument(1));
+
+        Formula ReadArgument(int index)
+        {
+            if (index >= given.Length)
+            {
+                return Null;
+            }
+
+            return Read(given[index]) is var value && value != Null ? value : throw new UnsupportedScriptException(given[index]);
+        }
+    }
 
     private static Formula AsText(Formula value) => Call(Operation.Plus, new(Operation.Text), value);
 

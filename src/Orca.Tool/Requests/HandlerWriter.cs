@@ -36,7 +36,7 @@ internal sealed class HandlerWriter(ProgramText code)
 
     private IEnumerable<string> Write(HandlerAction action) => action.Kind switch
     {
-        ActionKind.Capture => [$"values[{Quote(action.Text)}] = {WriteValue(action.Value!)};"],
+        ActionKind.Capture => [$"values[{Quote(action.Text)}] = {code.Call(nameof(RequestValues.Detach), WriteValue(action.Value!))};"],
         ActionKind.Assign => [$"{action.Text} = {WriteValue(action.Value!)};"],
         ActionKind.If =>
         [

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
+using Orca.Execution.Http;
 using Orca.Execution.Requests;
 using Orca.Hosting.Requests;
 using Orca.Plans;
@@ -14,6 +15,34 @@ internal sealed class ProgramWriter(IReadOnlyList<RequestTemplate> requests, Run
     private const string PasswordSecret = "accountPassword";
     private const string Values = "Dictionary<string, JsonNode?>";
 
+    private const string UploadClass = """
+
+        // A body of bytes and files. It reads the files while it is sent.
+        sealed class Upload(params object[] pieces) : HttpContent
+        {
+            protected override Task SerializeToStreamAsync(Stream stream, System.Net.TransportContext? context) =>
+                SerializeToStreamAsync(stream, context, CancellationToken.None);
+
+            protected override async Task SerializeToStreamAsync(Stream stream, System.Net.TransportContext? context, CancellationToken ct)
+            {
+                foreach (var piece in pieces)
+                {
+                    await using var source = Open(piece);
+                    await source.CopyToAsync(stream, ct);
+                }
+            }
+
+            protected override bool TryComputeLength(out long length)
+            {
+                length = pieces.Sum(piece => { using var source = Open(piece); return source.Length; });
+                return true;
+            }
+
+            static Stream Open(object piece) => piece is FileInfo file ? file.OpenRead() : new MemoryStream((byte[])piece);
+        }
+
+        """;
+
     private readonly RequestPart[] _parts = [.. requests.SelectMany(request => request.GetParts())];
     private readonly List<(int? Request, PartKind Kind, string Text)> _found = [];
     private readonly ProgramText _code = new();
@@ -23,7 +52,8 @@ internal sealed class ProgramWriter(IReadOnlyList<RequestTemplate> requests, Run
 
     private HttpSettings Http => plan.Scenarios[0].Http;
 
-    private IEnumerable<string> Parameters => _parts.Where(part => part.Secret is not null).Select(NameSecret).Distinct();
+    private IEnumerable<string> Parameters => _parts.Where(part => part.Secret is not null).Select(NameSecret)
+        .Union(plan.Parameters.Keys.Where(key => key == TlsFiles.PasswordParameter));
 
     public string Write()
     {
@@ -37,7 +67,7 @@ internal sealed class ProgramWriter(IReadOnlyList<RequestTemplate> requests, Run
             .. plan.Thresholds.Select(threshold => $"    .Threshold({Quote(threshold.Text)})"),
             "    .RunAsync();",
             .. _code.Functions.Select(function => $"\n{function}"),
-            ""]);
+            _parts.Any(part => part.Kind == PartKind.File) ? UploadClass.ReplaceLineEndings("\n") : ""]);
         return string.Join(
             '\n', [$"#:sdk Orca.Sdk@{OrcaVersion.Number}", .. FindNamespaces(code).Select(name => $"using {name};"), "", code]);
     }
@@ -53,11 +83,14 @@ internal sealed class ProgramWriter(IReadOnlyList<RequestTemplate> requests, Run
             settings.Add($"Auth = new(Orca.Plans.AuthScheme.{auth.Scheme}) {{ {account} }},");
         }
 
-        if (http.UnixSocket is { } socket)
-        {
-            settings.Add($"UnixSocket = {Quote(socket)},");
-        }
-
+        (string Name, string? Path)[] files =
+        [
+            (nameof(http.UnixSocket), http.UnixSocket),
+            (nameof(http.Trust), http.Trust == HttpSettings.TrustMachine ? null : http.Trust),
+            (nameof(http.Certificate), http.Certificate),
+            (nameof(http.CertificateKey), http.CertificateKey),
+        ];
+        settings.AddRange(files.Where(file => file.Path is not null).Select(file => $"{file.Name} = {Quote(file.Path!)},"));
         if (http.Resolve is [_, ..])
         {
             settings.Add($"Resolve = [{string.Join(", ", http.Resolve.Select(Quote))}],");
@@ -128,12 +161,18 @@ internal sealed class ProgramWriter(IReadOnlyList<RequestTemplate> requests, Run
         yield return string.Join(", ", options.OfType<string>()) is { Length: > 0 } set
             ? $"using var request = new UserRequest{arguments} {{ {set} }};"
             : $"using var request = new HttpRequestMessage{arguments};";
-        if (request.Version > 0)
+        if (request.GetVersion() is var (version, policy))
         {
-            yield return $"(request.Version, request.VersionPolicy) = (new({request.Version}, 0), HttpVersionPolicy.RequestVersionExact);";
+            yield return $"(request.Version, request.VersionPolicy) = (new({version.Major}, {version.Minor}), HttpVersionPolicy.{policy});";
         }
 
-        if (request.Body.Length > 0 || request.Headers.Any(header => IsOfContent(header.Name)))
+        if (request.Body.Any(part => part.Kind == PartKind.File))
+        {
+            var pieces =
+                request.Body.Select(part => part.Kind == PartKind.File ? $"new FileInfo({Quote(part.Text)})" : WriteBytes([part]));
+            yield return $"request.Content = new Upload({string.Join(", ", pieces)});";
+        }
+        else if (request.Body.Length > 0 || request.Headers.Any(header => IsOfContent(header.Name)))
         {
             yield return $"request.Content = new ByteArrayContent({WriteBytes(request.Body)});";
         }

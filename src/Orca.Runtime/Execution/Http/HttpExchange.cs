@@ -235,6 +235,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         if (isDiscarded || (request is UserRequest { NeedsBody: false } && response.IsSuccessStatusCode))
         {
             body.Discard();
+            body.IsLeftOpen = http.LeavesEventsOpen && body.Messages is { Measured: not null };
         }
 
         response.Content = _meter.Body = body;

@@ -41,6 +41,9 @@ internal sealed class ResponseBody : HttpContent
     /// <summary>Gets what counts the messages, if the body has any.</summary>
     public HttpStream? Messages { get; init; }
 
+    /// <summary>Gets or sets whether a client that buffers this body reads none of it, so that <see cref="DrainAsync"/> can.</summary>
+    public bool IsLeftOpen { get; set; }
+
     /// <summary>Leaves the reading to the test, and reports its end to a meter.</summary>
     public void HandOver(RequestMeter meter) => _meter = meter;
 
@@ -53,6 +56,16 @@ internal sealed class ResponseBody : HttpContent
         if (Headers.ContentLength > ScenarioHttp.MaxBufferedBody)
         {
             Headers.Remove("Content-Length");
+        }
+    }
+
+    /// <summary>Reads and drops the body, with a buffer that is small enough for many listeners.</summary>
+    public async Task DrainAsync(CancellationToken ct)
+    {
+        var (body, chunk) = (await CreateContentReadStreamAsync(ct), new byte[4096]);
+        while (await body.ReadAsync(chunk, ct) > 0)
+        {
+            // Reading counts the messages.
         }
     }
 
@@ -72,6 +85,11 @@ internal sealed class ResponseBody : HttpContent
 
     protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken ct)
     {
+        if (IsLeftOpen)
+        {
+            return;
+        }
+
         using var body = Open(await _inner.ReadAsStreamAsync(ct));
         await CopyAsync(body, _isDiscarded ? Stream.Null : stream, long.MaxValue, ct);
     }

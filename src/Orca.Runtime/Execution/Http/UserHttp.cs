@@ -55,6 +55,9 @@ internal sealed class UserHttp : IDisposable
 
     public RequestOutcomes Outcomes { get; }
 
+    /// <summary>Gets or sets whether the clients return server-sent events unread, where they would drop the body.</summary>
+    public bool LeavesEventsOpen { get; set; }
+
     /// <summary>Gets how the user logs in, or null if the plan has no log-in.</summary>
     public UserLogin? Login { get; private set; }
 

@@ -86,4 +86,11 @@ internal enum Operation
 
     /// <summary>The first of the headers with a name. <see cref="Header"/> joins them.</summary>
     FirstHeader,
+
+    // More functions of RequestValues, from format 3 on.
+    Split,
+    Slice,
+    Substring,
+    Replace,
+    Trim,
 }

@@ -29,7 +29,7 @@ internal sealed class HandlerRun(VirtualUser user, Step step, HttpRequestMessage
         switch (action.Kind)
         {
             case ActionKind.Capture:
-                Values[action.Text] = value;
+                Values[action.Text] = Detach(value);
                 return true;
             case ActionKind.Assign:
                 _variables[action.Text] = value;
@@ -84,6 +84,11 @@ internal sealed class HandlerRun(VirtualUser user, Step step, HttpRequestMessage
             Operation.AsNumber => AsNumber(given[0]),
             Operation.ParseJson => ParseJson(given[0]),
             Operation.WriteJson => WriteJson(given[0]),
+            Operation.Split => Split(given[0], given[1], given[2]),
+            Operation.Slice => Slice(given[0], given[1], given[2]),
+            Operation.Substring => Substring(given[0], given[1], given[2]),
+            Operation.Replace => Replace(given[0], given[1], given[2]),
+            Operation.Trim => Trim(given[0]),
             _ => throw new NotSupportedException($"Unknown operation {formula.Operation}."),
         };
     }

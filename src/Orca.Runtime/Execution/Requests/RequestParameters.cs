@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.Configuration;
@@ -15,13 +16,17 @@ internal static class RequestParameters
 {
     private const string Key = Redaction.PrivatePrefix + "requests";
     private const string LoginKey = Redaction.PrivatePrefix + "has-login";
-    private const int Format = 2;
+    private const int Format = 3;
+
+    // With the usual escapes, a text outside ASCII would outgrow the plan.
+    private static readonly RequestJsonContext Compact =
+        new(new(RequestJsonContext.Default.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 
     public static IEnumerable<(string Key, string Value)> Write(RequestTemplate[] requests)
     {
         var json = requests.All(IsOfFirstFormat)
-            ? JsonSerializer.SerializeToUtf8Bytes(requests, RequestJsonContext.Default.RequestTemplateArray)
-            : JsonSerializer.SerializeToUtf8Bytes(new(Format, requests), RequestJsonContext.Default.RequestDocument);
+            ? JsonSerializer.SerializeToUtf8Bytes(requests, Compact.RequestTemplateArray)
+            : JsonSerializer.SerializeToUtf8Bytes(new(requests.Any(CutsTexts) ? Format : 2, requests), Compact.RequestDocument);
         var pieces = Base64Url.EncodeToChars(json).Chunk(PlanLimits.MaxTextLength);
         var secrets = FindSecrets(requests).Where(secret => secret.Length <= PlanLimits.MaxTextLength).Distinct();
 
@@ -48,6 +53,8 @@ internal static class RequestParameters
     public static Type ChooseTest(RunPlan plan) =>
         plan.Parameters.ContainsKey(LoginKey) ? typeof(LoginRequestsTest) : typeof(RequestsTest);
 
+    private static bool CutsTexts(RequestTemplate request) => request.GetFormulas().Any(formula => formula.Operation >= Operation.Split);
+
     private static bool IsOfFirstFormat(RequestTemplate request) =>
         request is { IsLogin: false, IgnoresRedirects: false, IgnoresCookies: false, Timeout: null, Expected: null, Handler: null }
         && request.GetParts().All(part => part is { Kind: PartKind.Text }
@@ -68,7 +75,7 @@ internal static class RequestParameters
 
 internal sealed record RequestDocument(int Format, RequestTemplate[] Requests);
 
-[JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault, MaxDepth = 512)]
+[JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault, MaxDepth = 1536)]
 [JsonSerializable(typeof(RequestDocument))]
 [JsonSerializable(typeof(RequestTemplate[]))]
 internal sealed partial class RequestJsonContext : JsonSerializerContext;

@@ -6,7 +6,7 @@ namespace Orca.Execution.Requests;
 /// <param name="Url">An absolute address, or a path that continues the target.</param>
 /// <param name="Headers">The headers, with those of the body.</param>
 /// <param name="Body">The body; empty for none.</param>
-/// <param name="Version">2 or 3 for that HTTP version, or 0 for the plan's.</param>
+/// <param name="Version">1, 2, or 3 for HTTP/1.0, 2, or 3, or 0 for the plan's.</param>
 internal sealed record RequestTemplate(string Name, string Method, RequestPart[] Url, HeaderTemplate[] Headers, RequestPart[] Body, int Version = 0)
 {
     /// <summary>Gets whether a user sends it once, at its start.</summary>
@@ -25,6 +25,19 @@ internal sealed record RequestTemplate(string Name, string Method, RequestPart[]
     /// <summary>Gets what is done with its response, or null.</summary>
     public HandlerAction[]? Handler { get; init; }
 
+    /// <summary>Gets whether another version will do. Default: no. With a policy, version 0 is HTTP/1.1.</summary>
+    public HttpVersionPolicy? VersionPolicy { get; init; }
+
+    /// <summary>Returns the HTTP version that replaces the plan's, or null.</summary>
+    public (Version Number, HttpVersionPolicy Policy)? GetVersion() => (Version, VersionPolicy) switch
+    {
+        (0, null) => null,
+        (0, { } policy) => (new Version(1, 1), policy),
+        _ => (new Version(Version, 0), VersionPolicy ?? HttpVersionPolicy.RequestVersionExact),
+    };
+
+    public IEnumerable<Formula> GetFormulas() => HandlerAction.Flatten(Handler).SelectMany(action => action.Value?.Flatten() ?? []);
+
     public IEnumerable<RequestPart> GetParts() => Url.Concat(Headers.SelectMany(header => header.Value)).Concat(Body)
         .SelectMany(part => (part.Fallback ?? []).Prepend(part));
 
@@ -37,8 +50,7 @@ internal sealed record RequestTemplate(string Name, string Method, RequestPart[]
     };
 
     /// <summary>Returns whether its handler reads something.</summary>
-    public bool Reads(Operation source) =>
-        HandlerAction.Flatten(Handler).SelectMany(action => action.Value?.Flatten() ?? []).Any(formula => formula.Operation == source);
+    public bool Reads(Operation source) => GetFormulas().Any(formula => formula.Operation == source);
 }
 
 /// <summary>A header. With <paramref name="IsBasic"/>, its value is <c>user:password</c>, which is sent as basic authentication.</summary>
@@ -123,6 +135,9 @@ internal enum PartKind
 
     /// <summary>A random number whose limits are in millionths.</summary>
     RandomFloat,
+
+    /// <summary>An <see cref="UploadFile"/>. The text is its path.</summary>
+    File,
 }
 
 /// <summary>The ways to encode a value. Drones get the numbers, so add new ones at the end.</summary>

@@ -17,6 +17,20 @@ internal static class RequestValues
     public static string Require(Dictionary<string, JsonNode?> values, string name) =>
         AsText(values.GetValueOrDefault(name) ?? throw new InvalidOperationException($"No response has given '{name}' a value."));
 
+    // A part of a body keeps the whole body in memory, and so does its clone.
+    public static JsonNode? Detach(JsonNode? value)
+    {
+        try
+        {
+            return value?.Parent is null ? value : JsonNode.Parse(value.ToJsonString());
+        }
+        catch (InvalidOperationException)
+        {
+            // .NET can't write half of a surrogate pair.
+            return value!.DeepClone();
+        }
+    }
+
     public static string? ReadHeader(HttpHeaders headers, HttpContent? content, string name) =>
         headers.NonValidated.TryGetValues(name, out var found) || content?.Headers.NonValidated.TryGetValues(name, out found) == true
             ? found.ToString()
@@ -110,6 +124,8 @@ internal static class RequestValues
         (JsonArray items, "length") => items.Count,
         (JsonArray items, var name) => int.TryParse(name, CultureInfo.InvariantCulture, out var i) ? items.ElementAtOrDefault(i) : null,
         (_, "length") when TypeOf(value) == "string" => AsText(value).Length,
+        (_, var name) when TypeOf(value) == "string" && int.TryParse(name, CultureInfo.InvariantCulture, out var i) =>
+            AsText(value) is var text && i >= 0 && i < text.Length ? text[i..(i + 1)] : null,
         _ => null,
     };
 
@@ -157,8 +173,92 @@ internal static class RequestValues
     {
         ("undefined", _) or (_, "undefined") => null,
         ("number", "number") => ToDouble(left) + ToDouble(right) is var sum && double.IsFinite(sum) ? sum : null,
-        _ => AsText(left) + AsText(right),
+        _ => JoinItems(left) + JoinItems(right),
     };
+
+    public static string JoinItems(JsonNode? value) =>
+        value is JsonArray items ? string.Join(',', items.Select(item => item is null ? "" : JoinItems(item))) : AsText(value);
+
+    public static JsonNode? Split(JsonNode? value, JsonNode? separator, JsonNode? limit)
+    {
+        if (TypeOf(value) != "string")
+        {
+            return null;
+        }
+
+        var pieces = (separator is null ? null : JoinItems(separator)) switch
+        {
+            null => [AsText(value)],
+            "" => AsText(value).Select(character => $"{character}"),
+            var between => AsText(value).Split(between),
+        };
+        var count = unchecked((uint)(long)(ToInteger(limit, -1) % (1L << 32)));
+        return new JsonArray([.. pieces.Take(int.CreateSaturating(count)).Select(piece => (JsonNode)piece)]);
+    }
+
+    public static JsonNode? Slice(JsonNode? value, JsonNode? start, JsonNode? end)
+    {
+        if (value is not JsonArray && TypeOf(value) != "string")
+        {
+            return null;
+        }
+
+        var length = (value as JsonArray)?.Count ?? AsText(value).Length;
+        var first = Locate(ToInteger(start, 0));
+        var range = first..Math.Max(first, Locate(ToInteger(end, length)));
+        return value is JsonArray items
+            ? new JsonArray([.. items.Take(range).Select(item => Detach(item))])
+            : (JsonNode)AsText(value)[range];
+
+        int Locate(double index) => (int)Math.Clamp(index < 0 ? length + index : index, 0, length);
+    }
+
+    public static string? Substring(JsonNode? value, JsonNode? start, JsonNode? end)
+    {
+        if (TypeOf(value) != "string")
+        {
+            return null;
+        }
+
+        var text = AsText(value);
+        var one = (int)Math.Clamp(ToInteger(start, 0), 0, text.Length);
+        var other = (int)Math.Clamp(ToInteger(end, text.Length), 0, text.Length);
+        return text[Math.Min(one, other)..Math.Max(one, other)];
+    }
+
+    // Replaces only the first occurrence.
+    public static string? Replace(JsonNode? value, JsonNode? part, JsonNode? replacement)
+    {
+        if (TypeOf(value) != "string" || part is null || replacement is null)
+        {
+            return null;
+        }
+
+        var (text, found) = (AsText(value), JoinItems(part));
+        var at = text.IndexOf(found, StringComparison.Ordinal);
+        if (at < 0)
+        {
+            return text;
+        }
+
+        var (before, after) = (text[..at], text[(at + found.Length)..]);
+        var inserted = Regex.Replace(
+            JoinItems(replacement), @"\$[$&`']", mark => mark.Value[1] switch { '&' => found, '`' => before, '\'' => after, _ => "$" });
+        return before + inserted + after;
+    }
+
+    // JavaScript's white space has U+FEFF, but not U+0085.
+    public static string? Trim(JsonNode? value) => TypeOf(value) != "string" ? null : AsText(value).Trim(
+    [
+        .. "\t\n\v\f\r \u00A0\u1680\u2028\u2029\u202F\u205F\u3000\uFEFF",
+        .. "\u2000\u2001\u2002\u2003\u2004\u2005\u2006\u2007\u2008\u2009\u200A",
+    ]);
+
+    public static double ToInteger(JsonNode? value, double ifMissing)
+    {
+        var number = value is null ? ifMissing : ToDouble(value);
+        return double.IsNaN(number) ? 0 : Math.Truncate(number);
+    }
 
     // Keeps the characters that a form's syntax uses, and escapes that are already there.
     public static string EncodeForm(string text) =>

@@ -4,6 +4,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Configuration;
+using Orca.Execution.Http;
+using Orca.Execution.Users;
 
 namespace Orca.Execution.Requests;
 
@@ -71,7 +73,14 @@ internal class RequestsTest : ILoadTest
             http.Timeout = timeout;
         }
 
+        var user = (SimulatedUser)visit.User;
+        user.OwnHttp.LeavesEventsOpen = template is { IsLogin: false, Timeout: null };
         using var response = await http.SendAsync(request, ct);
+        if (response.Content is ResponseBody { IsLeftOpen: true } events)
+        {
+            await prepared.Events.ReadAsync(user, events, ct);
+        }
+
         if (template is { IsLogin: true, Expected: null } && (int)response.StatusCode >= 400)
         {
             response.EnsureSuccessStatusCode();
@@ -106,14 +115,14 @@ internal class RequestsTest : ILoadTest
         var request = new UserRequest(HttpMethod.Parse(template.Method), "")
         {
             RequestUri = prepared.FixedAddress ?? CreateAddress(prepared, getText),
-            Content = template.Body.Length == 0 ? null : new ByteArrayContent(prepared.FixedBody ?? Encode(template.Body, getText)),
+            Content = template.Body.Length == 0 ? null : CreateContent(prepared, getText),
             FollowsRedirects = !template.IgnoresRedirects,
             UsesCookies = !template.IgnoresCookies,
             NeedsBody = prepared.ReadsBody,
         };
-        if (template.Version > 0)
+        if (template.GetVersion() is { } version)
         {
-            (request.Version, request.VersionPolicy) = (new(template.Version, 0), HttpVersionPolicy.RequestVersionExact);
+            (request.Version, request.VersionPolicy) = version;
         }
 
         foreach (var header in template.Headers)
@@ -139,6 +148,13 @@ internal class RequestsTest : ILoadTest
         prepared.FixedAddress = parts.All(part => part.Kind == PartKind.Text) ? address : null;
         return address;
     }
+
+    private static ByteArrayContent CreateContent(Prepared prepared, Func<RequestPart, string> getText) => prepared.Files is { } files
+        ? CreateUpload(prepared.Template.Body, files, getText)
+        : new ByteArrayContent(prepared.FixedBody ?? Encode(prepared.Template.Body, getText));
+
+    private static UploadContent CreateUpload(RequestPart[] body, UploadFile?[] files, Func<RequestPart, string> getText) =>
+        new([.. body.Zip(files, (part, file) => (part.Bytes ?? Encoding.UTF8.GetBytes(file is null ? getText(part) : ""), file))]);
 
     private static byte[] Encode(RequestPart[] body, Func<RequestPart, string> getText) =>
         [.. body.SelectMany(part => part.Bytes ?? Encoding.UTF8.GetBytes(getText(part)))];
@@ -179,6 +195,12 @@ internal class RequestsTest : ILoadTest
 
         public byte[]? FixedBody { get; } =
             Template.Body.All(part => part.Kind is PartKind.Text or PartKind.Bytes) ? Encode(Template.Body, part => part.Text) : null;
+
+        /// <summary>Gets the file of each part of the body, or null if none has one.</summary>
+        public UploadFile?[]? Files { get; } =
+            Template.Body.Any(part => part.Kind == PartKind.File) ? Array.ConvertAll(Template.Body, UploadFile.Of) : null;
+
+        public EventStreams Events { get; } = new();
 
         public Uri? FixedAddress { get; set; }
     }

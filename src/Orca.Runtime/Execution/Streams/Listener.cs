@@ -24,6 +24,17 @@ internal sealed class Listener(SimulatedUser user)
 
     public async ValueTask ListenAsync(CancellationToken ct)
     {
+        var failure = await WaitAsync(thinks: true, ct);
+        Record(reachedEnd: failure is null);
+        if (failure is not null)
+        {
+            throw failure;
+        }
+    }
+
+    /// <summary>Waits without recording anything. Returns what has ended the wait, unless that was the plan.</summary>
+    public async Task<Exception?> WaitAsync(bool thinks, CancellationToken ct)
+    {
         var (wait, scope, now) = (new Wait(), new StepUse(user.CurrentStep), Load.Run.Clock.Now);
         if (!user.IsIterating || Interlocked.CompareExchange(ref _wait, wait, null) is not null)
         {
@@ -31,7 +42,11 @@ internal sealed class Listener(SimulatedUser user)
         }
 
         (_quietSince, _measured, _hasHeard, Load.HasListeners) = (now, 0, false, true);
-        user.Activity.BeginThink(scope);
+        if (thinks)
+        {
+            user.Activity.BeginThink(scope);
+        }
+
         using var once = Load.Recorder.HasTranscript ? new CancellationTokenSource(LengthOfOnce, user.Context.Clock) : null;
         using var ending = once?.Token.UnsafeRegister(static listener => ((Listener)listener!).End(null), this);
         using var canceling =
@@ -45,12 +60,12 @@ internal sealed class Listener(SimulatedUser user)
         }
 
         var failure = await wait.Task;
-        user.Activity.EndThink(scope, isCanceled: failure is OperationCanceledException);
-        Record(reachedEnd: failure is null);
-        if (failure is not null)
+        if (thinks)
         {
-            throw failure;
+            user.Activity.EndThink(scope, isCanceled: failure is OperationCanceledException);
         }
+
+        return failure;
     }
 
     /// <summary>Ends the wait, if there is one. The user goes on in its turn, and not on the caller's thread.</summary>
@@ -85,7 +100,7 @@ internal sealed class Listener(SimulatedUser user)
         _measured += Load.PartAt(now) == MeasuredPart.Measured ? 1 : 0;
     }
 
-    private void Record(bool reachedEnd)
+    public void Record(bool reachedEnd)
     {
         var clock = Load.Run.Clock;
         var until = Math.Min(clock.Now, user.DismissedAt);

@@ -30,6 +30,8 @@ internal sealed class UserStreams(SimulatedUser user)
     /// <summary>Gets the timestamp up to which the plan had work for a user that is now dismissed.</summary>
     public long WantedUntil => user.HasPlannedTime || user.IsIterating ? user.DismissedAt : Math.Min(user.DismissedAt, _lastWorked);
 
+    public Listener Listener => _listener ??= new(user);
+
     public UserStamps Stamps => _stamps ?? Interlocked.CompareExchange(ref _stamps, new(user), null) ?? _stamps;
 
     public void Add(MeasuredStream stream, int level)
@@ -87,7 +89,7 @@ internal sealed class UserStreams(SimulatedUser user)
 
     public ValueTask ListenAsync(CancellationToken ct)
     {
-        var listener = _listener ??= new(user);
+        var listener = Listener;
         var listening = listener.ListenAsync(ct);
         foreach (var stream in Copy())
         {
