@@ -49,6 +49,9 @@ internal enum ProblemCode
     /// <summary>A drone's setup failed, and the run went on without that drone.</summary>
     FailedSetUp,
 
+    /// <summary>A drone is set up, but started no user of a scenario. The other drones have users of it too.</summary>
+    FailedStarts,
+
     /// <summary>A user's stop threw, or outlasted its time.</summary>
     FailedStop,
 

@@ -59,7 +59,8 @@ internal sealed class LoadEngine : IAsyncDisposable
     /// <summary>Gets the run time, which is negative before the start. Valid after <see cref="Start"/>. Thread-safe.</summary>
     public TimeSpan RunTime => _clock.At(_clock.Now);
 
-    /// <summary>Sets up each test, and starts the users that a share needs at time zero. With a problem, the drone can't take part in the run.</summary>
+    /// <summary>Sets up each test, and starts the users that a share needs at time zero.</summary>
+    /// <returns>Null, <see cref="ProblemCode.FailedStarts"/>, or why the drone can't take part in the run.</returns>
     public async Task<Problem?> SetUpAsync(Share provisional, CancellationToken ct)
     {
         Headroom.Join(EndAtLimit);
@@ -67,15 +68,19 @@ internal sealed class LoadEngine : IAsyncDisposable
 
         // Users may already wait while they start.
         BeginDispatching();
+        Problem? failedStarts = null;
         foreach (var scenario in _scenarios)
         {
-            if (await scenario.SetUpAsync(provisional, ct) is { } problem)
+            var problem = await scenario.SetUpAsync(provisional, ct);
+            if (problem is { Code: not ProblemCode.FailedStarts })
             {
                 return problem;
             }
+
+            failedStarts ??= problem;
         }
 
-        return null;
+        return failedStarts;
     }
 
     /// <summary>Starts the load. Run time 0 is at <paramref name="start"/>, a timestamp of the engine's clock, usually in the future.</summary>

@@ -44,7 +44,10 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         _isSetUp = true;
         var problem = _load.Http.SetUp() ?? await _hooks.SetUpAsync(ct);
         _load.Test = SimulatedUser.TrackCallers(_load.Test);
-        return problem ?? await _hooks.StartUsersAsync([.. _users.UsersAtZero(provisional), .. _arrivals.UsersAtZero(provisional)], ct);
+        return problem ?? await _hooks.StartUsersAsync(
+            [.. _users.UsersAtZero(provisional), .. _arrivals.UsersAtZero(provisional)],
+            inSwarm: Math.Max(_users.CountWantedAtZero(), _arrivals.CountWantedAtZero()),
+            ct);
     }
 
     public void Begin(ShareTimeline timeline)

@@ -24,10 +24,16 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
         CallAsync(nameof(ILoadTest.TearDownAsync), load.Test.TearDownAsync, ct);
 
     /// <summary>Starts users. If only some of them fail, this is no problem: they start again with the load.</summary>
-    public async Task<Problem?> StartUsersAsync(IReadOnlyList<SimulatedUser> users, CancellationToken ct)
+    public async Task<Problem?> StartUsersAsync(IReadOnlyList<SimulatedUser> users, int inSwarm, CancellationToken ct)
     {
         var problem = await ForEachAsync(nameof(ILoadTest.StartUserAsync), users, StartUserAsync, ct);
-        return load.Recorder.Users == 0 || ct.IsCancellationRequested ? problem : null;
+        if (problem is null || ct.IsCancellationRequested)
+        {
+            return problem;
+        }
+
+        var hasEachDroneUsers = options.Drone.Count > 1 && inSwarm >= options.Drone.Count;
+        return load.Recorder.Users > 0 ? null : problem with { Code = hasEachDroneUsers ? ProblemCode.FailedStarts : problem.Code };
     }
 
     /// <summary>Stops all users that were started, and returns the first problem.</summary>

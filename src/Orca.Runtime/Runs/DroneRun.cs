@@ -213,13 +213,15 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
     private async Task<bool> SetUpAsync(ITestWorker worker, CancellationToken ct)
     {
         var place = new WorkerPlace(Place, ExpectedShare, Document.SwarmState);
-        if (await TimeLimit.RunAsync("The setup (setUpTimeout)", membership.Plan!.SetUpTimeout, options.Clock, token => _setUp = worker.SetUpAsync(place, token), ct) is { } problem)
+        var problem = await TimeLimit.RunAsync(
+            "The setup (setUpTimeout)", membership.Plan!.SetUpTimeout, options.Clock, token => _setUp = worker.SetUpAsync(place, token), ct);
+        if (problem is not null && !(problem.Code == ProblemCode.FailedStarts && Document.WeighsFailedStarts))
         {
             await FailAsync(problem, ct);
             return false;
         }
 
-        await membership.ShowAsync(static own => own with { State = MemberState.Armed }, ct);
+        await membership.ShowAsync(own => own with { State = MemberState.Armed, Reason = problem?.ToString() }, ct);
         DroneLog.Armed(options.Logger, options.Drone, Document.Run, membership.Clock.Error.TotalMilliseconds);
         return true;
     }

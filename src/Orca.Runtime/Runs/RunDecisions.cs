@@ -42,7 +42,7 @@ internal static class RunDecisions
 
         var roster = joined.OrderBy(member => member.Record.Drone, StringComparer.Ordinal).Take(quorum.Max)
             .Select((member, index) => new RosterEntry(member.Record.Drone, member.Record.Life, member.Record.Host, index, RosterState.Active)).ToImmutableArray();
-        return new(run.Document with { Phase = RunPhase.Starting, Roster = roster, SwarmSetUpBy = roster[0].Member })
+        return new(run.Document with { Phase = RunPhase.Starting, Roster = roster, SwarmSetUpBy = roster[0].Member, WeighsFailedStarts = true })
         {
             Guards = [.. roster.Select(entry => (MemberRecord.MovePrefix + entry.Member, run.Members[entry.Member].MoveVersion))],
         };
@@ -84,8 +84,16 @@ internal static class RunDecisions
             return dropped;
         }
 
+        // A member whose users couldn't start may be broken, or just have the wrong accounts. It stays if others can't run without it.
         var active = run.Document.Active.ToList();
-        return active.TrueForAll(entry => run.Find(entry.Member)?.State == MemberState.Armed)
+        var armed = active.Select(entry => run.Find(entry.Member)).Where(member => member?.State == MemberState.Armed).ToList();
+        var withUsers = armed.Count(member => member!.Record.Reason is null);
+        if (armed.Count == active.Count && withUsers < armed.Count && (withUsers == 0 || withUsers >= run.Plan.Quorum.Min))
+        {
+            return DropMembers(run, member => member.Record.Reason is not null);
+        }
+
+        return armed.Count == active.Count
             ? new(run.Document with
             {
                 Phase = RunPhase.Running,
@@ -95,10 +103,10 @@ internal static class RunDecisions
             : null;
     }
 
-    private static Decision? DropMembers(RunStatus run, Func<MemberView, bool> isOverdue)
+    private static Decision? DropMembers(RunStatus run, Func<MemberView, bool> isUnfit)
     {
         var roster = run.Document.Roster
-            .Select(entry => entry.State == RosterState.Active && run.Find(entry.Member) is { } member && (member.State == MemberState.Failed || member.IsLost || isOverdue(member))
+            .Select(entry => entry.State == RosterState.Active && run.Find(entry.Member) is { } member && (member.State == MemberState.Failed || member.IsLost || isUnfit(member))
                 ? entry with { State = RosterState.Dropped, Reason = member.Record.Reason ?? "it was not ready in time" }
                 : entry)
             .ToImmutableArray();

@@ -19,7 +19,7 @@ internal sealed record MemberRecord
     /// <summary>The run time at which it ends its load because it was asked to stop, or null. The others take over its slots from then on.</summary>
     public double? LeavesAtMs { get; init; }
 
-    /// <summary>Why it declined or failed.</summary>
+    /// <summary>Why it declined or failed, or is armed although its users couldn't start.</summary>
     public string? Reason { get; init; }
 
     /// <summary>What failed outside its iterations, once it has finished. Drones before Orca 2.3 give only a reason.</summary>

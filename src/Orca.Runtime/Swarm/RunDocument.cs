@@ -37,6 +37,10 @@ internal sealed record RunDocument
     /// <summary>The members, once the quorum has joined.</summary>
     public ImmutableArray<RosterEntry> Roster { get; init; } = [];
 
+    /// <summary>Whether the leader decides about members that are armed without a started user. Those before Orca 2.3 don't.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WeighsFailedStarts { get; init; }
+
     /// <summary>The member that runs the setup and the teardown for the swarm.</summary>
     public string? SwarmSetUpBy { get; init; }
 

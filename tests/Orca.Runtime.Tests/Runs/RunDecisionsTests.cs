@@ -80,6 +80,22 @@ public sealed class RunDecisionsTests
         Assert.Equal(["128:0+2*64", "128:1+2*64"], next.Shares.Select(share => share.Slots.ToString()));
     }
 
+    [Theory]
+    [InlineData(2, null, "Running", 2)]
+    [InlineData(1, null, "Starting", 1)]
+    [InlineData(2, "401", "Aborted", 0)]
+    public void Starting_OneHasStartedNoUser_KeepsItIfTheOthersNeedIt(int quorum, string? ofOther, string phase, int active)
+    {
+        var run = Starting(quorum) with { Members = Members(Armed("a", "401"), Armed("b", ofOther)) };
+
+        var next = Decide(run with { Document = run.Document with { SwarmIsSetUp = true } })!.Next;
+
+        Assert.Equal((true, phase, active), (next.WeighsFailedStarts, $"{next.Phase}", next.Active.Count()));
+
+        static MemberView Armed(string drone, string? reason) =>
+            Member(drone) with { Record = Record(drone, MemberState.Armed) with { Reason = reason } };
+    }
+
     [Fact]
     public void Running_NothingHasHappened_Waits() => Assert.Null(Decide(Running()));
 

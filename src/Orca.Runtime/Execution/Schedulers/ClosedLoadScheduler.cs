@@ -56,7 +56,10 @@ internal sealed class ClosedLoadScheduler
     public bool IsOver { get; private set; }
 
     /// <summary>Creates the users that work at time zero under a share.</summary>
-    public IReadOnlyList<ClosedUser> UsersAtZero(Share share)
+    public IReadOnlyList<ClosedUser> UsersAtZero(Share share) =>
+        [.. Enumerable.Range(0, CountWantedAtZero()).Where(user => share.Slots.Owns(user)).Select(user => Users.GetOrAdd(user, _endless))];
+
+    public int CountWantedAtZero()
     {
         var users = _schedule.UsersAt(TimeSpan.Zero);
         foreach (var block in _schedule.IterationBlocks)
@@ -64,7 +67,7 @@ internal sealed class ClosedLoadScheduler
             users = block.From == TimeSpan.Zero ? Math.Max(users, block.Users) : users;
         }
 
-        return [.. Enumerable.Range(0, users).Where(user => share.Slots.Owns(user)).Select(user => Users.GetOrAdd(user, _endless))];
+        return users;
     }
 
     /// <summary>Takes the run's first share. Returns the users that were created for a provisional share and belong to other drones now.</summary>

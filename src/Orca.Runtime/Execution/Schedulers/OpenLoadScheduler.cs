@@ -48,16 +48,13 @@ internal sealed class OpenLoadScheduler
     /// <summary>Creates the users to start before time zero under a share.</summary>
     public IReadOnlyList<ArrivalUser> UsersAtZero(Share share)
     {
-        var wanted = 0;
-        foreach (var stage in _load.Scenario.Load.OfType<RateStage>())
-        {
-            wanted = Math.Max(wanted, Math.Min(stage.UsersAtStart, _load.Scenario.MaxUsers));
-        }
-
-        var users = Enumerable.Range(0, (int)share.Slots.CountBelow(wanted)).Select(_ => CreateUser()).ToList();
+        var users = Enumerable.Range(0, (int)share.Slots.CountBelow(CountWantedAtZero())).Select(_ => CreateUser()).ToList();
         users.ForEach(Users.PushIdle);
         return users;
     }
+
+    public int CountWantedAtZero() => _load.Scenario.Load.OfType<RateStage>()
+        .Select(stage => Math.Min(stage.UsersAtStart, _load.Scenario.MaxUsers)).DefaultIfEmpty().Max();
 
     public void Begin(ShareTimeline timeline) => _timeline = timeline;
 

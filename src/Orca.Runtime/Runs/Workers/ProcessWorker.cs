@@ -104,7 +104,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             Provisional = ShareBody.Create(place.Provisional),
             SwarmState = new(place.SwarmState.ToDictionary(), StringComparer.Ordinal),
         },
-        ct)).Problem;
+        ct)).ProblemWithCode;
 
     public void Start(Share share, long start)
     {
@@ -247,7 +247,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
                 break;
             case FrameKind.Completed when FrameCodec.Body<ResponseBody>(frame) is var end:
                 Interlocked.Exchange(ref _deadline, long.MaxValue);
-                _completion.TrySetResult(end.Problem is null ? null : end.Problem with { Code = end.Code });
+                _completion.TrySetResult(end.ProblemWithCode);
                 _snapshots.Writer.TryComplete();
                 break;
             case FrameKind.Heartbeat:

@@ -51,6 +51,9 @@ internal sealed record ResponseBody(int Request, Problem? Problem)
     /// <summary>The problem's code, which its JSON lacks.</summary>
     public ProblemCode Code { get; init; } = Problem?.Code ?? ProblemCode.None;
 
+    [JsonIgnore]
+    public Problem? ProblemWithCode => Problem is null ? null : Problem with { Code = Code };
+
     public bool WaitsForCompiler { get; init; }
 
     /// <summary>Whether any test has a setup for the swarm.</summary>
