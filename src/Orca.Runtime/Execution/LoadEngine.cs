@@ -25,7 +25,7 @@ internal sealed class LoadEngine : IAsyncDisposable
     private readonly RunState _run;
     private readonly LoadDrain _drain;
     private readonly ImmutableArray<ScenarioEngine> _scenarios;
-    private ShareTimeline? _timeline;
+    private Share? _share;
     private volatile DroneHealthProbe? _health;
     private Task _cutting = Task.CompletedTask;
     private int _newestEpoch;
@@ -87,19 +87,19 @@ internal sealed class LoadEngine : IAsyncDisposable
     /// <remarks>No work starts before the first call of <see cref="ExtendLease"/>.</remarks>
     public void Start(Share share, long start)
     {
-        if (_timeline is not null)
+        if (_share is not null)
         {
             throw new InvalidOperationException("The load has already started.");
         }
 
-        _timeline = new ShareTimeline(share);
+        _share = share;
         _run.Traces?.Follow(share);
         _clock.StartAt(start);
         _run.Shared = new(start, TimeSpan.Zero);
         _endsAt = _clock.TimestampAt(_options.Plan.Duration);
         foreach (var scenario in _scenarios)
         {
-            scenario.Begin(_timeline);
+            scenario.Begin(share);
         }
 
         ExecutionLog.LoadBegins(_options.Logger, _clock.Duration(start - _clock.Now), share.Slots.Count, share.Slots.Total);
@@ -318,17 +318,17 @@ internal sealed class LoadEngine : IAsyncDisposable
 
         while (_updates.TryDequeue(out var share))
         {
-            if (share.Epoch <= _timeline!.Current.Epoch)
+            if (share.Epoch <= _share!.Epoch)
             {
                 continue;
             }
 
             foreach (var scenario in _scenarios)
             {
-                scenario.CountMissed(share, _timeline, now);
+                scenario.Apply(share, now);
             }
 
-            _timeline.Apply(share);
+            _share = share;
             _run.Traces?.Follow(share);
             ExecutionLog.ShareApplied(_options.Logger, share.Epoch, share.From, share.Slots.Count, share.Slots.Total);
         }

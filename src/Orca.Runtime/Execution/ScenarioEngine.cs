@@ -15,6 +15,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     private readonly OpenLoadScheduler _arrivals;
     private readonly ClosedLoadScheduler _users;
     private readonly bool _hasTearDown;
+    private ShareTimeline? _timeline;
     private bool _isSetUp;
     private bool _hasDismissedAll;
     private long _dismissAt = long.MaxValue;
@@ -42,6 +43,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     {
         // Set first, so that a failed setup is torn down as well.
         _isSetUp = true;
+        provisional = Shift(provisional);
         var problem = _load.Http.SetUp() ?? await _hooks.SetUpAsync(ct);
         _load.Test = SimulatedUser.TrackCallers(_load.Test);
         return problem ?? await _hooks.StartUsersAsync(
@@ -50,12 +52,13 @@ internal sealed class ScenarioEngine : IAsyncDisposable
             ct);
     }
 
-    public void Begin(ShareTimeline timeline)
+    public void Begin(Share share)
     {
+        _timeline = new(Shift(share));
         _load.Begin();
         _dismissAt = _load.Dismissals.EndsEarly ? _load.Run.Clock.TimestampAt(_load.Scenario.End) : long.MaxValue;
-        _arrivals.Begin(timeline);
-        _stoppingLost = _hooks.StopUsersAsync(_users.Begin(timeline), _load.Run.Cut);
+        _arrivals.Begin(_timeline);
+        _stoppingLost = _hooks.StopUsersAsync(_users.Begin(_timeline), _load.Run.Cut);
     }
 
     public long Advance(long now)
@@ -87,10 +90,12 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         DismissAllIfOver();
     }
 
-    /// <summary>Counts the arrivals as missed that a new share adds too late.</summary>
-    public void CountMissed(Share share, ShareTimeline before, long now)
+    /// <summary>Takes a later share, and counts the arrivals as missed that it adds too late.</summary>
+    public void Apply(Share share, long now)
     {
-        var missed = _arrivals.CountMissed(share, before, now);
+        share = Shift(share);
+        var missed = _arrivals.CountMissed(share, _timeline!, now);
+        _timeline!.Apply(share);
         if (missed > 0)
         {
             ExecutionLog.ArrivalsCameLate(_logger, missed, _load.Scenario.Name);
@@ -146,6 +151,8 @@ internal sealed class ScenarioEngine : IAsyncDisposable
             AllUsers().ForEach(user => user.Dismiss());
         }
     }
+
+    private Share Shift(Share share) => share with { Slots = share.Slots.Shift(_load.Shift) };
 
     private List<SimulatedUser> AllUsers() => [.. _users.Users.All, .. _arrivals.Users.All];
 }

@@ -27,6 +27,7 @@ internal sealed class ScenarioLoad : IDisposable
         Recorder = options.Recorder[index];
         Context = new ScenarioContext(options, test, this);
         Drone = options.Drone;
+        Shift = ScenarioShifts.Read(options.SwarmState, Scenario.Name);
         var seed = options.Plan.Seed ?? 0;
         Seed = SeededRandom.Mix((ulong)seed, SeededRandom.Hash(Scenario.Name));
         Sender = SeededRandom.Mix(SeededRandom.Mix(Seed, (ulong)Drone.Index), (ulong)run.Clock.Now);
@@ -97,6 +98,9 @@ internal sealed class ScenarioLoad : IDisposable
     public LoadTestContext Context { get; }
 
     public DroneInfo Drone { get; }
+
+    /// <summary>Gets the slot of the scenario's first user, and of its first arrival.</summary>
+    public int Shift { get; }
 
     /// <summary>Gets or sets the schedule. The dispatcher replaces it when the load is changed.</summary>
     public ScenarioSchedule Schedule { get; set; }

@@ -68,7 +68,13 @@ internal static class RunDecisions
         var document = run.Document;
         if (run.Find(document.SwarmSetUpBy!) is { State: MemberState.SwarmSetUp, Record: var record })
         {
-            return new(document with { SwarmIsSetUp = true, SwarmState = record.SwarmState ?? document.SwarmState });
+            var state = record.SwarmState ?? document.SwarmState;
+            if (document.Active.All(entry => run.Find(entry.Member) is { Record.FollowsShifts: true }))
+            {
+                state = ScenarioShifts.AddTo(state, run.Plan, document.Active.Count());
+            }
+
+            return new(document with { SwarmIsSetUp = true, SwarmState = state });
         }
 
         var isOverdue = run.SinceLastStep >= run.Plan.SetUpTimeout + RunTimings.LostAfter;

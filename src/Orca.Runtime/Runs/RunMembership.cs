@@ -51,6 +51,7 @@ internal sealed class RunMembership
             Host = options.Host,
             State = MemberState.Joined,
             FollowsChanges = true,
+            FollowsShifts = true,
             NotIsolated = options.Workers.NotIsolated?.ToString(),
         };
         Name = MemberRecord.NameOf(options.Drone, options.Life);

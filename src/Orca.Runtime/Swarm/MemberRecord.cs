@@ -37,6 +37,9 @@ internal sealed record MemberRecord
     /// <summary>Whether it obeys changes of the load. Drones of Orca 2.0 don't.</summary>
     public bool FollowsChanges { get; init; }
 
+    /// <summary>Whether it obeys <see cref="Plans.Schedule.ScenarioShifts"/>. Drones before Orca 2.3 don't.</summary>
+    public bool FollowsShifts { get; init; }
+
     /// <summary>Why its host can't give the test a separate process, or null. A leader before Orca 2.2 skips it.</summary>
     public string? NotIsolated { get; init; }
 

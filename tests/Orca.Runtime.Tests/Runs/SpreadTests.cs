@@ -1,0 +1,108 @@
+using System.Collections.Immutable;
+using System.Runtime.Loader;
+using System.Text;
+using Orca.Execution;
+using Orca.Plans;
+using Orca.Plans.Schedule;
+using Orca.Runs.Workers;
+using Orca.Swarm;
+using Orca.TestKit;
+using Orca.Tests.Execution;
+using Orca.Tests.Results;
+using Orca.Tests.Simulation;
+
+namespace Orca.Tests.Runs;
+
+/// <summary>The scenarios of a plan together are spread evenly over the drones.</summary>
+public sealed class SpreadTests
+{
+    private static readonly ImmutableSortedDictionary<string, string> NoState = ImmutableSortedDictionary<string, string>.Empty;
+
+    [Theory]
+    [InlineData("users")]
+    [InlineData("iterations")]
+    [InlineData("arrivals")]
+    public void Shifts_AnySizes_GiveNoDroneTwoMoreThanAnother(string kind) => Assert.All(Enumerable.Range(0, 50), seed =>
+    {
+        var dice = new Random(seed);
+        var (drones, sizes) = (dice.Next(1, 8), Enumerable.Range(0, dice.Next(1, 9)).Select(_ => dice.Next(1, 12)).ToList());
+        var plan = FakeRun.Plan([.. sizes.Select((size, i) => FakeRun.Scenario($"s{i}", Stage(kind, size)))]);
+
+        var state = ScenarioShifts.AddTo(NoState, plan, drones);
+
+        var counts = Enumerable.Range(0, drones).Select(rank => SlotSet.ForRank(rank, drones))
+            .Select(slots => sizes.Select((size, i) => slots.Shift(ScenarioShifts.Read(state, $"s{i}")).CountBelow(size)).Sum()).ToList();
+        Assert.Equal(sizes.Sum(), counts.Sum());
+        Assert.InRange(counts.Max() - counts.Min(), 0, 1);
+    });
+
+    [Theory]
+    [InlineData("users", 0, false, 0)]
+    [InlineData("users", 1, false, 1)]
+    [InlineData("users", 2, true, 1)]
+    [InlineData("iterations", 0, false, 0)]
+    [InlineData("iterations", 1, false, 1)]
+    [InlineData("arrivals", 0, false, 0)]
+    [InlineData("arrivals", 1, false, 1)]
+    [InlineData("arrivals", 2, true, 1)]
+    public async Task Engine_SecondScenario_RunsOnTheSecondDroneOrItsHeir(string kind, int rank, bool inherits, int iterations)
+    {
+        var test = new FakeLoadTest { Run = async (user, ct) => await Task.Delay(TimeSpan.FromSeconds(1.1), user.Context.Clock, ct) };
+        await using var driven = new DrivenEngine(test, new Setting { Rank = rank, Drones = 3 }, Load.Pause(seconds: 0.2), Stage(kind, 1));
+        var plan = FakeRun.Plan(FakeRun.Scenario("first", Stage(kind, 1)), driven.Plan.Scenarios[0]);
+        await using var engine = new LoadEngine(
+            driven.Options with { SwarmState = ScenarioShifts.AddTo(NoState, plan, 3), Dispatcher = new DrivenDispatcher(driven.Clock) });
+        Assert.Null(await engine.SetUpAsync(driven.Share, TestContext.Current.CancellationToken));
+        engine.ExtendLease(long.MaxValue);
+
+        DrivenEngine.OffContext(() => engine.Start(driven.Share, driven.Clock.GetTimestamp()));
+        if (inherits)
+        {
+            DrivenEngine.OffContext(() => engine.Update(new(1, TimeSpan.FromSeconds(0.1), driven.Share.Slots.Union(SlotSet.ForRank(1, 3)))));
+        }
+
+        driven.Advance(2.5);
+        Assert.Equal(iterations, driven.Measured.Finished);
+    }
+
+    [Theory]
+    [InlineData("drone-2", "followsShifts", "followsShifts", 1)]
+    [InlineData("drone-2", "followsShifts", "unknown", 0)]
+    [InlineData("drone-1", "open", ScenarioShifts.UniqueRowsKey, 0)]
+    public void Leader_OldDroneOrUniqueRows_ShiftsNothing(string drone, string key, string sentAs, int shift)
+    {
+        var swarm = new DrivenSwarm
+        {
+            Rewrite = sent => sent.Name.StartsWith(MemberRecord.Prefix + drone, StringComparison.Ordinal)
+                ? sent with { Value = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(sent.Value.Span).Replace(key, sentAs)) }
+                : sent,
+        };
+        swarm.AddDrones(2);
+
+        _ = swarm.Lead(DrivenSwarm.Plan(2) with { Scenarios = [FakeRun.Open("a", 1, 1), FakeRun.Open("b", 1, 1)] });
+        swarm.World.Run(() => swarm.Workers.Places.Count == 2, TimeSpan.FromSeconds(10));
+
+        Assert.Equal([shift, shift], swarm.Workers.Places.Select(place => ScenarioShifts.Read(place.Place.SwarmState, "b")));
+    }
+
+    [Theory]
+    [InlineData("Circular", "Random", false)]
+    [InlineData("Unique", "Random", true)]
+    [InlineData("Circular", "Unique", true)]
+    public void UniqueFeedSearch_TestWithALibraryThatIsNotLoadedYet_SearchesBoth(string inTest, string inLibrary, bool isFound)
+    {
+        var library = TestCompiler.Compile("Rows", $$"""public class Rows { public object Of() => Orca.DataFeed.{{inLibrary}}("ab"); }""");
+        var test = TestCompiler.Compile("Shop", $$"""class Shop { object Of() => Orca.DataFeed.{{inTest}}([new Rows()]); }""", library);
+        var context = new AssemblyLoadContext("shop");
+        context.Resolving += (_, _) => context.LoadFromStream(new MemoryStream(library));
+
+        Assert.Equal(isFound, UniqueFeedSearch.FindsAny(context.LoadFromStream(new MemoryStream(test))));
+    }
+
+    private static LoadStage Stage(string kind, int size) => kind switch
+    {
+        "users" => Load.Users(size).For(seconds: 1),
+        "iterations" => Load.Iterations(size, size).For(seconds: 1),
+        _ => Load.Rate(size).For(seconds: 1),
+    };
+}
