@@ -310,7 +310,8 @@ internal sealed class Leader
         }
 
         var register = new Register("run", ++_version, SwarmJson.Write(next));
-        var reply = await PutAsync([register], [("run", Math.Max(_view.Version, _view.ForeignVersion)), .. guards], _options.Names.DronesChannel, ct);
+        Register[] registers = [register, .. next.IsOver ? RunRemains.OfMembers(next, _view.GetMembers().Values) : []];
+        var reply = await PutAsync(registers, [("run", Math.Max(_view.Version, _view.ForeignVersion)), .. guards], _options.Names.DronesChannel, ct);
         if (reply?.Run != register.Version)
         {
             return false;
@@ -396,7 +397,7 @@ internal sealed class Leader
 
         var (report, unstored) = await _results.CompleteAsync(ending, ct);
         _verdict = report.Verdict.ToString().ToLowerInvariant();
-        await LetDronesGoAsync(last, ct);
+        await LetDronesGoAsync(RunRemains.OfDocument(last, _plan!), ct);
         var unsent = await _results.EndAsync(report, ct);
         LeaderLog.Ended(_options.Logger, _options.RunId, report.Verdict);
         report = _results.WithoutMissingPage(report);

@@ -1,0 +1,80 @@
+using System.Text;
+using Orca.Plans;
+using Orca.Results;
+using Orca.TestKit;
+using Orca.Tests.Simulation;
+
+namespace Orca.Tests.Runs;
+
+public sealed class RunRemainsTests
+{
+    private const string Secret = "hunter2";
+    private const string State = "state of drone-1";
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+
+    private readonly DrivenSwarm _swarm = new();
+
+    private static RunPlan Plan => SetUpValues.With(Workshop.Good(PlanFile.ReadAnnounced($$"""
+        {
+          "package": "Driven.Tests@1.0.0", "seed": 1, "quorum": 2, "target": "http://ada:{{Secret}}@shop.test/?token={{Secret}}",
+          "scenarios": { "open": { "load": [{ "rate": 10, "for": "10s" }], "parameters": { "password": "{{Secret}}" } } },
+          "tags": { "apiKey": "{{Secret}}" }, "traces": { "link": "https://ada:{{Secret}}@traces.test/{id}?token={{Secret}}" },
+          "http": {
+            "headers": { "Authorization": "Bearer {{Secret}}" }, "proxy": "http://ada:{{Secret}}@proxy.test:3128",
+            "auth": { "scheme": "basic", "user": "ada", "password": "{{Secret}}" }
+          }
+        }
+        """)), "cart", Secret);
+
+    private string Stored =>
+        string.Concat(_swarm.Copy().Values.SelectMany(hash => hash).Select(register => Encoding.UTF8.GetString(register.Value.Span)));
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("stop")]
+    [InlineData("lost drone")]
+    [InlineData("lost leader")]
+    public async Task Store_AfterAnyEndOfTheLoad_HasOnlyTheMaskedPlan(string happens)
+    {
+        _swarm.AddDrones(2);
+        var (_, result, leader) = _swarm.Lead(Plan);
+        _swarm.World.Run(() => false, TimeSpan.FromSeconds(6));
+        Assert.All([Secret, State], text => Assert.Contains(text, Stored, StringComparison.Ordinal));
+
+        switch (happens)
+        {
+            case "stop":
+                _swarm.RequestStop("ada");
+                break;
+            case "lost drone":
+                _swarm.Drones["drone-1"].Kill();
+                break;
+            case "lost leader":
+                leader.Kill();
+                result = _swarm.StandBy("heir").Result;
+                break;
+        }
+
+        var report = (await _swarm.World.RunAsync(result, Limit)).Report!;
+
+        AssertMasked();
+        var followed = (await _swarm.World.RunAsync(_swarm.FollowAsync(), Limit))!;
+        Assert.Equal((report.Plan.GetRawText(), report.Totals.Ok), (followed.Plan.GetRawText(), followed.Totals.Ok));
+    }
+
+    [Fact]
+    public async Task Store_AfterARunWithoutQuorum_HasOnlyTheMaskedPlan()
+    {
+        Assert.Equal(Verdict.Aborted, (await _swarm.LeadToItsEndAsync(Plan)).Report!.Verdict);
+
+        AssertMasked();
+    }
+
+    private void AssertMasked()
+    {
+        _swarm.World.Run(() => false, TimeSpan.FromSeconds(5));
+        Assert.All([Secret, State], text => Assert.DoesNotContain(text, Stored, StringComparison.Ordinal));
+        Assert.Equal(PlanFile.WriteRedacted(Plan), _swarm.Document.Plan);
+    }
+}
