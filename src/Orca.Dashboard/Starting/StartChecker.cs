@@ -164,6 +164,9 @@ internal sealed class StartChecker(
             var parameters = form.GetOptions(swarm.IsSwarm).Where(given => given.Option == RunOptions.Param).Select(given => given.Value);
             var environment = ConfiguredRun.NullIfBlank(options.Environment);
             var reader = new HttpFile(file.Path) { Translator = translator };
+
+            // The run will have a separate process, which large files don't reach.
+            options.Isolation ??= TestIsolation.Process;
             if (!RequestRun.ReadFile(reader, environment, parameters).TryGet(out var requests, out var invalid)
                 || !(await requests.PrepareAsync(options, drones, clock, ct)).TryGet(out var run, out invalid))
             {

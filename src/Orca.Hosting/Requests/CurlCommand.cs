@@ -65,6 +65,7 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
 
     private readonly List<HeaderTemplate> _headers = [];
     private readonly List<HeaderTemplate> _defaults = [];
+    private readonly List<RequestPart> _cookies = [];
     private readonly HashSet<string> _removed = new(StringComparer.OrdinalIgnoreCase);
     private readonly CurlBody _body = new(variables, line);
     private RequestTemplate _request = new("", "", [], [], []) { IgnoresRedirects = true, IgnoresCookies = true };
@@ -90,6 +91,18 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
         if (_user is not null)
         {
             LogIn(variables.Expand(_user, line));
+        }
+
+        if (_cookies is [_, .. var cookies])
+        {
+            _defaults.Add(new("Cookie", [.. cookies]));
+        }
+
+        // These settings don't work over HTTP/3.
+        if (_request is { Version: 3, VersionPolicy: HttpVersionPolicy.RequestVersionOrLower }
+            && connection is not { UnixSocket: null, Resolve: [] })
+        {
+            _request = _request with { Version = 2 };
         }
 
         var body = _body.Finish();
@@ -181,6 +194,7 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
 
     private void ReadOption(string name, string written, Func<string> take)
     {
+        variables.CountItem();
         switch (name)
         {
             case "url":
@@ -347,9 +361,7 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
         }
 
         var header = RequestList.ReadPlainHeader($"Cookie: {text}", value => variables.Expand(value, line));
-        var before = _defaults.Find(other => other.Name == header.Name);
-        _defaults.RemoveAll(other => other == before);
-        _defaults.Add(before is null ? header : header with { Value = [.. before.Value, Text(";"), .. header.Value] });
+        _cookies.AddRange([Text(";"), .. header.Value]);
     }
 
     [GeneratedRegex(@"^\s*curl(\.exe)?(\s|$)", RegexOptions.IgnoreCase)]

@@ -6,11 +6,16 @@ namespace Orca.Hosting.Requests;
 /// <summary>Sorts the lines of a .http file into blocks, variables, directives, and handlers. It resolves nothing.</summary>
 internal sealed partial class HttpDocument
 {
+    // About the characters of the scripts and of their translations. More wouldn't fit into a plan.
+    private const int MaxScriptSize = 5 << 20;
+    private const int SizeOfNode = 20;
+
     private readonly List<(string Name, HttpLine Value)> _variables = [];
     private readonly HandlerTranslator? _translate;
     private readonly string[] _lines;
     private int _line;
     private int _requests;
+    private long _scriptSize;
     private bool _hasRequestEnded;
 
     public HttpDocument(string file, HandlerTranslator? translate)
@@ -21,6 +26,10 @@ internal sealed partial class HttpDocument
         while (_line < _lines.Length && _requests <= HttpFile.MaxRequests)
         {
             Sort(_lines[_line++].TrimStart('\uFEFF'), Blocks[^1]);
+            if (_scriptSize > MaxScriptSize)
+            {
+                throw new FormatException($"The scripts up to line {_line} are too long together. Shorten them, or split the file.");
+            }
         }
 
         EndBlock();
@@ -177,6 +186,7 @@ internal sealed partial class HttpDocument
 
     private void Translate(string script, bool isBefore, string file, int firstLine, HttpBlock block)
     {
+        _scriptSize += script.Length;
         var translated = _translate?.Invoke(script, isBefore)
             ?? new Problem("Only the orca command reads scripts. Run the file with 'orca run'.") { Line = 1 };
         if (translated.TryGet(out var actions, out var problems) && (!isBefore || Array.TrueForAll(actions, IsConstant)))
@@ -202,8 +212,11 @@ internal sealed partial class HttpDocument
     private static bool IsConstant(HandlerAction action) =>
         action is { Kind: ActionKind.Capture, Value: { Operation: Operation.Text } or { Operation: Operation.Json, Text: not "null" } };
 
-    private static void Keep(HandlerAction[] actions, bool isBefore, HttpBlock block)
+    private void Keep(HandlerAction[] actions, bool isBefore, HttpBlock block)
     {
+        _scriptSize += HandlerAction.Flatten(actions)
+            .SelectMany(action => (action.Value?.Flatten() ?? []).Select(formula => formula.Text).Append(action.Text))
+            .Sum(text => (long)SizeOfNode + text.Length);
         if (isBefore)
         {
             Array.ForEach(actions, constant => block.Constants[constant.Text] = constant.Value!.Text);

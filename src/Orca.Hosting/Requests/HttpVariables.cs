@@ -10,6 +10,7 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
 {
     private const int MaxDepth = 20;
     private const int MaxPlaceholders = 10_000;
+    private const int MaxItems = 50_000;
 
     private readonly Dictionary<(string Variable, string Value, int Piece), int> _shared = [];
     private readonly HashSet<string> _resolving = [];
@@ -17,6 +18,7 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
     private HttpBlock _block = null!;
     private EarlierRequests _earlier = null!;
     private int _placeholders;
+    private int _items;
     private long _size;
     private long _roomForFiles = RequestFiles.MaxSize;
 
@@ -53,6 +55,7 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
     /// <summary>Resolves the name of a file, and returns its path.</summary>
     public string ExpandPath(string text, int line)
     {
+        CountItem();
         var parts = ExpandValue(text, "", line, 0);
         return parts.TrueForAll(part => part.Kind == PartKind.Text)
             ? _block.Document.Locate(RequestParts.Show(parts))
@@ -73,6 +76,15 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
         var bytes = RequestFiles.ReadBytes(ExpandPath(name, line));
         Count(bytes.Length);
         return bytes;
+    }
+
+    /// <summary>Counts a header, an option, or a file. Each takes far more memory than its text.</summary>
+    public void CountItem()
+    {
+        if (++_items > MaxItems)
+        {
+            throw new FormatException("The file has more than 50,000 headers, options, and included files. Split it.");
+        }
     }
 
     /// <summary>Notes a definition that may be a line of a body. It is a variable if a request uses it.</summary>

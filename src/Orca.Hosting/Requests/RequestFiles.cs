@@ -30,10 +30,14 @@ internal static class RequestFiles
     private static byte[] ReadAll(FileStream stream)
     {
         // A pipe has no length.
-        var size = stream is { CanSeek: true, Length: > 0 and < MaxSize } ? (int)stream.Length : MaxSize + 1;
-        var bytes = GC.AllocateUninitializedArray<byte>(size);
-        var length = stream.ReadAtLeast(bytes, size, throwOnEndOfStream: false);
-        return length <= MaxSize ? bytes[..length] : throw new FormatException(TooLarge);
+        using var all = new MemoryStream();
+        Span<byte> chunk = stackalloc byte[4096];
+        while (stream.Read(chunk) is > 0 and var read)
+        {
+            all.Write(all.Length + read <= MaxSize ? chunk[..read] : throw new FormatException(TooLarge));
+        }
+
+        return all.ToArray();
     }
 
     private static T Open<T>(string file, Func<FileStream, T> read)

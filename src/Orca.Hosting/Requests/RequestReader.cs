@@ -55,11 +55,13 @@ internal sealed partial class RequestReader(HttpBlock block, HttpVariables varia
                 return request;
             }
 
+            variables.CountItem();
             block.Try(_lastRead, () => headers.AddRange(ReadHeader(line)));
         }
 
         foreach (var line in variables.DefaultHeaders.Where(line => RequestList.Find(headers, line.Split(':')[0]) is null))
         {
+            variables.CountItem();
             headers.Add(RequestList.ReadHeader(line, value => variables.Expand(value, block.Lines[0].Number)));
         }
 

@@ -161,9 +161,13 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             };
         }
 
-        return BuildPlan(options, drones).TryGet(out var plan, out var problems)
-            ? new PreparedRun(plan with { Seed = plan.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue) }, BuiltInPackage.CreateLock(), [])
-            : problems;
+        if (!BuildPlan(options, drones).TryGet(out var plan, out var problems))
+        {
+            return problems;
+        }
+
+        var seed = plan.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue);
+        return new PreparedRun(plan with { Seed = seed }, BuiltInPackage.CreateLock(), []);
     }
 
     private static RequestRun ReadUrl(string url, HeaderTemplate[] headers, ParseResult parsed)

@@ -160,7 +160,10 @@ internal sealed class FormulaReader
                 return Null;
             }
 
-            return Read(given[index]) is var value && value != Null ? value : throw new UnsupportedScriptException(given[index]);
+            // As a number, a text such as "0x10" would be 16.
+            var (value, isNumber) = (Read(given[index]), (method, index) is not ((Operation.Replace, _) or (Operation.Split, 0)));
+            var hasRadix = isNumber && value.Text.TrimStart() is ['0', var letter, ..] && char.IsAsciiLetter(letter);
+            return value == Null || hasRadix ? throw new UnsupportedScriptException(given[index]) : value;
         }
     }
 

@@ -22,6 +22,8 @@ public sealed class HttpFileTests : IDisposable
         DialectSamples.Responses,
         .. DialectSamples.CurlCommands,
         "GET http://a/\nAuthorization: NTLM a b\n###\ncurl --ntlm -u a:b --resolve a:80:127.0.0.1 --unix-socket /a http://a/",
+        "@a = {{a}}1\ncurl --http2 --cacert note.txt -E note.txt:{{a}} --key note.txt https://a/",
+        "GET /\n> {% if (response.status) { var a = ' a/b'.trim().split('/', 2) } client.test('t', () => client.assert(a.slice(1))) %}",
         "GET /{{a}}\nHost: [::1]:5",
         "https://u:p@localhost/{{$datetime 'yyyy-MM-dd' 1 d}} HTTP/2",
         "### a\nGET /\n###\nPOST /{{a.response.body.$['b'][1]}}\n\n<@ note.txt",
@@ -92,6 +94,8 @@ public sealed class HttpFileTests : IDisposable
     [InlineData("curl -T note.txt 'http://a/b/?c=/'", "http://a PUT /b/note.txt?c=/")]
     [InlineData("curl -T note.txt 'http://a/b?c=/'", "http://a PUT /b?c=/")]
     [InlineData("curl -A '' -H 'User-Agent: b' http://a/", "http://a GET /")]
+    [InlineData("@a = {{a}}-1\n@b = {{%b}}-{{a}}\n@far = {{far}}!\nGET /{{a}}/{{b}}/{{far}}", "GET /dev-1/private-dev-1/away!")]
+    [InlineData("@a = {{x}}\n@x = {{a}}-1\nGET /{{a}}", "GET /dev-1")]
     public void Read_OrdinaryForm_GivesItsRequests(string text, string expected)
     {
         var list = Workshop.Good(Read(text, "dev"));
@@ -152,6 +156,11 @@ public sealed class HttpFileTests : IDisposable
     [InlineData("POST /\nContent-Type: application/x-www-form-urlencoded\n\na=1\nb=2", 5, "Begin it with &")]
     [InlineData("POST /\n\nEXEC find\n@id = 5", 4, "a line of the body")]
     [InlineData("POST /{{id}}\n\n@id = 5\ntext", 3, "a line of the body")]
+    [InlineData("@c = {{c}}-1\nGET /{{c}}", 2, "-e dev")]
+    [InlineData("curl --cacert nope.pem https://a/", 1, "No file found")]
+    [InlineData("curl --key note.txt https://a/", 1, "Add --cert")]
+    [InlineData("curl --cert-type DER https://a/", 1, "PEM or P12")]
+    [InlineData("curl -E note.txt https://a/\n###\ncurl -E handler.js https://a/", 3, "a run has one")]
     public void Read_WhatOrcaCannotDo_IsRefusedWithItsLine(string text, int line, string expected)
     {
         var problem = Workshop.OnlyProblem(Read(text));
@@ -265,6 +274,59 @@ public sealed class HttpFileTests : IDisposable
 
         Assert.Equal(first, (char)Base64Url.DecodeFromChars(parameters.First().Value.AsSpan(0, 4))[0]);
     }
+
+    [Theory]
+    [InlineData("'a'", 2)]
+    [InlineData("'a'.trim()", 3)]
+    public void WriteParameters_Handler_HasTheEarliestFormatThatCanRunIt(string value, int format)
+    {
+        var parameters = RequestParameters.Write([.. Workshop.Good(Read($"GET /\n> {{% client.assert({value}) %}}")).Requests]);
+
+        Assert.Equal(format, JsonElement.Parse(Base64Url.DecodeFromChars(parameters.First().Value)).GetProperty("Format").GetInt32());
+    }
+
+    [Theory]
+    [InlineData("", "GET /\n###\n", "", 500)]
+    [InlineData("POST /\n\n", "{{%a}}", "", 10_000)]
+    [InlineData("GET /{{v0}}\n@v0 = ", "{{%vN}}\n@vN = ", "end", 19)]
+    [InlineData("GET /\n", "A: b\n", "", 50_000)]
+    [InlineData("curl http://a/", " -s", "", 50_000)]
+    public void Read_AtALimit_IsAcceptedButNotPastIt(string start, string piece, string end, int limit)
+    {
+        Assert.Empty(Read(Repeat(limit)).Problems);
+        Assert.NotEmpty(Read(Repeat(limit + 1)).Problems);
+
+        string Repeat(int count) => start + string.Concat(Enumerable.Range(1, count).Select(i => piece.Replace("N", $"{i}"))) + end;
+    }
+
+    [Theory]
+    [InlineData("PUT http://a/\n\n< big", 1 << 20, null, null)]
+    [InlineData("PUT http://a/\n\n< big", (1 << 20) + 1, null, "drones in other processes")]
+    [InlineData("PUT http://a/\n\n< big\n< big", 600_000, 1, null)]
+    [InlineData("PUT http://a/\n\n< big", 1 << 30, 1, null)]
+    [InlineData("PUT http://a/\n\n< big", (1 << 30) + 1, 1, "limit of 1 GiB")]
+    [InlineData("curl --data-urlencode @big http://a/", 2 << 20, 1, "--data-binary")]
+    [InlineData("### a\nPUT http://a/\n\n< big\n###\nGET /{{a.request.body.*}}", 2 << 20, 1, "too large for that")]
+    public async Task Prepare_LargeFile_IsForLocalRunsUpToTheLimit(string text, int size, int? drones, string? expected)
+    {
+        using (var file = File.OpenHandle(_folder.At("big"), FileMode.Create, FileAccess.Write))
+        {
+            RandomAccess.SetLength(file, size);
+        }
+
+        if (Read(text).TryGet(out var list, out var problems))
+        {
+            var ct = TestContext.Current.CancellationToken;
+            problems = (await new RequestRun("a", list).PrepareAsync(new(), drones, TimeProvider.System, ct)).Problems;
+        }
+
+        Assert.Equal(expected is null ? 0 : 1, problems.Length);
+        Assert.All(problems, problem => Assert.Contains(expected!, problem.What));
+    }
+
+    [Fact]
+    public void FindUpload_FileThatOnlyAPlanNames_IsRefused() =>
+        Assert.Throws<NotSupportedException>(() => UploadFile.Of(new(PartKind.File, _folder.At("note.txt"))));
 
     [Fact]
     public void Read_VariablesThatMultiply_StopsAtTheLimit() => Assert.Contains("limit of 1 MiB", Workshop.OnlyProblem(

@@ -274,5 +274,6 @@ internal static class RequestValues
         _ => throw new InvalidOperationException("A value from a response follows the server in this address, so it must begin with /."),
     };
 
-    public static string EncodeJson(string text) => WriteJson(text)[1..^1];
+    public static string EncodeJson(string text) =>
+        ((JsonNode)text).ToJsonString(new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping })[1..^1];
 }
