@@ -13,6 +13,7 @@ namespace Orca.Execution.Http;
 internal sealed partial class DigestChallenge
 {
     private readonly Dictionary<string, string> _fields = new(StringComparer.OrdinalIgnoreCase);
+    private string? _firstClientNonce;
     private int _count;
 
     private DigestChallenge(string parameters)
@@ -48,6 +49,8 @@ internal sealed partial class DigestChallenge
         var secret = Hash($"{account.Name}:{realm}:{account.Password}");
         if (Algorithm.EndsWith("-SESS", StringComparison.Ordinal))
         {
+            // A server keeps the key of the first answer (RFC 2617, section 3.2.2.2), or makes it from each. This suits both.
+            clientNonce = Interlocked.CompareExchange(ref _firstClientNonce, clientNonce, null) ?? clientNonce;
             secret = Hash($"{secret}:{nonce}:{clientNonce}");
         }
 

@@ -29,6 +29,19 @@ public sealed class LoginTests
     }
 
     [Fact]
+    public void Answer_SessionAlgorithm_KeepsTheKeyOfTheFirstAnswer()
+    {
+        Assert.Equal(Second("first"), Second("other"));
+
+        static string Second(string clientNonce)
+        {
+            var challenge = Challenge("""Digest realm="r", nonce="n", qop="auth", algorithm=SHA-256-sess""")!;
+            challenge.Answer(new("a", "b"), "GET", "/", "first");
+            return challenge.Answer(new("a", "b"), "GET", "/", clientNonce);
+        }
+    }
+
+    [Fact]
     public void Find_DamagedChallenges_ReturnsNoneOrOneThatAnswers()
     {
         const string Whole = """Digest realm="a\"b", nonce="n", qop="auth", algorithm=MD5-sess, userhash=true, stale=true""";
