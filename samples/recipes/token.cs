@@ -1,6 +1,7 @@
 #:sdk Microsoft.NET.Sdk.Web
 #:project ../../src/Orca.Hosting
 using System.Collections.Concurrent;
+using System.Text.Json.Serialization;
 
 var builder = WebApplication.CreateSlimBuilder();
 builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -9,9 +10,9 @@ await using var shop = builder.Build();
 var issued = new ConcurrentDictionary<string, DateTimeOffset>();
 shop.MapPost("/token", () =>
 {
-    var token = new Token(Guid.NewGuid().ToString("n"), ExpiresIn: 3);
-    issued[$"Bearer {token.AccessToken}"] = DateTimeOffset.UtcNow.AddSeconds(token.ExpiresIn);
-    return token;
+    var token = Guid.NewGuid().ToString("n");
+    issued[$"Bearer {token}"] = DateTimeOffset.UtcNow.AddSeconds(3);
+    return new { access_token = token, token_type = "Bearer", expires_in = 3 };
 });
 shop.MapGet("/orders", (HttpRequest request) =>
     issued.GetValueOrDefault(request.Headers.Authorization.ToString()) > DateTimeOffset.UtcNow ? Results.Ok("3 orders") : Results.Unauthorized());
@@ -25,7 +26,9 @@ await LoadTest.Create(args)
     .Threshold("orders http.errors < 1%")
     .RunAsync();
 
-internal sealed record Token(string AccessToken, int ExpiresIn);
+internal sealed record Token(
+    [property: JsonPropertyName("access_token")] string AccessToken,
+    [property: JsonPropertyName("expires_in")] int ExpiresIn);
 
 internal sealed class FreshToken(VirtualUser user) : DelegatingHandler
 {
