@@ -72,8 +72,10 @@ public static class HubUsers
             socket.Options.KeepAliveInterval = TimeSpan.Zero;
             if (handler.Client.DefaultRequestVersion.Major == 2)
             {
+                // A browser uses HTTP/1.1 unless the server consents (RFC 8441). Without TLS, .NET wouldn't even try HTTP/2 then.
                 socket.Options.HttpVersion = handler.Client.DefaultRequestVersion;
-                socket.Options.HttpVersionPolicy = handler.Client.DefaultVersionPolicy;
+                socket.Options.HttpVersionPolicy =
+                    context.Uri.Scheme == "wss" ? HttpVersionPolicy.RequestVersionOrLower : handler.Client.DefaultVersionPolicy;
             }
 
             foreach (var (name, value) in context.Options.Headers)

@@ -2,6 +2,9 @@ using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Logging;
 using Orca.Execution.Http;
 using Orca.Plans;
 using Orca.TestKit;
@@ -13,6 +16,42 @@ namespace Orca.Tests.Execution;
 /// <summary>Compares <c>user.Http</c> with nginx's log, and with curl.</summary>
 public class NginxTests
 {
+    [Fact]
+    public async Task WebSocket_ServerHasNoneOverHttp2_FallsBackInOneRequest()
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        await using var chat = builder.Build();
+        chat.UseWebSockets().Run(async context =>
+        {
+            using var socket = await context.WebSockets.AcceptWebSocketAsync();
+            await socket.ReceiveAsync(new byte[1], context.RequestAborted);
+            await socket.CloseAsync(socket.CloseStatus!.Value, null, context.RequestAborted);
+        });
+        await chat.StartAsync(TestContext.Current.CancellationToken);
+        using var data = new TempFolder();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=me", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        data.Write("me.pem", $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}");
+        await using var nginx = await NginxServer.StartAsync(
+            $"ssl_certificate {data.Path}/me.pem; ssl_certificate_key {data.Path}/me.pem; location / {{ proxy_pass {chat.Address()}; "
+            + "proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade; }",
+            "ssl http2");
+        var address = new Uri($"https://127.0.0.1:{nginx.Port}/");
+        var http = new HttpSettings { Version = new(2, 0), Trust = HttpSettings.TrustAny };
+
+        var exact = await RunAsync(address, http: http, run: (user, ct) =>
+            user.ConnectWebSocketAsync("/chat", options => options.HttpVersionPolicy = HttpVersionPolicy.RequestVersionExact, ct));
+        var usual = await PassAsync(
+            address, async (user, ct) => await (await user.ConnectWebSocketAsync("/chat", ct)).DisposeAsync(), http);
+
+        Assert.Equal(1, Assert.Single(exact.Errors).Value.Count);
+        Assert.Equal((1L, 0L), (usual.Requests().Requests, usual.Requests().Failed));
+        Assert.Equal(["GET /chat"], usual.Streams.Keys);
+    }
+
     [Theory]
     [InlineData("GET", "1.1", ConnectionMode.PerUser)]
     [InlineData("GET", "1.1", ConnectionMode.Shared)]

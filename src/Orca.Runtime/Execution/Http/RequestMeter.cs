@@ -208,7 +208,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         {
             RecordResponse(total: -1);
         }
-        else if (TryClaim() && !(_isCarrier && _ct.IsCancellationRequested))
+        else if (TryClaim() && !(_isCarrier && _ct.IsCancellationRequested) && !FallsBack(failure))
         {
             var (kind, message) = hasMetClose ? (HttpMeasurement.KeepAlive, KeepAliveException.Explanation) : Explain(failure);
             var measured = Measure() with { Total = Elapsed, Failure = Failure(kind, message) };
@@ -255,6 +255,10 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         var hasEvents = IsEvents && response.StatusCode == HttpStatusCode.OK && _request!.Method != HttpMethod.Head;
         return hasEvents ? HttpStream.OfEvents(user, FindEndpoint(_request!), _began) : null;
     }
+
+    // Such a handshake of a WebSocket wasn't sent. .NET goes on with HTTP/1.1, or throws if the test insists on HTTP/2.
+    private bool FallsBack(Exception failure) => _request!.RequestUri!.Scheme is "wss" or "https"
+        && failure is HttpRequestException { HttpRequestError: HttpRequestError.ExtendedConnectNotSupported };
 
     private bool IsClients(CancellationToken ct) => ct.CanBeCanceled && ct == _ct;
 

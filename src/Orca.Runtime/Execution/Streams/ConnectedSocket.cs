@@ -34,16 +34,19 @@ internal sealed class ConnectedSocket(ClientWebSocket socket, MeasuredStream str
         var (socket, http) = (new ClientWebSocket(), user.Http);
         try
         {
+            var target = new Uri(http.BaseAddress!, address);
+            var scheme = target.Scheme is "https" or "wss" ? "wss" : "ws";
+
             // As in a browser, only the server sends pings.
             socket.Options.KeepAliveInterval = TimeSpan.Zero;
             if (http.DefaultRequestVersion.Major == 2)
             {
-                (socket.Options.HttpVersion, socket.Options.HttpVersionPolicy) = (HttpVersion.Version20, http.DefaultVersionPolicy);
+                // A browser uses HTTP/1.1 unless the server consents (RFC 8441). Without TLS, .NET wouldn't even try HTTP/2 then.
+                socket.Options.HttpVersion = HttpVersion.Version20;
+                socket.Options.HttpVersionPolicy = scheme == "wss" ? HttpVersionPolicy.RequestVersionOrLower : http.DefaultVersionPolicy;
             }
 
             configure?.Invoke(socket.Options);
-            var target = new Uri(http.BaseAddress!, address);
-            var scheme = target.Scheme is "https" or "wss" ? "wss" : "ws";
             using var upgrade = new Upgrade(http);
             using var invoker = new HttpMessageInvoker(upgrade);
             await socket.ConnectAsync(new UriBuilder(target) { Scheme = scheme }.Uri, invoker, ct);
