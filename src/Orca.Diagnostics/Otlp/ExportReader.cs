@@ -12,7 +12,7 @@ namespace Orca.Diagnostics.Otlp;
 internal sealed class ExportReader
 {
     /// <summary>The most resources, scopes, metrics, points, spans, and attributes of one export.</summary>
-    public const int MaxElements = 200_000;
+    public const int MaxElements = 1_000_000;
 
     private const int Delta = 1, NoRecordedValue = 1;
 

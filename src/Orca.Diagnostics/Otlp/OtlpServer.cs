@@ -24,7 +24,7 @@ namespace Orca.Diagnostics.Otlp;
 internal sealed class OtlpServer : IHttpApplication<HttpContext>, IAsyncDisposable
 {
     /// <summary>The most bytes of a message, both as it is sent and decompressed.</summary>
-    public const int MaxMessage = 4 << 20;
+    public const int MaxMessage = 64 << 20;
 
     private const int MaxConnections = 256, MaxStreams = 16, MaxReaders = 4, GrpcPrefix = 5;
 

@@ -17,7 +17,7 @@ internal sealed record Refusal(int HttpStatus, int GrpcStatus, string Text)
         new(404, 12, "Orca rejected requests to its receiver that weren't a POST to /v1/traces or /v1/metrics, or their gRPC calls.");
 
     public static readonly Refusal TooLarge =
-        new(413, 8, "Orca rejected exports of more than 4 MiB or 200,000 elements. Send smaller batches.");
+        new(413, 8, "Orca rejected exports of more than 64 MiB or 1,000,000 elements. Send smaller batches.");
 
     public static readonly Refusal WrongFormat =
         new(415, 12, "Orca rejected exports in a format that it can't read. Send Protobuf or JSON, with gzip or without compression.");
