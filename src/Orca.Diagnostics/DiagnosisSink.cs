@@ -52,6 +52,14 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
             (_start, _nextInterval) = (started.StartTime, Math.Max(_nextInterval, started.EarlierIntervals));
         }
 
+        // An iteration can have several requests, so one can matter long before it reaches the limit.
+        var limits = started.Plan.Thresholds.Where(threshold => threshold.Operator is ['<', ..]
+            && threshold.Statistic.Kind is StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Max);
+        if (limits.Min(threshold => (double?)threshold.Value) is { } limit)
+        {
+            _model.SlowFrom = TimeSpan.FromMilliseconds(Math.Clamp(limit / 3, 1, 500));
+        }
+
         if (_plan is not null)
         {
             return;

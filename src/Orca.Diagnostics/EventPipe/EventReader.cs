@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Diagnostics.Tracing;
 using Microsoft.Diagnostics.Tracing.Parsers.Clr;
@@ -10,12 +11,16 @@ namespace Orca.Diagnostics.EventPipe;
 /// <summary>
 /// Turns the events of the steady session into the model's values and spans, and tells the trigger about signs of trouble.
 /// </summary>
-internal sealed partial class EventReader(TargetModel model, TargetModel.Feed feed, StackTrigger trigger)
+internal sealed partial class EventReader(TargetModel model, TargetModel.Feed feed, StackTrigger trigger, ListenerSchedule schedule)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<int, DateTimeOffset> _lockedSince = [];
     private readonly Dictionary<int, Dictionary<string, string>> _endingCalls = [];
+    private readonly QueryListeners _listeners = new();
+    private TimeSpan? _lag;
+    private GCReason _reason;
+    private bool _hasDriverSpans;
     private DateTimeOffset? _pausedSince;
     private DateTimeOffset _from;
     private DateTimeOffset _to;
@@ -34,6 +39,7 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
                 _pausedSince ??= start.TimeStamp;
             }
         };
+        source.Clr.GCStart += start => _reason = IsInduced(start.Reason) ? GCReason.Induced : start.Reason;
         source.Clr.GCRestartEEStop += stop => EndPause(stop.TimeStamp);
         source.Clr.ContentionStart += start => _lockedSince[start.ThreadID] = start.TimeStamp;
         source.Clr.ContentionStop += stop =>
@@ -45,6 +51,9 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
             model.NoteLoss($"{feed.Name} had more events than Orca could read, and dropped some.");
         }
     }
+
+    public static bool IsInduced(GCReason reason) =>
+        reason != GCReason.InducedLowMemory && $"{reason}".StartsWith(nameof(GCReason.Induced), StringComparison.Ordinal);
 
     /// <summary>Reads the attributes of a span, which come as <c>[key, value],[key, value]</c>.</summary>
     public static Dictionary<string, string> ReadTags(string text)
@@ -63,7 +72,8 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
         return tags;
     }
 
-    [GeneratedRegex(@"(?:^|\],)\[([a-z][a-z0-9_.]{0,99}), ")]
+    // An array in a query, such as [[1, 2],[3, 4]], begins no attribute.
+    [GeneratedRegex(@"(?:^|\],)\[([^\d'""$\[\],-][^\[\],]{0,199}), ")]
     private static partial Regex TagStart();
 
     private static double Number(object? value) =>
@@ -88,6 +98,9 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
             case (Providers.Spans, "ActivityStop" or "Activity/Stop"):
                 TakeSpan(data);
                 break;
+            case (Providers.Spans, "Event") when data.PayloadValue(0) is QueryListeners.EntityFramework or QueryListeners.SqlClient:
+                TakeQuery(data);
+                break;
             case (Providers.Spans, "Event"):
                 _endingCalls[data.ThreadID] = ReadArguments(data);
                 break;
@@ -106,6 +119,9 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
             case (Providers.Metrics, "MultipleSessionsNotSupportedError" or "MultipleSessionsConfiguredIncorrectlyError"):
                 model.NoteGap($"Another tool reads the meters of {feed.Name} with other settings, so they may be missing.");
                 break;
+            case (Providers.Metrics, "HistogramLimitReached" or "TimeSeriesLimitReached"):
+                model.NoteGap($"{feed.Name} has more series than Orca can read, so the figures of its calls and pools can be too low.");
+                break;
             case (_, "EventCounters"):
                 TakeCounter(data);
                 break;
@@ -123,6 +139,7 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
         if (_pausedSince is { } since)
         {
             feed.AddPause(since, now);
+            feed.AddReason(Signal.GcPause, $"{_reason}", (now - since).TotalSeconds);
             (_paused, _pausedSince) = (_paused + (now - since), null);
         }
     }
@@ -151,16 +168,25 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
         }
     }
 
-    // Its attributes come as "key=value,key=value". They include the connection string, so only the state is read.
+    // Its attributes come as "key=value,key=value". They include the connection string, so only two are read.
     private void TakeMetric(TraceEvent data, string level, string amount)
     {
-        var state = StateTag().Match(data.PayloadByName("tags") as string ?? "").Groups[1].Value;
+        var tags = data.PayloadByName("tags") as string ?? "";
+        var state = StateTag().Match(tags).Groups[1].Value;
         var name = data.PayloadByName("instrumentName") as string ?? "";
         if (Instrument.Find(name, new Dictionary<string, string> { ["state"] = state }) is { } instrument)
         {
-            Add(instrument, _from, _to, Number(data.PayloadByName(instrument.IsLevel ? level : amount)));
+            var value = Number(data.PayloadByName(instrument.IsLevel ? level : amount));
+            Add(instrument, _from, _to, value);
+            if (instrument.Signal == Signal.LimiterQueue)
+            {
+                feed.AddReason(Signal.LimiterQueue, PolicyTag().Match(tags).Groups[1].Value, value);
+            }
         }
     }
+
+    [GeneratedRegex(@"\bpolicy=([^,]*)")]
+    private static partial Regex PolicyTag();
 
     [GeneratedRegex(@"\bstate=(\w+)")]
     private static partial Regex StateTag();
@@ -175,6 +201,23 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
         }
     }
 
+    private void TakeQuery(TraceEvent data)
+    {
+        schedule.CountEvent();
+        var now = new DateTimeOffset(data.TimeStamp) - (_lag ?? default);
+        if (_listeners.Take($"{data.PayloadValue(0)}", $"{data.PayloadValue(1)}", ReadArguments(data), now) is { } span)
+        {
+            feed.Add(span);
+        }
+    }
+
+    // Events and spans have different clocks. The event that follows its span soonest shows by how much, and the clocks can drift.
+    private void CompareClocks(TimeSpan lag)
+    {
+        var known = _lag + TimeSpan.FromMicroseconds(5);
+        _lag = known < lag || lag.Duration() > TimeSpan.FromMinutes(1) ? known : lag;
+    }
+
     private void TakeSpan(TraceEvent data)
     {
         var fields = ReadArguments(data);
@@ -183,18 +226,32 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
 
         if (Field("Recorded") == "True" && Enum.TryParse<ActivityKind>(Field("Kind"), out var kind)
             && long.TryParse(Field("Start"), CultureInfo.InvariantCulture, out var start) && start > 0 && start < DateTime.MaxValue.Ticks
-            && long.TryParse(Field("Ticks"), CultureInfo.InvariantCulture, out var ticks))
+            && long.TryParse(Field("Ticks"), CultureInfo.InvariantCulture, out var ticks) && ticks is >= 0 and <= TimeSpan.TicksPerDay)
         {
             var tags = ReadTags(Field("Tags"));
             if (call is not null && kind == ActivityKind.Client)
             {
                 tags["http.request.method"] = call.GetValueOrDefault("Method", "");
                 tags["url.full"] = call.GetValueOrDefault("Address", "");
+                if (Enum.TryParse<HttpStatusCode>(call.GetValueOrDefault("Status"), out var status))
+                {
+                    tags["http.response.status_code"] = $"{(int)status}";
+                }
             }
 
             feed.Add(new ReceivedSpan(
                 Field("TraceId"), Field("SpanId"), Field("ParentSpanId"), Field("DisplayName"), kind,
                 new(start, TimeSpan.Zero), new(ticks), tags));
+            _hasDriverSpans |= data.PayloadValue(0) is "Npgsql" or "MySqlConnector";
+            if (kind == ActivityKind.Server)
+            {
+                CompareClocks(new(data.TimeStamp.ToUniversalTime().Ticks - start - ticks));
+                var end = TargetModel.Seconds(data.TimeStamp);
+                if (!_hasDriverSpans && !schedule.Covers(end - new TimeSpan(ticks).TotalSeconds, end))
+                {
+                    feed.NoteUnheard(Field("TraceId"));
+                }
+            }
         }
     }
 }

@@ -6,11 +6,22 @@ namespace Orca.Diagnostics.EventPipe;
 /// <summary>A method on a stack, as the runtime names it.</summary>
 internal sealed partial record Frame(string Type, string Method)
 {
+    // The runtime keeps the innermost 100 frames, and some of them have no name.
+    private const int CutFrom = 85;
+
+    private static readonly string[] Basics =
+        ["System.", "Internal.", "Interop", "dynamicClass", "Microsoft.Win32.", "Microsoft.AspNetCore.Cryptography."];
+
+    private static readonly string[] Drivers =
+    [
+        "Microsoft.EntityFrameworkCore.", "Microsoft.Data.", "System.Data.SqlClient.", "Npgsql", "MySql", "Dapper.", "SQLitePCL.",
+    ];
+
     private static readonly string[] Libraries =
     [
         "System.", "Microsoft.", "Internal.", "Interop", "dynamicClass", "Npgsql", "MySql", "Oracle.", "MongoDB.", "StackExchange.",
         "Dapper.", "Newtonsoft.", "Google.", "Grpc.", "Polly", "Serilog.", "NLog.", "OpenTelemetry.", "Azure.", "Amazon.",
-        "Castle.", "SQLitePCL.",
+        "Castle.", "SQLitePCL.", "Pomelo.", "Microting.", "ILStubClass",
     ];
 
     private static readonly string[] WaitingTypes =
@@ -19,7 +30,23 @@ internal sealed partial record Frame(string Type, string Method)
         "System.Threading.SpinWait", "System.IO.RandomAccess", "System.Diagnostics.Process",
     ];
 
-    private bool IsLibrary => Type.Length == 0 || Array.Exists(Libraries, prefix => Type.StartsWith(prefix, StringComparison.Ordinal));
+    public bool IsOfAspNet => IsIn("Microsoft.AspNetCore.");
+
+    public bool IsOfServer => IsIn("Microsoft.AspNetCore.Server.");
+
+    /// <summary>Gets whether it is where Kestrel, IIS, or HTTP.sys awaits the application.</summary>
+    public bool HandlesRequests =>
+        Name is "HttpProtocol.ProcessRequests" or "IISHttpContextOfT.ProcessRequestAsync" or "RequestContext.ExecuteAsync";
+
+    /// <summary>Gets whether it is the body of an async method.</summary>
+    public bool IsAsync => Method == "MoveNext" && Type.Split('[')[0].Contains(">d", StringComparison.Ordinal);
+
+    public bool IsOfAsyncBuilder => IsIn("System.Runtime.CompilerServices.");
+
+    /// <summary>Gets whether all that it awaits is a query or a call.</summary>
+    public bool HasSpan => IsIn("System.Net.Http.DiagnosticsHandler", "Microsoft.EntityFrameworkCore.Storage.Relational");
+
+    private bool IsLibrary => Type.Length == 0 || IsIn(Libraries);
 
     private bool IsOfPool => Type is "System.Threading.ThreadPoolWorkQueue" or "System.Threading.PortableThreadPool+WorkerThread";
 
@@ -36,7 +63,7 @@ internal sealed partial record Frame(string Type, string Method)
     {
         "System.Threading.Thread" => Has("Sleep") || Has("Join"),
         "System.Net.Sockets.Socket" => Method is "Connect" or "Receive" or "Poll" or "Select",
-        _ => Array.Exists(WaitingTypes, prefix => Type.StartsWith(prefix, StringComparison.Ordinal)),
+        _ => IsIn(WaitingTypes) || Method.Equals("SniReadSyncOverAsync", StringComparison.OrdinalIgnoreCase),
     };
 
     /// <summary>Gets the name as the source has it: <c>Shop.Cart+&lt;AddAsync&gt;d__3.MoveNext</c> is <c>Cart.AddAsync</c>.</summary>
@@ -57,7 +84,7 @@ internal sealed partial record Frame(string Type, string Method)
         }
     }
 
-    /// <summary>Returns what a thread does, or null if it is idle, Orca's, or only in libraries that hold no thread.</summary>
+    /// <summary>Returns what a thread does, or null if it is idle, or Orca's.</summary>
     /// <param name="stack">Its frames, the innermost first.</param>
     /// <param name="isNative">Whether it is outside managed code. Only then it can wait.</param>
     /// <param name="locking">The methods that are known to wait for locks. On .NET 8, that leaves no frame.</param>
@@ -69,32 +96,57 @@ internal sealed partial record Frame(string Type, string Method)
             return null;
         }
 
+        var own = FindOwn(stack);
+        var isOfPool = stack.Count >= CutFrom || stack.Any(frame => frame.IsOfPool);
+
         // A method that ends by waiting for a task leaves no frame once it is optimized.
-        if (inner.Count == stack.Count)
+        if (own is null && isOfPool && isNative && inner.Exists(frame => frame.WaitsForTask))
         {
-            var blocks = isNative && inner.Exists(frame => frame.IsOfPool) && inner.Exists(frame => frame.WaitsForTask);
-            return blocks ? new(ThreadActivity.Blocked, "Code without a frame of its own", "Task.Wait", 1) : null;
+            var caller = inner.Find(frame => !frame.IsIn(Basics)) is { } by ? $"called by {by.Name}" : "without a frame of its own";
+            return new(ThreadActivity.Blocked, $"Code {caller}", "Task.Wait", 1);
         }
 
-        var own = stack[inner.Count];
-        var busy = new BusyThreads(ThreadActivity.Running, own.Name, inner.LastOrDefault()?.Name ?? "", 1);
+        if (own is null && (!isOfPool || inner.TrueForAll(frame => frame.IsIn(Basics))))
+        {
+            return null;
+        }
+
+        var (method, call) = Locate(stack);
+        var busy = new BusyThreads(ThreadActivity.Running, method, call, 1)
+        {
+            IsOfLibrary = own is null,
+            IsQuerying = inner.Exists(frame => frame.IsIn(Drivers)),
+            IsNative = isNative,
+        };
         if (!isNative)
         {
             return busy;
         }
 
         // Other threads than the pool's may wait for work, in any native call.
-        if (!stack.Any(frame => frame.IsOfPool))
+        if (!isOfPool)
         {
             return null;
         }
 
-        if (inner.Exists(frame => frame.TakesLock) || (inner is [] && locking.Contains(own)))
+        if (inner.Exists(frame => frame.TakesLock) || (inner is [] && locking.Contains(own!)))
         {
             return busy with { Activity = ThreadActivity.Locked };
         }
 
         return inner.Exists(frame => frame.Waits) ? busy with { Activity = ThreadActivity.Blocked } : busy;
+    }
+
+    /// <summary>Returns the service's innermost method, or else a library's, and the method that it calls.</summary>
+    /// <param name="stack">At least one frame, the innermost first.</param>
+    public static (string Method, string Call) Locate(IReadOnlyList<Frame> stack)
+    {
+        // The service's middleware further out only passes the request on.
+        var inner = stack.TakeWhile(frame => frame.IsLibrary).ToList();
+        var isPassedOn = inner.Exists(frame => frame.IsOfAspNet && frame.Type.Contains("Middleware", StringComparison.Ordinal));
+        var index = inner.Count < stack.Count && !isPassedOn ? inner.Count : Math.Max(0, inner.FindIndex(frame => !frame.IsIn(Basics)));
+        var call = stack.Take(index).LastOrDefault(frame => !frame.IsIn("dynamicClass", "ILStubClass"));
+        return (stack[index].Name, call?.Name ?? "");
     }
 
     public static Frame? FindOwn(IEnumerable<Frame> stack) => stack.FirstOrDefault(frame => !frame.IsLibrary);
@@ -104,6 +156,8 @@ internal sealed partial record Frame(string Type, string Method)
 
     [GeneratedRegex(@"^Orca\.(Execution|Runs|Results|Measurement|Hosting|Swarm|Diagnostics)\.")]
     private static partial Regex OfOrca();
+
+    private bool IsIn(params string[] prefixes) => Array.Exists(prefixes, prefix => Type.StartsWith(prefix, StringComparison.Ordinal));
 
     private bool Has(string word) => Method.Contains(word, StringComparison.Ordinal);
 }

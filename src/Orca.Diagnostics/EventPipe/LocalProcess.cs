@@ -17,9 +17,23 @@ internal sealed record LocalProcess(int Id, string Name)
         : ReadProcessorTime() is null && Find(Id) is not null;
 
     /// <summary>Gets whether the system shows that no diagnostics socket is open for it. Only Linux does.</summary>
-    /// <remarks>The socket's name has the ID by which the process knows itself, which is another one in a container.</remarks>
-    public bool LacksDiagnostics => ReadProc($"{Id}/net/unix") is { } sockets
-        && !sockets.Contains($"dotnet-diagnostic-{ReadStatus($"{Id}", "NSpid")?[^1] ?? $"{Id}"}-", StringComparison.Ordinal);
+    public bool LacksDiagnostics => ReadProc($"{Id}/net/unix") is { } sockets && !sockets.Contains(SocketPrefix, StringComparison.Ordinal);
+
+    /// <summary>Gets the way to its diagnostics socket if it has other mounts than Orca, as with systemd's PrivateTmp, or null.</summary>
+    public string? PrivateSocket
+    {
+        get
+        {
+            var prefix = SocketPrefix;
+            var paths = from line in $"{ReadProc($"{Id}/net/unix")}".Split('\n')
+                        where line.Contains($"/{prefix}", StringComparison.Ordinal)
+                        select line[line.IndexOf('/', StringComparison.Ordinal)..];
+            return paths.Where(path => !File.Exists(path)).Select(path => $"/proc/{Id}/root{path}").FirstOrDefault(File.Exists);
+        }
+    }
+
+    // The socket's name has the ID by which the process knows itself, which is another one in a container.
+    private string SocketPrefix => $"dotnet-diagnostic-{ReadStatus($"{Id}", "NSpid")?[^1] ?? $"{Id}"}-";
 
     /// <summary>Returns the process with an ID, or null if it doesn't run.</summary>
     public static LocalProcess? Find(int id)
@@ -45,11 +59,13 @@ internal sealed record LocalProcess(int Id, string Name)
     }
 
     /// <summary>Reads a file of Linux's /proc. Returns null if it can't.</summary>
-    public static string? ReadProc(string path)
+    public static string? ReadProc(string path) => OperatingSystem.IsLinux() ? ReadFile($"/proc/{path}") : null;
+
+    public static string? ReadFile(string path)
     {
         try
         {
-            return OperatingSystem.IsLinux() ? File.ReadAllText($"/proc/{path}") : null;
+            return File.ReadAllText(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

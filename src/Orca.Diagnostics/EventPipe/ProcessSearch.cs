@@ -12,7 +12,7 @@ namespace Orca.Diagnostics.EventPipe;
 internal static class ProcessSearch
 {
     private const string NameIt = "Name the service with '--diagnose-process ID or NAME'.";
-    private const int MostLooks = 5;
+    private const int MostLooks = 5, WindowsKernel = 4;
 
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(250);
 
@@ -22,11 +22,11 @@ internal static class ProcessSearch
         {
             return LocalProcess.Find(id) is { } process
                 ? new[] { process }
-                : new Problem($"No process has the ID {id}.") { Advice = List() };
+                : new Problem($"No process has the ID {id}.") { Advice = List(FindDotnet()) };
         }
 
         var found = FindDotnet().Where(process => IsNamed(process, text)).ToArray();
-        return found is [] ? new Problem($"No .NET process of this user is named '{text}'.") { Advice = List() } : found;
+        return found is [] ? new Problem($"No .NET process of this user is named '{text}'.") { Advice = List(FindDotnet()) } : found;
     }
 
     /// <summary>Finds the processes at which requests to an address arrive, by the route that the settings choose.</summary>
@@ -60,6 +60,27 @@ internal static class ProcessSearch
         var place = chosen is null ? $"port {target.Port}" : $"port {target.Port} of {string.Join<IPAddress>(", ", addresses)}";
         return await ByPortAsync(addresses, target.Port, place, clock, ct).ConfigureAwait(false);
     }
+
+    /// <summary>Says why a process can't be watched, or returns null. On Windows, connecting would wait for its pipe to appear.</summary>
+    /// <param name="process">The process.</param>
+    /// <param name="dotnet">The processes that have a diagnostics pipe.</param>
+    public static Problem? CheckOnWindows(LocalProcess process, IReadOnlyList<LocalProcess> dotnet)
+    {
+        if (process.Id == WindowsKernel)
+        {
+            return new("The target's port belongs to HTTP.sys, which passes requests on to IIS or another service.")
+            {
+                Advice = $"{NameIt} For IIS, that is w3wp or iisexpress. {List(dotnet)}",
+            };
+        }
+
+        return dotnet.Any(other => other.Id == process.Id) ? null : NotDotnet(process);
+    }
+
+    public static Problem NotDotnet(LocalProcess process) => new($"{process} isn't a .NET process, or its diagnostics are switched off.")
+    {
+        Advice = "If it is a proxy, name the service behind it with '--diagnose-process ID or NAME'.",
+    };
 
     private static Outcome<LocalProcess[]> BySocket(string path) => FindAll(PortOwners.FindForSocket(path)) is [_, ..] found
         ? found
@@ -107,10 +128,10 @@ internal static class ProcessSearch
         .Any(extension => string.Equals(process.Name + extension, text, StringComparison.OrdinalIgnoreCase));
 
     // A process that is killed leaves the file of its socket behind, and another process or a thread can get its ID.
-    private static IEnumerable<LocalProcess> FindDotnet() =>
+    public static IEnumerable<LocalProcess> FindDotnet() =>
         FindAll(DiagnosticsClient.GetPublishedProcesses().Distinct()).Where(process => !process.LacksDiagnostics);
 
-    private static string List() => FindDotnet().Where(process => !process.IsOrca).Take(10).ToList() is [_, ..] running
+    private static string List(IEnumerable<LocalProcess> dotnet) => dotnet.Where(one => !one.IsOrca).Take(10).ToList() is [_, ..] running
         ? $"These .NET processes run: {string.Join(", ", running.Select(process => $"{process.Name} ({process.Id})"))}."
         : "Start the service first.";
 

@@ -7,10 +7,7 @@ namespace Orca.Diagnostics.EventPipe;
 /// <summary>Watches one .NET process. If Orca is killed, the runtime ends each session as soon as it fails to write to it.</summary>
 internal sealed class ProcessWatch
 {
-    private const int MaxCaptureBytes = 2 * 1024 * 1024;
-
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan CaptureLength = TimeSpan.FromMilliseconds(300);
 
     private readonly LocalProcess _process;
     private readonly DiagnosticsClient _client;
@@ -19,15 +16,22 @@ internal sealed class ProcessWatch
     private readonly TargetModel.Feed _feed;
     private readonly TimeProvider _clock;
     private readonly StackTrigger _trigger = new();
-    private readonly List<(double At, byte[] Events)> _captures = [];
+    private readonly ListenerSchedule _schedule = new();
+    private readonly Moments _stacks;
+    private readonly Moments _awaits;
+    private readonly bool _isOld;
     private readonly CancellationTokenSource _ending = new();
     private readonly Task _reading;
     private readonly Task _probing;
     private Task _capturing = Task.CompletedTask;
+    private Task _switching = Task.CompletedTask;
+    private (EventPipeSession Session, Task Draining)? _switch;
 
-    private ProcessWatch(LocalProcess process, EventPipeSession session, TargetModel model, TargetModel.Feed feed, TimeProvider clock)
+    private ProcessWatch(LocalProcess process, Opened opened, TargetModel model, TargetModel.Feed feed, TimeProvider clock)
     {
-        (_process, _client, _session, _model, _feed, _clock) = (process, new(process.Id), session, model, feed, clock);
+        (_client, _session, _isOld) = opened;
+        (_process, _model, _feed, _clock) = (process, model, feed, clock);
+        (_stacks, _awaits) = (new(Providers.Stacks(), maxBytes: 2 << 20, clock), new(Providers.Awaits(), maxBytes: 4 << 20, clock));
         _reading = OnOwnThread(Read);
         _probing = ProbeAsync();
     }
@@ -35,18 +39,23 @@ internal sealed class ProcessWatch
     public static async Task<Outcome<ProcessWatch>> StartAsync(
         LocalProcess process, string name, TargetModel model, TimeProvider clock, CancellationToken ct)
     {
+        if (OperatingSystem.IsWindows() && ProcessSearch.CheckOnWindows(process, [.. ProcessSearch.FindDotnet()]) is { } problem)
+        {
+            return problem;
+        }
+
         using var timeout = new CancellationTokenSource(Timeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
         {
-            var session = await OpenAsync(new(process.Id), either.Token).ConfigureAwait(false);
+            var opened = await OpenAsync(process, either.Token).ConfigureAwait(false);
             var what = process.IsOrca ? "spans and moments of stacks" : "meters, spans, pauses, locks, and moments of stacks";
             if (model.Watch(name, $"{what} of process {process.Id}, over EventPipe", process.IsOrca) is { } feed)
             {
-                return new ProcessWatch(process, session, model, feed, clock);
+                return new ProcessWatch(process, opened, model, feed, clock);
             }
 
-            session.Dispose();
+            opened.Session.Dispose();
             return new Problem($"{process} isn't watched, because there are too many services.");
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
@@ -70,12 +79,13 @@ internal sealed class ProcessWatch
         try
         {
             await _probing.ConfigureAwait(false);
-            await _capturing.WaitAsync(either.Token).ConfigureAwait(false);
+            await Task.WhenAll(_capturing, _switching).WaitAsync(either.Token).ConfigureAwait(false);
             if (!_reading.IsCompleted)
             {
                 await _session.StopAsync(either.Token).ConfigureAwait(false);
                 await _reading.WaitAsync(either.Token).ConfigureAwait(false);
-                await (needsStacks && _captures.Count > 0 ? AddStacksAsync(either.Token) : Task.CompletedTask).ConfigureAwait(false);
+                await EndSwitchAsync(either.Token).ConfigureAwait(false);
+                await (needsStacks && _stacks.Captures.Any() ? AddStacksAsync(either.Token) : Task.CompletedTask).ConfigureAwait(false);
             }
         }
         catch (Exception e) when (IsLost(e) || e is OperationCanceledException)
@@ -85,19 +95,23 @@ internal sealed class ProcessWatch
         finally
         {
             _session.Dispose();
+            _switch?.Session.Dispose();
         }
     }
 
-    private static async Task<EventPipeSession> OpenAsync(DiagnosticsClient client, CancellationToken ct)
+    private static async Task<Opened> OpenAsync(LocalProcess process, CancellationToken ct)
     {
+        var client = process.PrivateSocket is { } socket
+            ? (await DiagnosticsClientConnector.FromDiagnosticPort($"{socket},connect", ct).ConfigureAwait(false)).Instance
+            : new(process.Id);
         try
         {
-            return await client.StartEventPipeSessionAsync(Providers.Steady(isOld: false), ct).ConfigureAwait(false);
+            return new(client, await client.StartEventPipeSessionAsync(Providers.Steady(isOld: false), ct).ConfigureAwait(false), false);
         }
         catch (UnsupportedCommandException)
         {
             // Only .NET 9 and later know a session without stacks.
-            return await client.StartEventPipeSessionAsync(Providers.Steady(isOld: true), ct).ConfigureAwait(false);
+            return new(client, await client.StartEventPipeSessionAsync(Providers.Steady(isOld: true), ct).ConfigureAwait(false), true);
         }
     }
 
@@ -118,10 +132,7 @@ internal sealed class ProcessWatch
             return new($"Orca can't watch {process}: {error.Message}");
         }
 
-        return new($"{process} isn't a .NET process, or its diagnostics are switched off.")
-        {
-            Advice = "If it is a proxy, name the service behind it with '--diagnose-process ID or NAME'.",
-        };
+        return ProcessSearch.NotDotnet(process);
     }
 
     private static bool IsLost(Exception error) => error is DiagnosticsClientException or IOException or UnauthorizedAccessException
@@ -136,7 +147,7 @@ internal sealed class ProcessWatch
         var what = "exited or restarted, and isn't watched after that.";
         try
         {
-            new EventReader(_model, _feed, _trigger).Read(_session.EventStream);
+            new EventReader(_model, _feed, _trigger, _schedule).Read(_session.EventStream);
         }
         catch (Exception e)
         {
@@ -174,44 +185,73 @@ internal sealed class ProcessWatch
                 _trigger.Notice(Signal.Cpu, probe.Sample(now));
             }
 
-            if (_capturing.IsCompleted && _trigger.IsDue(TargetModel.Seconds(now)))
-            {
-                _capturing = CaptureAsync(TargetModel.Seconds(now));
-            }
-
+            LookCloser(TargetModel.Seconds(now), _model.Signs);
             await Task.Delay(TimeSpan.FromSeconds(0.25), _clock, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         probe.Sample(_clock.GetUtcNow());
     }
 
-    // The events stay unread until the end, because reading them would take processor time from the load.
-    private async Task CaptureAsync(double now)
+    private void LookCloser(double now, SlowSigns signs)
+    {
+        if (_switching.IsCompleted && _schedule.Next(now, signs.Slow) is { } isOn)
+        {
+            _switching = TryAsync(ct => SwitchListenersAsync(isOn, ct));
+        }
+
+        if (!_capturing.IsCompleted)
+        {
+            return;
+        }
+
+        if (_trigger.IsDue(now))
+        {
+            _capturing = TryAsync(ct => _stacks.CaptureAsync(_client, seconds: 0.3, _ending.Token, ct));
+        }
+        else if (_trigger.IsDue(now, signs.Unexplained))
+        {
+            // Such requests compute, block, or await. At a low rate, it takes longer to meet one.
+            _capturing = TryAsync(async ct =>
+            {
+                await _stacks.CaptureAsync(_client, seconds: 0.5, _ending.Token, ct).ConfigureAwait(false);
+                await _awaits.CaptureAsync(_client, seconds: 1.5, _ending.Token, ct).ConfigureAwait(false);
+            });
+        }
+    }
+
+    private async Task TryAsync(Func<CancellationToken, Task> work)
     {
         using var timeout = new CancellationTokenSource(Timeout, _clock);
         try
         {
-            using var session = await _client.StartEventPipeSessionAsync(Providers.Stacks(), timeout.Token).ConfigureAwait(false);
-            using var events = new MemoryStream();
-            var copying = session.EventStream.CopyToAsync(events, timeout.Token);
-            for (var part = 0; part < 6 && events.Length < MaxCaptureBytes; part++)
-            {
-                await Task.Delay(CaptureLength / 6, _clock, timeout.Token).ConfigureAwait(false);
-            }
-
-            await Task.WhenAll(session.StopAsync(timeout.Token), copying).ConfigureAwait(false);
-            _captures.Add((now, events.ToArray()));
+            await work(timeout.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (IsLost(e) || e is OperationCanceledException)
         {
             // The steady session tells if the process is gone.
-            return;
         }
+    }
 
-        // The capture that is closest to the one before it goes, so that the rest covers the whole run.
-        if (_captures.Count > TargetModel.MaxCaptures)
+    // The end of a session clears the filter, so it has to come first.
+    private async Task SwitchListenersAsync(bool isOn, CancellationToken ct)
+    {
+        await EndSwitchAsync(ct).ConfigureAwait(false);
+        var session = await _client.StartEventPipeSessionAsync(Providers.Switch(_isOld, isOn), ct).ConfigureAwait(false);
+        _switch = (session, TryAsync(_ => session.EventStream.CopyToAsync(Stream.Null, CancellationToken.None)));
+        if (isOn)
         {
-            _captures.RemoveAt(Enumerable.Range(1, _captures.Count - 2).MinBy(index => _captures[index].At - _captures[index - 1].At));
+            _schedule.SwitchedOn(TargetModel.Seconds(_clock.GetUtcNow()));
+        }
+    }
+
+    private async Task EndSwitchAsync(CancellationToken ct)
+    {
+        if (_switch is { } last)
+        {
+            _switch = null;
+            using var session = last.Session;
+            await session.StopAsync(ct).ConfigureAwait(false);
+            await last.Draining.WaitAsync(ct).ConfigureAwait(false);
         }
     }
 
@@ -223,7 +263,8 @@ internal sealed class ProcessWatch
             try
             {
                 var methods = MethodTable.Read(session.EventStream);
-                _captures.ForEach(capture => _feed.Add(StackReader.Read(capture.Events, methods)));
+                _stacks.Captures.ToList().ForEach(events => _feed.Add(StackReader.Read(events, methods)));
+                _awaits.Captures.ToList().ForEach(events => _feed.Add(StackReader.ReadAwaits(events, methods)));
             }
             catch (Exception e)
             {
@@ -233,4 +274,6 @@ internal sealed class ProcessWatch
         await session.StopAsync(ct).ConfigureAwait(false);
         await reading.WaitAsync(ct).ConfigureAwait(false);
     }
+
+    private sealed record Opened(DiagnosticsClient Client, EventPipeSession Session, bool IsOld);
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Orca.Diagnostics.Model;
@@ -7,7 +8,24 @@ namespace Orca.Diagnostics.EventPipe;
 /// <summary>Asks the system who uses the processors. That costs the target nothing, and works while it stands still.</summary>
 internal sealed partial class ProcessorProbe(LocalProcess process, TargetModel.Feed feed)
 {
+    private static readonly string[] Databases = ["postgres", "mariadbd", "mysqld", "sqlservr", "mongod", "redis-server", "valkey-server"];
+
+    private readonly double? _limit = ReadLimit(LocalProcess.ReadProc($"{process.Id}/cgroup") ?? "", LocalProcess.ReadFile);
+    private Dictionary<int, double>? _databases;
     private Reading? _last;
+
+    /// <summary>Returns the lowest limit of a process's control groups and their parents, or null. .NET rounds it up.</summary>
+    /// <param name="groups">Lines such as <c>0::/system.slice/shop.service</c>, or <c>3:cpu,cpuacct:/shop</c> in version 1.</param>
+    /// <param name="read">Returns the text of a file, or null.</param>
+    public static double? ReadLimit(string groups, Func<string, string?> read) =>
+        (from line in groups.Split('\n')
+         let fields = line.Split(':', 3)
+         where fields is [_, var kinds, _] && (kinds.Length == 0 || kinds.Split(',').Contains("cpu"))
+         let names = $"{fields[1]}{fields[2]}".Split('/', StringSplitOptions.RemoveEmptyEntries)
+         from depth in Enumerable.Range(0, names.Length + 1)
+         let folder = string.Join('/', names[..depth].Prepend("/sys/fs/cgroup"))
+         let text = read($"{folder}/cpu.max") ?? $"{read($"{folder}/cpu.cfs_quota_us")} {read($"{folder}/cpu.cfs_period_us")}"
+         select Numbers(text).ToArray() is [> 0 and var quota, > 0 and var period] ? quota / period : (double?)null).Min();
 
     /// <summary>Adds the figures since the previous call, and returns the processors that the process used.</summary>
     public double Sample(DateTimeOffset now)
@@ -26,12 +44,21 @@ internal sealed partial class ProcessorProbe(LocalProcess process, TargetModel.F
 
         var used = next.Used - last.Used;
         Add(Instrument.ProcessCpu, used);
+        Add(Instrument.CpuLimit, _limit ?? double.NaN);
         Add(Instrument.OrcaCpu, next.Orca - last.Orca);
         if (next.Machine.Total > last.Machine.Total && last.Machine.Total > 0)
         {
             var busy = next.Machine.Busy - last.Machine.Busy;
             Add(Instrument.MachineBusy, busy / (next.Machine.Total - last.Machine.Total));
             Add(Instrument.OthersCpu, busy - used);
+
+            // Listing all processes takes time, so it waits until others use a good part of the machine.
+            var before = _databases;
+            _databases = busy - used >= 0.4 * (next.Machine.Total - last.Machine.Total) ? ReadDatabases() : null;
+            if (before is not null && _databases is not null)
+            {
+                Add(Instrument.DatabaseCpu, _databases.Sum(server => server.Value - before.GetValueOrDefault(server.Key)));
+            }
         }
 
         if (next.Waits.Count > 0 && last.Waits.Count > 0)
@@ -57,6 +84,31 @@ internal sealed partial class ProcessorProbe(LocalProcess process, TargetModel.F
         // "cpu user nice system idle iowait irq softirq steal …", in hundredths of a second.
         var times = Numbers(LocalProcess.ReadProc("stat")?.Split('\n')[0]).Take(8).ToArray();
         return times.Length == 8 ? ((times.Sum() - times[3] - times[4]) / 100, times.Sum() / 100) : default;
+    }
+
+    private static Dictionary<int, double> ReadDatabases()
+    {
+        Dictionary<int, double> times = [];
+        foreach (var id in OperatingSystem.IsLinux() ? FindInProc() : Databases.SelectMany(Process.GetProcessesByName).Select(IdOf))
+        {
+            if (new LocalProcess(id, "").ReadProcessorTime() is { } time)
+            {
+                times[id] = time.TotalSeconds;
+            }
+        }
+
+        return times;
+
+        static IEnumerable<int> FindInProc() => Directory.GetDirectories("/proc").SelectMany(folder => Numbers(Path.GetFileName(folder)))
+            .Select(id => (int)id).Where(id => Databases.Contains(LocalProcess.ReadProc($"{id}/comm")?.Trim()));
+
+        static int IdOf(Process found)
+        {
+            using (found)
+            {
+                return found.Id;
+            }
+        }
     }
 
     private static IEnumerable<double> Numbers(string? line) => (line ?? "").Split(' ')

@@ -11,13 +11,14 @@ internal static class Providers
     public const string Metrics = "System.Diagnostics.Metrics";
     public const string Spans = "Microsoft-Diagnostics-DiagnosticSource";
     public const string Sampler = "Microsoft-DotNETCore-SampleProfiler";
+    public const string Tasks = "System.Threading.Tasks.TplEventSource";
 
     private const string SpanFields = "-TraceId;SpanId;ParentSpanId;Kind;DisplayName;Recorded;"
         + "Start=StartTimeUtc.Ticks;Ticks=Duration.Ticks;Tags=TagObjects.*Enumerate";
 
     // On .NET 8, the span of a call has no address. This event comes just before it.
     private const string CallEnds = "HttpHandlerDiagnosticListener/System.Net.Http.HttpRequestOut.Stop:"
-        + "-Method=Request.Method;Address=Request.RequestUri";
+        + "-Method=Request.Method;Address=Request.RequestUri;Status=Response.StatusCode";
 
     private static readonly string[] Instruments =
     [
@@ -27,6 +28,7 @@ internal static class Providers
         .. Of("Npgsql", "db.client.connections.", "usage", "max", "pending_requests"),
         .. Of("MySqlConnector", "db.client.connections.", "usage", "max", "pending_requests"),
         .. Of("System.Net.Http", "http.client.request.", "duration", "time_in_queue"),
+        .. Of("Microsoft.AspNetCore.RateLimiting", "aspnetcore.rate_limiting.", "queued_requests"),
     ];
 
     /// <summary>Returns the session that stays on during the run.</summary>
@@ -46,15 +48,11 @@ internal static class Providers
                 ["MaxHistograms"] = "10",
             }),
 
-            // With the ratio 0, only the children of a sampled traceparent are recorded. The keyword 0x800 turns off the default events.
-            new(Spans, EventLevel.Informational, 0x802, new Dictionary<string, string>
-            {
-                ["FilterAndPayloadSpecs"] = isOld
-                    ? $"[AS]*/Stop-Record:{SpanFields}\n{CallEnds}"
-                    : $"[AS]*/Stop-ParentRatioSampler(0):{SpanFields}",
-            }),
+            // The keyword 0x800 turns off the default events.
+            new(Spans, EventLevel.Informational, 0x802, Filter(isOld, hasListeners: true)),
             new(ClrTraceEventParser.ProviderName, EventLevel.Informational, (long)(Keywords.GC | Keywords.Contention)),
             Counters("Microsoft.Data.SqlClient.EventSource"),
+            Counters("System.Net.Sockets"),
         ];
         if (isOld)
         {
@@ -63,6 +61,17 @@ internal static class Providers
 
         return new(providers, circularBufferSizeMB: 32, requestRundown: false, requestStackwalk: isOld);
     }
+
+    /// <summary>Returns a session that changes what the steady one gets: a process has one filter, set by its latest session.</summary>
+    /// <remarks>Its counters make the runtime write to it, and so notice if Orca is killed.</remarks>
+    public static EventPipeSessionConfiguration Switch(bool isOld, bool hasListeners) => new(
+        [new(Spans, EventLevel.Critical, 0x800, Filter(isOld, hasListeners)), Counters("System.Net.Sockets")],
+        circularBufferSizeMB: 1,
+        requestRundown: false);
+
+    /// <summary>Returns the session for a moment of awaits: the start of each with its stack, and its end.</summary>
+    public static EventPipeSessionConfiguration Awaits() =>
+        new([new(Tasks, EventLevel.Verbose, 0x2)], circularBufferSizeMB: 32, requestRundown: false);
 
     /// <summary>
     /// Returns the session for a moment of stacks: of each thread every millisecond, and of every 100 KB that are allocated.
@@ -80,6 +89,13 @@ internal static class Providers
         [new(ClrTraceEventParser.ProviderName, EventLevel.Critical, (long)Keywords.Exception)],
         circularBufferSizeMB: 256,
         requestRundown: true);
+
+    // With the ratio 0, only the children of a sampled traceparent are recorded.
+    private static Dictionary<string, string> Filter(bool isOld, bool hasListeners)
+    {
+        var spans = isOld ? $"[AS]*/Stop-Record:{SpanFields}\n{CallEnds}" : $"[AS]*/Stop-ParentRatioSampler(0):{SpanFields}";
+        return new() { ["FilterAndPayloadSpecs"] = hasListeners ? $"{spans}\n{QueryListeners.Filter}" : spans };
+    }
 
     private static IEnumerable<string> Of(string meter, string prefix, params string[] names) =>
         names.Select(name => $@"{meter}\{prefix}{name}");

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Microsoft.Diagnostics.Tracing.Etlx;
 using Microsoft.Diagnostics.Tracing.EventPipe;
@@ -8,9 +9,13 @@ namespace Orca.Diagnostics.EventPipe;
 /// <summary>Sums up the events of one capture.</summary>
 internal static partial class StackReader
 {
-    private const int MaxKept = 20;
+    private const int MaxKept = 200, WaitBegins = 10, WaitEnds = 11, Asynchronous = 2;
 
-    public static StackCapture Read(byte[] events, MethodTable methods)
+    public static StackCapture Read(byte[] events, MethodTable methods) => Open(events, log => Read(log, methods));
+
+    public static AwaitCapture ReadAwaits(byte[] events, MethodTable methods) => Open(events, log => ReadAwaits(log, methods));
+
+    private static T Open<T>(byte[] events, Func<TraceLog, T> read)
     {
         // TraceEvent gives stacks only from its own kind of file.
         var folder = Directory.CreateTempSubdirectory("orca-stacks-");
@@ -19,7 +24,7 @@ internal static partial class StackReader
             var file = Path.Combine(folder.FullName, "capture.nettrace");
             File.WriteAllBytes(file, events);
             using var log = new TraceLog(TraceLog.CreateFromEventPipeDataFile(file, null, new() { ContinueOnError = true }));
-            return Read(log, methods);
+            return read(log);
         }
         finally
         {
@@ -43,6 +48,8 @@ internal static partial class StackReader
             sample => samples.Add((sample.ThreadID, sample.CallStackIndex(), sample.Type != ClrThreadSampleType.Managed));
         source.Clr.GCAllocationTick += tick => ticks.Add((tick.TypeName, tick.CallStackIndex(), tick.AllocationAmount64));
         source.Clr.ContentionStart += start => contended.Add(start.CallStackIndex());
+        var inducing = CallStackIndex.Invalid;
+        source.Clr.GCTriggered += start => inducing = EventReader.IsInduced(start.Reason) ? start.CallStackIndex() : inducing;
         source.Process();
 
         // Each round samples all threads, so the one with the most samples was in all of them.
@@ -60,20 +67,62 @@ internal static partial class StackReader
             TargetModel.Seconds(log.SessionStartTime),
             TargetModel.Seconds(log.SessionEndTime),
             [.. threads.OrderByDescending(busy => busy.Count).Take(MaxKept)],
-            [.. allocations.OrderByDescending(allocation => allocation.Bytes).Take(MaxKept)]);
-
-        List<Frame> Frames(CallStackIndex stack)
+            [.. allocations.OrderByDescending(allocation => allocation.Bytes).Take(MaxKept)])
         {
-            List<Frame> frames = [];
-            for (; stack != CallStackIndex.Invalid; stack = log.CallStacks.Caller(stack))
+            Collector = Frame.FindOwn(Frames(inducing))?.Name,
+        };
+
+        List<Frame> Frames(CallStackIndex stack) => ReadFrames(log, methods, stack);
+    }
+
+    // Both events begin with three numbers, of which the last is the task. A start goes on with its kind, and the awaiter's task.
+    private static AwaitCapture ReadAwaits(TraceLog log, MethodTable methods)
+    {
+        List<TaskWait> waits = [];
+        Dictionary<int, double> ends = [];
+        Dictionary<CallStackIndex, List<Frame>> stacks = [];
+        foreach (var data in log.Events.Where(data => data.ProviderName == Providers.Tasks))
+        {
+            var (numbers, now) = (MemoryMarshal.Cast<byte, int>(data.EventData().AsSpan()).ToArray(), data.TimeStampRelativeMSec / 1e3);
+            if ((int)data.ID == WaitEnds && numbers is [_, _, var ended, ..])
             {
-                if (methods.Find(log.CodeAddresses.Address(log.CallStacks.CodeAddressIndex(stack))) is { } frame)
+                ends[ended] = now;
+            }
+            else if ((int)data.ID == WaitBegins && numbers is [_, _, var task, Asynchronous, var own, ..])
+            {
+                var stack = data.CallStackIndex();
+                var frames = stacks[stack] = stacks.GetValueOrDefault(stack) ?? FindAwaiter(ReadFrames(log, methods, stack));
+                if (frames is [var awaiter, .. var callers])
                 {
-                    frames.Add(frame);
+                    waits.Add(new(awaiter, own, task, now, null) { Callers = callers });
                 }
             }
-
-            return frames;
         }
+
+        var (from, to) = (TargetModel.Seconds(log.SessionStartTime), TargetModel.Seconds(log.SessionEndTime));
+        var timed = waits.Select(wait => ends.TryGetValue(wait.Task, out var end) ? wait with { To = end } : wait);
+        return new(from, to, [.. AwaitTree.Sum(timed, to - from)]);
+    }
+
+    // After a method has resumed, the rest of its stack is whatever completed its task.
+    private static List<Frame> FindAwaiter(List<Frame> stack)
+    {
+        var frames = stack.SkipWhile(frame => !frame.IsAsync).ToList();
+        var callers = frames is [_, { IsOfAsyncBuilder: true, Method: "Start" }, ..] ? frames.Skip(1) : [];
+        return [.. frames.Take(1), .. callers.TakeWhile(frame => !frame.IsAsync).Where(frame => !frame.IsOfAsyncBuilder)];
+    }
+
+    private static List<Frame> ReadFrames(TraceLog log, MethodTable methods, CallStackIndex stack)
+    {
+        List<Frame> frames = [];
+        for (; stack != CallStackIndex.Invalid; stack = log.CallStacks.Caller(stack))
+        {
+            if (methods.Find(log.CodeAddresses.Address(log.CallStacks.CodeAddressIndex(stack))) is { } frame)
+            {
+                frames.Add(frame);
+            }
+        }
+
+        return frames;
     }
 }

@@ -19,4 +19,18 @@ internal sealed record ReceivedSpan(
     ActivityKind Kind,
     DateTimeOffset Start,
     TimeSpan Duration,
-    IReadOnlyDictionary<string, string> Attributes);
+    IReadOnlyDictionary<string, string> Attributes)
+{
+    public SpanOrigin Origin { get; init; }
+}
+
+/// <summary>What reported a span. Several can report one query, and then the first of these counts.</summary>
+internal enum SpanOrigin
+{
+    Span,
+    SqlClient,
+    EntityFramework,
+
+    /// <summary>EF Core's time for reading the rows of the query before it.</summary>
+    Rows,
+}

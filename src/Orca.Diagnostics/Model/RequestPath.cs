@@ -23,6 +23,9 @@ internal sealed record RequestPath(string TraceId, string Endpoint, double Start
 
     public double End => Start + Time;
 
+    /// <summary>Gets the time in servers' own code, which no query or call covers.</summary>
+    public double OwnTime => Steps.Where(step => step.Place.IsOwn).Sum(step => step.Time);
+
     public bool HasSpans => Steps.All(step => step.Place.Kind != StepKind.Unknown);
 }
 
@@ -36,6 +39,9 @@ internal sealed record PathStep(Place Place, double Time, int Count = 1);
 /// <param name="IsCalled">Whether it is inside a call to another service.</param>
 internal readonly record struct Place(StepKind Kind, string Service, string Name = "", bool IsCalled = false)
 {
+    /// <summary>Gets the status or the error that a retry follows.</summary>
+    public string? Failure { get; init; }
+
     /// <summary>Gets whether it is time in a server that no query or call covers.</summary>
     public bool IsOwn => Kind is StepKind.BeforeQuery or StepKind.BeforeCall or StepKind.Inside or StepKind.After or StepKind.Unknown;
 
@@ -58,6 +64,12 @@ internal enum StepKind
     Call,
     CallQueue,
 
-    /// <summary>The server's span didn't arrive.</summary>
+    /// <summary>Getting a connection for a query.</summary>
+    Connection,
+
+    /// <summary>The pause between a call that failed and its next attempt.</summary>
+    Retry,
+
+    /// <summary>The server's span didn't arrive, or other spans are missing.</summary>
     Unknown,
 }

@@ -12,6 +12,11 @@ internal sealed record ServiceView(string Name, string How, bool SharesProcess)
 
     public ImmutableArray<StackCapture> Captures { get; init; } = [];
 
+    public ImmutableArray<AwaitCapture> Awaits { get; init; } = [];
+
+    /// <summary>Gets what the runtime names for most of a signal: the policy of a limiter, or the reason of collections.</summary>
+    public ImmutableDictionary<Signal, string> Reasons { get; init; } = [];
+
     /// <summary>Returns the mean of samples that are in order, or null if none is in the period.</summary>
     public static double? Mean(IReadOnlyList<Sample> samples, double from, double to)
     {

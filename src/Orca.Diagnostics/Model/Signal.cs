@@ -13,6 +13,12 @@ internal enum Signal
     /// <summary>The processors that it may use.</summary>
     Processors,
 
+    /// <summary>The processors that its container or unit may use, which can be a fraction.</summary>
+    CpuLimit,
+
+    /// <summary>The processors that database servers on its machine use.</summary>
+    DatabaseCpu,
+
     /// <summary>Its threads that are ready, but wait for a processor.</summary>
     CpuWait,
 
@@ -55,6 +61,15 @@ internal enum Signal
     DatabaseSize,
     DatabaseWaiters,
 
+    /// <summary>New connections to the database, per second.</summary>
+    DatabaseOpened,
+
+    /// <summary>The outgoing connections that it has opened so far.</summary>
+    Sockets,
+
+    /// <summary>The requests in the queues of rate limiters.</summary>
+    LimiterQueue,
+
     /// <summary>The outgoing HTTP calls in progress, with those that wait.</summary>
     HttpCalls,
 
@@ -72,7 +87,8 @@ internal sealed record Instrument(string Name, Signal Signal, bool IsLevel, doub
 {
     /// <summary>The instruments of the figures that Orca works out by itself for a process on its machine.</summary>
     public const string ProcessCpu = "process.cpu.time", CpuWait = "orca.cpu.wait", MachineBusy = "orca.machine.busy",
-        OthersCpu = "orca.others.cpu.time", OrcaCpu = "orca.own.cpu.time", GcPause = "dotnet.gc.pause.time", LockWait = "orca.lock.wait";
+        OthersCpu = "orca.others.cpu.time", OrcaCpu = "orca.own.cpu.time", GcPause = "dotnet.gc.pause.time", LockWait = "orca.lock.wait",
+        CpuLimit = "orca.cpu.limit", DatabaseCpu = "orca.database.cpu.time";
 
     private static readonly string[] StateKeys = ["db.client.connection.state", "go.cpu.state", "jvm.memory.type", "state"];
 
@@ -84,6 +100,8 @@ internal sealed record Instrument(string Name, Signal Signal, bool IsLevel, doub
         Amount(OthersCpu, Signal.OthersCpu),
         Amount(OrcaCpu, Signal.OrcaCpu),
         Amount(LockWait, Signal.LockWait),
+        Level(CpuLimit, Signal.CpuLimit),
+        Amount(DatabaseCpu, Signal.DatabaseCpu),
 
         // .NET 9 and later. It declares the two of the thread pool as counters, but they are levels.
         Amount("dotnet.process.cpu.time", Signal.Cpu),
@@ -94,8 +112,9 @@ internal sealed record Instrument(string Name, Signal Signal, bool IsLevel, doub
         Level("dotnet.process.memory.working_set", Signal.Memory),
         Level("dotnet.thread_pool.thread.count", Signal.Threads),
         Level("dotnet.thread_pool.queue.length", Signal.ThreadQueue),
+        Level("aspnetcore.rate_limiting.queued_requests", Signal.LimiterQueue),
 
-        // The EventCounters of .NET 8 and of SqlClient.
+        // The EventCounters of .NET 8, of SqlClient, and of sockets.
         Amount("alloc-rate", Signal.Allocated),
         Level("gc-heap-size", Signal.Heap) with { Scale = 1e6 },
         Level("working-set", Signal.Memory) with { Scale = 1e6 },
@@ -103,6 +122,8 @@ internal sealed record Instrument(string Name, Signal Signal, bool IsLevel, doub
         Level("threadpool-queue-length", Signal.ThreadQueue),
         Level("number-of-active-connections", Signal.DatabaseUsed),
         Level("number-of-free-connections", Signal.DatabaseIdle),
+        Amount("hard-connects", Signal.DatabaseOpened),
+        Level("outgoing-connections-established", Signal.Sockets),
 
         // OpenTelemetry's add-on for .NET 8.
         Amount("process.runtime.dotnet.gc.duration", Signal.GcPause) with { Scale = 1e-9 },

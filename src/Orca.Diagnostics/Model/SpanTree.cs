@@ -24,6 +24,7 @@ internal sealed class SpanTree
     /// <param name="isCut">Whether spans were left out, so that time without one can be anything.</param>
     public SpanTree(TracedRequest request, IReadOnlyList<TargetSpan> spans, bool isCut = false)
     {
+        spans = DatabaseSpans.Join(spans);
         var ids = spans.Select(span => span.Id).ToHashSet(StringComparer.Ordinal);
         var orphans = spans.Where(span => !ids.Contains(span.ParentId)).ToList();
         var server = orphans.Where(span => span.Kind == SpanKind.Server).MaxBy(span => (span.ParentId == request.SpanId, span.Length));
@@ -48,7 +49,11 @@ internal sealed class SpanTree
         var first = path.FindIndex(step => IsQuery(step.Place));
         var last = path.FindLastIndex(step => IsQuery(step.Place));
         var held = first < 0 ? [] : path[first..(last > first ? last + 1 : path.Count)];
-        return new(_request.TraceId, _request.Endpoint, _request.Start.TotalSeconds, _request.Time.TotalSeconds, [.. Limit(AddUp(path))])
+
+        // Queries that overlap, if only by a coarse clock, aren't all on the path.
+        var queries = Flatten(_root).Select(node => PlaceOf(node, null, null)).Where(IsQuery).CountBy(place => place).ToDictionary();
+        var steps = AddUp(path).ConvertAll(step => step with { Count = queries.GetValueOrDefault(step.Place, step.Count) });
+        return new(_request.TraceId, _request.Endpoint, _request.Start.TotalSeconds, _request.Time.TotalSeconds, [.. Limit(steps)])
         {
             Held = Seconds(held.Sum(step => step.Ticks)),
             HeldIn = AddUp(held).MaxBy(step => step.Time),
@@ -71,17 +76,17 @@ internal sealed class SpanTree
             Spans = [.. shown.Select(node => Describe(node.Item))],
             SpansLeftOut = Math.Max(0, all.Count - MaxWaterfall),
         };
-
-        static IEnumerable<Node> Flatten(Node node) => node.Children.SelectMany(Flatten).Prepend(node);
     }
 
     public static TimePart PartOf(Place place) => place switch
     {
-        { Kind: StepKind.Query } => TimePart.Database,
-        { Kind: StepKind.Call or StepKind.CallQueue } or { IsCalled: true } => TimePart.Services,
+        { Kind: StepKind.Query or StepKind.Connection } => TimePart.Database,
+        { Kind: StepKind.Call or StepKind.CallQueue or StepKind.Retry } or { IsCalled: true } => TimePart.Services,
         { Kind: StepKind.BeforeServer } => TimePart.BeforeServer,
         _ => TimePart.OwnCode,
     };
+
+    private static IEnumerable<Node> Flatten(Node node) => node.Children.SelectMany(Flatten).Prepend(node);
 
     private static double Seconds(long ticks) => (double)ticks / TimeSpan.TicksPerSecond;
 
@@ -92,7 +97,7 @@ internal sealed class SpanTree
     private static IEnumerable<PathStep> Limit(List<PathStep> steps)
     {
         var ranked = steps.OrderByDescending(step => step.Time).ToList();
-        var rest = ranked.Skip(MaxSteps).GroupBy(step => step.Place with { Name = "", Service = "" });
+        var rest = ranked.Skip(MaxSteps).GroupBy(step => step.Place with { Name = "", Service = "", Failure = null });
         return [.. ranked.Take(MaxSteps), .. rest.Select(same => new PathStep(same.Key, same.Sum(step => step.Time)))];
     }
 
@@ -131,12 +136,21 @@ internal sealed class SpanTree
         foreach (var child in node.Children.OrderByDescending(child => child.End))
         {
             var (start, end) = (Math.Max(child.Start, from), Math.Min(child.End, to));
-            if (end > start)
+            if (end <= start)
             {
-                AddGap(to - end, child);
-                Walk(child, start, end, backward);
-                (to, next) = (start, child);
+                continue;
             }
+
+            AddGap(to - end, child);
+            to = start;
+            if (child.Span.Kind == SpanKind.Connection)
+            {
+                backward.Add((PlaceOf(child, next, null), end - start));
+                continue;
+            }
+
+            Walk(child, start, end, backward);
+            next = child;
         }
 
         AddGap(to - from, null);
@@ -161,12 +175,16 @@ internal sealed class SpanTree
         return (node.Span.Kind, next?.Span.Kind) switch
         {
             (SpanKind.Query, _) => place with { Kind = StepKind.Query },
+            (SpanKind.Connection, SpanKind.Query) => place with { Kind = StepKind.Connection, Name = next!.Span.Name },
+            (SpanKind.Connection, _) => place with { Kind = StepKind.Connection, Name = "" },
             (SpanKind.CallQueue, _) => place with { Kind = StepKind.CallQueue },
             (SpanKind.Call, _) when node.Children.Find(child => child.Span.Kind == SpanKind.Server) is { } called =>
                 new(StepKind.BeforeServer, called.Span.Service, IsCalled: true),
             (SpanKind.Call, _) => place with { Kind = StepKind.Call },
             _ when !_isComplete => place with { Kind = StepKind.Unknown, Name = "" },
             (_, SpanKind.Query) => place with { Kind = StepKind.BeforeQuery, Name = next!.Span.Name },
+            (_, SpanKind.Call) when previous?.Span is { Failure: not ("" or "404") } failed && failed.Name == next!.Span.Name =>
+                place with { Kind = StepKind.Retry, Name = failed.Name, Failure = failed.Failure },
             (_, SpanKind.Call) => place with { Kind = StepKind.BeforeCall, Name = next!.Span.Name },
             (SpanKind.Internal, _) => place with { Kind = StepKind.Inside },
             _ => place with { Name = previous?.Span.Name ?? "" },

@@ -15,6 +15,8 @@ internal sealed class TargetModel
     public const int MaxCaptures = 12;
     public const int MaxGaps = 20;
 
+    private const int MaxReasons = 100;
+
     // Shorter pauses only matter together, and then the series shows them.
     private const double ShortestPause = 0.005;
 
@@ -23,6 +25,21 @@ internal sealed class TargetModel
     private readonly List<(string Text, DateTimeOffset? At)> _gaps = [];
     private readonly TraceStore _traces = new();
     private bool _hasLoss;
+    private SlowSigns _signs;
+
+    /// <summary>Gets or sets the time from which a request is a sign of trouble. The sources then look closer.</summary>
+    public TimeSpan SlowFrom { get; set; } = TimeSpan.FromMilliseconds(100);
+
+    public SlowSigns Signs
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _signs;
+            }
+        }
+    }
 
     /// <summary>Converts a time to the seconds that the model keeps.</summary>
     public static double Seconds(DateTimeOffset time) => (time - DateTimeOffset.UnixEpoch).TotalSeconds;
@@ -82,10 +99,20 @@ internal sealed class TargetModel
     {
         lock (_lock)
         {
+            List<TracedRequest> slow = [];
             foreach (var request in requests)
             {
                 _traces.Add(request);
+                if (request.Time >= SlowFrom)
+                {
+                    slow.Add(request);
+                }
             }
+
+            var paths = slow.OrderByDescending(request => request.Time).DistinctBy(request => request.Endpoint)
+                .Take(5).Select(_traces.Peek);
+            var unexplained = paths.Count(path => path is { HasSpans: true } && path.OwnTime >= 0.3 * path.Time);
+            _signs = new(_signs.Slow + slow.Count, _signs.Unexplained + unexplained);
         }
     }
 
@@ -115,6 +142,12 @@ internal sealed class TargetModel
             if (_traces.Cut > 0)
             {
                 NoteGap($"Some traces had more than {Figures.Count(TraceStore.MaxSpansOfTrace)} spans. The rest was left out.");
+            }
+
+            if (_traces.IsRedisLate)
+            {
+                NoteGap("Spans of Redis came late, so some of its time can count as own code. "
+                    + "For StackExchange.Redis, set FlushInterval of its instrumentation to 1 second.");
             }
 
             if (_traces.HasSharedIds)
@@ -180,6 +213,36 @@ internal sealed class TargetModel
             }
         }
 
+        /// <summary>Notes that queries of a request are missing, after its span.</summary>
+        public void NoteUnheard(string traceId)
+        {
+            lock (model._lock)
+            {
+                model._traces.NoteUnheard(traceId);
+            }
+        }
+
+        /// <summary>Adds the part of a signal for which the runtime gives a name.</summary>
+        public void AddReason(Signal signal, string reason, double amount)
+        {
+            var key = (signal, TargetText.Name(reason));
+            lock (model._lock)
+            {
+                if (amount > 0 && (service.Reasons.TryGetValue(key, out var sum) || service.Reasons.Count < MaxReasons))
+                {
+                    service.Reasons[key] = sum + amount;
+                }
+            }
+        }
+
+        public void Add(AwaitCapture capture)
+        {
+            lock (model._lock)
+            {
+                service.Awaits.Add(capture);
+            }
+        }
+
         public void Add(StackCapture capture)
         {
             lock (model._lock)
@@ -219,6 +282,10 @@ internal sealed class TargetModel
 
         public List<StackCapture> Captures { get; } = [];
 
+        public List<AwaitCapture> Awaits { get; } = [];
+
+        public Dictionary<(Signal Signal, string Text), double> Reasons { get; } = [];
+
         public ServiceView ToView(double start)
         {
             Sample Shift(Sample sample) => sample with { From = sample.From - start, To = sample.To - start };
@@ -227,11 +294,17 @@ internal sealed class TargetModel
             {
                 Series = Series.ToImmutableDictionary(pair => pair.Key, pair => pair.Value.Samples.Select(Shift).ToImmutableArray()),
                 Pauses = [.. Pauses.UnorderedItems.Select(pause => Shift(pause.Element)).OrderBy(pause => pause.From)],
+                Reasons = Reasons.GroupBy(reason => reason.Key.Signal)
+                    .ToImmutableDictionary(same => same.Key, same => same.MaxBy(reason => reason.Value).Key.Text),
+                Awaits = [.. Awaits.Select(capture => capture with { From = capture.From - start, To = capture.To - start })],
                 Captures = [.. Captures.Select(capture => capture with { From = capture.From - start, To = capture.To - start })],
             };
         }
     }
 }
+
+/// <summary>Counts that rise while traced requests are slow, and while their spans don't say why.</summary>
+internal readonly record struct SlowSigns(long Slow, long Unexplained);
 
 /// <summary>What is known at the end of a run. Times are run times in seconds.</summary>
 internal sealed record Observations(ImmutableArray<ServiceView> Services, ImmutableArray<RequestPath> Requests)

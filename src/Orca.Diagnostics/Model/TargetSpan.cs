@@ -5,9 +5,13 @@ namespace Orca.Diagnostics.Model;
 /// <summary>A span as the model keeps it, with a masked name. Times are in ticks.</summary>
 internal sealed record TargetSpan(string Service, string Id, string ParentId, SpanKind Kind, string Name, long Start, long End)
 {
-    /// <summary>The name of the spans of a database that have no query.</summary>
+    /// <summary>The name of the spans in which a driver opens a new connection.</summary>
     public const string Connecting = "opening a connection";
 
+    /// <summary>MySqlConnector's name of the span for getting a connection from the pool. The listeners' spans have it too.</summary>
+    public const string Open = "Open";
+
+    private static readonly string[] StatusKeys = ["http.response.status_code", "http.status_code", "error.type"];
     private static readonly string[] QueryKeys = ["db.query.text", "db.statement"];
     private static readonly string[] SystemKeys = ["db.system.name", "db.system"];
     private static readonly string[] CollectionKeys = ["db.collection.name", "db.mongodb.collection"];
@@ -16,7 +20,15 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
 
     /// <summary>Gets the attributes that the model reads.</summary>
     public static IReadOnlyList<string> Attributes { get; } =
-        [.. QueryKeys, .. SystemKeys, .. CollectionKeys, .. MethodKeys, .. AddressKeys];
+        [.. QueryKeys, .. SystemKeys, .. CollectionKeys, .. MethodKeys, .. AddressKeys, .. StatusKeys];
+
+    public SpanOrigin Origin { get; init; }
+
+    /// <summary>Gets the kind of database, or empty.</summary>
+    public string Database { get; init; } = "";
+
+    /// <summary>Gets the status or the error of a call that failed, or empty.</summary>
+    public string Failure { get; init; } = "";
 
     public long Length => End - Start;
 
@@ -24,13 +36,28 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
     {
         var (kind, name) = Classify(span);
         var length = Math.Clamp(span.Duration.Ticks, 0, TimeSpan.TicksPerDay);
-        return new(service, span.Id, span.ParentId, kind, name, span.Start.UtcTicks, span.Start.UtcTicks + length);
+        var status = kind == SpanKind.Call ? First(span, StatusKeys) : null;
+        return new(service, span.Id, span.ParentId, kind, name, span.Start.UtcTicks, span.Start.UtcTicks + length)
+        {
+            Origin = span.Origin,
+            Failure = status is null or [< '4', _, _] ? "" : TargetText.Name(status),
+            Database = First(span, SystemKeys) switch
+            {
+                "microsoft.sql_server" => "mssql",
+                "mariadb" => "mysql",
+                "oracle.db" => "oracle",
+                { Length: < 30 } system => system,
+                _ => "",
+            },
+        };
     }
+
+    private static string? First(ReceivedSpan span, string[] keys) =>
+        keys.Select(span.Attributes.GetValueOrDefault).FirstOrDefault(value => !string.IsNullOrEmpty(value));
 
     private static (SpanKind, string) Classify(ReceivedSpan span)
     {
-        string? Read(string[] keys) =>
-            keys.Select(span.Attributes.GetValueOrDefault).FirstOrDefault(value => !string.IsNullOrEmpty(value));
+        string? Read(string[] keys) => First(span, keys);
 
         if (span.Kind == ActivityKind.Server)
         {
@@ -44,8 +71,14 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
 
         if (Read(SystemKeys) is { } system)
         {
-            var connects = span.Name.Contains("connect", StringComparison.OrdinalIgnoreCase);
-            return (SpanKind.Query, connects ? Connecting : TargetText.Query(span.Name, system));
+            // The operation comes first, as in "CONNECT shop" and "pg.connect". The rest can be any name.
+            return span.Name.Split(' ')[0].Split('.', '-')[^1].ToUpperInvariant() switch
+            {
+                "CONNECT" => (SpanKind.Query, Connecting),
+                _ when span.Name == Open => (SpanKind.Connection, "getting a connection"),
+                _ when span.Name == "transaction" => (SpanKind.Transaction, ""),
+                _ => (SpanKind.Query, TargetText.Query(span.Name, system)),
+            };
         }
 
         if (span.Name.StartsWith("HTTP wait_for_connection", StringComparison.Ordinal))
@@ -74,4 +107,10 @@ internal enum SpanKind
     /// <summary>A call's wait for a connection.</summary>
     CallQueue,
     Internal,
+
+    /// <summary>Getting a connection to a database, which includes the wait for the pool.</summary>
+    Connection,
+
+    /// <summary>All from the start of a transaction to its end, which says nothing about where the time went.</summary>
+    Transaction,
 }

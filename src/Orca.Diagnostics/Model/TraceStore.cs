@@ -9,8 +9,8 @@ namespace Orca.Diagnostics.Model;
 /// </summary>
 internal sealed class TraceStore
 {
-    public const int MaxSpans = 50_000;
-    public const int MaxSpansOfTrace = 5_000;
+    public const int MaxSpans = 150_000;
+    public const int MaxSpansOfTrace = 15_000;
     public const int MaxSlowest = 500;
     public const int MaxSampled = 3_000;
 
@@ -37,7 +37,17 @@ internal sealed class TraceStore
     /// <summary>Gets whether requests had the same trace ID, which only a test's own header can cause. The first one counts.</summary>
     public bool HasSharedIds { get; private set; }
 
+    /// <summary>Gets whether spans of Redis came after that of their request, as they do if a timer creates them.</summary>
+    public bool IsRedisLate { get; private set; }
+
     public TraceWaterfall? Slowest { get; private set; }
+
+    /// <summary>Returns the path of a request by the spans that have arrived so far, or null.</summary>
+    public RequestPath? Peek(TracedRequest request) =>
+        _open.TryGetValue(request.TraceId, out var trace) ? new SpanTree(request, trace.Spans, trace.LacksSpans).ToPath() : null;
+
+    /// <summary>Notes that the listeners were off during a request.</summary>
+    public void NoteUnheard(string traceId) => _open.GetValueOrDefault(traceId)?.IsUnheard = true;
 
     public void Add(string traceId, TargetSpan span)
     {
@@ -60,6 +70,8 @@ internal sealed class TraceStore
             return;
         }
 
+        IsRedisLate |= span.Database == "redis" && trace.Spans is [.., { Kind: SpanKind.Server } server]
+            && server.Service == span.Service && server.End > span.End;
         trace.Spans.Add(span);
         _spans++;
         while (_spans > MaxSpans)
@@ -128,7 +140,7 @@ internal sealed class TraceStore
     private void Close(OpenTrace trace)
     {
         Forget(trace);
-        var tree = new SpanTree(trace.Request!, trace.Spans, trace.IsCut);
+        var tree = new SpanTree(trace.Request!, trace.Spans, trace.LacksSpans);
         var hasArrived = trace.Spans.Exists(span => span.Kind == SpanKind.Server);
         Sent++;
         Arrived += hasArrived ? 1 : 0;
@@ -174,5 +186,9 @@ internal sealed class TraceStore
         public LinkedListNode<OpenTrace>? Unclaimed { get; set; }
 
         public bool IsCut { get; set; }
+
+        public bool IsUnheard { get; set; }
+
+        public bool LacksSpans => IsCut || IsUnheard;
     }
 }

@@ -11,12 +11,15 @@ internal static class Causes
 {
     private const int MaxCauses = 3;
 
-    /// <summary>Returns the causes, the most important first, and the share of the excess that each kind explains.</summary>
-    public static (DiagnosisFinding[] Named, Dictionary<string, double> Shares) Find(
-        Excess excess, IReadOnlyList<ServiceView> services, Trouble trouble)
+    /// <summary>Returns the causes, the most important first.</summary>
+    public static DiagnosisFinding[] Find(Excess excess, IReadOnlyList<ServiceView> services, Trouble trouble)
     {
         var suspects = Claim(excess, services, trouble);
-        var seen = excess.Total - FindUnfinished(excess);
+        var isUnfinished = FindUnfinished(excess);
+        var machine = suspects.Single(suspect => suspect.Kind == Kinds.Machine).Pieces;
+        var unfinished = excess.Left(isUnfinished) + machine.Where(isUnfinished).Sum(piece => piece.Size);
+        machine.RemoveAll(piece => isUnfinished(piece));
+        var seen = Math.Max(excess.Total - unfinished, excess.Total / 20);
         double ShareOf(Suspect suspect) => suspect.Size / seen;
 
         var shares = suspects.GroupBy(suspect => suspect.Kind).ToDictionary(kind => kind.Key, kind => kind.Sum(ShareOf));
@@ -27,16 +30,15 @@ internal static class Causes
         var named = suspects.Where(suspect => IsLarge(suspect) && IsRepeatable(suspect, services))
             .OrderByDescending(suspect => Math.Min(ShareOf(suspect) / (suspect.Kind == Kinds.Machine ? 2 : 1), 0.3)).ToList();
         var isEnough = named.Sum(ShareOf) >= 0.5 && named.Exists(suspect => ShareOf(suspect) >= 0.3);
-        return (isEnough ? [.. named.Take(MaxCauses).Select(suspect => suspect.ToFinding(excess))] : [], shares);
+        return isEnough ? [.. named.Take(MaxCauses).Select(suspect => suspect.ToFinding(excess))] : [];
     }
 
     // The last requests of a queue don't end, and so have no spans. They waited where the slow ones of their endpoint before them did.
-    private static double FindUnfinished(Excess excess)
+    private static Func<Piece, bool> FindUnfinished(Excess excess)
     {
         var traced = excess.Pieces.Where(piece => piece.Request.HasSpans).DistinctBy(piece => piece.Request)
-            .CountBy(piece => piece.Request.Endpoint).Where(endpoint => endpoint.Value >= 10).Select(endpoint => endpoint.Key).ToHashSet();
-        var unseen = excess.Left(piece => piece.Kind == StepKind.Unknown && traced.Contains(piece.Request.Endpoint));
-        return Math.Min(unseen, excess.Total * 2 / 3);
+            .CountBy(piece => piece.Request.Endpoint).Where(endpoint => endpoint.Value >= 5).Select(endpoint => endpoint.Key).ToHashSet();
+        return piece => piece.Kind == StepKind.Unknown && traced.Contains(piece.Request.Endpoint);
     }
 
     private static List<Suspect> Claim(Excess excess, IReadOnlyList<ServiceView> services, Trouble trouble)
@@ -44,6 +46,7 @@ internal static class Causes
         var resources = services.Select(service => new ResourceRules(excess, service)).ToList();
         var spans = new SpanRules(excess, services, trouble);
         var isFlooded = spans.HasFloodOfQueries && resources.TrueForAll(rules => rules.BusyMethod is null);
+        var heavy = isFlooded ? null : resources.Select(rules => HeavyQuery.Find(excess, rules)).OfType<HeavyQuery>().FirstOrDefault();
         var machine = new Suspect(Kinds.Machine, [], claim => DescribeMachine(claim, resources));
         List<Suspect> suspects = [.. resources.Select(rules => rules.Cpu()), machine];
         machine.Pieces.AddRange(resources.SelectMany(rules => rules.Machine()));
@@ -53,11 +56,17 @@ internal static class Causes
         suspects.AddRange(resources.Select(rules => rules.DatabasePool()));
         suspects.Add(spans.HttpPool());
 
-        var consequences = suspects.FindAll(suspect => isFlooded && suspect.Kind is Kinds.Cpu or Kinds.Machine or Kinds.DatabasePool);
-        suspects.Add(spans.ManyQueries(consequences.SelectMany(suspect => suspect.Pieces)));
-        consequences.ForEach(suspect => suspect.Pieces.Clear());
-        suspects.AddRange(spans.SlowQuery(), spans.Downstream(), spans.Wait());
+        // Queries that fill the processors are the cause of all that queues for those.
+        var consequences = suspects.FindAll(suspect => suspect.Kind is Kinds.Cpu or Kinds.Machine or Kinds.DatabasePool);
+        var (many, slow) = (spans.ManyQueries(), spans.SlowQuery(heavy));
+        suspects.AddRange(many, slow, spans.Downstream(), spans.Wait());
         machine.Pieces.AddRange(spans.Jitters());
+        foreach (var consequence in isFlooded || heavy is not null ? consequences : [])
+        {
+            (isFlooded ? many : slow).Pieces.AddRange(consequence.Pieces);
+            consequence.Pieces.Clear();
+        }
+
         return suspects;
     }
 
@@ -100,7 +109,10 @@ internal static class Causes
         return new(
             $"The machine was full, so these times say little about {service.Name}. "
             + $"Of the processor time, it got {Share(own / all)}, Orca {Share(orca / all)}, and other processes {Share(others / all)}.",
-            [rules.BusyMethod is { } method ? $"Its busiest method is {method}." : null, "A local database counts among the others."],
+            [
+                rules.BusyMethod is { } method ? $"Its busiest method is {method}." : null,
+                claim.Mean(service, Signal.DatabaseCpu) is >= 0.1 and var used ? $"A database took {Count(used, "processor")}." : null,
+            ],
             Signal.Cpu);
     }
 }

@@ -8,20 +8,6 @@ namespace Orca.Diagnostics.Rules;
 /// <summary>Turns what was observed into the report's diagnosis. It is a pure function.</summary>
 internal static class Diagnoser
 {
-    /// <summary>The kinds that can be ruled out, with what has to be known of a service for that. Null stands for spans.</summary>
-    private static readonly (string Kind, Signal[]? Needs)[] Checks =
-    [
-        (Kinds.Cpu, [Signal.Cpu, Signal.EventLoop]),
-        (Kinds.Gc, [Signal.GcPause]),
-        (Kinds.Lock, [Signal.LockWait]),
-        (Kinds.Threads, [Signal.ThreadQueue]),
-        (Kinds.DatabasePool, [Signal.DatabaseUsed]),
-        (Kinds.HttpPool, [Signal.HttpWaiters, Signal.Threads]),
-        (Kinds.ManyQueries, null),
-        (Kinds.SlowQuery, null),
-        (Kinds.Downstream, null),
-    ];
-
     public static Diagnosis Diagnose(Observations seen, RunReport report)
     {
         var diagnosis = (report.Diagnosis ?? new()) with
@@ -38,17 +24,23 @@ internal static class Diagnoser
             return diagnosis with { Note = "Orca looked for no cause, because it saw no pattern, and no time or rate failed." };
         }
 
-        if (Excess.Find([.. WeighRequests(seen, report)], trouble) is not { } excess)
+        List<RequestPath> requests = [.. WeighRequests(seen, report)];
+        if (Excess.Find(requests, trouble) is not { } excess)
         {
-            return diagnosis with { Note = "Orca found no cause: after the first seconds, too few traced requests were slow enough." };
+            return FindEarlyStarvation(requests, seen, trouble with { From = report.WarmUp.TotalSeconds }) is { } starved
+                ? diagnosis with { Causes = [starved] }
+                : diagnosis with { Note = "Orca found no cause: after the first seconds, too few traced requests were slow enough." };
         }
 
-        var (causes, shares) = Causes.Find(excess, seen.Services, trouble);
-        ImmutableArray<string> ruledOut =
-        [
-            .. Checks.Where(check => shares.GetValueOrDefault(check.Kind) < 0.1 && IsSeen(check.Kind, check.Needs, seen, excess))
-                .Select(check => check.Kind).Except(causes.Select(cause => cause.Kind)),
-        ];
+        var causes = Causes.Find(excess, seen.Services, trouble);
+        var others = new Innocence(excess, seen.Services).Check().ExceptBy(causes.Select(cause => cause.Kind), check => check.Kind)
+            .ToLookup(check => check.IsInnocent, check => check.Kind);
+        if (others[false].Any())
+        {
+            diagnosis = diagnosis with { Unseen = diagnosis.Unseen.Add($"Orca couldn't rule out {string.Join(", ", others[false])}.") };
+        }
+
+        ImmutableArray<string> ruledOut = [.. others[true]];
         var note = "Orca found no cause that explains enough of the slow requests' time."
             + (ruledOut.IsEmpty ? "" : $" It ruled out {string.Join(", ", ruledOut)}.");
         return diagnosis with { Causes = [.. causes], RuledOut = ruledOut, Note = causes is [] ? note : null };
@@ -105,15 +97,14 @@ internal static class Diagnoser
                select new RequestPath("", "", start, part.Time, [step]) { Weight = part.Share * times.Count };
     }
 
-    private static bool IsSeen(string kind, Signal[]? needs, Observations seen, Excess excess)
+    // A starved pool grows until it has a thread for each request. That looks like a cold start, but comes again with each rise of load.
+    private static DiagnosisFinding? FindEarlyStarvation(List<RequestPath> requests, Observations seen, Trouble trouble)
     {
-        if (needs is not null)
-        {
-            return seen.Services.Any(service => Array.Exists(needs, signal => service.Max(signal, excess.From, excess.To) is not null));
-        }
-
-        var step = kind == Kinds.Downstream ? StepKind.Call : StepKind.Query;
-        return excess.Pieces.Count(piece => piece.Request.HasSpans) >= excess.Pieces.Count / 2.0 && HasStep(seen, step);
+        var threads = seen.Services.SelectMany(service => service.Captures.TakeLast(1)).SelectMany(capture => capture.Threads);
+        return threads.Any(busy => busy is { Activity: ThreadActivity.Blocked, Count: >= 4 })
+            && Excess.Find(requests, trouble, hasColdOnes: true) is { } excess
+            ? Array.Find(Causes.Find(excess, seen.Services, trouble), cause => cause.Kind == Kinds.Threads)
+            : null;
     }
 
     private static bool HasStep(Observations seen, StepKind kind) =>
@@ -152,7 +143,7 @@ internal static class Diagnoser
         }
         else if (!HasStep(seen, StepKind.Query))
         {
-            yield return "No query had a span. If the service has a database, its time counts as own code.";
+            yield return "Orca saw no query. If the service has a database, its time counts as own code.";
         }
     }
 }

@@ -13,6 +13,7 @@ internal sealed class Excess
     private Excess(IReadOnlyList<RequestPath> requests, List<Piece> pieces, double matters)
     {
         (Requests, Pieces, Matters) = (requests, pieces, matters);
+        Whole = [.. pieces];
         Total = pieces.Sum(piece => piece.Size);
         (From, To) = (pieces.Min(piece => piece.Request.Start), pieces.Max(piece => piece.Request.End));
     }
@@ -21,6 +22,9 @@ internal sealed class Excess
     public IReadOnlyList<RequestPath> Requests { get; }
 
     public List<Piece> Pieces { get; }
+
+    /// <summary>Gets the pieces as they were before any claim.</summary>
+    public List<Piece> Whole { get; }
 
     /// <summary>Gets the excess that breaks a threshold by itself.</summary>
     public double Matters { get; }
@@ -35,11 +39,12 @@ internal sealed class Excess
     /// <summary>Returns null if too few requests are slow enough to explain the trouble.</summary>
     /// <param name="all">The requests, by their start.</param>
     /// <param name="trouble">What is wrong.</param>
-    public static Excess? Find(IReadOnlyList<RequestPath> all, Trouble trouble)
+    /// <param name="hasColdOnes">Whether the requests before an endpoint's first response count.</param>
+    public static Excess? Find(IReadOnlyList<RequestPath> all, Trouble trouble, bool hasColdOnes = false)
     {
         // 1. Find what is usual for each endpoint. Until its first response, it was still cold.
-        var warm = all.GroupBy(request => request.Endpoint).ToDictionary(same => same.Key, same => same.Min(request => request.End));
-        var requests = all.Where(request => request.Start >= Math.Max(trouble.From, warm[request.Endpoint])).ToList();
+        var requests = all.GroupBy(request => request.Endpoint).SelectMany(same => SkipCold([.. same], trouble.From, hasColdOnes))
+            .OrderBy(request => request.Start).ToList();
         var usual = requests.GroupBy(request => request.Endpoint).ToDictionary(endpoint => endpoint.Key, Usual.Of);
         var suspects = requests.FindAll(request => usual[request.Endpoint].Time <= trouble.Measured
             && (trouble.Endpoints.IsEmpty || trouble.Endpoints.Contains(request.Endpoint)));
@@ -105,6 +110,16 @@ internal sealed class Excess
     /// <summary>Returns the seconds that are left in some pieces, for all requests that they stand for.</summary>
     public double Left(Func<Piece, bool> counts) => Pieces.Where(counts).Sum(piece => piece.Size);
 
+    // Far beyond capacity, only the first requests end at all. They are then all that shows where the others wait.
+    private static List<RequestPath> SkipCold(List<RequestPath> requests, double from, bool hasColdOnes)
+    {
+        var warm = hasColdOnes ? from : Math.Max(from, requests.Min(request => request.End));
+        var later = requests.FindAll(request => request.Start >= warm);
+        var isStuck = requests.Count(request => !request.HasSpans && request.Time >= 1) > requests.Count / 2
+            && later.Count(request => request.HasSpans) < 10;
+        return isStuck ? requests : later;
+    }
+
     private static IEnumerable<Piece> Split(RequestPath request, Usual usual, RequestPath[] around)
     {
         var steps = request.Steps.Select(step => (Step: step, Usual: usual.Steps.GetValueOrDefault(step.Place))).ToList();
@@ -116,7 +131,7 @@ internal sealed class Excess
         var longer = steps.Where(step => step.Step.Time > step.Usual.Time);
         return longer.Select(step => new Piece(request, step.Step, (step.Step.Time - step.Usual.Time) * scale)
         {
-            UsualCount = usual == Usual.None ? null : step.Usual.Count,
+            UsualCount = usual.Steps.Keys.All(place => place.Kind is StepKind.Unknown or StepKind.BeforeServer) ? null : step.Usual.Count,
             Ambient = ambient[step.Step.Place.Service],
         });
 
@@ -143,6 +158,7 @@ internal sealed class Excess
         {
             var bound = requests.AtShare(0.15, request => request.Time, request => request.Weight).Time;
             var fast = requests.Where(request => request.Time <= bound).ToList();
+            fast = fast.Exists(request => request.HasSpans) ? fast.FindAll(request => request.HasSpans) : fast;
             var steps = fast.SelectMany(request => request.Steps).GroupBy(step => step.Place);
             return new(fast.Average(request => request.Time), steps.ToDictionary(
                 same => same.Key, same => (same.Sum(step => step.Time) / fast.Count, (double)same.Sum(step => step.Count) / fast.Count)));

@@ -17,13 +17,26 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
 
     private readonly bool _areHoldsStretched = AreHoldsStretched(excess);
     private readonly List<StackCapture> _captures =
-        [.. service.Captures.Where(capture => capture.To > excess.From && capture.From < excess.To)];
+    [
+        .. service.Captures.Where(capture => capture.To > excess.From && capture.From < excess.To)
+            .Select(capture => FindNativeWaits(capture, service)),
+    ];
 
     public ServiceView Service => service;
 
     /// <summary>Gets the method that takes much of the service's processor time, other than by starting I/O, or null.</summary>
     public string? BusyMethod => Busiest(ThreadActivity.Running) is { } busy && busy.Count >= Math.Max(0.25, 0.4 * Mean(Signal.Cpu))
-        && !busy.Call.EndsWith("Async", StringComparison.Ordinal) ? busy.Method : null;
+        && !busy.Call.EndsWith("Async", StringComparison.Ordinal) && !busy.IsQuerying
+        && (!busy.IsOfLibrary || busy.Count >= Threads(ThreadActivity.Running) / 2) ? busy.Method : null;
+
+    public bool IsComputing => Threads(ThreadActivity.Running) >= 0.2;
+
+    /// <summary>Gets the share of the running threads that were in a database's driver or mapper.</summary>
+    public double QueryingShare => _captures.SelectMany(capture => capture.Threads)
+        .Where(busy => busy is { Activity: ThreadActivity.Running, IsQuerying: true }).Sum(busy => busy.Count)
+        / Math.Max(_captures.Count * Threads(ThreadActivity.Running), 1e-9);
+
+    private bool AreCollectionsInduced => service.Reasons.GetValueOrDefault(Signal.GcPause) == "Induced";
 
     /// <summary>Gets whether the pool's threads were held, so that it had to grow or let work wait.</summary>
     private bool IsPoolHeld
@@ -51,7 +64,8 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
     private double Growth =>
         (service.Max(Signal.Threads, excess.From, excess.To + 1) - service.Min(Signal.Threads, excess.From - 2, excess.To)) ?? 0;
 
-    private double Processors => service.Max(Signal.Processors, 0, excess.To) is > 0 and var count ? count : double.NaN;
+    private double Processors => new[] { Signal.CpuLimit, Signal.Processors }
+        .Min(signal => service.Max(signal, 0, excess.To)) is > 0 and var count ? count : double.NaN;
 
     /// <summary>Gets the most of the excess in its own code that the service can have computed, or waited for a processor.</summary>
     private double ComputingShare => Math.Min(1, (excess.To - excess.From) / Math.Max(excess.Left(IsOwn), 1e-9)
@@ -62,6 +76,11 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
         var computing = ComputingShare;
         var computes = ShareOfOwnTime(ThreadActivity.Running) >= 0.6
             && (!service.Has(Signal.Cpu) || service.Total(Signal.Cpu, excess.From, excess.To) >= excess.Left(IsOwn) / 4);
+
+        // At a low rate, stacks meet few requests. The processor time then has to cover most of their own time.
+        var own = excess.Requests.Where(request => request.End > excess.From && request.Start < excess.To)
+            .Sum(request => request.Weight * request.OwnTime) / (excess.To - excess.From);
+        computes |= Mean(Signal.Cpu) >= 0.6 * own && Busiest(ThreadActivity.Running)?.Count >= 0.35 * own;
         var pieces = excess.Claim(piece =>
         {
             if (!(piece.IsIn(service) || WaitsForLoopAfterCall(piece)) || IsCollecting(piece))
@@ -80,7 +99,7 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
         return new(Kinds.Cpu, pieces, claim =>
         {
             var busy = Busiest(ThreadActivity.Running);
-            var method = busy is null ? "" : $" Its busiest method is {busy.Method}.";
+            var method = busy is null ? "" : $" Its busiest method is {busy.Method}{(busy.Call is [] ? "" : $", in {busy.Call}")}.";
             var used = claim.Mean(service, Signal.Cpu);
             var share = used > 0 && Processors > 0 ? $", with {Share(used / Processors)} of its {Count(Processors, "processor")}" : "";
             var text = service.Has(Signal.EventLoop)
@@ -93,7 +112,10 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
             return new(
                 text + method + doubt,
                 [DescribeRunning(busy), waiting >= 0.5 ? $"On average, {Count(waiting, "thread")} waited for a processor." : null],
-                service.Has(Signal.EventLoop) ? Signal.EventLoop : Signal.Cpu);
+                service.Has(Signal.EventLoop) ? Signal.EventLoop : Signal.Cpu)
+            {
+                StartsWithName = !service.Has(Signal.EventLoop),
+            };
         });
     }
 
@@ -135,10 +157,18 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
             var allocations = _captures.SelectMany(capture => capture.Allocations).ToList();
             var type = allocations is [] ? null : allocations.Largest(allocation => allocation.Type, allocation => allocation.Bytes);
             var method = type?.Largest(allocation => allocation.Method, allocation => allocation.Bytes).Key;
+            var large = service.Reasons.GetValueOrDefault(Signal.GcPause) == "AllocLarge" ? " Large objects set it off." : "";
+            var reason = type is null ? large : $"{large} It allocates mostly {type.Key}{(method is [_, ..] ? $", in {method}" : "")}.";
+            if (AreCollectionsInduced)
+            {
+                var collector = service.Captures.Select(capture => capture.Collector).LastOrDefault(name => name is not null);
+                reason = $" It calls GC.Collect{(collector is null ? "" : $" in {collector}")}.";
+            }
+
             return new(
                 $"Garbage collection paused {service.Name} for {Share(claim.Mean(service, Signal.GcPause))} of the time"
                 + (longest is null ? "." : $", up to {Time(longest.Value)} at once.")
-                + (type is null ? "" : $" It allocates mostly {type.Key}{(method is [_, ..] ? $", in {method}" : "")}."),
+                + reason,
                 [
                     most > 1.5 * least ? $"The heap grew from {Bytes(least!.Value)} to {Bytes(most)}." : null,
                     service.Has(Signal.Allocated) ? $"It allocated {Bytes(claim.Mean(service, Signal.Allocated))} a second." : null,
@@ -184,23 +214,26 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
         return new(Kinds.Threads, pieces, claim =>
         {
             var busy = Busiest(ThreadActivity.Blocked);
+            var call = busy?.Call is [_, ..] named ? named : "native code";
             var text = busy is null
                 ? $"The thread pool of {service.Name} was starved."
-                : $"{busy.Method} blocks {Count(busy.Count, "thread")} of the thread pool in {busy.Call}.";
-            return new($"{text} {DescribePool(claim)}".TrimEnd(), [], Signal.Threads);
+                : $"{busy.Method} blocks {Count(busy.Count, "thread")} of the thread pool in {call}.";
+            return new($"{text} {DescribePool(claim)}".TrimEnd(), [], Signal.Threads) { StartsWithName = busy is not null };
         });
     }
 
     public Suspect DatabasePool()
     {
-        // The wait has no span. It is the gap before a query, or any gap if queries have no spans either.
+        // Without a span, the wait is the gap before a query, or any gap if queries have no spans either.
         var hasQueries = excess.Requests.Any(request => request.Steps.Any(step => step.Place.Kind == StepKind.Query));
-        bool CanWait(Piece piece) =>
-            IsOwn(piece) && (!hasQueries || piece.Kind is StepKind.BeforeQuery or StepKind.Unknown) && IsDatabasePoolEmpty(piece);
+        bool CanWait(Piece piece) => IsOwn(piece)
+            && (WaitsForConnection(piece) || ((!hasQueries || piece.Kind == StepKind.Unknown) && HasWaiters(piece)));
 
         var waited = service.Total(Signal.DatabaseWaiters, excess.From - 1, excess.To + 1);
-        var share = service.Has(Signal.DatabaseWaiters) ? 1.5 * waited / Math.Max(excess.Left(CanWait), 1e-9) : 1;
-        return new(Kinds.DatabasePool, excess.Claim(piece => share >= 0.4 && CanWait(piece) ? share * piece.Time : 0), claim =>
+        var pieces = excess.Claim(piece => piece.Kind == StepKind.Connection && WaitsForConnection(piece) ? piece.Time : 0);
+        var share = 1.5 * (waited - pieces.Sum(piece => piece.Size)) / Math.Max(excess.Left(CanWait), 1e-9);
+        pieces.AddRange(excess.Claim(piece => share >= 0.4 && CanWait(piece) ? share * piece.Time : 0));
+        return new(Kinds.DatabasePool, pieces, claim =>
         {
             var (size, waiters) = (claim.Max(service, Signal.DatabaseUsed), claim.Max(service, Signal.DatabaseWaiters));
             var inUse = size switch
@@ -211,11 +244,51 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
                 _ => $": all {Number(size)} connections were in use",
             };
             var waiting = waiters > 0 ? $", and up to {Count(waiters, "request")} waited" : "";
+            var query = claim.Pieces.Largest(piece => piece.Place.Name, piece => piece.Place.Name is [] ? 0 : piece.Size).Key;
+            var delayed = hasQueries && query is not ([] or TargetSpan.Connecting) ? $"Most waited to run \"{query}\"." : null;
             return new(
                 $"The database pool of {service.Name} was exhausted{inUse}{waiting}.{DescribeHolder(claim, size)}",
-                [$"A request waited up to {Time(claim.Pieces.Max(piece => piece.Time))} for a connection."],
+                [delayed, $"A request waited up to {Time(claim.Pieces.Max(piece => piece.Time))} for a connection."],
                 Signal.DatabaseWaiters);
         });
+    }
+
+    /// <summary>Returns whether a piece is the wait for a free connection of the database's pool.</summary>
+    public bool WaitsForConnection(Piece piece)
+    {
+        if (piece.Kind != StepKind.Connection)
+        {
+            return piece.Kind == StepKind.BeforeQuery && HasWaiters(piece)
+                && !piece.Request.Steps.Any(step => step.Place.Kind == StepKind.Connection);
+        }
+
+        // Counters add up all pools, and SqlClient tells neither size nor waiters. So a long time without new connections counts too.
+        var used = piece.Near(service, Signal.DatabaseUsed);
+        var isFull = service.Has(Signal.DatabaseSize) && used >= piece.Near(service, Signal.DatabaseSize);
+        var isOpening = piece.Mean(service, Signal.DatabaseOpened) >= 1;
+        return piece.IsIn(service) && service.Has(Signal.DatabaseUsed)
+            && (isFull || (!isOpening && piece.Time >= 0.02 * piece.Step.Count));
+    }
+
+    // A stack doesn't show whether native code waits. Threads beyond those that had a processor, or waited for one, did.
+    private static StackCapture FindNativeWaits(StackCapture capture, ServiceView service)
+    {
+        double? Near(Signal signal) => service.Max(signal, capture.From - 0.5, capture.To + 0.5);
+        static bool IsInDoubt(BusyThreads busy) => busy is { Activity: ThreadActivity.Running, IsNative: true };
+
+        var isFull = Near(Signal.MachineBusy) >= 0.9 || Near(Signal.Cpu) >= 0.8 * Near(Signal.Processors);
+        var running = Near(Signal.Cpu) + (Near(Signal.CpuWait) ?? (isFull ? null : 0));
+        var native = capture.Threads.Where(IsInDoubt).Sum(busy => busy.Count);
+        if (!(native >= Math.Max(0.5, 2 * running ?? double.MaxValue)) || Near(Signal.GcPause) >= 0.1)
+        {
+            return capture;
+        }
+
+        var share = running!.Value / native;
+        return capture with { Threads = [.. capture.Threads.SelectMany(busy => IsInDoubt(busy) ? Split(busy) : [busy])] };
+
+        BusyThreads[] Split(BusyThreads busy) =>
+            [busy with { Count = share * busy.Count }, busy with { Activity = ThreadActivity.Blocked, Count = (1 - share) * busy.Count }];
     }
 
     private static string? DescribeRunning(BusyThreads? busy) => busy is null
@@ -275,8 +348,9 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
         }
 
         var method = all.Largest(busy => busy.Method, busy => busy.Count);
+        var call = method.Largest(busy => busy.Call, busy => busy.Count);
         var count = method.Sum(busy => busy.Count) / _captures.Count;
-        return count < 0.1 ? null : new(activity, method.Key, method.Largest(busy => busy.Call, busy => busy.Count).Key, count);
+        return count < 0.05 ? null : call.MaxBy(busy => busy.Count)! with { Count = count };
     }
 
     /// <summary>Compares the threads in the stacks with the requests that were in the service's own code at those moments.</summary>
@@ -293,7 +367,7 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
 
     private double Queueing(Piece piece)
     {
-        var waitsForPool = piece is { Kind: StepKind.BeforeQuery, Ambient: >= 0.005 } && _areHoldsStretched && IsDatabasePoolEmpty(piece);
+        var waitsForPool = piece.Ambient >= 0.005 && _areHoldsStretched && WaitsForConnection(piece);
         return piece.Kind is StepKind.BeforeServer or StepKind.Unknown || waitsForPool
             ? piece.Time
             : TurnsInQueue * piece.Ambient * piece.Step.Count;
@@ -321,19 +395,8 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
     private bool IsCollecting(Piece piece) => piece.Mean(service, Signal.GcPause) >= 0.2 && CanCollectionsMatter(piece);
 
     // On a full machine, even a small collection takes long, because it needs all threads to stop.
-    private bool CanCollectionsMatter(Piece piece) => !(piece.Mean(service, Signal.MachineBusy) >= 0.9)
+    private bool CanCollectionsMatter(Piece piece) => AreCollectionsInduced || !(piece.Mean(service, Signal.MachineBusy) >= 0.9)
         || piece.Near(service, Signal.Allocated) >= 20e6 || piece.Near(service, Signal.Heap) >= 100e6;
 
-    // SqlClient counts no waiters, and doesn't tell its size. A pool that stays at its peak without a free connection is at its limit.
-    private bool IsDatabasePoolEmpty(Piece piece)
-    {
-        if (service.Has(Signal.DatabaseWaiters) || service.Has(Signal.DatabaseSize))
-        {
-            return piece.Near(service, Signal.DatabaseWaiters) > 0;
-        }
-
-        var peak = piece.Near(service, Signal.DatabaseUsed);
-        return peak >= 5 && service.Min(Signal.DatabaseUsed, piece.Request.End - 2, piece.Request.End) == peak
-            && piece.Mean(service, Signal.DatabaseIdle) == 0;
-    }
+    private bool HasWaiters(Piece piece) => piece.Near(service, Signal.DatabaseWaiters) > 0;
 }

@@ -6,6 +6,9 @@ namespace Orca.Diagnostics.Rules;
 /// <summary>The rules about single steps of requests: queries, calls, and gaps. They get what no shared resource explains.</summary>
 internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> services, Trouble trouble)
 {
+    // So many runs of a query are too many, even if fast requests have them too.
+    private const int Flood = 50;
+
     // A full machine stretches any step by about this much.
     private const double Jitter = 0.05;
 
@@ -14,12 +17,19 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
     {
         get
         {
-            var all = excess.Requests.Where(request => request.End > excess.From && request.Start < excess.To)
-                .Sum(request => request.Weight * request.Steps.Where(step => step.Place.Kind == StepKind.Query).Sum(step => step.Count));
-            var repeated = excess.Pieces.Where(piece => IsRepeated(piece) && piece.Step.Count >= (piece.UsualCount is null ? 50 : 10));
-            return all > 0 && repeated.Sum(piece => piece.Request.Weight * piece.Step.Count) >= 0.6 * all;
+            var floods = excess.Whole.Where(piece => IsRepeated(piece) && piece.Step.Count >= (piece.UsualCount is null ? Flood : 10))
+                .Select(piece => piece.Place).ToHashSet();
+            return floods.Count > 0 && Count(step => step.Count >= 10 && floods.Contains(step.Place)) >= 0.6 * Count(_ => true);
+
+            double Count(Func<PathStep, bool> counts) => excess.Requests
+                .Where(request => request.End > excess.From && request.Start < excess.To)
+                .Sum(one => one.Weight * one.Steps.Sum(step => step.Place.Kind == StepKind.Query && counts(step) ? step.Count : 0));
         }
     }
+
+    /// <summary>Returns whether a service tells how long its calls wait for a connection, as .NET does.</summary>
+    public static bool ShowsHttpPool(ServiceView service) =>
+        service.Has(Signal.HttpWaiters) || service.Has(Signal.LockWait) || service.SharesProcess;
 
     /// <summary>Says where a step is, as the end of a sentence.</summary>
     public static string Where(Place place) => place switch
@@ -27,6 +37,8 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
         { Kind: StepKind.BeforeServer } => $"before {place.Service} began to handle them",
         { Kind: StepKind.Query, Name: TargetSpan.Connecting } => "in opening a connection to the database",
         { Kind: StepKind.Query } => $"in the query \"{place.Name}\"",
+        { Kind: StepKind.Connection } => "in getting a connection to the database",
+        { Kind: StepKind.Retry } => $"in pauses before it calls {place.Name} again",
         { Kind: StepKind.Call or StepKind.CallQueue } => $"in a call to {place.Name}",
         { Name: "", IsCalled: true, Service: not "" } => $"in the called service {place.Service}",
         { Name: "" } => "in the service's own code",
@@ -51,6 +63,15 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
         {
             var call = Main(claim);
             var service = Find(call.First());
+            var opened = service?.Max(Signal.Sockets, claim.From, claim.To + 1) - service?.Min(Signal.Sockets, claim.From - 1, claim.To);
+            if (opened >= 0.7 * call.Sum(piece => piece.Request.Weight * piece.Step.Count))
+            {
+                return new(
+                    $"Calls to {call.Key.Name} took up to {Time(call.Max(piece => piece.Time))} to open a new connection.",
+                    [$"{service!.Name} opened {Count(opened.Value, "connection")}. Check that it reuses its HttpClient."],
+                    Signal.HttpWaiters);
+            }
+
             var waiting = service is null ? 0 : claim.Mean(service, Signal.HttpWaiters);
             var used = service is null ? 0 : claim.Mean(service, Signal.HttpCalls) - waiting;
             var size = $" On average, {Count(Math.Round(used), "connection")} served them, and {Count(waiting, "call")} waited.";
@@ -61,30 +82,40 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
         });
     }
 
-    /// <param name="consequences">What earlier rules have claimed, and a flood of queries explains.</param>
-    public Suspect ManyQueries(IEnumerable<Piece> consequences)
+    public Suspect ManyQueries()
     {
         var repeated = excess.Pieces.FindAll(IsRepeated);
         var loops = repeated.Select(piece => (piece.Request.TraceId, piece.Place.Name)).ToHashSet();
-        var pieces = excess.Claim(piece => piece.Kind is StepKind.Query or StepKind.BeforeQuery
+        var pieces = excess.Claim(piece => piece.Kind is StepKind.Query or StepKind.BeforeQuery or StepKind.Connection
             && loops.Contains((piece.Request.TraceId, piece.Place.Name)) ? piece.Time : 0);
-        return new(Kinds.ManyQueries, [.. pieces, .. consequences], _ =>
+        return new(Kinds.ManyQueries, pieces, _ =>
         {
             var query = repeated.Largest(
                 piece => (piece.Request.Endpoint, piece.Place.Name), piece => piece.Request.Weight * piece.Step.Time);
-            var typical = query.AtShare(0.5, piece => piece.Step.Count, piece => piece.Request.Weight).Step;
+
+            // A request that didn't end has run only some of them.
+            var ended = query.Where(piece => piece.Request.HasSpans).DefaultIfEmpty(query.MaxBy(piece => piece.Step.Count)!);
+            var typical = ended.AtShare(0.5, piece => piece.Step.Count, piece => piece.Request.Weight).Step;
+            var least = ended.First().Request.HasSpans ? "" : "at least ";
             return new(
-                $"A slow {query.Key.Endpoint} runs the same query {Number(typical.Count)} times: \"{query.Key.Name}\".",
+                $"A slow {query.Key.Endpoint} runs the same query {least}{Number(typical.Count)} times: \"{query.Key.Name}\".",
                 [$"Each takes {Time(typical.Time / typical.Count)}, and all together {Time(typical.Time)}."]);
         });
     }
 
-    public Suspect SlowQuery() => new(
+    public Suspect SlowQuery(HeavyQuery? heavy) => new(
         Kinds.SlowQuery,
         excess.Claim(piece =>
             piece is { Kind: StepKind.Query, Place.Name: not TargetSpan.Connecting } && StandsOut(piece) ? piece.Time : 0),
         claim =>
         {
+            if (heavy is not null)
+            {
+                var runs = excess.Whole.GroupBy(piece => piece.Place).First(same => same.Key == heavy.Place);
+                return new(
+                    $"A query was slow: \"{runs.Key.Name}\". {DescribeShare(runs)} {heavy.Text}", [DescribeUsual(runs)], Signal.Cpu);
+            }
+
             var query = Main(claim);
             var isAlone = query.Sum(piece => piece.Size) >= 0.5 * claim.Pieces.Sum(piece => piece.Size);
             var what = isAlone ? "A query was slow" : "Several queries were slow, most of all";
@@ -94,10 +125,18 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
     public Suspect Downstream() => new(
         Kinds.Downstream,
         excess.Claim(piece =>
-            piece.Place is { Kind: StepKind.Call } or { IsCalled: true, IsOwn: true } && StandsOut(piece) ? piece.Time : 0),
+            piece.Place is { Kind: StepKind.Call or StepKind.Retry } or { IsCalled: true, IsOwn: true } && StandsOut(piece)
+                ? piece.Time
+                : 0),
         claim =>
         {
             var call = Main(claim);
+            if (call.Key.Kind == StepKind.Retry)
+            {
+                var failed = $"A call to {call.Key.Name} failed with {call.Key.Failure}, and the request paused to try again.";
+                return new($"{failed} {DescribeShare(call)}", []);
+            }
+
             if (call.Key.IsOwn)
             {
                 // The called service is watched too, and nothing in it says why.
@@ -107,7 +146,10 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
 
             var count = call.AtShare(0.5, piece => piece.Step.Count, piece => piece.Size).Step.Count;
             var what = count > 1 ? $"A row of {Number(count)} calls" : "A call";
-            return new($"{what} to {call.Key.Name} was slow. {DescribeShare(call)}", [DescribeUsual(call)], Signal.HttpCalls);
+            var doubt = Find(call.First()) is { } caller && !ShowsHttpPool(caller)
+                ? $" That includes any wait for a free connection in {caller.Name}, which Orca can't see."
+                : "";
+            return new($"{what} to {call.Key.Name} was slow. {DescribeShare(call)}{doubt}", [DescribeUsual(call)], Signal.HttpCalls);
         });
 
     /// <summary>Claims the one place that has most of the rest.</summary>
@@ -117,16 +159,8 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
             && (piece.Kind != StepKind.BeforeServer || !(IsMachineFull(piece) == true || trouble.OrcaDelay > piece.Time / 4)));
         var place = rest is [] ? null : rest.Largest(piece => piece.Place, piece => piece.Size)
             .ToHashSet(ReferenceEqualityComparer.Instance);
-        return new(Kinds.Wait, excess.Claim(piece => place?.Contains(piece) == true ? piece.Time : 0), claim =>
-        {
-            var typical = claim.Pieces.AtShare(0.5, piece => piece.Step.Time, piece => piece.Request.Weight);
-            var reasons = typical.Kind == StepKind.BeforeServer
-                ? "The network, a proxy, or a limit on connections can cause that."
-                : "A semaphore, a rate limiter, a delay, or a client without spans can cause that.";
-            return new(
-                $"Slow requests to {Endpoint(claim.Pieces)} spent {Time(typical.Step.Time)} {Where(typical.Place)}.",
-                [$"Nothing that Orca saw says why. {reasons}"]);
-        });
+        var pieces = excess.Claim(piece => place?.Contains(piece) == true ? piece.Time : 0);
+        return new(Kinds.Wait, pieces, claim => Waits.Describe(claim, Find(pieces[0])));
     }
 
     /// <summary>Claims what doesn't stand out on a full machine, and the wait before the server if the machine shows in it.</summary>
@@ -140,7 +174,8 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
     });
 
     private static bool IsRepeated(Piece piece) =>
-        piece is { Kind: StepKind.Query, Step.Count: >= 5 } && !(piece.Step.Count < 2 * piece.UsualCount);
+        piece is { Kind: StepKind.Query, Step.Count: >= 5, Place.Name: not TargetSpan.Connecting }
+        && (piece.Step.Count >= Flood || !(piece.Step.Count < 2 * piece.UsualCount));
 
     private static IGrouping<Place, Piece> Main(Claim claim) => claim.Pieces.Largest(piece => piece.Place, piece => piece.Size);
 

@@ -23,6 +23,7 @@ internal sealed record Suspect(string Kind, List<Piece> Pieces, Func<Claim, Word
         {
             Kind = Kind,
             Text = wording.Text,
+            StartsWithName = wording.StartsWithName,
             Evidence = [.. wording.Evidence.OfType<string>(), share],
             From = TimeSpan.FromSeconds(Math.Floor(claim.From)),
             To = TimeSpan.FromSeconds(Math.Ceiling(claim.To)),
@@ -43,7 +44,11 @@ internal sealed record Claim(List<Piece> Pieces, double Share, double From, doub
 }
 
 /// <summary>The sentences of a cause. Evidence that is null is left out.</summary>
-internal sealed record Wording(string Text, string?[] Evidence, params Signal[] Series);
+internal sealed record Wording(string Text, string?[] Evidence, params Signal[] Series)
+{
+    /// <summary>Gets whether the text begins with the name of a service or a method, whose spelling has to stay.</summary>
+    public bool StartsWithName { get; init; }
+}
 
 /// <summary>The kinds of causes.</summary>
 internal static class Kinds

@@ -18,7 +18,7 @@ public sealed record Diagnosis
     /// <summary>Gets what was watched, with one text for each service.</summary>
     public ImmutableArray<string> Watched { get; init; } = [];
 
-    /// <summary>Gets the kinds of causes that Orca could see, and that explain less than a tenth of the excess time.</summary>
+    /// <summary>Gets the kinds of causes that Orca saw to be innocent.</summary>
     public ImmutableArray<string> RuledOut { get; init; } = [];
 
     /// <summary>Gets what Orca couldn't see, in sentences.</summary>
@@ -51,6 +51,9 @@ public sealed record DiagnosisFinding
 
     /// <summary>Gets what was found, in one or two sentences.</summary>
     public required string Text { get; init; }
+
+    /// <summary>Gets whether the text of a cause begins with a name, which keeps its capital inside a sentence.</summary>
+    public bool? StartsWithName { get; init; }
 
     /// <summary>Gets the sentences that support the finding, the strongest first.</summary>
     public ImmutableArray<string> Evidence { get; init; } = [];

@@ -30,6 +30,15 @@ public sealed class ReadingTests
         $"System.Threading.Monitor:Wait System.Threading.Tasks.Task:InternalWaitCore {Pool}",
         "Blocked Code without a frame of its own Task.Wait")]
     [InlineData($"System.Threading.Thread:Sleep Test:Run Orca.Execution.Users.UserLoop:Iterate {Pool}", null)]
+    [InlineData(
+        $"System.Security.Hash:Compute Microsoft.AspNetCore.Identity.PasswordHasher:Verify {Pool}",
+        "Running PasswordHasher.Verify Hash.Compute")]
+
+    // Constructed from the names in SqlClient's source. It isn't a stack from Windows.
+    [InlineData(
+        "Microsoft.Data.SqlClient.SniNativeWrapper:SniReadSyncOverAsync "
+        + $"Microsoft.Data.SqlClient.SqlCommand:ExecuteReader Shop.A:B {Pool}",
+        "Blocked A.B SqlCommand.ExecuteReader")]
     public void Classify_ThreadOutsideManagedCode_TellsWhatItDoes(string stack, string? expected)
     {
         var frames = stack.Split(' ').Select(frame => new Frame(frame.Split(':')[0], frame.Split(':')[1])).ToList();
@@ -47,6 +56,62 @@ public sealed class ReadingTests
         Assert.Equal(["SELECT [a],[b] FROM t", "postgresql"], EventReader.ReadTags(tags).Values);
         Fuzz.Run(500, random =>
             Assert.Empty(EventReader.ReadTags(Fuzz.Mutate(random, tags, "[url.full, ")).Keys.Except(TargetSpan.Attributes)));
+    }
+
+    [Theory]
+    [InlineData("TenantId")]
+    [InlineData("http.request.header.content-type")]
+    [InlineData("Größe der Liste")]
+    public void ReadTags_AnyNameFollows_EndsTheValue(string name) =>
+        Assert.Equal(["ARRAY[[1, 2],[3, 4]]"], EventReader.ReadTags($"[db.query.text, ARRAY[[1, 2],[3, 4]]],[{name}, 7]").Values);
+
+    [Fact]
+    public void CheckOnWindows_ConstructedProcesses_AdvisesByWhoOwnsThePort()
+    {
+        LocalProcess[] dotnet = [new(int.MaxValue, "w3wp")];
+
+        var kernel = ProcessSearch.CheckOnWindows(new(4, "System"), dotnet)!;
+
+        Assert.Contains("HTTP.sys", kernel.What);
+        Assert.EndsWith($"These .NET processes run: w3wp ({int.MaxValue}).", kernel.Advice);
+        Assert.StartsWith("If it is a proxy", ProcessSearch.CheckOnWindows(new(80, "nginx"), dotnet)!.Advice);
+        Assert.Null(ProcessSearch.CheckOnWindows(dotnet[0], dotnet));
+    }
+
+    [Theory]
+    [InlineData("0::/pod/shop\n", 0.5)]
+    [InlineData("4:memory:/pod\n3:cpu,cpuacct:/shop\n", 1.5)]
+    [InlineData("0::/\n", null)]
+    [InlineData("", null)]
+    public void ReadLimit_ConstructedGroups_IsTheLowestOnTheWayUp(string groups, double? expected)
+    {
+        Dictionary<string, string> files = new()
+        {
+            ["/sys/fs/cgroup/pod/cpu.max"] = "50000 100000\n",
+            ["/sys/fs/cgroup/pod/shop/cpu.max"] = "max 100000\n",
+            ["/sys/fs/cgroup/cpu,cpuacct/shop/cpu.cfs_quota_us"] = "150000\n",
+            ["/sys/fs/cgroup/cpu,cpuacct/shop/cpu.cfs_period_us"] = "100000\n",
+        };
+
+        Assert.Equal(expected, ProcessorProbe.ReadLimit(groups, files.GetValueOrDefault));
+    }
+
+    [Fact]
+    public void Sum_Awaits_KeepsTheInnermostOfRequestsThatHaveNoSpan()
+    {
+        TaskWait[] awaits =
+        [
+            Wait("Shop.Tickets+<PrintAsync>", 2, 1, 0, 0.5),
+            Wait("Microsoft.AspNetCore.Routing.EndpointMiddleware+<Invoke>", 3, 2, 0, 1.5),
+            Wait("Shop.Sweeper+<RunAsync>", 7, 6, 0, null),
+            Wait("System.Net.Http.DiagnosticsHandler+<SendAsync>", 5, 4, 0.5, 1.5),
+            Wait("Shop.Tickets+<PrintAsync>", 2, 5, 0.5, 1.5),
+        ];
+
+        Assert.Equal([new Awaited("Tickets.PrintAsync", "", 0, 0.5, IsOpen: false)], AwaitTree.Sum(awaits, end: 2));
+
+        static TaskWait Wait(string type, int own, int task, double from, double? to) =>
+            new(new($"{type}d__1", "MoveNext"), own, task, from, to);
     }
 
     [Fact]

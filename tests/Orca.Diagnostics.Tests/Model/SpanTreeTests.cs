@@ -70,6 +70,45 @@ public sealed class SpanTreeTests
         Assert.Equal([StepKind.Unknown, StepKind.Query], path.Steps.Select(step => step.Place.Kind));
     }
 
+    [Fact]
+    public void ToPath_QueriesOverlapByACoarseClock_CountsThemAll()
+    {
+        var queries = Enumerable.Range(0, 100)
+            .Select(at => Span($"{at}", "root", SpanKind.Query, at / 2, (at / 2) + 1) with { Name = "a" });
+
+        var path = new SpanTree(Request(50), [Span("root", "client", SpanKind.Server, 0, 50), .. queries]).ToPath();
+
+        Assert.Equal(100, Assert.Single(path.Steps).Count);
+    }
+
+    [Theory]
+    [InlineData("503", "Retry")]
+    [InlineData("", "BeforeCall")]
+    public void ToPath_SameCallAfterAPause_IsARetryIfItHadFailed(string failure, string kind)
+    {
+        var call = Span("pay", "root", SpanKind.Call, 90, 100);
+        var first = call with { Id = "first", Start = 0, End = Millisecond, Failure = failure };
+
+        var path = new SpanTree(Request(100), [Span("root", "client", SpanKind.Server, 0, 100), first, call]).ToPath();
+
+        Assert.Equal(kind, $"{path.Steps[0].Place.Kind}");
+    }
+
+    [Theory]
+    [InlineData("CONNECT shop", "Query opening a connection")]
+    [InlineData("pg.connect", "Query opening a connection")]
+    [InlineData("find shop.connect", "Query find shop.connect")]
+    [InlineData("Open", "Connection getting a connection")]
+    [InlineData("transaction", "Transaction ")]
+    public void From_SpanOfADatabaseWithoutText_GoesByItsOperation(string name, string expected)
+    {
+        Dictionary<string, string> attributes = new() { ["db.system"] = "any" };
+
+        var span = TargetSpan.From("shop", new("", "", "", name, default, default, default, attributes));
+
+        Assert.Equal(expected, $"{span.Kind} {span.Name}");
+    }
+
     private static double[] Milliseconds(TimeSplit split) =>
         [.. new[] { split.BeforeServer, split.OwnCode, split.Database, split.Services }.Select(part => part.TotalMilliseconds)];
 
@@ -92,7 +131,7 @@ public sealed class SpanTreeTests
         {
             var start = random.Next(index == 0 ? 10 : 2_000);
             var parent = index == 0 ? "client" : $"{random.Next(random.Next(8) == 0 ? count + 2 : Math.Min(index, 5))}";
-            var kind = index == 0 && random.Next(8) > 0 ? SpanKind.Server : (SpanKind)random.Next(5);
+            var kind = index == 0 && random.Next(8) > 0 ? SpanKind.Server : (SpanKind)random.Next(7);
             var span = Span($"{(random.Next(30) == 0 ? 0 : index)}", parent, kind, start, start + random.Next(index == 0 ? 3_000 : 900));
             return span with { Service = $"service {random.Next(3)}", End = span.End + random.Next(10_000) };
         })];

@@ -94,8 +94,21 @@ public sealed class TargetModelTests
         _model.AddRequests([Request(1, 10)]);
         var seen = _model.Complete(Start);
 
-        Assert.Contains("more than 5,000 spans", Assert.Single(seen.Gaps));
+        Assert.Contains("more than 15,000 spans", Assert.Single(seen.Gaps));
         Assert.Equal(TraceStore.MaxSpansOfTrace + 1 - SpanTree.MaxWaterfall, seen.Slowest!.SpansLeftOut);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Add_SpanOfRedis_NamesAGapIfItComesAfterItsRequest(bool isLate)
+    {
+        AddSpan(isLate ? 1 : 2, 0, ActivityKind.Server);
+        _feed.Add(new ReceivedSpan(
+            $"{1:x32}", $"{1:x16}", $"{0:x16}", "GET", ActivityKind.Client, Start,
+            TimeSpan.FromMilliseconds(1), new Dictionary<string, string> { ["db.system"] = "redis" }));
+
+        Assert.Equal(isLate, _model.Complete(Start).Gaps.Any(gap => gap.Contains("FlushInterval", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -85,7 +85,10 @@ public sealed class DiagnoserTests
         var run = new ImaginedRun { SharesProcess = true, Stacks = [new(ThreadActivity.Locked, "Stock.Reserve", "Monitor.Enter", 10)] };
 
         AssertOnly("lock", "Stock.Reserve", run.Slow(BeforeQuery, 0.5));
-        Assert.Contains("spans and stacks only", Assert.Single(run.Diagnose().Unseen));
+        Assert.Collection(
+            run.Diagnose().Unseen,
+            first => Assert.Contains("spans and stacks only", first),
+            second => Assert.Equal("Orca couldn't rule out cpu, gc, threads, database-pool.", second));
     }
 
     [Fact]
@@ -177,6 +180,92 @@ public sealed class DiagnoserTests
 
         double Wait() => -turn * Math.Log(1 - random.NextDouble());
     });
+
+    [Theory]
+    [InlineData(0.01, 20)]
+    [InlineData(2, 20)]
+    [InlineData(2, 11)]
+    public void Diagnose_DatabaseFillsTheMachine_NamesTheQueryAtAnyLoad(double queued, double unfinishedFrom) => AssertOnly(
+        "slow-query",
+        "The database took 1.8 processors",
+        new ImaginedRun { UnfinishedFrom = unfinishedFrom }
+            .Slow(Before, queued).Slow(Query, 8).OnFullMachine(3).With((Signal.DatabaseCpu, 1.8)));
+
+    [Fact]
+    public void Diagnose_MachineClaimsTheTimeOfAQuery_DoesNotRuleItOut() =>
+        Assert.DoesNotContain("slow-query", new ImaginedRun().Slow(Before, 2).Slow(Query, 8).OnFullMachine(3).Diagnose().RuledOut);
+
+    [Theory]
+    [InlineData(1, "slow-query")]
+    [InlineData(400, "many-queries")]
+    public void Diagnose_ServiceComputesForAQuery_NamesTheQuery(int count, string kind) => AssertOnly(
+        kind,
+        "SELECT a",
+        new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Shows.List", "Enumerable.ToList", 2) { IsQuerying = true }] }
+            .Slow(Before, 3).Slow(Query, 0.4, count: count).With((Signal.Cpu, 1.9)));
+
+    [Fact]
+    public void Diagnose_CallersPoolIsUnknown_SaysThatTheTimeIncludesIt()
+    {
+        var run = new ImaginedRun().Slow(Call, 2).InNode(0.1, 0.1);
+
+        AssertOnly("downstream", "includes any wait for a free connection in shop", run);
+        Assert.Matches("couldn't rule out .*gc.*http-pool", run.Diagnose().Unseen[^1]);
+    }
+
+    [Fact]
+    public void Diagnose_FewRequestsCompute_NamesTheMethod() => AssertOnly(
+        "cpu",
+        "PasswordHasher.Verify",
+        new ImaginedRun { Limit = 0.06, Stacks = [new(ThreadActivity.Running, "PasswordHasher.Verify", "", 0.15) { IsOfLibrary = true }] }
+            .Slow(After, 0.07, every: 5).With((Signal.Cpu, 0.3)));
+
+    [Fact]
+    public void Diagnose_OtherRequestsAwaitToo_NamesTheWaitThatFits() => AssertOnly(
+        "wait",
+        "at an await in Tickets.PrintAsync.",
+        new ImaginedRun
+        {
+            Awaits = [new("News.PollAsync", "", 0, 2, true), new("A.B", "", 0, 0.02, false), new("Tickets.PrintAsync", "", 0, 0.5, false)],
+        }.Slow(BeforeQuery, 0.5));
+
+    [Theory]
+    [InlineData(0.1, "threads")]
+    [InlineData(1.9, "cpu")]
+    public void Diagnose_ConstructedNativeStacksOfWindows_AreBlockedUnlessTheyUseTheProcessors(double used, string kind) => AssertOnly(
+        kind,
+        "Orders.Load",
+        new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Orders.Load", "OdbcCommand.ExecuteReader", 20) { IsNative = true }] }
+            .Slow(Before, 2).Slow(After, 1).Without(Signal.CpuWait)
+            .With((Signal.Cpu, used), (Signal.Threads, 21), (Signal.ThreadQueue, 45)));
+
+    [Fact]
+    public void Diagnose_NoRequestEndsInTime_NamesTheMethodThatBlocks() => AssertOnly(
+        "threads",
+        "Filter.Check",
+        new ImaginedRun { From = 0, UnfinishedFrom = 0, Stacks = [new(ThreadActivity.Blocked, "Filter.Check", "Task.Wait", 65)] }
+            .Slow(After, number => 24 - ((double)number / Rate)).With((Signal.Threads, 66), (Signal.ThreadQueue, 400)));
+
+    [Theory]
+    [InlineData(false, 0, "wait", "before the query")]
+    [InlineData(true, 0, "database-pool", "all 10 connections")]
+    [InlineData(true, 20, "wait", "in opening a connection")]
+    public void Diagnose_SteadyPoolOfSqlClient_GoesByTheTimeOfOpening(bool isInOpen, double opened, string kind, string text)
+    {
+        var connection = Query with { Kind = StepKind.Connection };
+        var run = new ImaginedRun { Called = [connection] }.Slow(isInOpen ? connection : BeforeQuery, 1).Without(Signal.DatabaseSize);
+
+        AssertOnly(kind, text, run.With((Signal.DatabaseUsed, 10), (Signal.DatabaseOpened, opened)));
+    }
+
+    [Fact]
+    public void Diagnose_HalfAProcessorIsFull_NamesItOrDoesNotRuleItOut()
+    {
+        var run = new ImaginedRun().Slow(Before, 2).With((Signal.Cpu, 0.5));
+
+        AssertOnly("cpu", "100% of its 0.5 processors", run.With((Signal.CpuLimit, 0.5)));
+        Assert.DoesNotContain("cpu", run.Without(Signal.CpuLimit, Signal.MachineBusy).Diagnose().RuledOut);
+    }
 
     private static string[] Kinds(Diagnosis diagnosis) => [.. diagnosis.Causes.Select(cause => cause.Kind)];
 

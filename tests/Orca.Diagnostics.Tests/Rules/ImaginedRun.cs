@@ -46,9 +46,11 @@ internal sealed class ImaginedRun
     /// <summary>Gets from when on requests don't end, and so have no spans.</summary>
     public double UnfinishedFrom { get; init; } = Seconds;
 
+    public ImmutableArray<Awaited> Awaits { get; init; } = [];
+
     public bool SharesProcess { get; init; }
 
-    /// <summary>Gets the steps inside a called service that is watched too. They only take time if a test makes them slow.</summary>
+    /// <summary>Gets further steps, such as those inside a called service. They only take time if a test makes them slow.</summary>
     public ImmutableArray<Place> Called { get; init; } = [];
 
     /// <summary>Makes a step of every n-th request longer.</summary>
@@ -74,6 +76,12 @@ internal sealed class ImaginedRun
         return processors is { } used ? With((Signal.EventLoop, loop), (Signal.Cpu, used)) : With((Signal.EventLoop, loop));
     }
 
+    public ImaginedRun Without(params Signal[] signals)
+    {
+        Array.ForEach(signals, signal => _signals.Remove(signal));
+        return this;
+    }
+
     public ImaginedRun OnFullMachine(double waiting) => With((Signal.MachineBusy, 1), (Signal.OthersCpu, 1.9), (Signal.CpuWait, waiting));
 
     public Diagnosis Diagnose()
@@ -83,6 +91,7 @@ internal sealed class ImaginedRun
         var service = new ServiceView("shop", "all", SharesProcess)
         {
             Series = SharesProcess ? [] : _signals.ToImmutableDictionary(signal => signal.Key, signal => Samples(signal.Value)),
+            Awaits = [new(15, 17, Awaits)],
             Captures = [new(15, 15.3, Stacks, [new("Offer", "Cache.Add", 1e6)])],
         };
         var report = new RunReport

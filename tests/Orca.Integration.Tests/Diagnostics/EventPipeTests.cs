@@ -65,6 +65,20 @@ public sealed class EventPipeTests : IDisposable
     }
 
     [Fact]
+    public async Task Watch_ProcessHasAPrivateTemporaryFolder_FindsItsSocket()
+    {
+        using var probe = Process.Start(Installed.Program("unshare"), "--mount true");
+        await probe.WaitForExitAsync(Ct);
+        Assert.SkipUnless(probe.ExitCode == 0, "This user can't give a process separate mounts.");
+        using var shop = await Shop.StartWithAsync(
+            ["unshare", "--mount", "sh", "-c", "mount -t tmpfs none \"$0\" && TMPDIR=$0 exec dotnet \"$@\"", _folder.Path]);
+        await using var source = new EventPipeSource(findsListener: true, [], TimeProvider.System);
+
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+        Assert.Null(await source.StartAsync(new(), Plan(shop.Address), Ct));
+    }
+
+    [Fact]
     public async Task Watch_ProcessExits_NamesAGap()
     {
         using var shop = await Shop.StartAsync();

@@ -13,11 +13,13 @@ internal sealed class Shop(Process process, Uri address) : IDisposable
 
     public Uri Address => address;
 
-    public static async Task<Shop> StartAsync(params string[] arguments)
+    public static Task<Shop> StartAsync(params string[] arguments) => StartWithAsync(["dotnet"], arguments);
+
+    public static async Task<Shop> StartWithAsync(string[] host, params string[] arguments)
     {
         var build = Path.GetRelativePath(Repository.PathOf("src", "Orca.Tool"), Path.GetDirectoryName(OrcaProcess.Program)!);
         string[] command = [Repository.PathOf("samples", "SlowShop", build, "SlowShop.dll"), "--urls", "http://127.0.0.1:0", .. arguments];
-        var process = Process.Start(new ProcessStartInfo("dotnet", command) { RedirectStandardOutput = true })!;
+        var process = Process.Start(new ProcessStartInfo(host[0], [.. host[1..], .. command]) { RedirectStandardOutput = true })!;
         var greeting = await process.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken);
         _ = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None);
         return new(process, new(greeting!.Split(' ')[^1]));

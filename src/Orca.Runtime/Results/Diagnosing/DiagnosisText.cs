@@ -18,7 +18,7 @@ internal static class DiagnosisText
             return null;
         }
 
-        var lead = diagnosis.Causes.IsEmpty ? first.Text : $"{label}: {Uncapitalize(first.Text)}";
+        var lead = diagnosis.Causes.IsEmpty ? first.Text : $"{label}: {Uncapitalize(first)}";
         foreach (var (index, sentence) in first.Evidence.Take(2).Index())
         {
             if (lead.Length + sentence.Length >= (index == 0 ? 1.5 : 1) * MostCharacters)
@@ -59,9 +59,6 @@ internal static class DiagnosisText
         var sent => $"{Figures.Count(sent.Value, "request")} carried a sampled traceparent.",
     };
 
-    // Names of methods, queries, and endpoints keep their capitals.
-    private static string Uncapitalize(string text) =>
-        text.Split(' ')[0] is "The" or "A" or "An" or "One" or "Each" or "All" or "Requests" or "Calls" or "Garbage" or "Slow"
-            ? char.ToLowerInvariant(text[0]) + text[1..]
-            : text;
+    private static string Uncapitalize(DiagnosisFinding cause) =>
+        cause is { StartsWithName: false, Text: [var first, .. var rest] } ? char.ToLowerInvariant(first) + rest : cause.Text;
 }

@@ -13,7 +13,7 @@ namespace Orca.Tests.Results.Diagnosing;
 public sealed class DiagnosisOutputTests
 {
     private static readonly DiagnosisFinding Cause =
-        new() { Kind = "lock", Text = "The lock was contended", Evidence = ["127 waited", "<b>"] };
+        new() { Kind = "lock", Text = "The lock was contended", StartsWithName = false, Evidence = ["127 waited", "<b>"] };
 
     private static readonly RunReport Failed = Run();
 

@@ -1,0 +1,72 @@
+using Orca.Diagnostics.Model;
+
+namespace Orca.Diagnostics.EventPipe;
+
+/// <summary>Finds the methods in which requests wait.</summary>
+/// <remarks>
+/// Each await names the task that it waits for, and the task of its own method. That links the awaits of a request to a tree:
+/// <code>
+/// EndpointMiddleware.Invoke  |------------------------------|
+///   Tickets.PrintAsync       |---- semaphore ----|----------|   The first has nothing below it, so it counts here.
+///     ToListAsync                                |----------|   This one has a span.
+/// </code>
+/// A background loop has no method of ASP.NET Core above it.
+/// </remarks>
+internal static class AwaitTree
+{
+    private const int MaxKept = 2_000, MaxDepth = 200;
+    private const double Shortest = 0.002;
+
+    /// <param name="awaits">The awaits, in the order of their starts.</param>
+    /// <param name="end">The end of the capture.</param>
+    public static IEnumerable<Awaited> Sum(IEnumerable<TaskWait> awaits, double end)
+    {
+        // The server's own awaits last as long as a connection.
+        var all = awaits.Where(wait => !wait.Awaiter.IsOfServer || wait.Awaiter.HandlesRequests).ToList();
+        var inside = all.Where(wait => wait.OwnTask != 0).ToLookup(wait => wait.OwnTask);
+        var awaited = all.Select(wait => wait.Task).ToHashSet();
+        HashSet<TaskWait> visited = new(ReferenceEqualityComparer.Instance);
+        var sums = from root in all
+                   where root.Awaiter.IsOfAspNet && !awaited.Contains(root.OwnTask)
+                   from place in Walk(root, []).GroupBy(part => part.Place)
+                   let time = place.Sum(part => part.Time)
+                   where time >= Shortest
+                   orderby time descending
+                   select new Awaited(place.Key.Method, place.Key.Call, root.From, time, place.Any(part => part.IsOpen));
+        return [.. sums.Take(MaxKept)];
+
+        List<((string Method, string Call) Place, double Time, bool IsOpen)> Walk(TaskWait wait, List<Frame> callers)
+        {
+            if (wait.Awaiter.HasSpan || callers.Count > MaxDepth || !visited.Add(wait))
+            {
+                return [];
+            }
+
+            List<Frame> chain = [wait.Awaiter, .. wait.Callers, .. callers];
+            var below = inside[wait.Task].ToList();
+            var parts = below.SelectMany(inner => Walk(inner, chain)).ToList();
+
+            // Awaiting a channel or a socket has no event. That time is what the awaits of the called method leave.
+            var rest = (wait.To ?? end) - wait.From - below.Sum(inner => (inner.To ?? end) - inner.From);
+            if (rest > 0 && below is not [{ Awaiter.HasSpan: true }, ..])
+            {
+                var isOpen = wait.To is null && below.TrueForAll(inner => inner.To is not null);
+                parts.Add((Frame.Locate(below is [] ? chain : [below[0].Awaiter, .. below[0].Callers, .. chain]), rest, isOpen));
+            }
+
+            return parts;
+        }
+    }
+}
+
+/// <summary>One await of a task. Times are in seconds from the start of the capture.</summary>
+/// <param name="Awaiter">The method that awaits.</param>
+/// <param name="OwnTask">The ID of that method's task, or 0.</param>
+/// <param name="Task">The ID of the task that it waits for.</param>
+/// <param name="From">The start.</param>
+/// <param name="To">The end, or null if it didn't end.</param>
+internal sealed record TaskWait(Frame Awaiter, int OwnTask, int Task, double From, double? To)
+{
+    /// <summary>Gets the methods that pass its task on without an await, the innermost first.</summary>
+    public IReadOnlyList<Frame> Callers { get; init; } = [];
+}

@@ -1,0 +1,139 @@
+using System.Diagnostics;
+using System.Globalization;
+using Orca.Diagnostics.Model;
+
+namespace Orca.Diagnostics.EventPipe;
+
+/// <summary>Makes spans from the events of EF Core and SqlClient, which have a DiagnosticListener instead. Not thread-safe.</summary>
+/// <remarks>Parameters and connection strings are never asked for, so they don't leave the process.</remarks>
+internal sealed class QueryListeners
+{
+    public const string EntityFramework = "Microsoft.EntityFrameworkCore", SqlClient = "SqlClientDiagnosticListener";
+
+    private const int MaxPending = 10_000;
+
+    // The activity's ID has the form of a traceparent.
+    private const string Parent = "Parent=*Activity.Id", Timed = $"{Parent};Ticks=Duration.Ticks";
+
+    private static readonly string[] SqlClients = ["Microsoft.Data.SqlClient", "System.Data.SqlClient"];
+
+    private readonly Dictionary<string, Begun> _pending = [];
+    private readonly Dictionary<string, Begun> _openings = [];
+    private long _lastId = BitConverter.ToInt64(Guid.NewGuid().ToByteArray());
+
+    /// <summary>Gets the events and their fields, one on each line.</summary>
+    public static string Filter { get; } = string.Join('\n', (string[])
+    [
+        .. OfEntityFramework("Command.Command", $"{Timed};Type=Connection;Text=Command.CommandText", "Executed", "Error", "Canceled"),
+        .. OfEntityFramework("Command.DataReader", Timed, "Disposing"),
+        .. OfEntityFramework("Connection.Connection", $"{Timed};Type=Connection", "Opened", "Error"),
+        .. OfSqlClient($"{Parent};OperationId;ConnectionId;Text=Command.CommandText", "CommandBefore"),
+        .. OfSqlClient($"{Parent};OperationId", "ConnectionOpenBefore"),
+        .. OfSqlClient("OperationId;ConnectionId", "ConnectionOpenAfter"),
+        .. OfSqlClient("OperationId", "CommandAfter", "CommandError", "ConnectionOpenError"),
+    ]);
+
+    /// <summary>Returns the span that an event ends, or null.</summary>
+    public ReceivedSpan? Take(string listener, string name, IReadOnlyDictionary<string, string> fields, DateTimeOffset now)
+    {
+        string Field(string key) => fields.GetValueOrDefault(key, "");
+
+        if (listener == SqlClient && !name.EndsWith("Before", StringComparison.Ordinal))
+        {
+            return End(Field("OperationId"), Field("ConnectionId"), now);
+        }
+
+        if (Field("Parent").Split('-') is not [_, var trace, var parent, "01" or "03"])
+        {
+            return null;
+        }
+
+        var text = Field("Text");
+        var begun = new Begun(trace, parent, text[..Math.Min(text.Length, TargetText.MaxInput)], now);
+        if (listener == SqlClient)
+        {
+            Begin(Field("OperationId"), Field("ConnectionId"), begun);
+            return null;
+        }
+
+        if (!long.TryParse(Field("Ticks"), CultureInfo.InvariantCulture, out var ticks) || ticks is < 0 or > TimeSpan.TicksPerDay)
+        {
+            return null;
+        }
+
+        var origin = name.EndsWith("Disposing", StringComparison.Ordinal) ? SpanOrigin.Rows : SpanOrigin.EntityFramework;
+        return ToSpan(begun with { At = now.AddTicks(-ticks) }, now, DatabaseOf(Field("Type")), origin);
+    }
+
+    private static IEnumerable<string> OfEntityFramework(string prefix, string fields, params string[] names) =>
+        names.Select(name => $"{EntityFramework}/{EntityFramework}.Database.{prefix}{name}:-{fields}");
+
+    private static IEnumerable<string> OfSqlClient(string fields, params string[] names) =>
+        SqlClients.SelectMany(_ => names, (client, name) => $"{SqlClient}/{client}.Write{name}:-{fields}");
+
+    private static string DatabaseOf(string connectionType) => connectionType.Split('.')[^1] switch
+    {
+        "NpgsqlConnection" => "postgresql",
+        "MySqlConnection" => "mysql",
+        "SqliteConnection" => "sqlite",
+        "SqlConnection" => "mssql",
+        "OracleConnection" => "oracle",
+        _ => DatabaseSpans.Unknown,
+    };
+
+    private void Begin(string operation, string connection, Begun begun)
+    {
+        // Ends get lost while the listeners are off.
+        if (_pending.Count >= MaxPending)
+        {
+            _pending.Clear();
+            _openings.Clear();
+        }
+
+        if (!_pending.TryAdd(operation, begun))
+        {
+            return;
+        }
+
+        if (begun.Text.Length == 0)
+        {
+            _openings[begun.Trace] = begun;
+        }
+        else if (_openings.Remove(begun.Trace, out var opening))
+        {
+            opening.NextQuery = (connection, begun.At);
+        }
+    }
+
+    private ReceivedSpan? End(string operation, string connection, DateTimeOffset now)
+    {
+        if (!_pending.Remove(operation, out var begun))
+        {
+            return null;
+        }
+
+        if (ReferenceEquals(_openings.GetValueOrDefault(begun.Trace), begun))
+        {
+            _openings.Remove(begun.Trace);
+        }
+
+        // SqlClient can report an opening after the connection is already in use, or even closed again.
+        var isLate = begun.NextQuery is { } query && (query.Connection == connection || connection == $"{Guid.Empty}");
+        return ToSpan(begun, isLate ? begun.NextQuery!.Value.At : now, "mssql", SpanOrigin.SqlClient);
+    }
+
+    private ReceivedSpan ToSpan(Begun begun, DateTimeOffset end, string database, SpanOrigin origin)
+    {
+        Dictionary<string, string> tags = new() { ["db.system.name"] = database, ["db.query.text"] = begun.Text };
+        return new(begun.Trace, $"{++_lastId:x16}", begun.Parent, TargetSpan.Open, ActivityKind.Client, begun.At, end - begun.At, tags)
+        {
+            Origin = origin,
+        };
+    }
+
+    /// <summary>The start of a query or, without a text, of an opening.</summary>
+    private sealed record Begun(string Trace, string Parent, string Text, DateTimeOffset At)
+    {
+        public (string Connection, DateTimeOffset At)? NextQuery { get; set; }
+    }
+}

@@ -1,0 +1,46 @@
+using Orca.Diagnostics.Model;
+using static Orca.Diagnostics.Rules.Words;
+
+namespace Orca.Diagnostics.Rules;
+
+/// <summary>A query that takes the processors: in a database on the same machine, or in the service, which reads its rows.</summary>
+/// <param name="Place">The query.</param>
+/// <param name="Text">The sentence that says which of them computes.</param>
+internal sealed record HeavyQuery(Place Place, string Text)
+{
+    // Any query fills the processors if it runs often enough. An ordinary one takes far less than this.
+    private const double LeastProcessorTime = 0.01;
+
+    public static HeavyQuery? Find(Excess excess, ResourceRules rules)
+    {
+        var service = rules.Service;
+        var inside = excess.Whole.FindAll(piece =>
+            piece.IsIn(service) && piece.Kind is not (StepKind.BeforeServer or StepKind.Unknown or StepKind.Connection));
+        if (inside.FindAll(piece => piece is { Kind: StepKind.Query, Place.Name: not TargetSpan.Connecting }) is not [_, ..] queries)
+        {
+            return null;
+        }
+
+        var query = queries.Largest(piece => piece.Place, piece => piece.Size);
+        var working = inside.Where(piece => !rules.WaitsForConnection(piece) && piece.Place.Name != TargetSpan.Connecting);
+        if (query.Sum(piece => piece.Size) < 0.35 * working.Sum(piece => piece.Size))
+        {
+            return null;
+        }
+
+        double Mean(Signal signal) => service.Mean(signal, excess.From, excess.To) ?? 0;
+
+        var runs = excess.Requests.Where(request => request.End > excess.From && request.Start < excess.To)
+            .Sum(request => request.Weight * request.Steps.Where(step => step.Place == query.Key).Sum(step => step.Count));
+        var least = Math.Max(0.15, LeastProcessorTime * runs / (excess.To - excess.From));
+        var database = Mean(Signal.DatabaseCpu);
+        if (database >= Math.Max(least, Math.Max(Mean(Signal.Cpu), Mean(Signal.OthersCpu) / 3)))
+        {
+            return new(query.Key, $"The database took {Count(database, "processor")} of this machine.");
+        }
+
+        return rules.QueryingShare >= 0.6 && Mean(Signal.Cpu) >= least && rules.IsComputing
+            ? new(query.Key, $"{service.Name} itself computed for it, with {Count(Mean(Signal.Cpu), "processor")}.")
+            : null;
+    }
+}

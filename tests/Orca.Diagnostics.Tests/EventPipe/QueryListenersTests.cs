@@ -1,0 +1,73 @@
+using Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Model;
+using Orca.TestKit;
+using static Orca.Diagnostics.EventPipe.QueryListeners;
+
+namespace Orca.Tests.Diagnostics.EventPipe;
+
+/// <summary>These events are constructed. bench/causes/places gets them from the real drivers.</summary>
+public sealed class QueryListenersTests
+{
+    private const string Parent = "Parent=00-t-p-01", Text = "Text=SELECT N'secret'";
+
+    private static readonly (int At, string Listener, string Name, string Fields)[] Events =
+    [
+        (0, SqlClient, "WriteConnectionOpenBefore", $"{Parent};OperationId=1"),
+        (10, EntityFramework, "ConnectionOpened", $"{Parent};Ticks=10;Type=SqlConnection"),
+        (11, SqlClient, "WriteCommandBefore", $"{Parent};OperationId=2;ConnectionId=c;{Text}"),
+        (20, SqlClient, "WriteCommandAfter", "OperationId=2"),
+        (21, EntityFramework, "CommandExecuted", $"{Parent};Ticks=11;Type=SqlConnection;{Text}"),
+        (50, EntityFramework, "DataReaderDisposing", $"{Parent};Ticks=29"),
+        (51, SqlClient, "WriteConnectionOpenAfter", "OperationId=1;ConnectionId=c"),
+        (70, EntityFramework, "CommandExecuted", $"{Parent};Ticks=10;Type=SqliteConnection;{Text}"),
+        (90, EntityFramework, "CommandExecuted", $"Parent=00-u-p-00;Ticks=10;Type=SqliteConnection;{Text}"),
+    ];
+
+    [Fact]
+    public void Take_BothListenersAndALateOpening_GiveEachStepOnce() => Assert.Equal(
+        ["0-11 getting a connection", "11-50 SELECT ?", "60-70 SELECT ?"],
+        Read(fields => fields).Select(span => $"{span.Start % 100}-{span.End % 100} {span.Name}"));
+
+    [Fact]
+    public void Fuzz_Fields_GiveSpansInOrder() => Fuzz.Run(200, random =>
+        Assert.All(Read(fields => Fuzz.Mutate(random, fields, "99999999999")), span => Assert.True(span.Length >= 0)));
+
+    [Theory]
+    [InlineData(100, "")]
+    [InlineData(5_000, "2 off, 32 on, 34 off, 40 on, 55 off")]
+    public void Next_OneSlowRequest_BusyListenersAreOnOnlyThenAndForMoments(int events, string expected)
+    {
+        var (schedule, isOn, changes) = (new ListenerSchedule(), true, new List<string>());
+        for (var second = 1; second < 60; second++)
+        {
+            for (var count = 0; isOn && count < events; count++)
+            {
+                schedule.CountEvent();
+            }
+
+            if (schedule.Next(second, slow: second >= 40 ? 1 : 0) is { } next)
+            {
+                isOn = next;
+                changes.Add($"{second} {(isOn ? "on" : "off")}");
+                if (isOn)
+                {
+                    schedule.SwitchedOn(second);
+                }
+            }
+
+            Assert.Equal(isOn, schedule.Covers(second, second + 0.5));
+        }
+
+        Assert.Equal(expected, string.Join(", ", changes));
+    }
+
+    private static List<TargetSpan> Read(Func<string, string> change)
+    {
+        var listeners = new QueryListeners();
+        var spans = from one in Events
+                    let pairs = change(one.Fields).Split(';').Select(field => field.Split('=')).DistinctBy(pair => pair[0])
+                    let fields = pairs.ToDictionary(pair => pair[0], pair => pair[^1])
+                    select listeners.Take(one.Listener, one.Name, fields, DateTimeOffset.UnixEpoch.AddTicks(one.At));
+        return DatabaseSpans.Join([.. spans.OfType<ReceivedSpan>().Select(span => TargetSpan.From("shop", span))]);
+    }
+}
