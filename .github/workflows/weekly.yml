@@ -1,0 +1,23 @@
+name: Weekly
+on:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  localdb:
+    runs-on: windows-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - name: Start LocalDB
+        run: sqllocaldb create orca -s
+      - name: Diagnose faults through SqlClient
+        shell: bash
+        run: >-
+          bench/causes/places --only '^(sqlserver|dapper) (repeated|slow|pool|synchronous|twenty)'
+          --sqlserver 'Server=(localdb)\orca;Integrated Security=true;Encrypt=false'

@@ -1,0 +1,75 @@
+using System.Runtime.InteropServices;
+using MongoDB.Bson;
+using MongoDB.Driver;
+
+namespace Depot;
+
+/// <summary>The faults whose methods a diagnosis has to name.</summary>
+internal static class Faults
+{
+    private static readonly SemaphoreSlim Printer = new(1);
+
+    public static async Task HoldAsync(Store store)
+    {
+        await store.OpenAsync();
+        await store.RunAsync(Store.From("orders"));
+        await Task.Delay(500);
+        await store.RunAsync(Store.From("orders"));
+    }
+
+    public static async Task QueueAsync(Store store)
+    {
+        await Printer.WaitAsync();
+        try
+        {
+            await PrintAsync(store);
+        }
+        finally
+        {
+            Printer.Release();
+        }
+    }
+
+    public static async Task PrintAsync(Store store)
+    {
+        await store.RunAsync(Store.From("labels"));
+        await Task.Delay(150);
+    }
+
+    public static async Task TransactAsync(IMongoClient mongo)
+    {
+        using var session = await mongo.StartSessionAsync();
+        var connections = mongo.GetDatabase("depot").GetCollection<BsonDocument>("connections");
+        session.StartTransaction();
+        for (var id = 0; id < 100; id++)
+        {
+            await connections.Find(session, new BsonDocument("_id", id)).AnyAsync();
+        }
+
+        await session.CommitTransactionAsync();
+    }
+
+    public static string Block() => $"{Task.WaitAny(Task.Delay(8_000))}";
+
+    public static string Query(Store store) => $"{store.Run(store.Slow)}";
+
+    public static string CallDriver() => $"{Sleep(900_000)}";
+
+    public static string Collect(List<object> cache)
+    {
+        GC.Collect();
+        return $"{cache.Count}";
+    }
+
+    /// <summary>Waits all the time, but no request waits for it.</summary>
+    public static async Task SweepAsync(CancellationToken ct)
+    {
+        while (!ct.IsCancellationRequested)
+        {
+            await Task.Delay(200, CancellationToken.None);
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "usleep")]
+    private static extern int Sleep(uint microseconds);
+}

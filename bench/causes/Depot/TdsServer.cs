@@ -1,0 +1,46 @@
+using System.Buffers.Binary;
+using System.Text;
+using Microsoft.AspNetCore.Connections;
+
+namespace Depot;
+
+/// <summary>Enough of SQL Server's protocol (MS-TDS) for the real SqlClient. It takes any login, and answers with one row.</summary>
+internal sealed class TdsServer : ConnectionHandler
+{
+    private const byte Response = 4, Attention = 6, Login = 16, PreLogin = 18, HeaderLength = 8;
+
+    // The offsets and lengths of two options, and then their values: version 16, and no encryption.
+    private static readonly byte[] Options = [0, 0, 11, 0, 6, 1, 0, 17, 0, 1, 0xFF, 16, 0, 0, 0, 0, 0, 2];
+    private static readonly byte[] Collation = [0xE3, 8, 0, 7, 5, 0x09, 0x04, 0xD0, 0, 0x34, 0];
+    private static readonly byte[] LoginAck = [0xAD, 10, 0, 1, 0x74, 0, 0, 4, 0, 16, 0, 0, 0];
+    private static readonly byte[] IntColumn = [0x81, 1, 0, 0, 0, 0, 0, 0, 0, 0x38, 5, .. Encoding.Unicode.GetBytes("Value")];
+    private static readonly byte[] Row = [0xD1, 1, 0, 0, 0];
+    private static readonly byte[] WaitFor = Encoding.Unicode.GetBytes("WAITFOR");
+
+    public override async Task OnConnectedAsync(ConnectionContext connection)
+    {
+        var (input, header) = (connection.Transport.Input.AsStream(), new byte[HeaderLength]);
+        while (await input.ReadAtLeastAsync(header, HeaderLength, throwOnEndOfStream: false) == HeaderLength)
+        {
+            // Each of the depot's messages fits into one packet.
+            var message = new byte[BinaryPrimitives.ReadUInt16BigEndian(header.AsSpan(2)) - HeaderLength];
+            await input.ReadExactlyAsync(message);
+            if (header[0] == Login || message.AsSpan().IndexOf(WaitFor) >= 0)
+            {
+                await Task.Delay(header[0] == Login ? 30 : 400);
+            }
+
+            byte[] body = header[0] switch
+            {
+                PreLogin => Options,
+                Login => [.. Collation, .. LoginAck, .. Done(0)],
+                Attention => Done(0x20),
+                _ => [.. IntColumn, .. Row, .. Done(0)],
+            };
+            byte[] packet = [Response, 1, 0, (byte)(HeaderLength + body.Length), 0, 0, 1, 0, .. body];
+            await connection.Transport.Output.WriteAsync(packet);
+        }
+    }
+
+    private static byte[] Done(byte status) => [0xFD, status, .. new byte[11]];
+}
