@@ -8,8 +8,8 @@ namespace Orca.Tests.Tool;
 internal static class CompiledProgram
 {
     private const string Usings =
-        "using System; using System.Collections.Generic; using System.Linq; "
-        + "using System.Net.Http; using System.Threading.Tasks; using Orca;";
+        "using System; using System.Collections.Generic; using System.IO; using System.Linq; "
+        + "using System.Net.Http; using System.Threading; using System.Threading.Tasks; using Orca;";
 
     public static string Create(TempFolder folder, string source)
     {

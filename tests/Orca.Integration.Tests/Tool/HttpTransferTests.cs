@@ -138,7 +138,7 @@ public sealed class HttpTransferTests : IDisposable
     [InlineData(Post, "a:b\n", "", 2)]
     [InlineData(Post + "> {%", ";", "%}", 2)]
     [InlineData(Post, "> a.js\n", "", 2)]
-    [InlineData("GRAPHQL http://localhost/\n\n", "\"", "", 0)]
+    [InlineData("GRAPHQL http://localhost/\n\n", "\"", "", 2)]
     public async Task Validate_AnyShapeOfOneMebibyte_FitsIntoTheHeap(string start, string piece, string end, int exitCode)
     {
         _folder.Write("a.js", string.Concat(Enumerable.Repeat("client.assert(1);", 1_000)));
