@@ -1,3 +1,4 @@
+using Orca.Plans;
 using Orca.Results.Series;
 
 namespace Orca.Results.Console;
@@ -21,7 +22,8 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
         yield return Column.Fit($" {Column.OneLine(plan.Name)}", Column.LineWidth);
         var drones = Figures.Count(started.Drones.Length, "drone");
         var warmUp = plan.WarmUp > TimeSpan.Zero ? $", of which {Figures.Clock(plan.WarmUp)} warm-up" : "";
-        yield return Column.Fit($" run {started.RunId} · {drones} · {Figures.Clock(plan.Duration)} of load{warmUp}", Column.LineWidth);
+        var bound = plan.Scenarios.All(scenario => scenario.Load is [IterationsStage]) ? "at most " : "";
+        yield return Column.Fit($" run {started.RunId} · {drones} · {bound}{Figures.Clock(plan.Duration)} of load{warmUp}", Column.LineWidth);
         yield return "";
     }
 

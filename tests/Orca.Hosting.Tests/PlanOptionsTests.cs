@@ -1,0 +1,79 @@
+using Orca.Hosting.Commands;
+using Orca.Plans;
+using Orca.TestKit;
+
+namespace Orca.Tests.Hosting;
+
+public sealed class PlanOptionsTests
+{
+    private const string Plan = """
+        {
+          "warmUp": "10s",
+          "parameters": { "basket": 1, "shop1": "a" },
+          "scenarios": {
+            "fill": { "load": [ { "rate": 5, "for": "2s" }, { "rate": 9, "for": "2s" } ] },
+            "buy": { "startAfter": "4s", "load": [ { "users": 6, "for": "1m" } ], "parameters": { "coupon": "none" } }
+          },
+          "thresholds": [ "fill p99 < 1s", { "expect": "buy p99 < 2s", "after": "20s" }, "mean < 3s" ]
+        }
+        """;
+
+    [Theory]
+    [InlineData("-n 20", 20, 1, 6, 86_400)]
+    [InlineData("--iterations 20 --users 3 --for 5s", 20, 3, 3, 5)]
+    [InlineData("-n 2 --users 9", 2, 2, 2, 86_400)]
+    public void Iterations_ReplaceEachLoadAndTheWarmUp(string arguments, int count, int fillers, int buyers, int seconds)
+    {
+        var (plan, time) = (Workshop.Good(Read(arguments)), TimeSpan.FromSeconds(seconds));
+
+        Assert.Equal(
+            [new IterationsStage(count, fillers, time), new IterationsStage(count, buyers, time)],
+            plan.Scenarios.SelectMany(scenario => scenario.Load));
+        Assert.Equal(TimeSpan.Zero, plan.WarmUp);
+    }
+
+    [Fact]
+    public void Scenario_LeavesOutTheOthersWithTheirThresholdsAndTheirTime()
+    {
+        var plan = Workshop.Good(Read("--scenario buy --for 30s --threshold max<9s"));
+
+        Assert.Equal(("buy", 30, 6), (Assert.Single(plan.Scenarios).Name, plan.Duration.Seconds, plan.WarmUp.Seconds));
+        Assert.Equal([("buy p99 < 2s", 16), ("mean < 3s", 0), ("max<9s", 0)], plan.Thresholds.Select(one => (one.Text, one.After.Seconds)));
+        Assert.Empty(plan.Warnings);
+    }
+
+    [Theory]
+    [InlineData("-n 0", "'--iterations 0' isn't a number of iterations.")]
+    [InlineData("-n 5 --rate 5", "'--rate' and '--iterations' both set the load.")]
+    [InlineData("-n 5 --set scenarios.buy.load[0].iterations=6", "'--iterations' and a setting give 'buy' different loads.")]
+    [InlineData("--scenario byu -n 5", "The plan has no scenario 'byu'. Did you mean 'buy'?")]
+    [InlineData("--scenario fill", "'fill' ends within the warm-up")]
+    public void Read_Mistake_IsOneProblem(string arguments, string expected) =>
+        Assert.StartsWith(expected, Assert.Single(Read(arguments).Problems).ToString(), StringComparison.Ordinal);
+
+    [Fact]
+    public void Declare_ParametersNamedLikeTheOptions_Win()
+    {
+        var read = new ProgramArguments(["--iterations", "7", "--scenario", "night"]);
+
+        Assert.Equal((7, "night"), (read.Declare("iterations", 1), read.Declare("scenario", "day")));
+        Assert.Empty(Workshop.Good(read.ReadOverrides()));
+    }
+
+    [Theory]
+    [InlineData("-e night", "This run doesn't check 'fill p99 < 1s', 'buy p99 < 2s': the thresholds from orca.night.json replaced them.")]
+    [InlineData("--set thresholds[2]=max<1s", "This run doesn't check 'mean < 3s': the thresholds from settings replaced it.")]
+    [InlineData("-p baskte=5", "The test declares no parameter 'baskte'. Did you mean 'basket'?")]
+    [InlineData("--set scenarios.buy.parameters.cupon=x", "The test declares no parameter 'cupon'. Did you mean 'coupon'?")]
+    [InlineData("-p Basket=5 -p shop2=b -p region=eu --threshold max<1s", null)]
+    public void Read_SettingWithoutEffect_IsNamed(string arguments, string? expected) =>
+        Assert.Equal(expected, Workshop.Good(Read(arguments)).Warnings.SingleOrDefault());
+
+    private static Outcome<RunPlan> Read(string arguments)
+    {
+        using var folder = new TempFolder();
+        folder.Write("orca.night.json", """{ "thresholds": [ "count > 5", "mean < 3s" ] }""");
+        var read = new ProgramArguments(arguments.Split(' '), folder.Path);
+        return read.Check() is [var problem] ? problem : PlanFile.Read([new("plan", Plan), .. Workshop.Good(read.ReadOverrides())], new());
+    }
+}
