@@ -356,7 +356,8 @@ internal sealed class LoadEngine : IAsyncDisposable
         _run.Wheel.Cancel();
     }
 
-    private async Task CancelAsync()
+    /// <summary>Cancels the token of all iterations, and so what they have left running.</summary>
+    public async Task CancelAsync()
     {
         try
         {

@@ -7,6 +7,8 @@ namespace Orca.Execution;
 /// <remarks>It changes the whole process, so it is off in a host. An exception names no run, so all runs of the process get it.</remarks>
 internal sealed class StrayExceptions : IDisposable
 {
+    private static readonly TimeSpan ThrowTime = TimeSpan.FromMilliseconds(100);
+
     private static bool _isAllowed;
     private static bool _isInstalled;
     private static bool _hasToldLate;
@@ -27,10 +29,21 @@ internal sealed class StrayExceptions : IDisposable
 
     private static event Action<Exception>? Thrown;
 
-    public Problem? First => Volatile.Read(ref _first) is { } exception ? Describe(exception) : null;
-
     /// <summary>Turns it on. Only call this if the process belongs to Orca.</summary>
     public static void Allow() => _isAllowed = true;
+
+    /// <summary>Cancels what still runs, gives it a moment to throw, and stops catching. Returns the first exception, or null.</summary>
+    public async Task<Problem?> EndAsync(Func<Task> cancel)
+    {
+        if (_isAllowed)
+        {
+            await Task.WhenAny(cancel(), Task.Delay(10 * ThrowTime, TimeProvider.System));
+            await Task.Delay(ThrowTime, TimeProvider.System);
+        }
+
+        Dispose();
+        return Volatile.Read(ref _first) is { } exception ? Describe(exception) : null;
+    }
 
     public void Dispose() => Thrown -= Take;
 
