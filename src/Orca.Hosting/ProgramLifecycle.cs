@@ -44,10 +44,9 @@ internal sealed class ProgramLifecycle : IDisposable
 
         // What the setup starts may keep its token, so the source lasts as long as the run.
         var end = _setUpEnd = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        var limit = _context.Plan.SetUpTimeout;
         using var strays = new StrayExceptions(stray => _run.Stop(_context.Mask.Hide(stray.ToString())));
         using var canceled = ct.Register(() => _run.Stop("its token was canceled"));
-        using var timer = _context.Plan.HasSetUpTimeout
+        using var timer = _context.Plan.GivenSetUpTimeout is { } limit
             ? After(limit, () => _run.Stop($"SetUp was not done within {DurationText.Format(limit)} (setUpTimeout)."))
             : After(TellAfter, () => console.WriteLine("Still waiting for the program's SetUp. To limit its time, set setUpTimeout."));
         foreach (var part in Delegate.EnumerateInvocationList(setUp))

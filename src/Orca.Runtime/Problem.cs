@@ -58,6 +58,9 @@ internal enum ProblemCode
     /// <summary>A teardown threw, or outlasted its time.</summary>
     FailedTearDown,
 
+    /// <summary>No drone was left to tear the swarm down, or to say how that went.</summary>
+    UnknownTearDown,
+
     /// <summary>Code that nothing awaited threw.</summary>
     Unhandled,
 }

@@ -45,7 +45,7 @@ public sealed record RunPlan
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Gets how long each setup can take. Default: 60 s, and no limit for a program's <c>SetUp</c>.</summary>
-    public TimeSpan SetUpTimeout { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan SetUpTimeout { get => GivenSetUpTimeout ?? TimeSpan.FromSeconds(60); init => GivenSetUpTimeout = value; }
 
     /// <summary>Gets how long the leader waits for the quorum. Default: 2 min.</summary>
     public TimeSpan JoinTimeout { get; init; } = TimeSpan.FromMinutes(2);
@@ -71,8 +71,8 @@ public sealed record RunPlan
     /// <summary>Gets the thresholds that <c>--once</c> took out of the plan, or null without that option.</summary>
     internal ImmutableArray<Threshold>? ThresholdsBeforeOnce { get; init; }
 
-    /// <summary>Gets whether the plan names <see cref="SetUpTimeout"/> itself.</summary>
-    internal bool HasSetUpTimeout { get; init; }
+    /// <summary>Gets <see cref="SetUpTimeout"/> if the plan names it, or null.</summary>
+    internal TimeSpan? GivenSetUpTimeout { get; init; }
 
     /// <summary>Gets the time for the last stops of users, and then for each kind of teardown. They need some even without a grace.</summary>
     internal TimeSpan CleanUpTime => TimeSpan.FromTicks(Math.Max(Grace.Ticks, TimeSpan.TicksPerSecond));

@@ -19,8 +19,10 @@ internal static class PartFailures
         }
 
         var by = members[last.SwarmSetUpBy!].Record;
-        var text = by.State == MemberState.SwarmTornDown ? by.Reason : $"{by.Drone} didn't say whether the teardown for the swarm is done.";
-        return text is null ? null : new(ProblemCode.FailedTearDown, text) { Drone = by.Drone };
+        var (code, text) = by.State == MemberState.SwarmTornDown
+            ? (ProblemCode.FailedTearDown, by.Reason)
+            : (ProblemCode.UnknownTearDown, $"{by.Drone} didn't say whether the teardown for the swarm is done.");
+        return text is null ? null : new(code, text) { Drone = by.Drone };
     }
 
     private static ImmutableArray<PartFailure> OfDrone(RunPlan plan, RosterEntry entry, MemberView member)
