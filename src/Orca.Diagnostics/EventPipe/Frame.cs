@@ -115,7 +115,7 @@ internal sealed partial record Frame(string Type, string Method)
         var busy = new BusyThreads(ThreadActivity.Running, method, call, 1)
         {
             IsOfLibrary = own is null,
-            IsQuerying = inner.Exists(frame => frame.IsIn(Drivers)),
+            IsQuerying = IsQuerying(stack),
             IsNative = isNative,
         };
         if (!isNative)
@@ -148,6 +148,8 @@ internal sealed partial record Frame(string Type, string Method)
         var call = stack.Take(index).LastOrDefault(frame => !frame.IsIn("dynamicClass", "ILStubClass"));
         return (stack[index].Name, call?.Name ?? "");
     }
+
+    public static bool IsQuerying(IEnumerable<Frame> stack) => stack.TakeWhile(frame => frame.IsLibrary).Any(frame => frame.IsIn(Drivers));
 
     public static Frame? FindOwn(IEnumerable<Frame> stack) => stack.FirstOrDefault(frame => !frame.IsLibrary);
 

@@ -61,8 +61,10 @@ internal static partial class StackReader
                       group same.Value by busy into alike
                       select alike.Key with { Count = (double)alike.Sum() / rounds };
         var allocations = from same in ticks.GroupBy(tick => (tick.Type, tick.Stack), tick => tick.Bytes)
-                          group same.Sum() by (same.Key.Type, Frame.FindOwn(Frames(same.Key.Stack))?.Name) into alike
-                          select new Allocation(ShortName(alike.Key.Type), alike.Key.Name ?? "", alike.Sum());
+                          let stack = Frames(same.Key.Stack)
+                          let kind = new Allocation(ShortName(same.Key.Type), Frame.FindOwn(stack)?.Name ?? "", 0)
+                          group same.Sum() by kind with { IsQuerying = Frame.IsQuerying(stack) } into alike
+                          select alike.Key with { Bytes = alike.Sum() };
         return new(
             TargetModel.Seconds(log.SessionStartTime),
             TargetModel.Seconds(log.SessionEndTime),

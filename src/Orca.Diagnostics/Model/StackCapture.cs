@@ -53,4 +53,8 @@ internal enum ThreadActivity
 }
 
 /// <summary>The bytes of one type that a method of the service allocated. The method is empty if it isn't known.</summary>
-internal sealed record Allocation(string Type, string Method, double Bytes);
+internal sealed record Allocation(string Type, string Method, double Bytes)
+{
+    /// <summary>Gets whether a database's driver or mapper allocated them.</summary>
+    public bool IsQuerying { get; init; }
+}

@@ -57,7 +57,8 @@ internal static class Causes
         suspects.Add(spans.HttpPool());
 
         // Queries that fill the processors are the cause of all that queues for those.
-        var consequences = suspects.FindAll(suspect => suspect.Kind is Kinds.Cpu or Kinds.Machine or Kinds.DatabasePool);
+        var consequences = suspects.FindAll(suspect => suspect.Kind is Kinds.Cpu or Kinds.Machine or Kinds.DatabasePool
+            || (suspect.Kind == Kinds.Gc && resources.Exists(rules => rules.CollectsForQueries)));
         var (many, slow) = (spans.ManyQueries(), spans.SlowQuery(heavy));
         suspects.AddRange(many, slow, spans.Downstream(), spans.Wait());
         machine.Pieces.AddRange(spans.Jitters());

@@ -49,7 +49,8 @@ internal sealed class Innocence(Excess excess, IReadOnlyList<ServiceView> servic
 
     private bool HasFreeProcessors(ServiceView service)
     {
-        if ((Max(service, Signal.EventLoop) ?? Max(service, Signal.Cpu)) is not { } most)
+        if ((Max(service, Signal.EventLoop) ?? Max(service, Signal.Cpu)) is not { } most
+            || service.Mean(Signal.CpuWait, excess.From, excess.To) >= 0.5)
         {
             return false;
         }

@@ -36,6 +36,10 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
         .Where(busy => busy is { Activity: ThreadActivity.Running, IsQuerying: true }).Sum(busy => busy.Count)
         / Math.Max(_captures.Count * Threads(ThreadActivity.Running), 1e-9);
 
+    /// <summary>Gets whether most garbage comes from queries and their rows.</summary>
+    public bool CollectsForQueries => !AreCollectionsInduced
+        && _captures.SelectMany(capture => capture.Allocations).Sum(made => made.IsQuerying ? made.Bytes : -made.Bytes) > 0;
+
     private bool AreCollectionsInduced => service.Reasons.GetValueOrDefault(Signal.GcPause) == "Induced";
 
     /// <summary>Gets whether the pool's threads were held, so that it had to grow or let work wait.</summary>
@@ -298,8 +302,15 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
     // Queries that wait for a processor hold their connections longer. A step that is far slower than that has another reason.
     private static bool AreHoldsStretched(Excess excess)
     {
+        // Even on a full machine, some requests get through at once. What is slow at its best too isn't stretched.
+        var best = excess.Requests.Where(request => request.Start >= excess.From && request.Start < excess.To)
+            .SelectMany(request => request.Steps).GroupBy(step => step.Place, step => step.Time / step.Count)
+            .Where(same => same.Count() >= 10).ToDictionary(same => same.Key, same => same.AtShare(0.1, time => time, _ => 1));
+        bool IsSlow(PathStep step, double ambient) => step.Time >= Math.Max(0.05, 5 * ambient) || best.GetValueOrDefault(step.Place)
+            >= Math.Max(0.1, 5 * best.GetValueOrDefault(new(StepKind.BeforeServer, step.Place.Service), ambient));
+
         var holders = excess.Pieces.DistinctBy(piece => piece.Request).Where(piece => piece.Request.HeldIn is not null)
-            .ToLookup(piece => piece.Request.HeldIn!.Time >= Math.Max(0.05, 5 * piece.Ambient), piece => piece.Request);
+            .ToLookup(piece => IsSlow(piece.Request.HeldIn!, piece.Ambient), piece => piece.Request);
         return holders[true].Sum(request => request.Weight * request.Held) <= holders[false].Sum(request => request.Weight * request.Held);
     }
 
@@ -367,6 +378,11 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
 
     private double Queueing(Piece piece)
     {
+        if (piece.Kind == StepKind.Connection && !_areHoldsStretched && WaitsForConnection(piece))
+        {
+            return 0;
+        }
+
         var waitsForPool = piece.Ambient >= 0.005 && _areHoldsStretched && WaitsForConnection(piece);
         return piece.Kind is StepKind.BeforeServer or StepKind.Unknown || waitsForPool
             ? piece.Time

@@ -160,7 +160,7 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
         var place = rest is [] ? null : rest.Largest(piece => piece.Place, piece => piece.Size)
             .ToHashSet(ReferenceEqualityComparer.Instance);
         var pieces = excess.Claim(piece => place?.Contains(piece) == true ? piece.Time : 0);
-        return new(Kinds.Wait, pieces, claim => Waits.Describe(claim, Find(pieces[0])));
+        return new(Kinds.Wait, pieces, claim => Waits.Describe(claim, excess, Find(pieces[0])));
     }
 
     /// <summary>Claims what doesn't stand out on a full machine, and the wait before the server if the machine shows in it.</summary>

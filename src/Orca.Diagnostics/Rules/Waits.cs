@@ -9,7 +9,7 @@ internal static class Waits
     // The clocks of a drone and of the target's events differ a little.
     private const double Slack = 0.05;
 
-    public static Wording Describe(Claim claim, ServiceView? service)
+    public static Wording Describe(Claim claim, Excess excess, ServiceView? service)
     {
         var endpoint = claim.Pieces.Largest(piece => piece.Request.Endpoint, piece => piece.Size);
         var typical = endpoint.AtShare(0.5, piece => piece.Step.Time, piece => piece.Request.Weight);
@@ -37,7 +37,9 @@ internal static class Waits
             return new($"{spent} in the queue of {limiter}.", [$"Up to {Count(most, "request")} waited."]);
         }
 
-        if (FindAwaiter(endpoint, service) is { } awaiter)
+        // In a long queue, the requests that began during a capture never end.
+        var unfinished = excess.Whole.Where(piece => piece.Kind == StepKind.Unknown && piece.Request.Endpoint == endpoint.Key);
+        if (FindAwaiter(endpoint.Concat(unfinished), service) is { } awaiter)
         {
             return new($"{spent} at an await in {awaiter.Method}{(awaiter.Call is [] ? "" : $", which calls {awaiter.Call}")}.", []);
         }

@@ -196,13 +196,14 @@ public sealed class DiagnoserTests
         Assert.DoesNotContain("slow-query", new ImaginedRun().Slow(Before, 2).Slow(Query, 8).OnFullMachine(3).Diagnose().RuledOut);
 
     [Theory]
-    [InlineData(1, "slow-query")]
-    [InlineData(400, "many-queries")]
-    public void Diagnose_ServiceComputesForAQuery_NamesTheQuery(int count, string kind) => AssertOnly(
+    [InlineData(1, 0, "slow-query")]
+    [InlineData(1, 0.3, "slow-query")]
+    [InlineData(400, 0, "many-queries")]
+    public void Diagnose_ServiceComputesForAQuery_NamesTheQuery(int count, double paused, string kind) => AssertOnly(
         kind,
         "SELECT a",
         new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Shows.List", "Enumerable.ToList", 2) { IsQuerying = true }] }
-            .Slow(Before, 3).Slow(Query, 0.4, count: count).With((Signal.Cpu, 1.9)));
+            .Slow(Before, 3).Slow(Query, 0.4, count: count).With((Signal.Cpu, 1.9), (Signal.GcPause, paused)));
 
     [Fact]
     public void Diagnose_CallersPoolIsUnknown_SaysThatTheTimeIncludesIt()
@@ -257,6 +258,21 @@ public sealed class DiagnoserTests
 
         AssertOnly(kind, text, run.With((Signal.DatabaseUsed, 10), (Signal.DatabaseOpened, opened)));
     }
+
+    [Fact]
+    public void Diagnose_SlowQueryHoldsThePoolOnAFullMachine_NamesIt()
+    {
+        var connection = Query with { Kind = StepKind.Connection };
+        var run = new ImaginedRun { Called = [connection] }.Slow(connection, 4).Slow(Query, 0.4).Slow(Before, 0.8, every: 2);
+
+        AssertOnly("database-pool", "in the query \"SELECT a\"", run.OnFullMachine(3).With((Signal.DatabaseUsed, 4)));
+    }
+
+    [Fact]
+    public void Diagnose_CapturedRequestsNeverEnd_NamesWhereTheyAwait() => AssertOnly(
+        "wait",
+        "Tickets.PrintAsync",
+        new ImaginedRun { UnfinishedFrom = 12, Awaits = [new("Tickets.PrintAsync", "", 0, 2, true)] }.Slow(BeforeQuery, 5));
 
     [Fact]
     public void Diagnose_HalfAProcessorIsFull_NamesItOrDoesNotRuleItOut()

@@ -92,7 +92,7 @@ internal sealed class ImaginedRun
         {
             Series = SharesProcess ? [] : _signals.ToImmutableDictionary(signal => signal.Key, signal => Samples(signal.Value)),
             Awaits = [new(15, 17, Awaits)],
-            Captures = [new(15, 15.3, Stacks, [new("Offer", "Cache.Add", 1e6)])],
+            Captures = [new(15, 15.3, Stacks, [new("Offer", "Cache.Add", 1e6) { IsQuerying = Stacks.Any(busy => busy.IsQuerying) }])],
         };
         var report = new RunReport
         {
