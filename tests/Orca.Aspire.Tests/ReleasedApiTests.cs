@@ -7,5 +7,6 @@ public sealed class ReleasedApiTests
     [Theory]
     [InlineData("2.0")]
     [InlineData("2.1")]
+    [InlineData("2.2")]
     public void PublicApi_AsBuilt_BreaksNoProgram(string release) => Faults.None(ReleasedRecord.FindBreaks("Orca.Aspire", release));
 }

@@ -9,6 +9,7 @@ public sealed class ReleasedDocumentsTests
     [Theory]
     [InlineData("2.0", 25)]
     [InlineData("2.1", 53)]
+    [InlineData("2.2", 370)]
     public async Task Replay_UnsentDocuments_StoresEachUnchanged(string release, int documents)
     {
         using var folder = ReleasedRecord.Copy(release);
@@ -24,12 +25,14 @@ public sealed class ReleasedDocumentsTests
         Assert.All(unsent, document => Assert.Equal(JsonNode.Parse(document.Value)!.ToJsonString(), JsonNode.Parse(server.Documents[document.Key])!.ToJsonString()));
     }
 
-    [Fact]
-    public void Templates_OfMappings3_KeepEveryFieldAndChangeOnlyWithTheirVersion()
+    [Theory]
+    [InlineData("2.1")]
+    [InlineData("2.2")]
+    public void Templates_OfARelease_KeepEveryFieldAndChangeOnlyWithTheirVersion(string release)
     {
         var current = JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))!;
 
-        Assert.All(JsonNode.Parse(ReleasedRecord.Read("templates.json", "2.1"))!.AsObject(), template =>
+        Assert.All(JsonNode.Parse(ReleasedRecord.Read("templates.json", release))!.AsObject(), template =>
         {
             var (stored, today) = (template.Value!, current[template.Key]!);
 

@@ -17,6 +17,7 @@ public sealed class ReleasedApiTests
     [Theory]
     [InlineData("2.0", "d3f9cc4b5c2b74565786c2c57130bc156d7c9c804898ade7b482f384d3e858ef")]
     [InlineData("2.1", "4945fc71abe8faf8e4eb2eefffbd5fa9955903240b37082ef0282b92af877ae1")]
+    [InlineData("2.2", "d8b504920ff47006715d3ef8d48b803ca9e3394d6ea5ab1412f4e9e0e76f3db1")]
     public void Record_OfARelease_NeverChanges(string release, string hash)
     {
         var files = ReleasedRecord.ListFiles(release).Select(file => ReleasedRecord.PathOf(file, release));
@@ -34,6 +35,12 @@ public sealed class ReleasedApiTests
     [InlineData("2.1", "Orca.Hosting")]
     [InlineData("2.1", "Orca.Elasticsearch")]
     [InlineData("2.1", "Orca.Dashboard")]
+    [InlineData("2.2", "Orca.Abstractions")]
+    [InlineData("2.2", "Orca.Runtime")]
+    [InlineData("2.2", "Orca.Hosting")]
+    [InlineData("2.2", "Orca.Elasticsearch")]
+    [InlineData("2.2", "Orca.Dashboard")]
+    [InlineData("2.2", "Orca.SignalR")]
     public void PublicApi_AsBuilt_BreaksNoProgram(string release, string library) =>
         Faults.None(ReleasedRecord.FindBreaks(library, release));
 

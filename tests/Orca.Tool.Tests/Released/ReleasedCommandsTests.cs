@@ -146,3 +146,5 @@ public abstract class ReleasedCommandsTests(string release, string version, stri
 public sealed class ReleasedCommandsOf20Tests() : ReleasedCommandsTests("2.0", "1.0.0", "All 3 thresholds held", "14.588295");
 
 public sealed class ReleasedCommandsOf21Tests() : ReleasedCommandsTests("2.1", "1.1.0", "All 4 thresholds held", "9.868833");
+
+public sealed class ReleasedCommandsOf22Tests() : ReleasedCommandsTests("2.2", "1.2.0", "All 6 thresholds held", "929.023268");

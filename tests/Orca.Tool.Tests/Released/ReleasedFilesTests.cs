@@ -7,6 +7,7 @@ using Orca.Results;
 using Orca.Results.Merging;
 using Orca.Swarm;
 using Orca.TestKit;
+using Orca.Tests.Tool;
 
 namespace Orca.Tests.Released;
 
@@ -16,6 +17,7 @@ public sealed class ReleasedFilesTests
     [Theory]
     [InlineData("2.0")]
     [InlineData("2.1")]
+    [InlineData("2.2")]
     public void Report_ReadAndWritten_KeepsEveryFigure(string release)
     {
         var stored = JsonNode.Parse(ReleasedRecord.Read("report.json", release))!.AsObject();
@@ -29,6 +31,7 @@ public sealed class ReleasedFilesTests
     [Theory]
     [InlineData("2.0")]
     [InlineData("2.1")]
+    [InlineData("2.2")]
     public void Lock_ReadAndWritten_KeepsEveryHash(string release)
     {
         var pinned = Workshop.Good(PackageLockFile.Read(ReleasedRecord.PathOf("orca.lock.json", release)));
@@ -41,6 +44,7 @@ public sealed class ReleasedFilesTests
     [Theory]
     [InlineData("2.0")]
     [InlineData("2.1")]
+    [InlineData("2.2")]
     public void Plan_WithoutNewSettings_IsWrittenAsTheReleaseWroteIt(string release)
     {
         var announced = Workshop.Good(SwarmJson.ReadRun(ReadRegister("run", release))).Plan;
@@ -55,6 +59,7 @@ public sealed class ReleasedFilesTests
     [Theory]
     [InlineData("2.0")]
     [InlineData("2.1")]
+    [InlineData("2.2")]
     public void Registers_ReadAndWritten_KeepEveryField(string release) => Faults.None(
     [
         .. FindLosses<RunDocument>("run", release), .. FindLosses<MemberRecord>("member", release),
@@ -74,13 +79,58 @@ public sealed class ReleasedFilesTests
     }
 
     [Fact]
-    public void LoadRequest_ReadAndWritten_KeepsEveryField() => Faults.None(FindLosses<LoadRequest>("load", "2.1"));
+    public void Plan_OtherKeysOf22_AreRead()
+    {
+        string[] files = ["orca.json", "orca.other.json"];
+
+        var plan = Workshop.Good(PlanFile.Read([.. files.Select(file => new PlanLayer(file, ReleasedRecord.Read(file, "2.2")))], new()));
+
+        var http = plan.Scenarios.Single().Http;
+        Assert.Equal(("/run/shop.sock", "accounts.csv", true), (http.UnixSocket, http.Auth?.Accounts, http.DiscardBodies));
+    }
+
+    [Fact]
+    public async Task Report_WithSeriesStreamsAndDiagnosis_IsRebuiltWithAllOfThem()
+    {
+        using var folder = ReleasedRecord.Copy("2.2");
+        File.Delete(folder.At("series.csv"));
+
+        var ended = await OrcaHere.RunAsync(folder.Path, "report", ".", "--rebuild", "--exit-code");
+
+        Assert.Equal(ExitCode.Passed, ended.ExitCode);
+        Assert.Equal(File.ReadLines(ReleasedRecord.PathOf("series.csv", "2.2")), File.ReadLines(folder.At("series.csv")));
+        var page = await File.ReadAllTextAsync(folder.At("report.html"), TestContext.Current.CancellationToken);
+        Assert.All(["id=\"messages\"", "GET /echo", "news", "Nothing that Orca saw"], text => Assert.Contains(text, page));
+    }
+
+    [Fact]
+    public void SnapshotWithStreams_ReadAndWritten_KeepsItsVersionAndTheFiguresOfTheReport()
+    {
+        var stored = ReadBytes("swarm/snapshot.bin", "2.2");
+        var reported = Workshop.Good(RunReportJson.Read(ReleasedRecord.Read("report.json", "2.2"))).Scenarios.Single().Measured;
+
+        var written = SnapshotCodec.Encode(Workshop.Good(SnapshotCodec.Decode(stored)));
+
+        Assert.Equal(stored[..5], written[..5]);
+        var measured = Workshop.Good(SnapshotCodec.Decode(written)).Scenarios.Single().Measured;
+        var work = WorkStatistics.Create(measured, reported.Span, withSteps: true);
+        Assert.Equal((reported.Response, reported.ResponseOk), (work.Response, work.ResponseOk));
+        Assert.Equal(reported.Streams!.Value.Single().Gap, work.Streams!.Value.Single().Gap);
+        Assert.Equal(reported.Deliveries!.Value.Single(), work.Deliveries!.Value.Single());
+    }
+
+    [Theory]
+    [InlineData("2.1")]
+    [InlineData("2.2")]
+    public void LoadRequest_ReadAndWritten_KeepsEveryField(string release) => Faults.None(FindLosses<LoadRequest>("load", release));
 
     // A leader that takes over a run reads these.
-    [Fact]
-    public void EventAndInterval_ReadAndWritten_KeepEveryField()
+    [Theory]
+    [InlineData("2.1")]
+    [InlineData("2.2")]
+    public void EventAndInterval_ReadAndWritten_KeepEveryField(string release)
     {
-        var (happened, interval) = (ReadBytes("swarm/event.json", "2.1"), ReadBytes("swarm/interval.bin", "2.1"));
+        var (happened, interval) = (ReadBytes("swarm/event.json", release), ReadBytes("swarm/interval.bin", release));
 
         var writtenEvent = StoredResults.Encode(Workshop.Good(StoredResults.DecodeEvent(happened)));
         var decoded = Workshop.Good(StoredResults.DecodeInterval(interval));
@@ -88,7 +138,7 @@ public sealed class ReleasedFilesTests
         Faults.None(ReleasedRecord.FindLosses(JsonNode.Parse(happened), JsonNode.Parse(writtenEvent)));
         Faults.None(ReleasedRecord.FindLosses(Unpack(interval), Unpack(StoredResults.Encode(decoded))));
         Assert.Equal(
-            (long)JsonNode.Parse(ReleasedRecord.Read("report.json", "2.1"))!["intervals"]![1]!["total"]!["ok"]!,
+            (long)JsonNode.Parse(ReleasedRecord.Read("report.json", release))!["intervals"]![1]!["total"]!["ok"]!,
             Workshop.Good(SnapshotCodec.Decode(decoded.Work)).Scenarios.Single().Measured.ResponseOk.Count);
 
         static JsonNode? Unpack(byte[] bytes)
