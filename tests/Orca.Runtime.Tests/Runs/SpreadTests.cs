@@ -58,7 +58,8 @@ public sealed class SpreadTests
         DrivenEngine.OffContext(() => engine.Start(driven.Share, driven.Clock.GetTimestamp()));
         if (inherits)
         {
-            DrivenEngine.OffContext(() => engine.Update(new(1, TimeSpan.FromSeconds(0.1), driven.Share.Slots.Union(SlotSet.ForRank(1, 3)))));
+            var slots = driven.Share.Slots.Union(SlotSet.ForRank(1, 3));
+            DrivenEngine.OffContext(() => engine.Update(new(1, TimeSpan.FromSeconds(0.1), slots)));
         }
 
         driven.Advance(2.5);
