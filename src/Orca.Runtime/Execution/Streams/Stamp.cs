@@ -41,17 +41,19 @@ internal readonly ref struct Stamp
     public static bool IsChannel(ReadOnlySpan<char> name) =>
         name.Length is > 0 and <= MostChannelCharacters && !name.ContainsAnyExcept(ChannelCharacters);
 
-    /// <summary>Finds the first whole stamp in a text.</summary>
-    public static bool TryFind(ReadOnlySpan<char> text, out Stamp stamp)
+    /// <summary>Finds the first whole stamp in a text, and the rest in which to look for the next.</summary>
+    public static bool TryFind(ReadOnlySpan<char> text, out Stamp stamp, out ReadOnlySpan<char> rest)
     {
         for (; text.IndexOf(Prefix, StringComparison.Ordinal) is >= 0 and var start; text = text[(start + 1)..])
         {
             if (TryRead(text[(start + Prefix.Length)..Math.Min(text.Length, start + MostCharacters)], out stamp))
             {
+                rest = text[(start + Prefix.Length)..];
                 return true;
             }
         }
 
+        rest = default;
         stamp = default;
         return false;
     }

@@ -51,14 +51,23 @@ internal sealed class UserStamps(SimulatedUser user)
 
     public void Receive(string? message)
     {
-        var (clock, shared) = (Load.Run.Clock, Load.Run.Shared);
-        var now = clock.Now;
-        if (!Stamp.TryFind(message, out var stamp))
+        var now = Load.Run.Clock.Now;
+        if (!Stamp.TryFind(message, out var stamp, out var rest))
         {
             Load.Recorder.Delivery(Load.PartOfStreamAt(now), NameTable.Other).Damaged++;
             return;
         }
 
+        do
+        {
+            Receive(stamp, now);
+        }
+        while (Stamp.TryFind(rest, out stamp, out rest));
+    }
+
+    private void Receive(in Stamp stamp, long now)
+    {
+        var (clock, shared) = (Load.Run.Clock, Load.Run.Shared);
         if (stamp.Run != Load.Run.Mark)
         {
             Load.Recorder.Delivery(Load.PartOfStreamAt(now), NameTable.Other).Foreign++;

@@ -14,7 +14,9 @@ public sealed class StampTests
     [Fact]
     public void TryFind_InsideJson_ReadsEveryField()
     {
-        Assert.True(Stamp.TryFind(JsonSerializer.Serialize(new { from = "orca.example.com", text = $"{Text}0 and more" }), out var stamp));
+        var json = JsonSerializer.Serialize(new { from = "orca.example.com", text = $"{Text}0 and more" });
+
+        Assert.True(Stamp.TryFind(json, out var stamp, out _));
 
         Assert.Equal(
             (7u, "room-1", ulong.MaxValue, 3, 99, 5),
@@ -27,7 +29,7 @@ public sealed class StampTests
         var damaged = Enumerable.Range(0, Text.Length).SelectMany(
             i => ((string[])["", "0", "f", ".", "é"]).Select(other => Text[..i] + other + Text[(i + 1)..]).Append(Text[..i]));
 
-        Assert.All(damaged.Except([Text]), text => Assert.False(Stamp.TryFind(text, out _), text));
+        Assert.All(damaged.Except([Text]), text => Assert.False(Stamp.TryFind(text, out _, out _), text));
     }
 
     [Fact]
@@ -48,6 +50,30 @@ public sealed class StampTests
             Assert.Equal(
                 distinct.Where((number, i) => distinct.Take(i).Any(before => before > number)).Count(), seen.Count(one => one.IsLate));
         }
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("\",\"")]
+    [InlineData(" orca.example.com orca.")]
+    public async Task Received_SeveralStampsInOneText_CountsEach(string between)
+    {
+        var test = new FakeLoadTest
+        {
+            Run = (user, _) =>
+            {
+                user.Received(string.Join(between, Text, user.Stamp("chat"), user.Stamp("news"), user.Stamp("chat")));
+                user.Received(user.Stamp("chat"));
+                return user.ThinkAsync(TimeSpan.FromMinutes(1));
+            },
+        };
+        await using var engine = await new DrivenEngine(test, new UsersStage(1, 1, TimeSpan.FromSeconds(1))).StartedAsync();
+
+        engine.Advance(0.1);
+
+        var (chat, other) = (engine.Measured.Deliveries["chat"], engine.Measured.Deliveries["(other)"]);
+        Assert.Equal((3, 0, 0), (chat.Received, chat.Skipped, chat.Duplicates));
+        Assert.Equal((1, 1, 0), (engine.Measured.Deliveries["news"].Received, other.Foreign, other.Damaged));
     }
 
     [Fact]
