@@ -310,6 +310,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         {
             http.AddUnread(_meter);
             _meter.Body!.HandOver(_meter);
+            _meter.HandedOver();
         }
 
         result.SetResult(response);

@@ -171,6 +171,15 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         }
     }
 
+    /// <summary>Called when the test gets a body to read. A WebSocket's request is its handshake, so it has ended already.</summary>
+    public void HandedOver()
+    {
+        if (HttpStream.IsWebSocket(_request!, _response!))
+        {
+            RecordResponse(_firstByte);
+        }
+    }
+
     /// <summary>Called when a read of a long body has to wait. A user that only listens to a stream can think meanwhile.</summary>
     public void BeginRead()
     {
@@ -266,12 +275,11 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
 
     private void RecordRead(bool isComplete)
     {
-        if (!IsRecorded)
+        // A WebSocket is recorded, but listed as unread until it ends.
+        if (!IsRecorded || HttpStream.IsWebSocket(_request!, _response!))
         {
             http.RemoveUnread(this);
-
-            // A WebSocket's request is its handshake, however it ends. Its stream has the duration.
-            RecordResponse(isComplete && !HttpStream.IsWebSocket(_request!, _response!) ? Elapsed : -1);
+            RecordResponse(isComplete ? Elapsed : -1);
         }
     }
 

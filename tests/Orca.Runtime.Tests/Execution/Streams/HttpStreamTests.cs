@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Orca.Measurement;
+using Orca.Plans;
 using Orca.Tests.Execution.Http;
 using static Orca.Tests.Execution.Http.HttpRun;
 
@@ -153,7 +154,7 @@ public class HttpStreamTests
     }
 
     [Fact]
-    public async Task WebSocket_ReadToItsEnd_HasNoTotalTimeAsARequest()
+    public async Task WebSocket_ReadToItsEnd_HasTheTimeOfItsHandshakeAsARequest()
     {
         await using var server = await KestrelAsync(context => SendFramesAsync(context, [], answered: null));
 
@@ -163,7 +164,32 @@ public class HttpStreamTests
             await socket.ReceiveTextAsync(ct);
         });
 
-        Assert.Equal((1, 0), (measured.Requests().FirstByte.Count, measured.Requests().Total.Count));
+        Assert.Equal((1, 1), (measured.Requests().FirstByte.Count, measured.Requests().Total.Count));
+        Assert.Equal(measured.Requests().FirstByte.Sum, measured.Requests().Total.Sum);
+    }
+
+    [Fact]
+    public async Task WebSocket_StillOpen_HasItsHandshakeRecorded()
+    {
+        await using var server = await KestrelAsync(context => EchoAsync(context, []));
+        var connected = new TaskCompletionSource();
+        var test = new FakeLoadTest
+        {
+            Run = async (user, ct) =>
+            {
+                await using var socket = await user.ConnectWebSocketAsync("/chat", ct);
+                connected.SetResult();
+                await socket.ReceiveTextAsync(ct);
+            },
+        };
+        var setting = new Setting { Target = server.Address(), Grace = TimeSpan.FromMilliseconds(100) };
+        await using var engine = RealEngine.Of(test, setting, new UsersStage(1, 1, TimeSpan.FromMinutes(10)));
+        ScenarioMeasurement? whileOpen = null;
+
+        await engine.RunUntilAsync(() => (whileOpen ??= connected.Task.IsCompleted ? engine.Measured : null) is not null);
+
+        var requests = whileOpen!.Requests();
+        Assert.Equal((1, 1, 0), (requests.Requests, requests.Total.Count, requests.Failed));
     }
 
     [Fact]
