@@ -23,7 +23,24 @@ internal sealed class NameTable(Func<string, string> mask, int cap = NameTable.C
     private volatile Dictionary<string, int> _numbers = new(StringComparer.Ordinal);
     private volatile string[] _names = [];
 
-    public int NumberOf(string name) => _numbers.TryGetValue(name, out var number) ? number : Add(name);
+    public int NumberOf(string name)
+    {
+        if (_numbers.TryGetValue(name, out var number))
+        {
+            return number;
+        }
+
+        // A name with half a surrogate pair is kept in another form, which only Add finds.
+        foreach (var character in name)
+        {
+            if (char.IsSurrogate(character))
+            {
+                return Add(name);
+            }
+        }
+
+        return NumberOf(name.AsSpan());
+    }
 
     /// <summary>Returns the number of a name, and allocates only if the name is kept.</summary>
     public int NumberOf(ReadOnlySpan<char> name)

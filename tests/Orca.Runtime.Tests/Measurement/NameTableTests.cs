@@ -7,6 +7,19 @@ public class NameTableTests
     private readonly NameTable _table = new(text => text);
 
     [Fact]
+    public void NumberOf_FullTable_FindsKnownNamesAndAllocatesNothingForOthers()
+    {
+        var table = new NameTable(name => name, cap: 3);
+        string[] names = ["short", new('x', 300), "half \ud800", "further"];
+        Assert.Equal([0, 1, 2, NameTable.Other, 0, 1, 2, NameTable.Other], names.Concat(names).Select(name => table.NumberOf(name)));
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var number = table.NumberOf(names[^1]);
+
+        Assert.Equal((NameTable.Other, before), (number, GC.GetAllocatedBytesForCurrentThread()));
+    }
+
+    [Fact]
     public void NumberOf_EqualNames_IsTheSame()
     {
         var first = _table.NumberOf("name");
