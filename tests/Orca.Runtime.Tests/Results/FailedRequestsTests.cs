@@ -203,6 +203,25 @@ public sealed class FailedRequestsTests
     }
 
     [Theory]
+    [InlineData("api checks > 95%", false, 75.0)]
+    [InlineData("api checks >= 0.75", true, 75.0)]
+    [InlineData("api checks == 3", true, 3.0)]
+    public void Finish_ChecksWithoutAName_CoverAllChecks(string threshold, bool passed, double value)
+    {
+        Api.Check(Part, "title", true);
+        Api.Check(Part, "title", true);
+        Api.Check(Part, "price", true);
+        Api.Check(Part, "in stock", false);
+
+        var result = Finish(threshold).Thresholds[0];
+
+        Assert.Equal((passed, (double?)value), (result.Passed, result.Value));
+    }
+
+    [Fact]
+    public void Finish_ThresholdOnChecksButNoneWasMade_Fails() => Assert.False(Finish("api checks > 95%").Thresholds[0].Passed);
+
+    [Theory]
     [InlineData(170, 2, 1_000)]
     [InlineData(200, 2, 10)]
     [InlineData(10_000, 101, 1_000)]

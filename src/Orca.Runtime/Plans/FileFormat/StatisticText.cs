@@ -15,7 +15,7 @@ internal static partial class StatisticText
 
     private static readonly string[] Known =
         ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "active.p99", "ok.p99", "failed.p99", "rate", "count",
-            "errors", "http.errors", "dropped", "stuck", "checks.<name>", "metric.<name>.<statistic>", "messages.sent",
+            "errors", "http.errors", "dropped", "stuck", "checks", "checks.<name>", "metric.<name>.<statistic>", "messages.sent",
             "messages.received", "messages.sent.rate", "messages.received.rate", "first.p95", "gap.p99", "streams.errors",
             "delivery.<channel>.<statistic>"];
 
@@ -44,6 +44,11 @@ internal static partial class StatisticText
     public static Statistic? Parse(string text, bool forStep, out (string What, string? Advice) error)
     {
         error = ($"'{Redaction.ForDisplay(text)}' isn't a statistic", NearestName.Advice(text, Known));
+        if (text.Equals("checks", StringComparison.OrdinalIgnoreCase))
+        {
+            return RejectForStep(new(StatisticKind.Checks), forStep, ref error);
+        }
+
         if (text.StartsWith(ChecksPrefix, StringComparison.OrdinalIgnoreCase))
         {
             return RejectForStep(Named(StatisticKind.Checks, text[ChecksPrefix.Length..], null), forStep, ref error);

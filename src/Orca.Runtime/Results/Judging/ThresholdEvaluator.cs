@@ -136,7 +136,14 @@ internal static class ThresholdEvaluator
 
     private static ThresholdReading Check(Threshold threshold, ScenarioMeasurement set)
     {
-        var name = threshold.Statistic.Name ?? "";
+        if (threshold.Statistic.Name is not { } name)
+        {
+            var (passed, failed) = (set.Checks.Values.Sum(one => one.Passed), set.Checks.Values.Sum(one => one.Failed));
+            return passed + failed > 0
+                ? Part(threshold, passed, passed + failed)
+                : ThresholdReading.Missing($"{Name(threshold)} made no check in the measured time.");
+        }
+
         return set.Checks.GetValueOrDefault(name) is { } check && check.Passed + check.Failed > 0
             ? Part(threshold, check.Passed, check.Passed + check.Failed)
             : ThresholdReading.Missing($"Check '{name}' of {Name(threshold)} never occurred.{Overflow(set.Checks.ContainsKey(NameTable.OtherName))}");
