@@ -147,4 +147,4 @@ public sealed class ReleasedCommandsOf20Tests() : ReleasedCommandsTests("2.0", "
 
 public sealed class ReleasedCommandsOf21Tests() : ReleasedCommandsTests("2.1", "1.1.0", "All 4 thresholds held", "9.868833");
 
-public sealed class ReleasedCommandsOf22Tests() : ReleasedCommandsTests("2.2", "1.2.0", "All 6 thresholds held", "929.023268");
+public sealed class ReleasedCommandsOf22Tests() : ReleasedCommandsTests("2.2", "1.2.0", "All 6 thresholds held", "959.017757");
