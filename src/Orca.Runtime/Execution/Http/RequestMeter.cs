@@ -399,7 +399,6 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         var hasFailed = measured.Failure is not null;
         using var secrets = hasFailed || recorder.HasTranscript ? http.Recent.Hide(_request!, hasFailed) : default;
         recorder.Request(_owner.Part, measured);
-        user.Load.Stages?.Request(_began, measured.Failure?.Kind);
         var time = measured.Total >= 0 ? measured.Total : measured.FirstByte;
         if (recorder.Slowest.Wants(measured.Endpoint, time)
             && _owner.Part == MeasuredPart.Measured && measured.Failure?.Kind != HttpMeasurement.Interrupted)

@@ -121,7 +121,6 @@ internal abstract partial class UserLoop
             recorder.Thought(Part, response, response - clock.Nanoseconds(thinkTime), hasPassed: kind is null);
         }
 
-        Load.Stages?.Iteration(IterationDue, now, thinkTime, kind, isArrival: this is Schedulers.ArrivalUser);
         var hasFailed = kind is not null && RecordFailure(failure, description, isInterrupted: false);
         if (Part == MeasuredPart.WarmUp && PartAt(now) == MeasuredPart.Measured)
         {
@@ -144,7 +143,6 @@ internal abstract partial class UserLoop
     {
         using var secrets = HideSecrets();
         _ = _extras?.Failures is not null && RecordFailure(null, null, isInterrupted: true);
-        Load.Stages?.Interrupted(IterationDue);
         EndForRate(IterationEnd.Interrupted, now, thinkTime);
     }
 
