@@ -57,7 +57,7 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
             && threshold.Statistic.Kind is StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Max);
         if (limits.Min(threshold => (double?)threshold.Value) is { } limit)
         {
-            _model.SlowFrom = TimeSpan.FromMilliseconds(Math.Clamp(limit / 3, 1, 500));
+            _model.SlowFrom = TimeSpan.FromMilliseconds(Math.Clamp(limit / 3, 1, TimeSpan.MillisecondsPerDay));
         }
 
         if (_plan is not null)

@@ -115,6 +115,12 @@ internal sealed class Excess
     {
         var warm = hasColdOnes ? from : Math.Max(from, requests.Min(request => request.End));
         var later = requests.FindAll(request => request.Start >= warm);
+        if (later.Count < MinRequests)
+        {
+            // A first response that takes the whole run is more than a cold start.
+            later = requests.FindAll(request => request.Start >= from);
+        }
+
         var isStuck = requests.Count(request => !request.HasSpans && request.Time >= 1) > requests.Count / 2
             && later.Count(request => request.HasSpans) < 10;
         return isStuck ? requests : later;

@@ -275,6 +275,10 @@ public sealed class DiagnoserTests
         new ImaginedRun { UnfinishedFrom = 12, Awaits = [new("Tickets.PrintAsync", "", 0, 2, true)] }.Slow(BeforeQuery, 5));
 
     [Fact]
+    public void Diagnose_FirstResponseComesAfterTheLastRequest_NamesTheQuery() =>
+        AssertOnly("many-queries", "400 times", new ImaginedRun { From = 0 }.Slow(Query, 21, count: 400));
+
+    [Fact]
     public void Diagnose_HalfAProcessorIsFull_NamesItOrDoesNotRuleItOut()
     {
         var run = new ImaginedRun().Slow(Before, 2).With((Signal.Cpu, 0.5));
