@@ -30,8 +30,11 @@ internal sealed record HeavyQuery(Place Place, string Text)
 
         double Mean(Signal signal) => service.Mean(signal, excess.From, excess.To) ?? 0;
 
+        // The other queries get their part of the processor time first.
+        double Runs(PathStep step) => step.Place == query.Key ? step.Count : step.Count / 2.0;
+
         var runs = excess.Requests.Where(request => request.End > excess.From && request.Start < excess.To)
-            .Sum(request => request.Weight * request.Steps.Where(step => step.Place == query.Key).Sum(step => step.Count));
+            .Sum(request => request.Weight * request.Steps.Where(step => step.Place.Kind == StepKind.Query).Sum(Runs));
         var least = Math.Max(0.15, LeastProcessorTime * runs / (excess.To - excess.From));
         var database = Mean(Signal.DatabaseCpu);
         if (database >= Math.Max(least, Math.Max(Mean(Signal.Cpu), Mean(Signal.OthersCpu) / 3)))
