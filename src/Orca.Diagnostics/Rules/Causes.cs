@@ -80,9 +80,13 @@ internal static class Causes
         }
 
         var isFull = suspect.Pieces.TrueForAll(piece => services.Any(service => piece.Mean(service, Signal.MachineBusy) >= 0.9));
-        return suspect.Kind == Kinds.Machine || !isFull || StartAt(0.9) - StartAt(0.1) >= 1;
 
-        double StartAt(double share) => suspect.Pieces.AtShare(share, piece => piece.Request.Start, piece => piece.Size).Request.Start;
+        // Of a long queue, only the requests of one moment end. Unlike those of a standstill, they end one after another.
+        return suspect.Kind == Kinds.Machine || !isFull || Spread(piece => piece.Request.Start) >= 1
+            || Spread(piece => piece.Request.End) >= 2;
+
+        double Spread(Func<Piece, double> time) =>
+            time(suspect.Pieces.AtShare(0.9, time, piece => piece.Size)) - time(suspect.Pieces.AtShare(0.1, time, piece => piece.Size));
     }
 
     // A second fault can be small beside the first, and still break the threshold.
