@@ -35,10 +35,15 @@ internal sealed class ListenerSchedule
     {
         lock (_lock)
         {
-            var isBusy = Interlocked.Exchange(ref _events, 0) > CheapEventsPerSecond * (now - _last);
-            _busySince = isBusy ? _busySince ?? _last : null;
+            // Events arrive in batches, so a shorter period can be empty.
+            if (now >= _last + 1)
+            {
+                var isBusy = Interlocked.Exchange(ref _events, 0) > CheapEventsPerSecond * (now - _last);
+                (_busySince, _last) = (isBusy ? _busySince ?? _last : null, now);
+            }
+
             _neededUntil = slow > _slow ? now + AfterSlow : _neededUntil;
-            (_last, _slow) = (now, slow);
+            _slow = slow;
             if (_offSince is not null)
             {
                 return now < _neededUntil || now >= _offSince + Pause ? true : null;
