@@ -177,7 +177,12 @@ internal sealed class LoadEngine : IAsyncDisposable
         return await TearDownTestsAsync(limit.Token) ?? stopped;
     }
 
-    public Task<Problem?> StopUsersAsync(CancellationToken ct) => ForEachAsync(scenario => scenario.StopUsersAsync(ct));
+    public async Task<Problem?> StopUsersAsync(CancellationToken ct)
+    {
+        var problem = await ForEachAsync(scenario => scenario.StopUsersAsync(ct));
+        await _run.LateRequests.EndAsync(ct);
+        return problem;
+    }
 
     public Task<Problem?> TearDownTestsAsync(CancellationToken ct) => ForEachAsync(scenario => scenario.TearDownAsync(ct));
 
@@ -359,6 +364,7 @@ internal sealed class LoadEngine : IAsyncDisposable
     /// <summary>Cancels the token of all iterations, and so what they have left running.</summary>
     public async Task CancelAsync()
     {
+        _run.LateRequests.GiveUp();
         try
         {
             await _dispatcher.CancelAsync(_cut);

@@ -34,6 +34,8 @@ internal sealed class RunState
     /// <summary>Gets or sets the time that stamps use; null until the start of the run is known.</summary>
     public SharedTime? Shared { get; set; }
 
+    public Http.LateRequests LateRequests { get; } = new();
+
     public LoadLease Lease { get; } = new();
 
     /// <summary>Gets what chooses the requests to trace, or null if the plan has no <c>traces</c>.</summary>

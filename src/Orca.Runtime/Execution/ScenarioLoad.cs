@@ -22,6 +22,7 @@ internal sealed class ScenarioLoad : IDisposable
         Scenario = test.Scenario;
         Test = test.Test;
         (StartsUsers, StopsUsers) = (test.StartsUsers, ScenarioTest.Implements(test.Test, nameof(ILoadTest.StopUserAsync)));
+        (HasCode, CleanUpTime) = (test.Test is not Requests.RequestsTest, options.Plan.CleanUpTime);
         Lifecycle = new(this, options);
         Cover = new(options.Plan, Scenario.Name);
         Recorder = options.Recorder[index];
@@ -85,6 +86,11 @@ internal sealed class ScenarioLoad : IDisposable
     public ILoadTest Test { get; set; }
 
     public bool StartsUsers { get; }
+
+    /// <summary>Gets whether the test is code, and not a URL or a .http file.</summary>
+    public bool HasCode { get; }
+
+    public TimeSpan CleanUpTime { get; }
 
     public bool StopsUsers { get; }
 

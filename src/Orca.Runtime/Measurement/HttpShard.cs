@@ -51,9 +51,10 @@ internal sealed class HttpShard(int precision) : HttpMeasurement(precision)
         ConnectingMicroseconds += Microseconds(connecting);
         WaitingMicroseconds += Microseconds(headers - connecting);
         DownloadMicroseconds += Microseconds(Math.Max(0, request.Total - headers));
-        if (request is { Status: 0, Failure.Kind: not Interrupted })
+        if (request is { Failure.Kind: not Interrupted })
         {
-            Total.RecordIfKnown(request.Total);
+            Total.RecordIfKnown(request.Status == 0 ? request.Total : -1);
+            NotOk.RecordIfKnown(request.Total);
         }
 
         static long Microseconds(long nanoseconds) => (nanoseconds + 500) / 1_000;

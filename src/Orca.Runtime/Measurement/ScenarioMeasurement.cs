@@ -72,6 +72,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>The active times of the first arrivals, which met no backlog yet.</summary>
     public Histogram FirstArrivals = new(precision);
 
+    /// <summary>The iterations that passed with an unexpected error status, or null. Drones before 2.3 send none.</summary>
+    public RejectedMeasurement? Rejected;
+
     public EdgeMeasurement? Edges;
 
     public ListenerMeasurement? Listening;
@@ -107,7 +110,8 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Parts(33, static set => set.ErrorsWithoutTime)
         .Parts(50, static set => set.Streams)
         .Parts(51, static set => set.Deliveries)
-        .Part(52, static set => ref set.Listening);
+        .Part(52, static set => ref set.Listening)
+        .Part(55, static set => ref set.Rejected);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()
@@ -179,6 +183,10 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     public IEnumerable<HttpMeasurement> RequestsOf(string? name) =>
         name is null ? Requests : (Steps.GetValueOrDefault(name)?.Http ?? Endpoints.GetValueOrDefault(name)?.Http) is { } http ? [http] : [];
 
+    /// <summary>Returns the same, with the requests of the steps inside a step.</summary>
+    public IEnumerable<HttpMeasurement> RequestsWithin(string? name) =>
+        name is not null && Steps.GetValueOrDefault(name)?.Inner is { } inner ? RequestsOf(name).Append(inner) : RequestsOf(name);
+
     /// <summary>Adds the measurements of another drone.</summary>
     public void Add(ScenarioMeasurement other) => AddSince(other, null);
 
@@ -193,6 +201,23 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         since.AddSince(this, earlier);
         return since;
     }
+}
+
+/// <summary>The times that <c>ok</c> statistics leave out of those of the iterations that passed.</summary>
+internal sealed class RejectedMeasurement(int precision) : IMeasured<RejectedMeasurement>
+{
+    public Histogram Response = new(precision);
+
+    public Histogram Service = new(precision);
+
+    public Histogram Active = new(precision);
+
+    public static FigureList<RejectedMeasurement> Figures { get; } = new FigureList<RejectedMeasurement>()
+        .Histogram(2, static times => ref times.Response)
+        .Histogram(3, static times => ref times.Service)
+        .Histogram(4, static times => ref times.Active);
+
+    public static RejectedMeasurement Create(int precision) => new(precision);
 }
 
 /// <summary>How often a check passed and failed.</summary>

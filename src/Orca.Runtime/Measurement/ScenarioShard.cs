@@ -111,12 +111,14 @@ internal sealed class StepShard(int precision) : StepMeasurement(precision)
     public CountsByNumber ErrorKinds { get; } = new();
 
     /// <summary>Returns the figures of HTTP requests, and creates them for the first one.</summary>
-    public HttpShard HttpOrNew() => (HttpShard?)Http ?? AddHttp();
+    public HttpShard HttpOrNew() => (HttpShard?)Http ?? AddHttp(ref Http);
 
-    private HttpShard AddHttp()
+    public HttpShard InnerOrNew() => (HttpShard?)Inner ?? AddHttp(ref Inner);
+
+    private HttpShard AddHttp(ref HttpMeasurement? place)
     {
         var http = new HttpShard(Service.Precision);
-        Volatile.Write(ref Http, http);
+        Volatile.Write(ref place, http);
         return http;
     }
 }

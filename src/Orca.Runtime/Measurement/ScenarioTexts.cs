@@ -32,6 +32,8 @@ internal sealed class ScenarioTexts(Func<string, string> mask)
     /// <summary>Gets the failed requests, by step.</summary>
     public ErrorSamples StepRequests { get; } = new(mask);
 
+    public ErrorSamples InnerRequests { get; } = new(mask);
+
     /// <summary>Gets the failed requests, by endpoint.</summary>
     public ErrorSamples EndpointRequests { get; } = new(mask);
 

@@ -46,7 +46,8 @@ public sealed record HttpSettings
     public bool Redirects { get; init; } = true;
 
     /// <summary>Gets how long a user keeps cookies. Default: as long as the user exists.</summary>
-    public CookieMode Cookies { get; init; }
+    /// <remarks>If it isn't set, an arrival of a rate begins without cookies, unless the test can tell its users apart.</remarks>
+    public CookieMode Cookies { get => NamedCookies ?? CookieMode.PerUser; init => NamedCookies = value; }
 
     /// <summary>Gets the proxy: <c>machine</c>, <c>none</c>, or the address of an HTTP or SOCKS proxy. Default: <c>machine</c>.</summary>
     public string Proxy { get; init; } = ProxyMachine;
@@ -93,8 +94,11 @@ public sealed record HttpSettings
     /// <summary>Gets whether the settings choose one of the ends of a connection.</summary>
     internal bool HasRoutes => UnixSocket is not null || !Resolve.IsEmpty || !SourceAddresses.IsEmpty;
 
+    /// <summary>Gets <see cref="Cookies"/>, or null if the plan doesn't name it.</summary>
+    internal CookieMode? NamedCookies { get; init; }
+
     private object Scalars =>
-        (Version, Compression, Timeout, Trust, Connections, Reactor, Redirects, Cookies, Proxy, Certificate, CertificateKey,
+        (Version, Compression, Timeout, Trust, Connections, Reactor, Redirects, NamedCookies, Proxy, Certificate, CertificateKey,
         Auth, UnixSocket, ConnectionLifetime, DiscardBodies);
 
     /// <inheritdoc/>

@@ -61,7 +61,7 @@ public sealed record WorkStatistics
     /// <summary>Gets the service times of finished iterations, measured from their actual start.</summary>
     public TimeStatistics? Service { get; init; }
 
-    /// <summary>Gets the response times of iterations that passed.</summary>
+    /// <summary>Gets the response times of iterations that passed without an unexpected error status.</summary>
     public TimeStatistics? ResponseOk { get; init; }
 
     /// <summary>Gets the response times of iterations that failed.</summary>
@@ -117,7 +117,7 @@ public sealed record WorkStatistics
             Active = set.Thinking is null ? null : TimeStatistics.Create(set.Active(), withBuckets),
             Response = TimeStatistics.Create(set.ResponseOk.Plus(set.ResponseFailed), withBuckets),
             Service = TimeStatistics.Create(set.ServiceOk.Plus(set.ServiceFailed), withBuckets),
-            ResponseOk = TimeStatistics.Create(set.ResponseOk),
+            ResponseOk = TimeStatistics.Create(set.Rejected is { } rejected ? set.ResponseOk.Since(rejected.Response) : set.ResponseOk),
             ResponseFailed = TimeStatistics.Create(set.ResponseFailed),
             Lateness = TimeStatistics.Create(set.Lateness, withBuckets),
             Errors = ErrorStatistics.Create(set.Errors),

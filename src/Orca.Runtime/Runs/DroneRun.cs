@@ -90,6 +90,12 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
             return problems[0];
         }
 
+        if (!Document.NamesCookies)
+        {
+            var named = plan.Scenarios.Select(one => one with { Http = one.Http with { NamedCookies = one.Http.Cookies } });
+            plan = plan with { Scenarios = [.. named] };
+        }
+
         membership.Plan = plan;
         return options.Policy.Refuse(plan)
             ?? await worker.PrepareAsync(CreateAssignment(plan), ct);

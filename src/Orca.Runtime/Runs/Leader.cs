@@ -122,6 +122,7 @@ internal sealed class Leader
             Leader = _options.Leader,
             Phase = RunPhase.Announcing,
             Plan = PlanFile.Write(prepared.Plan),
+            NamesCookies = true,
             Lock = prepared.Lock,
             LeaderSendsPackages = prepared.LeaderSendsPackages,
             Culture = prepared.Culture,

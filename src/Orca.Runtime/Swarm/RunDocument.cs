@@ -25,6 +25,10 @@ internal sealed record RunDocument
     /// <summary>The plan as a plan file, with its seed.</summary>
     public required string Plan { get; init; }
 
+    /// <summary>Whether the plan keeps an explicit <c>perUser</c> for cookies. A leader before Orca 2.3 leaves it out, and means it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NamesCookies { get; init; }
+
     public required PackageLock Lock { get; init; }
 
     /// <summary>Whether the packages come from the leader instead of a feed.</summary>

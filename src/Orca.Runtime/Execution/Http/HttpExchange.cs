@@ -44,6 +44,10 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     private bool _isDirect;
     private bool _hasResent;
 
+    public RequestMeter Meter => _meter;
+
+    private bool KeepsCookies => _request is not UserRequest { UsesCookies: false } && (!_meter.IsLate || user.KeepsCookies);
+
     /// <summary>Sends a request. It is direct if no handler of the test is above, which could send the same message again.</summary>
     public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, UserStep? step, string? endpoint, bool isDirect, CancellationToken ct)
     {
@@ -149,14 +153,14 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     // A challenge is a part of its request. Its cookie can be a balancer's, which leads the answer to the same server.
     private void OnChallenge(IEnumerable<string> cookies)
     {
-        if (_request is not UserRequest { UsesCookies: false })
+        if (KeepsCookies)
         {
             http.KeepCookies(_request!.RequestUri!, cookies);
             _request.Headers.Remove("Cookie");
             AddCookies(_request);
         }
 
-        ConnectionOpener.Untrack(_request);
+        ConnectionOpener.Untrack(_request!);
     }
 
     private Task<HttpResponseMessage> SendAsync(HttpMessageInvoker transport)
@@ -192,7 +196,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
             _response = _sending!.GetAwaiter().GetResult();
 #pragma warning restore RS0030
             _meter.Answered(_response);
-            if (_request is not UserRequest { UsesCookies: false })
+            if (KeepsCookies)
             {
                 http.KeepCookies(_request!.RequestUri!, _response);
             }

@@ -9,7 +9,7 @@ using Orca.Plans;
 namespace Orca.Execution.Http;
 
 /// <summary>Times the requests of an exchange, decides whether each has failed, and records it once.</summary>
-internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
+internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
 {
     // .NET makes one more attempt. If that fails, its exception doesn't tell whether the server has processed the request.
     private const int MaxAttempts = 3;
@@ -21,11 +21,14 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     private KnownAddress? _known;
     private string? _endpoint;
     private RequestOwner _owner;
+    private UserStep[] _outer = [];
     private StatusSet _expected;
     private CancellationToken _ct;
     private int _step;
     private int _isRecorded;
     private int _attempts;
+    private bool _isMuted;
+    private bool _isOfWarmUp;
     private bool _isAlone;
     private bool _isCarrier;
     private bool _wasHttp2Used;
@@ -71,6 +74,9 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     private bool IsOpenEnded => _isCarrier || IsGrpc || IsEvents
         || _response!.StatusCode == HttpStatusCode.SwitchingProtocols || _request!.Method == HttpMethod.Connect;
 
+    private string NoResponse =>
+        string.Create(CultureInfo.InvariantCulture, $"no {(_response is null ? "" : "complete ")}response within {Elapsed / 1e9:0.#} s");
+
     private StepUse Scope => new(_owner.Step, _owner.StepUse);
 
     private TimeSpan SentAt => _clock.At(_began) is var at && at > TimeSpan.Zero ? at : TimeSpan.Zero;
@@ -86,6 +92,8 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         _owner = http.Outcomes.RequestBegins(step, user.Part == MeasuredPart.Measured ? user.Part : user.PartAt(_clock.Now));
         _expected = user.Load.Http.Expected | http.Outcomes.Expected | (step?.Expected ?? default);
         _isCarrier = http.IsCarrier(request);
+        _outer = step?.Outer ?? [];
+        (_isMuted, _isOfWarmUp) = (user.IsInterrupted && user.IsMuted, user.Part == MeasuredPart.WarmUp);
         if (_isCarrier)
         {
             _expected |= StatusSet.Of([(int)HttpStatusCode.NotFound]);
@@ -222,7 +230,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
             var (kind, message) = hasMetClose ? (HttpMeasurement.KeepAlive, KeepAliveException.Explanation) : Explain(failure);
             var measured = Measure() with { Total = Elapsed, Failure = Failure(kind, message) };
             Record(measured, $"{kind}: {message}");
-            _ = kind == HttpMeasurement.Interrupted ? null : user.Failures.OfRequest(kind, _owner.Step, measured.Endpoint);
+            _ = kind == HttpMeasurement.Interrupted ? null : user.Failures.OfRequest(kind, _owner.Step, _outer, measured.Endpoint);
         }
     }
 
@@ -271,7 +279,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
 
     private bool IsClients(CancellationToken ct) => ct.CanBeCanceled && ct == _ct;
 
-    private bool TryClaim() => Interlocked.Exchange(ref _isRecorded, 1) == 0 && !user.IsMuted;
+    private bool TryClaim() => Interlocked.Exchange(ref _isRecorded, 1) == 0 && !_isMuted && !(_isCarrier && user.IsMuted);
 
     private void RecordRead(bool isComplete)
     {
@@ -312,7 +320,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         RecordServerTiming(measured.Endpoint);
         if (failure is not null)
         {
-            http.Outcomes.Add(_owner, status, failure, user.Failures.OfRequest(failure.Kind, _owner.Step, measured.Endpoint));
+            http.Outcomes.Add(_owner, status, failure, user.Failures.OfRequest(failure.Kind, _owner.Step, _outer, measured.Endpoint));
         }
     }
 
@@ -393,12 +401,21 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
         };
     }
 
+    private void Count(in RequestMeasurement measured)
+    {
+        user.Load.Recorder.Request(_owner.Part, measured);
+        foreach (var step in _outer)
+        {
+            user.Load.Recorder.InnerRequest(_owner.Part, step.Number, measured);
+        }
+    }
+
     private void Record(in RequestMeasurement measured, string? outcome)
     {
         var recorder = user.Load.Recorder;
         var hasFailed = measured.Failure is not null;
         using var secrets = hasFailed || recorder.HasTranscript ? http.Recent.Hide(_request!, hasFailed) : default;
-        recorder.Request(_owner.Part, measured);
+        Count(measured);
         var time = measured.Total >= 0 ? measured.Total : measured.FirstByte;
         if (recorder.Slowest.Wants(measured.Endpoint, time)
             && _owner.Part == MeasuredPart.Measured && measured.Failure?.Kind != HttpMeasurement.Interrupted)
@@ -413,7 +430,11 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
 
         // A stream that the run cuts off has had its response, but it isn't progress.
         var isGivenUp = measured.Failure?.Kind is { } kind && (kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind));
-        if (!_isCarrier && (isGivenUp || measured.Total >= 0 || !user.IsCut))
+        if (!_isCarrier && IsLate && !isGivenUp)
+        {
+            CountLateForRate(measured.Endpoint);
+        }
+        else if (!_isCarrier && (isGivenUp || measured.Total >= 0 || !user.IsCut))
         {
             var end = measured.Total >= 0 ? _began + _clock.FromNanoseconds(measured.Total) : _clock.Now;
             user.Ended(Counted.Endpoint, measured.Endpoint, _owner.Part, _owner.Step, end, isGivenUp);
@@ -430,9 +451,7 @@ internal sealed class RequestMeter(SimulatedUser user, UserHttp http)
     {
         OperationCanceledException when !user.IsCut && _request!.Content is CountingContent { IsSending: true, Messages: not null } =>
             (nameof(TimeoutException), "no response while the call was still sending (on user.HttpHandler, http.timeout lets it send)"),
-        OperationCanceledException => (
-            user.IsCut && !user.IsStopping ? HttpMeasurement.Interrupted : nameof(TimeoutException),
-            string.Create(CultureInfo.InvariantCulture, $"no {(_response is null ? "" : "complete ")}response within {Elapsed / 1e9:0.#} s")),
+        OperationCanceledException => (IsInterrupted ? HttpMeasurement.Interrupted : nameof(TimeoutException), NoResponse),
         _ when _response is not null && ErrorKind.From(failure) == HttpMeasurement.ResponseEnded =>
             (HttpMeasurement.ResponseEnded, HttpMeasurement.EndedAfterHeaders),
         InvalidDataException when _response is not null => (HttpMeasurement.UndecodableBody, failure.Message),

@@ -16,6 +16,8 @@ internal sealed class RequestOutcomes(SimulatedUser user)
     /// <summary>Gets the statuses that the user expects for the rest of its iteration.</summary>
     public StatusSet Expected { get; private set; }
 
+    public bool HasEnded(RequestOwner owner) => owner.Iteration != _iteration;
+
     public void Expect(StatusSet statuses)
     {
         lock (_lock)
@@ -44,13 +46,21 @@ internal sealed class RequestOutcomes(SimulatedUser user)
                 return;
             }
 
+            List<StepUse> steps = [];
+            for (var use = new StepUse(owner.Step, owner.StepUse); use.Step is { } step && step.Use == use.Use; use = step.Parent)
+            {
+                step.IsRejected = true;
+                steps.Add(use);
+            }
+
+            user.Failures.IsRejected = true;
             if (failure is null || status == 503)
             {
-                (_open ??= []).Add(new(owner, failure, fact));
+                (_open ??= []).Add(new(owner, steps, failure, fact));
             }
             else
             {
-                Fail(owner, failure, fact);
+                Fail(steps, failure, fact);
             }
         }
     }
@@ -80,9 +90,9 @@ internal sealed class RequestOutcomes(SimulatedUser user)
         {
             foreach (var open in _open)
             {
-                if (open.Failure is not null && open.Owner.Step == step && open.Owner.StepUse == step.Use)
+                if (open.Failure is not null && open.Steps.Contains(new(step)))
                 {
-                    open.EndedStep = (part, step.Number, time);
+                    open.EndedSteps.Add((part, step.Number, time));
                     return true;
                 }
             }
@@ -115,17 +125,17 @@ internal sealed class RequestOutcomes(SimulatedUser user)
                 var failure = isChecked ? null : open.Failure;
                 if (failure is not null)
                 {
-                    Fail(open.Owner, failure, open.Fact);
+                    Fail(open.Steps, failure, open.Fact);
                 }
                 else if (isChecked && open.Failure is null)
                 {
                     user.Load.Recorder.RejectionsChecked(open.Owner.Part);
                 }
 
-                if (open.EndedStep is var (part, number, time))
+                foreach (var (part, number, time) in open.EndedSteps)
                 {
                     using var secrets = user.HideSecrets();
-                    user.Load.Recorder.Step(part, number, time, failure?.Kind, failure?.Message);
+                    user.Load.Recorder.Step(part, number, time, failure?.Kind, failure?.Message, isRejected: true);
                 }
             }
 
@@ -133,23 +143,23 @@ internal sealed class RequestOutcomes(SimulatedUser user)
         }
     }
 
-    private void Fail(RequestOwner owner, StatusFailure failure, Failure fact)
+    private void Fail(List<StepUse> steps, StatusFailure failure, Failure fact)
     {
         _failure ??= failure;
         fact.FailIteration(failure.Kind, failure.Message);
-        fact.IsCovered |= user.Load.Cover.CoversStep(owner.Step?.Name);
-        if (owner.Step is { } step && step.Use == owner.StepUse)
+        foreach (var (step, use) in steps)
         {
-            step.StatusFailure ??= failure;
+            fact.IsCovered |= user.Load.Cover.CoversStep(step!.Name);
+            step.StatusFailure ??= step.Use == use ? failure : null;
         }
     }
 
-    private sealed record Open(RequestOwner Owner, StatusFailure? Failure, Failure Fact)
+    private sealed record Open(RequestOwner Owner, List<StepUse> Steps, StatusFailure? Failure, Failure Fact)
     {
         /// <summary>Gets or sets whether all checks since the response have passed; null before the first.</summary>
         public bool? IsChecked { get; set; }
 
-        public (MeasuredPart Part, int Number, long Time)? EndedStep { get; set; }
+        public List<(MeasuredPart Part, int Number, long Time)> EndedSteps { get; } = [];
     }
 }
 

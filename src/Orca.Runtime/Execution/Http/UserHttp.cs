@@ -15,6 +15,9 @@ internal sealed class UserHttp : IDisposable
     private readonly SimulatedUser _user;
     private readonly Lock _lock = new();
     private readonly List<RequestMeter> _unread = [];
+
+    // The meters of the exchanges that are sending or spare. An exchange that is reused stays in it, and so takes no lock.
+    private readonly List<RequestMeter> _meters = new(1);
     private HttpMessageInvoker? _connections;
     private HttpMessageInvoker? _handlers;
     private HttpMessageHandler? _handler;
@@ -36,7 +39,7 @@ internal sealed class UserHttp : IDisposable
             DefaultRequestVersion = settings.Version,
             DefaultVersionPolicy = settings.Version.Major > 1 ? HttpVersionPolicy.RequestVersionExact : HttpVersionPolicy.RequestVersionOrLower,
         };
-        Login = settings.Auth is { } auth ? new(user.Load.Http, auth, user.Load.Http.Accounts.Of(user.Id)) : null;
+        Login = settings.Auth is { } auth ? new(user.Load.Http, auth, user.Load.Http.Accounts.Of(user.Number)) : null;
         if (user.Load.Http.FirstCookies is { Count: > 0 } first)
         {
             Cookies.BeginWith(first);
@@ -149,7 +152,25 @@ internal sealed class UserHttp : IDisposable
     }
 
     /// <summary>Keeps an exchange for reuse. Most users send one request at a time, so one is enough.</summary>
-    public void Return(HttpExchange exchange) => Volatile.Write(ref _spare, exchange);
+    public void Return(HttpExchange exchange)
+    {
+        if (Interlocked.CompareExchange(ref _spare, exchange, null) is not null)
+        {
+            lock (_lock)
+            {
+                _meters.Remove(exchange.Meter);
+            }
+        }
+    }
+
+    /// <summary>Returns the meters whose request has no outcome yet.</summary>
+    public List<RequestMeter> FindPending()
+    {
+        lock (_lock)
+        {
+            return [.. _meters.Concat(_unread).Where(static meter => meter.Pending is not null)];
+        }
+    }
 
     /// <summary>Gets what sends the user's requests now.</summary>
     public HttpMessageInvoker Connections()
@@ -170,6 +191,7 @@ internal sealed class UserHttp : IDisposable
     {
         lock (_lock)
         {
+            _meters.Remove(request);
             _unread.Add(request);
         }
     }
@@ -212,9 +234,9 @@ internal sealed class UserHttp : IDisposable
             ReturnConnections();
         }
 
-        if (settings.Cookies == CookieMode.PerIteration)
+        if (_cookies is not null && !_user.KeepsCookies)
         {
-            _cookies?.Restore();
+            _cookies.Restore();
         }
 
         _nextEndpoint = null;
@@ -264,7 +286,18 @@ internal sealed class UserHttp : IDisposable
             (request.Version, request.VersionPolicy) = (Client.DefaultRequestVersion, Client.DefaultVersionPolicy);
         }
 
-        return (Interlocked.Exchange(ref _spare, null) ?? new HttpExchange(_user, this)).SendAsync(request, step, endpoint, isDirect, ct);
+        return (Interlocked.Exchange(ref _spare, null) ?? AddExchange()).SendAsync(request, step, endpoint, isDirect, ct);
+    }
+
+    private HttpExchange AddExchange()
+    {
+        var exchange = new HttpExchange(_user, this);
+        lock (_lock)
+        {
+            _meters.Add(exchange.Meter);
+        }
+
+        return exchange;
     }
 
     private HttpMessageInvoker CreateHandlers()

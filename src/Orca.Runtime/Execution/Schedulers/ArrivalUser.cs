@@ -6,7 +6,11 @@ namespace Orca.Execution.Schedulers;
 /// <summary>A user of open load. It runs one iteration for each arrival that it gets.</summary>
 internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler scheduler) : SimulatedUser(load)
 {
-    public override long Id => id;
+    public override long Number => id;
+
+    // Which user an arrival gets must not change what the target sees.
+    public override bool KeepsCookies =>
+        Load.Scenario.Http.NamedCookies is null ? Load.StartsUsers || (IsKnown && Load.HasCode) : base.KeepsCookies;
 
     /// <summary>Gets or sets the next user in the list of idle ones. Only <see cref="ArrivalUsers"/> sets it.</summary>
     public ArrivalUser? NextIdle { get; set; }

@@ -14,7 +14,7 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
     private long _lastThought;
 
     // Kept in 32 bits, because a drone can have 100,000 users.
-    public override long Id => id;
+    public override long Number => id;
 
     /// <summary>Gets or sets how many iterations the user has begun under users stages.</summary>
     public long OwnIterations { get; set; }

@@ -42,7 +42,7 @@ internal sealed class UserStamps(SimulatedUser user)
         {
             Run = Load.Run.Mark,
             Channel = channel,
-            Sender = SeededRandom.Mix(SeededRandom.Mix(Load.Sender, (ulong)user.Id), (ulong)number),
+            Sender = SeededRandom.Mix(SeededRandom.Mix(Load.Sender, (ulong)user.Number), (ulong)number),
             Sequence = sequence,
             Time = runTime >= SharedTime.Origin ? (runTime.Value - SharedTime.Origin).Ticks : Stamp.NoTime,
             Error = (long)Math.Ceiling(shared?.Error.TotalMicroseconds ?? 0),

@@ -14,10 +14,14 @@ internal sealed class IterationFailures(ScenarioLoad load)
     private readonly Lock _lock = new();
     private readonly List<Failure> _all = [];
 
+    /// <summary>Gets or sets whether a request of the iteration got an unexpected error status.</summary>
+    public bool IsRejected { get; set; }
+
     /// <summary>Adds a failed request. It fails the iteration only by its status, or if the test throws because of it.</summary>
-    public Failure OfRequest(string kind, UserStep? step, int endpoint)
+    public Failure OfRequest(string kind, UserStep? step, UserStep[] outer, int endpoint)
     {
-        var isCovered = load.Cover.CoversRequest(step?.Name ?? StepMeasurement.OutsideSteps, load.Recorder.Endpoints.NameOf(endpoint));
+        var isCovered = outer.Append(step).Any(
+            place => load.Cover.CoversRequest(place?.Name ?? StepMeasurement.OutsideSteps, load.Recorder.Endpoints.NameOf(endpoint)));
         return Add(new(kind) { IsCovered = isCovered, IsOfRequest = true, HasThrown = !HttpMeasurement.IsStatus(kind) });
     }
 

@@ -34,7 +34,39 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     public UserStreams Streams =>
         Extras?.Streams ?? Interlocked.CompareExchange(ref OwnExtras.Streams, new(this), null) ?? OwnExtras.Streams;
 
-    public override UserCookies Cookies => OwnHttp.Cookies;
+    public sealed override object? State
+    {
+        get => Extras?.State;
+        set
+        {
+            IsKnown |= value is not null;
+            (value is null ? Extras : OwnExtras)?.State = value;
+        }
+    }
+
+    public sealed override long Id
+    {
+        get
+        {
+            IsKnown = true;
+            return Number;
+        }
+    }
+
+    /// <summary>Gets or sets whether the test has told this user from the others: by its ID, its state, or its cookies.</summary>
+    protected bool IsKnown { get; set; }
+
+    public override UserCookies Cookies
+    {
+        get
+        {
+            IsKnown = true;
+            return OwnHttp.Cookies;
+        }
+    }
+
+    /// <summary>Gets whether the cookies of one iteration reach the next.</summary>
+    public virtual bool KeepsCookies => Load.Scenario.Http.Cookies == CookieMode.PerUser;
 
     /// <summary>Gets the step in whose flow the caller runs, or null.</summary>
     public UserStep? CurrentStep => Extras is null ? null : UserStep.FindCurrent(this);
@@ -228,7 +260,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     }
 
     /// <summary>Closes the user's connections after it has stopped.</summary>
-    public void Release() => _http?.Dispose();
+    public void Release() => Load.Run.LateRequests.CloseAfter(_http, Context.Clock);
 
     public override async ValueTask StopAsync(CancellationToken ct)
     {
@@ -270,7 +302,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         Extras?.Steps = null;
 
         // A user that was given up may still be running, and must not get a new client.
-        (IsInterrupted ? _http : Interlocked.Exchange(ref _http, null))?.Dispose();
+        Load.Run.LateRequests.CloseAfter(IsInterrupted ? _http : Interlocked.Exchange(ref _http, null), Context.Clock);
     }
 
     public override ValueTask CallStartAsync(CancellationToken ct)

@@ -121,6 +121,11 @@ internal abstract partial class UserLoop
             recorder.Thought(Part, response, response - clock.Nanoseconds(thinkTime), hasPassed: kind is null);
         }
 
+        if (kind is null && _extras?.Failures?.IsRejected == true)
+        {
+            recorder.Rejected(Part, response, service, response - clock.Nanoseconds(thinkTime));
+        }
+
         var hasFailed = kind is not null && RecordFailure(failure, description, isInterrupted: false);
         if (Part == MeasuredPart.WarmUp && PartAt(now) == MeasuredPart.Measured)
         {

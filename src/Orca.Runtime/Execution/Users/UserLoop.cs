@@ -27,14 +27,11 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
 
     public sealed override LoadTestContext Context => Load.Context;
 
-    public sealed override object? State
-    {
-        get => Extras?.State;
-        set => (value is null ? Extras : OwnExtras)?.State = value;
-    }
+    /// <summary>Gets the ID for Orca's own use, which doesn't make the user known.</summary>
+    public abstract long Number { get; }
 
     /// <summary>Gets the row that circular feeds use. It follows from the iteration or, while the user starts or stops, from its number.</summary>
-    protected sealed override long Place => IsStarted ? Load.Rows.TakeCircular(PlaceOfIteration) : Id;
+    protected sealed override long Place => IsStarted ? Load.Rows.TakeCircular(PlaceOfIteration) : Number;
 
     /// <summary>Gets the iteration's number, or −1 before the first.</summary>
     public long IterationNumber => _iteration;
@@ -73,7 +70,7 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
     public bool IsInterrupted { get; private set; }
 
     /// <summary>Gets the seed of the current iteration or, while the user starts or stops, of the user.</summary>
-    public ulong Seed => IsStarted ? SeedOfIteration : SeededRandom.Mix(SeededRandom.Mix(Load.Seed, (ulong)Id), ulong.MaxValue);
+    public ulong Seed => IsStarted ? SeedOfIteration : SeededRandom.Mix(SeededRandom.Mix(Load.Seed, (ulong)Number), ulong.MaxValue);
 
     protected virtual ulong SeedOfIteration => SeededRandom.Mix(Load.Seed, (ulong)_iteration);
 

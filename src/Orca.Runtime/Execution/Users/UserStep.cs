@@ -17,6 +17,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
     private string? _failKind;
     private string? _failMessage;
     private long _began;
+    private UserStep[]? _outerOfParent;
 
     // The contexts around and inside the last action. With the same one around the next, entering the flow allocates nothing.
     private ExecutionContext? _outer;
@@ -38,6 +39,12 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
     /// <summary>Gets the step in whose flow this one began.</summary>
     public StepUse Parent { get; private set; }
 
+    /// <summary>Gets the steps around this one, each name once. The array never changes.</summary>
+    public UserStep[] Outer { get; private set; } = [];
+
+    /// <summary>Gets or sets whether a request in it, or in a step inside it, got an unexpected error status.</summary>
+    public bool IsRejected { get; set; }
+
     public bool IsOpen { get; set; }
 
     public bool HasRequests { get; set; }
@@ -55,7 +62,13 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
     {
         (_part, _began, _failKind, _failMessage) = (user.PartAt(now), now, null, null);
         (Use, Expected, StatusFailure, Activity) = (Use + 1, default, null, default);
-        (Parent, IsOpen, HasRequests) = (new(parent), true, false);
+        if (parent != Parent.Step || parent?.Outer != _outerOfParent)
+        {
+            _outerOfParent = parent?.Outer;
+            Outer = parent is null ? [] : [.. parent.Outer.Append(parent).Where(outer => outer.Number != Number)];
+        }
+
+        (Parent, IsOpen, HasRequests, IsRejected) = (new(parent), true, false, false);
         user.Activity.BeginWork(Parent);
     }
 
@@ -134,7 +147,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         }
         else if (StatusFailure is not null || user.Outcomes?.TryHold(this, _part, time) != true)
         {
-            recorder.Step(_part, Number, time, StatusFailure?.Kind, StatusFailure?.Message);
+            recorder.Step(_part, Number, time, StatusFailure?.Kind, StatusFailure?.Message, IsRejected);
         }
     }
 

@@ -43,7 +43,7 @@ internal static class HttpReader
             Reactor = section.Flag("reactor") ?? defaults.Reactor,
             DiscardBodies = section.Flag("discardBodies") ?? defaults.DiscardBodies,
             Redirects = section.Flag("redirects") ?? defaults.Redirects,
-            Cookies = section.Word("cookies", PlanKeys.Cookies) ?? defaults.Cookies,
+            NamedCookies = section.Word("cookies", PlanKeys.Cookies) ?? defaults.NamedCookies,
             Proxy = ReadProxy(section) ?? defaults.Proxy,
             Certificate = ReadText(section, "certificate") ?? defaults.Certificate,
             CertificateKey = ReadText(section, "certificateKey") ?? (section.Has("certificate") ? null : defaults.CertificateKey),

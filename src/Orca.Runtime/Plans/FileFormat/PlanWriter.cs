@@ -102,7 +102,7 @@ internal static class PlanWriter
         Set(json, "headers", Headers(http));
         Set(json, "reactor", http.Reactor ? null : false);
         Set(json, "redirects", http.Redirects ? null : false);
-        Set(json, "cookies", http.Cookies == CookieMode.PerUser ? null : Word(http.Cookies, PlanKeys.Cookies));
+        Set(json, "cookies", http.NamedCookies is null ? null : Word(http.Cookies, PlanKeys.Cookies));
         Set(json, "proxy", http.Proxy == HttpSettings.ProxyMachine ? null : http.Proxy);
         Set(json, "certificate", http.Certificate);
         Set(json, "certificateKey", http.CertificateKey);
@@ -146,7 +146,7 @@ internal static class PlanWriter
         Reactor = first.Reactor || other.Reactor,
         Redirects = first.Redirects || other.Redirects,
         DiscardBodies = first.DiscardBodies && other.DiscardBodies,
-        Cookies = first.Cookies == other.Cookies ? first.Cookies : CookieMode.PerUser,
+        NamedCookies = first.NamedCookies == other.NamedCookies ? first.NamedCookies : null,
         Proxy = first.Proxy == other.Proxy ? first.Proxy : HttpSettings.ProxyMachine,
         Certificate = first.Certificate == other.Certificate ? first.Certificate : null,
         CertificateKey = first.Certificate == other.Certificate ? first.CertificateKey : null,

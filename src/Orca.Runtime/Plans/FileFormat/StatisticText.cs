@@ -86,7 +86,7 @@ internal static partial class StatisticText
             return null;
         }
 
-        if (forStep && (plain.Kind is StatisticKind.Dropped or StatisticKind.Stuck || (ok is not null && IsTime(plain))))
+        if (forStep && (plain.Kind is StatisticKind.Dropped or StatisticKind.Stuck || (ok == false && IsTime(plain))))
         {
             error = ($"'{Redaction.ForDisplay(text)}' is measured for iterations, not for steps", "Remove the step, or use another statistic.");
             return null;

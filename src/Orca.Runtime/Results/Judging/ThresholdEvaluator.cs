@@ -36,10 +36,10 @@ internal static class ThresholdEvaluator
             case StatisticKind.Metric:
                 return Metric(threshold, set, span > 0 ? work.GetRate(threshold.Scenario, Counted.Metric, statistic.Name ?? "") : null);
             case StatisticKind.HttpErrors:
-                var requests = set.RequestsOf(threshold.Step).Sum(sent => sent.Requests);
+                var requests = set.RequestsWithin(threshold.Step).Sum(sent => sent.Requests);
                 return requests == 0
                     ? ThresholdReading.Missing($"{Name(threshold)} sent no request through user.Http in the measured time.")
-                    : Part(threshold, set.RequestsOf(threshold.Step).Sum(sent => sent.Failed), requests);
+                    : Part(threshold, set.RequestsWithin(threshold.Step).Sum(sent => sent.Failed), requests);
             case StatisticKind.Stuck:
                 return new(100 * work.GetStuckShare(threshold.Scenario), "%");
             case StatisticKind.Errors when threshold.Step is null && Tally.OfIterations(set) is { Of: > 0 } tally:
@@ -54,14 +54,14 @@ internal static class ThresholdEvaluator
 
         var (ok, failed, times) = threshold.Step is not { } name ? (set.ResponseOk.Count, set.ResponseFailed.Count, IterationTimes(set, statistic))
             : set.Steps.GetValueOrDefault(name) is { } step ? (step.Ok, step.Failed, StepTimes(step, statistic))
-            : set.Endpoints.GetValueOrDefault(name)?.Http is { } http ? (http.Requests - http.CountErrors(_ => true), http.Failed, http.Total.Count > 0 ? http.Total : http.FirstByte)
+            : set.Endpoints.GetValueOrDefault(name)?.Http is { } http ? (http.Requests - http.CountErrors(_ => true), http.Failed, EndpointTimes(http, statistic))
             : (0, 0, null);
         if (ok + failed == 0)
         {
             return ThresholdReading.Missing($"{Name(threshold)} never occurred: {(threshold.Step is null ? "no iteration" : "no such step or endpoint")} finished in the measured time.{Overflow(threshold.Step is not null && set.Steps.ContainsKey(NameTable.OtherName))}");
         }
 
-        var counted = statistic.Ok switch { true => ok, false => failed, _ => ok + failed };
+        var counted = statistic.Ok switch { true => ok - CountRejected(threshold, set), false => failed, _ => ok + failed };
         return statistic.Kind switch
         {
             StatisticKind.Rate => span > 0
@@ -112,7 +112,8 @@ internal static class ThresholdEvaluator
 
         if (times.Count == 0)
         {
-            return ThresholdReading.Missing($"{Name(threshold)} has no such times: no iteration {(statistic.Ok == true ? "passed" : "failed")} in the measured time.", "ms");
+            var which = statistic.Ok == true ? "none passed without an error status" : "no iteration failed";
+            return ThresholdReading.Missing($"{Name(threshold)} has no such times: {which} in the measured time.", "ms");
         }
 
         return statistic.Kind switch
@@ -187,6 +188,16 @@ internal static class ThresholdEvaluator
 
     private static Histogram IterationTimes(ScenarioMeasurement set, Statistic statistic)
     {
+        if (statistic.Ok == true && set.Rejected is { } rejected)
+        {
+            return statistic switch
+            {
+                { OfActive: true } => set.Active(ok: true).Since(rejected.Active),
+                { OfService: true } => set.ServiceOk.Since(rejected.Service),
+                _ => set.ResponseOk.Since(rejected.Response),
+            };
+        }
+
         if (statistic.OfActive)
         {
             return set.Active(statistic.Ok);
@@ -196,10 +207,30 @@ internal static class ThresholdEvaluator
         return statistic.Ok switch { true => ok, false => failed, _ => ok.Plus(failed) };
     }
 
+    private static long CountRejected(Threshold threshold, ScenarioMeasurement set)
+    {
+        if (threshold.Step is null)
+        {
+            return set.Rejected?.Response.Count ?? 0;
+        }
+
+        return set.Steps.TryGetValue(threshold.Step, out var step) ? Math.Max(0, step.NotOk.Count - step.Failed) : 0;
+    }
+
+    private static Histogram EndpointTimes(HttpMeasurement http, Statistic statistic)
+    {
+        if (http.Total.Count == 0)
+        {
+            return http.FirstByte;
+        }
+
+        return statistic.Ok == true ? http.Total.Since(http.NotOk) : http.Total;
+    }
+
     private static Histogram? StepTimes(StepMeasurement step, Statistic statistic) => statistic.Ok switch
     {
         null => step.Service,
-        true when step.Failed == 0 => step.Service,
+        true when step.NotOk.Count >= step.Failed => step.Service.Since(step.NotOk),
         false when step.Ok == 0 => step.Service,
         _ => null,
     };

@@ -83,7 +83,7 @@ public sealed class ThresholdTextTests
     [InlineData("a/s checks.title > 5", "not to steps")]
     [InlineData("a/s metric.q.max > 5", "not to steps")]
     [InlineData("a/s dropped > 5", "not for steps")]
-    [InlineData("a/s ok.p99 > 5s", "not for steps")]
+    [InlineData("a/s failed.p99 > 5s", "not for steps")]
     public void Parse_InvalidThreshold_ReportsColumnAndExpectedText(string text, string words)
     {
         Assert.False(ThresholdText.Parse(text).TryGet(out _, out var problems));

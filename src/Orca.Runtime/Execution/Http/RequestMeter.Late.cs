@@ -1,0 +1,59 @@
+using Orca.Measurement;
+
+namespace Orca.Execution.Http;
+
+/// <summary>What becomes of a request that outlives its iteration.</summary>
+internal sealed partial class RequestMeter
+{
+    /// <summary>Gets the request while it is under way, unless it carries a stream of the test. Thread-safe.</summary>
+    public HttpRequestMessage? Pending => _isCarrier || (IsRecorded && Body is not null) ? null : _request;
+
+    /// <summary>Gets whether the request has outlived its iteration.</summary>
+    public bool IsLate => http.Outcomes.HasEnded(_owner);
+
+    /// <summary>Gets whether the request is a stream, which need not end. Thread-safe.</summary>
+    public bool IsStream => Messages is { } messages
+        && (messages.Measured is not null || _request?.Content is CountingContent { IsSending: true });
+
+    // A request that is given up after a whole grace has timed out, like that of a stop.
+    private bool HadItsTime => _clock.Duration(_clock.Now - _began) >= user.Load.CleanUpTime;
+
+    private bool IsInterrupted => (user.IsCut && !user.IsStopping) || (IsLate && user.Load.Run.Cut.IsCancellationRequested && !HadItsTime);
+
+    /// <summary>Records a pending request that nobody waits for anymore. Its exchange may end meanwhile, on another thread.</summary>
+    public void GiveUp()
+    {
+        if (Pending is not { } request || !TryClaim())
+        {
+            return;
+        }
+
+        var kind = HadItsTime && !IsStream && !user.IsInterrupted ? nameof(TimeoutException) : HttpMeasurement.Interrupted;
+        var message = NoResponse;
+        using var secrets = http.Recent.Hide(request, true);
+        var measured = new RequestMeasurement(_step, FindEndpoint(request))
+        {
+            Total = Elapsed,
+            Failure = new(kind, RequestText.Name(request), () => message, Describe),
+        };
+        Count(measured);
+        if (user.Load.Recorder.HasTranscript)
+        {
+            user.Load.Recorder.Transcribe(measured, RequestText.Line(request, null, $"{kind}: {message}"), Describe());
+        }
+
+        string Describe() => RequestText.Exchange(request, null, "");
+    }
+
+    // It says nothing about what its user does now, but under a rate it can be in a backlog.
+    private void CountLateForRate(int endpoint)
+    {
+        var now = _clock.Now;
+        var (atStart, atEnd) = (_isOfWarmUp && now >= user.Load.MeasuredFrom, now > user.Load.EndsAt);
+        if (user is Schedulers.ArrivalUser && (atStart || atEnd))
+        {
+            var isCarried = _isOfWarmUp && _owner.Part == MeasuredPart.Measured;
+            user.Load.Recorder.Rare.Backlog(Counted.Endpoint, endpoint, atStart ? 1 : 0, atEnd ? 1 : 0, isCarried ? 1 : 0);
+        }
+    }
+}
