@@ -16,4 +16,13 @@ public sealed class UserRequest(HttpMethod method, string address) : HttpRequest
     /// Default: <see langword="true"/>.
     /// </summary>
     public bool NeedsBody { get; init; } = true;
+
+    /// <summary>Gets whether a status from 400 to 499 is expected. Default: <see langword="false"/>.</summary>
+    public bool MayBeRejected { get; init; }
+
+    /// <summary>Gets whether it counts under the endpoint <c>(assets)</c>, with a note if it is missing.</summary>
+    public bool IsAsset { get; init; }
+
+    /// <summary>Gets what adjusts the headers before a redirect is followed. The request already has its new address and method.</summary>
+    public Action<UserRequest>? OnRedirect { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.WebSockets;
 
 namespace Orca;
@@ -52,6 +53,10 @@ public abstract class VirtualUser
 
     /// <summary>Gets this user's cookies.</summary>
     public virtual UserCookies Cookies => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(Cookies)}.");
+
+    /// <summary>Gets what a client for pages needs from this user's run.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public virtual PageMeter PageMeter => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(PageMeter)}.");
 
     /// <summary>Gets where the clients of <c>IHttpClientFactory</c> find the user that calls them, or <see langword="null"/> if none are measured.</summary>
     protected static AsyncLocal<VirtualUser?>? HttpCaller => MeasuredHttpClients.Caller;

@@ -66,7 +66,7 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
         Dictionary<string, TranscriptEntry> firstRequests = new(StringComparer.Ordinal);
         foreach (var entry in entries)
         {
-            if (entry.Kind == TranscriptKind.Request)
+            if (entry.Kind is TranscriptKind.Request or TranscriptKind.Action)
             {
                 firstRequests.TryAdd(entry.Name ?? "", entry);
             }
@@ -85,6 +85,8 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
         {
             case TranscriptKind.Check:
                 return [$"  {ink.Mark(!entry.IsFailed)} {name}"];
+            case TranscriptKind.Action:
+                return [$"    {ink.Faint(text)}"];
             case TranscriptKind.Step:
                 return [$"  {Column.Left(name, NameWidth)} {time}{(entry.IsFailed ? $"  {ink.Bad(text)}" : "")}"];
             default:

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using Orca.Execution.Limits;
 
@@ -39,7 +40,7 @@ internal static class ErrorKind
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static string? FindLine(Exception exception) =>
         new StackTrace(exception, fNeedFileInfo: true).GetFrames()
-            .FirstOrDefault(frame => frame.GetFileLineNumber() > 0 && frame.GetMethod()?.Module is { } module && module != typeof(ErrorKind).Module && module != typeof(ILoadTest).Module) is { } frame
+            .FirstOrDefault(frame => frame.GetFileLineNumber() > 0 && frame.GetMethod()?.Module is { } module && !IsOfOrca(module)) is { } frame
             ? $"{Path.GetFileName(frame.GetFileName())}:{frame.GetFileLineNumber()}"
             : null;
 
@@ -54,6 +55,9 @@ internal static class ErrorKind
 
         return message;
     }
+
+    private static bool IsOfOrca(Module module) =>
+        module == typeof(ErrorKind).Module || module == typeof(ILoadTest).Module || module.ScopeName == "Orca.Pages.dll";
 
     private static string FromHttp(HttpRequestError error) => error switch
     {

@@ -10,6 +10,9 @@ internal sealed class EndpointTable(Func<string, string> mask)
 {
     public const int Cap = 200;
 
+    /// <summary>The one endpoint of all style sheets, scripts, and images that pages load.</summary>
+    public const string Assets = "(assets)";
+
     private const string Id = "{id}";
 
     private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789");
@@ -33,11 +36,11 @@ internal sealed class EndpointTable(Func<string, string> mask)
         return number;
     }
 
-    /// <summary>Returns the name of an endpoint, with its host.</summary>
-    public static string Name(string method, Uri address)
+    /// <summary>Returns the name of an endpoint, with its host unless that is the target's.</summary>
+    public static string Name(string method, Uri address, Uri? target = null)
     {
         var name = new DefaultInterpolatedStringHandler(0, 0, CultureInfo.InvariantCulture);
-        Write(ref name, method, address, target: null);
+        Write(ref name, method, address, target);
         return name.ToStringAndClear();
     }
 

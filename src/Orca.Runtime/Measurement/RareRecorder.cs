@@ -7,9 +7,12 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
 {
     private readonly Lock _lock = new();
     private readonly ScenarioMeasurement _work = new(precision);
+    private readonly HashSet<string> _missingAssets = [];
     private readonly Dictionary<(Counted Kind, int Number), Backlog> _backlogs = [];
 
     private EdgeMeasurement Edges => _work.Edges ??= new(precision);
+
+    private PageMeasurement Pages => _work.Pages ??= new();
 
     /// <summary>Records an iteration that began in the warm-up and finished after it.</summary>
     public void CarriedOver(bool hasFailed)
@@ -68,6 +71,34 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         lock (_lock)
         {
             record(_work.Listening ??= new(precision));
+        }
+    }
+
+    public void FilledPassword()
+    {
+        lock (_lock)
+        {
+            Pages.FilledPasswords++;
+        }
+    }
+
+    public void SentToLogin(string page)
+    {
+        lock (_lock)
+        {
+            Pages.SentToLogin++;
+            Pages.LoginPage ??= NameTable.Shorten(mask(page), PageMeasurement.MaxAddress);
+        }
+    }
+
+    public void AssetMissing(string address, int status)
+    {
+        lock (_lock)
+        {
+            if (_missingAssets.Count < PageMeasurement.MostMissing && _missingAssets.Add(address))
+            {
+                Pages.MissingAssets[NameTable.Shorten(mask(address), PageMeasurement.MaxAddress)] = new(1, $"{status}");
+            }
         }
     }
 

@@ -79,6 +79,8 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     public ListenerMeasurement? Listening;
 
+    public PageMeasurement? Pages;
+
     /// <summary>The figures of what has ended.</summary>
     public static FigureList<ScenarioMeasurement> Ends { get; } = new FigureList<ScenarioMeasurement>()
         .Count(5, static set => ref set.Interrupted)
@@ -111,7 +113,8 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Parts(50, static set => set.Streams)
         .Parts(51, static set => set.Deliveries)
         .Part(52, static set => ref set.Listening)
-        .Part(55, static set => ref set.Rejected);
+        .Part(55, static set => ref set.Rejected)
+        .Part(56, static set => ref set.Pages);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()

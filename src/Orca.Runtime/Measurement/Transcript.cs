@@ -58,4 +58,7 @@ internal enum TranscriptKind
     Request,
     Step,
     Check,
+
+    /// <summary>What a user did on a page. A leader before 2.3 shows it like a request.</summary>
+    Action,
 }

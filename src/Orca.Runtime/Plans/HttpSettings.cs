@@ -86,6 +86,9 @@ public sealed record HttpSettings
     /// </summary>
     public bool DiscardBodies { get; init; }
 
+    /// <summary>Gets whether the pages of Orca.Pages load their style sheets, scripts, and images. Default: yes.</summary>
+    public bool Assets { get; init; } = true;
+
     /// <summary>Gets the names of the secrets that these settings need.</summary>
     internal IEnumerable<string> Secrets => SecretHeaders.Values.Append(Auth?.PasswordSecret).OfType<string>();
 
@@ -99,7 +102,7 @@ public sealed record HttpSettings
 
     private object Scalars =>
         (Version, Compression, Timeout, Trust, Connections, Reactor, Redirects, NamedCookies, Proxy, Certificate, CertificateKey,
-        Auth, UnixSocket, ConnectionLifetime, DiscardBodies);
+        Auth, UnixSocket, ConnectionLifetime, DiscardBodies, Assets);
 
     /// <inheritdoc/>
     public bool Equals(HttpSettings? other) => other is not null && Scalars.Equals(other.Scalars) && Expect.SequenceEqual(other.Expect)

@@ -18,7 +18,11 @@ internal sealed class CookieJar(TimeProvider time, Uri target) : UserCookies
     // In the order of the header: longer paths first, then older cookies.
     private ImmutableArray<Entry> _entries = [];
     private ImmutableArray<Entry> _saved = [];
+    private object? _savedCache;
     private long _changes;
+
+    /// <summary>Gets or sets the visitor's cache of assets, which is immutable, and ends with its cookies.</summary>
+    public object? Cache { get; set; }
 
     public IEnumerable<StoredCookie> All => _entries.Select(entry => entry.Cookie);
 
@@ -72,13 +76,13 @@ internal sealed class CookieJar(TimeProvider time, Uri target) : UserCookies
     }
 
     /// <summary>Remembers the cookies for <see cref="Restore"/>.</summary>
-    public void Save() => _saved = _entries;
+    public void Save() => (_saved, _savedCache) = (_entries, Cache);
 
     public void Restore()
     {
         lock (_lock)
         {
-            _entries = _saved;
+            (_entries, Cache) = (_saved, _savedCache);
         }
     }
 
@@ -111,7 +115,11 @@ internal sealed class CookieJar(TimeProvider time, Uri target) : UserCookies
 
     public override void Remove(string name) => RemoveAll(cookie => cookie.Name == ToBytes(name));
 
-    public override void Clear() => RemoveAll(static _ => true);
+    public override void Clear()
+    {
+        RemoveAll(static _ => true);
+        Cache = null;
+    }
 
     private void RemoveAll(Func<StoredCookie, bool> matches)
     {

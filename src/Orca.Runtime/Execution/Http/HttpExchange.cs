@@ -298,6 +298,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         http.Recent.Redirecting(request, to);
         HttpRedirect.Follow(request, response.StatusCode, to);
         _scenario.Headers.Redirected(request);
+        (request as UserRequest)?.OnRedirect?.Invoke((UserRequest)request);
         _redirects++;
         return true;
     }

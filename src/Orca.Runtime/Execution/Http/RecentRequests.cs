@@ -130,6 +130,11 @@ internal sealed class RecentRequests(UserHttp http)
         secrets.AddHeader("Authorization", ofOtherOrigin.Authorization ?? "");
         secrets.AddHeader("Cookie", ofOtherOrigin.Cookie ?? "");
         secrets.Add(http.Login?.Account?.Password ?? "");
+        foreach (var typed in http.TypedSecrets)
+        {
+            secrets.Add(typed);
+        }
+
         foreach (var cookie in http.Cookies.All)
         {
             secrets.AddCookie(cookie.Name, cookie.Value);

@@ -14,6 +14,8 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     // .NET makes one more attempt. If that fails, its exception doesn't tell whether the server has processed the request.
     private const int MaxAttempts = 3;
 
+    private static readonly StatusSet Rejections = StatusSet.Of(["4xx"]);
+
     private readonly RunClock _clock = user.Load.Run.Clock;
     private HttpRequestMessage? _request;
     private HttpResponseMessage? _response;
@@ -91,6 +93,12 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
         request.RequestUri = _known?.Address ?? request.RequestUri;
         _owner = http.Outcomes.RequestBegins(step, user.Part == MeasuredPart.Measured ? user.Part : user.PartAt(_clock.Now));
         _expected = user.Load.Http.Expected | http.Outcomes.Expected | (step?.Expected ?? default);
+        if (request is UserRequest own)
+        {
+            _expected |= own.MayBeRejected ? Rejections : default;
+            _endpoint = own.IsAsset ? EndpointTable.Assets : endpoint;
+        }
+
         _isCarrier = http.IsCarrier(request);
         _outer = step?.Outer ?? [];
         (_isMuted, _isOfWarmUp) = (user.IsInterrupted && user.IsMuted, user.Part == MeasuredPart.WarmUp);
@@ -318,6 +326,11 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
         };
         Record(measured, grpcName);
         RecordServerTiming(measured.Endpoint);
+        if (status is >= 400 and < 500 && failure is null && _request is UserRequest { IsAsset: true })
+        {
+            http.Pages.AssetMissing(_request.RequestUri!, status);
+        }
+
         if (failure is not null)
         {
             http.Outcomes.Add(_owner, status, failure, user.Failures.OfRequest(failure.Kind, _owner.Step, _outer, measured.Endpoint));
@@ -440,7 +453,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
             user.Ended(Counted.Endpoint, measured.Endpoint, _owner.Part, _owner.Step, end, isGivenUp);
         }
 
-        if (recorder.HasTranscript)
+        if (recorder.HasTranscript && (hasFailed || _request is not UserRequest { IsAsset: true }))
         {
             recorder.Transcribe(measured, RequestText.Line(_request!, _response, (outcome ?? $"{measured.Status}") + (IsResent ? " (resent)" : "")), Example());
         }

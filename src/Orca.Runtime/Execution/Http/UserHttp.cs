@@ -22,6 +22,7 @@ internal sealed class UserHttp : IDisposable
     private HttpMessageInvoker? _handlers;
     private HttpMessageHandler? _handler;
     private HttpMessageHandler? _streamHandler;
+    private UserPages? _pages;
     private CookieJar? _cookies;
     private string? _nextEndpoint;
     private HttpExchange? _spare;
@@ -63,6 +64,10 @@ internal sealed class UserHttp : IDisposable
 
     /// <summary>Gets how the user logs in, or null if the plan has no log-in.</summary>
     public UserLogin? Login { get; private set; }
+
+    public UserPages Pages => _pages ?? Interlocked.CompareExchange(ref _pages, new(_user, this), null) ?? _pages;
+
+    public IEnumerable<string> TypedSecrets => _pages?.Secrets ?? [];
 
     public RecentRequests Recent => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
 

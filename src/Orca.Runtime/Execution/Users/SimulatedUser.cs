@@ -68,6 +68,8 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     /// <summary>Gets whether the cookies of one iteration reach the next.</summary>
     public virtual bool KeepsCookies => Load.Scenario.Http.Cookies == CookieMode.PerUser;
 
+    public override PageMeter PageMeter => OwnHttp.Pages;
+
     /// <summary>Gets the step in whose flow the caller runs, or null.</summary>
     public UserStep? CurrentStep => Extras is null ? null : UserStep.FindCurrent(this);
 

@@ -42,6 +42,7 @@ internal static class HttpReader
             SecretHeaders = secretHeaders,
             Reactor = section.Flag("reactor") ?? defaults.Reactor,
             DiscardBodies = section.Flag("discardBodies") ?? defaults.DiscardBodies,
+            Assets = section.Flag("assets") ?? defaults.Assets,
             Redirects = section.Flag("redirects") ?? defaults.Redirects,
             NamedCookies = section.Word("cookies", PlanKeys.Cookies) ?? defaults.NamedCookies,
             Proxy = ReadProxy(section) ?? defaults.Proxy,

@@ -33,7 +33,7 @@ internal static class PlanKeys
     public static ImmutableArray<string> Http { get; } =
     [
         "version", "compression", "timeout", "trust", "connections", "expect", "headers", "reactor", "redirects", "cookies", "proxy",
-        "certificate", "certificateKey", "auth", "unixSocket", "resolve", "sourceAddresses", "connectionLifetime", "discardBodies",
+        "certificate", "certificateKey", "auth", "unixSocket", "resolve", "sourceAddresses", "connectionLifetime", "discardBodies", "assets",
     ];
 
     public static ImmutableArray<string> Auth { get; } = ["scheme", "user", "password", "accounts"];

@@ -112,6 +112,7 @@ internal static class PlanWriter
         Set(json, "sourceAddresses", Texts(http.SourceAddresses));
         Set(json, "connectionLifetime", http.ConnectionLifetime is { } lifetime ? Time(lifetime) : null);
         Set(json, "discardBodies", http.DiscardBodies ? true : null);
+        Set(json, "assets", http.Assets ? null : false);
         return json;
     }
 
@@ -144,6 +145,7 @@ internal static class PlanWriter
         Expect = first.Expect.SequenceEqual(other.Expect) ? first.Expect : [],
         Headers = first.Headers.Where(other.Headers.Contains).ToDictionary(),
         Reactor = first.Reactor || other.Reactor,
+        Assets = first.Assets || other.Assets,
         Redirects = first.Redirects || other.Redirects,
         DiscardBodies = first.DiscardBodies && other.DiscardBodies,
         NamedCookies = first.NamedCookies == other.NamedCookies ? first.NamedCookies : null,

@@ -1,0 +1,41 @@
+using System.ComponentModel;
+
+namespace Orca;
+
+/// <summary>What a client for pages, such as Orca.Pages, needs from the run of one user. Tests don't call it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public abstract class PageMeter
+{
+    /// <summary>Gets whether the caller runs in a step.</summary>
+    public abstract bool IsInStep { get; }
+
+    /// <summary>Gets the plan's <c>http.assets</c>.</summary>
+    public abstract bool LoadsAssets { get; }
+
+    /// <summary>Gets whether requests pass through handlers or a transport of the test.</summary>
+    public abstract bool HasHandlers { get; }
+
+    /// <summary>Gets or sets an immutable value that is kept, restored, and cleared with the user's cookies.</summary>
+    public abstract object? Cache { get; set; }
+
+    /// <summary>Returns an address as endpoints have it, such as <c>/posts/{id}</c>.</summary>
+    /// <param name="address">An absolute address.</param>
+    public abstract string NameOf(Uri address);
+
+    /// <summary>Returns whether the plan, the iteration, or the caller's step expects an error status.</summary>
+    /// <param name="status">The status.</param>
+    public abstract bool Expects(int status);
+
+    /// <summary>Adds a line to the output of <c>--once</c>.</summary>
+    /// <param name="describe">Returns the line. Other runs don't call it.</param>
+    public abstract void Transcribe(Func<string> describe);
+
+    /// <summary>Counts an attempt to log in, and hides its password in all that the user records from now on.</summary>
+    /// <param name="field">The name under which the password is sent.</param>
+    /// <param name="password">The password.</param>
+    public abstract void FilledPassword(string field, string password);
+
+    /// <summary>Counts that the user got a log-in page in place of the page that it wanted.</summary>
+    /// <param name="address">The address of the log-in page.</param>
+    public abstract void SentToLogin(Uri address);
+}

@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using Orca.Execution.Users;
+using Orca.Measurement;
+
+namespace Orca.Execution.Http;
+
+/// <summary>Connects the pages of one user to its run. Thread-safe.</summary>
+internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
+{
+    // A user can log in with another account in each iteration.
+    private const int MostSecrets = 16;
+
+    private ImmutableArray<string> _secrets = [];
+
+    /// <summary>Gets the latest passwords. Each is also there with its field's name, because a short word alone isn't hidden.</summary>
+    public ImmutableArray<string> Secrets => _secrets;
+
+    public override bool IsInStep => user.CurrentStep is not null;
+
+    public override bool LoadsAssets => user.Load.Http.Settings.Assets;
+
+    public override bool HasHandlers => user.Load.Http is not { Transport: null, Handlers.IsEmpty: true };
+
+    public override object? Cache
+    {
+        get => http.Cookies.Cache;
+        set => http.Cookies.Cache = value;
+    }
+
+    public override string NameOf(Uri address) => EndpointTable.Name("", address, user.Load.Http.Target).TrimStart();
+
+    public override bool Expects(int status) =>
+        (user.Load.Http.Expected | http.Outcomes.Expected | (user.CurrentStep?.Expected ?? default)).Contains(status);
+
+    public override void Transcribe(Func<string> describe)
+    {
+        if (user.Load.Recorder.HasTranscript && !user.IsMuted)
+        {
+            using var secrets = user.HideSecrets();
+            user.Load.Recorder.TranscribeAction(user.CurrentStep?.Number ?? user.Load.HttpStep, describe());
+        }
+    }
+
+    public override void FilledPassword(string field, string password)
+    {
+        string[] added = password.Length == 0 ? [] : [password, $"{field}={password}"];
+        ImmutableInterlocked.Update(ref _secrets, known => [.. added.Union(known).Take(MostSecrets)]);
+        user.Load.Recorder.Rare.FilledPassword();
+    }
+
+    public override void SentToLogin(Uri address)
+    {
+        using var secrets = http.Recent.HideInEndpoint();
+        user.Load.Recorder.Rare.SentToLogin(NameOf(address));
+    }
+
+    public void AssetMissing(Uri address, int status) => user.Load.Recorder.Rare.AssetMissing(NameOf(address), status);
+}
