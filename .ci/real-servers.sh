@@ -22,7 +22,7 @@ install_orca() {
   if [ -z "${ORCA_PACKAGES:-}" ]; then
     {
       echo '<Solution>'
-      for project in Orca.{Abstractions,Runtime,Hosting,Dashboard,Sdk,SignalR,Tool}; do
+      for project in Orca.{Abstractions,Runtime,Hosting,Dashboard,Pages,Sdk,SignalR,Tool}; do
         echo "<Project Path=\"$root/src/$project/$project.csproj\" />"
       done
       echo '</Solution>'

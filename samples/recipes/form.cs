@@ -1,7 +1,6 @@
 #:sdk Microsoft.NET.Sdk.Web
-#:package AngleSharp@1.11.1
 #:project ../../src/Orca.Hosting
-using AngleSharp.Html.Parser;
+#:project ../../src/Orca.Pages
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Mvc;
 
@@ -14,7 +13,12 @@ shop.UseAntiforgery();
 shop.MapGet("/profile", (HttpContext context, IAntiforgery antiforgery) =>
 {
     var tokens = antiforgery.GetAndStoreTokens(context);
-    return Results.Content($"""<form method="post"><input type="hidden" name="{tokens.FormFieldName}" value="{tokens.RequestToken}"><input name="city"></form>""", "text/html");
+    return Results.Content($"""
+        <form method="post">
+          <input type="hidden" name="{tokens.FormFieldName}" value="{tokens.RequestToken}">
+          <label>City <input name="city"></label> <button>Save</button>
+        </form>
+        """, "text/html");
 });
 shop.MapPost("/profile", ([FromForm] string city) => $"Saved {city}");
 await shop.StartAsync();
@@ -23,14 +27,9 @@ await LoadTest.Create(args)
     .Target(shop.Urls.Single())
     .Scenario("profile", Load.Rate(20).For(seconds: 5), async (user, ct) =>
     {
-        using var page = await new HtmlParser().ParseDocumentAsync(await user.Http.GetStringAsync("/profile", ct), ct);
-        var fields = page.QuerySelectorAll("form input[type=hidden]").ToDictionary(input => input.GetAttribute("name")!, input => input.GetAttribute("value"));
-        fields["city"] = "Lisbon";
-
-        using var form = new FormUrlEncodedContent(fields);
-        using var response = await user.Http.PostAsync("/profile", form, ct);
-        user.Check("saved", await response.Content.ReadAsStringAsync(ct) == "Saved Lisbon");
+        var page = await user.OpenPageAsync("/profile", ct);
+        await page.Fill("City", "Lisbon").ClickAsync("Save", ct);
+        page.EnsureText("Saved Lisbon");
     })
     .Threshold("profile http.errors < 1%")
-    .Threshold("profile checks.saved > 99%")
     .RunAsync();

@@ -1,0 +1,167 @@
+using AngleSharp.Dom;
+using Orca.Pages.Html;
+
+namespace Orca.Pages.Forms;
+
+/// <summary>Finds what a test names on a page, or in a part of it. If that fails, it says what the page has.</summary>
+internal sealed class Finder(PageSource page, FormInput input, string? within = null)
+{
+    private PageTree Tree => field ??= page.Tree;
+
+    private PageTree FormTree => within is null ? page.FormTree : Tree;
+
+    private HashSet<IElement> Parts => field ??= Select(within!) is { Length: > 0 } parts
+        ? [.. parts]
+        : throw new PageException($"No element '{within}' on {page.Place}.");
+
+    private string Place => within is null ? $"on {page.Place}" : $"within '{within}' on {page.Place}";
+
+    /// <summary>Returns the texts by which a test finds a link or a button, the most readable first.</summary>
+    public static IEnumerable<string> NamesOf(IElement element)
+    {
+        var isDefault = element.LocalName == "input" && "submit".Equals(element.GetAttribute("type"), StringComparison.OrdinalIgnoreCase);
+        string?[] names =
+        [
+            ShownText.Of(element), element.GetAttribute("value") ?? (isDefault ? "Submit" : null), element.GetAttribute("aria-label"),
+            (element.FirstElementChild ?? element).GetAttribute("alt"), element.GetAttribute("title"),
+            element.GetAttribute("name"), element.Id,
+        ];
+        return names.Select(ShownText.Collapse).Where(name => name.Length > 0);
+    }
+
+    /// <summary>Finds one field, or the checkboxes or radio buttons of one name.</summary>
+    public List<Control> Field(string name)
+    {
+        var tree = FormTree;
+        var all = tree.Controls.FindAll(control => !control.IsButton && IsWithin(control.Element));
+        var found = Named(all, Control.Plain(name), control => control.Names);
+        if (found.Count == 0)
+        {
+            var names = all.Where(control => control.IsField).SelectMany(control => control.Names.Take(1));
+            throw new PageException($"No field {Quotes.Of(name)} {Place}. It has {Quotes.List(names, name)}.");
+        }
+
+        Prefer(found, control => control.IsField);
+        Prefer(found, control => !control.IsDisabled);
+        Prefer(found, control => control.Names.Contains(Control.Plain(name)));
+        Prefer(found, control => control.Form is not null && control.Form == input.LastFilled(tree)?.Form);
+        Prefer(found, control => ShownText.IsShown(control.Element));
+        Prefer(found, control => !IsAside(control.Element));
+        if (!found.TrueForAll(found[0].IsInGroupOf))
+        {
+            throw Ambiguous($"{found.Count} fields match {Quotes.Of(name)}");
+        }
+
+        return found[0].IsDisabled ? throw new PageException($"The field {Quotes.Of(name)} is disabled {Place}.") : found;
+    }
+
+    /// <summary>Finds a link or a button. Several may match if they do the same.</summary>
+    public (PageTree Tree, IElement Element) Clickable(string text)
+    {
+        var (tree, name) = (input.IsEmpty ? Tree : FormTree, ShownText.Collapse(text));
+        var filled = input.LastFilled(tree)?.Form;
+        var found = Named(
+            Buttons(tree).Where(each => filled is not null && each.Button!.Form == filled), name, each => NamesOf(each.Element));
+        if (found.Count == 0)
+        {
+            tree = Tree;
+            List<Target> all = [.. Buttons(tree), .. tree.Links.Where(IsWithin).Select(link => new Target(link, null))];
+            found = Named(all, name, each => NamesOf(each.Element));
+            if (found.Count == 0)
+            {
+                var names = all.SelectMany(each => NamesOf(each.Element).Take(1));
+                throw new PageException($"No link or button {Quotes.Of(text)} {Place}. It has {Quotes.List(names, name)}.");
+            }
+        }
+
+        Prefer(found, each => each.Button is not { IsDisabled: true });
+        Prefer(found, each => NamesOf(each.Element).Contains(name));
+        Prefer(found, each => ShownText.IsShown(each.Element));
+        Prefer(found, each => each.Button?.Submits ?? each.Element.GetAttribute("href") is not (null or ['#', ..]));
+        if (found.Count > 1 && found.DistinctBy(EffectOf).Count() > 1)
+        {
+            throw Ambiguous($"{found.Count} links or buttons match {Quotes.Of(text)}");
+        }
+
+        return found[0].Button is { IsDisabled: true }
+            ? throw new PageException($"The button {Quotes.Of(text)} is disabled {Place}.")
+            : (tree, found[0].Element);
+    }
+
+    /// <summary>Finds the filled form, or the only one.</summary>
+    public (PageTree Tree, IElement Form) Form()
+    {
+        var tree = FormTree;
+        var filled = input.LastFilled(tree);
+        if (within is null && filled is not null)
+        {
+            return (tree, filled.Form ?? throw new PageException($"The filled field is in no form {Place}. Send it with user.Http."));
+        }
+
+        var owners = tree.Controls.Where(control => IsWithin(control.Element)).Select(control => control.Form).ToHashSet();
+        var forms = tree.Forms.FindAll(form => IsWithin(form) || owners.Contains(form));
+        Prefer(forms, form => form == filled?.Form);
+        return forms switch
+        {
+            [] => throw new PageException($"No form {Place}."),
+            [var form] => (tree, form),
+            _ => throw Ambiguous($"{forms.Count} forms are"),
+        };
+    }
+
+    public IEnumerable<IElement> Elements(string css) => Select(css).Where(IsWithin);
+
+    public void EnsureText(string text)
+    {
+        var shown = within is null ? ShownText.Of(Tree.Document) : string.Join(' ', Parts.Where(ShownText.IsShown).Select(ShownText.Of));
+        if (!shown.Contains(ShownText.Collapse(text), StringComparison.Ordinal))
+        {
+            var main = within is null && Select("main, [role=main], #content") is [var first, ..] ? ShownText.Of(first) : shown;
+            var instead = shown.Length == 0 ? "no text without JavaScript" : Quotes.Of(main, 160);
+            throw new MissingTextException($"No text {Quotes.Of(text)} {Place}. It shows {instead}.");
+        }
+    }
+
+    private static List<T> Named<T>(IEnumerable<T> all, string name, Func<T, IEnumerable<string>> namesOf) =>
+        [.. all.Where(each => namesOf(each).Contains(name, StringComparer.OrdinalIgnoreCase))];
+
+    private static void Prefer<T>(List<T> found, Predicate<T> isBetter)
+    {
+        if (found.Count > 1 && found.Exists(isBetter))
+        {
+            found.RemoveAll(each => !isBetter(each));
+        }
+    }
+
+    private static bool IsAside(IElement element) =>
+        element.AndAncestors().Any(each => each.LocalName is "header" or "nav" or "aside" or "footer");
+
+    private IEnumerable<Target> Buttons(PageTree tree) =>
+        tree.Controls.Where(control => control.IsButton && IsWithin(control.Element)).Select(button => new Target(button.Element, button));
+
+    private object EffectOf(Target target)
+    {
+        var (href, script) = (target.Element.GetAttribute("href") ?? "", target.Element.GetAttribute("onclick"));
+        return target.Button is { } button
+            ? (button.Form, button.Name, button.Value, button["formaction"], script)
+            : (page.Resolve(href)?.AbsoluteUri ?? href, script);
+    }
+
+    private bool IsWithin(IElement element) => within is null || element.AndAncestors().Any(Parts.Contains);
+
+    private PageException Ambiguous(string what) => new($"{what} {Place}. Choose one with Within and a CSS selector.");
+
+    private IHtmlCollection<IElement> Select(string css)
+    {
+        try
+        {
+            return Tree.Document.QuerySelectorAll(css);
+        }
+        catch (DomException)
+        {
+            throw new PageException($"'{css}' isn't a CSS selector. Use one such as 'main', '#cart', or 'a.product'.");
+        }
+    }
+
+    private sealed record Target(IElement Element, Control? Button);
+}

@@ -1,0 +1,64 @@
+using System.Buffers;
+using System.Security.Cryptography;
+using System.Text;
+using Orca.Pages.Html;
+
+namespace Orca.Pages.Forms;
+
+/// <summary>A form's entries in one of the three encodings.</summary>
+internal sealed record FormBody(string ContentType, ReadOnlyMemory<byte> Bytes)
+{
+    public static FormBody Of(List<Entry> entries, string? enctype, Encoding encoding) => enctype?.ToLowerInvariant() switch
+    {
+        "multipart/form-data" => Multipart(entries, encoding),
+        "text/plain" => new(
+            "text/plain", Charset.Encode(string.Concat(entries.Select(entry => $"{Crlf(entry.Name)}={Crlf(entry.Value)}\r\n")), encoding)),
+        _ => new("application/x-www-form-urlencoded", Encoding.ASCII.GetBytes(Query(entries, encoding))),
+    };
+
+    public static string Query(List<Entry> entries, Encoding encoding) =>
+        string.Join('&', entries.Select(entry => $"{Escape(entry.Name, encoding)}={Escape(entry.Value, encoding)}"));
+
+    public static string Escape(string text, Encoding encoding)
+    {
+        var escaped = new StringBuilder(text.Length);
+        foreach (var code in Charset.Encode(Crlf(text), encoding))
+        {
+            var isPlain = char.IsAsciiLetterOrDigit((char)code) || (char)code is '*' or '-' or '.' or '_' or ' ';
+            escaped.AppendByte(code == ' ' ? (byte)'+' : code, isEscaped: !isPlain);
+        }
+
+        return escaped.ToString();
+    }
+
+    // MultipartFormDataContent quotes and encodes names in other ways than browsers do.
+    private static FormBody Multipart(List<Entry> entries, Encoding encoding)
+    {
+        var boundary = "----WebKitFormBoundary" + RandomNumberGenerator.GetHexString(16);
+        var body = new ArrayBufferWriter<byte>(64 + entries.Sum(entry => 256 + (entry.File?.Content.Length ?? entry.Value.Length)));
+        foreach (var entry in entries)
+        {
+            Write($"--{boundary}\r\nContent-Disposition: form-data; name=\"{InHeader(Crlf(entry.Name))}\"");
+            if (entry.File is { } file)
+            {
+                Write($"; filename=\"{InHeader(file.Name)}\"\r\nContent-Type: {InHeader(file.ContentType)}\r\n\r\n");
+                body.Write(file.Content.Span);
+                Write("\r\n");
+            }
+            else
+            {
+                Write($"\r\n\r\n{Crlf(entry.Value)}\r\n");
+            }
+        }
+
+        Write($"--{boundary}--\r\n");
+        return new($"multipart/form-data; boundary={boundary}", body.WrittenMemory);
+
+        void Write(string text) => body.Write(Charset.Encode(text, encoding));
+    }
+
+    private static string InHeader(string text) => text.Replace("\"", "%22").Replace("\r", "%0D").Replace("\n", "%0A");
+
+    // ReplaceLineEndings would also replace form feeds and the separators of Unicode.
+    private static string Crlf(string text) => text.Replace("\r\n", "\n").Replace('\r', '\n').Replace("\n", "\r\n");
+}

@@ -1,0 +1,161 @@
+using AngleSharp.Dom;
+using Orca.Pages.Html;
+
+namespace Orca.Pages.Forms;
+
+/// <summary>What a user has typed and chosen on one page. It knows controls by position, so it doesn't keep their tree alive.</summary>
+internal sealed class FormInput
+{
+    // For each filled control, the values that it sends.
+    private readonly Dictionary<int, string[]> _values = [];
+    private readonly Dictionary<int, Upload[]> _files = [];
+    private int? _last;
+
+    public bool IsEmpty => _last is null;
+
+    public Control? LastFilled(PageTree tree) => _last is { } index ? tree.Controls.ElementAtOrDefault(index) : null;
+
+    public bool IsFilled(Control control) => _values.ContainsKey(control.Index);
+
+    /// <summary>Fills one control, or a group of checkboxes or radio buttons.</summary>
+    public void Fill(string field, List<Control> controls, IReadOnlyList<string> values)
+    {
+        var first = controls[0];
+        if (first.Type == "file")
+        {
+            throw Cannot(field, first, "takes a file. Use SetInputFile");
+        }
+
+        if (values.Count != 1 && first.Type != "checkbox" && !(first.Type == "select" && first.Has("multiple")))
+        {
+            throw Cannot(field, first, $"takes one value, not {values.Count}");
+        }
+
+        if (first.IsCheckable)
+        {
+            Check(field, controls, values);
+        }
+        else if (first.Type == "select")
+        {
+            _values[first.Index] = [.. Choose(field, first, first.Options, values).Select(index => first.Options[index].Value)];
+        }
+        else
+        {
+            var value = FieldValue.Clean(first, values[0]);
+            _values[first.Index] = value.Length > 0 || string.IsNullOrWhiteSpace(values[0])
+                ? [value]
+                : throw Cannot(field, first, $"takes a value such as {FieldValue.Example(first.Type)}, not {Quotes.Of(values[0])}");
+        }
+
+        _last = first.Index;
+    }
+
+    public void Attach(string field, Control control, Upload file)
+    {
+        if (control.Type != "file")
+        {
+            throw Cannot(field, control, "takes no file. Use Fill");
+        }
+
+        _files[control.Index] = control.Has("multiple") ? [.. _files.GetValueOrDefault(control.Index, []), file] : [file];
+        _last = control.Index;
+    }
+
+    /// <summary>Returns what a form sends, by "constructing the entry list" of the HTML standard.</summary>
+    public List<Entry> EntriesOf(PageTree tree, IElement form, Control? button, string charset)
+    {
+        var controls = tree.ControlsOf(form);
+        var radios = tree.Controls.Where(control => control.Type == "radio" && control.Has("checked")).ToLookup(control => control.Name);
+        List<Entry> entries = [];
+        foreach (var control in controls.Where(control => (!control.IsButton || control == button) && !control.IsDisabled))
+        {
+            var (name, type) = (control.Name, control.Type);
+            if (type == "image")
+            {
+                var prefix = name.Length > 0 ? name + "." : "";
+                entries.AddRange(new Entry(prefix + "x", "0", type), new Entry(prefix + "y", "0", type));
+            }
+            else if (name.Length > 0 && type == "file")
+            {
+                var files = _files.GetValueOrDefault(control.Index, [Upload.None]);
+                entries.AddRange(files.Select(file => new Entry(name, file.Name, type, file)));
+            }
+            else if (name.Length > 0)
+            {
+                var values = _values.GetValueOrDefault(control.Index) ?? DefaultsOf(control, radios, charset);
+                entries.AddRange(values.Select(value => new Entry(name, value, type)));
+                if (control["dirname"] is { } direction && FieldValue.HasDirection(type))
+                {
+                    entries.Add(new(direction, FieldValue.DirectionOf(control), "hidden"));
+                }
+            }
+        }
+
+        return entries;
+    }
+
+    private static string[] DefaultsOf(Control control, ILookup<string, Control> checkedRadios, string charset) => control.Type switch
+    {
+        "checkbox" => control.Has("checked") ? [control.Value] : [],
+        "radio" => control.Has("checked") && !checkedRadios[control.Name].Any(other => Unchecks(other, control))
+            ? [control.Value]
+            : [],
+        "select" => [.. DefaultOptions(control).Where(option => !option.IsDisabled).Select(option => option.Value)],
+        "textarea" => [control.Element.TextContent],
+        "hidden" when control.Name.Equals("_charset_", StringComparison.OrdinalIgnoreCase) => [charset],
+        _ => [FieldValue.Clean(control, control.Value)],
+    };
+
+    // A radio button that names a form further down is in the group of those without a form until that form is parsed.
+    private static bool Unchecks(Control later, Control radio)
+    {
+        var (tree, moment) = (radio.Tree, radio.Tree.OrderOf(later.Element));
+        return moment > tree.OrderOf(radio.Element) && FormThen(later) == FormThen(radio);
+
+        IElement? FormThen(Control control) => control.Form is { } form && tree.OrderOf(form) < moment ? form : null;
+    }
+
+    private static IEnumerable<Choice> DefaultOptions(Control list)
+    {
+        var selected = list.Options.FindAll(option => option.IsDefault);
+        if (list.Has("multiple"))
+        {
+            return selected;
+        }
+
+        var isDropDown = !int.TryParse(list["size"], out var size) || size <= 1;
+        return selected.Count == 0 && isDropDown ? list.Options.Where(option => !option.IsDisabled).Take(1) : selected.TakeLast(1);
+    }
+
+    private static SortedSet<int> Choose(string field, Control control, List<Choice> choices, IReadOnlyList<string> values)
+    {
+        return [.. values.Select(value => Find(choice => choice.Value == value)
+            ?? Find(choice => choice.Text.Equals(ShownText.Collapse(value), StringComparison.OrdinalIgnoreCase))
+            ?? throw Cannot(field, control, $"has no choice {Quotes.Of(value)}. It has {Quotes.List(Texts(), value)}"))];
+
+        int? Find(Func<Choice, bool> fits) =>
+            choices.FindIndex(choice => !choice.IsDisabled && fits(choice)) is >= 0 and var at ? at : null;
+        IEnumerable<string> Texts() => choices.Where(choice => !choice.IsDisabled).Select(choice => choice.Text);
+    }
+
+    private static PageException Cannot(string field, Control control, string why) =>
+        new($"The field {Quotes.Of(field)} on {control.Tree.Source.Address.AbsolutePath} {why}.");
+
+    private void Check(string field, List<Control> boxes, IReadOnlyList<string> values)
+    {
+        List<Control> chosen;
+        if (boxes.Count == 1 && values is [var value] && bool.TryParse(value, out var isChecked))
+        {
+            chosen = isChecked ? boxes : [];
+        }
+        else
+        {
+            chosen = [.. Choose(field, boxes[0], boxes.ConvertAll(Choice.Of), values).Select(index => boxes[index])];
+        }
+
+        foreach (var box in chosen is [{ Type: "radio" } radio] ? radio.Tree.Controls.FindAll(radio.IsInGroupOf) : boxes)
+        {
+            _values[box.Index] = chosen.Contains(box) ? [box.Value] : [];
+        }
+    }
+}

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using Orca.Pages.Html;
+
+namespace Orca.Pages.Loading;
+
+/// <summary>Loads the style sheets, scripts, and images of one page, unless the visitor's cache has them.</summary>
+internal sealed class AssetLoader(VirtualUser user, PageSource page)
+{
+    private const int AtOnce = 6;
+    private const int MostCached = 2 * Limits.Assets;
+
+    private readonly PageMeter _meter = user.PageMeter;
+    private readonly Lock _lock = new();
+    private int _taken = -1;
+    private int _requests;
+    private volatile bool _hasFailed;
+
+    private ImmutableDictionary<string, CachedAsset> Cache => _meter.Cache as ImmutableDictionary<string, CachedAsset> ?? [];
+
+    public static Task LoadAsync(VirtualUser user, PageSource page, CancellationToken ct) =>
+        page.Outline.Assets.Count > 0 && user.PageMeter.LoadsAssets ? new AssetLoader(user, page).LoadAllAsync(ct) : Task.CompletedTask;
+
+    private async Task LoadAllAsync(CancellationToken ct)
+    {
+        if (page.Outline.Assets.Count > Limits.Assets)
+        {
+            throw Limits.Exceeded(page.Address, Limits.Assets, "assets", "Set http.assets to false.");
+        }
+
+        var assets = page.Outline.Assets.Select(page.Resolve).OfType<Uri>().Where(IsOfTarget).DistinctBy(each => each.AbsoluteUri).ToList();
+        await Task.WhenAll(Enumerable.Range(0, AtOnce).Select(_ => LoadInTurnAsync(assets, ct)));
+        _meter.Transcribe(() => $"assets: {_requests} of {assets.Count} requested");
+    }
+
+    // The target may redirect to another port or scheme of its host.
+    private bool IsOfTarget(Uri asset)
+    {
+        var target = user.Context.Target ?? page.Address;
+        return asset.HasOriginOf(target) || (asset.HasOriginOf(page.Address) && asset.IdnHost == target.IdnHost);
+    }
+
+    private async Task LoadInTurnAsync(List<Uri> assets, CancellationToken ct)
+    {
+        while (!_hasFailed && Interlocked.Increment(ref _taken) is var index && index < assets.Count)
+        {
+            // Redirects are followed here, because each has its place in the cache, and none may lead to another host.
+            var address = assets[index];
+            for (var redirects = 0; address is not null && IsOfTarget(address) && redirects <= Limits.Forwards; redirects++)
+            {
+                var cached = Cache.GetValueOrDefault(address.AbsoluteUri);
+                address = cached?.FreshUntil > user.Context.Clock.GetUtcNow() ? cached.Location : await RequestAsync(address, cached, ct);
+            }
+        }
+    }
+
+    /// <summary>Requests an asset, and returns where it redirects, or null.</summary>
+    private async Task<Uri?> RequestAsync(Uri address, CachedAsset? stale, CancellationToken ct)
+    {
+        using var request = new UserRequest(HttpMethod.Get, "")
+        {
+            RequestUri = PageRequest.Sendable(user, address),
+            IsAsset = true,
+            MayBeRejected = true,
+            NeedsBody = false,
+            FollowsRedirects = false,
+        };
+        request.Headers.Set("Referer", page.Referrer.RefererFor(address));
+        request.Headers.Set("If-None-Match", stale?.ETag);
+        request.Headers.Set("If-Modified-Since", stale?.LastModified);
+        Interlocked.Increment(ref _requests);
+        try
+        {
+            using var response = await user.Http.SendAsync(request, ct);
+            var asset = CachedAsset.Of(address, response, stale, user.Context.Clock.GetUtcNow());
+            lock (_lock)
+            {
+                var cache = Cache.Count < MostCached ? Cache : Cache.Remove(Cache.Keys.First());
+                _meter.Cache = asset.IsUseful ? cache.SetItem(address.AbsoluteUri, asset) : cache.Remove(address.AbsoluteUri);
+            }
+
+            return asset.Location;
+        }
+        catch
+        {
+            _hasFailed = true;
+            throw;
+        }
+    }
+}

@@ -1,0 +1,120 @@
+using System.Buffers;
+using System.Net.Http.Headers;
+using Orca.Pages.Forms;
+using Orca.Pages.Html;
+
+namespace Orca.Pages.Loading;
+
+/// <summary>Sends the request of a navigation with a browser's headers, and reads the response.</summary>
+internal static class PageRequest
+{
+    private const int MaxBytes = Limits.Megabytes * Limits.Megabyte;
+
+    public static async Task<Answer> SendAsync(
+        VirtualUser user, Navigation navigation, Uri requested, bool mayBeRefused, CancellationToken ct)
+    {
+        var began = user.Context.Clock.GetTimestamp();
+        using var request = Create(navigation with { Address = Sendable(user, navigation.Address) }, mayBeRefused);
+        using var response = await user.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, ct);
+        var (status, address, type) = ((int)response.StatusCode, request.RequestUri!, response.Content.Headers.Text("Content-Type"));
+        var isPage = status >= 400 || (status is not (204 or 205) && !IsDownload(response.Content.Headers, type));
+        var body = await ReadAsync(user, response.Content, isPage ? address : null, began, ct);
+        var page = isPage ? new PageSource(address, body, type, response.Headers.Text("Referrer-Policy")) { Requested = requested } : null;
+        return new(status, page, response.Headers.Text("Refresh"));
+    }
+
+    /// <summary>Lets .NET normalize a query for the test's handlers. Some, such as TestServer, throw for one that it has not.</summary>
+    public static Uri Sendable(VirtualUser user, Uri address) => user.PageMeter.HasHandlers ? new(address.AbsoluteUri) : address;
+
+    public static string? Text(this HttpHeaders headers, string name) =>
+        headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
+
+    public static void Set(this HttpHeaders headers, string name, string? value)
+    {
+        headers.Remove(name);
+        if (value is not null)
+        {
+            headers.TryAddWithoutValidation(name, value);
+        }
+    }
+
+    private static bool IsDownload(HttpHeaders headers, string? type) =>
+        headers.Text("Content-Disposition")?.StartsWith("attachment", StringComparison.OrdinalIgnoreCase) == true
+        || (type is not null && !type.ToLowerInvariant().Split('/', '+', ';').Any(part => part is "text" or "xml" or "json"));
+
+    private static UserRequest Create(Navigation navigation, bool mayBeRefused)
+    {
+        var (from, last) = (navigation.From, navigation.Address);
+        var request = new UserRequest(navigation.Body is null ? HttpMethod.Get : HttpMethod.Post, "")
+        {
+            RequestUri = navigation.Address,
+            MayBeRejected = mayBeRefused,
+            OnRedirect = Redirect,
+        };
+        request.Headers.Set("Accept", "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8");
+        request.Headers.Set("Referer", from?.RefererFor(last));
+        if (navigation.Body is { } body)
+        {
+            request.Content = new ReadOnlyMemoryContent(body.Bytes);
+            request.Content.Headers.Set("Content-Type", body.ContentType);
+            request.Headers.Set("Origin", from?.OriginFor(last));
+        }
+
+        return request;
+
+        // What one request of a chain has left out, the later ones leave out too.
+        void Redirect(UserRequest next)
+        {
+            var (to, headers) = (next.RequestUri!, next.Headers);
+            if (from?.RefererFor(to) is var referer && from is not null && (referer?.Length ?? 0) < headers.Text("Referer")?.Length)
+            {
+                headers.Set("Referer", referer);
+            }
+
+            if (next.Content is null || !to.HasOriginOf(last))
+            {
+                headers.Set("Origin", next.Content is null ? null : "null");
+            }
+
+            last = to;
+        }
+    }
+
+    /// <summary>Reads a body to its end, within the client's timeout. It keeps only that of a page.</summary>
+    private static async Task<byte[]> ReadAsync(VirtualUser user, HttpContent content, Uri? page, long began, CancellationToken ct)
+    {
+        var (pool, timeout) = (ArrayPool<byte>.Shared, user.Http.Timeout);
+        var stream = await content.ReadAsStreamAsync(ct);
+        var (buffer, length) = (pool.Rent(64 * 1024), 0);
+        while (await stream.ReadAsync(buffer.AsMemory(length), ct) is > 0 and var read)
+        {
+            length += page is null ? 0 : read;
+            if (page is not null && Math.Max(length, content.Headers.ContentLength ?? 0) > MaxBytes)
+            {
+                pool.Return(buffer);
+                throw Limits.Exceeded(page, Limits.Megabytes, "MB for a page");
+            }
+
+            if (timeout > TimeSpan.Zero && user.Context.Clock.GetElapsedTime(began) > timeout)
+            {
+                throw new TimeoutException(FormattableString.Invariant($"The response wasn't complete within {timeout.TotalSeconds} s."));
+            }
+
+            if (length == buffer.Length)
+            {
+                var larger = pool.Rent(4 * length);
+                buffer.CopyTo(larger, 0);
+                pool.Return(buffer);
+                buffer = larger;
+            }
+        }
+
+        var body = GC.AllocateUninitializedArray<byte>(length);
+        buffer.AsSpan(0, length).CopyTo(body);
+        pool.Return(buffer);
+        return body;
+    }
+}
+
+/// <summary>The response to a navigation. After a download or a response without content, it has no page, and the last one stays.</summary>
+internal sealed record Answer(int Status, PageSource? Page, string? Refresh);

@@ -1,0 +1,110 @@
+using System.Globalization;
+using System.Net;
+using System.Text.RegularExpressions;
+using Orca.Pages.Forms;
+using Orca.Pages.Html;
+
+namespace Orca.Pages.Loading;
+
+/// <summary>Carries out navigations: it loads a page and those that it forwards to, judges each, and loads the assets.</summary>
+internal sealed partial class Tab(VirtualUser user)
+{
+    // A later refresh is usually the end of a session, which a user that goes on never sees.
+    private const int MaxRefreshSeconds = 5;
+
+    private PageSource? _page;
+
+    public PageSource Page => _page!;
+
+    public FormInput Input { get; private set; } = new();
+
+    public int Status { get; private set; }
+
+    public string? Refusal { get; private set; }
+
+    public async Task NavigateAsync(Navigation first, bool mayBeRefused, CancellationToken ct)
+    {
+        (var isRetry, Refusal) = (Refusal is not null, null);
+        var next = first;
+        for (var forwards = 0; next is not null; forwards++)
+        {
+            if (forwards > Limits.Forwards)
+            {
+                throw Limits.Exceeded(first.Address, Limits.Forwards, "refreshes in a row");
+            }
+
+            var answer = await PageRequest.SendAsync(user, next, first.Address, mayBeRefused, ct);
+            Status = answer.Status;
+            if (answer.Page is not null || _page is null)
+            {
+                (_page, Input) = (answer.Page ?? new(next.Address, default), new());
+            }
+
+            Refusal = answer.Page is null || Status >= 500 ? null : first.Posted?.FindRefusal(Page, isRetry);
+            Judge(first, mayBeRefused);
+            if (answer.Page is null)
+            {
+                return;
+            }
+
+            await AssetLoader.LoadAsync(user, Page, ct);
+            next = Refusal is null ? Actions.PostItself(Page) ?? Refresh(answer.Refresh ?? Page.Outline.Refresh) : null;
+        }
+
+        if (first.Body is null && Page.Outline.HasPassword && WasSentToLogin(first.Address))
+        {
+            user.PageMeter.SentToLogin(Page.Address);
+        }
+    }
+
+    private void Judge(Navigation navigation, bool mayBeRefused)
+    {
+        if (mayBeRefused && Status < 500)
+        {
+            Refusal ??= Status >= 400 ? ShownText.Of(Page.Tree.Document) : null;
+            return;
+        }
+
+        if (Status >= 400 && user.PageMeter.Expects(Status))
+        {
+            return;
+        }
+
+        if (Refusal is not null)
+        {
+            throw new FormRefusedException($"{navigation.Posted!.Name} was refused: {Quotes.Of(Refusal.TrimEnd('.'), 200)}.");
+        }
+
+        if (Status >= 400)
+        {
+            throw new HttpRequestException($"{Page.Address.AbsolutePath} has an error status: {Status}.", null, (HttpStatusCode)Status);
+        }
+    }
+
+    private Navigation? Refresh(string? content)
+    {
+        if (content is null || RefreshContent().Match(content) is not { Success: true } match)
+        {
+            return null;
+        }
+
+        var (seconds, text) = (int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture), match.Groups[2].Value.Trim(' ', '\'', '"'));
+        var to = text.Length == 0 ? Page.Address : Page.Resolve(text);
+        return to is not null && seconds <= (to == Page.Address ? 0 : MaxRefreshSeconds) ? new(to, Page.Referrer) : null;
+    }
+
+    // A password field alone could be a box in the header of any page.
+    private bool WasSentToLogin(Uri requested)
+    {
+        var (from, to) = (requested.AbsolutePath, Page.Address.AbsolutePath);
+        var leadsBack = Uri.UnescapeDataString(Page.Address.Query).Contains("=" + from, StringComparison.Ordinal);
+        return from != to && !SessionPath().IsMatch(from) && (leadsBack || SessionPath().IsMatch(to));
+    }
+
+    [GeneratedRegex(@"^\s*([0-9]{1,9})(?:\.[0-9]*)?(?:$|[\s;,]+(?:url\s*=)?(.*))", RegexOptions.IgnoreCase)]
+    private static partial Regex RefreshContent();
+
+    [GeneratedRegex(@"(\b|_)((log|sign)[-_]?(in|on|out|off)|auth|authorize|sso)\b",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex SessionPath();
+}

@@ -1,0 +1,38 @@
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+
+namespace Orca;
+
+/// <summary>Lets virtual users open pages.</summary>
+public static partial class PageUsers
+{
+    /// <summary>Opens an address in a new tab, with the cookies and headers of <see cref="VirtualUser.Http"/>.</summary>
+    /// <param name="user">The user.</param>
+    /// <param name="address">The address, which may be relative to the target.</param>
+    /// <param name="ct">The token of the start or the iteration.</param>
+    /// <exception cref="HttpRequestException">The page has an error status that the test doesn't expect.</exception>
+    public static async Task<WebPage> OpenPageAsync(this VirtualUser user, string address, CancellationToken ct)
+    {
+        ArgumentNullException.ThrowIfNull(user);
+        var page = new WebPage(user);
+        await page.GotoAsync(address, ct);
+        return page;
+    }
+
+    /// <summary>Returns a text with a suffix of 16 small letters and digits that no other call has, on any drone or in any run.</summary>
+    /// <param name="user">The user.</param>
+    /// <param name="text">The start of the text.</param>
+    public static string Unique(this VirtualUser user, string text)
+    {
+        // Not seeded, because a repeated run must not collide with what the last one stored. An endpoint folds such a suffix to {id}.
+        const string Digits = "0123456789";
+        var letters = RandomNumberGenerator.GetString(Digits + "abcdefghijklmnopqrstuvwxyz", 14);
+        return text + RandomNumberGenerator.GetString(Digits, 2) + letters;
+    }
+
+    /// <summary>Returns a text without the suffixes of <see cref="Unique"/>, as the name of a step.</summary>
+    internal static string Fold(string text) => Suffix().Replace(text, "{id}");
+
+    [GeneratedRegex(@"[0-9]{2}[0-9a-z]{14}\b")]
+    private static partial Regex Suffix();
+}

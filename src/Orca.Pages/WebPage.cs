@@ -1,0 +1,189 @@
+using AngleSharp.Dom;
+using Orca.Pages.Forms;
+using Orca.Pages.Html;
+using Orca.Pages.Loading;
+
+namespace Orca;
+
+/// <summary>A tab of a browser that runs no JavaScript. It changes as it navigates. Not thread-safe.</summary>
+/// <remarks>Each navigation is a step, with its redirects and assets, unless the test is already in a step.</remarks>
+public sealed class WebPage
+{
+    private readonly VirtualUser _user;
+    private readonly Tab _tab;
+    private string? _within;
+    private bool _expectsRefusal;
+
+    internal WebPage(VirtualUser user) => (_user, _tab) = (user, new(user));
+
+    /// <summary>Gets the page's address, after all redirects.</summary>
+    public Uri Address => new(_tab.Page.Address.AbsoluteUri);
+
+    /// <summary>Gets the status of the last navigation, such as 200.</summary>
+    public int Status => _tab.Status;
+
+    /// <summary>Gets the page's title, or an empty text.</summary>
+    public string Title => ShownText.Collapse(_tab.Page.Tree.Document.Title);
+
+    /// <summary>Gets the text that the page shows, on one line, without the values of fields.</summary>
+    public string Text => ShownText.Of(_tab.Page.Tree.Document);
+
+    /// <summary>Gets the page's source, for a value inside a script.</summary>
+    public string Content => _tab.Page.Content;
+
+    /// <summary>Gets the page's message if the last navigation was a form that it refused, or else <see langword="null"/>.</summary>
+    public string? Refusal => _tab.Refusal;
+
+    /// <summary>Opens an address, as if it were typed.</summary>
+    /// <param name="address">The address, which may be relative to the target.</param>
+    /// <param name="ct">The token of the start or the iteration.</param>
+    /// <exception cref="HttpRequestException">The page has an error status that the test doesn't expect.</exception>
+    public Task GotoAsync(string address, CancellationToken ct)
+    {
+        ArgumentNullException.ThrowIfNull(address);
+        var to = Addresses.Resolve(_user.Http.BaseAddress, address)
+            ?? throw new PageException($"{Quotes.Of(address)} isn't an HTTP address. Pass one such as '/login'.");
+        return NavigateAsync(_user.PageMeter.NameOf(to), "open", new(to), ct);
+    }
+
+    /// <summary>Types a text, or chooses an option or a radio button by its text or value. A password is a secret from then on.</summary>
+    /// <param name="field">The field's label, name, ID, or placeholder.</param>
+    /// <param name="value">The text or the choice. For a checkbox, <c>true</c> or <c>false</c>.</param>
+    /// <exception cref="PageException">The page has no such field or choice, or has several.</exception>
+    public WebPage Fill(string field, string value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        return Fill(field, [value]);
+    }
+
+    /// <summary>Checks or clears a checkbox.</summary>
+    /// <param name="field">The field's label, name, or ID.</param>
+    /// <param name="isChecked">Whether to check it.</param>
+    public WebPage Fill(string field, bool isChecked) => Fill(field, isChecked ? "true" : "false");
+
+    /// <summary>Chooses these options of a list, or these checkboxes of one name, and no others.</summary>
+    /// <param name="field">The field's label, name, or ID.</param>
+    /// <param name="values">The texts or values of the choices.</param>
+    public WebPage Fill(string field, IReadOnlyList<string> values)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(field);
+        ArgumentNullException.ThrowIfNull(values);
+        var controls = Find().Field(field);
+        if (controls[0].Type == "password" && values is [var password])
+        {
+            _user.PageMeter.FilledPassword(controls[0].Name, password);
+        }
+
+        _tab.Input.Fill(field, controls, values);
+        return this;
+    }
+
+    /// <summary>Chooses a file to upload. If the field takes several, each call adds one.</summary>
+    /// <param name="field">The field's label, name, or ID.</param>
+    /// <param name="fileName">The file's name, such as <c>photo.png</c>.</param>
+    /// <param name="content">The file's bytes.</param>
+    /// <param name="contentType">The file's media type, such as <c>image/png</c>.</param>
+    public WebPage SetInputFile(string field, string fileName, ReadOnlyMemory<byte> content, string contentType = Upload.AnyType)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(field);
+        ArgumentException.ThrowIfNullOrEmpty(fileName);
+        ArgumentException.ThrowIfNullOrEmpty(contentType);
+        _tab.Input.Attach(field, Find().Field(field)[0], new(fileName, content, contentType));
+        return this;
+    }
+
+    /// <summary>Follows a link, or submits a form with a button. Of several buttons, it takes the one in the filled form.</summary>
+    /// <param name="text">The whole text, or the value, name, or ID. It names the step.</param>
+    /// <param name="ct">The token of the start or the iteration.</param>
+    /// <exception cref="PageException">The page has no such link or button, has several, or refuses the form.</exception>
+    public Task ClickAsync(string text, CancellationToken ct)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(text);
+        var (tree, element) = Find().Clickable(text);
+        var navigation = new Actions(tree, _tab.Input).Click(element, text);
+        return navigation is null ? Task.CompletedTask : NavigateAsync(PageUsers.Fold(text), "click", navigation, ct);
+    }
+
+    /// <summary>Submits the filled form, as the Enter key does. If none is filled, it submits the only one.</summary>
+    /// <param name="ct">The token of the start or the iteration.</param>
+    /// <exception cref="PageException">The page has no form, has several, or refuses the form.</exception>
+    public Task SubmitAsync(CancellationToken ct)
+    {
+        var (tree, form) = Find().Form();
+        var navigation = new Actions(tree, _tab.Input).Enter(form);
+        return NavigateAsync($"Submit {_user.PageMeter.NameOf(navigation.Address)}", verb: null, navigation, ct);
+    }
+
+    /// <summary>Lets the page refuse the next form without failing, also with a status of 4xx. See <see cref="Refusal"/>.</summary>
+    public WebPage ExpectRefusal()
+    {
+        _expectsRefusal = true;
+        return this;
+    }
+
+    /// <summary>Narrows the next call to a part of the page.</summary>
+    /// <param name="css">A CSS selector, such as <c>main</c> or <c>tr:contains('Lisbon')</c>.</param>
+    public WebPage Within(string css)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(css);
+        _within = _within is null ? css : $":is({_within}) :is({css})";
+        return this;
+    }
+
+    /// <summary>Fails the iteration unless the page shows a text. Case matters, and the values of fields don't count.</summary>
+    /// <param name="text">The text.</param>
+    /// <exception cref="PageException">The page doesn't show it.</exception>
+    public WebPage EnsureText(string text)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(text);
+        Find().EnsureText(text);
+        return this;
+    }
+
+    /// <summary>Returns the text or an attribute of the first element that matches a selector.</summary>
+    /// <param name="css">A CSS selector.</param>
+    /// <param name="attribute">The attribute. An <c>href</c>, <c>src</c>, or <c>action</c> is made absolute. Default: the text.</param>
+    /// <exception cref="PageException">The page has no such element.</exception>
+    public string Read(string css, string? attribute = null) => Values(css, attribute).FirstOrDefault()
+        ?? throw new PageException($"No element '{css}'{(attribute is null ? "" : $" with '{attribute}'")} on {_tab.Page.Place}.");
+
+    /// <summary>Returns the text or an attribute of each element that matches a selector.</summary>
+    /// <inheritdoc cref="Read" path="/param"/>
+    public IReadOnlyList<string> ReadAll(string css, string? attribute = null) => [.. Values(css, attribute)];
+
+    private IEnumerable<string> Values(string css, string? attribute)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(css);
+        return Find().Elements(css).Select(element => ValueOf(element, attribute)).OfType<string>();
+    }
+
+    private string? ValueOf(IElement element, string? attribute)
+    {
+        if (attribute is null)
+        {
+            return element.LocalName is "script" or "textarea" ? element.TextContent : ShownText.Of(element);
+        }
+
+        var value = element.GetAttribute(attribute);
+        return value is not null && attribute is "href" or "src" or "action" ? _tab.Page.Resolve(value)?.AbsoluteUri ?? value : value;
+    }
+
+    private Finder Find()
+    {
+        (var within, _within) = (_within, null);
+        return new(_tab.Page, _tab.Input, within);
+    }
+
+    private async Task NavigateAsync(string name, string? verb, Navigation navigation, CancellationToken ct)
+    {
+        var mayBeRefused = _expectsRefusal && navigation.Fields is not null;
+        (_within, _expectsRefusal) = (null, _expectsRefusal && !mayBeRefused);
+        await (_user.PageMeter.IsInStep ? RunAsync(ct) : _user.StepAsync(name, RunAsync));
+
+        ValueTask RunAsync(CancellationToken _)
+        {
+            _user.PageMeter.Transcribe(() => (verb is null ? "submit" : $"{verb} '{name}'") + Entry.Describe(navigation.Fields));
+            return new(_tab.NavigateAsync(navigation, mayBeRefused, ct));
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Orca.Plans;
+
+namespace Orca.Tests;
+
+/// <summary>A web server with two origins, which logs what it receives.</summary>
+internal sealed class Site(WebApplication app) : IAsyncDisposable
+{
+    public ConcurrentQueue<Received> Log { get; } = [];
+
+    public string Origin => app.Urls.First();
+
+    public string OtherOrigin => app.Urls.Last();
+
+    /// <summary>Starts a site from pairs such as <c>("GET /", "text")</c>. A text that begins with a slash is a redirect.</summary>
+    public static Task<Site> StartAsync(params (string Request, string Answer)[] pages) => StartAsync(context =>
+    {
+        var answer = Array.Find(pages, page => page.Request == $"{context.Request.Method} {context.Request.Path}").Answer;
+        context.Response.StatusCode = answer is null ? 404 : 200;
+        if (answer is ['/', ..])
+        {
+            context.Response.Redirect(answer);
+        }
+
+        return context.Response.WriteAsync(answer ?? "");
+    });
+
+    public static async Task<Site> StartAsync(RequestDelegate answer)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0", "http://127.0.0.1:0");
+        var app = builder.Build();
+        var site = new Site(app);
+        app.Run(async context =>
+        {
+            var (request, target) = (context.Request, context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+            using var reader = new StreamReader(request.Body, Encoding.Latin1, detectEncodingFromByteOrderMarks: false);
+            var headers = new HeaderDictionary(request.Headers.ToDictionary(StringComparer.OrdinalIgnoreCase));
+            site.Log.Enqueue(new(request.Method, target, headers, await reader.ReadToEndAsync()));
+            context.Response.ContentType = "text/html; charset=utf-8";
+            await answer(context);
+        });
+        await app.StartAsync();
+        return site;
+    }
+
+    public Task<LoadTestResult> RunAsync(Func<VirtualUser, CancellationToken, Task> visit, int times = 1, HttpSettings? http = null) =>
+        LoadTest.Create().Target(Origin).Plan(plan => plan.Http(http ?? new()))
+            .Scenario("visit", Load.Iterations(times, users: 1).For(minutes: 10), visit)
+            .RunAsync(TestContext.Current.CancellationToken);
+
+    /// <summary>Runs one iteration on the first page, and throws what it throws.</summary>
+    public async Task<LoadTestResult> VisitAsync(Func<WebPage, CancellationToken, Task> act)
+    {
+        Task? visit = null;
+        var result = await RunAsync((user, ct) => visit = OpenAsync(user, ct));
+        await visit!;
+        Assert.Equal(1, result.Report!.Totals.Ok);
+        return result;
+
+        async Task OpenAsync(VirtualUser user, CancellationToken ct) => await act(await user.OpenPageAsync("/", ct), ct);
+    }
+
+    public ValueTask DisposeAsync() => app.DisposeAsync();
+}
+
+/// <summary>A request, with one character for each byte of its body.</summary>
+internal sealed record Received(string Method, string Target, IHeaderDictionary Headers, string Body);

@@ -1,0 +1,31 @@
+using System.Text.Json;
+using Orca.Tests.Witnessed;
+
+namespace Orca.Tests;
+
+public sealed class WitnessTests
+{
+    [Fact]
+    public async Task Forms_OnRecord_AreSentAsChromiumSentThem()
+    {
+        var cases = File.ReadLines(FormCase.Record).Select(line => JsonSerializer.Deserialize<FormCase>(line)!).ToList();
+
+        var differences = await FormCase.FindDifferencesAsync(cases);
+
+        Assert.NotEmpty(cases);
+        Assert.True(differences.Count == 0, string.Join('\n', differences.Prepend("")));
+    }
+
+    [Fact]
+    public async Task Assets_OnTwoVisits_AreThoseThatChromiumRequests()
+    {
+        await using var site = await Site.StartAsync(AssetCase.AnswerAsync);
+
+        await site.VisitAsync(async (page, ct) =>
+        {
+            AssetCase.AssertLogged(AssetCase.FirstVisit, site);
+            await page.GotoAsync("/", ct);
+            AssetCase.AssertLogged(AssetCase.SecondVisit, site);
+        });
+    }
+}
