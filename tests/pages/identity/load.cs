@@ -1,0 +1,15 @@
+#:sdk Orca.Sdk@2.3.0
+#:package Orca.Pages@2.3.0
+
+var test = LoadTest.Create(args);
+var users = DataFeed.Unique(test.Data("users.csv").ReadCsv(row => (Name: row["name"], Password: row["password"])));
+await test.Scenario("write", Load.Iterations(20, users: 20).For(minutes: 5), async (user, ct) =>
+{
+    var (name, password) = users.Next(user);
+    var page = await user.OpenPageAsync("/Notes", ct);
+    await page.Fill("Email", name).Fill("Password", password).ClickAsync("Log in", ct);
+    var title = user.Unique("Shopping");
+    await page.Fill("Title", title).ClickAsync("Save", ct);
+    await page.EnsureText(title).ClickAsync("Logout", ct);
+    page.EnsureText("Register");
+}).RunAsync();
