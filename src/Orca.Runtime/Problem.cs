@@ -43,6 +43,9 @@ internal enum ProblemCode
 
     UnknownEnvironment,
 
+    /// <summary>Too few drones joined, or got ready.</summary>
+    NoQuorum,
+
     /// <summary>A length was given without a load, for a scenario with several stages.</summary>
     SeveralStages,
 

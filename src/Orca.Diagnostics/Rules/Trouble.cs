@@ -48,8 +48,7 @@ internal sealed record Trouble
         }
 
         var endpoints = report.Scenarios.SelectMany(scenario => scenario.Measured.Endpoints).Select(endpoint => endpoint.Name).ToList();
-        var named = slow.ConvertAll(threshold =>
-            endpoints.Where(name => threshold.Text.Contains(name, StringComparison.Ordinal)).MaxBy(name => name.Length));
+        var named = slow.ConvertAll(threshold => endpoints.Find(name => name == threshold.Step));
         var requests = report.Intervals.Sum(interval => interval.Total.Http?.Requests ?? 0);
         var iterations = report.Intervals.Sum(interval => interval.Total.Started);
         var isClosed = report.Intervals.Any(interval => interval.Total.UsersAsked > 0);

@@ -5,6 +5,7 @@ using Orca.Measurement.Histograms;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Results.Diagnosing;
+using Orca.Results.Findings;
 using Orca.Results.Judging;
 using Orca.Results.Merging;
 
@@ -21,9 +22,10 @@ internal static class ReportBuilder
     {
         var (plan, ending) = (run.Plan, run.Ending);
         var loads = ending.Started ? [.. Enumerable.Range(0, plan.Scenarios.Length).Select(run.Judged.GetLoad)] : ImmutableArray<ScenarioCompleteness>.Empty;
-        thresholds = GeneratorLimits.Weigh(run, thresholds);
-        var wording = new VerdictWording(run, thresholds);
-        var reasons = VerdictJudge.Judge(run, thresholds, wording);
+        run.Thresholds = GeneratorLimits.Weigh(run, thresholds);
+        var findings = VerdictJudge.Judge(run);
+        var reasons = findings.Where(finding => finding.IsReason).Select(finding => finding.ToReason()).ToImmutableArray();
+        var notes = findings.Where(finding => finding is { Severity: Severity.Note, Mention: Mention.None });
         var verdict = VerdictJudge.Decide(reasons);
         var roster = run.Started.Drones.ToDictionary(drone => new MemberKey(drone.Id, drone.Life));
         var report = new RunReport
@@ -31,11 +33,12 @@ internal static class ReportBuilder
             RunId = run.Started.RunId,
             Name = plan.Name,
             Swarm = run.Started.Swarm,
-            Sentence = StreamWording.AddLosses(wording.Summarize(reasons), run, verdict),
+            Sentence = new FirstSentence(run, findings).Write(),
             Verdict = verdict,
             ExitCode = VerdictJudge.ExitCode(verdict, ending),
             Reasons = reasons,
-            Notes = [.. wording.Notes(verdict), .. run.Series.Limit.Notes],
+            Remarks = [.. findings.Where(finding => !finding.IsReason).Select(finding => finding.ToReason())],
+            Notes = [.. notes.Select(note => note.Describe()), .. run.Series.Limit.Notes],
             StartTime = ending.Started ? run.Started.StartTime : null,
             EndTime = ending.EndTime,
             RunTime = ending.RunTime,
@@ -45,7 +48,7 @@ internal static class ReportBuilder
             LoadChanges = run.Changes,
             Packages = run.Started.Packages,
             Tags = Redaction.HideCredentials(plan).Tags,
-            Thresholds = thresholds,
+            Thresholds = run.Thresholds,
             Totals = BuildMeasured(run.Judged, JudgedWork.SwarmName),
             TracesSent = plan.Traces is null ? null : run.Members.Sum(member => member.Newest?.Scenarios.Sum(one => one.Traces.Count)),
             Scenarios = [.. plan.Scenarios.Select((scenario, i) => BuildScenario(run, scenario, i))],
@@ -62,7 +65,7 @@ internal static class ReportBuilder
             Detail = ending.Started ? new(run.Totals.Measured, run.Totals.WarmUp) : null,
         };
         return Patterns.Find(report, plan) is [_, ..] patterns
-            ? ThresholdAdvice.YieldToDiagnosis(report with { Diagnosis = new() { Patterns = patterns } })
+            ? Ranking.YieldToDiagnosis(report with { Diagnosis = new() { Patterns = patterns } })
             : report;
     }
 

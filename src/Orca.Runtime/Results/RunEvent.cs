@@ -13,6 +13,15 @@ public sealed record RunEvent(RunEventKind Kind, DateTimeOffset Time, string Tex
 
     /// <summary>Gets the drone that the event is about, or <see langword="null"/>.</summary>
     public string? Drone { get; init; }
+
+    /// <summary>Gets what happened, such as <c>load-started</c>. Later versions can add codes. Reports before 2.3 have none.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>Gets the threshold that the event is about, as written in the plan, or <see langword="null"/>.</summary>
+    public string? Threshold { get; init; }
+
+    /// <summary>Gets the reason that the drone gave, which the text quotes, or <see langword="null"/>.</summary>
+    public string? Reason { get; init; }
 }
 
 /// <summary>The kinds of events of a run.</summary>

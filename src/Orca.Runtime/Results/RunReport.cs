@@ -37,6 +37,9 @@ public sealed record RunReport
     /// <summary>Gets all reasons for the verdict, the decisive ones first; empty if the run passed.</summary>
     public ImmutableArray<VerdictReason> Reasons { get; init; } = [];
 
+    /// <summary>Gets the findings that didn't change the verdict, with their codes: the warnings, and then the notes.</summary>
+    public ImmutableArray<VerdictReason> Remarks { get; init; } = [];
+
     /// <summary>Gets why the target was slow, or <see langword="null"/> if there is nothing to say.</summary>
     public Diagnosis? Diagnosis { get; init; }
 
@@ -209,6 +212,21 @@ public sealed record VerdictReason
     /// <summary>Gets what to do about it, or <see langword="null"/> if another reason has the same advice.</summary>
     public string? Advice { get; init; }
 
+    /// <summary>Gets the kind of finding, such as <c>stuck-users</c>. Later versions can add codes. Reports before 2.3 have none.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>Gets the figures of that kind by name. Times are in milliseconds, and shares from 0 to 1.</summary>
+    public ImmutableSortedDictionary<string, double> Figures { get; init; } = ImmutableSortedDictionary<string, double>.Empty;
+
+    /// <summary>Gets the kind of advice, such as <c>look-at-step</c>, or <see langword="null"/>.</summary>
+    public string? AdviceCode { get; init; }
+
+    /// <summary>Gets the fault of the swarm that explains it, such as <c>drone-lost</c>, or <see langword="null"/>.</summary>
+    public string? Because { get; init; }
+
+    /// <summary>Gets the step, endpoint, check, channel, or kind of error that it points to, or <see langword="null"/>.</summary>
+    public string? Subject { get; init; }
+
     /// <summary>Gets the threshold that the reason is about, as written in the plan, or <see langword="null"/>.</summary>
     public string? Threshold { get; init; }
 
@@ -224,19 +242,8 @@ public sealed record VerdictReason
     /// <summary>Gets the periods in which the problem occurred; empty if they aren't known.</summary>
     public ImmutableArray<RunWindow> Windows { get; init; } = [];
 
-    /// <summary>Gets whose limit the run has met. Not stored, like the following.</summary>
+    /// <summary>Gets whose limit the run has met. Not stored.</summary>
     internal LimitOwner Limit { get; init; }
-
-    /// <summary>Gets the first failed request that the reason is about, or null.</summary>
-    internal FailedRequest? Request { get; init; }
-
-    /// <summary>Gets how many failed requests the reason accounts for.</summary>
-    internal long RequestsTold { get; init; }
-
-    /// <summary>Gets the length of a sentence about the cause at the start of <see cref="Text"/>, or 0.</summary>
-    internal int LeadLength { get; init; }
-
-    internal bool NamesStuckUsers { get; init; }
 }
 
 /// <summary>Whose limit a run has met.</summary>

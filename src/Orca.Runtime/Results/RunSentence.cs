@@ -10,11 +10,17 @@ public sealed record RunSentence(string Text)
     /// <summary>Gets what to do next, or <see langword="null"/>.</summary>
     public string? Advice { get; init; }
 
+    /// <summary>Gets the code of the finding that the sentence begins with, or <c>passed</c>. Reports before 2.3 have none.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>Gets the kind of advice, or <see langword="null"/>.</summary>
+    public string? AdviceCode { get; init; }
+
     /// <summary>Gets the first request that failed, or <see langword="null"/> if the sentence isn't about failed requests.</summary>
     public FailedRequest? Request { get; init; }
 
     /// <summary>
-    /// Gets whether the run passed with stuck users, a growing backlog, or failed requests that no threshold allowed for.
+    /// Gets whether the run passed with something that no threshold allowed for, such as stuck users, failed requests, or failed checks.
     /// </summary>
     public bool IsWarning { get; init; }
 

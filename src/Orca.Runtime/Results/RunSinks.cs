@@ -66,7 +66,7 @@ internal sealed class RunSinks(IReadOnlyList<IRunSink> sinks, TimeProvider clock
             {
                 if ((await sink.StoreAsync(report, ct)).TryGet(out var stored, out var found))
                 {
-                    report = Judging.ThresholdAdvice.YieldToDiagnosis(stored) with { Folder = report.Folder ?? stored.Folder };
+                    report = Findings.Ranking.YieldToDiagnosis(stored) with { Folder = report.Folder ?? stored.Folder };
                 }
                 else
                 {

@@ -3,6 +3,9 @@ namespace Orca.Results;
 /// <summary>The result of a threshold.</summary>
 public sealed record ThresholdResult
 {
+    /// <summary>The share of a limit on a time below which a delay can't matter.</summary>
+    internal const double NotableShare = 0.1;
+
     /// <summary>Gets the threshold as written in the plan.</summary>
     public required string Text { get; init; }
 
@@ -40,8 +43,19 @@ public sealed record ThresholdResult
     public bool EndedRun { get; init; }
 
     /// <summary>Gets what to do if it is undecided for another reason than the drones' load. Not stored.</summary>
-    internal string? Advice { get; init; }
+    internal Advice? Advice { get; init; }
+
+    /// <summary>Gets the step or endpoint that the threshold is about, or null. Not stored.</summary>
+    internal string? Step { get; init; }
+
+    /// <summary>Gets the reason of a threshold with a value without its subject, such as <c>was 3 s.</c> Not stored.</summary>
+    internal string? Predicate { get; init; }
 
     /// <summary>Gets what the threshold is about: its text up to the operator.</summary>
     internal string Subject => Text[..Math.Max(0, Text.LastIndexOfAny(['<', '>', '=', '!']))].TrimEnd('<', '>', '=', '!', ' ');
+
+    internal ThresholdResult Saying(string predicate) => this with { Predicate = predicate, Reason = $"It {predicate}" };
+
+    internal ThresholdResult Adding(string sentence) =>
+        Predicate is null ? this with { Reason = $"{Reason} {sentence}" } : Saying($"{Predicate} {sentence}");
 }

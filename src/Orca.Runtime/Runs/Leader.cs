@@ -96,7 +96,7 @@ internal sealed class Leader
         await _results.OpenAsync(_version, ct);
         foreach (var warning in _prepared?.Warnings.AddRange(_prepared.Plan.Warnings) ?? [])
         {
-            _results.Note(RunEventKind.Warning, warning);
+            _results.Note(RunEventKind.Warning, "plan-warning", warning);
         }
 
         var period = TimeSpan.FromTicks(Math.Clamp(_plan!.Interval.Ticks / 2, RunTimings.HeartbeatPeriod.Ticks / 5, RunTimings.HeartbeatPeriod.Ticks));
@@ -227,13 +227,13 @@ internal sealed class Leader
 
         if (_prepared is null)
         {
-            _results.Note(RunEventKind.Phase, $"{_options.Leader} takes over the run.");
+            _results.Note(RunEventKind.Phase, "leader-changed", $"{_options.Leader} takes over the run.");
         }
 
         // A store in memory always answers. There, a pause means that this process stood still, which the drones measure.
         if (_options.LocalDrones is null && pause > RunTimings.DisconnectedAfter && _results.RunTime is { } now && now > pause)
         {
-            _results.Note(RunEventKind.Warning, $"The leader had no answer from the swarm from run time {(now - pause.Value).TotalSeconds:0.0} s to {now.TotalSeconds:0.0} s.");
+            _results.Note(RunEventKind.Warning, "redis-away", $"The leader had no answer from the swarm from run time {(now - pause.Value).TotalSeconds:0.0} s to {now.TotalSeconds:0.0} s.");
         }
 
         ListRun();
@@ -298,6 +298,7 @@ internal sealed class Leader
             Stop = Stop,
             LoadRequests = _view.LoadRequests,
             FailedThreshold = _results.FailedThreshold,
+            IsTargetUnreachable = _results.Ledger?.IsTargetUnreachable() == true,
         };
     }
 
@@ -385,7 +386,7 @@ internal sealed class Leader
 
             if (PartFailures.OfSwarm(last, _view.GetMembers()) is { } failure)
             {
-                _results.Note(RunEventKind.Warning, failure.Text, failure.Drone);
+                _results.Note(RunEventKind.Warning, "swarm-teardown", failure.Text, failure.Drone);
             }
 
             if (_prepared?.TearDown is { } tearDown && await tearDown().WaitAsync(ct) is { } unclean)

@@ -56,6 +56,7 @@ internal static class RunDecisions
             + (run.Mismatched is [var first, ..] ? $" {first.Mismatch}" : "")
             + (run.Mismatched.Count > 1 ? $" In all, {run.Mismatched.Count} drones have another protocol version." : ""))
         {
+            Code = ProblemCode.NoQuorum,
             Advice = run.Mismatched.Count > 0 ? SwarmJson.VersionAdvice
                 : run.Busy.Count > 0 ? "Wait until the drones are idle, raise the plan's joinTimeout, or start more drones."
                 : "Start more drones in this swarm, allow them to load the package, or lower the quorum.",
@@ -125,7 +126,8 @@ internal static class RunDecisions
         if (left.Count < run.Plan.Quorum.Min)
         {
             var dropped = roster.Where(entry => entry.State == RosterState.Dropped).Select(entry => $"{entry.Drone}: {entry.Reason}");
-            return Abort(run, new($"{left.Count} of {run.Plan.Quorum.Min} drones are ready; left out: {string.Join("; ", dropped)}"), roster);
+            var what = $"{left.Count} of {run.Plan.Quorum.Min} drones are ready; left out: {string.Join("; ", dropped)}";
+            return Abort(run, new(what) { Code = ProblemCode.NoQuorum }, roster);
         }
 
         var setUpBy = left.Exists(entry => entry.Member == run.Document.SwarmSetUpBy) || run.Document.SwarmIsSetUp ? run.Document.SwarmSetUpBy : left[0].Member;
@@ -190,6 +192,11 @@ internal static class RunDecisions
         {
             var end = new EarlyEnd(0, $"The run was stopped: {stop.Reason}", Interrupted: stop.Interrupted) { Limit = stop.Limit };
             return new(End(document, run, end));
+        }
+
+        if (document.Ended is null && run.IsTargetUnreachable)
+        {
+            return new(End(document, run, new(0, "Every connection failed and ends the load.", ByThreshold: true)));
         }
 
         if (document.Ended is null && run.FailedThreshold is { } threshold)
@@ -291,6 +298,8 @@ internal sealed record RunStatus
 
     /// <summary>The threshold that ends the load because it failed, or null.</summary>
     public string? FailedThreshold { get; init; }
+
+    public bool IsTargetUnreachable { get; init; }
 
     public MemberView? Find(string member) => Members.GetValueOrDefault(member);
 }

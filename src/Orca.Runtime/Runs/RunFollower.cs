@@ -73,7 +73,9 @@ internal sealed class RunFollower : IAsyncDisposable
         if (_results.RunTime is not { } elapsed)
         {
             _results.Begin(RunOutline.Start(_options, _plan!, last, last.Announced), start: null);
-            ending = new() { EndTime = last.Announced, RunTime = TimeSpan.Zero, Aborted = new(last.Reason ?? "The load never began.") };
+            var code = _view.Stop is null ? ProblemCode.NoQuorum : ProblemCode.None;
+            var problem = new Problem(last.Reason ?? "The load never began.") { Code = code };
+            ending = new() { EndTime = last.Announced, RunTime = TimeSpan.Zero, Aborted = problem };
         }
         else if (await _results.ReadSnapshotsAsync(_view, [.. last.Roster.Select(entry => entry.Member)], ct))
         {
@@ -124,7 +126,7 @@ internal sealed class RunFollower : IAsyncDisposable
             _storedEvents++;
             if (StoredResults.DecodeEvent(stored[name].Value).TryGet(out var happened, out _) && happened.Kind != RunEventKind.ThresholdFailed)
             {
-                _results.Note(happened.Kind, happened.Text, happened.Drone);
+                _results.Note(happened);
             }
         }
     }

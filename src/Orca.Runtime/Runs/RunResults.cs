@@ -103,25 +103,27 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     {
         if (options.Sender?.Status is { } transfer)
         {
-            Note(RunEventKind.Phase, transfer);
+            Note(RunEventKind.Phase, "package-transfer", transfer);
         }
 
         _ledger?.Follow(run.Document.Changes ?? []);
-        foreach (var (kind, text, drone) in RunEvents.GetAll(run))
+        foreach (var happened in RunEvents.GetAll(run))
         {
-            Note(kind, text, drone);
+            Note(happened);
         }
     }
 
+    public void Note(RunEventKind kind, string code, string text, string? drone = null) => Note(RunEvents.Create(kind, code, text, drone));
+
     /// <summary>Adds an event, unless this or an earlier leader has told the same text before.</summary>
-    public void Note(RunEventKind kind, string text, string? drone = null)
+    public void Note(RunEvent happened)
     {
-        if (!_noted.Add(text))
+        if (!_noted.Add(happened.Text))
         {
             return;
         }
 
-        var happened = new RunEvent(kind, options.Clock.GetUtcNow(), text) { Drone = drone, RunTime = RunTime };
+        happened = happened with { Time = options.Clock.GetUtcNow(), RunTime = RunTime };
         if (_ledger is null)
         {
             _eventsBeforeStart.Add(happened);
@@ -210,7 +212,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     {
         foreach (var failure in await _relay!.PublishAsync(runTime, end, ct))
         {
-            Note(RunEventKind.Warning, failure);
+            Note(RunEventKind.Warning, "series-failed", failure);
         }
     }
 

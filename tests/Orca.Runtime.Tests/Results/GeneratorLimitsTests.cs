@@ -49,13 +49,13 @@ public sealed class GeneratorLimitsTests
     }
 
     [Fact]
-    public void BrokenAbortingThresholds_NoRequestGotAPort_DoesNotEndTheRunAsUnreachable()
+    public void IsTargetUnreachable_NoRequestGotAPort_DoesNotEndTheRunAsUnreachable()
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 60)));
         run.Drones[0].Iterate(100, error: LimitKind.Ports).Requests("(http)", 100, LimitKind.Ports);
 
         run.Report(1);
 
-        Assert.Empty(run.Ledger.BrokenAbortingThresholds());
+        Assert.False(run.Ledger.IsTargetUnreachable());
     }
 }

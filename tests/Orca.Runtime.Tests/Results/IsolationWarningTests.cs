@@ -20,5 +20,7 @@ public sealed class IsolationWarningTests
             IsolationWarning.GetNotes(events));
     }
 
-    private static RunEvent Warn(string drone, string text) => new(RunEventKind.Warning, DateTimeOffset.UnixEpoch, text) { Drone = drone };
+    // As a leader before 2.3 stored it.
+    private static RunEvent Warn(string drone, string text) =>
+        LegacyLeader.Complete(new(RunEventKind.Warning, DateTimeOffset.UnixEpoch, text) { Drone = drone })!;
 }

@@ -34,7 +34,7 @@ public sealed class RunDecisionsTests
     {
         var events = RunEvents.GetAll(Announced("a") with { SinceLastStep = TimeSpan.FromSeconds(seconds) });
 
-        Assert.Equal(text, events.SingleOrDefault(happened => happened.Kind == RunEventKind.Phase).Text);
+        Assert.Equal(text, events.SingleOrDefault(happened => happened.Kind == RunEventKind.Phase)?.Text);
     }
 
     [Fact]
@@ -175,7 +175,8 @@ public sealed class RunDecisionsTests
 
         var ended = run with { Document = Decide(run)!.Next };
 
-        Assert.Contains((RunEventKind.StopRequested, "pay p99 < 1s failed and ends the load.", null), RunEvents.GetAll(ended));
+        Assert.Contains(
+            RunEvents.Create(RunEventKind.StopRequested, "ended-by-threshold", "pay p99 < 1s failed and ends the load."), RunEvents.GetAll(ended));
     }
 
     private static Decision? Decide(RunStatus run) => RunDecisions.Decide(run);

@@ -156,7 +156,7 @@ public sealed partial class DocumentsTests
     private static partial Regex Fences();
 
     // A file that begins with these lines runs by itself, and .ci/programs builds it. What follows is in a sample or in Snippets.cs.
-    [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.2\.0\n(#:package .*\n|using [\w.]+;\n)*")]
+    [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.3\.0\n(#:package .*\n|using [\w.]+;\n)*")]
     private static partial Regex SdkLine();
 
     [GeneratedRegex(@"\w+\.Urls\.Single\(\)")]

@@ -129,7 +129,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     {
         var overall = Conditions.Where(condition => condition.Step is null).ToLookup(condition => condition.Statistic.Kind);
         var requests = Failures.Of(report.Scenarios[0])[new(FailureSource.Requests)];
-        var allowed = overall[StatisticKind.Errors].Select(limit => limit.InPercent ? limit.Value * requests.All : limit.Value).DefaultIfEmpty(VerdictJudge.DefaultErrors * requests.All).Min();
+        var allowed = overall[StatisticKind.Errors].Select(limit => limit.InPercent ? limit.Value * requests.All : limit.Value).DefaultIfEmpty(FailedWork.DefaultLimit * requests.All).Min();
         return overall.Contains(StatisticKind.HttpErrors) || requests.Failed <= allowed
             ? null
             : new() { Verdict = Verdict.Failed, Text = $"{Figures.Percent(requests.Share)} of the requests failed ({RequestText.ListResponses(RequestText.OfSteps(report))})." };

@@ -59,7 +59,7 @@ internal static class RequestText
         var (endpoints, limits) = (Endpoints(report), report.Thresholds.Where(threshold => threshold.Unit == "ms").ToList());
         var hasLead = report.Diagnosis?.First is not null || limits.Exists(limit => !limit.Passed);
         var cannotMatter = limits.Count > 0 && endpoints.TrueForAll(endpoint =>
-            limits.TrueForAll(limit => !(endpoint.Times?.P95 >= Judging.VerdictWording.NotableOfLimit * limit.Limit)));
+            limits.TrueForAll(limit => !(endpoint.Times?.P95 >= ThresholdResult.NotableShare * limit.Limit)));
         return endpoints.Count > 1 && !hasLead && !cannotMatter ? Slowest(endpoints, "p95", endpoint => endpoint.Times?.P95) : null;
     }
 

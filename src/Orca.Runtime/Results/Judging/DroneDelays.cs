@@ -80,7 +80,7 @@ internal sealed class DroneDelays
         !KeptUp(work) && work.ServiceOk.Plus(work.ServiceFailed) is { Count: > 0 } service ? Math.Min(1, _schedulingDelay.Value.Mean / service.Mean) : 0;
 
     /// <summary>Explains why the drones didn't keep up with the work of all scenarios, and what to do about it.</summary>
-    public (string What, string Advice) Diagnose(ScenarioMeasurement work)
+    public (string What, Advice Advice) Diagnose(ScenarioMeasurement work)
     {
         if (_members.MaxBy(member => member.BusiestShare) is { BusiestShare: >= BusyMachine, Newest.Health: var full } fullest)
         {
@@ -88,18 +88,19 @@ internal sealed class DroneDelays
             var who = _run.IsLocal ? "Orca" : $"Drone {fullest.Key.Drone}";
             return (
                 $"{who} used {WholePercent(fullest.BusiestShare)} of the {processors} that it may use.",
-                ExplainHandshakes(work) + AdviseDrones(work));
+                new("add-drones", ExplainHandshakes(work) + AdviseDrones(work)));
         }
 
         var busiest = _members.MaxBy(member => member.Newest!.Health.MachineShare);
         if (busiest?.Newest!.Health.MachineShare is not >= BusyMachine && IsOver(MergeWaits(work), work))
         {
-            return ("Requests waited for a free HTTP/2 stream.", "Give each user separate connections: add \"http\": { \"connections\": \"perUser\" } to the plan.");
+            return ("Requests waited for a free HTTP/2 stream.", new("separate-connections",
+                "Give each user separate connections: add \"http\": { \"connections\": \"perUser\" } to the plan."));
         }
 
         if (busiest?.Newest!.Health is not { MachineShare: { } inUse } health)
         {
-            return ("The drones didn't keep up.", "Close other programs on their machines, or run more drones.");
+            return ("The drones didn't keep up.", new("free-processors", "Close other programs on their machines, or run more drones."));
         }
 
         var host = _run.Drones.FirstOrDefault(drone => drone.Id == busiest.Key.Drone)?.Host;
@@ -109,16 +110,17 @@ internal sealed class DroneDelays
             return (
                 $"The drones didn't keep up, though {machine} had free processors ({WholePercent(inUse)} in use).",
                 _run.Packages is [{ Id: BuiltInPackage.Id }] || !_members.Any(HadBlockedThreads)
-                    ? "Something held them up for moments, such as another program or a virtual machine's host. Run again, or on a quieter machine."
-                    : "Check the test for code that blocks a thread, such as .Result or Thread.Sleep.");
+                    ? new("run-again", "Something held them up for moments, such as another program or a virtual machine's host. "
+                        + "Run again, or on a quieter machine.")
+                    : new("avoid-blocking", "Check the test for code that blocks a thread, such as .Result or Thread.Sleep."));
         }
 
         var own = Math.Min(1, health.Processor / health.MachineBusy);
         return (
             $"{char.ToUpperInvariant(machine[0])}{machine[1..]} was busy: {WholePercent(inUse)} of its processors were in use, {WholePercent(own)} of that by Orca.",
-            ExplainHandshakes(work)
-            + (own < 0.5 ? "Close other programs, or run the drones on other machines."
-                : "Run the drones on more machines, or lower the load."));
+            own < 0.5
+                ? new("free-processors", ExplainHandshakes(work) + "Close other programs, or run the drones on other machines.")
+                : new("add-machines", ExplainHandshakes(work) + "Run the drones on more machines, or lower the load."));
     }
 
     private string ExplainHandshakes(ScenarioMeasurement work)

@@ -7,6 +7,9 @@ namespace Orca.Results.Judging;
 /// <summary>What failed in one scenario, and which thresholds cover it.</summary>
 internal sealed class FailedWork
 {
+    /// <summary>The maximum share of failed iterations, unless the plan sets a limit.</summary>
+    public const double DefaultLimit = 0.01;
+
     private readonly List<(Threshold Planned, ThresholdResult Result)> _limits;
 
     public FailedWork(RunOutcome run, ImmutableArray<ThresholdResult> results, int scenario)

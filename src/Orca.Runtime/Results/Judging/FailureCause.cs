@@ -7,14 +7,25 @@ namespace Orca.Results.Judging;
 /// <summary>Explains why iterations or requests of a scenario failed.</summary>
 /// <param name="What">The cause, such as <c>localhost:5080 refused connections</c>. For a failure of the test itself, how it failed.</param>
 /// <param name="Advice">What to do about it.</param>
-internal sealed record FailureCause(string What, string Advice)
+internal sealed record FailureCause(string What, Advice Advice)
 {
-    /// <summary>The start of the advice that a run with <c>--once</c> has already followed.</summary>
-    public const string RunOnce = "Run it with --once";
+    public static readonly Advice CheckForCrash = new("check-for-crash", "Check the target's log: it may have crashed or restarted.");
 
     private const string GrpcError = "RpcException";
-    private const string ProxyAdvice = "Check the proxy and its password, or send directly with --set http.proxy=none.";
-    private const string NoRowsAdvice = "Provide a row for each call of the feed, or use Circular or Random.";
+
+    private static readonly Advice CheckLog = new("check-log", "Check the target's log.");
+    private static readonly Advice ProxyAdvice =
+        new("check-proxy", "Check the proxy and its password, or send directly with --set http.proxy=none.");
+    private static readonly Advice NoRowsAdvice =
+        new("provide-rows", "Provide a row for each call of the feed, or use Circular or Random.");
+    private static readonly Advice RedirectAdvice =
+        new(Advice.RunOnce, "Run it with --once to see each redirect, and check the login and its cookies.")
+        {
+            Rest = new("check-cookies", "Check the login and its cookies."),
+        };
+
+    /// <summary>The endpoint of the failed requests, or their host if they didn't get as far; empty if the test itself failed.</summary>
+    public string Where { get; init; } = "";
 
     /// <summary>The status or error kind of the failed requests; empty if the test itself failed.</summary>
     public string Kind { get; init; } = "";
@@ -41,8 +52,8 @@ internal sealed record FailureCause(string What, string Advice)
     /// <summary>Explains why a step failed that belongs to no iteration.</summary>
     public static FailureCause Find(StepMeasurement step) => Find(step.Errors, [step], step.Failed, isDown: step.Ok == 0);
 
-    /// <summary>Says when iterations began to fail, unless they could have passed by chance before.</summary>
-    public static string Since(RunOutcome run, List<int> scenarios)
+    /// <summary>Finds when iterations began to fail, unless they could have passed by chance before.</summary>
+    public static (TimeSpan? From, TimeSpan? To) Since(RunOutcome run, List<int> scenarios)
     {
         var intervals = run.Series.Closed.Where(interval => !interval.Correction && interval.From >= run.Plan.WarmUp)
             .Select(interval => (interval.From, interval.To, Failed: scenarios.Sum(scenario => interval.Scenarios[scenario].Failed), Ok: scenarios.Sum(scenario => interval.Scenarios[scenario].Ok)))
@@ -50,18 +61,17 @@ internal sealed record FailureCause(string What, string Advice)
         var (first, last) = (intervals.FindIndex(interval => interval.Failed > 0), intervals.FindLastIndex(interval => interval.Failed > 0));
         if (first <= 0)
         {
-            return "";
+            return default;
         }
 
         var failing = intervals[first..(last + 1)];
         var passes = (double)failing.Sum(interval => interval.Ok) / failing.Sum(interval => interval.Ok + interval.Failed);
         if (!IsNoChance(intervals[..first]))
         {
-            return "";
+            return default;
         }
 
-        var from = Figures.Time(intervals[first].From.TotalMilliseconds);
-        return IsNoChance(intervals[(last + 1)..]) ? $" from {from} to {Figures.Time(intervals[last].To.TotalMilliseconds)}" : $" from {from} on";
+        return (intervals[first].From, IsNoChance(intervals[(last + 1)..]) ? intervals[last].To : null);
 
         bool IsNoChance(List<(TimeSpan From, TimeSpan To, long Failed, long Ok)> passed) => Math.Pow(passes, passed.Sum(interval => interval.Ok)) < 0.001;
     }
@@ -78,7 +88,7 @@ internal sealed record FailureCause(string What, string Advice)
 
         if (thrown?.Kind == ListenerMeasurement.ConnectionLost)
         {
-            return new("with a lost connection", "Check the target's log: it may have crashed or restarted.") { Count = thrown.Count };
+            return new("with a lost connection", CheckForCrash) { Count = thrown.Count };
         }
 
         var isRequest = thrown is null || HttpMeasurement.IsOfRequest(thrown.Kind);
@@ -94,7 +104,7 @@ internal sealed record FailureCause(string What, string Advice)
         // If most failures had no failed request, the test itself failed.
         return candidates is [var first, ..] && (Names(thrown, first.Error.Kind) || first.Error.Count * 2 >= failed)
             ? FromRequest(first.Http, first.Error, isDown, work)
-            : new(thrown is null ? "for a reason that wasn't recorded" : FromTest(thrown), $"{RunOnce} to see each step.")
+            : new(thrown is null ? "for a reason that wasn't recorded" : FromTest(thrown), new(Advice.RunOnce, "Run it with --once to see each step."))
             {
                 Count = thrown?.Count ?? failed,
             };
@@ -143,44 +153,57 @@ internal sealed record FailureCause(string What, string Advice)
         {
             Request = line.Length > 0 ? new(line, status, detail) : null,
             Kind = error.Kind,
+            Where = IsOfHost(error.Kind, detail) ? host : request,
             Count = error.Count,
             IsOnlyResponse = HttpMeasurement.IsStatus(error.Kind) && error.Count == http.Requests,
         };
     }
 
+    private static bool IsOfHost(string kind, string detail) =>
+        HttpMeasurement.IsUnreachable(kind) || (kind == HttpMeasurement.ResponseEnded && detail != HttpMeasurement.EndedAfterHeaders);
+
     private static (string Head, string Tail) Split(string text, char at) =>
         text.IndexOf(at, StringComparison.Ordinal) is >= 0 and var index ? (text[..index], text[(index + 1)..]) : (text, "");
 
-    private static string Advise(string status) => status switch
+    private static Advice Advise(string status) => status switch
     {
-        "401" or "403" or "grpc:Unauthenticated" or "grpc:PermissionDenied" => "Check the login or the token that the test sends.",
-        "404" or "grpc:Unimplemented" => "Check the target's address and the path in the test.",
+        "401" or "403" or "grpc:Unauthenticated" or "grpc:PermissionDenied" =>
+            new("check-login", "Check the login or the token that the test sends."),
+        "404" or "grpc:Unimplemented" => new("check-path", "Check the target's address and the path in the test."),
         "407" => ProxyAdvice,
-        "429" or "grpc:ResourceExhausted" => "The target limits requests: raise its limit, or lower the load.",
-        ['4', _, _] or "grpc:InvalidArgument" or "grpc:NotFound" or "grpc:AlreadyExists" or "grpc:FailedPrecondition" or "grpc:OutOfRange" => "Check what the test sends.",
-        _ => "Check the target's log.",
+        "429" or "grpc:ResourceExhausted" => new("raise-rate-limit", "The target limits requests: raise its limit, or lower the load."),
+        ['4', _, _] or "grpc:InvalidArgument" or "grpc:NotFound" or "grpc:AlreadyExists" or "grpc:FailedPrecondition" or "grpc:OutOfRange" =>
+            new("check-request", "Check what the test sends."),
+        _ => CheckLog,
     };
 
-    private static (string What, string Advice) Explain(string kind, string detail, string request, string host, string hostName, bool isDown) => kind switch
+    private static (string What, Advice Advice) Explain(string kind, string detail, string request, string host, string hostName, bool isDown) => kind switch
     {
         "HttpRequestException.ConnectionError" when detail.Contains("refused", StringComparison.OrdinalIgnoreCase) =>
-            ($"{host} refused connections", isDown ? "Start the target, or correct its address." : "Check the target's log: it may have crashed or restarted."),
-        "HttpRequestException.ConnectionError" => ($"{host} can't be reached ({detail})", "Check the target's address, the network, and firewalls."),
+            ($"{host} refused connections", isDown ? new("start-target", "Start the target, or correct its address.") : CheckForCrash),
+        "HttpRequestException.ConnectionError" => ($"{host} can't be reached ({detail})",
+            new("check-network", "Check the target's address, the network, and firewalls.")),
         HttpMeasurement.UnreachableProxy => ($"The proxy for {host} can't be reached ({detail})", ProxyAdvice),
         "HttpRequestException.ProxyTunnelError" => ($"The proxy opened no connection to {host} ({detail})", ProxyAdvice),
-        "HttpRequestException.NameResolutionError" => ($"The host name '{hostName}' is unknown", "Correct the target's address, or check DNS."),
-        "HttpRequestException.SecureConnectionError" => (ExplainCertificate(detail, host), "To accept any certificate, set http.trust to any, for example with --set http.trust=any."),
+        "HttpRequestException.NameResolutionError" => ($"The host name '{hostName}' is unknown",
+            new("check-dns", "Correct the target's address, or check DNS.")),
+        "HttpRequestException.SecureConnectionError" => (ExplainCertificate(detail, host),
+            new("trust-certificate", "To accept any certificate, set http.trust to any, for example with --set http.trust=any.")),
         HttpMeasurement.ResponseEnded when detail == Sentence(HttpMeasurement.EndedAfterHeaders) =>
-            ($"{request} broke off in the middle of its response", "Check the target's log."),
-        HttpMeasurement.ResponseEnded => ($"{host} closed connections without a response", "Check the target's log."),
-        HttpMeasurement.KeepAlive => ($"{host} closed idle keep-alive connections just as {request} was sent", "Orca can't safely send such a request again. Raise the target's keep-alive timeout, or let it send a Keep-Alive header."),
-        HttpMeasurement.UndecodableBody => ($"{request} answered with a body that can't be decoded ({detail})", "Check the Content-Encoding that the target sends."),
-        HttpMeasurement.BodyTooLarge => ($"{request} answered with a body that is too large to keep in memory", "Read it as a stream, for example with GetStreamAsync."),
-        HttpMeasurement.TooManyRedirects =>
-            ($"{request} redirected without end", $"{RunOnce} to see each redirect, and check the login and its cookies."),
-        nameof(TimeoutException) => ($"{request} gave {detail}", "Make the target faster, lower the load, or raise the timeout."),
-        HttpMeasurement.Interrupted => ($"{request} gave {detail}", "Check the target's log, or raise the plan's grace."),
-        _ => ($"{request} failed with {kind}: {detail}", "Check the target's log."),
+            ($"{request} broke off in the middle of its response", CheckLog),
+        HttpMeasurement.ResponseEnded => ($"{host} closed connections without a response", CheckLog),
+        HttpMeasurement.KeepAlive => ($"{host} closed idle keep-alive connections just as {request} was sent",
+            new("raise-keep-alive", "Orca can't safely send such a request again. Raise the target's keep-alive timeout, or let it send a Keep-Alive header.")),
+        HttpMeasurement.UndecodableBody => ($"{request} answered with a body that can't be decoded ({detail})",
+            new("check-encoding", "Check the Content-Encoding that the target sends.")),
+        HttpMeasurement.BodyTooLarge => ($"{request} answered with a body that is too large to keep in memory",
+            new("read-as-stream", "Read it as a stream, for example with GetStreamAsync.")),
+        HttpMeasurement.TooManyRedirects => ($"{request} redirected without end", RedirectAdvice),
+        nameof(TimeoutException) => ($"{request} gave {detail}",
+            new("speed-up-or-raise-timeout", "Make the target faster, lower the load, or raise the timeout.")),
+        HttpMeasurement.Interrupted => ($"{request} gave {detail}",
+            new("check-log-or-raise-grace", "Check the target's log, or raise the plan's grace.")),
+        _ => ($"{request} failed with {kind}: {detail}", CheckLog),
     };
 
     private static string ExplainCertificate(string detail, string host) =>

@@ -49,5 +49,13 @@ internal sealed class RunOutcome(
             .Concat(ending.Unfinished.Select(member => member.Drone)).Distinct().Order(StringComparer.Ordinal),
     ];
 
+    /// <summary>Gets or sets the results of the plan's thresholds. They follow from the other facts, and the rules need them.</summary>
+    public ImmutableArray<ThresholdResult> Thresholds { get; set; } = [];
+
+    /// <summary>Gets what failed in each scenario.</summary>
+    public List<FailedWork> Failed => field ??= [.. Plan.Scenarios.Select((_, scenario) => new FailedWork(this, Thresholds, scenario))];
+
     public JudgedWork Judged => _judged ??= new(Plan, planned, totals, series.LastFinished, ending.RunTime, new(started, members, !Lost.IsEmpty || !Unfinished.IsEmpty)) { IsDone = ending.IsDone };
+
+    public int IndexOf(string scenario) => Plan.Scenarios.Index().First(each => each.Item.Name == scenario).Index;
 }

@@ -18,7 +18,7 @@ internal static class StreamThresholds
     }
 
     /// <summary>Returns why stamps can't show whether a threshold holds, and what to do; null if they can.</summary>
-    public static (string Why, string Advice)? FindDoubt(Threshold threshold, double value, bool holds, JudgedWork work)
+    public static (string Why, Advice Advice)? FindDoubt(Threshold threshold, double value, bool holds, JudgedWork work)
     {
         if (threshold.Statistic is not { Of: not null, Name: { } name } statistic)
         {
@@ -29,12 +29,13 @@ internal static class StreamThresholds
         var error = TimeSpan.FromTicks(channel.ClockError).TotalMilliseconds;
         if (StatisticText.IsTime(statistic) && error > 0 && Math.Abs(value - threshold.Value) <= error)
         {
-            return ($"the drones' clocks can differ by {Figures.Time(error)}", "Use one drone, or a Redis that is nearer to the drones.");
+            return ($"the drones' clocks can differ by {Figures.Time(error)}",
+                new("use-one-clock", "Use one drone, or a Redis that is nearer to the drones."));
         }
 
         return statistic.Kind == StatisticKind.StreamErrors && holds && channel.Unfollowed > 0
             ? ($"a receiver follows only {Figures.Count(DeliveryMeasurement.MostSenders)} senders",
-                "Let fewer users stamp their messages.")
+                new("fewer-senders", "Let fewer users stamp their messages."))
             : null;
     }
 

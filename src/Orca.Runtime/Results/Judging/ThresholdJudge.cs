@@ -12,7 +12,15 @@ internal static class ThresholdJudge
     {
         var reading = ThresholdEvaluator.Read(threshold, work);
         var limit = threshold.InPercent ? threshold.Value * 100 : threshold.Value;
-        var result = new ThresholdResult { Text = threshold.Text, Passed = false, Limit = limit, Unit = reading.Unit, Few = reading.Few };
+        var result = new ThresholdResult
+        {
+            Text = threshold.Text,
+            Step = threshold.Step,
+            Passed = false,
+            Limit = limit,
+            Unit = reading.Unit,
+            Few = reading.Few,
+        };
         if (reading.Value is not { } value)
         {
             var nothingStarted = work.FindScenario(threshold.Scenario) is { Started: 0 } && work.Undelivered(threshold.Scenario) > 0;
@@ -22,8 +30,7 @@ internal static class ThresholdJudge
         result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
         if (StreamThresholds.FindDoubt(threshold, value, Holds(threshold.Operator, value, limit), work) is var (doubt, advice))
         {
-            var reason = $"It was {Figures.InUnit(value, reading.Unit)}, but {doubt}.";
-            return result with { Undecided = true, Reason = reason, Advice = advice };
+            return result.Saying($"was {Figures.InUnit(value, reading.Unit)}, but {doubt}.") with { Undecided = true, Advice = advice };
         }
 
         // A stream that is cut off has recorded its messages and its silence.
@@ -33,11 +40,11 @@ internal static class ThresholdJudge
         if (reading.Percentile is { } percentile && work.UnknownShare(threshold.Scenario, kind, name) is var unknown
             && IsUnknown(percentile, unknown))
         {
-            return result with
+            var gap = $"{Figures.Percent(unknown)} of the work was dropped, missed, interrupted, or lost";
+            return result.Saying($"is unknown: {gap}, so no percentile above {Figures.Number(100 * (1 - unknown))} is known.") with
             {
                 Unknown = true,
                 Undecided = !IsUnknown(percentile, work.UnknownShare(threshold.Scenario, kind, name, ofTarget: true)),
-                Reason = $"It is unknown: {Figures.Percent(unknown)} of the work was dropped, missed, interrupted, or lost, so no percentile above {Figures.Number(100 * (1 - unknown))} is known.",
             };
         }
 
@@ -46,10 +53,10 @@ internal static class ThresholdJudge
             return result with { Passed = true };
         }
 
-        var was = $"It was {Figures.InUnit(value, reading.Unit)}{(reading.Few ? ", based on few samples" : "")}";
+        var was = $"was {Figures.InUnit(value, reading.Unit)}{(reading.Few ? ", based on few samples" : "")}";
         return WhyUndecided(threshold, value, limit, work) is { } why
-            ? result with { Undecided = true, Reason = $"{was}, but {why}." }
-            : result with { Reason = $"{was}." };
+            ? result.Saying($"{was}, but {why}.") with { Undecided = true }
+            : result.Saying($"{was}.");
     }
 
     /// <summary>Explains how the drones could have caused the failure. Returns null if the target caused it.</summary>

@@ -59,7 +59,7 @@ internal sealed class RunLedger
         _events.InsertRange(0, events);
         foreach (var threshold in _started.Plan.Thresholds)
         {
-            if (_events.Find(happened => IsFailureOf(threshold, happened))?.RunTime is { } at)
+            if (_events.Find(happened => happened.Threshold == threshold.Text)?.RunTime is { } at)
             {
                 _firstFailed.TryAdd(threshold, at);
             }
@@ -84,11 +84,12 @@ internal sealed class RunLedger
                 GetMember(member).DelayAtWarmUp = delay;
             }
 
-            foreach (var (index, result) in stored.FirstFailed)
+            foreach (var (index, result, predicate) in stored.FirstFailed)
             {
                 if (index < _started.Plan.Thresholds.Length && _started.Plan.Thresholds[index] is var threshold && threshold.Text == result.Text)
                 {
-                    AddFailure(threshold, result, stored.Interval.To);
+                    var whole = result with { Step = threshold.Step, Predicate = predicate ?? LegacyLeader.PredicateOf(result) };
+                    AddFailure(threshold, whole, stored.Interval.To);
                 }
             }
         }
@@ -153,10 +154,9 @@ internal sealed class RunLedger
         return closed;
     }
 
-    /// <summary>Returns what ends the run early: the failed thresholds that abort it, or the connections if none succeeded in the first interval.</summary>
-    public IReadOnlyList<ThresholdResult> BrokenAbortingThresholds() => IsTargetUnreachable()
-        ? [new() { Text = "Every connection", Passed = false }]
-        : [.. _started.Plan.Thresholds.Where(threshold => threshold.Abort && _broken.ContainsKey(threshold)).Select(threshold => _broken[threshold])];
+    /// <summary>Returns the failed thresholds that end the run.</summary>
+    public IReadOnlyList<ThresholdResult> BrokenAbortingThresholds() =>
+        [.. _started.Plan.Thresholds.Where(threshold => threshold.Abort && _broken.ContainsKey(threshold)).Select(threshold => _broken[threshold])];
 
     /// <summary>Closes the remaining intervals, decides the verdict, and creates the report.</summary>
     public RunReport Complete(RunEnding ending)
@@ -197,7 +197,10 @@ internal sealed class RunLedger
             _events.Add(new(
                 RunEventKind.Warning,
                 ending.EndTime,
-                string.Create(CultureInfo.InvariantCulture, $"{iterations:N0} iterations from before the change of leader are missing in the drones' measurements. The totals include them, but no drone's figures do.")));
+                string.Create(CultureInfo.InvariantCulture, $"{iterations:N0} iterations from before the change of leader are missing in the drones' measurements. The totals include them, but no drone's figures do."))
+            {
+                Code = "unmatched-work",
+            });
         }
 
         return Report(ending, totals, last);
@@ -244,11 +247,11 @@ internal sealed class RunLedger
         return ReportBuilder.Build(outcome, CheckThresholdsAtEnd(outcome), last);
     }
 
-    // A target that takes no connection ends the run within three intervals, unless a threshold still allows for that.
-    private bool IsTargetUnreachable()
+    /// <summary>A target that takes no connection ends the run within three intervals, unless a threshold still allows for that.</summary>
+    public bool IsTargetUnreachable()
     {
         var plan = _started.Plan;
-        var allowed = plan.Thresholds.Where(threshold => threshold is { Step: null, InPercent: true, Value: > VerdictJudge.DefaultErrors })
+        var allowed = plan.Thresholds.Where(threshold => threshold is { Step: null, InPercent: true, Value: > FailedWork.DefaultLimit })
             .Where(threshold => threshold.Statistic.Kind is StatisticKind.Errors or StatisticKind.HttpErrors)
             .Select(threshold => threshold.Value).DefaultIfEmpty().Min();
         var from = plan.WarmUp + ((plan.Duration - plan.WarmUp) * allowed);
@@ -306,7 +309,12 @@ internal sealed class RunLedger
     {
         if (_firstFailed.TryAdd(threshold, at))
         {
-            var happened = new RunEvent(RunEventKind.ThresholdFailed, _started.StartTime + at, $"{FailureText(threshold)} {result.Reason}") { RunTime = at };
+            var happened = new RunEvent(RunEventKind.ThresholdFailed, _started.StartTime + at, $"{FailureText(threshold)} {result.Reason}")
+            {
+                RunTime = at,
+                Code = "threshold-failed",
+                Threshold = threshold.Text,
+            };
             Note(happened);
             _newEvents.Add(happened);
         }
@@ -319,9 +327,6 @@ internal sealed class RunLedger
 
     private static string FailureText(Threshold threshold) =>
         $"Threshold '{threshold.Text}' {(threshold.Abort ? "failed" : "is failing so far")}.";
-
-    private static bool IsFailureOf(Threshold threshold, RunEvent happened) =>
-        happened.Kind == RunEventKind.ThresholdFailed && happened.Text.Contains($"'{threshold.Text}'", StringComparison.Ordinal);
 
     private ThresholdResult WithHistory(Threshold threshold, ThresholdResult result) =>
         _firstFailed.TryGetValue(threshold, out var at) ? result with { FirstFailedAt = at } : result;
@@ -339,7 +344,7 @@ internal sealed class RunLedger
         [
             .. _started.Plan.Thresholds.Select(threshold =>
                 outcome.Ending.AbortedByThreshold && _broken.TryGetValue(threshold, out var broken)
-                    ? broken with { EndedRun = true, Reason = $"{broken.Reason} It ended the run after {Figures.Clock(broken.FirstFailedAt ?? TimeSpan.Zero)}." }
+                    ? broken.Adding($"It ended the run after {Figures.Clock(broken.FirstFailedAt ?? default)}.") with { EndedRun = true }
                     : WithHistory(threshold, ThresholdJudge.Judge(threshold, outcome.Judged))),
         ];
     }

@@ -17,7 +17,7 @@ internal static class StoredResults
 
     /// <summary>Decodes an event, or returns a problem if the data isn't valid.</summary>
     public static Outcome<RunEvent> DecodeEvent(ReadOnlyMemory<byte> bytes) =>
-        Decode("an event", bytes, () => JsonSerializer.Deserialize(bytes.Span, StoredJsonContext.Default.RunEvent));
+        Decode("an event", bytes, () => LegacyLeader.Complete(JsonSerializer.Deserialize(bytes.Span, StoredJsonContext.Default.RunEvent)));
 
     public static byte[] Encode(SeriesSample sample) =>
         JsonSerializer.SerializeToUtf8Bytes(sample, StoredJsonContext.Default.SeriesSample);
@@ -32,7 +32,7 @@ internal static class StoredResults
         return Encode(new StoredInterval
         {
             Interval = interval with { Total = IntervalFigures.None, Scenarios = [], WarmUp = [], Series = series },
-            FirstFailed = [.. interval.Thresholds.Index().Where(threshold => threshold.Item.FirstFailedAt == interval.To).Select(threshold => new FailedThreshold(threshold.Index, threshold.Item))],
+            FirstFailed = [.. interval.Thresholds.Index().Where(threshold => threshold.Item.FirstFailedAt == interval.To).Select(threshold => new FailedThreshold(threshold.Index, threshold.Item, threshold.Item.Predicate))],
             DelaysAtWarmUp = detail.DelaysAtWarmUp,
             Work = SnapshotCodec.Encode(CreateSnapshot(interval, detail), lean: true),
         });
@@ -96,7 +96,7 @@ internal sealed record StoredInterval
 }
 
 /// <summary>A failed threshold, and its index in the plan.</summary>
-internal sealed record FailedThreshold(int Index, ThresholdResult Result);
+internal sealed record FailedThreshold(int Index, ThresholdResult Result, string? Predicate = null);
 
 /// <summary>Writes a histogram in the format that drones use, in base64.</summary>
 internal sealed class HistogramConverter : JsonConverter<Histogram>

@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results.Console;
+using Orca.Results.Judging;
 
-namespace Orca.Results.Judging;
+namespace Orca.Results.Findings;
 
 /// <summary>Finds the limits of the drones that a run has met, and keeps them from counting against the target.</summary>
 internal static class GeneratorLimits
@@ -17,7 +18,7 @@ internal static class GeneratorLimits
            let limit = new MetLimit(kind, work.Sum(scenario => CountFailures(scenario, kind)), EndedLoad: kind == ended)
            where limit.EndedLoad || limit.Failures > 0
            orderby limit.EndedLoad descending, limit.Failures descending, kind
-           select limit,
+           select limit with { Subject = kind, Advice = new("raise-generator-limit", AdviceFor(kind)) { Subject = kind } },
     ];
 
     /// <summary>Marks the failed thresholds as undecided that a limit can have failed.</summary>
@@ -26,26 +27,23 @@ internal static class GeneratorLimits
             ? [.. run.Plan.Thresholds.Zip(results, (planned, result) => Weigh(planned, result, limit, run.Judged))]
             : results;
 
-    /// <summary>Puts the limits before the other reasons, and leaves out those that a limit can have caused.</summary>
-    public static ImmutableArray<VerdictReason> Weigh(
-        RunOutcome run, ImmutableArray<ThresholdResult> results, ImmutableArray<VerdictReason> reasons)
+    /// <summary>Adds the limits to the findings, and leaves out the reasons that a limit can have caused.</summary>
+    public static List<RunFinding> Weigh(RunOutcome run, List<RunFinding> findings)
     {
-        if (Find(run) is not [var first, ..] limits)
+        if (!run.Ending.Started || Find(run) is not [var first, ..] limits)
         {
-            return reasons;
+            return findings;
         }
 
         return
         [
-            .. reasons.Where(reason => reason.Verdict == Verdict.Aborted),
-            .. limits.Select(limit => Invalid(limit.Describe(run.Ending.RunTime)) with { Advice = limit.Advice }),
-            .. reasons.Where(reason => !first.EndedLoad && StandsAlone(reason, run)),
-            .. results.Where(result => result.Undecided)
-                .Select(result => Invalid($"'{result.Text}' is undecided. {result.Reason}") with { Threshold = result.Text }),
+            .. limits.Select(limit => OfGenerator(limit with { RunTime = run.Ending.RunTime })),
+            .. findings.Where(one => !one.IsReason || one.Severity == Severity.Aborted || (!first.EndedLoad && StandsAlone(one, run))),
+            .. run.Plan.Thresholds.Zip(run.Thresholds).Where(limit => limit.Second.Undecided)
+                .Select(limit => OfGenerator(new UndecidedThreshold(limit.First, limit.Second) { Threshold = limit.Second.Text })),
         ];
 
-        static VerdictReason Invalid(string text) =>
-            new() { Verdict = Verdict.Invalid, Text = text, Cause = InvalidCause.Generator, Limit = LimitOwner.Generator };
+        static RunFinding OfGenerator(RunFinding finding) => finding with { Cause = InvalidCause.Generator, Limit = LimitOwner.Generator };
     }
 
     /// <summary>Returns what a drone has run out of.</summary>
@@ -82,7 +80,7 @@ internal static class GeneratorLimits
             return result;
         }
 
-        return result with { Undecided = true, Reason = $"{result.Reason} The load generator ran out of {NameOf(limit.Kind)}." };
+        return result.Adding($"The load generator ran out of {NameOf(limit.Kind)}.") with { Undecided = true };
     }
 
     // A process at a limit is also slow, and does less. So only a number of failures can be judged without the limit's part.
@@ -106,21 +104,21 @@ internal static class GeneratorLimits
     }
 
     // The reason of a failed scenario is about its most frequent failure.
-    private static bool StandsAlone(VerdictReason reason, RunOutcome run)
+    private static bool StandsAlone(RunFinding reason, RunOutcome run)
     {
         if (reason.Threshold is not null)
         {
-            return reason.Verdict == Verdict.Failed;
+            return reason.Severity == Severity.Failed;
         }
 
-        if (reason.Verdict != Verdict.Failed)
+        if (reason.Severity != Severity.Failed)
         {
             return reason.Cause is InvalidCause.DroneLost or InvalidCause.Medium;
         }
 
         var work = run.Judged.FindScenario(reason.Scenario ?? JudgedWork.SwarmName)!;
         var (ofLimits, others) = Split(work.Errors);
-        return others > ofLimits && others > VerdictJudge.DefaultErrors * work.Finished;
+        return others > ofLimits && others > FailedWork.DefaultLimit * work.Finished;
     }
 
     private static (long OfLimits, long Others) Split(IEnumerable<KeyValuePair<string, ErrorCount>> errors)
@@ -149,12 +147,14 @@ internal static class GeneratorLimits
 /// <param name="Kind">Its <see cref="LimitKind"/>.</param>
 /// <param name="Failures">How often a request, a step, or an iteration failed at it.</param>
 /// <param name="EndedLoad">Whether a drone ended the load, because its process couldn't have continued.</param>
-internal sealed record MetLimit(string Kind, long Failures, bool EndedLoad)
+internal sealed record MetLimit(string Kind, long Failures, bool EndedLoad) : RunFinding("generator-limit", Severity.Invalid)
 {
-    public string Advice => GeneratorLimits.AdviceFor(Kind);
+    /// <summary>Gets the run time at which the load ended.</summary>
+    public TimeSpan RunTime { get; init; }
 
-    /// <summary>Returns the sentence for a run whose load ended at a run time.</summary>
-    public string Describe(TimeSpan runTime) => EndedLoad
-        ? $"The load generator ran out of {GeneratorLimits.NameOf(Kind)}, so Orca ended the load after {Figures.Clock(runTime)}."
+    public override (string, double?)[] Values => [("failures", Failures), ("endedAt", EndedLoad ? RunTime.TotalMilliseconds : null)];
+
+    public override string Describe() => EndedLoad
+        ? $"The load generator ran out of {GeneratorLimits.NameOf(Kind)}, so Orca ended the load after {Figures.Clock(RunTime)}."
         : $"The load generator ran out of {GeneratorLimits.NameOf(Kind)}, which caused {Figures.Count(Failures, "failure")}.";
 }

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using Orca.Results.Console;
+using Orca.Results.Judging;
 using Orca.Results.Merging;
 
-namespace Orca.Results.Judging;
+namespace Orca.Results.Findings;
 
 /// <summary>Decides whether outages of Redis explain the missing load of a run, and describes them.</summary>
 internal sealed class RedisOutages(RunOutcome run)
@@ -38,7 +39,7 @@ internal sealed class RedisOutages(RunOutcome run)
             end = to > end ? to : end;
         }
 
-        var whom = Drones.Length < run.Started.Drones.Length - run.Lost.Length ? $" for {ReasonWording.Names(Drones)}" : "";
+        var whom = Drones.Length < run.Started.Drones.Length - run.Lost.Length ? $" for {Phrases.Names(Drones)}" : "";
         var (first, last) = (Figures.Clock(_outages[0].Away.From), Figures.Clock(end));
         return $"Redis was away{whom} {(times == 1 ? $"from {first} to {last}" : $"{times} times between {first} and {last}")}";
     }

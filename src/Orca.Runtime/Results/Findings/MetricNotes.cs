@@ -1,16 +1,19 @@
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
 using Orca.Results.Console;
+using Orca.Results.Judging;
 
-namespace Orca.Results.Judging;
+namespace Orca.Results.Findings;
 
 /// <summary>Says which values a custom metric couldn't take as they were.</summary>
 internal static class MetricNotes
 {
     private const int MaxNotes = 5;
 
-    public static IEnumerable<string> Of(ScenarioMeasurement work) => work.Metrics
-        .OrderBy(metric => metric.Key, StringComparer.Ordinal).SelectMany(metric => Of(metric.Key, metric.Value)).Take(MaxNotes);
+    public static IEnumerable<RunFinding> OnValues(RunOutcome run) => (
+        from metric in run.Judged.Swarm.Metrics.OrderBy(metric => metric.Key, StringComparer.Ordinal)
+        from text in Of(metric.Key, metric.Value)
+        select new PlainFinding("metric-values", Severity.Note, text) { Subject = metric.Key }).Take(MaxNotes);
 
     private static IEnumerable<string> Of(string name, MetricMeasurement metric)
     {

@@ -1,0 +1,31 @@
+using Orca.Results.Judging;
+using static Orca.Results.Findings.Phrases;
+
+namespace Orca.Results.Findings;
+
+/// <summary>The rule about a target that finished less than the rate asked for.</summary>
+internal static class BacklogRules
+{
+    public static IEnumerable<RunFinding> TargetShouldKeepUp(RunOutcome run) =>
+        from scenario in run.Plan.Scenarios.Index()
+        where run.Planned[scenario.Index].IsOpenOnly && run.Judged.RatesOf(scenario.Index).HasBacklogGrown
+        let edges = run.Totals.Measured[scenario.Index].Edges
+        where edges?.Overdue.Count + edges?.OverdueCut > 0
+        let name = scenario.Item.Name
+        let asked = run.Judged.ArrivalsDue(name) / run.Judged.GetSpan(name).TotalSeconds
+        let finished = run.Judged.GetRate(name)
+        where finished < 0.98 * asked
+            && LoadRules.WhoseLimit(run, scenario.Index, run.Judged.ArrivalsDue(name), run.Planned[scenario.Index].MaxUsers) is var limit
+            && (limit == LimitOwner.Target || run.Totals.Measured[scenario.Index].Dropped == 0)
+        select new GrownBacklog(finished, asked, run.Plan.Scenarios.Length > 1) { Scenario = name, Mention = Mention.Context };
+}
+
+internal sealed record GrownBacklog(double Finished, double Asked, bool NamesScenario) : RunFinding("backlog", Severity.Warning)
+{
+    public override (string, double?)[] Values => [("finishedRate", Finished), ("askedRate", Asked)];
+
+    public override string Describe() =>
+        $"The target finished {Rate(Finished)} of the {Rate(Asked)} asked{(NamesScenario ? $" by '{Scenario}'" : "")}.";
+
+    public override bool YieldsTo(RunFinding earlier) => earlier is StuckWork;
+}

@@ -1,0 +1,47 @@
+using Orca.Plans;
+using Orca.Results.Console;
+using Orca.Results.Judging;
+using static Orca.Results.Findings.Phrases;
+
+namespace Orca.Results.Findings;
+
+/// <summary>Says how much of a scenario's times was the drones' own delay.</summary>
+internal static class DelayNotes
+{
+    /// <summary>The share of a p99 from which on the report mentions that it was the drones' own delay.</summary>
+    private const double NotableDelay = 0.2;
+
+    public static IEnumerable<RunFinding> OnOwnDelay(RunOutcome run)
+    {
+        var delays = run.Judged.Delays;
+        foreach (var (index, work) in run.Totals.Measured.Index().Where(one => one.Item.Finished > 0 && !delays.KeptUp(one.Item)))
+        {
+            var (name, p99) = (run.Plan.Scenarios[index].Name, TimeStatistics.Milliseconds(work.Active().ValueAt(99)));
+            var delay = Math.Min(p99, delays.EstimateDelay(new(StatisticKind.Percentile) { Percentile = 99 }, isResponse: true, work));
+            var limits = run.Thresholds.Where((_, i) => run.Plan.Thresholds[i].IsAbout(name)).ToList();
+            var canMatter = limits.Count == 0
+                || limits.Exists(limit => limit.Unit == "ms" ? delay >= ThresholdResult.NotableShare * limit.Limit : limit.Unit == "/s");
+            if (delay >= NotableDelay * p99)
+            {
+                yield return new OwnDelay(delay, p99, Thinks: work.Thinking is not null, run.Planned[index].HasUsers, canMatter)
+                {
+                    Scenario = name,
+                    Because = LateDrones.Of(run),
+                };
+            }
+        }
+    }
+}
+
+/// <summary>The drones' part of a p99. A run that passed leaves it out, unless it can matter to a threshold.</summary>
+internal sealed record OwnDelay(double Delay, double P99, bool Thinks, bool LowersRate, bool CanMatter)
+    : RunFinding("own-delay", Severity.Note)
+{
+    public override (string, double?)[] Values => [("delay", Delay), ("p99", P99)];
+
+    public override string Describe() => Join(
+        $"Up to {Figures.Time(Delay)} of the {(Thinks ? "active.p99" : "p99")} of '{Scenario}' ({Figures.Time(P99)})",
+        "was the drones' own delay.",
+        LowersRate ? "It also lowered the rate." : null,
+        Because is LateDrones { IsTold: false } late ? $"{late.Why} {late.Advice}" : null)!;
+}

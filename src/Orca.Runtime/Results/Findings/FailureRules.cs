@@ -1,0 +1,210 @@
+using Orca.Measurement;
+using Orca.Results.Console;
+using Orca.Results.Judging;
+using static Orca.Results.Findings.Phrases;
+
+namespace Orca.Results.Findings;
+
+/// <summary>The rules about iterations and requests that failed.</summary>
+internal static class FailureRules
+{
+    /// <summary>The share of failed iterations from which on nobody would set a higher limit.</summary>
+    private const double ClearlyFailed = 0.1;
+
+    public static IEnumerable<RunFinding> FewIterationsMayFail(RunOutcome run)
+    {
+        // The drones that take over from a lost one don't get its unique rows.
+        var delays = run.Judged.Delays;
+        var failed = run.Failed.ToLookup(work => FailedTooOften(work, excused: delays.CountWithoutRows(work.Work.Errors)));
+        var causes = failed[true].Select(work => (Work: work, Cause: work.Explain(delays.LostDrone ? DroneDelays.NoRowLeft : null)))
+            .GroupBy(found => (found.Cause.Kind, found.Cause.Where, Scenario: found.Cause.Request is null ? found.Work.Index : -1))
+            .OrderByDescending(group => group.Sum(found => found.Work.Iterations.Count));
+        foreach (var group in causes)
+        {
+            yield return Merge(run, [.. group]);
+        }
+
+        foreach (var work in failed[false])
+        {
+            if ((work.FindOverLimit() ?? (work.MostWereRejected ? [.. work.Work.Requests] : null)) is { } requests
+                && FailedRequests.Among(requests, work.Work) is { Failure: var cause } finding)
+            {
+                yield return finding with
+                {
+                    Scenario = work.Name,
+                    NamesScenario = run.Plan.Scenarios.Length > 1,
+                    Advice = HttpMeasurement.IsRejection(cause.Kind)
+                        ? cause.Advice with { Text = $"{cause.Advice} {AdviseToExpect(cause)}", Subject = cause.Kind }
+                        : cause.Advice,
+                };
+            }
+
+            if (delays.CountWithoutRows(work.Work.Errors) is > 0 and var withoutRows && FailedTooOften(work, excused: 0))
+            {
+                yield return new LostRows(withoutRows, work.Work.Finished) { Scenario = work.Name };
+            }
+        }
+    }
+
+    /// <summary>The first sentence always names failed requests. They are a warning unless thresholds allow for them.</summary>
+    public static IEnumerable<RunFinding> RequestsShouldSucceed(RunOutcome run)
+    {
+        if (FailedRequests.Among([.. run.Judged.Swarm.Requests], run.Judged.Swarm) is not { } finding)
+        {
+            yield break;
+        }
+
+        // --once leaves the test's thresholds out, so the test may have this one.
+        var unlimited = run.Failed.Find(failed => failed.Work.Requests.Sum(http => http.Failed) > failed.AllowedRequests)?.Name;
+        var add = unlimited is null || run.Plan.IsOnce ? null : $"To fail such a run, add the threshold '{unlimited} http.errors < 1%'.";
+        yield return finding with
+        {
+            Severity = unlimited is null ? Severity.Note : Severity.Warning,
+            Mention = Mention.OtherRequests,
+            Advice = Join(AdviseToExpect(finding.Failure), add) is { } text ? new("expect-or-limit-errors", text) : null,
+        };
+    }
+
+    public static IEnumerable<RunFinding> ExplainDefaultLimit(RunOutcome run)
+    {
+        if (run.Failed.Exists(work => IsJustOver(work, run.Judged.Delays.CountWithoutRows(work.Work.Errors))))
+        {
+            var text = $"By default, {Figures.Percent(FailedWork.DefaultLimit)} of the iterations may fail. "
+                + $"To change this, add a threshold such as '{run.Plan.Scenarios[0].Name} errors < 5%'.";
+            yield return new PlainFinding("default-error-limit", Severity.Note, text);
+        }
+
+        static bool IsJustOver(FailedWork work, long excused) =>
+            !FailsAnyway(work, excused) && IsOverDefault(work, excused) && work.Iterations.Without(excused).Share < ClearlyFailed;
+    }
+
+    private static bool FailedTooOften(FailedWork work, long excused) => FailsAnyway(work, excused) || IsOverDefault(work, excused);
+
+    // A broken threshold fails the run anyway, and the failures say more about why.
+    private static bool FailsAnyway(FailedWork work, long excused)
+    {
+        var failed = work.Iterations.Without(excused);
+        return (work.HasAllFailed && failed.Of > 0) || work.NoRequestSucceeded
+            || (work.HasBrokenLimit && failed.Share > FailedWork.DefaultLimit);
+    }
+
+    private static bool IsOverDefault(FailedWork work, long excused) =>
+        !work.HasOwnLimit && work.Uncovered.Without(excused).Share > FailedWork.DefaultLimit;
+
+    /// <summary>Makes one finding of scenarios whose iterations failed with the same cause.</summary>
+    private static FailedIterations Merge(RunOutcome run, List<(FailedWork Work, FailureCause Cause)> group)
+    {
+        var cause = group[0].Cause with
+        {
+            Count = group.Sum(found => found.Cause.Count),
+            IsOnlyResponse = group.TrueForAll(found => found.Cause.IsOnlyResponse),
+        };
+        var tally = new Tally(group.Sum(found => found.Work.Iterations.Count), group.Sum(found => found.Work.Iterations.Of));
+        return new(cause, tally, FailureCause.Since(run, [.. group.Select(found => found.Work.Index)]))
+        {
+            Scenario = group.Count == 1 ? group[0].Work.Name : null,
+            Subject = cause.Request is null ? null : cause.Where,
+            Advice = cause.Advice,
+            Requests = (cause.Request, cause.Request is null ? 0 : cause.Count),
+            Limit = cause.IsOutOfRows ? LimitOwner.Test : LimitOwner.Target,
+            UnansweredIn = group.TrueForAll(found => found.Work.HasOnlyWaited) ? group[0].Work.Name : null,
+        };
+    }
+
+    private static string? AdviseToExpect(FailureCause cause)
+    {
+        var status = cause.Kind is [>= '0' and <= '9', ..] ? cause.Kind : $"\"{cause.Kind}\"";
+        return HttpMeasurement.IsStatus(cause.Kind) ? $"If the test asks for this status, call user.Expect({status}) first." : null;
+    }
+}
+
+internal sealed record FailedIterations(FailureCause Failure, Tally Iterations, (TimeSpan? From, TimeSpan? To) When)
+    : RunFinding(Failure.IsOutOfRows ? "rows-ran-out" : "iterations-failed", Severity.Failed)
+{
+    public override (string, double?)[] Values =>
+    [
+        ("failed", Iterations.Count), ("iterations", Iterations.Of), ("withThisCause", Failure.Count), ("status", Failure.Request?.Status),
+        ("from", When.From?.TotalMilliseconds), ("to", When.To?.TotalMilliseconds),
+    ];
+
+    public override string Describe()
+    {
+        var ((failed, all), count, what, since) = (Iterations, Failure.Count, Failure.What, DescribeTime());
+        var ofAll = $"of {Figures.Count(all, "iteration")}";
+        var iterations = failed == all ? All(failed, "iteration") : $"{Figures.Count(Math.Min(count, failed))} {ofAll}";
+        return Failure switch
+        {
+            { IsOutOfRows: true } => $"{what}{since}: {iterations} of '{Scenario}' failed.",
+            { Request: null } => $"{Capitalize(iterations)} of '{Scenario}' failed{since} {what}.",
+            { IsOnlyResponse: true } => $"{what} to {All(count, "request")}.",
+            _ when failed == 0 => $"{what}, and no request succeeded.",
+            _ when count < failed && failed < all =>
+                $"{what}{since}: {Figures.Count(failed)} {ofAll} failed, {Figures.Count(count)} for this reason.",
+            _ => $"{what}{since}: {iterations} failed.",
+        };
+    }
+
+    private string DescribeTime()
+    {
+        if (When.From is not { } from)
+        {
+            return "";
+        }
+
+        // The requests had been waiting for some time by then.
+        var timeouts = HttpMeasurement.IsTimeout(Failure.Kind) ? ", with timeouts" : "";
+        var until = When.To is { } to ? $"to {Figures.Time(to.TotalMilliseconds)}" : "on";
+        return $"{timeouts} from {Figures.Time(from.TotalMilliseconds)} {until}";
+    }
+}
+
+/// <summary>Requests that failed, whatever became of their iterations.</summary>
+internal sealed record FailedRequests(FailureCause Failure, long Failed, long Sent) : RunFinding("requests-failed", Severity.Failed)
+{
+    public bool NamesScenario { get; init; }
+
+    public override (string, double?)[] Values =>
+        [("failed", Failed), ("requests", Sent), ("withThisCause", Failure.Count), ("status", Failure.Request?.Status)];
+
+    private string Counted =>
+        $"{(Sent == 1 ? "1 request" : Part(Failed, Sent, "requests"))}{(NamesScenario ? $" of '{Scenario}'" : "")} failed";
+
+    /// <summary>Returns the failures among some of a scenario's requests, or null if it has none.</summary>
+    public static FailedRequests? Among(List<HttpMeasurement> requests, ScenarioMeasurement work)
+    {
+        var failed = requests.Sum(http => http.Failed);
+        return FailureCause.FindAmong(requests, work) is not { } cause ? null : new(cause, failed, requests.Sum(http => http.Requests))
+        {
+            Subject = cause.Where,
+            Requests = (cause.Request, cause.Request is null ? 0 : failed),
+        };
+    }
+
+    public override string Describe() =>
+        $"{Counted}: {Failure.What}{(Failure.Count < Failed ? $" ({Figures.Count(Failure.Count)} of them)" : "")}.";
+
+    /// <summary>Says what the decisive finding leaves out; null if it accounts for all failed requests.</summary>
+    public string? DescribeBeside(RunFinding first) => first.Requests switch
+    {
+        var told when told.Count >= Failed => null,
+        (null, _) => $"Also, {Describe()}",
+        _ => $"In all, {Counted}.",
+    };
+}
+
+/// <summary>Failures for lack of the unique rows that a lost drone took with it: of iterations or, without those, of starts.</summary>
+internal sealed record LostRows(long Failed, long? Iterations) : RunFinding("rows-lost", Severity.Invalid)
+{
+    public override (string, double?)[] Values => [("failed", Failed), ("iterations", Iterations)];
+
+    public static Advice Extend(Advice advice) =>
+        new("provide-spare-rows", $"{advice} The rows of a lost drone stay unused, so provide spare rows.");
+
+    public override string Describe()
+    {
+        var what = Iterations is { } all
+            ? $"{Part(Failed, all, "iterations")} of '{Scenario}' failed"
+            : $"starting a user of '{Scenario}' failed {Figures.Count(Failed, "time")}";
+        return $"{Because!.Describe()}, and the other drones ran out of unique rows: {what}.";
+    }
+}

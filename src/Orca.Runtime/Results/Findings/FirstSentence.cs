@@ -1,0 +1,140 @@
+using System.Collections.Immutable;
+using Orca.Plans;
+using Orca.Results.Console;
+using Orca.Results.Judging;
+using static Orca.Results.Findings.Phrases;
+
+namespace Orca.Results.Findings;
+
+/// <summary>Words the ranked findings as the first sentence: the decisive one and its effect, or how well the run passed.</summary>
+internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
+{
+    private readonly ImmutableArray<ThresholdResult> _thresholds = run.Thresholds;
+
+    private string AllThresholds => _thresholds.Length == 2 ? "Both thresholds" : $"All {_thresholds.Length} thresholds";
+
+    public RunSentence Write() => findings is [{ IsReason: true } first, .. var others] ? WriteReason(first, others) : WritePassed();
+
+    private static string? DescribeAsides(IEnumerable<RunFinding> others) =>
+        Join([.. others.Where(finding => finding.Mention == Mention.Aside).DistinctBy(one => one.Code).Select(one => one.Describe())]);
+
+    private static RunSentence Advise(RunSentence sentence, Advice? advice) =>
+        sentence with { Advice = advice?.Text, AdviceCode = advice?.Code };
+
+    private RunSentence WriteReason(RunFinding first, List<RunFinding> others)
+    {
+        var (lead, context) = (Find(Mention.Lead), Find(Mention.Context));
+        RunFinding?[] order = first.Threshold is null ? [lead, first, context] : [lead, context, first];
+        var told = order.OfType<RunFinding>().ToList();
+        var requests = others.OfType<FailedRequests>().FirstOrDefault(other => other.Mention == Mention.OtherRequests);
+        var words = told.Select(one => one == context ? (Text: one.Describe(), Effect: null) : one.Word())
+            .SelectMany(one => new[] { one.Text, one.Effect }).ToList();
+        var asides = DescribeAsides(
+            others.Where(other => other.Code != first.Code && (other is not FullMachine || first.Because is not LateDrones)));
+        var effect = Join([.. words.Skip(1), DescribeThresholds(first, others), requests?.DescribeBeside(first), asides]);
+        return Advise(new(words[0]!) { Code = told[0].Code, Effect = effect, Request = first.Requests.First }, (lead ?? first).Advice);
+
+        RunFinding? Find(Mention mention) =>
+            others.Find(other => first.Severity == Severity.Failed && other.Mention == mention && other.Code != first.Code);
+    }
+
+    private RunSentence WritePassed()
+    {
+        var (summary, advice) = SummarizeListeners() ?? Summarize();
+        var told = findings.Where(one => one.Severity == Severity.Warning || one.Mention == Mention.OtherRequests)
+            .DistinctBy(one => one.Code).ToList();
+        var asides = DescribeAsides(findings.Where(finding => finding.Severity == Severity.Note));
+        if (told is not [var first, .. var others])
+        {
+            return Advise(new(summary) { Code = "passed", Effect = asides }, advice);
+        }
+
+        // Further advice stays beside its finding, or it would read as advice on the first.
+        var (text, effect) = first.Word();
+        var sentence = new RunSentence(text)
+        {
+            Code = first.Code,
+            Effect = Join([effect, .. others.Select(other => Join(other.Describe(), other.Advice?.Text)), summary, asides]),
+            Request = told.Select(finding => finding.Requests.First).FirstOrDefault(request => request is not null),
+            IsWarning = first.Severity == Severity.Warning,
+        };
+        return Advise(sentence, (first.Mention == Mention.Lead ? null : first.Advice) ?? (others.Count == 0 ? advice : null));
+    }
+
+    /// <summary>Says how many thresholds the other findings are about: those that failed, or else those that are undecided.</summary>
+    private string? DescribeThresholds(RunFinding first, List<RunFinding> others)
+    {
+        var (failed, undecided) = (Count(Severity.Failed), Count(Severity.Invalid));
+        var (count, state) = failed > 0 ? (failed, "failed") : (undecided, undecided == 1 ? "is undecided" : "are undecided");
+        if (count == 0)
+        {
+            return null;
+        }
+
+        if (first.Threshold is not null)
+        {
+            return $"{Figures.Count(count, "other threshold")} {state}.";
+        }
+
+        if (_thresholds.Length > 1)
+        {
+            return count == _thresholds.Length ? $"{AllThresholds} {state}." : $"{count} of {_thresholds.Length} thresholds {state}.";
+        }
+
+        // The failures of one scenario don't explain the threshold of another.
+        if (failed == 1 && first.Scenario is { } scenario && !IsAboutWorkOf(run.Plan.Thresholds[0], scenario))
+        {
+            return others.First(other => other.Threshold is not null).Describe();
+        }
+
+        // A stop or missing load can leave a threshold undecided, but doesn't make it fail.
+        return $"{(failed == 0 || first.Severity == Severity.Failed ? "So the" : "The")} threshold {state}.";
+
+        int Count(Severity severity) => others.Count(other => other.Threshold is not null && other.Severity == severity);
+    }
+
+    private bool IsAboutWorkOf(Threshold threshold, string scenario) => threshold.Statistic is { Name: { } channel, Of: not null }
+        ? run.Judged.FindScenario(scenario)?.Deliveries.ContainsKey(channel) == true
+        : threshold.IsAbout(scenario);
+
+    private (string Text, Advice? Advice)? SummarizeListeners()
+    {
+        if (run.Judged.Swarm.Listening is not { Listeners: > 0 } users)
+        {
+            return null;
+        }
+
+        var text = $"{Figures.Count(users.Listeners, "user")} received {Figures.Count(users.Messages, "message")} while listening.";
+        if (!_thresholds.IsEmpty)
+        {
+            return ($"{text} {(_thresholds is [var only] ? $"The threshold '{only.Text}'" : AllThresholds)} held.", null);
+        }
+
+        var channel = run.Judged.Swarm.Deliveries.Where(named => named.Value.Delay.Count > 0).Select(named => named.Key)
+            .Min(StringComparer.Ordinal);
+        return (text, SuggestThreshold(channel is null ? "gap.max < 5s" : $"delivery.{channel}.p99 < 100ms"));
+    }
+
+    private (string Text, Advice? Advice) Summarize()
+    {
+        var (work, rate) = (run.Judged.Swarm, Rate(run.Judged.GetRate(JudgedWork.SwarmName)));
+        if (_thresholds.Where(result => result is { Margin: not null, Value: not null }).MinBy(result => result.Margin) is { } closest)
+        {
+            var value = Figures.InUnit(closest.Value!.Value, closest.Unit);
+            var margin = closest.Margin == 1 ? "" : $" The closest was '{closest.Text}', with {value}.";
+            return _thresholds.Length == 1
+                ? ($"The threshold '{closest.Text}' held at {rate}, with {value}.", null)
+                : ($"{AllThresholds} held at {rate}.{margin}", null);
+        }
+
+        var (passed, p99) = (work.ResponseOk.Count, TimeStatistics.Milliseconds(work.Active().ValueAt(99)));
+        var (statistic, without) = work.Thinking is null ? ("p99", "") : ("active.p99", " without think time");
+        var share = passed == work.Finished ? $"All {Figures.Count(passed)}" : $"{Figures.Count(passed)} of {Figures.Count(work.Finished)}";
+        return ($"{share} iterations passed at {rate}, with a p99 of {Figures.Time(p99)}{without}.",
+            SuggestThreshold($"{run.Plan.Scenarios[0].Name} {statistic} < {Math.Ceiling(p99 / 10) * 20:0}ms"));
+    }
+
+    private Advice? SuggestThreshold(string example) => _thresholds.IsEmpty && !run.Plan.IsOnce
+        ? new("add-time-threshold", $"To fail a run that is too slow, add a threshold such as '{example}'.")
+        : null;
+}

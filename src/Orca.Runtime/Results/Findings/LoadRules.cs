@@ -1,0 +1,285 @@
+using System.Collections.Immutable;
+using Orca.Measurement;
+using Orca.Plans;
+using Orca.Results.Console;
+using Orca.Results.Judging;
+using static Orca.Results.Findings.Phrases;
+
+namespace Orca.Results.Findings;
+
+/// <summary>The rules about load that was planned and not done.</summary>
+internal sealed class LoadRules(RunOutcome run, int scenario)
+{
+    /// <summary>The minimum number of missing arrivals or iterations that makes a run invalid.</summary>
+    private const int FewestUndelivered = 10;
+
+    private readonly ScenarioCompleteness _load = run.Judged.GetLoad(scenario);
+    private readonly ScenarioMeasurement _work = run.Totals.Measured[scenario];
+
+    private Dictionary<TimeSpan, RunInterval> Intervals => field ??=
+        run.Series.Closed.Where(interval => !interval.Correction).DistinctBy(interval => interval.From)
+            .ToDictionary(interval => interval.From);
+
+    private ValidityLimits Limits => run.Plan.Limits;
+
+    public static IEnumerable<RunFinding> LoadMustBeDone(RunOutcome run) =>
+        from scenario in run.Plan.Scenarios.Index()
+        from finding in new LoadRules(run, scenario.Index).Apply().OfType<RunFinding>()
+        select finding with { Scenario = scenario.Item.Name };
+
+    /// <summary>Makes sure that a run without a measured iteration never passes.</summary>
+    public static IEnumerable<RunFinding> SomethingMustBeMeasured(RunOutcome run)
+    {
+        if (run.Judged.Swarm is { Finished: > 0 } or { Listening.Listeners: > 0 }
+            || run.Ending.AbortedByThreshold || run.Ending.IsProvisional)
+        {
+            yield break;
+        }
+
+        yield return run.Totals.WarmUp.Any(work => work.Finished > 0)
+            ? new NothingMeasured(HasWarmUp: true) { Advice = new("shorten-warm-up", "Shorten the warm-up, or make the load longer.") }
+            : new NothingMeasured(HasWarmUp: false)
+            {
+                Advice = new("lengthen-load", "Make the load longer, or use fewer users on each drone."),
+                Cause = run.Judged.Delays.LostDrone ? InvalidCause.DroneLost : InvalidCause.Generator,
+            };
+    }
+
+    /// <summary>Blames the test if its users mostly thought, and would have sufficed for the iterations without that.</summary>
+    public static LimitOwner WhoseLimit(RunOutcome run, int scenario, long iterations, int users)
+    {
+        var work = run.Totals.Measured[scenario];
+        if (work.Finished == 0)
+        {
+            return 2 * work.InterruptedThinking > work.Interrupted ? LimitOwner.Test : LimitOwner.Target;
+        }
+
+        var (active, whole) = (work.Active().Mean / 1e9, work.ResponseOk.Plus(work.ResponseFailed).Mean / 1e9);
+        var wouldSuffice = iterations * active < users * run.Judged.GetSpan(run.Plan.Scenarios[scenario].Name).TotalSeconds;
+        var wasStuck = work.Stuck.Values.Any(stuck => stuck.Since.Count > 0);
+        return 2 * active < whole && wouldSuffice && !wasStuck ? LimitOwner.Test : LimitOwner.Target;
+    }
+
+    private RunFinding?[] Apply() =>
+    [
+        FewArrivalsMayBeDropped(),
+        FixedIterationsMustFinish(),
+        SomeIterationMustFinish(),
+        ArrivalsMustBeDelivered(),
+        UserTimeMustBeDelivered(),
+    ];
+
+    private DroppedArrivals? FewArrivalsMayBeDropped()
+    {
+        var (due, maxUsers) = (_load.ArrivalsStarted + _load.Dropped + _load.Missed, run.Planned[scenario].MaxUsers);
+        if (_load.Dropped <= Limits.NotStarted * due)
+        {
+            return null;
+        }
+
+        var limit = WhoseLimit(run, scenario, due, maxUsers);
+        return new(_load.Dropped, due, maxUsers)
+        {
+            Limit = limit,
+            Cause = InvalidCause.UsersExhausted,
+            Windows = WindowsWhere((_, some) => some.Dropped > Limits.NotStarted * (some.Arrivals + some.Dropped + some.Missed)),
+            Advice = limit == LimitOwner.Test
+                ? new("raise-max-users", "Raise 'maxUsers' to the rate times an iteration's time.")
+                : new("speed-up-or-lower-rate", "Make the target faster, lower the rate, or raise 'maxUsers'."),
+        };
+    }
+
+    private RunFinding? FixedIterationsMustFinish()
+    {
+        if (_load.IterationsPlanned - _load.IterationsFinished is not (> 0 and var missing))
+        {
+            return null;
+        }
+
+        if (_work.Interrupted == 0
+            && StartRules.Explain(run, scenario, TimeSpan.FromMilliseconds(missing * _work.ServiceOk.Mean / 1e6)) is { } starts)
+        {
+            return starts;
+        }
+
+        var users = run.Plan.Scenarios[scenario].Load.OfType<IterationsStage>().Min(stage => stage.Users);
+        var limit = WhoseLimit(run, scenario, _load.IterationsPlanned, users);
+        return new UnfinishedIterations(_load.IterationsPlanned - missing, _load.IterationsPlanned)
+        {
+            Limit = limit,
+            Advice = limit == LimitOwner.Test
+                ? new("extend-stage", "Give the stage more users or time.")
+                : new("speed-up-or-extend-stage", "Make the target faster, or give the stage more users or time."),
+        };
+    }
+
+    private NoneFinished? SomeIterationMustFinish()
+    {
+        var warmUp = run.Totals.WarmUp[scenario];
+        var interrupted = _work.Interrupted + warmUp.Interrupted;
+        if (run.EndedEarly || _work.Finished > 0 || interrupted == 0)
+        {
+            return null;
+        }
+
+        var wereThinking = 2 * (_work.InterruptedThinking + warmUp.InterruptedThinking) > interrupted;
+        return new(interrupted)
+        {
+            Limit = wereThinking ? LimitOwner.Test : LimitOwner.Target,
+            Advice = wereThinking
+                ? new("lengthen-load-or-grace", "Make the load or the grace longer than an iteration.")
+                : NoneFinished.CheckLog,
+        };
+    }
+
+    private MissingArrivals? ArrivalsMustBeDelivered()
+    {
+        var lost = Math.Max(0, _load.ArrivalsUnaccounted);
+        var undelivered = _load.Missed + lost;
+        if (run.Ending.Aborted is not null || undelivered < FewestUndelivered
+            || undelivered <= (1 - Limits.Delivered) * _load.ArrivalsPlanned)
+        {
+            return null;
+        }
+
+        var windows = WindowsWhere((interval, figures) =>
+            figures.ArrivalsAsked > 0 && figures.Arrivals + figures.Dropped < Limits.Delivered * figures.ArrivalsAsked
+                && !StartedInNext(interval));
+        return new(_load.Missed, lost, _load.ArrivalsPlanned) { Windows = windows, Drones = DronesThatMissed() };
+    }
+
+    private RunFinding? UserTimeMustBeDelivered()
+    {
+        var (missing, allowed) = (_load.UserTimePlanned - _load.UserTime, (1 - Limits.Delivered) * _load.UserTimePlanned);
+        var iterations = _work.Started - _load.ArrivalsStarted;
+        var areFew = _load.UserTime > TimeSpan.Zero && iterations * (missing / _load.UserTime) < FewestUndelivered;
+        if (run.Ending.Aborted is not null || missing <= allowed || areFew)
+        {
+            return null;
+        }
+
+        return StartRules.Explain(run, scenario, missing - allowed)
+            ?? new MissingUserTime(missing, _load.UserTimePlanned, IsUnknown: !run.Unfinished.IsEmpty)
+            {
+                Windows = WindowsWhere((_, figures) => figures.UserTime < Limits.Delivered * figures.UserTimeAsked),
+                Drones = DronesThatMissed(),
+            };
+    }
+
+    private ImmutableArray<string> DronesThatMissed() =>
+    [
+        .. run.Members
+            .Where(member => member.Newest is { } newest && run.Totals.FindScenario(newest, scenario) is { Measured.Missed: > 0 })
+            .Select(member => member.Key.Drone).Distinct().Order(StringComparer.Ordinal),
+    ];
+
+    private ImmutableArray<RunWindow> WindowsWhere(Func<RunInterval, IntervalFigures, bool> isWrong)
+    {
+        var windows = ImmutableArray.CreateBuilder<RunWindow>();
+        var measured = run.Series.Closed.Where(interval => !interval.Correction && interval.To > run.Plan.WarmUp);
+        foreach (var interval in measured.Where(interval => isWrong(interval, interval.Scenarios[scenario])))
+        {
+            var from = interval.From > run.Plan.WarmUp ? interval.From : run.Plan.WarmUp;
+            if (windows.Count > 0 && windows[^1].To == from)
+            {
+                windows[^1] = windows[^1] with { To = interval.To };
+            }
+            else
+            {
+                windows.Add(new(from, interval.To));
+            }
+        }
+
+        return windows.ToImmutable();
+    }
+
+    /// <summary>Whether the next interval contains the arrivals missing in this one, because they started just after its end.</summary>
+    private bool StartedInNext(RunInterval interval) =>
+        Intervals.GetValueOrDefault(interval.To)?.Scenarios[scenario] is { } after
+        && interval.Scenarios[scenario] is var figures
+        && figures.Arrivals + after.Arrivals >= Limits.Delivered * (figures.ArrivalsAsked + after.ArrivalsAsked);
+}
+
+/// <summary>Load that wasn't done. It fails the run, unless the swarm may have caused it.</summary>
+internal abstract record Shortfall(string Code) : RunFinding(Code, Severity.Failed)
+{
+    protected abstract string What { get; }
+
+    protected abstract string FaultOfTest { get; }
+
+    protected virtual string FaultOfTarget => "The target was too slow";
+
+    public override string Describe() => $"{(Limit == LimitOwner.Test ? FaultOfTest : FaultOfTarget)}: {What}.";
+
+    public override (string Text, string? Effect) Word() => Because?.MayExplain($"{What}.") ?? base.Word();
+}
+
+internal sealed record DroppedArrivals(long Dropped, long Due, int Users) : Shortfall("arrivals-dropped")
+{
+    public override (string, double?)[] Values => [("dropped", Dropped), ("arrivals", Due), ("users", Users)];
+
+    protected override string What =>
+        $"{Part(Dropped, Due, "arrivals")} of '{Scenario}' found none of its {Figures.Count(Users)} users free";
+
+    protected override string FaultOfTest => "The test has too few users for its think time";
+}
+
+internal sealed record UnfinishedIterations(long Finished, long Planned) : Shortfall("iterations-unfinished")
+{
+    public override (string, double?)[] Values => [("finished", Finished), ("planned", Planned)];
+
+    protected override string What => $"'{Scenario}' finished {Figures.Count(Finished)} of {Figures.Count(Planned)} iterations in time";
+
+    protected override string FaultOfTest => "The test has too little time for its think time";
+}
+
+internal sealed record NoneFinished(long Interrupted) : Shortfall("none-finished")
+{
+    public static readonly Advice CheckLog = new(
+        "check-log-or-lengthen-load",
+        "Check the target's log, or make the load longer than one iteration takes. An iteration can also return when ct is canceled.");
+
+    public override (string, double?)[] Values => [("interrupted", Interrupted)];
+
+    protected override string What => $"no iteration of '{Scenario}' finished in the measured time";
+
+    protected override string FaultOfTest => "The load was too short for the test's think time";
+
+    protected override string FaultOfTarget => "The load was too short, or the target too slow";
+
+    public override bool YieldsTo(RunFinding earlier) => earlier.IsReason && earlier.Scenario == Scenario;
+}
+
+/// <summary>Load that the drones didn't deliver, which is always a fault of the swarm.</summary>
+internal abstract record Undelivered(string Code, bool WasMostlyMissed) : RunFinding(Code, Severity.Invalid)
+{
+    /// <summary>What is known of load that no snapshot accounts for: it may have reached the target.</summary>
+    protected const string AreUnknown = "are missing from the results";
+
+    public override (string Text, string? Effect) Word() => Because!.Explain(Describe());
+}
+
+internal sealed record MissingArrivals(long Missed, long Lost, long Planned) : Undelivered("arrivals-missing", Missed > Lost)
+{
+    public override (string, double?)[] Values => [("missed", Missed), ("unknown", Lost), ("planned", Planned)];
+
+    public override string Describe() =>
+        $"{Part(Missed + Lost, Planned, "arrivals")} of '{Scenario}' {(Lost > 0 ? AreUnknown : "were not started")}.";
+}
+
+internal sealed record MissingUserTime(TimeSpan Missing, TimeSpan Planned, bool IsUnknown)
+    : Undelivered("user-time-missing", WasMostlyMissed: false)
+{
+    public override (string, double?)[] Values => [("missing", Missing.TotalMilliseconds), ("planned", Planned.TotalMilliseconds)];
+
+    public override string Describe() => $"{Figures.Number(Missing.TotalSeconds)} of {Figures.Number(Planned.TotalSeconds)} user-seconds "
+        + $"({Figures.Percent(Missing / Planned)}) of '{Scenario}' {(IsUnknown ? AreUnknown : "were not delivered")}.";
+}
+
+internal sealed record NothingMeasured(bool HasWarmUp) : RunFinding("nothing-measured", HasWarmUp ? Severity.Failed : Severity.Invalid)
+{
+    public override string Describe() =>
+        $"Nothing was measured: {(HasWarmUp ? "all iterations began during the warm-up" : "no iteration was started")}.";
+
+    public override bool YieldsTo(RunFinding earlier) => earlier.IsReason;
+}

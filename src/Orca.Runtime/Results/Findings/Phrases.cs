@@ -1,0 +1,28 @@
+using System.Collections.Immutable;
+using Orca.Results.Console;
+
+namespace Orca.Results.Findings;
+
+/// <summary>Parts of sentences that several findings use.</summary>
+internal static class Phrases
+{
+    public static string Part(long part, long whole, string what) =>
+        $"{Figures.Count(part)} of {Figures.Count(whole)} {what} ({Figures.Percent((double)part / whole)})";
+
+    public static string Names(ImmutableArray<string> drones) => drones.Length switch
+    {
+        0 => "a drone",
+        1 => $"drone {drones[0]}",
+        <= 4 => "drones " + string.Join(", ", drones),
+        _ => $"drones {string.Join(", ", drones.Take(3))} and {drones.Length - 3} more",
+    };
+
+    public static string All(long count, string one) => count == 1 ? $"the only {one}" : $"all {Figures.Count(count, one)}";
+
+    public static string Capitalize(string text) => char.ToUpperInvariant(text[0]) + text[1..];
+
+    public static string? Join(params string?[] parts) =>
+        string.Join(' ', parts.Where(part => !string.IsNullOrEmpty(part))) is { Length: > 0 } text ? text : null;
+
+    public static string Rate(double perSecond) => Figures.Rate(Math.Round(perSecond, perSecond < 1 ? 2 : 1));
+}

@@ -1,0 +1,53 @@
+using Orca.Results.Judging;
+
+namespace Orca.Results.Findings;
+
+/// <summary>Puts the decisive finding first, and leaves out what another finding or a diagnosis says already.</summary>
+internal static class Ranking
+{
+    public static List<RunFinding> Rank(RunOutcome run, List<RunFinding> findings)
+    {
+        List<RunFinding> kept = [];
+        foreach (var finding in findings.Where(finding => !kept.Exists(finding.YieldsTo)))
+        {
+            kept.Add(finding);
+        }
+
+        var hasPassed = !kept.Exists(finding => finding.IsReason);
+        var ranked = kept.Where(finding => !hasPassed || finding is not OwnDelay { CanMatter: false })
+            .OrderByDescending(finding => (finding.Severity == Severity.Aborted, finding is MetLimit, finding.Severity)).ToList();
+        var firstLate = ranked.FindIndex(finding => finding.Because is LateDrones);
+        HashSet<Advice> given = [];
+        return
+        [
+            .. ranked.Select((finding, rank) => finding with
+            {
+                Because = finding.Because is LateDrones late ? late with { IsTold = rank > firstLate } : finding.Because,
+                Advice = Unfollowed(finding.Advice) is { } advice && (given.Add(advice with { Text = "" }) || !finding.IsReason)
+                    ? advice
+                    : null,
+            }),
+        ];
+
+        Advice? Unfollowed(Advice? advice) => run.Plan.IsOnce && advice?.Code == Advice.RunOnce ? advice.Rest : advice;
+    }
+
+    /// <summary>Removes the leads from a report whose diagnosis knows better. A step is often slow because of another one.</summary>
+    public static RunReport YieldToDiagnosis(RunReport report)
+    {
+        if (report.Diagnosis is not { First: { } first } diagnosis)
+        {
+            return report;
+        }
+
+        var blamesNoStep = !diagnosis.Causes.IsEmpty || first.Kind is Diagnosing.StallPattern.Kind or Diagnosing.ColdStartPattern.Kind;
+        return report with
+        {
+            Sentence = IsOutdone(report.Sentence.AdviceCode) ? report.Sentence with { Advice = null, AdviceCode = null } : report.Sentence,
+            Reasons = [.. report.Reasons.Select(one => IsOutdone(one.AdviceCode) ? one with { Advice = null, AdviceCode = null } : one)],
+        };
+
+        bool IsOutdone(string? code) =>
+            code is ThresholdAdvice.SeeCharts or ThresholdAdvice.LookAtEndpoint || (blamesNoStep && code == ThresholdAdvice.LookAtStep);
+    }
+}

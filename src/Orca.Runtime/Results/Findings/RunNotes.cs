@@ -1,0 +1,69 @@
+using Orca.Measurement;
+using Orca.Results.Console;
+using Orca.Results.Judging;
+
+namespace Orca.Results.Findings;
+
+/// <summary>Notes on how a run was made, and on what its tables leave out.</summary>
+internal static class RunNotes
+{
+    private const int MostChanges = 6;
+
+    public static IEnumerable<RunFinding> OnIsolation(RunOutcome run) =>
+        IsolationWarning.GetNotes(run.Events).Select(text => new PlainFinding(IsolationWarning.Code, Severity.Note, text));
+
+    public static IEnumerable<RunFinding> OnChangedLoad(RunOutcome run)
+    {
+        var shown = run.Changes.Take(MostChanges).Select(
+            change => $"{(run.Plan.Scenarios.Length > 1 ? $"{change.Scenario} " : "")}{change.Load} from {Figures.Clock(change.From)}");
+        var more = run.Changes.Length > MostChanges ? $", and {run.Changes.Length - MostChanges} more" : "";
+        var text = $"The load was changed by hand: {string.Join(", ", shown)}{more}. All figures and thresholds cover the changed load.";
+        return run.Changes.IsEmpty ? [] : [new PlainFinding("load-changed", Severity.Note, text)];
+    }
+
+    public static IEnumerable<RunFinding> OfDrones(RunOutcome run) =>
+        from note in run.Judged.Swarm.Notes.OrderBy(note => note.Key, StringComparer.Ordinal)
+        where note.Value.Sample is not null
+        select new PlainFinding("drone-note", Severity.Note, note.Value.Sample!) { Subject = note.Key };
+
+    public static IEnumerable<RunFinding> OnScenarios(RunOutcome run) => run.Plan.Scenarios.SelectMany(
+        (scenario, index) => OnScenario(run, index).Select(note => note with { Scenario = scenario.Name }));
+
+    private static IEnumerable<PlainFinding> OnScenario(RunOutcome run, int scenario)
+    {
+        const string Rest = $"and the rest is counted as '{NameTable.OtherName}'.";
+        var (name, work, warmUp) = (run.Plan.Scenarios[scenario].Name, run.Totals.Measured[scenario], run.Totals.WarmUp[scenario]);
+        var ofDrones = run.Members.Select(member => member.Newest is { } last ? run.Totals.FindScenario(last, scenario) : null).ToList();
+        if (work.Finished > 0 && !work.Requests.Any(http => http.Failed > 0)
+            && FailedRequests.Among([.. warmUp.Requests], warmUp) is { } failed)
+        {
+            yield return new("warm-up-failures", Severity.Note, $"During the warm-up of '{name}', {failed.Describe()}");
+        }
+
+        if (work.CarriedFailed + work.InterruptedFailed is > 0 and var untimed)
+        {
+            yield return new("untimed-failures", Severity.Note,
+                $"In '{name}', {Figures.Count(untimed, "failed iteration")} began in the warm-up or didn't finish. "
+                + "The verdict counts them, but the tables don't.");
+        }
+
+        if (work.Endpoints.Count > 0 && ofDrones.Exists(drone => drone?.Measured is { Endpoints.Count: 0 } own && own.Requests.Any()))
+        {
+            yield return new("endpoints-incomplete", Severity.Note,
+                $"The endpoints of '{name}' lack the requests of drones that run Orca 2.0. Update these drones.");
+        }
+
+        if (work.Endpoints.Count > EndpointTable.Cap || work.Endpoints.ContainsKey(NameTable.OtherName))
+        {
+            yield return new("too-many-endpoints", Severity.Note, $"'{name}' requested more than {EndpointTable.Cap} endpoints, {Rest} "
+                + "If its paths contain data, name the endpoints in the test.");
+        }
+
+        if (ofDrones.Exists(drone => drone?.NamesOverCap > 0))
+        {
+            yield return new("too-many-names", Severity.Note,
+                $"'{name}' used more than {Figures.Count(NameTable.Cap)} names of steps, checks, metrics, or error kinds, {Rest} "
+                + "Use fixed names, without data.");
+        }
+    }
+}

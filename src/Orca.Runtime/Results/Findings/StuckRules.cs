@@ -1,0 +1,77 @@
+using Orca.Measurement;
+using Orca.Plans;
+using Orca.Results.Console;
+using Orca.Results.Judging;
+using static Orca.Results.Findings.Phrases;
+
+namespace Orca.Results.Findings;
+
+/// <summary>The rule about work that never ended.</summary>
+internal static class StuckRules
+{
+    private static readonly Advice CheckLog = new(
+        "check-log-or-allow-stuck",
+        "Check the target's log from that time on. If the test means to wait that long, allow it with a threshold on 'stuck'.");
+
+    public static IEnumerable<RunFinding> FewUsersMayBeStuck(RunOutcome run)
+    {
+        var most = run.Judged.Stuck.MaxBy(stuck => stuck.Share);
+        foreach (var stuck in run.Judged.Stuck)
+        {
+            var limits = run.Plan.Thresholds.Zip(run.Thresholds)
+                .Where(limit => limit.First.Statistic.Kind == StatisticKind.Stuck && limit.First.IsAbout(stuck.Scenario)).ToList();
+            var finding = new StuckWork(stuck)
+            {
+                Scenario = stuck.Scenario,
+                Subject = stuck.Step,
+                Mention = stuck == most ? Mention.Context : Mention.None,
+            };
+            if (limits.Count == 0 ? stuck.AreTooMany : limits.Exists(limit => !limit.Second.Passed && stuck.Share >= limit.First.Value))
+            {
+                yield return finding with { Severity = Severity.Failed, UnansweredIn = stuck.Scenario, Advice = CheckLog };
+            }
+            else if (stuck == most)
+            {
+                yield return finding;
+            }
+        }
+    }
+}
+
+internal sealed record StuckWork(StuckUsers Users) : RunFinding("stuck-users", Severity.Warning)
+{
+    public override (string, double?)[] Values =>
+    [
+        ("since", Users.Since.TotalMilliseconds), ("times", Users.Times), ("share", Users.Share),
+        ("atEnd", Users.AtEnd.Stuck), ("canceled", Users.Canceled.Stuck),
+    ];
+
+    public override string Describe()
+    {
+        var (since, of) = (Figures.Clock(Users.Since), $"of '{Scenario}'");
+        var stuck = Users.Step == StepMeasurement.OutsideSteps ? "stuck" : $"stuck in step '{Users.Step}'";
+        if (Users.AfterEndOf is { } ended)
+        {
+            return $"Users {of} were {stuck} from {since} on, when '{ended}' ended.";
+        }
+
+        if (Users.AreMostStuckAtEnd)
+        {
+            return $"{SomeWere(Users.AtEnd, "user")} {stuck} from {since} on.";
+        }
+
+        if (Users.Canceled.Stuck > 0)
+        {
+            return $"{SomeWere(Users.Canceled, "iteration")} {stuck} from {since} on, until canceled.";
+        }
+
+        var share = Users.TimeShare > 0 ? $", for {Figures.Percent(Math.Min(1, Users.TimeShare))} of the users' time" : "";
+        return $"A user {of} was {stuck} {(Users.Times == 1 ? "at" : $"{Figures.Count(Users.Times, "time")}, first at")} {since}{share}.";
+
+        string SomeWere((long Stuck, long Of) users, string one)
+        {
+            var some = users.Stuck >= users.Of ? All(users.Stuck, one) : $"{Figures.Count(users.Stuck)} of {Figures.Count(users.Of, one)}";
+            return $"{Capitalize(some)} {of} {(users.Stuck == 1 ? "was" : "were")}";
+        }
+    }
+}

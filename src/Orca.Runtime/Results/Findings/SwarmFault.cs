@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using Orca.Results.Judging;
+using static Orca.Results.Findings.Phrases;
+
+namespace Orca.Results.Findings;
+
+/// <summary>What went wrong in the swarm, and so explains a finding.</summary>
+internal abstract record SwarmFault(string Code, InvalidCause Cause, Advice Advice, ImmutableArray<string> Drones)
+{
+    /// <summary>Returns the start of a sentence.</summary>
+    public abstract string Describe();
+
+    public virtual (string Text, string? Effect) Explain(string effect) => ($"{Describe()}, so {effect}", null);
+
+    public virtual (string Text, string? Effect) MayExplain(string effect) => ($"{Describe()}, which may be why {effect}", null);
+}
+
+internal sealed record RedisAway(RedisOutages Outages)
+    : SwarmFault("redis-away", InvalidCause.Medium, new("check-redis", RedisOutages.Advice), Outages.Drones)
+{
+    public override string Describe() => Outages.Describe();
+}
+
+internal sealed record LostDrones(ImmutableArray<string> Drones, Advice Advice)
+    : SwarmFault("drone-lost", InvalidCause.DroneLost, Advice, Drones)
+{
+    public static LostDrones Of(RunOutcome run)
+    {
+        var drones = run.Lost.IsEmpty ? run.Unfinished : run.Lost;
+        return new(drones, run.Ending.Outages.Any(outage => drones.Contains(outage.Drone))
+            ? new Advice("check-drone-connection", "Check its connection to Redis, which was interrupted.")
+            : new Advice("check-drone-log", "Check the log of the drone."));
+    }
+
+    public override string Describe() => $"Orca lost {Names(Drones)}";
+}
+
+internal sealed record LateDrones(string Why, Advice Advice) : SwarmFault("drones-late", InvalidCause.Generator, Advice, [])
+{
+    /// <summary>Gets whether an earlier finding of the report says why.</summary>
+    public bool IsTold { get; init; }
+
+    public static LateDrones Of(RunOutcome run)
+    {
+        var (why, advice) = run.Judged.Delays.Diagnose(run.Judged.Swarm);
+        return new(why, advice);
+    }
+
+    public override string Describe() => Why;
+
+    public override (string Text, string? Effect) Explain(string effect) => After($"So {effect}");
+
+    public override (string Text, string? Effect) MayExplain(string effect) => After($"This may be why {effect}");
+
+    private (string Text, string? Effect) After(string effect) => IsTold ? (effect, null) : (Why, effect);
+}

@@ -1,0 +1,96 @@
+using Orca.Plans;
+using Orca.Results.Console;
+using Orca.Results.Judging;
+
+namespace Orca.Results.Findings;
+
+/// <summary>The rules about thresholds.</summary>
+internal static class ThresholdRules
+{
+    private const double FullShare = 0.8;
+
+    public static IEnumerable<RunFinding> ThresholdsMustHold(RunOutcome run)
+    {
+        foreach (var (planned, result) in run.Plan.Thresholds.Zip(run.Thresholds))
+        {
+            if (result.Passed || IsOpen(run, planned, result))
+            {
+                continue;
+            }
+
+            var advice = result.Undecided ? result.Advice : ThresholdAdvice.For(planned, result, run.Judged);
+            RunFinding finding = result.Undecided ? new UndecidedThreshold(planned, result) : new BrokenThreshold(planned, result);
+            yield return finding with { Threshold = result.Text, Subject = advice?.Subject ?? planned.Step, Advice = advice };
+        }
+
+        if (run.Ending.AbortedByThreshold)
+        {
+            yield return new EndedByThreshold();
+        }
+    }
+
+    /// <summary>A target on the drones' machine has to share its processors with them.</summary>
+    public static IEnumerable<RunFinding> NameFullMachine(RunOutcome run)
+    {
+        var hasTimeFailed = run.Thresholds.Any(result => result is { Passed: false, Undecided: false, Value: not null, Unit: "ms" });
+        if (hasTimeFailed && run.Plan.Target is { IsLoopback: true }
+            && run.Members.Max(member => member.Newest?.Health.MachineShare) is >= FullShare and var inUse)
+        {
+            yield return new FullMachine(inUse) { Mention = Mention.Aside };
+        }
+    }
+
+    /// <summary>Whether the run ended before the threshold's scenario was measured, or goes on and can still reach it.</summary>
+    private static bool IsOpen(RunOutcome run, Threshold planned, ThresholdResult result) => result.Value is null
+        ? run.EndedEarly && run.Judged.GetSpan(planned.Scenario) == TimeSpan.Zero
+        : run.Ending.IsProvisional && ThresholdJudge.CanStillBeReached(planned, result, run.Judged);
+}
+
+internal sealed record BrokenThreshold(Threshold Planned, ThresholdResult Result) : RunFinding("threshold-failed", Severity.Failed)
+{
+    public override (string, double?)[] Values => [("value", Result.Value), ("limit", Result.Limit)];
+
+    public override string Describe() => Result switch
+    {
+        { Value: null } => Result.Reason!,
+        { Unknown: true } => $"{Result.Subject} {Result.Predicate}",
+        _ => $"{Result.Subject} {Result.Predicate} It must be {Name(Planned.Operator)}{Figures.InUnit(Result.Limit, Result.Unit)}.",
+    };
+
+    private static string Name(string comparison) => comparison switch
+    {
+        "<" => "less than ",
+        "<=" => "at most ",
+        ">" => "more than ",
+        ">=" => "at least ",
+        "!=" => "other than ",
+        _ => "",
+    };
+}
+
+/// <summary>A threshold that the swarm or the test may have broken.</summary>
+internal sealed record UndecidedThreshold(Threshold Planned, ThresholdResult Result) : RunFinding("threshold-undecided", Severity.Invalid)
+{
+    public override (string, double?)[] Values => [("value", Result.Value), ("limit", Result.Limit)];
+
+    public override string Describe() => Result.Value is null || Limit == LimitOwner.Generator
+        ? $"'{Result.Text}' is undecided. {Result.Reason}"
+        : $"'{Result.Text}' is undecided: it {Result.Predicate}";
+
+    public override (string Text, string? Effect) Word() => Because?.Explain(Describe()) ?? base.Word();
+}
+
+internal sealed record EndedByThreshold() : RunFinding("ended-by-threshold", Severity.Failed)
+{
+    public override string Describe() => "An aborting threshold ended the run.";
+
+    public override bool YieldsTo(RunFinding earlier) => earlier.Severity == Severity.Failed;
+}
+
+internal sealed record FullMachine(double Share) : RunFinding("machine-full", Severity.Note)
+{
+    public override (string, double?)[] Values => [("share", Share)];
+
+    public override string Describe() =>
+        $"The machine was full: the target, Orca, and other programs used {Figures.Percent(Math.Round(Share, 2))} of its processors.";
+}

@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using Orca.Results.Judging;
+using Orca.Results.Merging;
+
+namespace Orca.Results.Findings;
+
+/// <summary>Applies the rules of docs/how-it-measures.md to a run.</summary>
+/// <remarks>
+/// 1. Find: each rule turns facts into findings. 2. <see cref="Blame"/>: what the swarm can have caused is invalid, not failed.
+/// 3. <see cref="Ranking"/>: the decisive finding comes first, and nothing is said twice. 4. <see cref="FirstSentence"/> words them.
+/// </remarks>
+internal static class VerdictJudge
+{
+    /// <summary>The rules for a run whose load began. Of equally severe findings, that of the earlier rule comes first.</summary>
+    private static readonly Func<RunOutcome, IEnumerable<RunFinding>>[] Rules =
+    [
+        ConnectionRules.ConnectionsShouldLast,
+        StuckRules.FewUsersMayBeStuck,
+        FailureRules.FewIterationsMayFail,
+        StreamRules.ListenersMustReceive,
+        StreamRules.StampsMustGoOnArriving,
+        LoadRules.LoadMustBeDone,
+        LoadRules.SomethingMustBeMeasured,
+        ThresholdRules.ThresholdsMustHold,
+        BacklogRules.TargetShouldKeepUp,
+        FailureRules.RequestsShouldSucceed,
+        ConnectionRules.StreamsShouldSucceed,
+        ThresholdRules.NameFullMachine,
+    ];
+
+    /// <summary>The rules for the notes of any run.</summary>
+    private static readonly Func<RunOutcome, IEnumerable<RunFinding>>[] NoteRules =
+    [
+        RunNotes.OnIsolation,
+        RunNotes.OnChangedLoad,
+        DelayNotes.OnOwnDelay,
+        FailureRules.ExplainDefaultLimit,
+        RunNotes.OfDrones,
+        RunNotes.OnScenarios,
+        MetricNotes.OnValues,
+        StreamRules.NoteUncountedStamps,
+    ];
+
+    /// <summary>Returns the findings, the decisive ones first.</summary>
+    public static List<RunFinding> Judge(RunOutcome run)
+    {
+        var rules = run.Ending.Started ? Rules.Concat(NoteRules) : NoteRules;
+        var found = rules.Prepend(EndRules.RunMustNotBeAborted).SelectMany(rule => rule(run));
+        return Ranking.Rank(run, Blame.Assign(run, found));
+    }
+
+    public static Verdict Decide(ImmutableArray<VerdictReason> reasons) => reasons.IsEmpty ? Verdict.Passed : reasons.Max(reason => reason.Verdict);
+
+    public static int ExitCode(Verdict verdict, RunEnding ending) => verdict switch
+    {
+        Verdict.Aborted when ending.Interrupted => Orca.ExitCode.Interrupted,
+        Verdict.Aborted => Orca.ExitCode.Aborted,
+        Verdict.Invalid => Orca.ExitCode.Invalid,
+        Verdict.Failed => Orca.ExitCode.Failed,
+        _ => Orca.ExitCode.Passed,
+    };
+}
