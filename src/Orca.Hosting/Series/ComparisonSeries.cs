@@ -3,6 +3,7 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Comparing;
 using Orca.Results.Console;
+using Orca.Results.Findings;
 
 namespace Orca.Hosting.Series;
 
@@ -61,6 +62,13 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
             {
                 stopped = result.ExitCode;
                 break;
+            }
+
+            // Later runs would meet what it has left behind.
+            if (report.Reasons.FirstOrDefault(reason => reason.Code == PartRules.TearDownFailed) is { } unclean)
+            {
+                var (exitCode, of) = turn.IsBaseline ? (ExitCode.Invalid, "baseline") : (ExitCode.Failed, "new build");
+                return new(exitCode, null, [new($"The comparison ends after a run of the {of}: {unclean.Text}")]);
             }
 
             rounds.Add(report);

@@ -10,7 +10,7 @@ public sealed class FaultyTearDownTests : FaultyTestTests
     {
         var result = await RunAsync("public ValueTask TearDownAsync(LoadTestContext context, CancellationToken ct) => throw new InvalidOperationException(\"still open\");" + TestCompiler.Run);
 
-        Assert.Equal(ExitCode.Passed, result.ExitCode);
+        Assert.Equal(ExitCode.Failed, result.ExitCode);
         AssertAllOk(result.Report!, drones: 2);
         var failed = result.Report!.Events.Where(happened => happened.Kind == RunEventKind.DroneFailed).ToList();
         Assert.Equal(["drone-1", "drone-2"], failed.Select(happened => happened.Drone).Order());

@@ -217,7 +217,7 @@ public sealed class LeaderAndDronesTests
 
         var result = await _swarm.LeadToItsEndAsync(DrivenSwarm.Plan(1));
 
-        Assert.Equal(ExitCode.Passed, result.ExitCode);
+        Assert.Equal(ExitCode.Failed, result.ExitCode);
         Assert.Contains(result.Report!.Events, happened => happened.Text.StartsWith("The teardown for the swarm (grace) was not done within 5 s.", StringComparison.Ordinal));
         Assert.True(_swarm.World.Run(() => _swarm.ShownDrones is [{ Run: null }], TimeSpan.FromSeconds(5)));
     }
@@ -230,7 +230,7 @@ public sealed class LeaderAndDronesTests
 
         var result = await _swarm.LeadToItsEndAsync(DrivenSwarm.Plan(2));
 
-        Assert.Equal(ExitCode.Passed, result.ExitCode);
+        Assert.Equal(ExitCode.Failed, result.ExitCode);
         Assert.Equal(1_000, result.Report!.Totals.Finished);
         Assert.Equal(
             ["drone-1 did not end well: Tear-down threw.", "drone-2 did not end well: Tear-down threw."],

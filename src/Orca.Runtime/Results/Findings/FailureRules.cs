@@ -111,7 +111,7 @@ internal static class FailureRules
         };
     }
 
-    private static string? AdviseToExpect(FailureCause cause)
+    public static string? AdviseToExpect(FailureCause cause)
     {
         var status = cause.Kind is [>= '0' and <= '9', ..] ? cause.Kind : $"\"{cause.Kind}\"";
         return HttpMeasurement.IsStatus(cause.Kind) ? $"If the test asks for this status, call user.Expect({status}) first." : null;

@@ -22,6 +22,8 @@ internal static class VerdictJudge
         LoadRules.LoadMustBeDone,
         LoadRules.SomethingMustBeMeasured,
         ThresholdRules.ThresholdsMustHold,
+        PartRules.OnceAllRequestsMustSucceed,
+        PartRules.PartsMustSucceed,
         BacklogRules.TargetShouldKeepUp,
         FailureRules.RequestsShouldSucceed,
         ConnectionRules.StreamsShouldSucceed,
@@ -31,6 +33,7 @@ internal static class VerdictJudge
     /// <summary>The rules for the notes of any run.</summary>
     private static readonly Func<RunOutcome, IEnumerable<RunFinding>>[] NoteRules =
     [
+        PartRules.NoteUnusedSettings,
         RunNotes.OnIsolation,
         RunNotes.OnChangedLoad,
         DelayNotes.OnOwnDelay,

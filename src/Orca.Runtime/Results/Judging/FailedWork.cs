@@ -12,14 +12,14 @@ internal sealed class FailedWork
 
     private readonly List<(Threshold Planned, ThresholdResult Result)> _limits;
 
-    public FailedWork(RunOutcome run, ImmutableArray<ThresholdResult> results, int scenario)
+    public FailedWork(RunOutcome run, ImmutableArray<ThresholdResult> results, int scenario, ImmutableArray<Threshold>? thresholds = null)
     {
         var (measured, warmUp) = (run.Totals.Measured[scenario], run.Totals.WarmUp[scenario]);
         var isOnlyWarmUp = Tally.OfIterations(measured).Of == 0 && !warmUp.IsEmpty && (run.EndedEarly || warmUp.Finished > 0);
         (Index, Name, Work) = (scenario, run.Plan.Scenarios[scenario].Name, isOnlyWarmUp ? warmUp : measured);
         _limits =
         [
-            .. run.Plan.Thresholds.Zip(results).Where(limit => limit.First.IsAbout(Name))
+            .. (thresholds ?? run.Plan.Thresholds).Zip(results).Where(limit => limit.First.IsAbout(Name))
                 .Where(limit => limit.First.CountsFailures || limit.First.Statistic.Kind == StatisticKind.HttpErrors),
         ];
     }
