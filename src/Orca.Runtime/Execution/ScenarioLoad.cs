@@ -101,6 +101,9 @@ internal sealed class ScenarioLoad : IDisposable
 
     public ScenarioRecorder Recorder { get; }
 
+    /// <summary>Gets the recorder of stages; null for a load of one stage, and until the start is known.</summary>
+    public StageRecorder? Stages { get; private set; }
+
     public LoadTestContext Context { get; }
 
     public DroneInfo Drone { get; }
@@ -145,6 +148,7 @@ internal sealed class ScenarioLoad : IDisposable
         EndsAt = Run.Clock.TimestampAt(Scenario.End);
         FirstArrivalsTo = Run.Clock.TimestampAt(Scenario.FirstArrivals(_warmUp).To);
         LastUsersFrom = Run.Clock.TimestampAt(Scenario.LastUsers.From);
+        Stages = StagePeriod.Of(Scenario, _warmUp) is [_, ..] periods ? new(periods, this) : null;
         Recorder.LoadBegins();
     }
 

@@ -110,6 +110,7 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Histogram(31, static set => ref set.FirstArrivals)
         .Part(32, static set => ref set.Edges)
         .Parts(33, static set => set.ErrorsWithoutTime)
+        .Parts(49, static set => set.Stages)
         .Parts(50, static set => set.Streams)
         .Parts(51, static set => set.Deliveries)
         .Part(52, static set => ref set.Listening)
@@ -147,6 +148,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     public Dictionary<string, EndpointMeasurement> Endpoints { get; init; } = new(StringComparer.Ordinal);
 
     public Dictionary<string, StreamMeasurement> Streams { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>The stages of a load that has several, by <see cref="StageMeasurement.KeyOf"/>. Drones before 2.3 send none.</summary>
+    public Dictionary<string, StageMeasurement> Stages { get; init; } = new(StringComparer.Ordinal);
 
     /// <summary>The stamps, by channel.</summary>
     public Dictionary<string, DeliveryMeasurement> Deliveries { get; init; } = new(StringComparer.Ordinal);

@@ -39,6 +39,7 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
     private HttpShard?[] _endpoints = [];
     private StreamShard?[] _streams = [];
     private DeliveryMeasurement?[] _deliveries = [];
+    private StageMeasurement?[] _stages = [];
     private long[] _passed = [];
     private long[] _failed = [];
 
@@ -53,6 +54,8 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
     public ReadOnlySpan<StreamShard?> StreamShards => Volatile.Read(ref _streams);
 
     public ReadOnlySpan<DeliveryMeasurement?> DeliveryShards => Volatile.Read(ref _deliveries);
+
+    public ReadOnlySpan<StageMeasurement?> StageShards => Volatile.Read(ref _stages);
 
     public ReadOnlySpan<long> ChecksPassed => Volatile.Read(ref _passed);
 
@@ -72,6 +75,9 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
 
     public DeliveryMeasurement Delivery(int number) =>
         ((uint)number < (uint)_deliveries.Length ? _deliveries[number] : null) ?? Put(ref _deliveries, number, new(Precision));
+
+    public StageMeasurement Stage(int number) =>
+        ((uint)number < (uint)_stages.Length ? _stages[number] : null) ?? Put(ref _stages, number, new(Precision));
 
     public void Check(int number, bool passed)
     {

@@ -79,6 +79,7 @@ internal static class ReportBuilder
         WarmUp = run.Plan.WarmUp > TimeSpan.Zero
             ? WorkStatistics.Create(run.Totals.WarmUp[index], GetWarmUpSpan(run, scenario), withSteps: true)
             : null,
+        Stages = new StageFigures(run, index).Build(),
         NamesOverCap = run.Members.Where(member => member.Newest is not null).Sum(member => run.Totals.FindScenario(member.Newest!, index)?.NamesOverCap ?? 0),
         Transcript = [.. run.Members.Where(member => member.Newest is not null).SelectMany(member => run.Totals.FindScenario(member.Newest!, index)?.Transcript ?? [])],
     };

@@ -193,6 +193,9 @@ public sealed record ScenarioReport
     /// <summary>Gets the figures of the warm-up, or <see langword="null"/> if the plan has none.</summary>
     public WorkStatistics? WarmUp { get; init; }
 
+    /// <summary>Gets the figures of each stage; <see langword="null"/> for a single stage, and empty with drones before 2.3.</summary>
+    public ImmutableArray<StageStatistics>? Stages { get; init; }
+
     /// <summary>Gets the number of observations that were counted as <c>(other)</c>, because the test used too many names.</summary>
     public long NamesOverCap { get; init; }
 

@@ -126,6 +126,7 @@ internal abstract partial class UserLoop
             recorder.Rejected(Part, response, service, response - clock.Nanoseconds(thinkTime));
         }
 
+        Load.Stages?.Iteration(IterationDue, now, thinkTime, kind, isArrival: this is Schedulers.ArrivalUser);
         var hasFailed = kind is not null && RecordFailure(failure, description, isInterrupted: false);
         if (Part == MeasuredPart.WarmUp && PartAt(now) == MeasuredPart.Measured)
         {
@@ -148,6 +149,7 @@ internal abstract partial class UserLoop
     {
         using var secrets = HideSecrets();
         _ = _extras?.Failures is not null && RecordFailure(null, null, isInterrupted: true);
+        Load.Stages?.Interrupted(IterationDue);
         EndForRate(IterationEnd.Interrupted, now, thinkTime);
     }
 

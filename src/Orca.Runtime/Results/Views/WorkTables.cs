@@ -11,7 +11,12 @@ internal static class WorkTables
 
     public static Table Measured(RunReport report) => Create("Scenarios and steps", report, scenario => scenario.Measured) with
     {
-        Notes = [new(TimesNote, Outputs.Page), new(report.Totals.Active is null ? null : WorkText.ActiveNote)],
+        Notes =
+        [
+            new(TimesNote, Outputs.Page),
+            new(report.Totals.Active is null ? null : WorkText.ActiveNote),
+            StageTables.ExplainMissing(report),
+        ],
     };
 
     public static Table WarmUp(RunReport report)
