@@ -27,7 +27,7 @@ internal sealed class EventStreams
         var rest = TimeSpan.FromTicks(2 * _longest) + Margin - clock.GetElapsedTime(began);
         if (_longest >= 0 && rest > TimeSpan.Zero)
         {
-            await reading.WaitAsync(rest, clock, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await EndOf(reading.WaitAsync(rest, clock, ct));
         }
 
         if (reading.IsCompleted || ct.IsCancellationRequested)
@@ -40,6 +40,9 @@ internal sealed class EventStreams
 
         listener.Record(reachedEnd: true);
         await closing.CancelAsync();
-        await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await EndOf(reading);
     }
+
+    // Reading the exception marks it as observed.
+    private static async Task EndOf(Task task) => _ = (await Task.WhenAny(task)).Exception;
 }
