@@ -43,7 +43,7 @@ internal sealed class HttpShard(int precision) : HttpMeasurement(precision)
     public void RecordTiming(int name, long time) =>
         ((name < _timings.Length ? _timings[name] : null) ?? PartShard.Put(ref _timings, name, new(Total.Precision))).Record(time);
 
-    /// <summary>Records what only endpoints have: the phases, and the time of a broken request, without which timeouts would make an endpoint look fast.</summary>
+    /// <summary>Records what only endpoints have: the phases, and a time for the requests that broke or weren't read.</summary>
     public void RecordPhases(in RequestMeasurement request)
     {
         var headers = Math.Max(0, request.FirstByte >= 0 ? request.FirstByte : request.Total);
@@ -54,7 +54,13 @@ internal sealed class HttpShard(int precision) : HttpMeasurement(precision)
         if (request is { Failure.Kind: not Interrupted })
         {
             Total.RecordIfKnown(request.Status == 0 ? request.Total : -1);
-            NotOk.RecordIfKnown(request.Total);
+            NotOk.RecordIfKnown(request.Time);
+        }
+
+        if (request.Total < 0)
+        {
+            Total.RecordIfKnown(request.FirstByte);
+            Unread += request.IsUnread ? 1 : 0;
         }
 
         static long Microseconds(long nanoseconds) => (nanoseconds + 500) / 1_000;

@@ -32,6 +32,12 @@ internal readonly record struct RequestMeasurement(int Step, int Endpoint)
     /// <summary>Gets the time to the end of the response, or until the request broke.</summary>
     public long Total { get; init; } = -1;
 
+    /// <summary>Gets the total time or, for a response that wasn't read to its end, the time to its headers.</summary>
+    public long Time => Total >= 0 ? Total : FirstByte;
+
+    /// <summary>Gets whether the test left a body unread, so that nobody knows whether it was whole.</summary>
+    public bool IsUnread { get; init; }
+
     /// <summary>Gets why the request failed or was interrupted; null if it ended as expected.</summary>
     public RequestFailure? Failure { get; init; }
 }

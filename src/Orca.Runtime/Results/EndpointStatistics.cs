@@ -12,7 +12,7 @@ public sealed record EndpointStatistics
     /// <summary>Gets how many requests the target finished per second.</summary>
     public double Rate { get; init; }
 
-    /// <summary>Gets the requests. Their total times include those of broken requests, up to the failure.</summary>
+    /// <summary>Gets the requests. Their total times include broken ones up to the failure, and unread ones up to the headers.</summary>
     public required HttpStatistics Http { get; init; }
 
     /// <summary>Gets the highest known percentile of its times; <see langword="null"/> in intervals, and in reports before 2.2.</summary>
@@ -33,7 +33,7 @@ public sealed record EndpointStatistics
     /// <summary>Gets the durations that the target gave in <c>Server-Timing</c> headers, by name.</summary>
     public ImmutableArray<ServerTiming> ServerTimings { get; init; } = [];
 
-    /// <summary>Gets the total times or, if the test read no response to its end, the times to the first byte.</summary>
+    /// <summary>Gets the total times. A report before 2.3 has none if the test read no response to its end.</summary>
     internal TimeStatistics? Times => Http.Total ?? Http.FirstByte;
 
     /// <summary>Lists a scenario's endpoints by name. Drones can have kept different ones, so those with the fewest requests may join the rest.</summary>
@@ -60,7 +60,7 @@ public sealed record EndpointStatistics
         {
             Name = name,
             Rate = seconds > 0 ? http.Requests / seconds : 0,
-            Http = HttpStatistics.Create(http)!,
+            Http = HttpStatistics.Create(http)! with { Total = TimeStatistics.Create(sum.Times) },
             Connecting = http.ConnectingMicroseconds / 1e3 / http.Requests,
             Waiting = http.WaitingMicroseconds / 1e3 / http.Requests,
             Download = http.DownloadMicroseconds / 1e3 / http.Requests,

@@ -16,6 +16,9 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
 
     private static readonly StatusSet Rejections = StatusSet.Of(["4xx"]);
 
+    private const int GrpcCancelled = 1;
+    private const int GrpcDeadlineExceeded = 4;
+
     private readonly RunClock _clock = user.Load.Run.Clock;
     private HttpRequestMessage? _request;
     private HttpResponseMessage? _response;
@@ -34,6 +37,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     private bool _isAlone;
     private bool _isCarrier;
     private bool _wasHttp2Used;
+    private bool _hasWaitedForBody;
 
     // HTTP times begin when the request is sent, also in open load. Only an iteration's response time begins when the arrival was due.
     private long _began;
@@ -78,6 +82,13 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
 
     private string NoResponse =>
         string.Create(CultureInfo.InvariantCulture, $"no {(_response is null ? "" : "complete ")}response within {Elapsed / 1e9:0.#} s");
+
+    // A stream may have no end, so it is enough that the test has listened to it.
+    private bool IsLeftUnread => !user.IsCut && !_isCarrier && (!IsOpenEnded || (IsEvents && !_hasWaitedForBody && Body?.Bytes == 0));
+
+    // A stream without a message looks like a unary call. It is none if its user listens, or expects to end it.
+    private bool AwaitsReply => !IsRecorded && IsGrpc && _hasWaitedForBody && !IsStream && !(Messages?.HasReply ?? Body!.Bytes > 0)
+        && !user.Streams.HasListened && !_expected.ContainsGrpc(GrpcCancelled) && !_expected.ContainsGrpc(GrpcDeadlineExceeded);
 
     private StepUse Scope => new(_owner.Step, _owner.StepUse);
 
@@ -199,6 +210,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     /// <summary>Called when a read of a long body has to wait. A user that only listens to a stream can think meanwhile.</summary>
     public void BeginRead()
     {
+        _hasWaitedForBody = true;
         if (!IsOpenEnded)
         {
             user.Activity.BeginWork(Scope);
@@ -248,14 +260,27 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     /// <summary>Records the request when the test has read a long body to the end.</summary>
     public void BodyEnded() => RecordRead(isComplete: true);
 
-    /// <summary>Records the request when the test closes a long body. Without the end of the body, it has no total time.</summary>
-    public void BodyClosed() => RecordRead(isComplete: !IsRecorded && Body!.Bytes == Body.Headers.ContentLength);
+    /// <summary>Records the request when the test closes a long body. A gRPC client does that at a call's deadline.</summary>
+    public void BodyClosed()
+    {
+        if (AwaitsReply)
+        {
+            BodyBroke(new OperationCanceledException(), CancellationToken.None);
+        }
+        else
+        {
+            BodyLeft();
+        }
+    }
+
+    /// <summary>Records the request with as much of a long body as the test has read.</summary>
+    public void BodyLeft() => RecordRead(isComplete: !IsRecorded && Body!.Bytes == Body.Headers.ContentLength);
 
     /// <summary>Records the request when reading a long body has failed.</summary>
     public void BodyBroke(Exception failure, CancellationToken ct)
     {
         // A stream may have no end, so it isn't a failure if the test or the run ends it. A body that the client buffers must have one.
-        if (failure is OperationCanceledException && (user.IsCut || IsOpenEnded) && (_isCarrier || !IsClients(ct)))
+        if (failure is OperationCanceledException && (user.IsCut || IsOpenEnded) && (_isCarrier || !IsClients(ct)) && !AwaitsReply)
         {
             RecordRead(isComplete: false);
         }
@@ -322,6 +347,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
             Connecting = Math.Min(_firstByte, _clock.Nanoseconds(_connecting)),
             FirstByte = _firstByte,
             Total = total,
+            IsUnread = total < 0 && failure is null && IsLeftUnread,
             Failure = failure,
         };
         Record(measured, grpcName);
@@ -430,7 +456,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
         var hasFailed = measured.Failure is not null;
         using var secrets = hasFailed || recorder.HasTranscript ? http.Recent.Hide(_request!, hasFailed) : default;
         Count(measured);
-        var time = measured.Total >= 0 ? measured.Total : measured.FirstByte;
+        var time = measured.Time;
         if (recorder.Slowest.Wants(measured.Endpoint, time)
             && _owner.Part == MeasuredPart.Measured && measured.Failure?.Kind != HttpMeasurement.Interrupted)
         {

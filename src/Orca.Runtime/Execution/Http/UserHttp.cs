@@ -230,7 +230,7 @@ internal sealed class UserHttp : IDisposable
                 _unread.Clear();
             }
 
-            Array.ForEach(unread, static request => request.BodyClosed());
+            Array.ForEach(unread, static request => request.BodyLeft());
         }
 
         var settings = _user.Load.Http.Settings;

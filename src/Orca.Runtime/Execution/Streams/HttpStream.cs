@@ -33,6 +33,9 @@ internal sealed class HttpStream
     /// <summary>Gets what records the stream, or null for a gRPC call that may be unary.</summary>
     public MeasuredStream? Measured => _stream;
 
+    /// <summary>Gets whether a gRPC call that may be unary has its message.</summary>
+    public bool HasReply => _received.Messages > 0;
+
     private long Now => _user.Load.Run.Clock.Now;
 
     public static bool IsGrpcCall(HttpRequestMessage request) =>

@@ -41,7 +41,7 @@ internal static class OutliersPattern
             return
                 from endpoint in course.Scenario.Measured.Endpoints
                 where endpoint.Name != NameTable.OtherName
-                select new Subject(endpoint.Name + course.Of(course.Iterations, "in"), work.Endpoints[endpoint.Name].Http.Total, endpoint);
+                select new Subject(endpoint.Name + course.Of(course.Iterations, "in"), work.Endpoints[endpoint.Name].Times, endpoint);
         }
 
         // A step can contain think time.

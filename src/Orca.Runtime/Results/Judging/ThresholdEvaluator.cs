@@ -54,7 +54,8 @@ internal static class ThresholdEvaluator
 
         var (ok, failed, times) = threshold.Step is not { } name ? (set.ResponseOk.Count, set.ResponseFailed.Count, IterationTimes(set, statistic))
             : set.Steps.GetValueOrDefault(name) is { } step ? (step.Ok, step.Failed, StepTimes(step, statistic))
-            : set.Endpoints.GetValueOrDefault(name)?.Http is { } http ? (http.Requests - http.CountErrors(_ => true), http.Failed, EndpointTimes(http, statistic))
+            : set.Endpoints.GetValueOrDefault(name) is { Http: var http } endpoint
+                ? (http.Requests - http.CountErrors(_ => true), http.Failed, EndpointTimes(endpoint, statistic))
             : (0, 0, null);
         if (ok + failed == 0)
         {
@@ -217,15 +218,8 @@ internal static class ThresholdEvaluator
         return set.Steps.TryGetValue(threshold.Step, out var step) ? Math.Max(0, step.NotOk.Count - step.Failed) : 0;
     }
 
-    private static Histogram EndpointTimes(HttpMeasurement http, Statistic statistic)
-    {
-        if (http.Total.Count == 0)
-        {
-            return http.FirstByte;
-        }
-
-        return statistic.Ok == true ? http.Total.Since(http.NotOk) : http.Total;
-    }
+    private static Histogram EndpointTimes(EndpointMeasurement endpoint, Statistic statistic) =>
+        statistic.Ok == true ? endpoint.Times.Since(endpoint.Http.NotOk) : endpoint.Times;
 
     private static Histogram? StepTimes(StepMeasurement step, Statistic statistic) => statistic.Ok switch
     {

@@ -286,6 +286,40 @@ public class HttpStreamTests
         Assert.Equal("1 opened, 0 sent, 1 received, client×1", Describe(measured.Streams["POST /shop.Cart/Watch"]));
     }
 
+    [Theory]
+    [InlineData(0, false, "TimeoutException×1")]
+    [InlineData(3, false, "TimeoutException×1")]
+    [InlineData(0, true, "")]
+    [InlineData(10, false, "")]
+    public async Task Grpc_DeadlineAfterTheHeaders_FailsACallWithoutAReply(int bytes, bool isExpected, string errors)
+    {
+        await using var server = await KestrelAsync(
+            async context =>
+            {
+                context.Response.ContentType = "application/grpc";
+                await context.Response.Body.WriteAsync(new byte[bytes]);
+                await context.Response.Body.FlushAsync();
+                await Task.WhenAny(Task.Delay(Timeout.Infinite, context.RequestAborted));
+            },
+            listen => listen.Protocols = HttpProtocols.Http2);
+
+        var measured = await PassAsync(server.Address(), async (user, ct) =>
+        {
+            user.Expect(isExpected ? "grpc:DeadlineExceeded" : "grpc:NotFound");
+            var invoker = GrpcChannel.ForAddress(user.Context.Target!, new() { HttpHandler = user.HttpHandler }).CreateCallInvoker();
+            var options = new CallOptions(deadline: TimeProvider.System.GetUtcNow().UtcDateTime.AddSeconds(2), cancellationToken: ct);
+            var type = bytes < 10 ? MethodType.Unary : MethodType.ServerStreaming;
+            var method = new Method<byte[], byte[]>(type, "shop.Cart", "Get", Bytes, Bytes);
+            var failure = await Assert.ThrowsAsync<RpcException>(() => type == MethodType.Unary
+                ? invoker.AsyncUnaryCall(method, null, options, []).ResponseAsync
+                : invoker.AsyncServerStreamingCall(method, null, options, []).ResponseStream.ReadAllAsync(ct).CountAsync(ct).AsTask());
+            Assert.Equal(StatusCode.DeadlineExceeded, failure.StatusCode);
+        });
+
+        var http = measured.Endpoints["POST /shop.Cart/Get"].Http;
+        Assert.Equal((1, 1, 0, errors), (http.Requests, http.Total.Count, http.Unread, http.Errors.Text()));
+    }
+
     private static AsyncDuplexStreamingCall<byte[], byte[]> Call(VirtualUser user, CancellationToken ct) =>
         GrpcChannel.ForAddress(user.Context.Target!, new() { HttpHandler = user.HttpHandler }).CreateCallInvoker()
             .AsyncDuplexStreamingCall(Watch, null, new(cancellationToken: ct));
