@@ -118,6 +118,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         var lost = await _stoppingLost;
         var dismissed = await _hooks.WaitForDismissedAsync(ct);
         var stopped = await _hooks.StopUsersAsync(AllUsers(), ct);
+        _load.Senders.Record(_load.Recorder, _load.Run.Clock);
         _load.Rows.Report();
         return _load.StopsUsers && (lost ?? dismissed ?? stopped) is { } problem ? problem with { Code = ProblemCode.FailedStop } : null;
     }

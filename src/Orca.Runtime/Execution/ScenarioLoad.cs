@@ -124,6 +124,8 @@ internal sealed class ScenarioLoad : IDisposable
     /// <summary>Gets a number for stamps that no other scenario, drone, or life of this drone has.</summary>
     public ulong Sender { get; }
 
+    public Streams.StampSenders Senders { get; } = new();
+
     public TimeSpan WarmUp => _warmUp;
 
     /// <summary>Gets or sets whether a user has begun to listen, and so must be told when the scenario is over.</summary>

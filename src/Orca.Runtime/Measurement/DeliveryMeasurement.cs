@@ -47,6 +47,20 @@ internal sealed class DeliveryMeasurement(int precision) : IMeasured<DeliveryMea
     /// <summary>The run time in the newest stamp that arrived, in ticks.</summary>
     public long LastArrived;
 
+    /// <summary>For each sender, the run time of its first stamp, in milliseconds. Recorded at the end, like the next two.</summary>
+    public Histogram FirstSends = new(precision);
+
+    public Histogram LastSends = new(precision);
+
+    /// <summary>For each sender, the longest time between two of its stamps.</summary>
+    public Histogram SendPauses = new(precision);
+
+    /// <summary>The most other senders that one receiver heard. It is 0 if the target only echoes.</summary>
+    public long MostHeard;
+
+    /// <summary>The receivers that heard the fewest senders. Replaced, never changed.</summary>
+    public ReceiverMeasurement[] Receivers = [];
+
     public static FigureList<DeliveryMeasurement> Figures { get; } = new FigureList<DeliveryMeasurement>()
         .Count(2, static channel => ref channel.Sent)
         .Count(3, static channel => ref channel.Received)
@@ -60,7 +74,12 @@ internal sealed class DeliveryMeasurement(int precision) : IMeasured<DeliveryMea
         .Count(11, static channel => ref channel.Damaged)
         .Highest(12, static channel => ref channel.ClockError, SnapshotReader.MostTicks)
         .Highest(13, static channel => ref channel.LastSent, SnapshotReader.MostTicks)
-        .Highest(14, static channel => ref channel.LastArrived, SnapshotReader.MostTicks);
+        .Highest(14, static channel => ref channel.LastArrived, SnapshotReader.MostTicks)
+        .Histogram(15, static channel => ref channel.FirstSends)
+        .Histogram(16, static channel => ref channel.LastSends)
+        .Histogram(17, static channel => ref channel.SendPauses)
+        .Highest(18, static channel => ref channel.MostHeard, int.MaxValue)
+        .Examples(19, static channel => ref channel.Receivers, ReceiverMeasurement.Choose);
 
     public long Lost => Math.Max(0, Skipped - Found);
 
@@ -68,4 +87,46 @@ internal sealed class DeliveryMeasurement(int precision) : IMeasured<DeliveryMea
     public long Expected => Received - Duplicates + Lost;
 
     public static DeliveryMeasurement Create(int precision) => new(precision);
+
+    /// <summary>Returns how many users, at least, made a stamp between two run times in milliseconds.</summary>
+    public long CountSenders(long from, long to)
+    {
+        var begun = Count(FirstSends, first => first.Highest <= to);
+        var earlier = Count(FirstSends, first => first.Lowest < from);
+        var silent = Count(LastSends, last => last.Lowest < from) + Count(SendPauses, pause => pause.Highest > to - from);
+        return to < from ? 0 : begun - Math.Min(earlier, silent);
+
+        static long Count(Histogram times, Func<HistogramBucket, bool> counts) => times.Buckets.Where(counts).Sum(bucket => bucket.Count);
+    }
+}
+
+/// <summary>How many of a channel's senders a receiver heard during one connection. Run times are in milliseconds.</summary>
+internal sealed record ReceiverMeasurement : IMeasured<ReceiverMeasurement>
+{
+    private const int MostKept = 16;
+
+    public long From;
+
+    public long To;
+
+    /// <summary>The senders that it heard, without itself.</summary>
+    public long Heard;
+
+    /// <summary>1 if it is one of the channel's senders, or else 0.</summary>
+    public long Own;
+
+    public static FigureList<ReceiverMeasurement> Figures { get; } = new FigureList<ReceiverMeasurement>()
+        .Count(2, static receiver => ref receiver.From)
+        .Count(3, static receiver => ref receiver.To)
+        .Count(4, static receiver => ref receiver.Heard)
+        .Count(5, static receiver => ref receiver.Own);
+
+    public static ReceiverMeasurement Create(int precision) => new();
+
+    /// <summary>Keeps those that heard the fewest senders, and those that heard the fewest for their time.</summary>
+    public static ReceiverMeasurement[] Choose(IEnumerable<ReceiverMeasurement> receivers)
+    {
+        var all = receivers.Distinct().OrderBy(one => (one.Heard + one.Own, one.From - one.To, one.From)).ToList();
+        return [.. all.Take(MostKept).Union(all.OrderBy(one => (one.Heard + one.Own) / (1.0 + one.To - one.From)).Take(MostKept))];
+    }
 }

@@ -7,9 +7,12 @@ namespace Orca.Execution.Streams;
 /// <summary>Makes the stamps of one user, and follows the senders of those that it receives. Thread-safe.</summary>
 internal sealed class UserStamps(SimulatedUser user)
 {
+    private static readonly TimeSpan TimeToSubscribe = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
     private Dictionary<int, long>? _made;
     private Dictionary<ulong, SequenceWindow>? _senders;
+    private Dictionary<int, Reception>? _receptions;
 
     private ScenarioLoad Load => user.Load;
 
@@ -23,13 +26,17 @@ internal sealed class UserStamps(SimulatedUser user)
         }
 
         var (number, shared, clock) = (Load.Recorder.Channels.NumberOf(channel), Load.Run.Shared, Load.Run.Clock);
-        long sequence;
+        long sequence, now;
         lock (_lock)
         {
             sequence = CollectionsMarshal.GetValueRefOrAddDefault(_made ??= [], number, out _)++;
+            now = clock.Now;
+            if (Load.IsUnderLoad(now) && Load.PartAt(now) == MeasuredPart.Measured)
+            {
+                Load.Senders.Sent(SenderIn(number), number, now);
+            }
         }
 
-        var now = clock.Now;
         var runTime = shared is null ? (TimeSpan?)null : clock.Duration(now - shared.Start);
         var figures = Load.Recorder.Delivery(PartAt(runTime), number);
         figures.Sent++;
@@ -42,7 +49,7 @@ internal sealed class UserStamps(SimulatedUser user)
         {
             Run = Load.Run.Mark,
             Channel = channel,
-            Sender = SeededRandom.Mix(SeededRandom.Mix(Load.Sender, (ulong)user.Number), (ulong)number),
+            Sender = SenderIn(number),
             Sequence = sequence,
             Time = runTime >= SharedTime.Origin ? (runTime.Value - SharedTime.Origin).Ticks : Stamp.NoTime,
             Error = (long)Math.Ceiling(shared?.Error.TotalMicroseconds ?? 0),
@@ -80,7 +87,7 @@ internal sealed class UserStamps(SimulatedUser user)
         var (part, channel) = (PartAt(sentAt), Load.Recorder.Channels.NumberOf(stamp.Channel));
         var figures = Load.Recorder.Delivery(part, channel);
         figures.Received++;
-        if (!Follow(stamp, part, channel) || sentAt is not { } sent || shared is null)
+        if (!Follow(stamp, part, channel, now) || sentAt is not { } sent || shared is null)
         {
             return;
         }
@@ -90,12 +97,58 @@ internal sealed class UserStamps(SimulatedUser user)
         figures.ClockError = Math.Max(figures.ClockError, shared.Error.Ticks + (stamp.Error * TimeSpan.TicksPerMicrosecond));
     }
 
+    /// <summary>Notes that the user could receive until now. Any of its streams can be the one that carried a channel.</summary>
+    public void StreamEnded()
+    {
+        lock (_lock)
+        {
+            foreach (var reception in _receptions?.Values.AsEnumerable() ?? [])
+            {
+                reception.Ended ??= Load.Run.Clock.Now;
+            }
+        }
+    }
+
+    /// <summary>Records how many senders the user has heard, and begins again.</summary>
     public void ForgetSenders()
     {
         lock (_lock)
         {
-            _senders = null;
+            foreach (var (channel, reception) in _receptions ?? [])
+            {
+                Record(channel, reception);
+            }
+
+            (_senders, _receptions) = (null, null);
         }
+    }
+
+    private ulong SenderIn(int channel) => SeededRandom.Mix(SeededRandom.Mix(Load.Sender, (ulong)user.Number), (ulong)channel);
+
+    private void Record(int channel, Reception reception)
+    {
+        var (from, to) = (Math.Max(reception.From, Load.StartsAt), Math.Min(reception.Ended ?? reception.Last, user.DismissedAt));
+        if (to <= from || Load.PartAt(to) != MeasuredPart.Measured || _senders!.Count == DeliveryMeasurement.MostSenders)
+        {
+            return;
+        }
+
+        var receiver = new ReceiverMeasurement
+        {
+            From = (long)Load.Run.Clock.At(from).TotalMilliseconds,
+            To = (long)Load.Run.Clock.At(to).TotalMilliseconds,
+            Heard = reception.Heard,
+            Own = Load.Senders.Contains(SenderIn(channel)) ? 1 : 0,
+        };
+        var figures = Load.Recorder.Delivery(MeasuredPart.Measured, channel);
+        figures.MostHeard = Math.Max(figures.MostHeard, receiver.Heard);
+        figures.Receivers = ReceiverMeasurement.Choose(figures.Receivers.Append(receiver));
+    }
+
+    private long FindSubscription(long firstArrival)
+    {
+        var opened = user.Streams.OpenedAt ?? firstArrival;
+        return opened <= Load.StartsAt ? opened : Math.Min(firstArrival, opened + Load.Run.Clock.Units(TimeToSubscribe));
     }
 
     // All drones agree on the part, because it follows from the stamp.
@@ -103,7 +156,7 @@ internal sealed class UserStamps(SimulatedUser user)
         Load.WarmUp == TimeSpan.Zero || sentAt >= Load.WarmUp ? MeasuredPart.Measured : MeasuredPart.WarmUp;
 
     /// <summary>Counts what a stamp shows about the order of its sender's messages. Returns false for a duplicate.</summary>
-    private bool Follow(in Stamp stamp, MeasuredPart part, int channel)
+    private bool Follow(in Stamp stamp, MeasuredPart part, int channel, long now)
     {
         var figures = Load.Recorder.Delivery(part, channel);
         lock (_lock)
@@ -115,7 +168,11 @@ internal sealed class UserStamps(SimulatedUser user)
                 return true;
             }
 
-            ref var window = ref CollectionsMarshal.GetValueRefOrAddDefault(_senders, stamp.Sender, out _);
+            ref var window = ref CollectionsMarshal.GetValueRefOrAddDefault(_senders, stamp.Sender, out var isKnown);
+            ref var reception = ref CollectionsMarshal.GetValueRefOrAddDefault(_receptions ??= [], channel, out _);
+            reception ??= new(FindSubscription(now));
+            (reception.Last, reception.Ended) = (now, null);
+            reception.Heard += isKnown || stamp.Sender == SenderIn(channel) ? 0 : 1;
             var arrival = window.Add(stamp.Sequence, isWarmUp: part == MeasuredPart.WarmUp);
             figures.Skipped += arrival.Skipped;
             figures.Duplicates += arrival.IsDuplicate ? 1 : 0;
@@ -127,6 +184,16 @@ internal sealed class UserStamps(SimulatedUser user)
 
             return !arrival.IsDuplicate;
         }
+    }
+
+    /// <summary>The timestamps between which the user received a channel, and how many other senders it heard.</summary>
+    private sealed record Reception(long From)
+    {
+        public long Last { get; set; }
+
+        public long? Ended { get; set; }
+
+        public int Heard { get; set; }
     }
 }
 

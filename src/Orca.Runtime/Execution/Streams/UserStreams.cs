@@ -25,6 +25,9 @@ internal sealed class UserStreams(SimulatedUser user)
     /// <summary>Gets the timestamp before which a closed user doesn't go on.</summary>
     public long ReconnectAt { get; private set; } = long.MinValue;
 
+    /// <summary>Gets when the newest stream opened, or null if a stream has ended since.</summary>
+    public long? OpenedAt { get; private set; }
+
     public bool HasListened => _listener is not null;
 
     /// <summary>Gets the timestamp up to which the plan had work for a user that is now dismissed.</summary>
@@ -46,6 +49,7 @@ internal sealed class UserStreams(SimulatedUser user)
         }
 
         oldest?.Dispose();
+        OpenedAt = user.Load.Run.Clock.Now;
 
         // What was sent while the user had no connection isn't lost.
         if (isOnly && level == StreamMeasurement.Connection)
@@ -57,6 +61,8 @@ internal sealed class UserStreams(SimulatedUser user)
     /// <summary>Called when a stream has ended. A connection stays until its client is disposed.</summary>
     public void Ended(MeasuredStream stream)
     {
+        OpenedAt = null;
+        _stamps?.StreamEnded();
         if (stream.Connection is null)
         {
             Remove(stream);
@@ -159,6 +165,12 @@ internal sealed class UserStreams(SimulatedUser user)
     {
         var open = Copy();
         Array.ForEach(open, Remove);
+        if (open.Length > 0 ? Array.TrueForAll(open, stream => !stream.HasEnded) : HasListened && !_hasConnections)
+        {
+            _stamps?.StreamEnded();
+        }
+
+        OpenedAt = null;
         _stamps?.ForgetSenders();
         foreach (var stream in open)
         {
