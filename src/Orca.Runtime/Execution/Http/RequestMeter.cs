@@ -16,9 +16,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
 
     private static readonly StatusSet Rejections = StatusSet.Of(["4xx"]);
 
-    private const int GrpcCancelled = 1;
-    private const int GrpcDeadlineExceeded = 4;
-
     private readonly RunClock _clock = user.Load.Run.Clock;
     private HttpRequestMessage? _request;
     private HttpResponseMessage? _response;
@@ -67,13 +64,8 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     /// <summary>Gets whether the response has a status of 400 or more that the test doesn't expect.</summary>
     public bool HasErrorStatus { get; private set; }
 
-    /// <summary>Gets whether the response is that of a gRPC call that ended with its headers.</summary>
-    public bool IsTrailersOnly => IsGrpc && Header(_response!.Headers, "grpc-status") is not null;
-
     /// <summary>Gets whether the request was just sent over HTTP/2, to a host that had answered others since the last new connection.</summary>
     public bool IsOnUsedHttp2 => _wasHttp2Used && _clock.Duration(_clock.Now - _sent) < KeepAlive.MaxCrossing;
-
-    private bool IsGrpc => ContentType.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase);
 
     private bool IsEvents => ContentType.StartsWith("text/event-stream", StringComparison.OrdinalIgnoreCase);
 
@@ -85,10 +77,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
 
     // A stream may have no end, so it is enough that the test has listened to it.
     private bool IsLeftUnread => !user.IsCut && !_isCarrier && (!IsOpenEnded || (IsEvents && !_hasWaitedForBody && Body?.Bytes == 0));
-
-    // A stream without a message looks like a unary call. It is none if its user listens, or expects to end it.
-    private bool AwaitsReply => !IsRecorded && IsGrpc && _hasWaitedForBody && !IsStream && !(Messages?.HasReply ?? Body!.Bytes > 0)
-        && !user.Streams.HasListened && !_expected.ContainsGrpc(GrpcCancelled) && !_expected.ContainsGrpc(GrpcDeadlineExceeded);
 
     private StepUse Scope => new(_owner.Step, _owner.StepUse);
 
@@ -505,12 +493,4 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     private string Example() => RequestText.Exchange(_request!, _response, BodyText());
 
     private string BodyText() => RequestText.Body(_response?.Content, Body is not null ? Body.Start : ShortLength > 0 ? RequestText.StartOfLoaded(_response!.Content) : []);
-
-    // gRPC-Web has its trailers inside the body. Any other call that ends without a status counts as Unknown.
-    private int? ReadGrpcStatus(bool isComplete) =>
-        int.TryParse(GrpcHeader("grpc-status"), CultureInfo.InvariantCulture, out var code) ? GrpcStatus.Normalize(code)
-        : isComplete && _response!.StatusCode == HttpStatusCode.OK && !ContentType.Contains("-web", StringComparison.OrdinalIgnoreCase) ? GrpcStatus.Normalize(-1)
-        : null;
-
-    private string? GrpcHeader(string name) => Header(_response!.Headers, name) ?? Header(_response.TrailingHeaders, name);
 }
