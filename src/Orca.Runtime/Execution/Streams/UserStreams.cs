@@ -102,6 +102,7 @@ internal sealed class UserStreams(SimulatedUser user)
             (stream.Connection as ConnectedSocket)?.ReadIfNobodyDoes();
             if (stream is { Connection: not null, Loss: { } loss })
             {
+                PauseAfterFailure();
                 listener.End(Lost(loss));
             }
         }
