@@ -8,6 +8,7 @@ namespace Orca.Results.Findings;
 internal static class RunNotes
 {
     private const int MostChanges = 6;
+    private const int MostEndpoints = 5;
 
     public static IEnumerable<RunFinding> OnIsolation(RunOutcome run) =>
         IsolationWarning.GetNotes(run.Events).Select(text => new PlainFinding(IsolationWarning.Code, Severity.Note, text));
@@ -28,6 +29,22 @@ internal static class RunNotes
 
     public static IEnumerable<RunFinding> OnScenarios(RunOutcome run) => run.Plan.Scenarios.SelectMany(
         (scenario, index) => OnScenario(run, index).Select(note => note with { Scenario = scenario.Name }));
+
+    public static IEnumerable<RunFinding> OnUnreadBodies(RunOutcome run)
+    {
+        var unread = run.Judged.Swarm.Endpoints.Select(endpoint => (Name: endpoint.Key, Count: endpoint.Value.Http.Unread))
+            .Where(one => one.Count > 0).OrderByDescending(one => one.Count).ThenBy(one => one.Name, StringComparer.Ordinal).ToList();
+        if (unread.Count == 0)
+        {
+            yield break;
+        }
+
+        var shown = unread.Take(MostEndpoints).Select(one => $"{Figures.Count(one.Count, "response")} of {one.Name}");
+        var more = unread.Count > MostEndpoints ? $", and those of {Figures.Count(unread.Count - MostEndpoints, "other endpoint")}" : "";
+        var text = $"The test didn't read the whole body of {string.Join(", ", shown)}{more}. "
+            + "Their times end at the headers, and a body that broke off later counts as good.";
+        yield return new PlainFinding("bodies-unread", Severity.Note, text) { Subject = unread[0].Name };
+    }
 
     private static IEnumerable<PlainFinding> OnScenario(RunOutcome run, int scenario)
     {
@@ -57,6 +74,17 @@ internal static class RunNotes
         {
             yield return new("too-many-endpoints", Severity.Note, $"'{name}' requested more than {EndpointTable.Cap} endpoints, {Rest} "
                 + "If its paths contain data, name the endpoints in the test.");
+        }
+
+        if (work.Streams.ContainsKey(NameTable.OtherName))
+        {
+            yield return new("too-many-streams", Severity.Note,
+                $"'{name}' had more than {EndpointTable.Cap} names of streams and kinds of message, {Rest}");
+        }
+
+        if (work.Deliveries.GetValueOrDefault(NameTable.OtherName) is { Sent: > 0 } or { Received: > 0 })
+        {
+            yield return new("too-many-channels", Severity.Note, $"'{name}' used more than {EndpointTable.Cap} channels, {Rest}");
         }
 
         if (ofDrones.Exists(drone => drone?.NamesOverCap > 0))

@@ -27,6 +27,7 @@ internal static class VerdictJudge
         BacklogRules.TargetShouldKeepUp,
         FailureRules.RequestsShouldSucceed,
         ConnectionRules.StreamsShouldSucceed,
+        SenderRules.ReceiversShouldHearAll,
         ThresholdRules.NameFullMachine,
     ];
 
@@ -40,6 +41,7 @@ internal static class VerdictJudge
         FailureRules.ExplainDefaultLimit,
         RunNotes.OfDrones,
         RunNotes.OnScenarios,
+        RunNotes.OnUnreadBodies,
         MetricNotes.OnValues,
         StreamRules.NoteUncountedStamps,
     ];

@@ -261,10 +261,19 @@ internal sealed class RunLedger
         }
 
         var work = _series.ClosedWork;
-        var steps = work.Measured.Concat(work.WarmUp).SelectMany(set => set.Requests).ToList();
+        var parts = work.Measured.Concat(work.WarmUp).ToList();
+        if (parts.Exists(set => set.Connections?.Connect.Count > 0 || set.Streams.Values.Any(HasConnected)))
+        {
+            return false;
+        }
+
+        var steps = parts.SelectMany(set => set.Requests).ToList();
         return work.Measured.SelectMany(set => set.Requests).Any(http => http.Broken > 0)
             && steps.TrueForAll(
             http => http.Broken == http.Requests && http.CountErrors(kind => !HttpMeasurement.IsUnreachable(kind)) == 0);
+
+        static bool HasConnected(StreamMeasurement stream) =>
+            stream is { Level: StreamMeasurement.Connection, Opened: > 0 } or { Received: > 0 };
     }
 
     private LedgerMember GetMember(MemberKey key)

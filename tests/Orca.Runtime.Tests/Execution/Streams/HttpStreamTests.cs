@@ -318,6 +318,7 @@ public class HttpStreamTests
 
         var http = measured.Endpoints["POST /shop.Cart/Get"].Http;
         Assert.Equal((1, 1, 0, errors), (http.Requests, http.Total.Count, http.Unread, http.Errors.Text()));
+        Assert.Equal(errors.Length == 0, Results.RequestVerdictTests.Judge(measured, "shop http.errors == 0").Thresholds[0].Passed);
     }
 
     private static AsyncDuplexStreamingCall<byte[], byte[]> Call(VirtualUser user, CancellationToken ct) =>

@@ -1,0 +1,109 @@
+using Microsoft.AspNetCore.Http;
+using Orca.Measurement;
+using Orca.Plans.FileFormat;
+using Orca.Results;
+using Orca.Tests.Execution.Http;
+using static Orca.Tests.Execution.Http.HttpRun;
+
+namespace Orca.Tests.Results;
+
+/// <summary>What a leader makes of the requests that a real engine has measured.</summary>
+public sealed class RequestVerdictTests
+{
+    [Theory]
+    [InlineData("text/plain", false, true)]
+    [InlineData("text/plain", true, true)]
+    [InlineData("text/event-stream", false, true)]
+    [InlineData("text/event-stream", true, false)]
+    public async Task Bodies_ClosedEarlyBesideAQuickFailure_KeepTheirTimes(string type, bool readsSome, bool isNoted)
+    {
+        await using var server = await KestrelAsync(async context =>
+        {
+            var fails = context.Request.QueryString.Value == "?2";
+            (context.Response.StatusCode, context.Response.ContentType) = (fails ? 503 : 200, type);
+            await Task.Delay(fails ? 0 : 60, context.RequestAborted);
+            await context.Response.WriteAsync("data: 1\n\n", context.RequestAborted);
+        });
+
+        var measured = await RunAsync(server.Address(), ReadAsync, iterations: 3);
+
+        var report = Judge(measured, "shop/'GET /feed' p50 < 50ms");
+        Assert.False(report.Thresholds[0].Passed);
+        Assert.Equal(3, measured.Endpoints["GET /feed"].Http.Total.Count);
+        Assert.Equal(isNoted ? "GET /feed" : null, report.Remarks.SingleOrDefault(remark => remark.Code == "bodies-unread")?.Subject);
+
+        async Task ReadAsync(VirtualUser user, CancellationToken ct)
+        {
+            await using var body = await user.Http.GetStreamAsync($"/feed?{user.Iteration}", ct);
+            await body.ReadExactlyAsync(new byte[readsSome ? 1 : 0], ct);
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Handshakes_OfAReleasedDroneBesideAQuickFailure_KeepTheirTimes(int broken)
+    {
+        var measured = new ScenarioMeasurement(3) { Endpoints = { ["GET /chat"] = new(3) } };
+        var http = measured.Endpoints["GET /chat"].Http;
+        (http.Requests, http.Broken) = (198, broken);
+        http.Total.Record(7_000_000);
+        http.FirstByte.RecordIfKnown(broken == 0 ? 7_000_000 : -1);
+        Enumerable.Repeat(400_000_000L, 197).ToList().ForEach(http.FirstByte.Record);
+
+        var report = Judge(measured, "shop/'GET /chat' p95 < 100ms");
+
+        var times = report.Scenarios[0].Measured.Endpoints.Single().Times!;
+        Assert.Equal((false, 400, 400, 198), (report.Thresholds[0].Passed, report.Thresholds[0].Value ?? 0, times.P95, times.Count));
+    }
+
+    [Theory]
+    [InlineData(0, 0, true)]
+    [InlineData(1, 0, false)]
+    [InlineData(0, 1, false)]
+    public void IsTargetUnreachable_AllEndedRequestsWereRefused_OnlyIfNothingConnected(int connections, int streams, bool expected)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Closed("shop", 12, 60)));
+        var work = run.Drones[0].Requests("join", 1, "HttpRequestException.ConnectionError")[0];
+        (work.Connections = new(work.Precision)).Connect.RecordIfKnown(connections - 1);
+        work.Streams["GET /chat"] = new(work.Precision) { Level = StreamMeasurement.Connection, Opened = streams };
+
+        run.Report(1);
+
+        Assert.Equal(expected, run.Ledger.IsTargetUnreachable());
+    }
+
+    [Theory]
+    [InlineData(199, false)]
+    [InlineData(201, true)]
+    public async Task Names_OfMessagesAndChannels_AreNotedBeyondTheirLimit(int count, bool isNoted)
+    {
+        var measured = await PassAsync(new("http://shop.test/"), (user, _) =>
+        {
+            using var hub = user.OpenStream("hub");
+            for (var i = 0; i < count; i++)
+            {
+                hub.Part($"method{i}").Received(user.Stamp($"room{i}").Length);
+            }
+
+            return Task.CompletedTask;
+        });
+
+        var codes = Judge(measured).Remarks.Select(remark => remark.Code).ToList();
+        Assert.Equal((isNoted, isNoted), (codes.Contains("too-many-streams"), codes.Contains("too-many-channels")));
+    }
+
+    internal static RunReport Judge(ScenarioMeasurement measured, string? threshold = null)
+    {
+        var plan = FakeRun.Plan(FakeRun.Fixed("shop", Math.Max(1, measured.Finished), 60)) with { Precision = measured.Precision };
+        if (threshold is not null)
+        {
+            Assert.True(ThresholdText.Parse(threshold).TryGet(out var limit, out _));
+            plan = plan with { Thresholds = [limit] };
+        }
+
+        var run = new FakeRun(plan);
+        run.Drones[0][0].Add(measured);
+        return run.Finish(60);
+    }
+}
