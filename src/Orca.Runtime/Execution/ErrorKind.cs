@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Reflection;
+using System.Net;
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Orca.Execution.Limits;
 
@@ -58,6 +60,23 @@ internal static class ErrorKind
 
     private static bool IsOfOrca(Module module) =>
         module == typeof(ErrorKind).Module || module == typeof(ILoadTest).Module || module.ScopeName == "Orca.Pages.dll";
+
+    public static Measurement.ErrorFacts Describe(Exception exception, string? place = null) =>
+        new() { Message = GetMessage(exception), Place = place, Cause = FindCause(exception) };
+
+    /// <summary>Returns the HTTP status or the socket error behind an exception, or null.</summary>
+    public static string? FindCause(Exception? exception) => exception switch
+    {
+        null => null,
+        SocketException socket => socket.SocketErrorCode.ToString(),
+        HttpRequestException { StatusCode: { } status } => $"{(int)status}",
+
+        // Clients of Refit, NSwag, and Kiota each bring a type of this name.
+        _ when exception.GetType() is { Name: "ApiException" } api
+            && Array.Find(api.GetProperties(), property => property.Name is "StatusCode" or "ResponseStatusCode")?.GetValue(exception)
+                is (int or HttpStatusCode) and var status => $"{(int)status}",
+        _ => FindCause(exception.InnerException),
+    };
 
     private static string FromHttp(HttpRequestError error) => error switch
     {

@@ -12,24 +12,19 @@ internal sealed class ErrorSamples(Func<string, string> mask, int maxCharacters 
     /// <summary>The maximum length of a request with its response, headers and bodies included.</summary>
     public const int MaxExample = 8_000;
 
-    /// <summary>Begins the last line of a message if that names the line of the test.</summary>
-    public const string Place = "\nat ";
-
-    private const int MaxRequest = 300;
-
     /// <summary>Stands for the iterations where a step's number is expected.</summary>
     public const int Iterations = -1;
 
-    private readonly ConcurrentDictionary<long, string> _samples = new();
+    private readonly ConcurrentDictionary<long, ErrorFacts> _samples = new();
     private readonly ConcurrentDictionary<long, string> _firstRequests = new();
     private int _taken;
 
     /// <summary>Returns whether a message would be kept.</summary>
     public bool Wants(MeasuredPart part, int step, int kind) => Volatile.Read(ref _taken) < MaxCount && !_samples.ContainsKey(Key(part, step, kind));
 
-    public void Offer(MeasuredPart part, int step, int kind, string message)
+    public void Offer(MeasuredPart part, int step, int kind, ErrorFacts facts)
     {
-        if (Wants(part, step, kind) && _samples.TryAdd(Key(part, step, kind), NameTable.Shorten(mask(message), maxCharacters)))
+        if (Wants(part, step, kind) && _samples.TryAdd(Key(part, step, kind), facts.Clean(mask, maxCharacters)))
         {
             Interlocked.Increment(ref _taken);
         }
@@ -37,27 +32,28 @@ internal sealed class ErrorSamples(Func<string, string> mask, int maxCharacters 
 
     /// <summary>Keeps the first failed request of each kind: method and address, and on the next line the response's body or the error.</summary>
     /// <remarks>If a later request of the same kind had another address, only the part that they share remains, such as <c>GET http://shop.test/products/…</c>.</remarks>
-    public void OfferRequest(MeasuredPart part, int step, int kind, string request, Func<string?> detail)
+    public void OfferRequest(MeasuredPart part, int step, int kind, RequestFailure failure)
     {
+        var request = failure.Request;
         if (!_samples.TryGetValue(Key(part, step, kind), out var sample))
         {
             if (Wants(part, step, kind))
             {
                 _firstRequests.TryAdd(Key(part, step, kind), request);
-                Offer(part, step, kind, $"{NameTable.Shorten(mask(request), MaxRequest)}\n{detail()}");
+                Offer(part, step, kind, new() { Request = request, Message = failure.Detail(), Cause = failure.Cause });
             }
 
             return;
         }
 
-        var line = sample[..Math.Max(0, sample.IndexOf('\n', StringComparison.Ordinal))];
+        var line = sample.Request!;
         if (_firstRequests.GetValueOrDefault(Key(part, step, kind)) != request && Share(line, request) is var shared && shared != line)
         {
-            _samples[Key(part, step, kind)] = shared + sample[line.Length..];
+            _samples[Key(part, step, kind)] = sample with { Request = shared };
         }
     }
 
-    public string? Find(MeasuredPart part, int step, int kind) => _samples.GetValueOrDefault(Key(part, step, kind));
+    public ErrorFacts Find(MeasuredPart part, int step, int kind) => _samples.GetValueOrDefault(Key(part, step, kind));
 
     private static string Share(string a, string b)
     {

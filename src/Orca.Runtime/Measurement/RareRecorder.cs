@@ -24,7 +24,7 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
     }
 
     /// <summary>Records a failed iteration, with its first failure that no threshold on a step or on requests covers, if any.</summary>
-    public void Failed(string? uncoveredKind, string? message, bool isInterrupted)
+    public void Failed(string? uncoveredKind, ErrorFacts message, bool isInterrupted)
     {
         lock (_lock)
         {
@@ -41,7 +41,7 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
     }
 
     /// <summary>Records the error of a failed iteration that began in the warm-up, or was interrupted later.</summary>
-    public void FailedWithoutTime(string kind, string? message)
+    public void FailedWithoutTime(string kind, ErrorFacts message)
     {
         lock (_lock)
         {
@@ -156,11 +156,15 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
-    private void Count(Dictionary<string, ErrorCount> errors, string kind, string? message)
+    private void Count(Dictionary<string, ErrorCount> errors, string kind, ErrorFacts message)
     {
         var error = errors.GetOrAdd(texts.ErrorKinds.NameOf(texts.ErrorKinds.NumberOf(kind)), static () => new(0, null));
         error.Count++;
-        error.Sample ??= message is null ? null : NameTable.Shorten(mask(message), ErrorSamples.MaxCharacters);
+        if (error.Sample is null)
+        {
+            error.Facts = message.Clean(mask, ErrorSamples.MaxCharacters);
+            error.Sample = error.Facts.Text;
+        }
     }
 
     private string NameOf(Counted kind, int number) => kind switch

@@ -47,4 +47,8 @@ internal readonly record struct RequestMeasurement(int Step, int Endpoint)
 /// <param name="Request">The method and the address, without the query.</param>
 /// <param name="Detail">Gets the start of the response's body, or the error's message.</param>
 /// <param name="Example">Gets the headers and the start of the bodies of both request and response.</param>
-internal sealed record RequestFailure(string Kind, string Request, Func<string?> Detail, Func<string>? Example = null);
+internal sealed record RequestFailure(string Kind, string Request, Func<string?> Detail, Func<string>? Example = null)
+{
+    /// <summary>Gets the <see cref="ErrorFacts.Cause"/>, or null.</summary>
+    public string? Cause { get; init; }
+}

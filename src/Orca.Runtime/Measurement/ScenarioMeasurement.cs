@@ -249,10 +249,29 @@ internal sealed record ErrorCount(long Count, string? Sample) : IMeasured<ErrorC
     /// <summary>For the failed requests of a step: the headers and the start of both bodies of the first one.</summary>
     public string? Example;
 
+    /// <summary>The parts of <see cref="Sample"/>. Drones before 2.3 send none.</summary>
+    public ErrorFacts Facts;
+
     public static FigureList<ErrorCount> Figures { get; } = new FigureList<ErrorCount>()
         .Count(2, static error => ref error.Count)
         .Text(3, static error => ref error.Sample)
-        .Text(4, static error => ref error.Example);
+        .Text(4, static error => ref error.Example)
+        .Text(5, static error => ref error.Facts.Message)
+        .Text(6, static error => ref error.Facts.Place)
+        .Text(7, static error => ref error.Facts.Cause)
+        .Text(8, static error => ref error.Facts.Request);
 
     public static ErrorCount Create(int precision) => new(0, null);
+
+    public static void AddSince(ErrorCount sum, ErrorCount later, ErrorCount? earlier, int precision)
+    {
+        sum.Count = Counts.Sum(sum.Count, Counts.Since(later.Count, earlier?.Count ?? 0));
+        sum.Example ??= later.Example;
+
+        // A sample and its facts must be those of one error.
+        if (sum.Sample is null)
+        {
+            (sum.Sample, sum.Facts) = (later.Sample, later.Facts);
+        }
+    }
 }

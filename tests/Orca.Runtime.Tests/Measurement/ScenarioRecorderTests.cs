@@ -20,7 +20,7 @@ public class ScenarioRecorderTests
 
         Assert.Equal((30, 10), (Measured.ResponseOk.Max, Measured.ServiceOk.Max));
         Assert.Equal((60, 40, 2), (Measured.ResponseFailed.Max, Measured.ServiceFailed.Max, Measured.ResponseFailed.Count));
-        Assert.Equal(new ErrorCount(2, "no answer in 30 s"), Assert.Single(Measured.Errors, e => e.Key == "timeout").Value);
+        Assert.Equal(new ErrorCount(2, "no answer in 30 s") { Facts = "no answer in 30 s" }, Assert.Single(Measured.Errors, e => e.Key == "timeout").Value);
         Assert.Equal(new ErrorCount(1, null), Assert.Single(WarmUp.Errors).Value);
         Assert.Equal((3, 1), (Measured.Finished, WarmUp.Finished));
     }
@@ -50,7 +50,7 @@ public class ScenarioRecorderTests
 
         var pay = Measured.Steps["pay"];
         Assert.Equal((1, 1, 2, 300), (pay.Ok, pay.Failed, pay.Service.Count, pay.Service.Max));
-        Assert.Equal(new ErrorCount(1, "card declined"), pay.Errors["declined"]);
+        Assert.Equal(new ErrorCount(1, "card declined") { Facts = "card declined" }, pay.Errors["declined"]);
         Assert.Null(pay.Http);
         Assert.Empty(Measured.Errors);
     }
@@ -69,7 +69,11 @@ public class ScenarioRecorderTests
         Assert.Equal([new(200, 2), new(503, 1)], http.Statuses.OrderBy(s => s.Key));
         Assert.Equal((3, 50, 200), (http.FirstByte.Count, http.FirstByte.Min, http.FirstByte.Max));
         Assert.Equal((2, 360), (http.Total.Count, http.Total.Sum));
-        Assert.Equal(new("HttpRequestException.ConnectionError", new(1, "GET http://shop.test/\nrefused")), Assert.Single(http.Errors));
+        var refused = new ErrorCount(1, "GET http://shop.test/\nrefused")
+        {
+            Facts = new() { Request = "GET http://shop.test/", Message = "refused" },
+        };
+        Assert.Equal(new("HttpRequestException.ConnectionError", refused), Assert.Single(http.Errors));
     }
 
     [Theory]
@@ -85,7 +89,8 @@ public class ScenarioRecorderTests
             _recorder.Request(MeasuredPart.Measured, new(step, NameTable.Other) { BytesSent = 10, Failure = new("500", request, () => body) });
         }
 
-        Assert.Equal(new("500", new(3, $"{kept}\nno table")), Assert.Single(Measured.Steps["(http)"].Http!.Errors));
+        var expected = new ErrorCount(3, $"{kept}\nno table") { Facts = new() { Request = kept, Message = "no table" } };
+        Assert.Equal(new("500", expected), Assert.Single(Measured.Steps["(http)"].Http!.Errors));
     }
 
     [Fact]
@@ -158,7 +163,7 @@ public class ScenarioRecorderTests
         _recorder.Step(MeasuredPart.Measured, _recorder.StepOf("s"), 1, "kind", "of the step");
 
         Assert.Equal(ErrorSamples.MaxCharacters, Measured.Errors["kind"].Sample!.Length);
-        Assert.Equal(new ErrorCount(2, "of the step"), Measured.Steps["s"].Errors["kind"]);
+        Assert.Equal(new ErrorCount(2, "of the step") { Facts = "of the step" }, Measured.Steps["s"].Errors["kind"]);
     }
 
     [Fact]

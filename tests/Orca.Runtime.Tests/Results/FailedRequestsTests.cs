@@ -123,7 +123,8 @@ public sealed class FailedRequestsTests
         Send(200, "GET /orders/9", 404);
         Send(100, "POST /orders", 400);
 
-        var sentence = Finish(failed: 100, error: "HttpRequestException", message: "Response status code does not indicate success: 400 (Bad Request).").Sentence;
+        var facts = LegacyDrone.ReadThrown("Response status code does not indicate success: 400 (Bad Request).");
+        var sentence = Finish(failed: 100, error: "HttpRequestException", message: facts).Sentence;
 
         Assert.Equal("POST /orders answered 400: all 100 iterations failed.", sentence.Text);
     }
@@ -286,7 +287,7 @@ public sealed class FailedRequestsTests
         }
     }
 
-    private RunReport Finish(string? threshold = null, int failed = 0, string? error = null, string? message = null)
+    private RunReport Finish(string? threshold = null, int failed = 0, string? error = null, ErrorFacts message = default)
     {
         Threshold? parsed = null;
         Assert.True(threshold is null || ThresholdText.Parse(threshold).TryGet(out parsed, out _));

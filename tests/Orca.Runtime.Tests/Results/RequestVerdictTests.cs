@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
 using Orca.Measurement;
 using Orca.Plans.FileFormat;
@@ -93,6 +95,65 @@ public sealed class RequestVerdictTests
         Assert.Equal((isNoted, isNoted), (codes.Contains("too-many-streams"), codes.Contains("too-many-channels")));
     }
 
+    [Theory]
+    [InlineData(SocketError.ConnectionRefused, "Der Zielcomputer verweigerte die Verbindung.", "start-target")]
+    [InlineData(SocketError.HostUnreachable, "No route to host (refused.test:80)", "check-network")]
+    public async Task Connection_Fails_TheAdviceFollowsTheSocketError(SocketError error, string message, string advice)
+    {
+        var failure = new HttpRequestException(HttpRequestError.ConnectionError, message, new SocketException((int)error, message));
+
+        var measured = await RunAsync(new("http://shop.test/"), (user, ct) => user.Http.GetAsync("/", ct),
+            setUp: context => context.UseHttpTransport(new Failing(failure)));
+
+        Assert.Equal(advice, Judge(measured).Sentence.AdviceCode);
+    }
+
+    [Fact]
+    public async Task Exception_HasAStatusAndMentionsAnother_BlamesTheRequestWithItsStatus()
+    {
+        await using var server = await KestrelAsync(
+            context => Task.FromResult(context.Response.StatusCode = context.Request.Path == "/pay" ? 403 : 404));
+
+        var measured = await RunAsync(server.Address(), async (user, ct) =>
+        {
+            await Task.WhenAll(user.Http.GetAsync("/ad", ct), user.Http.GetAsync("/ad", ct), user.Http.GetAsync("/pay", ct));
+            throw new HttpRequestException("Betrag: 404", null, HttpStatusCode.Forbidden);
+        });
+
+        Assert.Equal(403, Judge(measured).Sentence.Request!.Status);
+    }
+
+    [Fact]
+    public async Task Exception_WithALongMessage_KeepsItsPlace()
+    {
+        var measured = await RunAsync(new("http://shop.test/"), (_, _) => throw new FormatException($"due\nat noon{new string('!', 999)}"));
+
+        Assert.Matches(@"at RequestVerdictTests.cs:\d+ with FormatException: due", Judge(measured).Sentence.Text);
+    }
+
+    [Theory]
+    [InlineData(116, "set-certificate")]
+    [InlineData(48, "set-certificate")]
+    [InlineData(40, "check-tls")]
+    public async Task Tls_AlertAboutTheClientsCertificate_NamesTheSetting(byte alert, string advice)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only OpenSSL names the alert.");
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+
+        var measured = await RunAsync(new($"https://{server.LocalEndpoint}/"), async (user, ct) =>
+        {
+            var sending = user.Http.GetAsync("/", ct);
+            using var connection = await server.AcceptSocketAsync(ct);
+            await connection.SendAsync(new byte[] { 21, 3, 3, 0, 2, 2, alert }, ct);
+            await sending;
+        });
+
+        var sentence = Judge(measured).Sentence;
+        Assert.Equal(advice, sentence.AdviceCode);
+        Assert.Contains("http.certificate", sentence.Advice, StringComparison.Ordinal);
+    }
+
     internal static RunReport Judge(ScenarioMeasurement measured, string? threshold = null)
     {
         var plan = FakeRun.Plan(FakeRun.Fixed("shop", Math.Max(1, measured.Finished), 60)) with { Precision = measured.Precision };
@@ -105,5 +166,11 @@ public sealed class RequestVerdictTests
         var run = new FakeRun(plan);
         run.Drones[0][0].Add(measured);
         return run.Finish(60);
+    }
+
+    private sealed class Failing(Exception failure) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromException<HttpResponseMessage>(failure);
     }
 }

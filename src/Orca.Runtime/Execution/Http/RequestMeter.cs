@@ -236,7 +236,8 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
         else if (TryClaim() && !(_isCarrier && _ct.IsCancellationRequested) && !FallsBack(failure))
         {
             var (kind, message) = hasMetClose ? (HttpMeasurement.KeepAlive, KeepAliveException.Explanation) : Explain(failure);
-            var measured = Measure() with { Total = Elapsed, Failure = Failure(kind, message) };
+            var cause = _response is null ? ErrorKind.FindCause(failure) : ErrorFacts.AfterHeaders;
+            var measured = Measure() with { Total = Elapsed, Failure = Failure(kind, message) with { Cause = cause } };
             Record(measured, $"{kind}: {message}");
             _ = kind == HttpMeasurement.Interrupted ? null : user.Failures.OfRequest(kind, _owner.Step, _outer, measured.Endpoint);
         }
@@ -481,7 +482,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
             (nameof(TimeoutException), "no response while the call was still sending (on user.HttpHandler, http.timeout lets it send)"),
         OperationCanceledException => (IsInterrupted ? HttpMeasurement.Interrupted : nameof(TimeoutException), NoResponse),
         _ when _response is not null && ErrorKind.From(failure) == HttpMeasurement.ResponseEnded =>
-            (HttpMeasurement.ResponseEnded, HttpMeasurement.EndedAfterHeaders),
+            (HttpMeasurement.ResponseEnded, "The response ended prematurely, after its headers."),
         InvalidDataException when _response is not null => (HttpMeasurement.UndecodableBody, failure.Message),
         HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } when Body is not null =>
             (HttpMeasurement.BodyTooLarge, $"The body didn't fit into the client's buffer after {Body.Bytes / (1024 * 1024)} MiB."),

@@ -49,7 +49,7 @@ internal sealed class IterationFailures(ScenarioLoad load)
     }
 
     /// <summary>Ends an iteration. Returns its first failure after the warm-up, and the first such failure that nothing covers.</summary>
-    public (Failure? First, Failure? Uncovered) End(Exception? thrown, string? description, bool wasParallel)
+    public (Failure? First, Failure? Uncovered) End(Exception? thrown, ErrorFacts description, bool wasParallel)
     {
         if (thrown is not null)
         {
@@ -77,7 +77,7 @@ internal sealed class IterationFailures(ScenarioLoad load)
 
         var kind = ErrorKind.From(exception);
         var status = exception is HttpRequestException { StatusCode: { } code } ? $"{(int)code}" : kind;
-        var failure = FindRequest(kind, status) ?? Add(new(kind) { Message = ErrorKind.GetMessage(exception) });
+        var failure = FindRequest(kind, status) ?? Add(new(kind) { Message = ErrorKind.Describe(exception) });
         failure.Exception = exception;
         return failure;
     }
@@ -123,7 +123,7 @@ internal sealed class Failure(string firstKind)
     /// <summary>Gets the error kind that it has as the failure of an iteration.</summary>
     public string Kind { get; private set; } = firstKind;
 
-    public string? Message { get; set; }
+    public ErrorFacts Message { get; set; }
 
     public Exception? Exception { get; set; }
 
@@ -138,7 +138,7 @@ internal sealed class Failure(string firstKind)
     /// <summary>Gets or sets whether it was an exception, which the test may have caught.</summary>
     public bool HasThrown { get; set; }
 
-    public void FailIteration(string kind, string? message, bool replaces = false)
+    public void FailIteration(string kind, ErrorFacts message, bool replaces = false)
     {
         (Kind, Message) = FailsIteration && !replaces ? (Kind, Message) : (kind, message);
         FailsIteration = true;

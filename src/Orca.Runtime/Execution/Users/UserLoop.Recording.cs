@@ -113,7 +113,7 @@ internal abstract partial class UserLoop
 
         var kind = _extras?.FailKind ?? (failure is null ? null : ErrorKind.From(failure));
         using var secrets = kind is null ? default : HideSecrets();
-        var description = failure is null ? null : Load.DescribeError(kind!, failure);
+        var description = failure is null ? default : Load.DescribeError(kind!, failure);
         var (service, response) = (clock.Nanoseconds(now - _began), clock.Nanoseconds(now - IterationDue));
         recorder.Iteration(Part, response, service, kind, _extras?.FailKind is null ? description : _extras.FailMessage);
         if (thinkTime > 0)
@@ -154,7 +154,7 @@ internal abstract partial class UserLoop
     }
 
     /// <summary>Records whether thresholds cover the iteration's failures. Returns false if it has none after the warm-up.</summary>
-    private bool RecordFailure(Exception? thrown, string? description, bool isInterrupted)
+    private bool RecordFailure(Exception? thrown, ErrorFacts description, bool isInterrupted)
     {
         var (first, uncovered) = Failures.End(thrown, description, Activity.WasParallel);
         if (first is null)
@@ -162,7 +162,7 @@ internal abstract partial class UserLoop
             return false;
         }
 
-        Load.Recorder.Rare.Failed(uncovered?.Kind, uncovered?.Message, isInterrupted);
+        Load.Recorder.Rare.Failed(uncovered?.Kind, uncovered?.Message ?? default, isInterrupted);
         if (isInterrupted || Part == MeasuredPart.WarmUp)
         {
             Load.Recorder.Rare.FailedWithoutTime(first.Kind, first.Message);

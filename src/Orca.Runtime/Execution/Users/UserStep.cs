@@ -139,7 +139,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         {
             user.Failures.LeftStep(failure, this);
             user.Requests?.KeepLast();
-            recorder.Step(_part, Number, time, kind, _failMessage ?? ErrorKind.GetMessage(failure));
+            recorder.Step(_part, Number, time, kind, _failMessage ?? ErrorKind.Describe(failure));
         }
         else if (kind is not null)
         {

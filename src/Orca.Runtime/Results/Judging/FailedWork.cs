@@ -103,7 +103,7 @@ internal sealed class FailedWork
         var isPart = Work.Uncovered.Count > 0 && Work.Covered > 0 && !HasBrokenLimit;
         var errors = (isPart ? Work.Uncovered : Work.Errors.Concat(Work.ErrorsWithoutTime)).Where(error => error.Key != excused)
             .GroupBy(error => error.Key, error => error.Value)
-            .ToDictionary(kind => kind.Key, kind => new ErrorCount(kind.Sum(error => error.Count), kind.First().Sample));
+            .ToDictionary(kind => kind.Key, kind => kind.First() with { Count = kind.Sum(error => error.Count) });
         var covered = _limits.Where(_ => isPart).Select(limit => limit.Planned.Step).ToHashSet();
         var places = Work.Endpoints.Keys.Any(covered.Contains)
             ? Work.Endpoints.ToDictionary(place => place.Key, place => new StepMeasurement(Work.Precision) { Http = place.Value.Http })

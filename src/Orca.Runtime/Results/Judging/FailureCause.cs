@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Sockets;
 using Orca.Measurement;
 using Orca.Results.Console;
 
@@ -16,6 +17,8 @@ internal sealed record FailureCause(string What, Advice Advice)
     private static readonly Advice CheckLog = new("check-log", "Check the target's log.");
     private static readonly Advice ProxyAdvice =
         new("check-proxy", "Check the proxy and its password, or send directly with --set http.proxy=none.");
+    private static readonly Advice CertificateAdvice =
+        new("set-certificate", "Set http.certificate to one that the target trusts, and http.certificateKey if its key is a separate file.");
     private static readonly Advice NoRowsAdvice =
         new("provide-rows", "Provide a row for each call of the feed, or use Circular or Random.");
     private static readonly Advice RedirectAdvice =
@@ -91,6 +94,9 @@ internal sealed record FailureCause(string What, Advice Advice)
             return new("with a lost connection", CheckForCrash) { Count = thrown.Count };
         }
 
+        var facts = thrown is not null && errors[thrown.Kind].Facts is { IsEmpty: false } recorded
+            ? recorded
+            : LegacyDrone.ReadThrown(thrown?.Sample ?? "");
         var isRequest = thrown is null || HttpMeasurement.IsOfRequest(thrown.Kind);
 
         // A test can ask for a status on purpose, so prefer the one that the iterations' error names, and steps that failed.
@@ -98,40 +104,41 @@ internal sealed record FailureCause(string What, Advice Advice)
                           where step.Http is not null
                           from error in ErrorStatistics.Create(step.Http!.Errors)
                           where error.Kind == HttpMeasurement.Interrupted ? thrown is null : isRequest || !HttpMeasurement.IsRejection(error.Kind)
-                          orderby Names(thrown, error.Kind) descending, step.Failed > 0 descending, error.Count descending
+                          orderby Names(thrown, facts, error.Kind) descending, step.Failed > 0 descending, error.Count descending
                           select (Http: step.Http!, Error: error)).ToList();
 
         // If most failures had no failed request, the test itself failed.
-        return candidates is [var first, ..] && (Names(thrown, first.Error.Kind) || first.Error.Count * 2 >= failed)
+        return candidates is [var first, ..] && (Names(thrown, facts, first.Error.Kind) || first.Error.Count * 2 >= failed)
             ? FromRequest(first.Http, first.Error, isDown, work)
-            : new(thrown is null ? "for a reason that wasn't recorded" : FromTest(thrown), new(Advice.RunOnce, "Run it with --once to see each step."))
+            : new(thrown is null ? "for a reason that wasn't recorded" : FromTest(thrown.Kind, facts), new(Advice.RunOnce, "Run it with --once to see each step."))
             {
                 Count = thrown?.Count ?? failed,
             };
     }
 
     /// <summary>Whether the error of an iteration is that of a failed request of one kind.</summary>
-    private static bool Names(ErrorStatistics? thrown, string kind) => thrown is not null
+    private static bool Names(ErrorStatistics? thrown, ErrorFacts facts, string kind) => thrown is not null
         && (thrown.Kind == kind || thrown.Kind == HttpMeasurement.StatusPrefix + kind || thrown.Kind == kind.Replace(GrpcStatus.Prefix, GrpcError + ".", StringComparison.Ordinal)
-            || (HttpMeasurement.IsOfRequest(thrown.Kind) && thrown.Sample?.Contains($": {kind}", StringComparison.Ordinal) == true));
+            || (HttpMeasurement.IsOfRequest(thrown.Kind) && facts.Cause == kind));
 
     /// <summary>Names the endpoints behind the part that several failed addresses share; null if they aren't known.</summary>
     private static string? NameEndpoints(ScenarioMeasurement? work, string kind, string shared)
     {
         var names = (from endpoint in work?.Endpoints ?? []
                      let error = endpoint.Value.Http.Errors.GetValueOrDefault(kind)
-                     where endpoint.Key != NameTable.OtherName && error is { Count: > 0 } && Split(error.Sample ?? "", '\n').Head.Contains(shared, StringComparison.Ordinal)
+                     where endpoint.Key != NameTable.OtherName && error is { Count: > 0 }
+                     where FactsOf(error).Request?.Contains(shared, StringComparison.Ordinal) == true
                      select (Name: endpoint.Key, error.Count)).OrderByDescending(found => found.Count).ThenBy(found => found.Name, StringComparer.Ordinal).Select(found => found.Name).ToList();
         return names.Count == 0 ? null : names.Count <= 2 ? string.Join(" and ", names) : $"{names[0]} and {names.Count - 1} other endpoints";
     }
 
-    private static string FromTest(ErrorStatistics thrown)
+    private static ErrorFacts FactsOf(ErrorCount request) =>
+        request.Facts.IsEmpty ? LegacyDrone.ReadRequest(request.Sample ?? "") : request.Facts;
+
+    private static string FromTest(string kind, ErrorFacts facts)
     {
-        // The last line of the sample can be the line of the test.
-        var sample = thrown.Sample ?? "";
-        var place = sample.LastIndexOf(ErrorSamples.Place, StringComparison.Ordinal);
-        var (message, at) = place < 0 ? (sample, "") : (sample[..place], $"at {sample[(place + ErrorSamples.Place.Length)..]} ");
-        return $"{at}with {thrown.Kind}{(message.Length > 0 ? $": {Sentence(message)}" : "")}";
+        var at = facts.Place is null ? "" : $"at {facts.Place} ";
+        return $"{at}with {kind}{(string.IsNullOrEmpty(facts.Message) ? "" : $": {Sentence(facts.Message)}")}";
     }
 
     /// <summary>Returns text for the middle of a sentence.</summary>
@@ -139,7 +146,8 @@ internal sealed record FailureCause(string What, Advice Advice)
 
     private static FailureCause FromRequest(HttpMeasurement http, ErrorStatistics error, bool isDown, ScenarioMeasurement? work)
     {
-        var (line, detail) = Split(error.Sample ?? "", '\n');
+        var facts = FactsOf(http.Errors[error.Kind]);
+        var (line, detail) = (facts.Request ?? "", facts.Message ?? "");
         var (method, address) = line.Contains(' ', StringComparison.Ordinal) ? Split(line, ' ') : ("", line);
         var uri = Uri.TryCreate(address, UriKind.Absolute, out var parsed) ? parsed : null;
         var host = uri?.Authority ?? "The target";
@@ -148,19 +156,21 @@ internal sealed record FailureCause(string What, Advice Advice)
         var path = uri is null ? "" : Uri.UnescapeDataString(uri.AbsolutePath);
         var request = (line.EndsWith('…') ? NameEndpoints(work, error.Kind, line[..^1]) : null) ?? (path is "" or "/…" ? host : $"{method} {path}".TrimStart());
         int? status = int.TryParse(error.Kind, CultureInfo.InvariantCulture, out var code) ? code : null;
-        var (what, advice) = HttpMeasurement.IsStatus(error.Kind) ? ($"{request} answered {error.Kind}", Advise(error.Kind)) : Explain(error.Kind, Sentence(detail), request, host, uri?.Host ?? host, isDown);
+        var (what, advice) = HttpMeasurement.IsStatus(error.Kind)
+            ? ($"{request} answered {error.Kind}", Advise(error.Kind))
+            : ExplainAlert(detail, host) ?? Explain(error.Kind, facts.Cause, Sentence(detail), request, host, uri?.Host ?? host, isDown);
         return new(what, advice)
         {
             Request = line.Length > 0 ? new(line, status, detail) : null,
             Kind = error.Kind,
-            Where = IsOfHost(error.Kind, detail) ? host : request,
+            Where = IsOfHost(error.Kind, facts.Cause) ? host : request,
             Count = error.Count,
             IsOnlyResponse = HttpMeasurement.IsStatus(error.Kind) && error.Count == http.Requests,
         };
     }
 
-    private static bool IsOfHost(string kind, string detail) =>
-        HttpMeasurement.IsUnreachable(kind) || (kind == HttpMeasurement.ResponseEnded && detail != HttpMeasurement.EndedAfterHeaders);
+    private static bool IsOfHost(string kind, string? cause) =>
+        HttpMeasurement.IsUnreachable(kind) || (kind == HttpMeasurement.ResponseEnded && cause != ErrorFacts.AfterHeaders);
 
     private static (string Head, string Tail) Split(string text, char at) =>
         text.IndexOf(at, StringComparison.Ordinal) is >= 0 and var index ? (text[..index], text[(index + 1)..]) : (text, "");
@@ -177,9 +187,9 @@ internal sealed record FailureCause(string What, Advice Advice)
         _ => CheckLog,
     };
 
-    private static (string What, Advice Advice) Explain(string kind, string detail, string request, string host, string hostName, bool isDown) => kind switch
+    private static (string What, Advice Advice) Explain(string kind, string? cause, string detail, string request, string host, string hostName, bool isDown) => kind switch
     {
-        "HttpRequestException.ConnectionError" when detail.Contains("refused", StringComparison.OrdinalIgnoreCase) =>
+        "HttpRequestException.ConnectionError" when cause == nameof(SocketError.ConnectionRefused) =>
             ($"{host} refused connections", isDown ? new("start-target", "Start the target, or correct its address.") : CheckForCrash),
         "HttpRequestException.ConnectionError" => ($"{host} can't be reached ({detail})",
             new("check-network", "Check the target's address, the network, and firewalls.")),
@@ -189,7 +199,7 @@ internal sealed record FailureCause(string What, Advice Advice)
             new("check-dns", "Correct the target's address, or check DNS.")),
         "HttpRequestException.SecureConnectionError" => (ExplainCertificate(detail, host),
             new("trust-certificate", "To accept any certificate, set http.trust to any, for example with --set http.trust=any.")),
-        HttpMeasurement.ResponseEnded when detail == Sentence(HttpMeasurement.EndedAfterHeaders) =>
+        HttpMeasurement.ResponseEnded when cause == ErrorFacts.AfterHeaders =>
             ($"{request} broke off in the middle of its response", CheckLog),
         HttpMeasurement.ResponseEnded => ($"{host} closed connections without a response", CheckLog),
         HttpMeasurement.KeepAlive => ($"{host} closed idle keep-alive connections just as {request} was sent",
@@ -204,6 +214,17 @@ internal sealed record FailureCause(string What, Advice Advice)
         HttpMeasurement.Interrupted => ($"{request} gave {detail}",
             new("check-log-or-raise-grace", "Check the target's log, or raise the plan's grace.")),
         _ => ($"{request} failed with {kind}: {detail}", CheckLog),
+    };
+
+    // .NET has no code for a TLS alert. These are OpenSSL's names, which it never translates.
+    private static (string What, Advice Advice)? ExplainAlert(string detail, string host) => detail.Split(" alert ") switch
+    {
+        [_, "certificate required"] => ($"{host} requires a client certificate", CertificateAdvice),
+        [_, "bad certificate" or "unknown ca" or "unsupported certificate" or "certificate unknown" or "certificate expired"
+            or "certificate revoked"] parts => ($"{host} accepted no client certificate ({parts[1]})", CertificateAdvice),
+        [_, "handshake failure"] => ($"{host} ended the TLS handshake",
+            new("check-tls", "If the target requires a client certificate, set http.certificate. Otherwise, check its TLS settings.")),
+        _ => null,
     };
 
     private static string ExplainCertificate(string detail, string host) =>

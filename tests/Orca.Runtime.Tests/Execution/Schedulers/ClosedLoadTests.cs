@@ -84,7 +84,7 @@ public sealed class ClosedLoadTests
         Assert.Equal([TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(3)], tries);
         var start = engine.Measured.Steps["(start user)"];
         Assert.Equal((1, 2), (start.Ok, start.Failed));
-        Assert.Equal(new ErrorCount(2, "full"), start.Errors["InvalidOperationException"]);
+        Assert.Equal(new ErrorCount(2, "full") { Facts = "full" }, start.Errors["InvalidOperationException"]);
         Assert.Equal((6, 6), (engine.Measured.Started, engine.Measured.Finished));
         Assert.Equal(TimeSpan.FromSeconds(3), engine.Measured.UserTime);
     }

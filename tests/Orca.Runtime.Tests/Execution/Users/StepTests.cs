@@ -63,7 +63,7 @@ public sealed class StepTests
         });
 
         Assert.Equal((0, 1), (measured.Steps["broken"].Ok, measured.Steps["broken"].Failed));
-        Assert.Equal(new ErrorCount(1, "no basket"), measured.Steps["broken"].Errors["InvalidDataException"]);
+        Assert.Equal(new ErrorCount(1, "no basket") { Facts = "no basket" }, measured.Steps["broken"].Errors["InvalidDataException"]);
         Assert.Matches(@"^no basket\nat StepTests\.cs:\d+$", measured.Errors["InvalidDataException"].Sample);
         Assert.Equal(1, measured.Steps["fine"].Ok);
     }
@@ -105,7 +105,7 @@ public sealed class StepTests
             return default;
         }));
 
-        Assert.Equal(new ErrorCount(1, "basket 7"), Assert.Single(measured.Steps["pay"].Errors).Value);
+        Assert.Equal(new ErrorCount(1, "basket 7") { Facts = "basket 7" }, Assert.Single(measured.Steps["pay"].Errors).Value);
         Assert.Equal("empty-basket", Assert.Single(measured.Errors).Key);
         Assert.Equal((0, 1), (measured.ResponseOk.Count, measured.ResponseFailed.Count));
     }
@@ -119,7 +119,7 @@ public sealed class StepTests
         engine.Advance(1);
 
         Assert.Equal((2, 1), (engine.Measured.ResponseOk.Count, engine.Measured.ResponseFailed.Count));
-        Assert.Equal(new ErrorCount(1, "why"), engine.Measured.Errors["bad"]);
+        Assert.Equal(new ErrorCount(1, "why") { Facts = "why" }, engine.Measured.Errors["bad"]);
     }
 
     [Fact]
