@@ -18,7 +18,11 @@ internal sealed partial class RequestMeter
     // A request that is given up after a whole grace has timed out, like that of a stop.
     private bool HadItsTime => _clock.Duration(_clock.Now - _began) >= user.Load.CleanUpTime;
 
-    private bool IsInterrupted => (user.IsCut && !user.IsStopping) || (IsLate && user.Load.Run.Cut.IsCancellationRequested && !HadItsTime);
+    private bool IsInterrupted => (user.IsCut && !user.IsStopping) || (IsLate && IsCanceledWithItsUser && !HadItsTime);
+
+    // The user's token may be a new one by now. A timer can fire a little early.
+    private bool IsCanceledWithItsUser => _clock.Now >= user.DismissedAt
+        && (http.Client.Timeout == Timeout.InfiniteTimeSpan || _clock.Duration(_clock.Now - _began) < 0.9 * http.Client.Timeout);
 
     /// <summary>Records a pending request that nobody waits for anymore. Its exchange may end meanwhile, on another thread.</summary>
     public void GiveUp()
