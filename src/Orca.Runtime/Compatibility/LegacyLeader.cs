@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Orca.Results;
 
-/// <summary>Reads facts out of the sentences that leaders before 2.3 stored in Redis, for a leader that takes over from one.</summary>
+/// <summary>Reads facts out of the sentences that leaders before 2.3 stored in Redis or in a report.</summary>
 internal static partial class LegacyLeader
 {
     public static RunEvent? Complete(RunEvent? happened) => happened switch
@@ -16,6 +16,9 @@ internal static partial class LegacyLeader
     };
 
     public static string? PredicateOf(ThresholdResult result) => result.Reason is ['I', 't', ' ', .. var rest] ? rest : result.Reason;
+
+    public static bool StartsWithName(string cause) =>
+        cause.Split(' ')[0] is not ("The" or "A" or "An" or "One" or "Each" or "All" or "Requests" or "Calls" or "Garbage" or "Slow");
 
     private static string? Find(Regex pattern, string text) => pattern.Match(text) is { Success: true } hit ? hit.Groups[1].Value : null;
 

@@ -49,6 +49,23 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
+    /// <summary>Records an attempt to start a user that hasn't started yet. Without an error, it has now.</summary>
+    public void StartEnded(bool isFirst, string? errorKind, string? message)
+    {
+        lock (_lock)
+        {
+            var users = _work.Starting ??= new();
+            users.Tried += isFirst ? 1 : 0;
+            users.Started += errorKind is null ? 1 : 0;
+            if (isFirst && errorKind is not null)
+            {
+                Count(users.Errors, errorKind, message);
+            }
+        }
+    }
+
+    public void Nested(int step, int parent) => texts.StepParents.GetOrAdd(step, parent);
+
     /// <summary>Records when one of the last iterations of an <c>iterations</c> stage ended.</summary>
     public void LastIterationEnded(TimeSpan runTime)
     {

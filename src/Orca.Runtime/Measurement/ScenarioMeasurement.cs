@@ -77,6 +77,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     public EdgeMeasurement? Edges;
 
+    /// <summary>The users that tried to start, or null without a start. Drones before 2.3 send none.</summary>
+    public StartMeasurement? Starting;
+
     public ListenerMeasurement? Listening;
 
     public PageMeasurement? Pages;
@@ -110,6 +113,7 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Histogram(31, static set => ref set.FirstArrivals)
         .Part(32, static set => ref set.Edges)
         .Parts(33, static set => set.ErrorsWithoutTime)
+        .Part(46, static set => ref set.Starting)
         .Parts(49, static set => set.Stages)
         .Parts(50, static set => set.Streams)
         .Parts(51, static set => set.Deliveries)
@@ -182,6 +186,18 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         false => Thinking is null ? ResponseFailed : ResponseFailed.Since(Thinking.ResponseFailed).Plus(Thinking.ActiveFailed),
         null => Active(true).Plus(Active(false)),
     };
+
+    /// <summary>Returns a step, and the steps around it from the inside out.</summary>
+    public List<string> PathOf(string step)
+    {
+        List<string> path = [step];
+        while (Steps.GetValueOrDefault(path[^1])?.Parent is { } parent && !path.Contains(parent))
+        {
+            path.Add(parent);
+        }
+
+        return path;
+    }
 
     /// <summary>Returns how often a step or endpoint occurred.</summary>
     public long CountOf(string name) => Steps.TryGetValue(name, out var step) ? step.Ok + step.Failed : Endpoints.GetValueOrDefault(name)?.Http.Requests ?? 0;

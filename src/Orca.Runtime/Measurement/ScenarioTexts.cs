@@ -9,6 +9,9 @@ internal sealed class ScenarioTexts(Func<string, string> mask)
 
     public NameTable Steps { get; } = new(mask);
 
+    /// <summary>For the number of a step, that of the first step inside which it ran.</summary>
+    public ConcurrentDictionary<int, int> StepParents { get; } = [];
+
     public NameTable Checks { get; } = new(mask);
 
     public NameTable Metrics { get; } = new(mask);

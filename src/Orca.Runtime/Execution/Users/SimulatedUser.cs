@@ -321,6 +321,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         _isStarting = false;
         Extras?.Steps?.Start?.End(failure);
         FailByStatus(_http?.StartEnded(), failure);
+        RecordStart(failure);
         Extras?.Streams?.StartEnded(failure);
         Extras?.Random?.Reset();
 
@@ -352,6 +353,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         Extras?.Random?.Reset();
         if (Load.StartsUsers)
         {
+            OwnExtras.FailKind = null;
             Steps.Start = Steps.BeginAction(StepMeasurement.StartUser);
         }
     }

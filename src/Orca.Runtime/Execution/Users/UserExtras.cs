@@ -14,6 +14,9 @@ internal sealed class UserExtras
 
     public UserStreams? Streams;
 
+    /// <summary>Whether a start of the user has ever succeeded; null until the first has ended.</summary>
+    public bool? HasEverStarted;
+
     /// <summary>The first reason for which the test has failed the current iteration.</summary>
     public string? FailKind;
 

@@ -80,6 +80,28 @@ internal abstract partial class UserLoop
         }
     }
 
+    /// <summary>Counts the user as one that has started, or hasn't so far. A start fails in the same ways as an iteration.</summary>
+    protected void RecordStart(Exception? failure)
+    {
+        if (!Load.StartsUsers || IsMuted || OwnExtras.HasEverStarted == true || (failure is not null && IsCut))
+        {
+            return;
+        }
+
+        // The user of an arrival doesn't try again, so its failure stays in the warm-up.
+        if (failure is not null && IsIterating && PartAt(Load.Run.Clock.Now) == MeasuredPart.WarmUp)
+        {
+            return;
+        }
+
+        var (kind, message) = failure is null
+            ? (OwnExtras.FailKind, OwnExtras.FailMessage)
+            : (ErrorKind.From(failure), ErrorKind.GetMessage(failure));
+        using var secrets = kind is null ? default : HideSecrets();
+        Load.Recorder.Rare.StartEnded(isFirst: OwnExtras.HasEverStarted is null, kind, message);
+        OwnExtras.HasEverStarted = kind is null;
+    }
+
     protected void BeginStop(CancellationToken ct) => (OwnExtras.StopToken, Part) = (ct, Load.PartAt(Load.Run.Clock.Now));
 
     /// <summary>Notes an event of the iteration, so that its rate can leave out what lies outside the measured time.</summary>

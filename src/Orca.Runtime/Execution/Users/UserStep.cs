@@ -66,6 +66,10 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         {
             _outerOfParent = parent?.Outer;
             Outer = parent is null ? [] : [.. parent.Outer.Append(parent).Where(outer => outer.Number != Number)];
+            if (Outer is [.., var nearest])
+            {
+                user.Load.Recorder.Rare.Nested(Number, nearest.Number);
+            }
         }
 
         (Parent, IsOpen, HasRequests, IsRejected) = (new(parent), true, false, false);

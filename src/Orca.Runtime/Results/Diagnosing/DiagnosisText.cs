@@ -60,5 +60,7 @@ internal static class DiagnosisText
     };
 
     private static string Uncapitalize(DiagnosisFinding cause) =>
-        cause is { StartsWithName: false, Text: [var first, .. var rest] } ? char.ToLowerInvariant(first) + rest : cause.Text;
+        !(cause.StartsWithName ?? LegacyLeader.StartsWithName(cause.Text)) && cause.Text is [var first, .. var rest]
+            ? char.ToLowerInvariant(first) + rest
+            : cause.Text;
 }

@@ -103,7 +103,7 @@ internal static class FailureRules
         return new(cause, tally, FailureCause.Since(run, [.. group.Select(found => found.Work.Index)]))
         {
             Scenario = group.Count == 1 ? group[0].Work.Name : null,
-            Subject = cause.Request is null ? null : cause.Where,
+            Subject = cause.Where.Length > 0 ? cause.Where : null,
             Advice = cause.Advice,
             Requests = (cause.Request, cause.Request is null ? 0 : cause.Count),
             Limit = cause.IsOutOfRows ? LimitOwner.Test : LimitOwner.Target,
@@ -196,6 +196,8 @@ internal sealed record FailedRequests(FailureCause Failure, long Failed, long Se
 internal sealed record LostRows(long Failed, long? Iterations) : RunFinding("rows-lost", Severity.Invalid)
 {
     public override (string, double?)[] Values => [("failed", Failed), ("iterations", Iterations)];
+
+    public override bool YieldsTo(RunFinding earlier) => earlier is LostRows && earlier.Scenario == Scenario;
 
     public static Advice Extend(Advice advice) =>
         new("provide-spare-rows", $"{advice} The rows of a lost drone stay unused, so provide spare rows.");

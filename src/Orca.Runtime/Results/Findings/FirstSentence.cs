@@ -104,7 +104,8 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
             return null;
         }
 
-        var text = $"{Figures.Count(users.Listeners, "user")} received {Figures.Count(users.Messages, "message")} while listening.";
+        var some = users.Reached > 0 && users.Reached < users.Listeners ? $"{Figures.Count(users.Reached)} of " : "";
+        var text = $"{some}{Figures.Count(users.Listeners, "user")} received {Figures.Count(users.Messages, "message")} while listening.";
         if (!_thresholds.IsEmpty)
         {
             return ($"{text} {(_thresholds is [var only] ? $"The threshold '{only.Text}'" : AllThresholds)} held.", null);

@@ -1,4 +1,5 @@
 using Orca.Measurement;
+using Orca.Plans;
 using Orca.Results.Console;
 using Orca.Results.Judging;
 using static Orca.Results.Findings.Phrases;
@@ -8,37 +9,85 @@ namespace Orca.Results.Findings;
 /// <summary>The rules about users that couldn't start.</summary>
 internal static class StartRules
 {
+    private const double MostNotStarted = 0.01;
+
+    /// <summary>A few such users are a warning, and so are starts that succeeded at a later attempt.</summary>
+    public static IEnumerable<RunFinding> UsersMustStart(RunOutcome run) =>
+        from scenario in run.Totals.Measured.Index()
+        let users = scenario.Item.Starting ?? new()
+        where users.Tried > users.Started || CountFailed(scenario.Item, StepMeasurement.StartUser) > 0
+        select Create(run, scenario.Index, isFatal: users.Tried - users.Started > MostNotStarted * users.Tried);
+
     /// <summary>Returns a finding if the missing time of virtual users is time in which they couldn't start.</summary>
-    public static RunFinding? Explain(RunOutcome run, int scenario, TimeSpan missing)
+    public static RunFinding? Explain(RunOutcome run, int scenario, TimeSpan missing) =>
+        run.Totals.Measured[scenario].Steps.GetValueOrDefault(StepMeasurement.StartUser) is { Failed: > 0 } start
+            && missing <= start.Failed * (StepMeasurement.RetryStartAfter + TimeSpan.FromMilliseconds(start.Service.Mean / 1e6))
+            ? Create(run, scenario, isFatal: true)
+            : null;
+
+    private static RunFinding Create(RunOutcome run, int scenario, bool isFatal)
     {
-        if (run.Totals.Measured[scenario].Steps.GetValueOrDefault(StepMeasurement.StartUser) is not { Failed: > 0 } start
-            || missing > start.Failed * (StepMeasurement.RetryStartAfter + TimeSpan.FromMilliseconds(start.Service.Mean / 1e6)))
+        var (name, measured) = (run.Plan.Scenarios[scenario].Name, run.Totals.Measured[scenario]);
+        var work = measured.CountOf(StepMeasurement.StartUser) > 0 ? measured : run.Totals.WarmUp[scenario];
+        var (users, start) = (measured.Starting ?? new(), work.Steps.GetValueOrDefault(StepMeasurement.StartUser));
+
+        // A start that fails without an exception isn't among the errors of its step.
+        var errors = start?.Failed > 0 ? start.Errors : users.Errors;
+        var failed = start?.Failed > 0 ? start.Failed : errors.Values.Sum(error => error.Count);
+        if (isFatal && run.Judged.Delays.CountWithoutRows(errors) * 2 > failed)
         {
-            return null;
+            return new LostRows(failed, Iterations: null) { Scenario = name };
         }
 
-        if (run.Judged.Delays.CountWithoutRows(start.Errors) * 2 > start.Failed)
+        var steps = work.Steps.Where(step => IsOfStart(work, step.Key)).Select(step => step.Value);
+        var cause = FailureCause.Find(errors, steps, failed, isDown: start?.Ok == 0);
+        var finding = new FailedStarts(cause, failed, users.Tried - users.Started, users.Tried) { Scenario = name };
+        return CountAllowed(run, name, work) >= failed ? finding : finding with
         {
-            return new LostRows(start.Failed, Iterations: null);
-        }
-
-        var cause = FailureCause.Find(start);
-        return new FailedStarts(cause, start.Failed)
-        {
+            Severity = isFatal ? Severity.Failed : Severity.Warning,
+            Mention = Mention.Aside,
             Advice = cause.Advice,
             Requests = (cause.Request, cause.Request is null ? 0 : cause.Count),
             Limit = cause.IsOutOfRows ? LimitOwner.Test : LimitOwner.Target,
+            UnansweredIn = isFatal && errors.Keys.All(HttpMeasurement.IsTimeout) ? name : null,
         };
     }
+
+    /// <summary>Counts the failures within thresholds on the start's own steps and endpoints.</summary>
+    private static long CountAllowed(RunOutcome run, string scenario, ScenarioMeasurement work) => (
+        from limit in run.Plan.Thresholds.Where((limit, i) => run.Thresholds[i].Passed && limit.IsAbout(scenario))
+        where limit.Step is not null && IsOfStart(work, limit.Step)
+        where limit.CountsFailures || limit.Statistic.Kind == StatisticKind.HttpErrors
+        group limit.CountsFailures ? CountFailed(work, limit.Step!) : work.RequestsWithin(limit.Step).Sum(http => http.Failed)
+            by limit.Step).Sum(counts => counts.Max());
+
+    // Requests aren't counted by step and endpoint together, so an endpoint goes by how rare it is.
+    private static bool IsOfStart(ScenarioMeasurement work, string name) => work.Steps.ContainsKey(name)
+        ? work.PathOf(name).Contains(StepMeasurement.StartUser)
+        : work.CountOf(name) <= work.RequestsWithin(StepMeasurement.StartUser).Sum(http => http.Requests);
+
+    private static long CountFailed(ScenarioMeasurement work, string name) =>
+        work.Steps.GetValueOrDefault(name)?.Failed ?? work.RequestsOf(name).Sum(http => http.Failed);
 }
 
-internal sealed record FailedStarts(FailureCause Failure, long Attempts) : RunFinding("starts-failed", Severity.Failed)
+internal sealed record FailedStarts(FailureCause Failure, long Attempts, long NotStarted, long Users)
+    : RunFinding("starts-failed", Severity.Note)
 {
-    public override (string, double?)[] Values => [("failed", Attempts)];
+    public override (string, double?)[] Values => [("failed", Attempts), ("notStarted", NotStarted), ("users", Users)];
 
     public override string Describe()
     {
-        var starts = $"starting a user of '{Scenario}' failed {Figures.Count(Attempts, "time")}";
+        var starts = NotStarted > 0
+            ? $"the start of {Figures.Count(NotStarted)} of {Figures.Count(Users, "user")} of '{Scenario}' failed"
+            : $"starting a user of '{Scenario}' failed {Figures.Count(Attempts, "time")}";
         return Failure is { Request: null, IsOutOfRows: false } ? $"{Capitalize(starts)} {Failure.What}." : $"{Failure.What}: {starts}.";
     }
+
+    // Under a rate, a failed start is also a failed iteration.
+    public override bool YieldsTo(RunFinding earlier) => earlier.Scenario == Scenario && earlier switch
+    {
+        FailedStarts => earlier.Severity >= Severity,
+        FailedIterations { Failure.Request: not null } same => (same.Failure.Kind, same.Failure.Where) == (Failure.Kind, Failure.Where),
+        _ => base.YieldsTo(earlier),
+    };
 }

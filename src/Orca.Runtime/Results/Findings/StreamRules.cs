@@ -20,9 +20,14 @@ internal static class StreamRules
         {
             var isAllowed = run.Plan.Thresholds.Any(threshold => threshold.IsAbout(scenario.Name)
                 && threshold is { Statistic: { Of: StreamFigure.Gap, Kind: StatisticKind.Max }, Operator: "<" or "<=" });
-            if (SilentListeners.Find(run.Judged, scenario.Name) is { AreTooMany: true } users && (users.GotNothing || !isAllowed))
+            var users = SilentListeners.Find(run.Judged, scenario.Name);
+            if (users is { AreTooMany: true } && (users.GotNothing || !isAllowed))
             {
                 yield return new StoppedMessages(users) { Scenario = scenario.Name, Advice = users.GotNothing ? Subscribe : AllowGap };
+            }
+            else if (users is not null && 2 * users.Reached < users.Count)
+            {
+                yield return new UnreachedListeners(users.Count - users.Reached, users.Count) { Scenario = scenario.Name };
             }
         }
     }
@@ -87,6 +92,14 @@ internal sealed record StoppedMessages(SilentListeners Users)
         ? $"{Figures.Count(Users.Count, "user")} of '{Scenario}' listened, and received no message."
         : $"The messages stopped at {Figures.Clock(Users.Since)}: {Figures.Count(Users.Silent)} of "
             + $"{Figures.Count(Users.Count, "listener")} of '{Scenario}' received none after that.";
+}
+
+internal sealed record UnreachedListeners(long Unreached, long Listeners) : RunFinding("listeners-unreached", Severity.Warning)
+{
+    public override (string, double?)[] Values => [("unreached", Unreached), ("listeners", Listeners)];
+
+    public override string Describe() =>
+        $"{Figures.Count(Unreached)} of {Figures.Count(Listeners, "listener")} of '{Scenario}' received no message.";
 }
 
 internal sealed record StoppedChannel(TimeSpan LastArrived, TimeSpan LastSent) : RunFinding("channel-stopped", Severity.Failed)

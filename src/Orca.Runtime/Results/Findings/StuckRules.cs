@@ -22,6 +22,7 @@ internal static class StuckRules
                 .Where(limit => limit.First.Statistic.Kind == StatisticKind.Stuck && limit.First.IsAbout(stuck.Scenario)).ToList();
             var finding = new StuckWork(stuck)
             {
+                ShortGrace = WasCutBeforeTimeout(run, stuck) ? run.Plan.Grace : null,
                 Scenario = stuck.Scenario,
                 Subject = stuck.Step,
                 Mention = stuck == most ? Mention.Context : Mention.None,
@@ -36,15 +37,30 @@ internal static class StuckRules
             }
         }
     }
+
+    private static bool WasCutBeforeTimeout(RunOutcome run, StuckUsers stuck)
+    {
+        var scenario = run.IndexOf(stuck.Scenario);
+        var kinds = run.Totals.Measured[scenario].Requests.SelectMany(http => http.Errors.Keys).ToList();
+        return run.Plan.Scenarios[scenario].Http.Timeout > run.Plan.Grace
+            && kinds.Contains(HttpMeasurement.Interrupted) && !kinds.Exists(HttpMeasurement.IsTimeout);
+    }
 }
 
 internal sealed record StuckWork(StuckUsers Users) : RunFinding("stuck-users", Severity.Warning)
 {
+    /// <summary>Gets the grace, if it canceled requests that their timeout still allowed.</summary>
+    public TimeSpan? ShortGrace { get; init; }
+
     public override (string, double?)[] Values =>
     [
         ("since", Users.Since.TotalMilliseconds), ("times", Users.Times), ("share", Users.Share),
-        ("atEnd", Users.AtEnd.Stuck), ("canceled", Users.Canceled.Stuck),
+        ("atEnd", Users.AtEnd.Stuck), ("canceled", Users.Canceled.Stuck), ("grace", ShortGrace?.TotalMilliseconds),
     ];
+
+    public override (string Text, string? Effect) Word() => Because is null && ShortGrace is { } grace
+        ? (Describe(), $"The grace of {Figures.Time(grace.TotalMilliseconds)} ended before http.timeout: to wait longer, raise 'grace'.")
+        : base.Word();
 
     public override string Describe()
     {

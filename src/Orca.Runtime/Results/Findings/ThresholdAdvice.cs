@@ -38,7 +38,7 @@ internal static class ThresholdAdvice
 
         if (result.Unknown && planned.Step is null && 2 * work.InterruptedThinking > work.Interrupted + work.Dropped)
         {
-            return new("raise-grace", "The grace ended while users thought. Raise it, or put the threshold on a step.");
+            return ThresholdJudge.RaiseGrace;
         }
 
         if (!StatisticText.IsTime(statistic))
@@ -59,12 +59,10 @@ internal static class ThresholdAdvice
             return new("use-active-time", $"{text} To judge only the target, write active.{name}.") { Statistic = quoted };
         }
 
-        var steps = work.Steps.Where(step => planned.Step is null && step.Value.Service.Count > 0)
-            .Where(step => step.Key is not (StepMeasurement.StartUser or StepMeasurement.StopUser)).ToList();
-        if (steps.Count > 1 && steps.MaxBy(step => Read(step.Value.Service)) is var slowest)
+        if (FindSlowest(work, planned.Step, statistic) is { } slowest)
         {
-            var text = $"Look at step '{slowest.Key}' first: its {name} was {Figures.Time(Read(slowest.Value.Service))}.";
-            return new(LookAtStep, text) { Subject = slowest.Key, Statistic = quoted };
+            var text = $"Look at step '{slowest}' first: its {name} was {Figures.Time(Read(work.Steps[slowest].Service))}.";
+            return new(LookAtStep, text) { Subject = slowest, Statistic = quoted };
         }
 
         var endpoints = EndpointStatistics.Create(work, 0).Where(endpoint => (planned.Step ?? endpoint.Name) == endpoint.Name).ToList();
@@ -72,8 +70,8 @@ internal static class ThresholdAdvice
             ? new(LookAtEndpoint, lead) { Subject = endpoints.MaxBy(ReadEndpoint)!.Name, Statistic = quoted }
             : Charts;
 
-        double? ReadEndpoint(EndpointStatistics endpoint) => work.Endpoints.GetValueOrDefault(endpoint.Name)?.Http is { } http
-            && (http.Total.Count > 0 ? http.Total : http.FirstByte) is { Count: > 0 } times ? Read(times) : null;
+        double? ReadEndpoint(EndpointStatistics endpoint) =>
+            work.Endpoints.GetValueOrDefault(endpoint.Name)?.Times is { Count: > 0 } times ? Read(times) : null;
 
         double Read(Histogram times) => statistic.Kind switch
         {
@@ -82,5 +80,39 @@ internal static class ThresholdAdvice
             StatisticKind.Max => times.Max,
             _ => times.ValueAt(statistic.Percentile),
         } / 1e6;
+    }
+
+    /// <summary>Finds the innermost of several steps that added most to a statistic of the iterations, or of a step around it.</summary>
+    private static string? FindSlowest(ScenarioMeasurement work, string? within, Statistic statistic)
+    {
+        var whole = Math.Max(1, within is null ? work.Finished : work.CountOf(within));
+        var added = work.Steps.Where(step => step.Value.Service.Count > 0 && step.Key != within && IsInside(step.Key))
+            .ToDictionary(step => step.Key, step => EstimateAdded(step.Value.Service, whole, statistic));
+        if (added.Count < 2)
+        {
+            return null;
+        }
+
+        // The time of a step that the steps inside it don't explain is its own.
+        var slowest = added.MaxBy(step => step.Value - added.Where(one => work.Steps[one.Key].Parent == step.Key).Sum(one => one.Value));
+        return slowest.Value > 0 ? slowest.Key : null;
+
+        bool IsInside(string step) => within is null
+            ? !work.PathOf(step).Exists(
+                outer => outer is StepMeasurement.StartUser or StepMeasurement.StopUser && work.CountOf(step) <= work.CountOf(outer))
+            : work.PathOf(step).Contains(within);
+    }
+
+    // A rare step adds only to the tail that it can fill, and a repeated one adds each time.
+    private static double EstimateAdded(Histogram times, long whole, Statistic statistic)
+    {
+        var each = (double)times.Count / whole;
+        if (statistic.Kind == StatisticKind.Mean)
+        {
+            return each * times.Mean;
+        }
+
+        var tail = statistic.Kind switch { StatisticKind.Min => 1, StatisticKind.Max => 0, _ => 1 - (statistic.Percentile / 100) };
+        return each < tail ? 0 : times.ValueAt(100 * (1 - (tail / Math.Min(1, each)))) + (Math.Max(0, each - 1) * times.ValueAt(50));
     }
 }

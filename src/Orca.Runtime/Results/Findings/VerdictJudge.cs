@@ -17,6 +17,7 @@ internal static class VerdictJudge
         ConnectionRules.ConnectionsShouldLast,
         StuckRules.FewUsersMayBeStuck,
         FailureRules.FewIterationsMayFail,
+        StartRules.UsersMustStart,
         StreamRules.ListenersMustReceive,
         StreamRules.StampsMustGoOnArriving,
         LoadRules.LoadMustBeDone,
@@ -28,6 +29,7 @@ internal static class VerdictJudge
         FailureRules.RequestsShouldSucceed,
         ConnectionRules.StreamsShouldSucceed,
         SenderRules.ReceiversShouldHearAll,
+        CheckRules.ChecksShouldPass,
         ThresholdRules.NameFullMachine,
     ];
 

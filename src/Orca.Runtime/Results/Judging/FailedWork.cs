@@ -58,7 +58,7 @@ internal sealed class FailedWork
 
     /// <summary>Gets whether every request got no response, or an unexpected status from 500 on.</summary>
     public bool NoRequestSucceeded =>
-        RequestsOfLoad > 0
+        RequestsOfLoad > 0 && !HasOnlyStarts
             && RequestsBeforeStop.Sum(http => http.Broken + http.CountErrors(kind => kind is [>= '5' and <= '9', _, _])) >= RequestsOfLoad;
 
     /// <summary>
@@ -70,7 +70,8 @@ internal sealed class FailedWork
         {
             var rejected = RequestsBeforeStop.Sum(Rejected);
             var uncovered = rejected - CountCovered(RequestLimits, Rejected);
-            return uncovered * 2 > Math.Max(0, RequestsOfLoad - Redirected(rejected)) && Work.CheckedRejections * 2 <= rejected;
+            return uncovered * 2 > Math.Max(0, RequestsOfLoad - Redirected(rejected)) && Work.CheckedRejections * 2 <= rejected
+                && !HasOnlyStarts;
 
             static long Rejected(HttpMeasurement http) => http.CountErrors(HttpMeasurement.IsRejection);
         }
@@ -87,12 +88,16 @@ internal sealed class FailedWork
     private IEnumerable<HttpMeasurement> RequestsBeforeStop =>
         Work.Steps.Where(step => step.Key != StepMeasurement.StopUser).Select(step => step.Value.Http).OfType<HttpMeasurement>();
 
+    // If some users started and then sent nothing, the failed attempts of the others are all the requests of the load.
+    private bool HasOnlyStarts => Work.Starting is { Started: > 0, Errors.Count: > 0 }
+        && Work.RequestsWithin(StepMeasurement.StartUser).Sum(http => http.Requests) == RequestsBeforeStop.Sum(http => http.Requests);
+
     private long RequestsOfLoad => RequestsBeforeStop.Sum(http => http.Requests) - Work.AnsweredBeforeLoad;
 
     /// <summary>Finds the requests that broke a threshold on them, or returns null.</summary>
     public List<HttpMeasurement>? FindOverLimit() => RequestLimits
         .Where(limit => !limit.Result.Passed && limit.Result.Value >= limit.Result.Limit)
-        .Select(limit => Work.RequestsOf(limit.Planned.Step).ToList())
+        .Select(limit => Work.RequestsWithin(limit.Planned.Step).ToList())
         .FirstOrDefault(requests => requests.Exists(http => http.Failed > 0));
 
     /// <summary>

@@ -27,7 +27,7 @@ internal sealed record FailureCause(string What, Advice Advice)
             Rest = new("check-cookies", "Check the login and its cookies."),
         };
 
-    /// <summary>The endpoint of the failed requests, or their host if they didn't get as far; empty if the test itself failed.</summary>
+    /// <summary>The endpoint of the failed requests, or their host if they didn't get as far. Else the step that failed, if any.</summary>
     public string Where { get; init; } = "";
 
     /// <summary>The status or error kind of the failed requests; empty if the test itself failed.</summary>
@@ -51,9 +51,6 @@ internal sealed record FailureCause(string What, Advice Advice)
         .Where(found => found.Error.Kind != HttpMeasurement.Interrupted && !LimitKind.Contains(found.Error.Kind))
         .OrderByDescending(found => found.Error.Count).ThenBy(found => found.Error.Sample, StringComparer.Ordinal)
         .Select(found => FromRequest(found.Http, found.Error, isDown: requests.TrueForAll(http => http.Failed == http.Requests), work)).FirstOrDefault();
-
-    /// <summary>Explains why a step failed that belongs to no iteration.</summary>
-    public static FailureCause Find(StepMeasurement step) => Find(step.Errors, [step], step.Failed, isDown: step.Ok == 0);
 
     /// <summary>Finds when iterations began to fail, unless they could have passed by chance before.</summary>
     public static (TimeSpan? From, TimeSpan? To) Since(RunOutcome run, List<int> scenarios)
@@ -104,16 +101,30 @@ internal sealed record FailureCause(string What, Advice Advice)
                           where step.Http is not null
                           from error in ErrorStatistics.Create(step.Http!.Errors)
                           where error.Kind == HttpMeasurement.Interrupted ? thrown is null : isRequest || !HttpMeasurement.IsRejection(error.Kind)
-                          orderby Names(thrown, facts, error.Kind) descending, step.Failed > 0 descending, error.Count descending
+                          where isRequest || !WasSurvived(step, error.Kind)
+                          orderby Names(thrown, facts, error.Kind) descending, HasThrown(step) descending,
+                              step.Failed > 0 descending, error.Count descending
                           select (Http: step.Http!, Error: error)).ToList();
+
+        var failedStep = work?.Steps.Where(step => work.Steps.Count > 1 && HasThrown(step.Value))
+            .OrderByDescending(step => (step.Value.Errors[thrown!.Kind].Count, work.PathOf(step.Key).Count)).FirstOrDefault().Key;
+        var inStep = failedStep is null ? "" : $"in step '{failedStep}' ";
 
         // If most failures had no failed request, the test itself failed.
         return candidates is [var first, ..] && (Names(thrown, facts, first.Error.Kind) || first.Error.Count * 2 >= failed)
             ? FromRequest(first.Http, first.Error, isDown, work)
-            : new(thrown is null ? "for a reason that wasn't recorded" : FromTest(thrown.Kind, facts), new(Advice.RunOnce, "Run it with --once to see each step."))
+            : new(thrown is null ? "for a reason that wasn't recorded" : inStep + FromTest(thrown.Kind, facts),
+                new(Advice.RunOnce, "Run it with --once to see each step."))
             {
                 Count = thrown?.Count ?? failed,
+                Where = failedStep ?? "",
             };
+
+        bool HasThrown(StepMeasurement step) => thrown is not null && 2 * step.Errors.GetValueOrDefault(thrown.Kind)?.Count >= thrown.Count;
+
+        // If the iterations' exception came from elsewhere, the test has caught that of this request. A status fails them by itself.
+        bool WasSurvived(StepMeasurement step, string kind) => !HttpMeasurement.IsStatus(kind) && !step.Errors.ContainsKey(thrown!.Kind)
+            && (step.Ok + step.Failed > 0 || steps.Any(HasThrown));
     }
 
     /// <summary>Whether the error of an iteration is that of a failed request of one kind.</summary>

@@ -8,6 +8,9 @@ namespace Orca.Results.Judging;
 /// <summary>Checks thresholds against the measured work.</summary>
 internal static class ThresholdJudge
 {
+    public static readonly Advice RaiseGrace =
+        new("raise-grace", "The grace ended while users thought. Raise it, or put the threshold on a step.");
+
     public static ThresholdResult Judge(Threshold threshold, JudgedWork work)
     {
         var reading = ThresholdEvaluator.Read(threshold, work);
@@ -40,11 +43,16 @@ internal static class ThresholdJudge
         if (reading.Percentile is { } percentile && work.UnknownShare(threshold.Scenario, kind, name) is var unknown
             && IsUnknown(percentile, unknown))
         {
+            // A user that only thought didn't wait for the target.
+            var set = work.FindScenario(threshold.Scenario)!;
+            var isByThinking = kind == Counted.Iterations && Holds(threshold.Operator, value, limit) && set.InterruptedThinking > 0
+                && !IsUnknown(percentile, unknown - ((double)set.InterruptedThinking / (set.Started + set.Dropped + set.Missed)));
             var gap = $"{Figures.Percent(unknown)} of the work was dropped, missed, interrupted, or lost";
             return result.Saying($"is unknown: {gap}, so no percentile above {Figures.Number(100 * (1 - unknown))} is known.") with
             {
                 Unknown = true,
-                Undecided = !IsUnknown(percentile, work.UnknownShare(threshold.Scenario, kind, name, ofTarget: true)),
+                Advice = isByThinking ? RaiseGrace : null,
+                Undecided = isByThinking || !IsUnknown(percentile, work.UnknownShare(threshold.Scenario, kind, name, ofTarget: true)),
             };
         }
 

@@ -1,0 +1,19 @@
+namespace Orca.Measurement;
+
+/// <summary>The users of a test that has a start. Each counts once, however often it tries.</summary>
+internal sealed class StartMeasurement : IMeasured<StartMeasurement>
+{
+    public long Tried;
+
+    public long Started;
+
+    public static FigureList<StartMeasurement> Figures { get; } = new FigureList<StartMeasurement>()
+        .Count(2, static users => ref users.Tried)
+        .Count(3, static users => ref users.Started)
+        .Parts(4, static users => users.Errors);
+
+    /// <summary>The errors of first attempts, by kind.</summary>
+    public Dictionary<string, ErrorCount> Errors { get; init; } = new(StringComparer.Ordinal);
+
+    public static StartMeasurement Create(int precision) => new();
+}

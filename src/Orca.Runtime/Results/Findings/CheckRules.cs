@@ -1,0 +1,37 @@
+using Orca.Plans;
+using Orca.Results.Console;
+using Orca.Results.Judging;
+
+namespace Orca.Results.Findings;
+
+/// <summary>The rule about checks that failed.</summary>
+internal static class CheckRules
+{
+    /// <summary>Warns of the check that failed most often, among those that no threshold decides on.</summary>
+    public static IEnumerable<RunFinding> ChecksShouldPass(RunOutcome run)
+    {
+        var failed = (
+            from scenario in run.Plan.Scenarios.Index()
+            let name = scenario.Item.Name
+            from check in run.Totals.Measured[scenario.Index].Checks.OrderBy(check => check.Key, StringComparer.Ordinal)
+            where check.Value.Failed > 0 && !run.Plan.Thresholds.Any(limit =>
+                limit.IsAbout(name) && limit.Statistic.Kind == StatisticKind.Checks && (limit.Statistic.Name ?? check.Key) == check.Key)
+            select new FailedCheck(check.Value.Failed, check.Value.Failed + check.Value.Passed) { Scenario = name, Subject = check.Key })
+            .ToList();
+        if (failed.MaxBy(check => check.Failed) is { } worst)
+        {
+            var advice = new Advice("limit-checks", $"To fail such a run, add the threshold '{worst.Scenario} checks > 99%'.");
+            yield return worst with { Others = failed.Count - 1, Advice = run.Plan.IsOnce ? null : advice };
+        }
+    }
+}
+
+internal sealed record FailedCheck(long Failed, long Made) : RunFinding("checks-failed", Severity.Warning)
+{
+    public int Others { get; init; }
+
+    public override (string, double?)[] Values => [("failed", Failed), ("checks", Made), ("otherChecks", Others)];
+
+    public override string Describe() => $"The check '{Subject}' failed {Figures.Count(Failed)} of {Figures.Count(Made, "time")}"
+        + (Others > 0 ? $", and {Figures.Count(Others, "other check")} failed too." : ".");
+}
