@@ -18,6 +18,7 @@ public sealed class AssetTests
         Assert.Equal(
             [("(assets)", 9L, 0L), ("GET /", 3, 0)],
             report.Scenarios[0].Measured.Endpoints.Select(row => (row.Name, row.Http.Requests, row.Http.Failed)).Order());
+        Assert.Contains("Missing assets, which fail nothing: /a.png (404), /b.png (404).", report.Notes);
         Assert.False(report.Sentence.IsWarning, report.Sentence.Text);
     }
 

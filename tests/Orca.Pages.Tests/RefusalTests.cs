@@ -92,5 +92,27 @@ public sealed class RefusalTests
         Assert.Equal((1, 0), (result.Step("Go").Ok, result.Step("Go").Http!.Failed));
     }
 
+    [Theory]
+    [InlineData("/orders", false, true)]
+    [InlineData("/orders", true, false)]
+    [InlineData("/login", false, false)]
+    [InlineData("/logout", false, false)]
+    [InlineData("/", false, false)]
+    public async Task Run_SentToLoginAgainAndAgain_WarnsUnlessItFillsIt(string address, bool fills, bool warns)
+    {
+        await using var site = await Site.StartAsync(
+            ("GET /orders", "/login"), ("GET /logout", "/login"), ("GET /login", Login), ("GET /", "/home"), ("GET /home", Box));
+
+        var result = await site.RunAsync(times: 5, visit: async (user, ct) =>
+        {
+            var page = await user.OpenPageAsync(address, ct);
+            _ = fills ? page.Fill("p", "sesame") : page;
+        });
+
+        var sentence = result.EnsurePassed().Report!.Sentence;
+        Assert.Equal(warns, sentence.IsWarning);
+        Assert.Equal(warns, sentence.Text.Contains("'visit' was sent to the log-in page /login 5 times, and never filled it."));
+    }
+
     private static PageSource Source(string html) => new(new("http://localhost/"), Encoding.UTF8.GetBytes(html));
 }

@@ -25,6 +25,7 @@ internal static class VerdictJudge
         ThresholdRules.ThresholdsMustHold,
         PartRules.OnceAllRequestsMustSucceed,
         PartRules.PartsMustSucceed,
+        PageRules.UsersShouldLogIn,
         BacklogRules.TargetShouldKeepUp,
         FailureRules.RequestsShouldSucceed,
         ConnectionRules.StreamsShouldSucceed,
@@ -46,6 +47,7 @@ internal static class VerdictJudge
         RunNotes.OnUnreadBodies,
         MetricNotes.OnValues,
         StreamRules.NoteUncountedStamps,
+        PageRules.NoteMissingAssets,
     ];
 
     /// <summary>Returns the findings, the decisive ones first.</summary>
