@@ -111,7 +111,8 @@ public sealed partial class DocumentsTests
         .. ((string[])["samples", "templates", "tests"])
             .SelectMany(folder => Directory.EnumerateFiles(Repository.PathOf(folder), "*.cs", SearchOption.AllDirectories))
             .Where(file => !file.Contains("/obj/", StringComparison.Ordinal))
-            .Where(file => !Relative(file).StartsWith("tests/", StringComparison.Ordinal) || Path.GetFileName(file).Contains("Snippet", StringComparison.Ordinal))
+            .Where(file => !Relative(file).StartsWith("tests/", StringComparison.Ordinal) || Path.GetFileName(file).Contains("Snippet", StringComparison.Ordinal)
+                || Relative(file).StartsWith("tests/pages/", StringComparison.Ordinal))
             .Select(file => Flat(File.ReadAllText(file))),
     ]);
 
