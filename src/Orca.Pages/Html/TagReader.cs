@@ -1,4 +1,7 @@
 using System.Net;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 using System.Text;
 
 namespace Orca.Pages.Html;
@@ -72,8 +75,10 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
     /// <summary>Returns an attribute's value in lower case, or an empty text.</summary>
     public readonly string Keyword(string attribute) => Get(attribute)?.Trim().ToLowerInvariant() ?? "";
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool IsSpace(byte code) => code <= ' ' && (char)code is ' ' or '\n' or '\r' or '\t' or '\f';
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool EndsName(byte code) => code <= '>' && (code == '>' || code == '/' || IsSpace(code));
 
     private bool ReadTag(int at)
@@ -100,6 +105,7 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
         return true;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private readonly bool NextAttribute(ref int position, out Range key, out Range value)
     {
         var html = _html;
@@ -127,6 +133,7 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
         return true;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private readonly int ReadValue(int at, out Range value)
     {
         if (at < _html.Length - 1 && (char)_html[at] is '"' or '\'')
@@ -141,6 +148,7 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
         return end;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private readonly int SkipSpaces(int at)
     {
         while (at < _html.Length && IsSpace(_html[at]))
@@ -151,7 +159,19 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
         return at;
     }
 
-    private readonly int After(byte code, int at) => _html[at..].IndexOf(code) is >= 0 and var found ? at + found + 1 : _html.Length;
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private readonly int After(byte code, int at)
+    {
+        // Most texts and values are so short that a call costs more than the search.
+        var rest = _html[at..];
+        if (rest.Length >= Vector128<byte>.Count
+            && Vector128.Equals(Vector128.Create(rest), Vector128.Create(code)).ExtractMostSignificantBits() is not 0 and var near)
+        {
+            return at + BitOperations.TrailingZeroCount(near) + 1;
+        }
+
+        return rest.IndexOf(code) is >= 0 and var found ? at + found + 1 : _html.Length;
+    }
 
     private readonly int EndOfComment(int at)
     {
