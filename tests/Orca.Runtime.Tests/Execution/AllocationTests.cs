@@ -1,4 +1,5 @@
 using Orca.Plans;
+using Orca.Tests.Oracles;
 
 namespace Orca.Tests.Execution;
 
@@ -65,6 +66,45 @@ public sealed class AllocationTests
         Assert.Equal(0, (many.Allocated - one.Allocated) / (many.Wakes - one.Wakes));
     }
 
+    [Theory]
+    [InlineData(false, 256)]
+#if DEBUG // Each call of an async method allocates.
+    [InlineData(true, 1_624)]
+#else
+    [InlineData(true, 1_112)]
+#endif
+    public void Request_ShortOrChunkedBody_AllocatesLittleMoreThanAPlainClient(bool isChunked, int mostBytes)
+    {
+        var transport = new Answering(isChunked);
+        using var plain = new HttpClient(transport);
+        var (address, ofOrca, ofPlain) = (new Uri("http://shop.test/page"), long.MaxValue, long.MaxValue);
+        var test = new FakeLoadTest
+        {
+            Run = (user, ct) =>
+            {
+                (ofOrca, ofPlain) = (Math.Min(ofOrca, Send(user.Http, ct)), Math.Min(ofPlain, Send(plain, ct)));
+                return PauseNowAndThen(user);
+            },
+        };
+        var run = new OracleRun(new([new("shop", [new IterationsStage(200, 1, TimeSpan.FromSeconds(1))], [])], new()))
+        {
+            Tests = (_, _) => test,
+            Transport = transport,
+        };
+
+        var work = run.Run().Scenarios[0].Measured;
+
+        Assert.Equal((200, 200 * Answering.Length), (work.Ok, work.Endpoints.Single().Http.BytesReceived));
+        Assert.InRange(ofOrca - ofPlain, 0, mostBytes);
+
+        long Send(HttpClient client, CancellationToken ct)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            Assert.True(client.GetAsync(address, ct).IsCompletedSuccessfully);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
     // Code allocates until .NET has optimized it in the background, which takes longer on a busy machine.
     private static void AssertStopsAllocating(DrivenEngine engine, Func<(int Counted, long Allocated)> measure)
     {
@@ -95,5 +135,17 @@ public sealed class AllocationTests
         var (since, before) = (wakes, GC.GetAllocatedBytesForCurrentThread());
         engine.Advance(0.5);
         return (wakes - since, GC.GetAllocatedBytesForCurrentThread() - before);
+    }
+
+    /// <summary>Answers at once, so that a request stays on its thread. A chunked body has no length.</summary>
+    private sealed class Answering(bool isChunked) : HttpMessageHandler
+    {
+        public const int Length = 100;
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)
+        {
+            var body = new StreamContent(new MemoryStream(new byte[Length])) { Headers = { ContentLength = isChunked ? null : Length } };
+            return Task.FromResult(new HttpResponseMessage { Content = body });
+        }
     }
 }

@@ -37,6 +37,25 @@ internal sealed record Script(string Name, ImmutableArray<LoadStage> Load, Immut
     /// <summary>Gets the feed from which each iteration takes a row. Users that log in take one at their start instead.</summary>
     public Feed? Feed { get; init; }
 
+    /// <summary>Gets which users log in with a wrong password: every n-th, or none for 0.</summary>
+    public int LockedOutEvery { get; init; }
+
+    /// <summary>Gets what the setup does on the last drone.</summary>
+    public Hook SetUp { get; init; }
+
+    /// <summary>Gets what the teardown does on the last drone.</summary>
+    public Hook TearDown { get; init; }
+
+    /// <summary>Gets what each user's stop does at its end.</summary>
+    public Hook Stop { get; init; }
+
+    public Identity Identity { get; init; }
+
+    /// <summary>Gets the plan's <c>http.cookies</c>, or null if it doesn't name that.</summary>
+    public CookieMode? Cookies { get; init; }
+
+    public bool Forgets => AllActs.Any(act => act is Get { Handling: Handling.Forget });
+
     public double End => Load.Sum(stage => stage.Duration.TotalSeconds);
 
     public bool IsOpen => Load.All(stage => stage is RateStage or PauseStage);
@@ -44,6 +63,23 @@ internal sealed record Script(string Name, ImmutableArray<LoadStage> Load, Immut
     public bool IsClosed => Load.All(stage => stage is UsersStage or PauseStage);
 
     public IEnumerable<Act> AllActs => Acts.SelectMany(act => act.WithParts);
+}
+
+internal enum Hook
+{
+    None,
+    Works,
+    Throws,
+    Hangs,
+}
+
+/// <summary>How an iteration tells its user from the others.</summary>
+internal enum Identity
+{
+    None,
+    ReadsId,
+    SetsState,
+    ReadsCookies,
 }
 
 internal sealed record Feed(bool IsUnique, int Rows);
@@ -62,7 +98,11 @@ internal abstract record Act
     public IEnumerable<Act> WithParts => Parts.SelectMany(part => part.WithParts).Prepend(this);
 }
 
-internal sealed record Get(string Path, Handling Handling) : Act;
+internal sealed record Get(string Path, Handling Handling) : Act
+{
+    /// <summary>Gets whether it is the handshake of a WebSocket, which stays open until the iteration ends.</summary>
+    public bool Upgrades { get; init; }
+}
 
 /// <summary>A call of the target in a protocol that Orca doesn't see.</summary>
 internal sealed record Call(string Path) : Act;
@@ -92,4 +132,7 @@ internal enum Handling
 
     /// <summary>Goes on after a request without a response.</summary>
     Catch,
+
+    /// <summary>Doesn't wait for it.</summary>
+    Forget,
 }

@@ -14,7 +14,7 @@ internal sealed class CaseGenerator(int seed)
         var length = Any(4, 6, 10);
         ImmutableArray<Script> scripts = Chance(0.15) ? [DrawScript("shop", length), DrawScript("admin", Any(2, length, length + 3))]
             : [DrawScript("shop", length)];
-        return new(scripts, DrawTarget(scripts, length))
+        return new(scripts, DrawTarget(scripts, length) with { SetsCookies = Chance(0.4) })
         {
             Seed = seed,
             Drones = Any(1, 1, 2, 3),
@@ -30,14 +30,23 @@ internal sealed class CaseGenerator(int seed)
     {
         var load = DrawLoad(TimeSpan.FromSeconds(length));
         var iterations = load is [IterationsStage stage] ? (int)stage.Iterations : 15;
+        var logsIn = Chance(0.3);
         return new(name, load, DrawIteration())
         {
             MaxUsers = Chance(0.1) ? 6 : 2_000,
             Pace = Chance(0.25) ? Any(0.3, 1, 2.5) : 0,
-            LogsIn = Chance(0.25),
+            LogsIn = logsIn,
+            LockedOutEvery = logsIn && Chance(0.25) ? Any(2, 3, 5) : 0,
+            SetUp = DrawHook(0.03),
+            TearDown = Chance(0.5) ? Hook.Works : DrawHook(0.15),
+            Stop = DrawHook(0.1),
+            Identity = Chance(0.25) ? Any(Identity.ReadsId, Identity.SetsState, Identity.ReadsCookies) : Identity.None,
+            Cookies = Chance(0.2) ? Any(CookieMode.PerUser, CookieMode.PerIteration) : null,
             Feed = Chance(0.25) ? Any(new Feed(false, 20_000), new(true, 20_000), new(true, iterations)) : null,
         };
     }
+
+    private Hook DrawHook(double share) => Chance(share) ? Any(Hook.Works, Hook.Throws, Hook.Hangs) : Hook.None;
 
     private ImmutableArray<LoadStage> DrawLoad(TimeSpan length)
     {
@@ -93,6 +102,11 @@ internal sealed class CaseGenerator(int seed)
             }
         }
 
+        if (Chance(0.03))
+        {
+            yield return new Get($"/path{++_names}", Handling.Forget);
+        }
+
         if (Chance(0.15))
         {
             yield return Chance(0.6) ? new Count($"metric{++_names}") : new Fail(Any(2, 5, 40), Chance(0.6));
@@ -109,7 +123,10 @@ internal sealed class CaseGenerator(int seed)
         : new(1) { Parts = [.. DrawPart(depth)] };
 
     private Get DrawGet() =>
-        new($"/path{++_names}", Any(Handling.Ensure, Handling.Ensure, Handling.Ignore, Handling.Ignore, Handling.Expect, Handling.Catch));
+        new($"/path{++_names}", Any(Handling.Ensure, Handling.Ensure, Handling.Ignore, Handling.Ignore, Handling.Expect, Handling.Catch))
+        {
+            Upgrades = Chance(0.12),
+        };
 
     private Think DrawThink() => Any(new Think(0.2, 0.2), new(1, 1), new(0.5, 2), new(1, 5), new(4, 4));
 
@@ -118,7 +135,7 @@ internal sealed class CaseGenerator(int seed)
         var healthy = new TargetKind { Latency = Any(0.04, 0.07, 0.15, 0.15, 0.4), Jitter = Any(0, 0, 0.05) };
         var paths = scripts.SelectMany(script => script.AllActs).OfType<Get>().Select(get => get.Path).DefaultIfEmpty("*").ToArray();
         var from = length * Any(0.13, 0.33, 0.53, 0.87);
-        var failing = healthy with { Status = Any(500, 500, 500, 503, 404), FailsEvery = Any(1, 2, 5, 30) };
+        var failing = healthy with { Status = Any(500, 500, 503, 404, 404, 0), FailsEvery = Any(1, 2, 5, 30), FailsAtOnce = Chance(0.3) };
         return _random.Next(16) switch
         {
             < 3 => healthy,
@@ -130,7 +147,7 @@ internal sealed class CaseGenerator(int seed)
             9 or 10 or 11 => failing with { Failing = $"{Any(paths)} {Any(paths)}" },
             12 or 13 => healthy with { FrozenFrom = from },
             14 => healthy with { FrozenFrom = from, FrozenTo = from + Any(1.5, 4) },
-            _ => Chance(0.6) ? healthy with { DeadFrom = from } : healthy with { DeadFrom = 0, DeadTo = 1.2 },
+            _ => Chance(0.6) ? healthy with { DeadFrom = from } : healthy with { DeadFrom = 0, DeadTo = Any(0.2, 1.2) },
         };
     }
 
@@ -140,8 +157,10 @@ internal sealed class CaseGenerator(int seed)
         var endpoints = script.AllActs.OfType<Get>().Select(get => $"GET {get.Path}").ToList();
         var place = Chance(0.55) ? Any([.. steps, .. endpoints, null]) : null;
         var share = $"< {Any(1, 30, 60, 100)}%";
-        return _random.Next(10) switch
+        return _random.Next(13) switch
         {
+            12 when script.LockedOutEvery > 0 => new(script.Name, Reference.Start, "errors", share),
+            >= 10 => new(script.Name, place, Any("ok.mean", "ok.p90", "p90"), $"< {Any(100, 500, 20_000)}ms"),
             0 when place is null => Chance(0.5) ? new(script.Name, null, "stuck", share) : new(script.Name, null, "active.p95", "< 500ms"),
             < 3 => new(script.Name, place, Any("p50", "p95", "p99", "mean"), $"< {Any(100, 500, 20_000)}ms", Chance(0.1)),
             < 6 => new(script.Name, place, "errors", share, Chance(0.1)),

@@ -9,59 +9,78 @@ internal static class CaseProgram
 {
     public static string Write(Case run)
     {
-        var text = new StringBuilder("#:project src/Orca.Hosting\nusing System.Net;\n\n");
+        var text = new StringBuilder(
+            "#:project src/Orca.Hosting\nusing System.Net;\nusing System.Security.Cryptography;\nusing System.Text;\n\n");
         text.AppendLine($"// dotnet run load.cs {string.Join(' ', Options(run))}");
         text.AppendJoin("", run.Changes.Select(change => $"// By hand: {change}\n"));
-        text.AppendLine($"var target = new SimulatedTarget(new() {{ {string.Join(", ", Settings(run.Target))} }}, TimeProvider.System);");
-        text.AppendJoin("", run.Scripts.Where(script => script.Feed is not null).Select(script =>
-            $"var {script.Name}Rows = DataFeed.{(script.Feed!.IsUnique ? "Unique" : "Circular")}(Enumerable.Range(0, {script.Feed.Rows}));\n"));
-        text.AppendLine("await LoadTest.Create(args).Target(\"http://shop.test/\").HttpTransport(() => target)");
-        text.AppendJoin("", run.Scripts.Select(Write));
+        text.AppendLine("await LoadTest.Create(args).Target(\"http://shop.test/\").HttpTransport(() => Shop.Target)");
+        text.AppendJoin("", run.Scripts.Select(WriteScenario));
         text.AppendJoin("", run.Limits.Select(limit => $"    .Plan(plan => plan.Threshold(\"{limit}\", abort: {Write(limit.Aborts)}))\n"));
         text.AppendLine("    .RunAsync();");
-        text.AppendLine(run.Scripts.Any(script => script.LogsIn) ? Session : "");
+        var settings = string.Join(", ", Settings(run.Target));
+        text.AppendJoin('\n', (string[])
+        [
+            "", .. run.Scripts.SelectMany(WriteTest), "internal static class Shop",
+            .. Block([$"public static readonly SimulatedTarget Target = new(new() {{ {settings} }}, TimeProvider.System);"], "\n\n"),
+        ]);
         var target = File.ReadAllText(Repository.PathOf("tests", "Orca.Runtime.Tests", "Oracles", "SimulatedTarget.cs"));
         return text.Append(target[target.IndexOf("///", StringComparison.Ordinal)..]).ToString();
     }
-
-    private static string Session => """
-
-        internal sealed class Session(VirtualUser user, int row) : IAsyncDisposable
-        {
-            public static async Task<Session> StartAsync(VirtualUser user, int row, CancellationToken ct)
-            {
-                await user.Http.GetStringAsync($"/login?row={row}", ct);
-                return new(user, row);
-            }
-
-            public async ValueTask DisposeAsync() => await user.Http.GetAsync($"/logout?row={row}");
-        }
-
-        """;
 
     private static IEnumerable<string> Options(Case run) =>
     [
         $"--drones {run.Drones} --set warmUp={Write(run.WarmUp)}s --set grace={Write(run.Grace)}s --set http.timeout={Write(run.Timeout)}s",
         .. run.Scripts.Where(script => script.IsOpen).Select(script => $"--set scenarios.{script.Name}.maxUsers={script.MaxUsers}"),
+        .. run.Scripts.Where(script => script.Cookies is not null)
+            .Select(script => $"--set scenarios.{script.Name}.http.cookies=p{$"{script.Cookies}"[1..]}"),
     ];
 
     private static IEnumerable<string> Settings(TargetKind target) => typeof(TargetKind).GetProperties()
         .Where(property => !Equals(property.GetValue(target), property.GetValue(new TargetKind())))
         .Select(property => $"{property.Name} = {Write(property.GetValue(target)!)}");
 
-    private static string Write(Script script)
+    private static string WriteScenario(Script script) =>
+        $"    .Scenario<{script.Name}Test>(\"{script.Name}\", [{string.Join(", ", script.Load.Select(Write))}])\n"
+        + (script.Pace > 0 ? $"    .Pace(\"{script.Name}\", TimeSpan.FromSeconds({Write(script.Pace)}))\n" : "");
+
+    private static IEnumerable<string> WriteTest(Script script)
     {
-        var row = script.Feed is null ? "0" : $"{script.Name}Rows.Next(user)";
-        var takesRows = script is { Feed: not null, LogsIn: false };
-        var head = script.LogsIn ? $"(user, ct) => Session.StartAsync(user, {row}, ct), async (user, _, ct)" : "async (user, ct)";
-        var lines = Write(script.Acts, takesRows ? "?row={row}" : "");
-        return string.Concat(Indent(
+        var (hasFeed, kind) = (script.Feed is not null, script.Feed?.IsUnique == true ? "Unique" : "Circular");
+        var wrong = script.LockedOutEvery > 0 ? $"(user.Id + 1) % {script.LockedOutEvery} == 0 ? \"/login?wrong\" : " : "";
+        var logIn = $"await user.Http.GetStringAsync({wrong}$\"/login{(hasFeed ? "?row={Rows.Next(user)}" : "")}\", ct);";
+        string[] run =
         [
-            $".Scenario(\"{script.Name}\", [{string.Join(", ", script.Load.Select(Write))}], {head} =>",
-            .. Block(takesRows ? lines.Prepend($"var row = {row};") : lines, ")"),
-            .. script.Pace > 0 ? (string[])[$".Pace(\"{script.Name}\", TimeSpan.FromSeconds({Write(script.Pace)}))"] : [],
-        ]).Select(line => line + "\n"));
+            .. If(script.Identity == Identity.ReadsId, "_ = user.Id;"),
+            .. If(script.Identity == Identity.ReadsCookies, "_ = user.Cookies;"),
+            .. If(script.Identity == Identity.SetsState, "user.State = \"known\";"),
+            .. If(hasFeed && !script.LogsIn, "var row = Rows.Next(user);"),
+            .. Write(script.Acts, hasFeed && !script.LogsIn ? "?row={row}" : ""),
+        ];
+        string[] stop = [.. If(script.LogsIn, Write(new Get("/logout", Handling.Catch), "")), .. Write(script.Stop)];
+        string[] members =
+        [
+            .. If(hasFeed, $"private static readonly DataFeed<int> Rows = DataFeed.{kind}(Enumerable.Range(0, {script.Feed?.Rows}));"),
+            .. Method("SetUpAsync(LoadTestContext context", Write(script.SetUp)),
+            .. Method("StartUserAsync(VirtualUser user", If(script.LogsIn, logIn)),
+            .. Method("RunAsync(VirtualUser user", run),
+            .. Method("StopUserAsync(VirtualUser user", stop),
+            .. Method("TearDownAsync(LoadTestContext context", Write(script.TearDown)),
+        ];
+        return [$"public sealed class {script.Name}Test : ILoadTest", .. Block(members, "\n")];
+
+        static string[] If(bool condition, string line) => condition ? [line] : [];
+
+        static string[] Method(string head, string[] body) =>
+            body.Length == 0 ? [] : [$"public async ValueTask {head}, CancellationToken ct)", .. Block(body, "")];
     }
+
+    private static string[] Write(Hook hook) => hook switch
+    {
+        Hook.Works => ["await Task.Delay(50, ct);"],
+        Hook.Throws => ["await Task.Delay(50, ct);", "throw new InvalidOperationException();"],
+        Hook.Hangs => ["await Task.Delay(Timeout.Infinite, ct);"],
+        _ => [],
+    };
 
     private static string Write(LoadStage stage)
     {
@@ -78,8 +97,8 @@ internal static class CaseProgram
 
     private static IEnumerable<string> Write(IEnumerable<Act> acts, string query) => acts.SelectMany(act => act switch
     {
-        Get get => [Write(get, $"await user.Http.GetAsync($\"{get.Path}{query}\", ct)")],
-        Call call => [$"await target.ServeAsync(\"{call.Path}\", \"\", ct);"],
+        Get get => [Write(get, query)],
+        Call call => [$"await Shop.Target.ServeAsync(\"{call.Path}\", \"\", null, ct);"],
         Think think => [$"await user.ThinkAsync(TimeSpan.FromSeconds({Write(think.Min)}), TimeSpan.FromSeconds({Write(think.Max)}));"],
         InStep step => [$"await user.StepAsync(\"{step.Name}\", async ct =>", .. Block(Write(step.Parts, query), ");")],
         Together => ["await Task.WhenAll([",
@@ -91,13 +110,24 @@ internal static class CaseProgram
         _ => (string[])[],
     });
 
-    private static string Write(Get get, string send) => get.Handling switch
+    private static string Write(Get get, string query)
     {
-        Handling.Ensure => $"({send}).EnsureSuccessStatusCode();",
-        Handling.Expect => $"user.Expect(\"4xx\", \"5xx\"); {send};",
-        Handling.Catch => $"try {{ {send}; }} catch (Exception) when (!ct.IsCancellationRequested) {{ }}",
-        _ => $"{send};",
-    };
+        var address = $"$\"{get.Path}{query}\"";
+        var send = get.Upgrades
+            ? $"user.Http.SendAsync(new(HttpMethod.Get, {address}) {{ Headers = {{ {{ \"Upgrade\", \"websocket\" }} }} }}, "
+                + "HttpCompletionOption.ResponseHeadersRead, ct)"
+            : $"user.Http.GetAsync({address}, ct)";
+        return get.Handling switch
+        {
+            Handling.Ensure when get.Upgrades =>
+                $"{{ if (await {send} is {{ StatusCode: >= HttpStatusCode.BadRequest }} refused) refused.EnsureSuccessStatusCode(); }}",
+            Handling.Ensure => $"(await {send}).EnsureSuccessStatusCode();",
+            Handling.Expect => $"user.Expect(\"4xx\", \"5xx\"); await {send};",
+            Handling.Catch => $"try {{ await {send}; }} catch (Exception) when (!ct.IsCancellationRequested) {{ }}",
+            Handling.Forget => $"_ = {send};",
+            _ => $"await {send};",
+        };
+    }
 
     private static string Write(object value) => value switch
     {

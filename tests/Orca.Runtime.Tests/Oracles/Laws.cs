@@ -14,15 +14,16 @@ internal sealed record Violation(int Law, string Fault, string Detail)
 }
 
 /// <summary>Holds the report of one scenario, as users get it in JSON, against the target's log and the reference.</summary>
-internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Script script)
+internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode work, Script script)
 {
     private readonly Case _case = run.Case;
     private readonly Reference _reference = new(run.Case, script, run.Visits);
     private readonly List<Violation> _violations = [];
 
+    // Only for the text of a violation. No law reads it.
     private string Sentence => $"{report.Sentence}";
 
-    private string AllReasons => string.Join(' ', report.Reasons.Select(reason => $"{reason.Text} {reason.Advice}"));
+    private IEnumerable<VerdictReason> Findings => report.Reasons.Concat(report.Remarks);
 
     private bool RanToItsEnd => report.RunTime.TotalSeconds >= _case.Scripts.Max(known => known.End);
 
@@ -33,7 +34,8 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
 
     private bool HasRowsLeft => !run.Visits.Exists(visit => visit.Thrown is DataFeedExhaustedException);
 
-    private bool IsTargetHealthy => _case.Target with { Latency = 0, Jitter = 0, Caches = false } == new TargetKind { Latency = 0 };
+    private bool IsTargetHealthy =>
+        _case.Target with { Latency = 0, Jitter = 0, Caches = false, SetsCookies = false } == new TargetKind { Latency = 0 };
 
     private IEnumerable<(Limit Limit, ThresholdResult Result)> Limits =>
         _case.Limits.Zip(report.Thresholds).Where(limit => limit.First.Scenario == script.Name);
@@ -46,6 +48,14 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
 
     private List<Violation> Check()
     {
+        OnlyAFailedSetUpPreventsTheLoad();
+        if (report.StartTime is null)
+        {
+            return _violations;
+        }
+
+        TimesAreThoseOfTheReference();
+        ThresholdsReadTheSameTimes();
         EachEventHasItsOwnTime();
         NoRuleEndsTheWarmUp();
         HealthyRateIsTheRateAsked();
@@ -61,12 +71,19 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         FailuresCauseNoStorm();
         RowsAreNotRepeated();
         AdviceHasEvidence();
+        UsersThatNeverStartCount();
+        ForgottenRequestsCount();
+        ThresholdsSeeAllRequests();
+        TargetThatAnswersIsNotUnreachable();
+        EveryPartHasAConsequence();
+        CookiesStayWithTheirVisitor();
         return _violations;
     }
 
     private void EachEventHasItsOwnTime()
     {
-        foreach (var path in _reference.Deeds.Select(deed => deed.Act).OfType<Get>().Select(get => get.Path).Distinct())
+        var awaited = _reference.Deeds.Select(deed => deed.Act).OfType<Get>().Where(get => get.Handling != Handling.Forget);
+        foreach (var path in awaited.Select(get => get.Path).Distinct())
         {
             var logged = run.Target.Log.Count(line => line.Path == path && _reference.IsMeasured(line.Arrived));
             var counted = Number(Named("endpoints", $"GET {path}")?["http"]?["requests"]);
@@ -174,8 +191,7 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
 
     private void StuckWorkCounts()
     {
-        var isSaid = Sentence.Contains("was stuck ", StringComparison.Ordinal)
-            || Sentence.Contains("were stuck ", StringComparison.Ordinal);
+        var isSaid = Has("stuck-users");
         Expect(!isSaid || !IsAlone || !IsTargetHealthy || _case.Target.Latency > 0.5
             || _case.Timeout < 1, 3, "Users of a healthy target are stuck", Sentence);
         if (!IsAlone || !RanToItsEnd || _case.Limits.Any(limit => limit.Statistic == "stuck"))
@@ -206,8 +222,7 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         foreach (var (limit, result) in Limits.Where(
             limit => limit.Limit is { Place: not null, Statistic: ['p', ..] } && IsPlain(limit.Result)))
         {
-            var deeds = _reference.Measured<Act>(act => limit.Place == (act is Get get ? $"GET {get.Path}" : (act as InStep)?.Name))
-                .ToList();
+            var deeds = _reference.Measured<Act>(act => limit.Place == Reference.PlaceOf(act)).ToList();
             var cut = deeds.Count(deed => deed.IsCut);
             Expect(!result.Unknown || cut > 0
                 || Number(work["dropped"]) > 0, 4, "A percentile is unknown, though nothing of it was cut", $"{limit}");
@@ -234,9 +249,10 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         var requests = _reference.Visits.SelectMany(
             visit => visit.Deeds.Where(deed => deed.Act is Get && _reference.IsMeasured(deed.Began))).ToList();
         var mostlyWorked =
-            requests.Count(deed => deed.Status != 200) * 2 <= requests.Count(deed => deed.Act is Get { Path: not ("/login" or "/logout") })
+            requests.Count(deed => deed.Status is not (200 or 101)) * 2
+            <= requests.Count(deed => deed.Act is Get { Path: not ("/login" or "/logout") })
             && _reference.Finished.Exists(visit => !Reference.FailuresOf(visit).Any());
-        var isComplete = IsAlone && RanToItsEnd && _reference.AllEnded && script.Load[0] is not IterationsStage;
+        var isComplete = IsAlone && RanToItsEnd && _reference.AllEnded && script.Load[0] is not IterationsStage && !Fails(script.TearDown);
 
         // Orca can't see whether a parallel branch has caught its exception.
         isComplete &= !IsParallel || !requests.Exists(deed => deed is { Act: Get { Handling: Handling.Catch }, Thrown: not null });
@@ -256,7 +272,8 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
 
             var times = _reference.Visits.SelectMany(visit => visit.Deeds.Where(deed => ReferenceEquals(deed.Act, step) && !deed.IsCut)
                 .Select(deed => 1000 * (deed.Time - Reference.ThinkTime(visit, deed)))).DefaultIfEmpty().Average();
-            Expect(IsNear(Number(reported?["service"]?["mean"]), times, 0.001), 6, "Think time of another branch shortens a step",
+            Expect(script.Forgets || IsNear(Number(reported?["service"]?["mean"]), times, 0.001),
+                6, "Think time of another branch shortens a step",
                 $"{step.Name}: {reported?["service"]?["mean"]} for {times}.");
         }
     }
@@ -264,13 +281,12 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
     private void LimitOfTheTestIsNotTheTargets()
     {
         if (!IsAlone || !IsTargetHealthy || _case.Timeout < 30 || script.AllActs.Any(act => act is Fail)
-            || report.Verdict == Verdict.Passed)
+            || report.Verdict == Verdict.Passed || Fails(script.TearDown) || script.LockedOutEvery > 0)
         {
             return;
         }
 
-        var isTargetBlamed = AllReasons.Contains("target was too slow", StringComparison.Ordinal)
-            || AllReasons.Contains("Make the target faster", StringComparison.Ordinal);
+        var isTargetBlamed = report.Reasons.Any(reason => reason is { Code: "arrivals-dropped", AdviceCode: not "raise-max-users" });
         var active = _reference.Finished.Select(visit => visit.Ended - _reference.DueOf(visit) - Reference.ThinkTime(visit))
             .DefaultIfEmpty(1e6).Max();
         var isByThinking = Number(work["dropped"]) > 0.01 * (Number(work["started"]) + Number(work["dropped"]))
@@ -278,13 +294,13 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
         Expect(!isByThinking || !isTargetBlamed, 7, "The target is blamed for users that think", Sentence);
         var withoutRow = _reference.Finished.Count(visit => visit.Thrown is DataFeedExhaustedException);
         Expect(withoutRow <= 0.01 * _reference.Finished.Count || !_case.Limits.IsEmpty
-            || Sentence.Contains("test ran out of", StringComparison.Ordinal),
+            || report.Sentence.Code == "rows-ran-out",
             7, "The sentence doesn't say that the test's rows ran out", Sentence);
     }
 
     private void ThinkTimeIsNotActiveTime()
     {
-        if (_reference.Finished.Exists(visit => Reference.ThinkTime(visit) > 0) && AllStarted)
+        if (_reference.Finished.Exists(visit => Reference.ThinkTime(visit) > 0) && AllStarted && !script.Forgets)
         {
             var active = _reference.Finished.Average(visit => 1000 * (visit.Ended - _reference.DueOf(visit) - Reference.ThinkTime(visit)));
             Expect(IsNear(Number(work["active"]?["mean"]), active, 0.001), 8, "No figure leaves think time out",
@@ -358,19 +374,29 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
                 || !result.Few, 12, "Few samples are named, though more can't change the verdict", $"{limit}: {result.Reason}");
         }
 
-        if (report.Reasons is [{ Threshold: { } text }, ..]
+        if (report.Reasons is [{ Threshold: { } text, AdviceCode: "look-at-step" } reason, ..]
             && Limits.FirstOrDefault(limit => $"{limit.Limit}" == text).Limit is { Place: null, Statistic: "p50" or "mean" } failed)
         {
-            var steps = work["steps"]!.AsArray().Where(step => $"{step!["name"]}"[0] != '(' && step["service"] is not null).ToList();
-            var slowest = steps.Select(step => Number(step!["service"]![failed.Statistic])).DefaultIfEmpty().Max();
-            var lead = steps.Find(step => Sentence.Contains($"Look at step '{step!["name"]}'", StringComparison.Ordinal));
-            Expect(lead is null || IsNear(Number(lead["service"]![failed.Statistic]), slowest, 0.01), 12,
-                "The lead goes by another statistic than the one that failed", Sentence);
+            // Medians add up only where each step runs once in each iteration.
+            var steps = script.AllActs.OfType<InStep>().ToDictionary(step => step.Name, step => _reference.Times(step.Name));
+            if (script.Forgets || (failed.Statistic == "p50" && steps.Values.Any(times => times.Count != Number(work["finished"]))))
+            {
+                return;
+            }
+
+            var added = steps.Where(step => step.Value.Count > 0)
+                .ToDictionary(step => step.Key, step => step.Value.Count * Reference.Statistic(step.Value, failed.Statistic));
+            Expect(Own(reason.Subject!) >= added.Keys.Max(Own) - (0.03 * added.Values.Max()), 12,
+                "The lead isn't the step that added most to the statistic that failed", Sentence);
+
+            double Own(string step) => added[step] - _reference.Deeds.Where(deed => Reference.NameOf(deed.Step) == step)
+                .Select(Reference.NameOf).OfType<string>().Distinct().Sum(inner => added.GetValueOrDefault(inner));
         }
     }
 
     /// <summary>Gets whether the reference alone decides which iterations failed. Parallel branches blur the order of events.</summary>
-    private bool HasPlainFailures => AllStarted && HasRowsLeft && !(IsParallel && (_case.Target.Status == 503 || _case.WarmUp > 0));
+    private bool HasPlainFailures =>
+        AllStarted && !script.Forgets && HasRowsLeft && !(IsParallel && (_case.Target.Status == 503 || _case.WarmUp > 0));
 
     private bool IsParallel => script.AllActs.Any(act => act is Together);
 
@@ -412,6 +438,8 @@ internal sealed class Laws(OracleRun run, RunReport report, JsonNode work, Scrip
 
         return from;
     }
+
+    private bool Has(string code) => Findings.Any(finding => finding.Code == code);
 
     private JsonNode? Named(string list, string name) => work[list]!.AsArray().FirstOrDefault(item => $"{item!["name"]}" == name);
 

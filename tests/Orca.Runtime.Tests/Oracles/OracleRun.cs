@@ -42,14 +42,22 @@ internal sealed class OracleRun
     /// <summary>Gets what creates a scenario's test in place of its script, or null.</summary>
     public Func<Scenario, SimulatedTime, ILoadTest>? Tests { get; init; }
 
+    /// <summary>Gets what answers requests in place of the target, or null.</summary>
+    public HttpMessageHandler? Transport { get; init; }
+
     /// <summary>Gets how far each drone's clock is said to be off.</summary>
     public TimeSpan ClockError { get; init; }
 
     /// <summary>Gets what the users did in the last run.</summary>
     public List<Visit> Visits { get; } = [];
 
+    /// <summary>Gets the tests of the last run, one for each drone and scenario.</summary>
+    public List<ScriptedTest> Scripted { get; } = [];
+
     /// <summary>Gets the intervals that closed during the last run, as sinks get them.</summary>
     public List<RunInterval> Closed { get; } = [];
+
+    public bool WasEndedByRule { get; private set; }
 
     public RunPlan Plan => new()
     {
@@ -69,7 +77,10 @@ internal sealed class OracleRun
                 Load = script.Load,
                 MaxUsers = script.MaxUsers,
                 Pace = TimeSpan.FromSeconds(script.Pace),
-                Http = new() { Timeout = TimeSpan.FromSeconds(Case.Timeout) },
+                Http = (script.Cookies is { } cookies ? new() { Cookies = cookies } : new HttpSettings()) with
+                {
+                    Timeout = TimeSpan.FromSeconds(Case.Timeout),
+                },
             }),
         ],
     };
@@ -91,6 +102,7 @@ internal sealed class OracleRun
         var start = _time.Now + SetUpTime;
         Target.Start = start.Ticks;
         Visits.Clear();
+        Scripted.Clear();
         Closed.Clear();
         var drones = Enumerable.Range(0, Case.Drones).Select(rank => StartDrone(plan, rank, start)).ToList();
         var ledger = new RunLedger(new()
@@ -104,21 +116,23 @@ internal sealed class OracleRun
         });
         ledger.Follow(Case.Changes);
         var ending = new RunEnding { EndTime = _time.GetUtcNow(), RunTime = plan.Duration };
-        if (drones.Select(drone => drone.Problem).OfType<Problem>().FirstOrDefault() is { } problem)
+        var problems = drones.Select(drone => drone.Problem).OfType<Problem>().ToList();
+        if (problems.Find(problem => problem.Code != ProblemCode.FailedStarts || problems.Count == drones.Count) is { } problem)
         {
             return ledger.Complete(ending with { RunTime = TimeSpan.Zero, Started = false, Aborted = problem });
         }
 
         for (var at = plan.Interval; drones.Exists(drone => !drone.IsOver); at += plan.Interval)
         {
-            Assert.True(at < plan.Duration + (3 * plan.Grace) + TimeSpan.FromSeconds(10), "The run doesn't end.");
+            Assert.True(at < plan.Duration + (6 * plan.Grace) + TimeSpan.FromSeconds(10), "The run doesn't end.");
             while (drones.Exists(drone => !drone.Ending.IsCompleted) && _time.FireNext(start + at))
             {
             }
 
             drones.Where(drone => !drone.IsOver).ToList().ForEach(drone => ledger.Add(drone.Cut(at)));
             Closed.AddRange(ledger.CloseIntervals([.. drones.Select(drone => drone.Key)], _time.Now - start));
-            var (isBroken, isDone) = (ledger.BrokenAbortingThresholds().Count > 0, drones.TrueForAll(drone => drone.Engine.IsDone));
+            var isBroken = ledger.IsTargetUnreachable() || ledger.BrokenAbortingThresholds().Count > 0;
+            var isDone = drones.TrueForAll(drone => drone.Engine.IsDone);
             if (at < ending.RunTime && (isBroken || isDone))
             {
                 ending = ending with { RunTime = at, AbortedByThreshold = isBroken, IsDone = !isBroken };
@@ -126,7 +140,8 @@ internal sealed class OracleRun
             }
         }
 
-        return ledger.Complete(ending);
+        WasEndedByRule = ending.AbortedByThreshold;
+        return ledger.Complete(ending with { Failures = [.. drones.Select(drone => drone.Failure).OfType<PartFailure>()] });
     }
 
     private SimulatedDrone StartDrone(RunPlan plan, int rank, TimeSpan start)
@@ -136,7 +151,7 @@ internal sealed class OracleRun
         {
             RunId = "run-1",
             Plan = plan,
-            Tests = [.. plan.Scenarios.Select(CreateTest)],
+            Tests = [.. plan.Scenarios.Select(scenario => CreateTest(scenario, rank))],
             Drone = new(rank, Case.Drones),
             Recorder = recorder,
             Clock = _time,
@@ -144,7 +159,8 @@ internal sealed class OracleRun
             Logger = NullLogger.Instance,
         });
         var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(rank, Case.Drones));
-        var setUp = engine.SetUpAsync(share, CancellationToken.None);
+        using var limit = new CancellationTokenSource(SetUpTime / 2, _time);
+        var setUp = engine.SetUpAsync(share, limit.Token);
         while (!setUp.IsCompleted && _time.FireNext(start))
         {
         }
@@ -161,14 +177,16 @@ internal sealed class OracleRun
         async Task KeepProblemAsync() => problem = await setUp;
     }
 
-    private ScenarioTest CreateTest(Scenario scenario)
+    private ScenarioTest CreateTest(Scenario scenario, int rank)
     {
         var script = Case.Scripts.Single(known => known.Name == scenario.Name);
-        var test = Tests?.Invoke(scenario, _time) ?? new ScriptedTest(script, Target, _time, _feeds[script.Name], Visits);
+        script = rank == Case.Drones - 1 ? script : script with { SetUp = Hook.None, TearDown = Hook.None };
+        Scripted.Add(new(script, Target, _time, _feeds[script.Name], Visits));
+        var test = Tests?.Invoke(scenario, _time) ?? Scripted[^1];
         return new(scenario, test, NoParameters, NullLogger.Instance)
         {
             StartsUsers = script.LogsIn,
-            HttpSetUp = new HttpSetUp { Transport = () => Target },
+            HttpSetUp = new HttpSetUp { Transport = () => Transport ?? Target },
         };
     }
 
@@ -193,6 +211,8 @@ internal sealed class OracleRun
         /// <summary>Gets why the drone can't take part, or null.</summary>
         public Problem? Problem { get; init; }
 
+        public PartFailure? Failure { get; private set; }
+
         public bool IsOver { get; private set; }
 
         public Snapshot Cut(TimeSpan at)
@@ -213,8 +233,8 @@ internal sealed class OracleRun
             Poll();
             await drained.Task;
             await Engine.Completion;
-            using var grace = new CancellationTokenSource(plan.Grace, time);
-            await Engine.TearDownAsync(grace.Token);
+            using var grace = new CancellationTokenSource(plan.CleanUpTime, time);
+            Failure = await Engine.TearDownAsync(grace.Token) is { } problem ? PartFailure.From(problem) with { Drone = Key.Drone } : null;
             _endedAt = Engine.RunTime;
         }
     }

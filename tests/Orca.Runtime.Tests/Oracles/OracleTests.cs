@@ -27,8 +27,8 @@ public sealed class OracleTests
             .ToList();
         var lines = faults.Select(
             fault => $"{fault.Count()} seeds ({string.Join(", ", fault.Take(5).Select(one => one.Seed))}): {fault.First().Violation}");
-        Assert.True(faults.Count == 0,
-            string.Join('\n', lines.Concat(faults.Take(1).Select(fault => Explain(fault.First().Seed, fault.Key.Fault)))));
+        var cases = faults.Take(last - first < 100 ? 1 : 0).Select(fault => Explain(fault.First().Seed, fault.Key.Fault));
+        Assert.True(faults.Count == 0, string.Join('\n', lines.Concat(cases)));
     }
 
     [Fact]
@@ -37,21 +37,28 @@ public sealed class OracleTests
         var file = Repository.PathOf("tests", "Orca.Runtime.Tests", "Oracles", "switches.tsv");
         var switches = File.ReadLines(file).Select(line => line.Split('\t')).ToList();
 
-        Assert.Equal(Enumerable.Range(1, 12).Select(law => $"{law}"), switches.Select(fields => fields[0]));
+        Assert.Equal(Enumerable.Range(0, 16).Select(law => $"{law}"), switches.Select(fields => fields[0]));
         Assert.All(switches, fields => Assert.Equal(2, File.ReadAllText(Repository.PathOf(fields[1])).Split(fields[2]).Length));
     }
 
     private static List<Violation> Check(Case drawn, int seed)
     {
+        try
+        {
+            return FindViolations(drawn, seed);
+        }
+        catch (Exception e)
+        {
+            return [new(0, $"The run throws {e.GetType().Name}", $"{e}")];
+        }
+    }
+
+    private static List<Violation> FindViolations(Case drawn, int seed)
+    {
         var run = new OracleRun(drawn);
         var report = run.Run();
-        if (report.StartTime is null)
-        {
-            return [];
-        }
-
         var violations = Laws.Check(run, report);
-        var relation = Relations.All[seed % Relations.All.Length](drawn, report);
+        var relation = report.StartTime is null ? null : Relations.All[seed % Relations.All.Length](drawn, report);
         return relation is null ? violations : [.. violations, relation];
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orca.Plans;
 
 namespace Orca.Tests.Oracles;
@@ -5,6 +6,9 @@ namespace Orca.Tests.Oracles;
 /// <summary>The figures of one scenario, from the plain list of what its users did. It shares no code with Orca.</summary>
 internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
 {
+    /// <summary>The step in which Orca reports a user's start.</summary>
+    public const string Start = "(start user)";
+
     public List<Visit> Visits { get; } = [.. all.Where(visit => visit.Scenario == script.Name)];
 
     public List<Visit> Iterations => field ??= [.. Visits.Where(visit => visit.Kind == VisitKind.Iteration)];
@@ -80,8 +84,8 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
         "errors" when limit.Place is null => true,
         "errors" or "http.errors" when failure.Act is Get get && limit.Place == $"GET {get.Path}" => HasFailed(visit, failure),
         "errors" when failure.Thrown is not null => failure.Steps.Any(step => NameOf(step) == limit.Place),
-        "errors" => failure.Act is Get && NameOf(failure.Step) == limit.Place,
-        "http.errors" => failure.Act is Get && HasFailed(visit, failure) && (limit.Place is null || NameOf(failure.Step) == limit.Place),
+        "errors" => failure.Act is Get && IsIn(failure, limit.Place),
+        "http.errors" => failure.Act is Get && HasFailed(visit, failure) && IsIn(failure, limit.Place),
         _ => false,
     });
 
@@ -100,6 +104,41 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
             .Where(found => found.Visit.Ended - found.Since > Math.Max(1, 10 * longest) + 0.01)
             .Where(found => !found.Visit.Deeds.Exists(deed => deed.Act is Think && deed.Ended > found.Since));
     }
+
+    /// <summary>Returns whether a deed belongs to an endpoint, to a step or one inside it, or to the scenario, for null.</summary>
+    public static bool IsIn(Deed deed, string? place) =>
+        place is null || PlaceOf(deed.Act) == place || deed.Steps.Any(step => NameOf(step) == place);
+
+    public static string? PlaceOf(Act act) => act is Get get ? $"GET {get.Path}" : (act as InStep)?.Name;
+
+    /// <summary>Returns the sorted times of a step, of an endpoint, or of the iterations, in milliseconds.</summary>
+    public List<double> Times(string? place, bool onlyOk = false, bool onlyActive = false)
+    {
+        var act = script.AllActs.FirstOrDefault(known => PlaceOf(known) == place);
+        var times = place is null
+            ? from visit in Finished
+              where !onlyOk || (visit.Thrown is null && !visit.Deeds.Exists(deed => deed.HasFailed || IsRejected(visit, deed)))
+              select visit.Ended - DueOf(visit) - (onlyActive ? ThinkTime(visit) : 0)
+            : from visit in Iterations
+              from deed in visit.Deeds
+              where ReferenceEquals(deed.Act, act) && IsMeasured(deed.Began) && !deed.IsCut
+              where !onlyOk || (deed.Thrown is null
+                  && !visit.Deeds.Exists(part => IsRejected(visit, part) && (part == deed || part.Steps.Contains(deed))))
+              select deed.Time - (act is Get ? 0 : ThinkTime(visit, deed));
+        return [.. times.Select(time => 1000 * time).Order()];
+
+        static bool IsRejected(Visit visit, Deed deed) => deed.Status >= 400 && HasFailed(visit, deed);
+    }
+
+    /// <summary>Returns a statistic of sorted times. A percentile is the first time that has its share at or below it.</summary>
+    public static double Statistic(List<double> times, string name) => name switch
+    {
+        "count" => times.Count,
+        "mean" => times.Average(),
+        "min" => times[0],
+        "max" => times[^1],
+        _ => times[((int.Parse(name[1..], CultureInfo.InvariantCulture) * times.Count) - 1) / 100],
+    };
 
     public static string? NameOf(Deed? step) => (step?.Act as InStep)?.Name;
 

@@ -49,7 +49,8 @@ internal static class Relations
 
     private static Violation? HealthyTarget(Case run, RunReport report)
     {
-        var changed = run.With(script => script with { MaxUsers = 2_000, Feed = null, Acts = Without<Fail>(script.Acts) }) with
+        var sound = run.With(script => script with { LockedOutEvery = 0, TearDown = Hook.Works });
+        var changed = sound.With(script => script with { MaxUsers = 2_000, Feed = null, Acts = Without<Fail>(script.Acts) }) with
         {
             Target = new() { Latency = 0.05, Jitter = 0.05 },
             Limits = [.. run.Limits.Where(
@@ -64,7 +65,8 @@ internal static class Relations
 
     private static Violation? NoThinkTime(Case run, RunReport report)
     {
-        if (run.Target with { Latency = 0 } != new TargetKind { Latency = 0 } || report.Totals is not { Dropped: 0, Interrupted: 0 })
+        if (run.Target with { Latency = 0, SetsCookies = false } != new TargetKind { Latency = 0 }
+            || report.Totals is not { Dropped: 0, Interrupted: 0 })
         {
             return null;
         }

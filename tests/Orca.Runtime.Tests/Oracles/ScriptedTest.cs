@@ -4,7 +4,20 @@ namespace Orca.Tests.Oracles;
 internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimeProvider clock, DataFeed<int>? feed, List<Visit> visits)
     : ILoadTest
 {
+    public Script Script => script;
+
+    public bool IsTornDown { get; private set; }
+
     private double Now => clock.GetElapsedTime(target.Start!.Value).TotalSeconds;
+
+    // These two ignore their token when they hang.
+    public ValueTask SetUpAsync(LoadTestContext context, CancellationToken ct) => DoAsync(script.SetUp, CancellationToken.None);
+
+    public async ValueTask TearDownAsync(LoadTestContext context, CancellationToken ct)
+    {
+        await DoAsync(script.TearDown, script.TearDown == Hook.Hangs ? CancellationToken.None : ct);
+        IsTornDown = true;
+    }
 
     public ValueTask StartUserAsync(VirtualUser user, CancellationToken ct) =>
         VisitAsync(VisitKind.Start, user, script.LogsIn ? [new Get("/login", Handling.Ensure)] : [], ct);
@@ -16,17 +29,18 @@ internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimePr
 
     private async ValueTask VisitAsync(VisitKind kind, VirtualUser user, IEnumerable<Act> acts, CancellationToken ct)
     {
-        var visit = new Visit(kind, script.Name, user.Id, user.Iteration) { Began = Now };
+        var visit = new Visit(kind, script.Name, user, user.Iteration) { Began = Now };
         visits.Add(visit);
-
-        // The timeout of user.Http runs on the machine's clock, and that of its handler on the run's.
-        using var http = new HttpClient(user.HttpHandler, disposeHandler: false) { Timeout = Timeout.InfiniteTimeSpan };
+        List<HttpResponseMessage> sockets = [];
         try
         {
             visit.Row = feed is not null && kind == (script.LogsIn ? VisitKind.Start : VisitKind.Iteration)
                 ? await TakeRowAsync(user)
                 : null;
-            await DoAsync(acts, new(user, http, visit, null, ct));
+            visit.IsLockedOut = kind == VisitKind.Start && script.LockedOutEvery > 0 && (user.Id + 1) % script.LockedOutEvery == 0;
+            Identify(user, kind == VisitKind.Iteration ? script.Identity : Identity.None);
+            await DoAsync(acts, new(user, sockets, visit, null, ct));
+            await DoAsync(kind == VisitKind.Stop ? script.Stop : Hook.None, ct);
         }
         catch (Exception e)
         {
@@ -36,6 +50,30 @@ internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimePr
         finally
         {
             visit.Ended = Now;
+            sockets.ForEach(socket => socket.Dispose());
+        }
+    }
+
+    private static void Identify(VirtualUser user, Identity identity) => _ = identity switch
+    {
+        Identity.ReadsId => user.Id,
+        Identity.SetsState => user.State = "known",
+        Identity.ReadsCookies => user.Cookies,
+        _ => null,
+    };
+
+    private async ValueTask DoAsync(Hook hook, CancellationToken ct)
+    {
+        if (hook == Hook.None)
+        {
+            return;
+        }
+
+        // A canceled delay would continue on the thread pool.
+        await Task.Delay(TimeSpan.FromSeconds(hook == Hook.Hangs ? 1e6 : 0.05), clock, CancellationToken.None).WaitAsync(ct);
+        if (hook == Hook.Throws)
+        {
+            throw new InvalidOperationException("The hook threw.");
         }
     }
 
@@ -59,6 +97,12 @@ internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimePr
         {
             var deed = new Deed(act, flow.Step) { Began = Now };
             flow.Visit.Deeds.Add(deed);
+            if (act is Get { Handling: Handling.Forget } forgotten)
+            {
+                _ = ForgetAsync(forgotten, deed, flow.Visit.Iteration % 2 == 0 ? flow : flow with { Token = CancellationToken.None });
+                continue;
+            }
+
             try
             {
                 await DoAsync(deed, flow);
@@ -87,7 +131,7 @@ internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimePr
                 await GetAsync(get, deed, flow);
                 break;
             case Call call:
-                await target.ServeAsync(call.Path, "", flow.Token);
+                await target.ServeAsync(call.Path, "", null, flow.Token);
                 break;
             case Think think:
                 await user.ThinkAsync(TimeSpan.FromSeconds(think.Min), TimeSpan.FromSeconds(think.Max));
@@ -114,7 +158,21 @@ internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimePr
         }
     }
 
-    private static async ValueTask GetAsync(Get get, Deed deed, Flow flow)
+    private async Task ForgetAsync(Get get, Deed deed, Flow flow)
+    {
+        try
+        {
+            await GetAsync(get, deed, flow);
+        }
+        catch (Exception e)
+        {
+            (deed.Thrown, deed.IsCut) = (e, e is OperationCanceledException { InnerException: not TimeoutException });
+        }
+
+        deed.Ended = Now;
+    }
+
+    private async ValueTask GetAsync(Get get, Deed deed, Flow flow)
     {
         if (get.Handling == Handling.Expect)
         {
@@ -122,15 +180,31 @@ internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimePr
         }
 
         var query = flow.Visit.Row is { } row ? $"?row={row}" : "";
-        using var response = await flow.Http.GetAsync($"http://shop.test{get.Path}{query}", flow.Token);
+        using var request = new HttpRequestMessage(HttpMethod.Get, get.Path + (flow.Visit.IsLockedOut ? "?wrong" : query));
+        if (get.Upgrades)
+        {
+            request.Headers.Add("Upgrade", "websocket");
+        }
+
+        // The timeout of user.Http runs on the machine's clock, and that of its handler on the run's.
+        using var handler = new HttpMessageInvoker(flow.User.HttpHandler, disposeHandler: false);
+        var client = get.Handling == Handling.Forget && flow.User.Http.Timeout.TotalSeconds >= 30 ? flow.User.Http : handler;
+        var line = target.Log.Count;
+        var sending = client.SendAsync(request, flow.Token);
+        deed.Line = target.Log.ElementAtOrDefault(line);
+        var response = await sending;
         deed.Status = (int)response.StatusCode;
-        if (get.Handling == Handling.Ensure)
+        if (deed.Status == 101)
+        {
+            flow.Sockets.Add(response);
+        }
+        else if (get.Handling == Handling.Ensure)
         {
             response.EnsureSuccessStatusCode();
         }
     }
 
-    private sealed record Flow(VirtualUser User, HttpClient Http, Visit Visit, Deed? Step, CancellationToken Token);
+    private sealed record Flow(VirtualUser User, List<HttpResponseMessage> Sockets, Visit Visit, Deed? Step, CancellationToken Token);
 }
 
 /// <summary>Something that took time, in seconds since the start of the load.</summary>
@@ -151,13 +225,16 @@ internal abstract class Happening
 }
 
 /// <summary>An iteration, or the start or stop of a user.</summary>
-internal sealed class Visit(VisitKind kind, string scenario, long user, long iteration) : Happening
+internal sealed class Visit(VisitKind kind, string scenario, VirtualUser user, long iteration) : Happening
 {
     public VisitKind Kind => kind;
 
     public string Scenario => scenario;
 
-    public long User => user;
+    /// <summary>Gets the user's ID. Read it only after the run, because Orca notices a test that tells its users apart.</summary>
+    public long User => user.Id;
+
+    public bool IsLockedOut { get; set; }
 
     public long Iteration => iteration;
 
@@ -183,6 +260,9 @@ internal sealed class Deed(Act act, Deed? step) : Happening
 
     /// <summary>Gets or sets the status of the response, or 0.</summary>
     public int Status { get; set; }
+
+    /// <summary>Gets or sets the line of a request in the target's log, if it got there.</summary>
+    public Served? Line { get; set; }
 
     public bool HasFailed { get; set; }
 

@@ -21,7 +21,7 @@ internal static class Shrinker
         Case[] plain =
         [
             run with { Drones = 1 }, run with { WarmUp = 0 }, run with { Grace = 30 }, run with { Timeout = 30 },
-                run with { Changes = [] },
+            run with { Changes = [] }, run with { Target = run.Target with { SetsCookies = false } },
             run with { Target = new() { Latency = run.Target.Latency } }, run with { Target = run.Target with { Jitter = 0 } },
         ];
         var fewerScripts = run.Scripts.Where(_ => run.Scripts.Length > 1).Select(script => run with
@@ -39,13 +39,18 @@ internal static class Shrinker
     private static IEnumerable<Script> Smaller(Script script)
     {
         Script[] plain =
-            [script with { Pace = 0 }, script with { LogsIn = false }, script with { Feed = null }, script with { MaxUsers = 2_000 }];
+        [
+            script with { Pace = 0 }, script with { Feed = null }, script with { MaxUsers = 2_000 },
+            script with { LogsIn = false, LockedOutEvery = 0 }, script with { LockedOutEvery = 0 },
+            script with { SetUp = Hook.None }, script with { TearDown = Hook.None }, script with { Stop = Hook.None },
+            script with { Identity = Identity.None }, script with { Cookies = null },
+        ];
         var oneStage = script.Load.Where(stage => script.Load.Length > 1 && stage is not PauseStage)
             .Select(stage => script with { Load = [stage] });
 
         // A closed user that never waits for the target would keep the simulated clock from moving.
         var fewerActs = Smaller(script.Acts).Select(acts => script with { Acts = acts })
-            .Where(smaller => smaller.AllActs.FirstOrDefault(act => act is Get or Call or Fail) is Get or Call);
+            .Where(smaller => smaller.AllActs.FirstOrDefault(act => act is Get { Handling: not Handling.Forget } or Call or Fail) is Get or Call);
         return plain.Where(smaller => smaller != script).Concat(oneStage).Concat(fewerActs);
     }
 

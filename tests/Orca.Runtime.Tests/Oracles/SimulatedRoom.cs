@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
@@ -33,38 +35,47 @@ internal sealed record SimulatedRoom(int Seed)
 
     public double ClockError { get; init; }
 
+    /// <summary>Gets how many stamps a message has.</summary>
+    public int Batch { get; init; } = 1;
+
+    /// <summary>Gets how the room answers the handshakes of WebSockets. If it is null, listeners use a custom protocol.</summary>
+    public TargetKind? Door { get; init; }
+
+    /// <summary>Gets whether listeners connect in their iteration, and not in their start.</summary>
+    public bool JoinsInIteration { get; init; }
+
     public (RunReport Report, RoomLog Log) Run(params string[] thresholds)
     {
         Script[] scripts =
         [
-            new("listen", [Load.Users(Listeners).For(seconds: Length)], []) { LogsIn = true },
+            new("listen", [Load.Users(Listeners).For(seconds: Length)], []) { LogsIn = !JoinsInIteration },
             new("speak", [Load.Users(Speakers).For(seconds: Speaking ?? Length)], []),
         ];
         Server? server = null;
         OracleRun? run = null;
-        run = new(new CaseGenerator(1).Draw() with { Scripts = [.. scripts], Limits = [], Changes = [], Drones = Drones, WarmUp = WarmUp })
+        run = new(new Case([.. scripts], Door ?? new()) { Seed = Seed, Drones = Drones, WarmUp = WarmUp })
         {
             ClockError = TimeSpan.FromSeconds(ClockError),
             Tests = (scenario, time) => scenario.Name == "listen"
-                ? new Listening(server ??= new(this, time, () => run!.Target.Start ?? 0))
-                : new Talking(server!),
+                ? new Listening(server ??= new(this, time, run!.Target), this)
+                : new Talking(server!, Batch),
         };
         var limits =
             thresholds.Select(text => ThresholdText.Parse(text).TryGet(out var limit, out _) ? limit : throw new FormatException(text));
         return (run.Run(run.Plan with { Precision = 3, Thresholds = [.. limits] }) with { RunId = $"{this}" }, server!.Log);
     }
 
-    private sealed class Server(SimulatedRoom room, SimulatedTime time, Func<long> start)
+    private sealed class Server(SimulatedRoom room, SimulatedTime time, SimulatedTarget door)
     {
         private readonly Random _random = new(room.Seed);
-        private readonly List<Member> _members = [];
+        private readonly List<IMember> _members = [];
         private bool _willRestart;
 
-        public RoomLog Log { get; } = new([], []);
+        public RoomLog Log { get; } = new([], [], door.Log);
 
-        private double Now => TimeSpan.FromTicks(time.GetTimestamp() - start()).TotalSeconds;
+        private double Now => TimeSpan.FromTicks(time.GetTimestamp() - door.Start!.Value).TotalSeconds;
 
-        public Member Join(VirtualUser user)
+        public async ValueTask<IAsyncDisposable> JoinAsync(VirtualUser user, CancellationToken ct)
         {
             Log.Connects.Add(Now);
             if (Now >= room.RestartsAt && Now < room.RestartsAt + 2)
@@ -78,11 +89,23 @@ internal sealed record SimulatedRoom(int Seed)
                 time.After(TimeSpan.FromSeconds(at - Now), () => _members.ToList().ForEach(member => member.Break()));
             }
 
-            _members.Add(new(user, _members));
-            return _members[^1];
+            if (room.Door is null)
+            {
+                return Admit(new Member(user, _members));
+            }
+
+            door.Upgrade = query => Admit(new Socket(long.Parse(query[1..], CultureInfo.InvariantCulture), _members, time));
+            return (await user.ConnectWebSocketAsync($"/room?{user.Id}", null, ct)).OnText(user.Received);
+
+            T Admit<T>(T member)
+                where T : IMember
+            {
+                _members.Add(member);
+                return member;
+            }
         }
 
-        public void Say(long speaker, long number, string stamp)
+        public void Say(long speaker, long number, string text)
         {
             var sent = Now;
             foreach (var member in _members.Where(_ => sent < room.SilentFrom))
@@ -95,7 +118,7 @@ internal sealed record SimulatedRoom(int Seed)
                         if (_members.Contains(member))
                         {
                             Log.Arrivals.Add(new(member.Id, speaker, number, sent, Now));
-                            member.Receive(stamp);
+                            member.Receive(text);
                         }
                     });
                 }
@@ -103,20 +126,29 @@ internal sealed record SimulatedRoom(int Seed)
         }
     }
 
-    private sealed class Member : IAsyncDisposable
+    private interface IMember
+    {
+        long Id { get; }
+
+        void Receive(string text);
+
+        void Break();
+    }
+
+    private sealed class Member : IMember, IAsyncDisposable
     {
         private readonly VirtualUser _user;
-        private readonly List<Member> _room;
+        private readonly List<IMember> _room;
         private readonly StreamMeter _meter;
 
-        public Member(VirtualUser user, List<Member> room) => (_user, _room, _meter) = (user, room, user.OpenStream("room", this));
+        public Member(VirtualUser user, List<IMember> room) => (_user, _room, _meter) = (user, room, user.OpenStream("room", this));
 
         public long Id => _user.Id;
 
-        public void Receive(string stamp)
+        public void Receive(string text)
         {
             _meter.Received();
-            _user.Received(stamp);
+            _user.Received(text);
         }
 
         public void Break()
@@ -133,24 +165,78 @@ internal sealed record SimulatedRoom(int Seed)
         }
     }
 
-    private sealed class Listening(Server server) : LoadTest<Member>
+    /// <summary>The room's end of a WebSocket. A listener writes nothing to it but its close frame.</summary>
+    private sealed class Socket(long id, List<IMember> room, SimulatedTime time) : MemoryStream, IMember
     {
-        protected override ValueTask<Member> StartUserAsync(VirtualUser user, CancellationToken ct) => new(server.Join(user));
+        private TaskCompletionSource? _arrival;
+        private byte[] _unread = [];
 
-        protected override ValueTask RunAsync(VirtualUser user, Member state, CancellationToken ct) => user.ListenAsync(ct);
+        public long Id => id;
+
+        public void Receive(string text)
+        {
+            byte[] length = text.Length < 126 ? [(byte)text.Length] : [126, (byte)(text.Length >> 8), (byte)text.Length];
+            Send([0x81, .. length, .. Encoding.ASCII.GetBytes(text)]);
+        }
+
+        public void Break()
+        {
+            room.Remove(this);
+            Send([]);
+        }
+
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
+        {
+            if (_unread.Length == 0 && room.Contains(this))
+            {
+                _arrival = new();
+                await _arrival.Task;
+            }
+
+            var count = Math.Min(buffer.Length, _unread.Length);
+            _unread.AsMemory(0, count).CopyTo(buffer);
+            _unread = _unread[count..];
+            return count;
+        }
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken ct = default)
+        {
+            room.Remove(this);
+            time.After(TimeSpan.Zero, () => Send([0x88, 0]));
+            return default;
+        }
+
+        private void Send(byte[] frame)
+        {
+            _unread = [.. _unread, .. frame];
+            _arrival?.TrySetResult();
+        }
     }
 
-    private sealed class Talking(Server server) : ILoadTest
+    private sealed class Listening(Server server, SimulatedRoom room) : LoadTest<IAsyncDisposable?>
+    {
+        protected override async ValueTask<IAsyncDisposable?> StartUserAsync(VirtualUser user, CancellationToken ct) =>
+            room.JoinsInIteration ? null : await server.JoinAsync(user, ct);
+
+        protected override async ValueTask RunAsync(VirtualUser user, IAsyncDisposable? state, CancellationToken ct)
+        {
+            await using var own = state is null ? await server.JoinAsync(user, ct) : null;
+            await user.ListenAsync(ct);
+        }
+    }
+
+    private sealed class Talking(Server server, int batch) : ILoadTest
     {
         public ValueTask RunAsync(VirtualUser user, CancellationToken ct)
         {
-            server.Say(user.Id, user.Iteration, user.Stamp("chat"));
+            var stamps = Enumerable.Range(0, batch).Select(_ => $"\"{user.Stamp("chat")}\"");
+            server.Say(user.Id, user.Iteration, $"[{string.Join(',', stamps)}]");
             return user.ThinkAsync(TimeSpan.FromSeconds(0.1), TimeSpan.FromSeconds(0.3));
         }
     }
 }
 
 /// <summary>When users tried to connect to a room, and which messages it delivered.</summary>
-internal sealed record RoomLog(List<double> Connects, List<Arrival> Arrivals);
+internal sealed record RoomLog(List<double> Connects, List<Arrival> Arrivals, List<Served> Handshakes);
 
 internal sealed record Arrival(long Listener, long Speaker, long Number, double Sent, double Arrived);

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 
 namespace Orca.Tests.Oracles;
 
@@ -36,7 +38,13 @@ internal sealed record TargetKind
     /// <summary>Gets the paths that answer <see cref="Status"/>, separated by spaces; <c>*</c> stands for all.</summary>
     public string Failing { get; init; } = "";
 
+    /// <summary>Gets the status of a failure; 0 refuses the connection.</summary>
     public int Status { get; init; } = 500;
+
+    public bool FailsAtOnce { get; init; }
+
+    /// <summary>Gets whether each answer sets a cookie that names its line in the log.</summary>
+    public bool SetsCookies { get; init; }
 
     public int FailsEvery { get; init; } = 1;
 
@@ -59,6 +67,11 @@ internal sealed record Served(string Path, string Query, double Arrived, int Sta
 {
     /// <summary>Gets or sets when the answer left; null if nobody waited for it that long.</summary>
     public double? Answered { get; set; }
+
+    /// <summary>Gets or sets the cookie that came with the request.</summary>
+    public string? Cookie { get; set; }
+
+    public string? SetCookie { get; set; }
 }
 
 /// <summary>A server in memory that keeps a log. Without a start, its time begins with the first request.</summary>
@@ -77,12 +90,16 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
     /// <summary>Gets the path and the <c>traceparent</c> of each request that had one.</summary>
     public List<(string Path, string Header)> Traced { get; } = [];
 
+    /// <summary>Gets or sets what takes over a WebSocket after its handshake. It gets the query.</summary>
+    public Func<string, Stream> Upgrade { get; set; } = _ => Stream.Null;
+
     private double Now => clock.GetElapsedTime(Start ??= clock.GetTimestamp()).TotalSeconds;
 
-    public async Task<int> ServeAsync(string path, string query, CancellationToken ct)
+    public async Task<Served> ServeAsync(string path, string query, string? cookie, CancellationToken ct)
     {
         ct.ThrowIfCancellationRequested();
         var (served, wait) = Accept(path, query);
+        served.Cookie = cookie;
         var due = new TaskCompletionSource();
         using var timer = clock.CreateTimer(_ => due.TrySetResult(), null, TimeSpan.FromSeconds(wait), Timeout.InfiniteTimeSpan);
         using var canceling = ct.Register(() => due.TrySetCanceled(ct));
@@ -93,7 +110,7 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
         }
 
         served.Answered = Now;
-        return served.Status;
+        return served;
     }
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)
@@ -103,9 +120,29 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
             Traced.Add((request.RequestUri!.AbsolutePath, values.Single()));
         }
 
-        return new((HttpStatusCode)await ServeAsync(request.RequestUri!.AbsolutePath, request.RequestUri.Query, ct))
+        var served = await ServeAsync(request.RequestUri!.AbsolutePath, request.RequestUri.Query, Header("Cookie"), ct);
+        var response = served.Status == 200 && Header("Upgrade") is not null
+            ? Switch(Header("Sec-WebSocket-Key"), served.Query)
+            : new((HttpStatusCode)served.Status) { Content = new ByteArrayContent([]) };
+        if (served.SetCookie is not null)
         {
-            Content = new ByteArrayContent([]),
+            response.Headers.Add("Set-Cookie", served.SetCookie);
+        }
+
+        return response;
+
+        string? Header(string name) => request.Headers.NonValidated.TryGetValues(name, out var found) ? found.ToString() : null;
+    }
+
+    private HttpResponseMessage Switch(string? key, string query)
+    {
+#pragma warning disable CA5350 // RFC 6455 demands it.
+        var accept = Convert.ToBase64String(SHA1.HashData(Encoding.ASCII.GetBytes(key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")));
+#pragma warning restore CA5350
+        return new(HttpStatusCode.SwitchingProtocols)
+        {
+            Headers = { { "Connection", "Upgrade" }, { "Upgrade", "websocket" }, { "Sec-WebSocket-Accept", accept } },
+            Content = new Duplex(Upgrade(query)),
         };
     }
 
@@ -114,8 +151,8 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
         lock (Log)
         {
             var now = Now;
-            Log.Add(new(path, query, now, StatusOf(path, now)));
-            if (Log[^1].Status == 0)
+            Log.Add(new(path, query, now, StatusOf(path, query, now)) { SetCookie = kind.SetsCookies ? $"line={Log.Count}" : null });
+            if (Log[^1].Status == 0 || (kind.FailsAtOnce && Log[^1].Status != 200))
             {
                 return (Log[^1], 0.01);
             }
@@ -125,11 +162,16 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
         }
     }
 
-    private int StatusOf(string path, double now)
+    private int StatusOf(string path, string query, double now)
     {
         if (now >= kind.DeadFrom && now < kind.DeadTo)
         {
             return 0;
+        }
+
+        if (query == "?wrong")
+        {
+            return 401;
         }
 
         var call = _calls[path] = _calls.GetValueOrDefault(path) + 1;
@@ -150,5 +192,10 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
         return queued + latency + (now < kind.ColdTo ? 0.5 : 0) + (kind.Jitter * _random.NextDouble());
 
         double Normal() => Math.Sqrt(-2 * Math.Log(1 - _random.NextDouble())) * Math.Cos(2 * Math.PI * _random.NextDouble());
+    }
+
+    private sealed class Duplex(Stream socket) : StreamContent(Stream.Null)
+    {
+        protected override Stream CreateContentReadStream(CancellationToken ct) => socket;
     }
 }

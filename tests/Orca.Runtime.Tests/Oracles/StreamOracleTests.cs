@@ -23,6 +23,8 @@ public sealed class StreamOracleTests
                 WarmUp = random.Next(2) * 1.5,
                 Delay = random.Next(1, 200) / 1000.0 + 0.0005,
                 Faults = random.Next(2) * 0.05,
+                Batch = random.Next(1, 4),
+                Door = random.Next(2) == 0 ? new() : null,
             };
             var (report, log) = room.Run();
             var work = report.Scenarios[0].Measured;
@@ -43,10 +45,11 @@ public sealed class StreamOracleTests
                 .Select(Enumerable.ToList).ToList();
             var delays = firsts.Where(arrival => arrival.Sent >= room.WarmUp).Select(arrival => 1000 * (arrival.Arrived - arrival.Sent))
                 .ToList();
-            Assert.Equal((room, delays.Count), (room, channel.Delay!.Count));
+            Assert.Equal((room, room.Batch * delays.Count), (room, channel.Delay!.Count));
             Assert.Equal(delays.Average(), channel.Delay.Mean, 0.001);
+            var (lost, repeated) = (pairs.Sum(got => got.Max() - got.Min() + 1 - got.Count), log.Arrivals.Count - firsts.Count);
             Assert.Equal(
-                (room, pairs.Sum(got => got.Max() - got.Min() + 1 - got.Count), log.Arrivals.Count - firsts.Count, pairs.Sum(CountLate)),
+                (room, room.Batch * lost, room.Batch * repeated, room.Batch * pairs.Sum(CountLate)),
                 (room, (long)Delivery("lost"), (int)Delivery("duplicates"), (int)Delivery("reordered")));
             Assert.Equal(Delivery("lost"), channel.Lost + (report.Scenarios[0].WarmUp?.Deliveries?.Single().Lost ?? 0));
 
@@ -54,6 +57,33 @@ public sealed class StreamOracleTests
         }
 
         static int CountLate(List<long> got) => got.Where((number, i) => got.Take(i).Any(before => before > number)).Count();
+    }
+
+    [Fact]
+    public void Seeds_SomeHandshakesRefused_RunToTheEndAndTimeThemAll()
+    {
+        for (var seed = 1; seed <= Seeds.Count(few: 8, many: 500); seed++)
+        {
+            var random = new Random(seed);
+            var door = new TargetKind { Latency = 0.2, Jitter = 0.4, Failing = "*", FailsFrom = -1e6, FailsAtOnce = true };
+            var room = new SimulatedRoom(seed)
+            {
+                Drones = random.Next(1, 4),
+                Listeners = random.Next(6, 13),
+                Length = 6,
+                JoinsInIteration = random.Next(2) == 0,
+                Door = door with { Status = random.Next(2) * 503, FailsEvery = random.Next(4, 7) },
+            };
+
+            var (report, log) = room.Run("listen/'GET /room' p90 < 100ms");
+
+            var http = report.Scenarios[0].Measured.Endpoints.Single().Http;
+            Assert.Equal(
+                (room, room.Length, log.Handshakes.Count, log.Handshakes.Count(line => line.Status != 200)),
+                (room, report.RunTime.TotalSeconds, http.Requests, http.Failed));
+            var p90 = Reference.Statistic([.. log.Handshakes.Select(line => 1000 * (line.Answered - line.Arrived) ?? 0).Order()], "p90");
+            Assert.True(report.Thresholds[0].Value / p90 is > 0.99999 and < 1.001, $"{room}: {report.Thresholds[0].Value} for {p90}.");
+        }
     }
 
     [Fact]
@@ -67,7 +97,7 @@ public sealed class StreamOracleTests
             var report = room.Run(random.Next(2) == 0 ? [] : ["listen gap.p50 < 1m"]).Report;
 
             Assert.True(report.Verdict == Verdict.Failed, $"{room}: {report.Sentence}");
-            Assert.Matches("^(4 users of 'listen' listened, and received no message|The messages stopped at)", report.Sentence.Text);
+            Assert.True(report.Sentence.Code is "no-messages" or "messages-stopped", $"{room}: {report.Sentence}");
         }
     }
 
