@@ -141,7 +141,8 @@ internal sealed class FailedWork
     // Each request is in the scenario, in a step, and under an endpoint, so only limits of the same kind add up.
     private long CountCovered(IEnumerable<(Threshold Planned, ThresholdResult Result)> limits, Func<HttpMeasurement, long> count) => limits
         .Select(limit => limit.Planned.Step).Distinct().GroupBy(name => name is null ? (bool?)null : Work.Steps.ContainsKey(name))
-        .Select(names => names.SelectMany(Work.RequestsOf).Sum(count)).DefaultIfEmpty().Max();
+        .Select(names => names.Where(name => name is null || !Work.PathOf(name).Skip(1).Any(names.Contains)))
+        .Select(outermost => outermost.SelectMany(Work.RequestsWithin).Sum(count)).DefaultIfEmpty().Max();
 }
 
 /// <summary>How many of some iterations failed.</summary>
