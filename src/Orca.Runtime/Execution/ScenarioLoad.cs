@@ -177,16 +177,16 @@ internal sealed class ScenarioLoad : IDisposable
         }
     }
 
-    /// <summary>Logs the first exception of each error kind, and finds the line of the test that threw it. Returns the message with that line, or nothing while another thread looks for it.</summary>
+    /// <summary>Logs the first exception of each error kind, and finds the line of the test that threw it. Returns the message with that line.</summary>
     public ErrorFacts DescribeError(string kind, Exception exception)
     {
         if (_errorPlaces.TryAdd(kind, null))
         {
             ExecutionLog.IterationFailed(Context.Logger, exception, Scenario.Name);
-            _errorPlaces[kind] = ErrorKind.Locate(exception) ?? "";
         }
 
-        return _errorPlaces[kind] is { } place ? ErrorKind.Describe(exception, place.Length > 0 ? place : null) : default;
+        var place = _errorPlaces[kind] ??= ErrorKind.Locate(exception) ?? "";
+        return ErrorKind.Describe(exception, place.Length > 0 ? place : null);
     }
 
     public void Dispose() => Http.Dispose();
