@@ -34,12 +34,12 @@ internal sealed class ProgramLifecycle : IDisposable
     /// <summary>Gets why the load must not start, or null.</summary>
     public StopRequest? Stop => _run.StopRequest;
 
-    /// <summary>Runs the setup until it ends, or until there is a <see cref="Stop"/>. Returns a problem if it throws before.</summary>
-    public async Task<Problem?> SetUpAsync(Func<SetUpContext, CancellationToken, Task>? setUp, TextWriter console, CancellationToken ct)
+    /// <summary>Runs the setup until it ends, or until there is a <see cref="Stop"/>. An exception becomes one.</summary>
+    public async Task SetUpAsync(Func<SetUpContext, CancellationToken, Task>? setUp, TextWriter console, CancellationToken ct)
     {
         if (setUp is null)
         {
-            return null;
+            return;
         }
 
         // What the setup starts may keep its token, so the source lasts as long as the run.
@@ -53,11 +53,10 @@ internal sealed class ProgramLifecycle : IDisposable
         {
             if (Stop is null && await CallAsync(part, end, _run.Stopping).ConfigureAwait(false) is { } e && Stop is null)
             {
-                return new($"The load didn't start, because the setup threw {e.GetType().Name}: {_context.Mask.Hide(e.Message)}");
+                var line = ErrorKind.Locate(e) is { } place ? $"at {place}, " : "";
+                _run.Stop($"{line}the setup threw {e.GetType().Name}: {_context.Mask.Hide(e.Message)}");
             }
         }
-
-        return null;
     }
 
     /// <summary>Runs each part of the teardown, also after one has failed, and returns the first problem. Later calls do nothing.</summary>

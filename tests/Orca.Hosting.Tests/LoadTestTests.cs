@@ -215,6 +215,7 @@ public sealed class LoadTestTests
 
         Assert.Equal((ExitCode.Aborted, 0), (result.ExitCode, iterations));
         Assert.Contains("the setup threw InvalidOperationException: no database", Assert.Single(result.Problems).ToString(), StringComparison.Ordinal);
+        Assert.Contains("no database", result.Report!.Sentence.Text, StringComparison.Ordinal);
     }
 
     [Fact]

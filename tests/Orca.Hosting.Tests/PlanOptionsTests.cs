@@ -39,7 +39,7 @@ public sealed class PlanOptionsTests
 
         Assert.Equal(("buy", 30, 6), (Assert.Single(plan.Scenarios).Name, plan.Duration.Seconds, plan.WarmUp.Seconds));
         Assert.Equal([("buy p99 < 2s", 16), ("mean < 3s", 0), ("max<9s", 0)], plan.Thresholds.Select(one => (one.Text, one.After.Seconds)));
-        Assert.Empty(plan.Warnings);
+        Assert.Equal(["With --scenario, this run doesn't check 'fill p99 < 1s'."], plan.Warnings);
     }
 
     [Theory]

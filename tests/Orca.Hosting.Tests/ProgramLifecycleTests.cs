@@ -81,8 +81,9 @@ public sealed class ProgramLifecycleTests : IDisposable
         var running = lifecycle.SetUpAsync((_, ct) => done.Task.WaitAsync(ct), console, Ct);
         clock.Advance(TimeSpan.FromHours(1));
         done.SetResult();
+        await running;
 
-        Assert.Equal((null, null), (await running, lifecycle.Stop));
+        Assert.Null(lifecycle.Stop);
         Assert.Contains("waiting for the program's SetUp", console.ToString(), StringComparison.Ordinal);
     }
 

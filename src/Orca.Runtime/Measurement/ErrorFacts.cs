@@ -6,6 +6,9 @@ internal record struct ErrorFacts
     /// <summary>The <see cref="Cause"/> of a response that ended too early, but had begun.</summary>
     public const string AfterHeaders = "AfterHeaders";
 
+    /// <summary>The <see cref="Cause"/> of a timeout that the grace has set, for a request that outlived its iteration.</summary>
+    public const string NotAwaited = "NotAwaited";
+
     private const int MaxRequest = 300;
 
     /// <summary>The error's message, or the start of the response's body.</summary>

@@ -21,8 +21,10 @@ internal static class ScenarioChoice
         var kept = plan.Scenarios.RemoveAll(scenario => !names.Contains(scenario.Name));
         var wait = kept.Min(scenario => scenario.StartAfter) - plan.Scenarios.Min(scenario => scenario.StartAfter);
         var thresholds = plan.Thresholds.Where(threshold => names.Any(threshold.IsAbout));
+        var others = string.Join(", ", plan.Thresholds.Except(thresholds).Select(other => $"'{PlainText.OneLine(other.Text)}'"));
         plan = plan with
         {
+            Warnings = others.Length == 0 ? plan.Warnings : plan.Warnings.Add($"With --scenario, this run doesn't check {others}."),
             Scenarios = [.. kept.Select(scenario => scenario with { StartAfter = Advance(scenario.StartAfter) })],
             Thresholds = [.. thresholds.Select(threshold => threshold with { After = Advance(threshold.After) })],
             WarmUp = Advance(plan.WarmUp),

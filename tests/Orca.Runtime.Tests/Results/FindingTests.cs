@@ -147,6 +147,30 @@ public sealed class FindingTests
     }
 
     [Fact]
+    public void Requests_OutliveTheirIterationAndTheGrace_NameTheMissingAwait()
+    {
+        var report = Run(Shop(new RateStage(5, 5, Four), new() { Latency = 20 }) with { Grace = 1 }, new()
+        {
+            Run = (user, ct) =>
+            {
+                _ = Record.ExceptionAsync(() => user.Http.GetAsync("/log", ct)).AsTask();
+                return default;
+            },
+        });
+
+        Assert.Equal("await-or-raise-grace", report.Sentence.AdviceCode);
+    }
+
+    [Fact]
+    public void Scenario_IsChosen_NamesTheThresholdsLeftOut()
+    {
+        var both = new Case([new("a", [Users(1)], []), new("b", [Users(1)], [])], new()) { Limits = [new("b", null, "count", "> 9")] };
+
+        Assert.True(ScenarioChoice.Keep(new OracleRun(both).Plan, ["a"]).TryGet(out var plan, out _));
+        Assert.Equal(["With --scenario, this run doesn't check 'b count > 9'."], plan.Warnings);
+    }
+
+    [Fact]
     public void Once_RedirectsWithoutEnd_KeepsTheRestOfTheAdvice()
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("shop", 1, 1) with { Load = [new IterationsStage(1, 1, Four)] }));

@@ -38,7 +38,7 @@ internal sealed partial class RequestMeter
         var measured = new RequestMeasurement(_step, FindEndpoint(request))
         {
             Total = Elapsed,
-            Failure = new(kind, RequestText.Name(request), () => message, Describe),
+            Failure = new(kind, RequestText.Name(request), () => message, Describe) { Cause = IsLate ? ErrorFacts.NotAwaited : null },
         };
         Count(measured);
         if (user.Load.Recorder.HasTranscript)

@@ -237,6 +237,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
         {
             var (kind, message) = hasMetClose ? (HttpMeasurement.KeepAlive, KeepAliveException.Explanation) : Explain(failure);
             var cause = _response is null ? ErrorKind.FindCause(failure) : ErrorFacts.AfterHeaders;
+            cause = failure is OperationCanceledException && IsLate && IsCanceledWithItsUser ? ErrorFacts.NotAwaited : cause;
             var measured = Measure() with { Total = Elapsed, Failure = Failure(kind, message) with { Cause = cause } };
             Record(measured, $"{kind}: {message}");
             _ = kind == HttpMeasurement.Interrupted ? null : user.Failures.OfRequest(kind, _owner.Step, _outer, measured.Endpoint);

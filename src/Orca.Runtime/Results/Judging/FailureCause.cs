@@ -220,6 +220,8 @@ internal sealed record FailureCause(string What, Advice Advice)
         HttpMeasurement.BodyTooLarge => ($"{request} answered with a body that is too large to keep in memory",
             new("read-as-stream", "Read it as a stream, for example with GetStreamAsync.")),
         HttpMeasurement.TooManyRedirects => ($"{request} redirected without end", RedirectAdvice),
+        nameof(TimeoutException) when cause == ErrorFacts.NotAwaited => ($"{request}, which no iteration awaited, gave {detail}",
+            new("await-or-raise-grace", "Await the request, or raise the plan's grace.")),
         nameof(TimeoutException) => ($"{request} gave {detail}",
             new("speed-up-or-raise-timeout", "Make the target faster, lower the load, or raise the timeout.")),
         HttpMeasurement.Interrupted => ($"{request} gave {detail}",
