@@ -12,7 +12,7 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page)
     private readonly PageMeter _meter = user.PageMeter;
     private readonly Lock _lock = new();
     private int _taken = -1;
-    private int _requests;
+    private int _requested;
     private volatile bool _hasFailed;
 
     private ImmutableDictionary<string, CachedAsset> Cache => _meter.Cache as ImmutableDictionary<string, CachedAsset> ?? [];
@@ -29,7 +29,7 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page)
 
         var assets = page.Outline.Assets.Select(page.Resolve).OfType<Uri>().Where(IsOfTarget).DistinctBy(each => each.AbsoluteUri).ToList();
         await Task.WhenAll(Enumerable.Range(0, AtOnce).Select(_ => LoadInTurnAsync(assets, ct)));
-        _meter.Transcribe(() => $"assets: {_requests} of {assets.Count} requested");
+        _meter.Transcribe(() => $"assets: {_requested} of {assets.Count} requested");
     }
 
     // The target may redirect to another port or scheme of its host.
@@ -45,11 +45,16 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page)
         {
             // Redirects are followed here, because each has its place in the cache, and none may lead to another host.
             var address = assets[index];
+            var isRequested = false;
             for (var redirects = 0; address is not null && IsOfTarget(address) && redirects <= Limits.Forwards; redirects++)
             {
                 var cached = Cache.GetValueOrDefault(address.AbsoluteUri);
-                address = cached?.FreshUntil > user.Context.Clock.GetUtcNow() ? cached.Location : await RequestAsync(address, cached, ct);
+                var isFresh = cached?.FreshUntil > user.Context.Clock.GetUtcNow();
+                isRequested |= !isFresh;
+                address = isFresh ? cached?.Location : await RequestAsync(address, cached, ct);
             }
+
+            Interlocked.Add(ref _requested, isRequested ? 1 : 0);
         }
     }
 
@@ -67,7 +72,6 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page)
         request.Headers.Set("Referer", page.Referrer.RefererFor(address));
         request.Headers.Set("If-None-Match", stale?.ETag);
         request.Headers.Set("If-Modified-Since", stale?.LastModified);
-        Interlocked.Increment(ref _requests);
         try
         {
             using var response = await user.Http.SendAsync(request, ct);
