@@ -66,4 +66,7 @@ public sealed record DiagnosisFinding
 
     /// <summary>Gets the names of the target's series that show it.</summary>
     public ImmutableArray<string> Series { get; init; } = [];
+
+    /// <summary>Gets the scenario of a stall that others didn't have, or null. Not stored.</summary>
+    internal string? Scenario { get; init; }
 }

@@ -38,7 +38,7 @@ internal static class Patterns
         return
         [
             .. queues.Take(MostOfKind),
-            .. stalls.DistinctBy(stall => (stall.From, stall.To)).Take(MostOfKind),
+            .. stalls.DistinctBy(stall => (stall.Scenario, stall.From, stall.To)).Take(MostOfKind),
             .. drifts.Take(MostOfKind),
             .. outliers.Take(MostOfKind),
             .. coldStarts.OrderByDescending(start => start.To).Take(1),

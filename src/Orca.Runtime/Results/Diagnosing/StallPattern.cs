@@ -44,6 +44,7 @@ internal static class StallPattern
         return new()
         {
             Kind = Kind,
+            Scenario = isEverywhere ? null : course.Scenario.Name,
             Text = $"Nothing {what}{where} from {from} {(stall.Next is null ? "on" : $"to {to}")}{anyStep}.",
             Evidence = [.. evidence.OfType<string>()],
             From = stall.From,
