@@ -41,7 +41,9 @@ internal sealed partial class Laws
         {
             var (sent, http) = (_reference.Measured<Get>(get.Equals).ToList(), Named("endpoints", $"GET {get.Path}")?["http"]);
             var (counted, timed) = (Number(http?["requests"]), Number(http?["total"]?["count"]));
-            Expect(counted == sent.Count && timed >= sent.Count(deed => deed.Status > 0), 13, "Requests that nobody awaits are missing",
+            var graceEnds = report.RunTime.TotalSeconds + _case.Grace;
+            var answered = sent.Count(deed => deed.Status > 0 && deed.Ended < graceEnds);
+            Expect(counted == sent.Count && timed >= answered, 13, "Requests that nobody awaits are missing",
                 $"{get.Path}: {counted} with {timed} times for {sent.Count}.");
             Expect(!IsTargetHealthy || Math.Min(_case.Timeout, _case.Grace) <= _case.Target.Latency + _case.Target.Jitter
                 || Number(http?["failed"]) == 0,

@@ -122,7 +122,7 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
             : from visit in Iterations
               from deed in visit.Deeds
               where ReferenceEquals(deed.Act, act) && IsMeasured(deed.Began) && !deed.IsCut
-              where !onlyOk || (deed.Thrown is null
+              where !onlyOk || ((deed.Thrown is null || deed.Status > 0)
                   && !visit.Deeds.Exists(part => IsRejected(visit, part) && (part == deed || part.Steps.Contains(deed))))
               select deed.Time - (act is Get ? 0 : ThinkTime(visit, deed));
         return [.. times.Select(time => 1000 * time).Order()];
