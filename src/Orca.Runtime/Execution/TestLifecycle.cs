@@ -62,6 +62,10 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
         EndOneStop();
     }
 
+    /// <summary>Keeps the failed stop of a canceled user for the teardown to report.</summary>
+    public void StopFailed(Exception failure) =>
+        Interlocked.CompareExchange(ref _stopProblem, Failed(nameof(ILoadTest.StopUserAsync), failure, load.Run.Cut), null);
+
     /// <summary>Waits for the stops of dismissed users, and returns their first problem.</summary>
     public async Task<Problem?> WaitForDismissedAsync(CancellationToken ct)
     {

@@ -162,6 +162,15 @@ public sealed class FindingTests
     }
 
     [Fact]
+    public void Stop_OfAUserThatTheGraceCanceled_FailsWithAWarning()
+    {
+        var early = new Script("shop", [Users(1)], [new Think(3, 3)]) { LogsIn = true, Stop = Hook.Throws };
+        var later = new Script("admin", [new UsersStage(1, 1, 3 * Four)], [new Think(1, 1)]);
+
+        Assert.Equal("stop-failed", new OracleRun(new([early, later], new()) { Grace = 1 }).Run().Sentence.Code);
+    }
+
+    [Fact]
     public void Scenario_IsChosen_NamesTheThresholdsLeftOut()
     {
         var both = new Case([new("a", [Users(1)], []), new("b", [Users(1)], [])], new()) { Limits = [new("b", null, "count", "> 9")] };

@@ -355,6 +355,11 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
                 Reset();
             }
         }
+        catch (Exception e) when (IsReturning)
+        {
+            using var secrets = HideSecrets();
+            Load.Lifecycle.StopFailed(e);
+        }
         catch (Exception e)
         {
             // A goodbye on a broken connection is expected to fail.
