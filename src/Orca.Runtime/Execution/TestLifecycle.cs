@@ -9,10 +9,11 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
 {
     private const int MaxConcurrency = 64;
 
-    private readonly SemaphoreSlim _stopSlots = new(MaxConcurrency);
+    private readonly Queue<TaskCompletionSource> _waitingStops = [];
     private readonly CancellationTokenSource _over = new();
     private readonly TaskCompletionSource _dismissedStopped = new();
     private Problem? _stopProblem;
+    private int _stopSlots = MaxConcurrency;
 
     // The teardown counts as one, so that the number reaches zero only once.
     private int _stopping = 1;
@@ -51,14 +52,14 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
 
         Interlocked.Increment(ref _stopping);
         user.IsStarted = false;
-        await _stopSlots.WaitAsync(CancellationToken.None);
+        await TakeStopSlotAsync();
         using (var grace = new CancellationTokenSource(options.Plan.Grace, options.Clock))
         using (var either = CancellationTokenSource.CreateLinkedTokenSource(grace.Token, _over.Token))
         {
             Interlocked.CompareExchange(ref _stopProblem, await StopStartedAsync(user, either.Token), null);
         }
 
-        _stopSlots.Release();
+        FreeStopSlot();
         EndOneStop();
     }
 
@@ -98,6 +99,37 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
     /// <summary>Gives canceled code a moment, so that its requests are recorded before the last snapshot.</summary>
     public static Task LetUnwindAsync(Task canceled) =>
         Task.WhenAny(canceled, Task.Delay(TimeSpan.FromMilliseconds(250), TimeProvider.System));
+
+    // A semaphore would continue on the thread pool, and so leave the one thread of a simulated run.
+    private Task TakeStopSlotAsync()
+    {
+        lock (_waitingStops)
+        {
+            if (--_stopSlots >= 0)
+            {
+                return Task.CompletedTask;
+            }
+
+            var turn = new TaskCompletionSource();
+            _waitingStops.Enqueue(turn);
+            return turn.Task;
+        }
+    }
+
+    private void FreeStopSlot()
+    {
+        TaskCompletionSource? next;
+        lock (_waitingStops)
+        {
+            _stopSlots++;
+            _waitingStops.TryDequeue(out next);
+        }
+
+        if (next is not null)
+        {
+            _ = load.Run.Dispatcher.RunAsideAsync(() => Task.FromResult(next.TrySetResult()));
+        }
+    }
 
     private void EndOneStop()
     {
