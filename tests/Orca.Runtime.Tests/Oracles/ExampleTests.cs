@@ -53,6 +53,14 @@ public sealed class ExampleTests
     }
 
     [Fact]
+    public void Rate_TargetFreezesRightAfterTheWarmUp_IsWhatItFinished()
+    {
+        var run = Shop(new RateStage(4, 4, 0.6 * Ten), new() { Latency = 0.07, FrozenFrom = 3.18, FrozenTo = 7.18 }, Home);
+
+        Assert.Equal(1 / 3.0, Run(run with { WarmUp = 3 }).Totals.Rate, 0.01);
+    }
+
+    [Fact]
     public void Rate_OneLastClosedRequestIsSlow_HardlyChanges() =>
         Assert.Equal(100, Run(Shop(Users(10), new() { Latency = 0.1, OutlierEvery = 995, Outlier = 29 }, Home)).Totals.Rate, 1.0);
 

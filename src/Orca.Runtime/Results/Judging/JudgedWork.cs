@@ -58,7 +58,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     }
 
     public WorkRates RatesOf(int scenario) =>
-        _rates[scenario] ??= new(work.Measured[scenario], planned[scenario], WindowOf([scenario], to));
+        _rates[scenario] ??= new(work.Measured[scenario], work.WarmUp[scenario], planned[scenario], WindowOf([scenario], to));
 
     /// <summary>Gets how often the target finished an iteration, a step, a request, or a metric's value in a second.</summary>
     public double GetRate(string scenario, Counted kind = Counted.Iterations, string name = "") =>

@@ -1,4 +1,5 @@
 using Orca.Measurement;
+using Orca.Measurement.Histograms;
 using Orca.Results.Merging;
 
 namespace Orca.Results.Judging;
@@ -9,7 +10,7 @@ namespace Orca.Results.Judging;
 /// the measured arrivals counts, however late think time or a slow answer makes it. But if the backlog grew, only what was finished in
 /// time counts. What timed out or was interrupted never counts.
 /// </remarks>
-internal sealed class WorkRates(ScenarioMeasurement work, PlannedLoad planned, RunWindow measured)
+internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement warmUp, PlannedLoad planned, RunWindow measured)
 {
     private const double UsualPercentile = 90;
     private const double NotableShare = 0.01;
@@ -21,10 +22,16 @@ internal sealed class WorkRates(ScenarioMeasurement work, PlannedLoad planned, R
     public bool HasBacklogGrown => _hasBacklogGrown ??= planned.IsOpen && CountLeftOver() is var left
         && left > NotableShare * work.Started && left > 2 + (2 * ExpectLeftOver());
 
+    // The first arrivals show the times without a backlog, unless the warm-up shows that the target had frozen by then.
+    private Histogram Undisturbed => field ??= work.FirstArrivals.Count > 0 && warmUp.Active(ok: true) is { Count: >= 10 } before
+        && work.FirstArrivals.ValueAt(UsualPercentile) > Math.Max(1e9, 10.0 * before.ValueAt(UsualPercentile))
+        ? before
+        : work.FirstArrivals;
+
     // The fewer first arrivals there are, the less they show of the slow ones. A load that begins with a pause has none.
-    private long UsualTime => work.FirstArrivals.Count == 0
+    private long UsualTime => Undisturbed.Count == 0
         ? 2 * work.Active(ok: true).Min
-        : (long)(work.FirstArrivals.ValueAt(UsualPercentile) * (1 + (1 / Math.Sqrt(work.FirstArrivals.Count))));
+        : (long)(Undisturbed.ValueAt(UsualPercentile) * (1 + (1 / Math.Sqrt(Undisturbed.Count))));
 
     /// <summary>Returns how many iterations, or occurrences of a step, endpoint, or metric, belong to the measured time.</summary>
     public double Count(Counted kind, string name)
@@ -101,8 +108,8 @@ internal sealed class WorkRates(ScenarioMeasurement work, PlannedLoad planned, R
     }
 
     // Each hundredth of the first arrivals that took longer than usual stands for as many of the last ones.
-    private double ExpectLeftOver() => work.FirstArrivals.Count == 0 ? 0 : Enumerable.Range(0, 100 - (int)UsualPercentile)
-        .Sum(i => CountArrivalsInLast(Math.Max(0, work.FirstArrivals.ValueAt(UsualPercentile + i + 0.5) - UsualTime)) / 100.0);
+    private double ExpectLeftOver() => Undisturbed.Count == 0 ? 0 : Enumerable.Range(0, 100 - (int)UsualPercentile)
+        .Sum(i => CountArrivalsInLast(Math.Max(0, Undisturbed.ValueAt(UsualPercentile + i + 0.5) - UsualTime)) / 100.0);
 
     private long CountArrivalsInLast(long nanoseconds) =>
         planned.Arrivals(TimeSpan.FromTicks(Math.Max(measured.From.Ticks, measured.To.Ticks - (nanoseconds / 100))), measured.To);
