@@ -61,6 +61,16 @@ public sealed class ExampleTests
     }
 
     [Fact]
+    public void Threshold_OnAStepThatOnlyFinishedInTheWarmUp_DoesNotJudgeTheWarmUp()
+    {
+        var run = Shop(Users(4), new() { FrozenFrom = 1, FrozenTo = 100 }, Home, new Think(3, 3)).With(one => one with { LogsIn = true });
+
+        var result = Run(run with { WarmUp = 2, Grace = 1, Limits = [new("shop", "home", "mean", "< 1s")] }).Thresholds[0];
+
+        Assert.Equal((false, null), (result.Passed, result.Value));
+    }
+
+    [Fact]
     public void Rate_OneLastClosedRequestIsSlow_HardlyChanges() =>
         Assert.Equal(100, Run(Shop(Users(10), new() { Latency = 0.1, OutlierEvery = 995, Outlier = 29 }, Home)).Totals.Rate, 1.0);
 

@@ -23,7 +23,8 @@ internal static class ThresholdEvaluator
         }
 
         // All users can have logged in by the end of the warm-up. A rate or count must still be that of the measured time.
-        if (threshold.Step is { } named && statistic.Kind is not (StatisticKind.Rate or StatisticKind.Count) && set.CountOf(named) == 0)
+        if (threshold.Step is { } named && statistic.Kind is not (StatisticKind.Rate or StatisticKind.Count) && set.CountOf(named) == 0
+            && !IsCutInIterations(set, named))
         {
             set = work.FindStartingIn(threshold.Scenario, named) ?? set;
         }
@@ -81,6 +82,10 @@ internal static class ThresholdEvaluator
         { Step: { } name } => (set.Steps.ContainsKey(name) ? Counted.Step : Counted.Endpoint, name),
         _ => (Counted.Iterations, ""),
     };
+
+    private static bool IsCutInIterations(ScenarioMeasurement set, string step) =>
+        (set.Steps.GetValueOrDefault(step)?.Interrupted > 0 || set.RequestsWithin(step).Any(http => http.Requests > 0))
+        && !set.PathOf(step).Contains(StepMeasurement.StartUser);
 
     // Timeouts count in the rate of failures, though the target didn't finish them.
     private static double Rate(Threshold threshold, JudgedWork work, long counted, double span)
