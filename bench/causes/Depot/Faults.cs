@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using MongoDB.Bson;
 using MongoDB.Driver;
@@ -49,6 +50,7 @@ internal static class Faults
         await session.CommitTransactionAsync();
     }
 
+    [SuppressMessage("Usage", "VSTHRD002", Justification = "Blocking is the planted fault.")]
     public static string Block() => $"{Task.WaitAny(Task.Delay(8_000))}";
 
     public static string Query(Store store) => $"{store.Run(store.Slow)}";

@@ -60,5 +60,7 @@ app.MapGet("/retry", (IHttpClientFactory clients) =>
     clients.CreateClient("partner").GetStringAsync($"http://127.0.0.1:{settings["partner"]}/rates"));
 
 // No method of the depot is on this stack.
-app.MapGet("/hash/{user=ann}/{password=open}", new PasswordHasher<string>().HashPassword);
+// As an argument, a method without source crashes the analyzer of routes.
+Delegate[] hashers = [new PasswordHasher<string>().HashPassword];
+app.MapGet("/hash/{user=ann}/{password=open}", hashers[0]);
 await Task.WhenAll(app.RunAsync(), Faults.SweepAsync(app.Lifetime.ApplicationStopping));
