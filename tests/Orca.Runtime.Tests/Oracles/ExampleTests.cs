@@ -71,6 +71,27 @@ public sealed class ExampleTests
     }
 
     [Fact]
+    public void Rate_BacklogOfAFewArrivals_IsWhatTheTargetFinished()
+    {
+        Script script = new("shop", [new RateStage(4, 4, 0.4 * Ten)], [Step("first"), Step("second")]) { Feed = new(IsUnique: true, 15) };
+
+        var work = Run(new([script], new() { Latency = 0.01, Capacity = 4.6 })).Scenarios[0].Measured;
+
+        Assert.Equal(4.6, work.Endpoints.Sum(endpoint => endpoint.Rate), 0.25);
+    }
+
+    [Fact]
+    public void Rate_UserThinksWhileItsLastRequestIsUnderWay_IsTheRateAsked()
+    {
+        Act[] acts = [new Think(1, 5), Home, new Get("/beacon", Handling.Forget)];
+
+        var work = Run(Shop(new RateStage(10, 10, Ten), new() { Latency = 2.1 }, [.. acts])).Scenarios[0].Measured;
+
+        Assert.Equal([10, 10], work.Endpoints.Select(endpoint => endpoint.Rate));
+        Assert.Equal(2100, work.Active!.Max, 10.0);
+    }
+
+    [Fact]
     public void Rate_OneLastClosedRequestIsSlow_HardlyChanges() =>
         Assert.Equal(100, Run(Shop(Users(10), new() { Latency = 0.1, OutlierEvery = 995, Outlier = 29 }, Home)).Totals.Rate, 1.0);
 

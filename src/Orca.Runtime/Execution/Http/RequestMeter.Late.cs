@@ -48,16 +48,4 @@ internal sealed partial class RequestMeter
 
         string Describe() => RequestText.Exchange(request, null, "");
     }
-
-    // It says nothing about what its user does now, but under a rate it can be in a backlog.
-    private void CountLateForRate(int endpoint)
-    {
-        var now = _clock.Now;
-        var (atStart, atEnd) = (_isOfWarmUp && now >= user.Load.MeasuredFrom, now > user.Load.EndsAt);
-        if (user is Schedulers.ArrivalUser && (atStart || atEnd))
-        {
-            var isCarried = _isOfWarmUp && _owner.Part == MeasuredPart.Measured;
-            user.Load.Recorder.Rare.Backlog(Counted.Endpoint, endpoint, atStart ? 1 : 0, atEnd ? 1 : 0, isCarried ? 1 : 0);
-        }
-    }
 }

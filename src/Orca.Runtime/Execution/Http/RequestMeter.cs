@@ -25,12 +25,13 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     private RequestOwner _owner;
     private UserStep[] _outer = [];
     private StatusSet _expected;
+    private MeasuredPart _iterationPart;
     private CancellationToken _ct;
     private int _step;
     private int _isRecorded;
     private int _attempts;
+    private int _turn;
     private bool _isMuted;
-    private bool _isOfWarmUp;
     private bool _isAlone;
     private bool _isCarrier;
     private bool _wasHttp2Used;
@@ -43,6 +44,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     private long _waited;
     private long _connecting;
     private long _firstByte;
+    private long _thoughtBefore;
 
     public bool IsRecorded => _isRecorded != 0;
 
@@ -100,14 +102,15 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
 
         _isCarrier = http.IsCarrier(request);
         _outer = step?.Outer ?? [];
-        (_isMuted, _isOfWarmUp) = (user.IsInterrupted && user.IsMuted, user.Part == MeasuredPart.WarmUp);
+        (_isMuted, _iterationPart) = (user.IsInterrupted && user.IsMuted, user.Part);
         if (_isCarrier)
         {
             _expected |= StatusSet.Of([(int)HttpStatusCode.NotFound]);
         }
         else
         {
-            user.Activity.BeginWork(Scope);
+            _turn = user.Activity.BeginRequest(Scope);
+            _thoughtBefore = user.Activity.EndedThinkTime;
         }
     }
 
@@ -182,7 +185,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     {
         if (!_isCarrier)
         {
-            user.Activity.EndWork(Scope);
+            user.Activity.EndRequest(Scope, _turn);
         }
     }
 
@@ -201,7 +204,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
         _hasWaitedForBody = true;
         if (!IsOpenEnded)
         {
-            user.Activity.BeginWork(Scope);
+            _turn = user.Activity.BeginRequest(Scope);
         }
     }
 
@@ -209,7 +212,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     {
         if (!IsOpenEnded)
         {
-            user.Activity.EndWork(Scope);
+            user.Activity.EndRequest(Scope, _turn);
         }
     }
 
@@ -462,7 +465,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
         var isGivenUp = measured.Failure?.Kind is { } kind && (kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind));
         if (!_isCarrier && IsLate && !isGivenUp)
         {
-            CountLateForRate(measured.Endpoint);
+            user.LateRequestEnded(measured.Endpoint, _owner.Part, _iterationPart, _clock.Now - _thoughtBefore);
         }
         else if (!_isCarrier && (isGivenUp || measured.Total >= 0 || !user.IsCut))
         {

@@ -30,6 +30,9 @@ internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler 
 
     protected override bool MustLeave => Arrival < 0 && base.MustLeave;
 
+    public override void LateRequestEnded(int endpoint, MeasuredPart part, MeasuredPart ofIteration, long end) =>
+        CountBacklog(Counted.Endpoint, endpoint, part, ofIteration, end, amount: 1);
+
     protected override UserAction Next(long now) => scheduler.Next(this, now);
 
     protected override void StartFailed(long now) => scheduler.StartFailed(this);
@@ -37,17 +40,8 @@ internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler 
     protected override void AbandonedInQueue() => scheduler.AbandonedInQueue(this);
 
     // Think time delays work without any fault of the target. So an event is in the backlog only if it would be there without it.
-    protected override void CountForRate(Counted kind, int number, MeasuredPart part, long now, long amount)
-    {
-        if ((Part == MeasuredPart.Measured && now <= Load.EndsAt) || now < Load.MeasuredFrom || amount <= 0)
-        {
-            return;
-        }
-
-        var end = now - Activity.ThinkTime(now);
-        var atStart = Part == MeasuredPart.WarmUp && end >= Load.MeasuredFrom;
-        Load.Recorder.Rare.Backlog(kind, number, atStart ? amount : 0, end > Load.EndsAt ? amount : 0, carried: part != Part ? amount : 0);
-    }
+    protected override void CountForRate(Counted kind, int number, MeasuredPart part, long now, long amount) =>
+        CountBacklog(kind, number, part, Part, now - Activity.ThinkTime(now), amount);
 
     protected override void EndForRate(IterationEnd end, long now, long thinkTime)
     {
@@ -66,6 +60,16 @@ internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler 
         if (Part == MeasuredPart.Measured && Due < Load.FirstArrivalsTo)
         {
             Load.Recorder.FirstArrival(clock.Nanoseconds(now - thinkTime - Due));
+        }
+    }
+
+    private void CountBacklog(Counted kind, int number, MeasuredPart part, MeasuredPart ofIteration, long end, long amount)
+    {
+        var atStart = ofIteration == MeasuredPart.WarmUp && end >= Load.MeasuredFrom;
+        var (atEnd, isCarried) = (end > Load.EndsAt, part != ofIteration);
+        if (amount > 0 && (atStart || atEnd || isCarried))
+        {
+            Load.Recorder.Rare.Backlog(kind, number, atStart ? amount : 0, atEnd ? amount : 0, isCarried ? amount : 0);
         }
     }
 }

@@ -11,6 +11,8 @@ internal sealed class UserActivity(UserLoop user)
     private SpinGate _gate;
     private long _waitsSince;
     private Silence? _silence;
+    private int _requestsOutsideSteps;
+    private int _turn;
     private bool _isAtWork;
     private bool _hasStalled;
 
@@ -22,14 +24,24 @@ internal sealed class UserActivity(UserLoop user)
 
     public bool OnlyThinks => _own.OnlyThinks;
 
+    /// <summary>Gets <see cref="ThinkTime"/> without a think that is going on, which needs no clock.</summary>
+    public long EndedThinkTime => _own.Thought;
+
     private ScenarioLoad Load => user.Load;
 
     /// <summary>Returns for how long the user has only thought in this iteration or start, in timestamp units.</summary>
     public long ThinkTime(long now) => _own.ThinkTime(now);
 
-    /// <summary>Begins an iteration or a start.</summary>
+    /// <summary>Begins an iteration or a start. Requests that the one before left behind aren't its work.</summary>
     public void Begin(long now)
     {
+        if (_requestsOutsideSteps > 0)
+        {
+            _gate.Enter();
+            (_own.Working, _requestsOutsideSteps, _turn) = (_own.Working - _requestsOutsideSteps, 0, _turn + 1);
+            _gate.Leave();
+        }
+
         (_own.Thought, _own.Since, _waitsSince) = (0, now, now);
         (_isAtWork, _hasStalled, WasCutThinking, WasParallel) = (true, false, false, false);
     }
@@ -57,10 +69,30 @@ internal sealed class UserActivity(UserLoop user)
         Change(scope, thinking: -1, working: 0);
     }
 
-    /// <summary>Begins a request or a step in a step, or outside all.</summary>
-    public void BeginWork(StepUse scope) => Change(scope, thinking: 0, working: 1);
+    /// <summary>Begins to wait for a request. Returns the turn for <see cref="EndRequest"/>.</summary>
+    public int BeginRequest(StepUse scope)
+    {
+        _gate.Enter();
+        var turn = _turn;
+        _requestsOutsideSteps += scope.Step is null ? 1 : 0;
+        Propagate(scope, thinking: 0, working: 1);
+        _gate.Leave();
+        return turn;
+    }
 
-    public void EndWork(StepUse scope) => Change(scope, thinking: 0, working: -1);
+    public void EndRequest(StepUse scope, int turn)
+    {
+        _gate.Enter();
+        if (scope.Step is not null || turn == _turn)
+        {
+            _requestsOutsideSteps -= scope.Step is null ? 1 : 0;
+            Propagate(scope, thinking: 0, working: -1);
+        }
+
+        _gate.Leave();
+    }
+
+    public void BeginStep(StepUse parent) => Change(parent, thinking: 0, working: 1);
 
     /// <summary>Ends a step, which may leave a think behind that nobody awaited.</summary>
     public void EndStep(UserStep step)

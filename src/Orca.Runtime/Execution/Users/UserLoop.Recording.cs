@@ -72,6 +72,12 @@ internal abstract partial class UserLoop
         }
     }
 
+    /// <summary>Notes a request that outlived its iteration, with the timestamp at which it would have ended without think time.</summary>
+    /// <remarks>It says nothing about what the user does now, but under a rate it can be in a backlog.</remarks>
+    public virtual void LateRequestEnded(int endpoint, MeasuredPart part, MeasuredPart ofIteration, long end)
+    {
+    }
+
     protected void KeepFirstFailure(string kind, string? message)
     {
         if (Interlocked.CompareExchange(ref OwnExtras.FailKind, kind, null) is null)

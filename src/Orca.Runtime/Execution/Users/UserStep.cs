@@ -73,7 +73,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         }
 
         (Parent, IsOpen, HasRequests, IsRejected) = (new(parent), true, false, false);
-        user.Activity.BeginWork(Parent);
+        user.Activity.BeginStep(Parent);
     }
 
     /// <summary>Makes this the step of the caller's flow, and of all flows that start from it, until <see cref="Exit"/>.</summary>

@@ -20,7 +20,10 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
 
     /// <summary>Gets whether clearly more arrivals were left at the end than the times of the first ones explain.</summary>
     public bool HasBacklogGrown => _hasBacklogGrown ??= planned.IsOpen && CountLeftOver() is var left
-        && left > NotableShare * work.Started && left > 2 + (2 * ExpectLeftOver());
+        && left > NotableShare * work.Started && left > Outliers + (2 * ExpectLeftOver());
+
+    // Two slow answers make no backlog, unless they are more than a tenth of all.
+    private int Outliers => work.Started < 20 ? 1 : 2;
 
     // The first arrivals show the times without a backlog, unless the warm-up shows that the target had frozen by then.
     private Histogram Undisturbed => field ??= work.FirstArrivals.Count > 0 && warmUp.Active(ok: true) is { Count: >= 10 } before
