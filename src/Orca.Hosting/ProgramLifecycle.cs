@@ -71,10 +71,9 @@ internal sealed class ProgramLifecycle : IDisposable
             using var end = new CancellationTokenSource();
             if (!over.IsCancellationRequested && await CallAsync(part, end, over.Token).ConfigureAwait(false) is { } e)
             {
-                var (line, message) = (ErrorKind.Locate(e), _context.Mask.Hide(ErrorKind.GetMessage(e)).TrimEnd('.'));
                 first ??= limit.IsCancellationRequested
                     ? new($"TearDown was not done within {DurationText.Format(time)}.") { Advice = "Make it faster, or raise grace." }
-                    : new($"TearDown failed{(line is null ? "" : $" at {line}")} with {e.GetType().Name}: {message}.");
+                    : new($"TearDown {ErrorKind.SayFailed(e)}: {_context.Mask.Hide(ErrorKind.GetMessage(e)).TrimEnd('.')}.");
             }
         }
 

@@ -38,6 +38,10 @@ internal static class ErrorKind
         }
     }
 
+    /// <summary>Returns the words "failed at LINE with TYPE", without the line if it is unknown.</summary>
+    public static string SayFailed(Exception exception) =>
+        $"failed{(Locate(exception) is { } line ? $" at {line}" : "")} with {exception.GetType().Name}";
+
     // Not inlined, so that the caller can catch the failure to load its types.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static string? FindLine(Exception exception) =>

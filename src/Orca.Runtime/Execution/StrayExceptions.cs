@@ -82,18 +82,15 @@ internal sealed class StrayExceptions : IDisposable
         else if (!Interlocked.Exchange(ref _hasToldLate, true))
         {
             // The measurements are final, and their report must still be written. The message may have secrets of the run.
-            Console.Error.WriteLine($"After the load, code that nothing awaits failed{Place(exception)} with {exception.GetType().Name}.");
+            Console.Error.WriteLine($"After the load, code that nothing awaits {ErrorKind.SayFailed(exception)}.");
             Environment.ExitCode = Environment.ExitCode == ExitCode.Passed ? ExitCode.Failed : Environment.ExitCode;
         }
 
         return true;
     }
 
-    private static string Place(Exception exception) => ErrorKind.Locate(exception) is { } line ? $" at {line}" : "";
-
     private static Problem Describe(Exception exception) =>
-        new($"Code that nothing awaits failed{Place(exception)} with {exception.GetType().Name}: "
-            + $"{ErrorKind.GetMessage(exception).TrimEnd('.')}.")
+        new($"Code that nothing awaits {ErrorKind.SayFailed(exception)}: {ErrorKind.GetMessage(exception).TrimEnd('.')}.")
         {
             Advice = "Return a task from it, and await that. In place of ForEach(async …), use foreach or Task.WhenAll.",
             Code = ProblemCode.Unhandled,

@@ -255,6 +255,6 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
             {
                 Advice = "Make it observe its cancellation token, or raise the plan's setUpTimeout or grace.",
             }
-            : new Problem($"{what} failed{(ErrorKind.Locate(exception) is { } line ? $" at {line}" : "")} with {exception.GetType().Name}: {message}.");
+            : new Problem($"{what} {ErrorKind.SayFailed(exception)}: {message}.");
     }
 }
