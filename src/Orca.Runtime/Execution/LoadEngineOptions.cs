@@ -73,3 +73,6 @@ internal sealed record ScenarioTest(Scenario Scenario, ILoadTest Test, IConfigur
         return map.TargetMethods[Array.FindIndex(map.InterfaceMethods, method => method.Name == hook)]?.DeclaringType != typeof(ILoadTest);
     }
 }
+
+/// <summary>A test that only sends the requests of a URL or a .http file.</summary>
+internal interface ITestWithoutCode : ILoadTest;

@@ -22,7 +22,7 @@ internal sealed class ScenarioLoad : IDisposable
         Scenario = test.Scenario;
         Test = test.Test;
         (StartsUsers, StopsUsers) = (test.StartsUsers, ScenarioTest.Implements(test.Test, nameof(ILoadTest.StopUserAsync)));
-        (HasCode, CleanUpTime) = (test.Test is not Requests.RequestsTest, options.Plan.CleanUpTime);
+        (HasCode, CleanUpTime) = (test.Test is not ITestWithoutCode, options.Plan.CleanUpTime);
         Lifecycle = new(this, options);
         Cover = new(options.Plan, Scenario.Name);
         Recorder = options.Recorder[index];

@@ -10,7 +10,7 @@ using Orca.Execution.Users;
 namespace Orca.Execution.Requests;
 
 /// <summary>The built-in test for a URL or a .http file. An iteration sends all requests in order, each as a step.</summary>
-internal class RequestsTest : ILoadTest
+internal class RequestsTest : ITestWithoutCode
 {
     private const string MissingValue = "MissingValue";
 
