@@ -154,7 +154,7 @@ internal abstract partial class UserLoop
             recorder.Rejected(Part, response, service, response - clock.Nanoseconds(thinkTime));
         }
 
-        Load.Stages?.Iteration(IterationDue, now, thinkTime, kind, isArrival: this is Schedulers.ArrivalUser);
+        Load.Stages?.Iteration(IterationDue, now, thinkTime, kind, isArrival: !RepeatsByItself);
         var hasFailed = kind is not null && RecordFailure(failure, description, isInterrupted: false);
         if (Part == MeasuredPart.WarmUp && PartAt(now) == MeasuredPart.Measured)
         {
