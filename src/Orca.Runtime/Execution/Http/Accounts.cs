@@ -32,7 +32,7 @@ internal sealed class Accounts
             { User: { } user } => new Accounts([new(user, auth.Password ?? "")]),
             { Accounts: HttpAuth.ProcessAccount } => new Accounts([Account.OfProcess]),
             { Accounts: { } file } => ReadFile(options.DataFolder, file),
-            _ when RequestHeaders.CredentialsOf(options.Plan.Target!) is { } given && NameRules.IsAccount(given.UserName) =>
+            _ when Origins.CredentialsOf(options.Plan.Target!) is { } given && NameRules.IsAccount(given.UserName) =>
                 new Accounts([new(given.UserName, given.Password)]),
             _ => None,
         };

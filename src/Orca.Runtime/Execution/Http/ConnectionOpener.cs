@@ -17,7 +17,7 @@ namespace Orca.Execution.Http;
 /// </remarks>
 internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, HttpConnections connections)
 {
-    private static readonly HttpRequestOptionsKey<RequestMeter> Meter = new("Orca.Meter");
+    private static readonly HttpRequestOptionsKey<ISendMeter> Meter = new("Orca.Meter");
 
     // Not in the request's options, which aren't thread-safe: it may get another connection, and end while this one is being opened.
     private static readonly ConditionalWeakTable<HttpRequestMessage, Opening> ByRequest = [];
@@ -25,7 +25,7 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
     private ImmutableDictionary<(string, int), Opening> _lastHttp2 = ImmutableDictionary<(string, int), Opening>.Empty;
 
     /// <summary>Prepares a request before it is sent, if it can use HTTP/2.</summary>
-    public static void Track(HttpRequestMessage request, RequestMeter meter)
+    public static void Track(HttpRequestMessage request, ISendMeter meter)
     {
         if (CanUseHttp2(request))
         {
@@ -177,4 +177,10 @@ internal sealed record Opening(long Began, long? Resolved, long Connected)
 
     /// <summary>Returns how much of the opening came after a timestamp.</summary>
     public long After(long timestamp) => Math.Max(0, Ended - Math.Max(Began, timestamp));
+}
+
+/// <summary>Is told each time an HTTP/2 request has its stream, with the connection to its host that was opened last.</summary>
+internal interface ISendMeter
+{
+    void Sending(Opening? last);
 }

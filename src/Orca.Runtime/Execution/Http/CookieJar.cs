@@ -103,7 +103,7 @@ internal sealed class CookieJar(TimeProvider time, Uri target) : UserCookies
         }
 
         var host = address is null ? target : new Uri(target, address);
-        if (host == ScenarioHttp.NoTarget)
+        if (host == Origins.NoTarget)
         {
             throw new ArgumentException("The plan names no target, so pass the address that the cookie is for.", nameof(address));
         }

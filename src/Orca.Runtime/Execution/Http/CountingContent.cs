@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using Orca.Execution.Streams;
 
 namespace Orca.Execution.Http;
@@ -25,6 +26,15 @@ internal sealed class CountingContent : HttpContent
 
     /// <summary>Gets whether the body has begun and not ended, as while a gRPC client streams.</summary>
     public bool IsSending { get; private set; }
+
+    /// <summary>Returns whether a request's body can be produced a second time.</summary>
+    public static bool CanRepeat(HttpContent? body) => body switch
+    {
+        null or ByteArrayContent or ReadOnlyMemoryContent or JsonContent => true,
+        CountingContent counting => CanRepeat(counting.Inner),
+        MultipartContent parts => parts.All(CanRepeat),
+        _ => false,
+    };
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
         SerializeToStreamAsync(stream, context, CancellationToken.None);

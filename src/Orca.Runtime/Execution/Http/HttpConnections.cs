@@ -97,7 +97,7 @@ internal sealed class HttpConnections : IDisposable
         UseProxy = _settings.Proxy != HttpSettings.ProxyNone,
         Proxy = Routes.Around(Proxy is null
             ? _machineProxy
-            : new WebProxy($"{Proxy.Scheme}://{Proxy.Authority}") { Credentials = RequestHeaders.CredentialsOf(Proxy) }),
+            : new WebProxy($"{Proxy.Scheme}://{Proxy.Authority}") { Credentials = Origins.CredentialsOf(Proxy) }),
         Credentials = credentials,
         ResponseHeaderEncodingSelector = credentials is null ? null : Handshake.ChooseEncoding,
 

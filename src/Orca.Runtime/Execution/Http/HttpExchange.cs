@@ -115,7 +115,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
             request.Content = new CountingContent(content);
         }
 
-        if (request.Version.Major == 1 && !KeepAlive.CanRepeat(request.Content))
+        if (request.Version.Major == 1 && !CountingContent.CanRepeat(request.Content))
         {
             _scenario.Connections.KeepAliveOf(request.RequestUri!).TurnOff();
         }
@@ -294,7 +294,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
 
         response.Dispose();
         _scenario.CheckAddress(to);
-        _ownCookies = HttpRedirect.IsSameOrigin(request.RequestUri!, to) ? _ownCookies : null;
+        _ownCookies = Origins.AreSame(request.RequestUri!, to) ? _ownCookies : null;
         http.Recent.Redirecting(request, to);
         HttpRedirect.Follow(request, response.StatusCode, to);
         _scenario.Headers.Redirected(request);
@@ -328,7 +328,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         var hasMetClose = _scenario.Transport is null && _response is null && !_hasResent && !_ct.IsCancellationRequested
             && (close is not null || (_meter.IsOnUsedHttp2 && KeepAlive.IsEndOfHttp2(failure)));
         var wasSent = close?.WasSent ?? true;
-        var isSafe = hasMetClose && KeepAlive.CanRepeat(_request!.Content) && (!wasSent || KeepAlive.IsIdempotent(_request.Method));
+        var isSafe = hasMetClose && CountingContent.CanRepeat(_request!.Content) && (!wasSent || KeepAlive.IsIdempotent(_request.Method));
         if (!isSafe && failure.GetBaseException() is not UnprocessedException)
         {
             Fail(failure, hasMetClose);
@@ -390,7 +390,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
             own = null;
         }
 
-        if (!HttpRedirect.IsSameOrigin(request.RequestUri!, _scenario.Target) || !sampler.Pick())
+        if (!Origins.AreSame(request.RequestUri!, _scenario.Target) || !sampler.Pick())
         {
             return null;
         }

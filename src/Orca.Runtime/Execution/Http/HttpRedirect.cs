@@ -10,9 +10,6 @@ internal static class HttpRedirect
     /// <summary>Returns whether a header must not reach another origin than the one that it was set for.</summary>
     public static bool IsForOneOrigin(string header) => OriginHeaders.Contains(header, StringComparer.OrdinalIgnoreCase);
 
-    public static bool IsSameOrigin(Uri one, Uri other) =>
-        one.Port == other.Port && one.IdnHost == other.IdnHost && (one.Scheme is "https" or "wss") == (other.Scheme is "https" or "wss");
-
     /// <summary>Returns the address that a response redirects to, or null if it names none that HTTP can reach.</summary>
     public static Uri? Destination(Uri from, HttpResponseMessage response)
     {
@@ -28,7 +25,7 @@ internal static class HttpRedirect
     /// <summary>Changes a request to the one that a redirect asks for.</summary>
     public static void Follow(HttpRequestMessage request, HttpStatusCode status, Uri to)
     {
-        if (!IsSameOrigin(request.RequestUri!, to))
+        if (!Origins.AreSame(request.RequestUri!, to))
         {
             Array.ForEach(OriginHeaders, header => request.Headers.Remove(header));
         }

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Net.Sockets;
 
 namespace Orca.Execution.Http;
@@ -27,15 +26,6 @@ internal sealed class KeepAlive
     private volatile bool _isOff;
 
     public static bool IsIdempotent(HttpMethod method) => method.Method is "GET" or "HEAD" or "PUT" or "DELETE" or "OPTIONS" or "TRACE" or "QUERY";
-
-    /// <summary>Returns whether a request's body can be produced a second time.</summary>
-    public static bool CanRepeat(HttpContent? body) => body switch
-    {
-        null or ByteArrayContent or ReadOnlyMemoryContent or JsonContent => true,
-        CountingContent counting => CanRepeat(counting.Inner),
-        MultipartContent parts => parts.All(CanRepeat),
-        _ => false,
-    };
 
     /// <summary>Returns whether an HTTP/2 request failed because its connection ended or didn't take it, without an error of the protocol.</summary>
     public static bool IsEndOfHttp2(Exception failure) => failure is HttpRequestException { HttpRequestError: not (HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError) }

@@ -45,7 +45,7 @@ internal sealed class RecentRequests(UserHttp http)
             Keep(WithBody(request));
         }
 
-        if (!HttpRedirect.IsSameOrigin(request.RequestUri!, to))
+        if (!Origins.AreSame(request.RequestUri!, to))
         {
             _ofOtherOrigin = (Header("Authorization") ?? _ofOtherOrigin.Authorization, Header("Cookie") ?? _ofOtherOrigin.Cookie);
         }

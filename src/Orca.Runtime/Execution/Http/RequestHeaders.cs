@@ -35,12 +35,6 @@ internal sealed class RequestHeaders
         (_target, _compression, _proxyAuthorization) = (target, settings.Compression, proxy?.Scheme is "http" or "https" ? Basic(proxy) : null);
     }
 
-    /// <summary>Returns the <c>user:password@</c> of an address, or null.</summary>
-    public static NetworkCredential? CredentialsOf(Uri address) =>
-        address.OriginalString.Contains('@', StringComparison.Ordinal) && address.UserInfo is { Length: > 0 } text && text.Split(':', 2) is var parts
-            ? new(Uri.UnescapeDataString(parts[0]), Uri.UnescapeDataString(parts.ElementAtOrDefault(1) ?? ""))
-            : null;
-
     /// <summary>Adds the headers of a new request. Its redirects inherit them.</summary>
     public void AddDefaults(HttpRequestMessage request)
     {
@@ -48,7 +42,7 @@ internal sealed class RequestHeaders
         var hasOwn = headers.NonValidated.Count > 0;
         foreach (var (name, value, isForTarget) in _defaults)
         {
-            if ((hasOwn && headers.NonValidated.Contains(name)) || (isForTarget && !HttpRedirect.IsSameOrigin(request.RequestUri!, _target!)))
+            if ((hasOwn && headers.NonValidated.Contains(name)) || (isForTarget && !Origins.AreSame(request.RequestUri!, _target!)))
             {
                 continue;
             }
@@ -69,7 +63,7 @@ internal sealed class RequestHeaders
     /// <summary>Removes the plan's secret headers from a request that a redirect has led away from the target.</summary>
     public void Redirected(HttpRequestMessage request)
     {
-        if (_secret.Count == 0 || HttpRedirect.IsSameOrigin(request.RequestUri!, _target!))
+        if (_secret.Count == 0 || Origins.AreSame(request.RequestUri!, _target!))
         {
             return;
         }
@@ -88,7 +82,7 @@ internal sealed class RequestHeaders
     public void AddCredentials(HttpRequestMessage request)
     {
         // Basic would give away a password that the plan's log-in protects.
-        if (!_logsIn || !HttpRedirect.IsSameOrigin(request.RequestUri!, _target!))
+        if (!_logsIn || !Origins.AreSame(request.RequestUri!, _target!))
         {
             AddMissing(request, "Authorization", Basic(request.RequestUri!));
         }
@@ -111,5 +105,5 @@ internal sealed class RequestHeaders
     }
 
     private static string? Basic(Uri address) =>
-        CredentialsOf(address) is { } credentials ? $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{credentials.UserName}:{credentials.Password}"))}" : null;
+        Origins.CredentialsOf(address) is { } credentials ? $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{credentials.UserName}:{credentials.Password}"))}" : null;
 }

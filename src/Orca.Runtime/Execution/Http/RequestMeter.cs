@@ -9,7 +9,7 @@ using Orca.Plans;
 namespace Orca.Execution.Http;
 
 /// <summary>Times the requests of an exchange, decides whether each has failed, and records it once.</summary>
-internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
+internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : ISendMeter
 {
     // .NET makes one more attempt. If that fails, its exception doesn't tell whether the server has processed the request.
     private const int MaxAttempts = 3;
@@ -135,7 +135,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http)
     /// <summary>Called each time .NET gets the request, with whether it will be alone on its connection.</summary>
     public void Transmitting(bool isAlone) => (_attempts, _isAlone) = (0, isAlone);
 
-    /// <summary>Called each time an HTTP/2 request has its stream, with the connection to its host that was opened last.</summary>
     /// <exception cref="UnprocessedException">The request needs a connection for itself.</exception>
     public void Sending(Opening? last)
     {

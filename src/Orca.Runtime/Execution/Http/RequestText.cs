@@ -17,7 +17,7 @@ internal static class RequestText
 
     /// <summary>Returns an address with its query, and with its origin unless that is the target's.</summary>
     public static string Address(Uri address, Uri target) =>
-        HttpRedirect.IsSameOrigin(address, target)
+        Origins.AreSame(address, target)
             ? address.PathAndQuery
             : $"{address.Scheme}://{address.Authority}{address.PathAndQuery}";
 

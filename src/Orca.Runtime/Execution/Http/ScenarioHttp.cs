@@ -7,8 +7,6 @@ namespace Orca.Execution.Http;
 /// <summary>What the requests of a scenario's users share: settings, connections, and the handlers of the test. Thread-safe after the setup.</summary>
 internal sealed class ScenarioHttp : IDisposable
 {
-    public static readonly Uri NoTarget = new("http://target-not-set.invalid/");
-
     private readonly ScenarioLoad _load;
     private readonly LoadEngineOptions _options;
     private readonly Func<HttpMessageHandler>? _createTransport;
@@ -17,7 +15,7 @@ internal sealed class ScenarioHttp : IDisposable
 
     public ScenarioHttp(ScenarioLoad load, LoadEngineOptions options, ScenarioTest test)
     {
-        (_load, _options, Settings, Target) = (load, options, test.Scenario.Http, options.Plan.Target ?? NoTarget);
+        (_load, _options, Settings, Target) = (load, options, test.Scenario.Http, options.Plan.Target ?? Origins.NoTarget);
         Connections = new(Settings, options.DataFolder, options.Clock, test.Parameters[TlsFiles.PasswordParameter], options.Plan.Target)
         {
             Record = RecordConnection,
@@ -89,7 +87,7 @@ internal sealed class ScenarioHttp : IDisposable
         ArgumentNullException.ThrowIfNull(transport);
         ThrowIfInUse();
         Transport?.Dispose();
-        (Transport, Target) = (new(transport), Target == NoTarget ? new("http://localhost/") : Target);
+        (Transport, Target) = (new(transport), Target == Origins.NoTarget ? new("http://localhost/") : Target);
         while (transport is DelegatingHandler { InnerHandler: { } inner })
         {
             transport = inner;
@@ -121,7 +119,7 @@ internal sealed class ScenarioHttp : IDisposable
             throw new InvalidOperationException($"AllowedTargets of this drone ({_load.Targets}) does not allow {address.Host}:{address.Port}.");
         }
 
-        if (ReferenceEquals(Target, NoTarget) && address.Host == NoTarget.Host)
+        if (ReferenceEquals(Target, Origins.NoTarget) && address.Host == Origins.NoTarget.Host)
         {
             throw new InvalidOperationException(
                 $"'{address.PathAndQuery}' is a relative address and the plan names no target. Set \"target\" in the plan, or request an absolute address.");
@@ -136,7 +134,7 @@ internal sealed class ScenarioHttp : IDisposable
     /// <summary>Notes the first request to the target's server that has lost a part of the target's path.</summary>
     public void NoteLostPath(HttpRequestMessage request)
     {
-        if (_targetPath is not { } path || !HttpRedirect.IsSameOrigin(request.RequestUri!, Target))
+        if (_targetPath is not { } path || !Origins.AreSame(request.RequestUri!, Target))
         {
             return;
         }

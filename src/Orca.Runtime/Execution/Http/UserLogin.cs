@@ -27,7 +27,7 @@ internal sealed class UserLogin(ScenarioHttp scenario, HttpAuth auth, Account? a
     private bool IsOnlyNtlm => auth.Scheme == AuthScheme.Ntlm || (Accounts.UsesManagedNtlm && account?.Name.Contains('\\') == true);
 
     /// <summary>Returns whether the log-in applies to a request. The test's own header wins over Basic and Digest.</summary>
-    public bool AppliesTo(HttpRequestMessage request) => HttpRedirect.IsSameOrigin(request.RequestUri!, scenario.Target)
+    public bool AppliesTo(HttpRequestMessage request) => Origins.AreSame(request.RequestUri!, scenario.Target)
         && (auth.IsForConnections || !request.Headers.NonValidated.Contains(Header));
 
     /// <summary>Sends a request until it is no longer challenged, and leaves it as it was, because a redirect sends it again.</summary>
@@ -78,7 +78,7 @@ internal sealed class UserLogin(ScenarioHttp scenario, HttpAuth auth, Account? a
     {
         var isOfScheme = authType.Equals("NTLM", StringComparison.OrdinalIgnoreCase)
             || (!IsOnlyNtlm && authType.Equals("Negotiate", StringComparison.OrdinalIgnoreCase));
-        return isOfScheme && HttpRedirect.IsSameOrigin(uri, scenario.Target) ? account?.ToCredential() : null;
+        return isOfScheme && Origins.AreSame(uri, scenario.Target) ? account?.ToCredential() : null;
     }
 
     private static string HostOf(Uri address)
