@@ -18,7 +18,7 @@ internal sealed class Accounts
     /// <summary>Gets whether .NET does NTLM itself. Its Negotiate then ends if Kerberos fails, instead of going on with NTLM.</summary>
     public static bool UsesManagedNtlm => AppContext.TryGetSwitch(ManagedNtlm, out var isOn) && isOn;
 
-    public static Outcome<Accounts> Read(HttpAuth auth, LoadEngineOptions options)
+    public static Outcome<Accounts> Read(HttpAuth auth, Uri? target, IReadOnlyDictionary<string, string> secrets, string dataFolder)
     {
         // Otherwise, each drone on Linux would need gss-ntlmssp.
         if (auth.IsForConnections && !OperatingSystem.IsWindows() && !AppContext.TryGetSwitch(ManagedNtlm, out _))
@@ -28,11 +28,11 @@ internal sealed class Accounts
 
         return auth switch
         {
-            { User: { } user, PasswordSecret: { } secret } => new Accounts([new(user, options.Secrets[secret])]),
+            { User: { } user, PasswordSecret: { } secret } => new Accounts([new(user, secrets[secret])]),
             { User: { } user } => new Accounts([new(user, auth.Password ?? "")]),
             { Accounts: HttpAuth.ProcessAccount } => new Accounts([Account.OfProcess]),
-            { Accounts: { } file } => ReadFile(options.DataFolder, file),
-            _ when Origins.CredentialsOf(options.Plan.Target!) is { } given && NameRules.IsAccount(given.UserName) =>
+            { Accounts: { } file } => ReadFile(dataFolder, file),
+            _ when Origins.CredentialsOf(target!) is { } given && NameRules.IsAccount(given.UserName) =>
                 new Accounts([new(given.UserName, given.Password)]),
             _ => None,
         };

@@ -126,10 +126,7 @@ internal sealed class ScenarioHttp : IDisposable
         }
     }
 
-    public void NoteNoNtlm() => _load.Recorder.Note(
-        "no ntlm",
-        "No log-in was sent, because the target offers Negotiate but not NTLM. Use --auth negotiate with a Kerberos account such as "
-        + @"name@CORP.EXAMPLE: outside Windows, CORP\name works only with NTLM.");
+    public UserLogin CreateLogin(HttpAuth auth, Account? account) => new(auth, account, Target, Connections.Routes, _load.Recorder);
 
     /// <summary>Notes the first request to the target's server that has lost a part of the target's path.</summary>
     public void NoteLostPath(HttpRequestMessage request)
@@ -193,7 +190,7 @@ internal sealed class ScenarioHttp : IDisposable
             return null;
         }
 
-        if (!Accounts.Read(auth, _options).TryGet(out var accounts, out var problems))
+        if (!Accounts.Read(auth, _options.Plan.Target, _options.Secrets, _options.DataFolder).TryGet(out var accounts, out var problems))
         {
             return problems[0];
         }

@@ -40,7 +40,7 @@ internal sealed class UserHttp : IDisposable
             DefaultRequestVersion = settings.Version,
             DefaultVersionPolicy = settings.Version.Major > 1 ? HttpVersionPolicy.RequestVersionExact : HttpVersionPolicy.RequestVersionOrLower,
         };
-        Login = settings.Auth is { } auth ? new(user.Load.Http, auth, user.Load.Http.Accounts.Of(user.Number)) : null;
+        Login = settings.Auth is { } auth ? user.Load.Http.CreateLogin(auth, user.Load.Http.Accounts.Of(user.Number)) : null;
         if (user.Load.Http.FirstCookies is { Count: > 0 } first)
         {
             Cookies.BeginWith(first);
@@ -128,7 +128,7 @@ internal sealed class UserHttp : IDisposable
         {
             if (Login!.Account != account)
             {
-                Login = new(_user.Load.Http, auth, account);
+                Login = _user.Load.Http.CreateLogin(auth, account);
                 ReturnConnections();
             }
         }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Orca.Measurement;
 using Orca.Plans;
 
 namespace Orca.Execution.Http;
@@ -9,7 +10,7 @@ namespace Orca.Execution.Http;
 /// <remarks>
 /// NTLM and Negotiate need all their rounds on one connection, so .NET's handler does them, with this object's credentials.
 /// </remarks>
-internal sealed class UserLogin(ScenarioHttp scenario, HttpAuth auth, Account? account) : ICredentials
+internal sealed class UserLogin(HttpAuth auth, Account? account, Uri target, Routes routes, ScenarioRecorder recorder) : ICredentials
 {
     private const string Header = "Authorization";
 
@@ -27,7 +28,7 @@ internal sealed class UserLogin(ScenarioHttp scenario, HttpAuth auth, Account? a
     private bool IsOnlyNtlm => auth.Scheme == AuthScheme.Ntlm || (Accounts.UsesManagedNtlm && account?.Name.Contains('\\') == true);
 
     /// <summary>Returns whether the log-in applies to a request. The test's own header wins over Basic and Digest.</summary>
-    public bool AppliesTo(HttpRequestMessage request) => Origins.AreSame(request.RequestUri!, scenario.Target)
+    public bool AppliesTo(HttpRequestMessage request) => Origins.AreSame(request.RequestUri!, target)
         && (auth.IsForConnections || !request.Headers.NonValidated.Contains(Header));
 
     /// <summary>Sends a request until it is no longer challenged, and leaves it as it was, because a redirect sends it again.</summary>
@@ -47,7 +48,7 @@ internal sealed class UserLogin(ScenarioHttp scenario, HttpAuth auth, Account? a
         var own = Handshake.ReadAuthorization(request);
 
         // Without this header, .NET asks DNS for the name of the service.
-        var addsHost = auth.IsForConnections && scenario.Connections.Routes.Leads(request.RequestUri!)
+        var addsHost = auth.IsForConnections && routes.Leads(request.RequestUri!)
             && !request.Headers.NonValidated.Contains("Host")
                 && request.Headers.TryAddWithoutValidation("Host", HostOf(request.RequestUri!));
         try
@@ -78,7 +79,7 @@ internal sealed class UserLogin(ScenarioHttp scenario, HttpAuth auth, Account? a
     {
         var isOfScheme = authType.Equals("NTLM", StringComparison.OrdinalIgnoreCase)
             || (!IsOnlyNtlm && authType.Equals("Negotiate", StringComparison.OrdinalIgnoreCase));
-        return isOfScheme && Origins.AreSame(uri, scenario.Target) ? account?.ToCredential() : null;
+        return isOfScheme && Origins.AreSame(uri, target) ? account?.ToCredential() : null;
     }
 
     private static string HostOf(Uri address)
@@ -107,7 +108,10 @@ internal sealed class UserLogin(ScenarioHttp scenario, HttpAuth auth, Account? a
         }
         else if (response.StatusCode == HttpStatusCode.Unauthorized && IsOnlyNtlm && OffersOnlyNegotiate(response))
         {
-            scenario.NoteNoNtlm();
+            recorder.Note(
+                "no ntlm",
+                "No log-in was sent, because the target offers Negotiate but not NTLM. Use --auth negotiate with a Kerberos account such as "
+                + @"name@CORP.EXAMPLE: outside Windows, CORP\name works only with NTLM.");
         }
 
         return response;
