@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Orca.Measurement;
-using Orca.Results.Console;
 
 namespace Orca.Results;
 
@@ -50,8 +49,6 @@ public sealed record MetricStatistics
     /// <summary>Gets the histogram of a distribution, from the smallest value; decimals are in millionths. Only available from <see cref="RunInterval.GetDetails"/>; otherwise empty.</summary>
     [JsonIgnore]
     public ImmutableArray<BucketStatistics> Buckets { get; init; } = [];
-
-    internal string Format(double? value) => value is { } known ? Figures.InUnit(known, Unit ?? "") : "–";
 
     internal static MetricStatistics Create(string name, MetricMeasurement metric, double seconds, bool withBuckets)
     {

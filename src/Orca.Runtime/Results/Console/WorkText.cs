@@ -34,4 +34,7 @@ internal static class WorkText
             yield return $"{Figures.Percent(work.Stuck)} stuck";
         }
     }
+
+    public static string Format(this MetricStatistics metric, double? value) =>
+        value is { } known ? Figures.InUnit(known, metric.Unit ?? "") : "–";
 }
