@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Orca.Measurement;
 using Orca.Results.Merging;
-using Orca.Results.Series;
 
 namespace Orca.Results;
 
@@ -58,9 +57,6 @@ public sealed record RunInterval
     /// <summary>Gets the length of the interval in seconds. Never zero, so you can divide by it.</summary>
     [JsonIgnore]
     public double Seconds => Math.Max((To - From).TotalSeconds, 1e-7);
-
-    /// <summary>Returns the values of all named series: those that follow from <see cref="Drones"/>, and <see cref="Series"/>.</summary>
-    internal IEnumerable<SeriesValue> GetAllSeries() => [.. DroneSeries.FromFigures(Drones), .. Series];
 
     /// <summary>Computes all figures of a scenario in this interval, with steps, checks, metrics, and the histograms of all times.</summary>
     /// <param name="scenario">An item of <see cref="Scenarios"/> or <see cref="WarmUp"/>.</param>

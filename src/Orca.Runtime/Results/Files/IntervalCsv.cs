@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Orca.Results.Series;
 
 namespace Orca.Results.Files;
 
