@@ -126,12 +126,6 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
     }
 }
 
-/// <summary>One life of a drone. A restarted drone has a new one.</summary>
-internal sealed record MemberKey(string Drone, string Life);
-
-/// <summary>How long the work of one member waited for a thread.</summary>
-internal sealed record MemberDelay(MemberKey Member, Histogram Delay);
-
 /// <summary>The work of one member between two snapshots.</summary>
 /// <param name="Member">The member.</param>
 /// <param name="Earlier">The earlier snapshot, or null for the start of the run.</param>
