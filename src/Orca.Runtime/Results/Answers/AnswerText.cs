@@ -18,10 +18,10 @@ internal static class AnswerText
         var unfolded = table.Rows.Length <= MostUnfoldedRows ? MostUnfoldedRows : Math.Min(clear, MostUnfoldedRows);
         string[] paragraphs =
         [
-            $"{MarkdownTable.GetIcon(answer.Tone)} **{label}.** {SummaryFile.Escape(answer.Sentence)}",
-            string.Join('\n', answer.Notes.Select(note => $"- {SummaryFile.Escape(note)}")),
+            $"{MarkdownTable.GetIcon(answer.Tone)} **{label}.** {MarkdownTable.Escape(answer.Sentence)}",
+            string.Join('\n', answer.Notes.Select(note => $"- {MarkdownTable.Escape(note)}")),
             .. MarkdownTable.Write(table, (_, index) => index < unfolded, LongestTable),
-            SummaryFile.Escape(answer.Scope),
+            MarkdownTable.Escape(answer.Scope),
         ];
         return string.Join("\n\n", paragraphs.Where(text => text.Length > 0)) + "\n";
     }

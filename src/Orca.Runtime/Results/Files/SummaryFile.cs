@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Orca.Results.Console;
 using Orca.Results.Views;
+using static Orca.Results.Views.MarkdownTable;
 
 namespace Orca.Results.Files;
 
@@ -81,17 +82,6 @@ internal static partial class SummaryFile
     private static string Totals(RunReport report) => $"{report.Name}: {report.Verdict.ToString().ToLowerInvariant()}. " + (report.StartTime is null
         ? $"Run {report.RunId} never began."
         : $"{Figures.Count(report.Totals.Finished, "iteration")} at {Figures.Rate(report.Totals.Rate)}, {Figures.Count(report.Totals.Failed)} failed, in {Figures.Clock(report.RunTime)} on {Figures.Count(report.Drones.Length, "drone")}.");
-
-    // GitHub finds mentions and references to issues also after a backslash, but not across a word joiner.
-    public static string Escape(string text) => SpecialCharacters().Replace(PlainText.OneLine(text.ReplaceLineEndings(" ")), static found => found.Value switch
-    {
-        "<" => "&lt;",
-        "@" or "#" => $"\\{found.Value}&#8288;",
-        _ => $"\\{found.Value}",
-    });
-
-    [GeneratedRegex(@"[\\`*_|\[\]~<&@#$]|(?<=^\s*)[-+>]|(?<=^\s*\d+)[.)](?=\s)")]
-    private static partial Regex SpecialCharacters();
 
     [GeneratedRegex("`+")]
     private static partial Regex Backticks();

@@ -1,3 +1,4 @@
+using Orca.Results.Console;
 using Orca.Results.Files.Page;
 
 namespace Orca.Results.Views;
@@ -39,6 +40,14 @@ internal static class HtmlTable
         }
 
         page.AppendMarkup(table.IsFolded ? "</details>\n" : "</div>\n");
+    }
+
+    /// <summary>Creates a button that shows a period of the run in the charts.</summary>
+    public static Trusted PeriodButton(TimeSpan from, TimeSpan to)
+    {
+        var text = from == to ? Figures.Clock(from) : $"{Figures.Clock(from)}–{Figures.Clock(to)}";
+        var period = FormattableString.Invariant($"data-from=\"{from.TotalSeconds:0.###}\" data-to=\"{to.TotalSeconds:0.###}\"");
+        return new($"<button class=\"when\" type=\"button\" {period} title=\"Show in charts\">{text}</button>");
     }
 
     private static void WriteRows(Table table, Markup page)

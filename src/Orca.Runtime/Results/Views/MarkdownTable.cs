@@ -1,10 +1,10 @@
+using System.Text.RegularExpressions;
 using Orca.Results.Console;
-using static Orca.Results.Files.SummaryFile;
 
 namespace Orca.Results.Views;
 
 /// <summary>Writes a table as GitHub's Markdown, short enough for a comment on a pull request.</summary>
-internal static class MarkdownTable
+internal static partial class MarkdownTable
 {
     private const int LongestCell = 200;
 
@@ -65,6 +65,18 @@ internal static class MarkdownTable
     }
 
     public static string GetIcon(Tone tone) => tone switch { Tone.Good => "✅", Tone.Bad => "❌", Tone.Doubtful => "⚠️", _ => "❔" };
+
+    // GitHub finds mentions and references to issues also after a backslash, but not across a word joiner.
+    public static string Escape(string text) =>
+        SpecialCharacters().Replace(PlainText.OneLine(text.ReplaceLineEndings(" ")), static found => found.Value switch
+        {
+            "<" => "&lt;",
+            "@" or "#" => $"\\{found.Value}&#8288;",
+            _ => $"\\{found.Value}",
+        });
+
+    [GeneratedRegex(@"[\\`*_|\[\]~<&@#$]|(?<=^\s*)[-+>]|(?<=^\s*\d+)[.)](?=\s)")]
+    private static partial Regex SpecialCharacters();
 
     private static string Join(IEnumerable<string> cells) => $"| {string.Join(" | ", cells)} |";
 }

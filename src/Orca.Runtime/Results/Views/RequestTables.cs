@@ -81,7 +81,7 @@ internal static class RequestTables
         };
 
         static Cell SentAt(SlowRequest request) =>
-            Cell.Duration(request.At) with { Html = VerdictPart.PeriodButton(request.At, request.At) };
+            Cell.Duration(request.At) with { Html = HtmlTable.PeriodButton(request.At, request.At) };
 
         // A stored report can contain any text as the link.
         static Cell? Trace(SlowRequest request) => request.TraceId is not { } id ? null : new Cell(id)

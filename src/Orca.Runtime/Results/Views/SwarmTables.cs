@@ -65,7 +65,7 @@ internal static class SwarmTables
         var table = Table.Of("Events", report.Events,
         [
             new("run time", happened => happened.RunTime is { Ticks: >= 0 } time
-                ? Cell.Duration(time) with { Html = VerdictPart.PeriodButton(time, time) }
+                ? Cell.Duration(time) with { Html = HtmlTable.PeriodButton(time, time) }
                 : Cell.Figure("before", null)),
             new("clock", happened => happened.Time.UtcDateTime.ToString("HH:mm:ss", CultureInfo.InvariantCulture), Priority.Low),
             new("event", happened => new(happened.Text, IsGrave(happened.Kind) ? Tone.Bad : Tone.Plain)),

@@ -32,7 +32,7 @@ internal static class DiagnosisPart
 
     private static void Write(string label, DiagnosisFinding finding, bool hasCharts, Markup page)
     {
-        var when = hasCharts && finding.From is { } from ? VerdictPart.PeriodButton(from, finding.To ?? from) : Trusted.None;
+        var when = hasCharts && finding.From is { } from ? HtmlTable.PeriodButton(from, finding.To ?? from) : Trusted.None;
         page.Add($"<div class=\"card finding\"><small>{label}: {finding.Kind} {when}</small><h3>{finding.Text}</h3><ul>");
         foreach (var sentence in finding.Evidence)
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orca.Results.Console;
+using Orca.Results.Views;
 
 namespace Orca.Results.Files.Page;
 
@@ -56,18 +57,11 @@ internal static class VerdictPart
         }
     }
 
-    /// <summary>Creates a button that shows a period of the run in the charts.</summary>
-    public static Trusted PeriodButton(TimeSpan from, TimeSpan to)
-    {
-        var text = from == to ? Figures.Clock(from) : $"{Figures.Clock(from)}–{Figures.Clock(to)}";
-        return new(string.Create(CultureInfo.InvariantCulture, $"<button class=\"when\" type=\"button\" data-from=\"{from.TotalSeconds:0.###}\" data-to=\"{to.TotalSeconds:0.###}\" title=\"Show in charts\">{text}</button>"));
-    }
-
     private static Trusted Windows(VerdictReason reason)
     {
         const int most = 4;
         var more = reason.Windows.Length > most ? $" <small>and {reason.Windows.Length - most} more</small>" : "";
-        return new(string.Join(' ', reason.Windows.Take(most).Select(window => PeriodButton(window.From, window.To).Markup)) + more);
+        return new(string.Join(' ', reason.Windows.Take(most).Select(window => HtmlTable.PeriodButton(window.From, window.To).Markup)) + more);
     }
 
     private static void WriteMeta(RunReport report, Markup page, PageExtras extras)
@@ -126,7 +120,7 @@ internal static class VerdictPart
             var failedAt = threshold.Passed || threshold.Undecided ? null : threshold.FirstFailedAt;
             if (notes.Length > 0 || failedAt is not null)
             {
-                page.Add($"<small>{(failedAt is { } at ? new Trusted($"first failed at {PeriodButton(at, at).Markup} ") : Trusted.None)}{notes}</small>");
+                page.Add($"<small>{(failedAt is { } at ? new Trusted($"first failed at {HtmlTable.PeriodButton(at, at).Markup} ") : Trusted.None)}{notes}</small>");
             }
 
             page.Add($"</div>");
