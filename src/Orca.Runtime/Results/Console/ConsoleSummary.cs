@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orca.Results.Views;
 
 namespace Orca.Results.Console;
@@ -93,16 +92,6 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
     /// <summary>Writes a table below an empty line, with the margin of a summary; nothing if it has no rows.</summary>
     public static IEnumerable<string> WriteTable(Table table, ConsoleColors ink, int width) =>
         ConsoleTable.Write(table, ink, width - 1).SelectMany((line, i) => i == 0 ? ["", $" {line}"] : (string[])[$" {line}"]);
-
-    /// <summary>Gets a cause as text.</summary>
-    public static string Name(InvalidCause cause) => cause switch
-    {
-        InvalidCause.Generator => "generator",
-        InvalidCause.UsersExhausted => "users exhausted",
-        InvalidCause.DroneLost => "drone lost",
-        InvalidCause.Medium => "Redis connection",
-        _ => cause.ToString().ToLower(CultureInfo.InvariantCulture),
-    };
 
     private void WriteWrapped(string mark, string text, Func<string, string> paint)
     {

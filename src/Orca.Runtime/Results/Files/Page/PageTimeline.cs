@@ -43,6 +43,14 @@ internal static class PageTimeline
         }
     }
 
+    private static string NameOf(InvalidCause cause) => cause switch
+    {
+        InvalidCause.UsersExhausted => "users exhausted",
+        InvalidCause.DroneLost => "drone lost",
+        InvalidCause.Medium => "Redis connection",
+        _ => cause.ToString().ToLowerInvariant(),
+    };
+
     private static void WriteBands(RunReport report, List<RunInterval> intervals, Utf8JsonWriter json)
     {
         if (report.WarmUp > TimeSpan.Zero)
@@ -54,7 +62,7 @@ internal static class PageTimeline
         {
             foreach (var window in reason.Windows)
             {
-                Band("invalid", window.From, window.To, reason.Cause is { } cause ? ConsoleSummary.Name(cause) : "invalid", reason.Text);
+                Band("invalid", window.From, window.To, reason.Cause is { } cause ? NameOf(cause) : "invalid", reason.Text);
             }
         }
 
