@@ -90,8 +90,10 @@ internal sealed class SeriesOutput(OrcaOptions options, TimeProvider clock) : IR
 
         if (options.Console != ConsoleOutput.None)
         {
-            await ConsoleSink.ForStandardOutput(quiet: options.Console == ConsoleOutput.Verdict || !answer.ListsOnConsole)
-                .WriteAsync(answer, saved, CancellationToken.None).ConfigureAwait(false);
+            var withTable = options.Console != ConsoleOutput.Verdict && answer.ListsOnConsole;
+            await ConsoleSink.ForStandardOutput()
+                .WriteAsync((ink, width) => AnswerText.ToLines(answer, saved, withTable, ink, width), CancellationToken.None)
+                .ConfigureAwait(false);
         }
 
         return new(exitCode, null, [.. DistinctProblems]) { Answer = answer, Folder = saved };

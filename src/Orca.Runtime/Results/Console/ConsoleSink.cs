@@ -47,11 +47,11 @@ public sealed class ConsoleSink : IRunSink
 
     /// <inheritdoc/>
     public ValueTask EndAsync(RunReport report, CancellationToken ct) =>
-        WriteAsync(new ConsoleSummary(report, _ink, Math.Clamp(_width(), Column.LeastWidth, Column.LineWidth)).Write(_options.Quiet), ct);
+        WriteAsync((ink, width) => new ConsoleSummary(report, ink, width).Write(_options.Quiet), ct);
 
-    /// <summary>Writes the result of several runs.</summary>
-    internal ValueTask WriteAsync(Answers.Answer answer, string? folder, CancellationToken ct) =>
-        WriteAsync(Answers.AnswerText.ToLines(answer, folder, withTable: !_options.Quiet, _ink, Math.Clamp(_width(), Column.LeastWidth, Column.LineWidth)), ct);
+    /// <summary>Writes lines that are laid out for the sink's colors and width.</summary>
+    internal ValueTask WriteAsync(Func<ConsoleColors, int, IEnumerable<string>> layOut, CancellationToken ct) =>
+        WriteAsync(layOut(_ink, Math.Clamp(_width(), Column.LeastWidth, Column.LineWidth)), ct);
 
     // Some terminals report no width: assume a wide one.
     private static int TerminalWidth() => System.Console.WindowWidth is > 0 and var width ? width : Column.LineWidth;
