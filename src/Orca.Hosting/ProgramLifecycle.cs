@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
-using Orca.Execution;
+using Orca.Execution.Engine;
+using Orca.Execution.Users;
 using Orca.Hosting.Leaders;
 using Orca.Swarm;
 

@@ -1,4 +1,5 @@
-using Orca.Execution.Tuning;
+using Orca.Execution.Engine;
+using Orca.Execution.Warmup;
 using Orca.Isolation;
 using Orca.Results.Console;
 using Orca.Swarm;

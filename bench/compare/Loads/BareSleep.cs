@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Orca.Execution;
-using Orca.Execution.Tuning;
+using Orca.Execution.Platform;
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
 

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orca.Execution;
+using Orca.Execution.Engine;
+using Orca.Execution.Scenarios;
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
 using Orca.Plans;

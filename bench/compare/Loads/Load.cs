@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Orca.Execution;
-using Orca.Execution.Tuning;
+using Orca.Execution.Warmup;
 using Orca.Plans;
 
 namespace Orca.Compare.Loads;

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Microsoft.Diagnostics.NETCore.Client;
-using Orca.Execution.Http;
+using Orca.Execution.Connections;
 using Orca.Plans;
 
 namespace Orca.Diagnostics.EventPipe;

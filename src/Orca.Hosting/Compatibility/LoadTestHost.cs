@@ -6,6 +6,8 @@ using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Orca.Execution;
+using Orca.Execution.Engine;
+using Orca.Execution.Scenarios;
 using Orca.Isolation;
 using Orca.Measurement;
 using Orca.Packages;

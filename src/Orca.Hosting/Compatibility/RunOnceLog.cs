@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orca.Execution;
+using Orca.Execution.Engine;
 using Orca.Isolation;
 
 namespace Orca.Hosting;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
-using Orca.Execution.Http;
+using Orca.Execution.Connections;
 using Orca.Execution.Requests;
 using Orca.Hosting.Requests;
 using Orca.Plans;

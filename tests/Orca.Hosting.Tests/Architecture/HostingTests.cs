@@ -44,7 +44,7 @@ public sealed class HostingTests
             where !type.FullName.StartsWith("Orca.Hosting.Live.", StringComparison.Ordinal) && type.FullName != "Orca.Hosting.Commands.CommandOutput"
 
             // LoadTest.Create(args) tunes its process; ExtraThreads does nothing before that.
-            where !type.FullName.StartsWith("Orca.LoadTest/", StringComparison.Ordinal) && type.FullName is not ("Orca.Execution.Tuning.ExtraThreads" or "Orca.Execution.Tuning.OwnProcess")
+            where !type.FullName.StartsWith("Orca.LoadTest/", StringComparison.Ordinal) && type.FullName is not ("Orca.Execution.Platform.ExtraThreads" or "Orca.Execution.Engine.OwnProcess")
             from method in type.Methods
             where method.HasBody
 

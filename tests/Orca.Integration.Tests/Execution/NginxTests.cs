@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
-using Orca.Execution.Http;
+using Orca.Execution.Connections;
 using Orca.Plans;
 using Orca.TestKit;
 using Orca.TestKit.Servers;

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Orca.Execution;
 using Orca.Isolation;
 using Orca.Measurement;
 using Orca.Measurement.Wire;

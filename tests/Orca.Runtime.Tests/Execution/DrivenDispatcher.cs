@@ -1,4 +1,5 @@
 using Orca.Execution;
+using Orca.Execution.Platform;
 
 namespace Orca.Tests.Execution;
 

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Orca.Execution;
+using Orca.Execution.Users;
 
 namespace Orca.Tests.Execution;
 

@@ -1,4 +1,4 @@
-using Orca.Execution;
+using Orca.Execution.Engine;
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Plans.Schedule;

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Execution;
+using Orca.Execution.Scenarios;
 using Orca.Isolation;
 using Orca.Packages;
 using Orca.Plans;

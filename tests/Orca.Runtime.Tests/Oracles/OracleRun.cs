@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orca.Execution;
+using Orca.Execution.Engine;
 using Orca.Execution.Http;
+using Orca.Execution.Scenarios;
 using Orca.Measurement;
 using Orca.Measurement.Wire;
 using Orca.Plans;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.Loader;
 using System.Text;
-using Orca.Execution;
+using Orca.Execution.Engine;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Runs.Workers;

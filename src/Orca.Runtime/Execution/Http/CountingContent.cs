@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using Orca.Execution.Platform;
 using Orca.Execution.Streams;
 
 namespace Orca.Execution.Http;

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Orca.Execution.Platform;
 
 namespace Orca.Execution.Http;
 

@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Runtime.CompilerServices;
-using Orca.Execution.Sockets;
+using Orca.Execution.Connections;
+using Orca.Execution.Logins;
+using Orca.Execution.Platform;
 using Orca.Execution.Users;
 using Activity = System.Diagnostics.Activity;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
+using Orca.Execution.Connections;
 using Orca.Execution.Streams;
 using Orca.Execution.Users;
 using Orca.Measurement;

@@ -4,6 +4,7 @@ using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.RegularExpressions;
+using Orca.Execution.Logins;
 using Orca.Plans;
 
 namespace Orca.Execution.Http;

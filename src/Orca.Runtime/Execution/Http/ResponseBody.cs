@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
-using Orca.Execution.Sockets;
+using Orca.Execution.Platform;
 using Orca.Execution.Streams;
 
 namespace Orca.Execution.Http;

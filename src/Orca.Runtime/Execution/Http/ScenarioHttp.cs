@@ -1,5 +1,9 @@
 using System.Collections.Immutable;
 using System.Net;
+using Orca.Execution.Connections;
+using Orca.Execution.Logins;
+using Orca.Execution.Scenarios;
+using Orca.Execution.Users;
 using Orca.Plans;
 
 namespace Orca.Execution.Http;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
-using Orca.Execution.Sockets;
+using Orca.Execution.Logins;
+using Orca.Execution.Platform;
 using Orca.Execution.Users;
 using Orca.Plans;
 

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Configuration;
 using Orca.Execution.Http;
+using Orca.Execution.Scenarios;
 using Orca.Execution.Users;
 
 namespace Orca.Execution.Requests;

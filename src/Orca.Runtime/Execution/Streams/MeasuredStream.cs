@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orca.Execution.Scenarios;
 using Orca.Execution.Users;
 using Orca.Measurement;
 

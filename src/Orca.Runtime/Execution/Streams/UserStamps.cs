@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Orca.Execution.Scenarios;
 using Orca.Execution.Users;
 using Orca.Measurement;
 

@@ -1,3 +1,4 @@
+using Orca.Execution.Scenarios;
 using Orca.Measurement;
 using Orca.Plans;
 

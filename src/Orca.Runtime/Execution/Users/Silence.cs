@@ -1,3 +1,5 @@
+using Orca.Execution.Scenarios;
+
 namespace Orca.Execution.Users;
 
 /// <summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.WebSockets;
 using Orca.Execution.Http;
+using Orca.Execution.Scenarios;
 using Orca.Execution.Streams;
 using Orca.Measurement;
 using Orca.Plans;

@@ -1,3 +1,5 @@
+using Orca.Execution.Scenarios;
+
 namespace Orca.Execution.Users;
 
 /// <summary>Follows what one user is doing: when it only thinks, and since when it has made no progress. Thread-safe.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
-using Orca.Execution.Limits;
+using Orca.Execution.Platform;
+using Orca.Execution.Scenarios;
 using Orca.Measurement;
 
 namespace Orca.Execution.Users;

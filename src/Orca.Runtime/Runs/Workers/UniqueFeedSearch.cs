@@ -1,6 +1,6 @@
 using System.Reflection;
 using System.Runtime.Loader;
-using Orca.Execution.Tuning;
+using Orca.Execution.Warmup;
 
 namespace Orca.Runs.Workers;
 

@@ -12,8 +12,7 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Orca.Execution;
-using Orca.Execution.Http;
+using Orca.Execution.Connections;
 using Orca.Measurement;
 using Orca.Plans;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Headers;
-using Orca.Execution;
 using Orca.Execution.Http;
 using Orca.Plans;
 

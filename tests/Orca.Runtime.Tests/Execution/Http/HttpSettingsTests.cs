@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Orca.Execution.Http;
+using Orca.Execution.Connections;
 using Orca.Plans;
 using Orca.TestKit;
 

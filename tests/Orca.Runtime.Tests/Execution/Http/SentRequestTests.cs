@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Net.WebSockets;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Orca.Execution.Connections;
 using Orca.Execution.Http;
 using static Orca.Tests.Execution.Http.HttpRun;
 

@@ -1,3 +1,5 @@
+using Orca.Tests.Execution.Logins;
+
 namespace Orca.Tests.Execution.Http;
 
 /// <summary>Runs all HTTP tests again on .NET's own stream, as on systems other than Linux.</summary>

@@ -1,4 +1,3 @@
-using Orca.Execution;
 using Orca.Execution.Users;
 
 namespace Orca.Tests.Execution.Users;

@@ -1,4 +1,3 @@
-using Orca.Execution;
 using Orca.Execution.Users;
 using Orca.Measurement;
 using Orca.Plans;

@@ -1,7 +1,7 @@
 using System.IO.Pipes;
 using System.Runtime.InteropServices;
-using Orca.Execution;
-using Orca.Execution.Tuning;
+using Orca.Execution.Engine;
+using Orca.Execution.Warmup;
 using Orca.Results.Console;
 
 namespace Orca.Runs.Workers.Child;

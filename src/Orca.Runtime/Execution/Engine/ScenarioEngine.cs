@@ -1,0 +1,159 @@
+using Microsoft.Extensions.Logging;
+using Orca.Execution.Scenarios;
+using Orca.Execution.Users;
+using Orca.Plans;
+using Orca.Plans.Schedule;
+
+namespace Orca.Execution.Engine;
+
+/// <summary>Runs one scenario on this drone, from setup to teardown.</summary>
+internal sealed class ScenarioEngine : IAsyncDisposable
+{
+    private readonly ScenarioLoad _load;
+    private readonly ILogger _logger;
+    private readonly TestLifecycle _hooks;
+    private readonly OpenLoadScheduler _arrivals;
+    private readonly ClosedLoadScheduler _users;
+    private readonly bool _hasTearDown;
+    private ShareTimeline? _timeline;
+    private bool _isSetUp;
+    private bool _hasDismissedAll;
+    private long _dismissAt = long.MaxValue;
+    private Task _canceling = Task.CompletedTask;
+    private Task<Problem?> _stoppingLost = Task.FromResult<Problem?>(null);
+
+    public ScenarioEngine(ScenarioLoad load, ILogger logger)
+    {
+        _load = load;
+        _logger = logger;
+        _hooks = load.Lifecycle;
+        _hasTearDown = ScenarioTest.Implements(load.Test, nameof(ILoadTest.TearDownAsync));
+        _arrivals = new OpenLoadScheduler(load);
+        _users = new ClosedLoadScheduler(load);
+        if (load.Dismissals.ArePossible)
+        {
+            load.Run.Cut.Register(() => _canceling = Task.WhenAll(AllUsers().Select(user => user.CancelAsync(logger))));
+        }
+    }
+
+    /// <summary>Gets whether nothing more is started.</summary>
+    public bool IsOver => _arrivals.IsOver && _users.IsOver;
+
+    public async Task<Problem?> SetUpAsync(Share provisional, CancellationToken ct)
+    {
+        // Set first, so that a failed setup is torn down as well.
+        _isSetUp = true;
+        provisional = Shift(provisional);
+        var problem = _load.Http.SetUp() ?? await _hooks.SetUpAsync(ct);
+        _load.Test = SimulatedUser.TrackCallers(_load.Test);
+        return problem ?? await _hooks.StartUsersAsync(
+            [.. _users.UsersAtZero(provisional), .. _arrivals.UsersAtZero(provisional)],
+            inSwarm: Math.Max(_users.CountWantedAtZero(), _arrivals.CountWantedAtZero()),
+            ct);
+    }
+
+    public void Begin(Share share)
+    {
+        _timeline = new(Shift(share));
+        _load.Begin();
+        _dismissAt = _load.Dismissals.EndsEarly ? _load.Run.Clock.TimestampAt(_load.Scenario.End) : long.MaxValue;
+        _arrivals.Begin(_timeline);
+        _stoppingLost = _hooks.StopUsersAsync(_users.Begin(_timeline), _load.Run.Cut);
+    }
+
+    public long Advance(long now)
+    {
+        var next = Math.Min(_arrivals.Advance(now), _users.Advance(now));
+        if (now >= _dismissAt)
+        {
+            _dismissAt = long.MaxValue;
+            AllUsers().ForEach(_load.Dismissals.Add);
+        }
+
+        DismissAllIfOver();
+        return Math.Min(Math.Min(next, _dismissAt), _load.Dismissals.Advance(now));
+    }
+
+    /// <summary>Takes all changes of the load so far.</summary>
+    public void Follow(IEnumerable<LoadChange> changes)
+    {
+        _load.Schedule = _load.Schedule.With(changes);
+        _arrivals.Follow(_load.Schedule);
+        _users.Follow(_load.Schedule);
+    }
+
+    public void Stop(long now)
+    {
+        _load.Stop(now);
+        _arrivals.Stop(now);
+        _users.Advance(now);
+        DismissAllIfOver();
+    }
+
+    /// <summary>Takes a later share, and counts the arrivals as missed that it adds too late.</summary>
+    public void Apply(Share share, long now)
+    {
+        share = Shift(share);
+        var missed = _arrivals.CountMissed(share, _timeline!, now);
+        _timeline!.Apply(share);
+        if (missed > 0)
+        {
+            ExecutionLog.ArrivalsCameLate(_logger, missed, _load.Scenario.Name);
+        }
+    }
+
+    /// <summary>Gets whether nothing is left to start at a run time, including the share of an epoch. Thread-safe.</summary>
+    public bool HasGivenAll(TimeSpan at, int epoch) => _arrivals.IsOver && _users.HasGivenAll(at, epoch);
+
+    /// <summary>Gives up all users, and returns how many iterations that interrupts.</summary>
+    public int Abandon() => AllUsers().Count(user => user.Abandon());
+
+    public async Task<Problem?> StopUsersAsync(CancellationToken ct)
+    {
+        if (!_isSetUp)
+        {
+            return null;
+        }
+
+        var lost = await _stoppingLost;
+        var dismissed = await _hooks.WaitForDismissedAsync(ct);
+        var stopped = await _hooks.StopUsersAsync(AllUsers(), ct);
+        _load.Senders.Record(_load.Recorder, _load.Run.Clock);
+        _load.Rows.Report();
+        return _load.StopsUsers && (lost ?? dismissed ?? stopped) is { } problem ? problem with { Code = ProblemCode.FailedStop } : null;
+    }
+
+    public async Task<Problem?> TearDownAsync(CancellationToken ct)
+    {
+        var isDue = _isSetUp && _hasTearDown;
+        _isSetUp = false;
+        return isDue && await _hooks.TearDownAsync(ct) is { } problem ? problem with { Code = ProblemCode.FailedTearDown } : null;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _canceling;
+        await _stoppingLost;
+        await _hooks.CancelDismissedAsync();
+        foreach (var user in AllUsers())
+        {
+            user.Release();
+        }
+
+        _load.Dispose();
+    }
+
+    // Users that have nothing to say or to close can wait for the teardown, if that comes next.
+    private void DismissAllIfOver()
+    {
+        if (IsOver && !_hasDismissedAll && (_load.StopsUsers || _load.Dismissals.EndsEarly || _load.HasListeners))
+        {
+            _hasDismissedAll = true;
+            AllUsers().ForEach(user => user.Dismiss());
+        }
+    }
+
+    private Share Shift(Share share) => share with { Slots = share.Slots.Shift(_load.Shift) };
+
+    private List<SimulatedUser> AllUsers() => [.. _users.Users.All, .. _arrivals.Users.All];
+}

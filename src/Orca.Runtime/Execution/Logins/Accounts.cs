@@ -1,0 +1,79 @@
+using System.Net;
+using Orca.Plans;
+
+namespace Orca.Execution.Logins;
+
+/// <summary>The accounts that a plan gives to the users of a scenario. Thread-safe.</summary>
+internal sealed class Accounts
+{
+    // .NET reads it once in a process.
+    private const string ManagedNtlm = "System.Net.Security.UseManagedNtlm";
+
+    private readonly IReadOnlyList<Account> _all;
+
+    private Accounts(IReadOnlyList<Account> all) => _all = all;
+
+    public static Accounts None { get; } = new([]);
+
+    /// <summary>Gets whether .NET does NTLM itself. Its Negotiate then ends if Kerberos fails, instead of going on with NTLM.</summary>
+    public static bool UsesManagedNtlm => AppContext.TryGetSwitch(ManagedNtlm, out var isOn) && isOn;
+
+    public static Outcome<Accounts> Read(HttpAuth auth, Uri? target, IReadOnlyDictionary<string, string> secrets, string dataFolder)
+    {
+        // Otherwise, each drone on Linux would need gss-ntlmssp.
+        if (auth.IsForConnections && !OperatingSystem.IsWindows() && !AppContext.TryGetSwitch(ManagedNtlm, out _))
+        {
+            AppContext.SetSwitch(ManagedNtlm, true);
+        }
+
+        return auth switch
+        {
+            { User: { } user, PasswordSecret: { } secret } => new Accounts([new(user, secrets[secret])]),
+            { User: { } user } => new Accounts([new(user, auth.Password ?? "")]),
+            { Accounts: HttpAuth.ProcessAccount } => new Accounts([Account.OfProcess]),
+            { Accounts: { } file } => ReadFile(dataFolder, file),
+            _ when Origins.CredentialsOf(target!) is { } given && NameRules.IsAccount(given.UserName) =>
+                new Accounts([new(given.UserName, given.Password)]),
+            _ => None,
+        };
+    }
+
+    /// <summary>Returns the account of a user, or null. After the last one, they repeat.</summary>
+    public Account? Of(long user) => _all.Count == 0 ? null : _all[(int)(user % _all.Count)];
+
+    private static Outcome<Accounts> ReadFile(string folder, string file)
+    {
+        try
+        {
+            var rows = DataFolder.Open(folder, file).ReadCsv(row => (row.Line, Account: new Account(row["user"], row["password"])));
+            if (rows.Count == 0)
+            {
+                return new Problem($"{file} has no accounts.") { Advice = "Write the columns user and password, and a row for each." };
+            }
+
+            return rows.FirstOrDefault(row => !NameRules.IsAccount(row.Account.Name)) is { Account: not null } wrong
+                ? new Problem($"Line {wrong.Line} of {file} has no valid user.") { Advice = NameRules.AccountAdvice }
+                : new Accounts([.. rows.Select(row => row.Account)]);
+        }
+        catch (Exception e) when (e is DataFileException or DataPathException or IOException or UnauthorizedAccessException)
+        {
+            return new Problem($"The accounts can't be read: {e.Message}");
+        }
+    }
+}
+
+/// <summary>The name and the password with which a user logs in.</summary>
+internal sealed record Account(string Name, string Password)
+{
+    /// <summary>Gets the account that this process runs as. No other has an empty name.</summary>
+    public static Account OfProcess { get; } = new("", "");
+
+    public NetworkCredential ToCredential() => Name.Split('\\', 2) switch
+    {
+        [""] => CredentialCache.DefaultNetworkCredentials,
+        [var domain, var user] => new(user, Password, domain),
+        _ => new(Name, Password),
+    };
+
+    public override string ToString() => Name;
+}

@@ -1,0 +1,94 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+
+namespace Orca.Execution.Platform;
+
+/// <summary>The limit on the open files of this process, which include its sockets. Windows has none. Thread-safe.</summary>
+/// <remarks>
+/// .NET aborts if it has no descriptor to load an assembly or to start a thread. So the last ones are kept from the load:
+/// <code>
+/// 0 ............................................. limit - 96 ........ limit - 48 ........ limit
+///   Orca's connections, and everything else     | .NET and the test | only after the load |
+/// </code>
+/// </remarks>
+internal static partial class OpenFiles
+{
+    private const int Reserved = 48;
+    private const int KeptFromConnections = 2 * Reserved;
+
+    // getrlimit(2). .NET has raised the soft limit to the hard one when it started.
+    private static readonly int Resource = OperatingSystem.IsLinux() ? 7 : 8;
+    private static readonly ResourceLimit Original = ResourceLimit.Get(Resource);
+
+    /// <summary>Gets whether the process can open no more than one file, which is too few for a thread.</summary>
+    public static bool AreUsedUp
+    {
+        get
+        {
+            if (Original.IsNone)
+            {
+                return false;
+            }
+
+            var (first, second) = (Open("/dev/null", 0), Open("/dev/null", 0));
+            _ = Close(first);
+            _ = Close(second);
+            return second < 0;
+        }
+    }
+
+    /// <summary>Creates the socket of a connection, which comes from the source address if there is one.</summary>
+    /// <exception cref="NoRoomForSocketException">The limit is near.</exception>
+    public static Socket CreateSocket(AddressFamily? family = null, IPAddress? source = null)
+    {
+        var protocol = family == AddressFamily.Unix ? ProtocolType.Unspecified : ProtocolType.Tcp;
+        Socket socket = family is null ? new(SocketType.Stream, protocol) : new(family.Value, SocketType.Stream, protocol);
+
+        // A new descriptor has the lowest free number, so all below it are in use.
+        if (!Original.IsNone && (nuint)socket.SafeHandle.DangerousGetHandle() + KeptFromConnections >= Original.Soft)
+        {
+            socket.Dispose();
+            throw new NoRoomForSocketException(string.Create(
+                CultureInfo.InvariantCulture,
+                $"The process may have {Original.Soft:N0} open files, and .NET needs the last {KeptFromConnections}."));
+        }
+
+        if (protocol == ProtocolType.Tcp)
+        {
+            socket.NoDelay = true;
+        }
+
+        return source is null ? socket : LocalPorts.Bind(socket, source);
+    }
+
+    /// <summary>
+    /// Lowers the limit a little, so that a test's own sockets can't take the descriptors that the end of the run needs.
+    /// </summary>
+    public static void Reserve()
+    {
+        if (!Original.IsNone && Original.Soft > KeptFromConnections)
+        {
+            (Original with { Soft = Original.Soft - Reserved }).Set(Resource);
+        }
+    }
+
+    /// <summary>Restores the limit.</summary>
+    public static void Release()
+    {
+        if (!Original.IsNone)
+        {
+            Original.Set(Resource);
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "close")]
+    private static partial int Close(int file);
+}
+
+/// <summary>Orca has refused to open a connection, while the process still has descriptors for other work.</summary>
+internal sealed class NoRoomForSocketException(string message) : SocketException((int)SocketError.TooManyOpenSockets, message);

@@ -1,0 +1,74 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
+using Orca.Execution.Http;
+using Orca.Measurement;
+using Orca.Plans;
+using Orca.Plans.Schedule;
+
+namespace Orca.Execution.Scenarios;
+
+/// <summary>The context that a test and its users get.</summary>
+internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest test, ScenarioLoad? load = null) : LoadTestContext
+{
+    private const int MaxAttachmentBytes = 64 * 1024;
+    private const int MaxReasonCharacters = 500;
+
+    public override string RunId => options.RunId;
+
+    public override string Scenario => test.Scenario.Name;
+
+    public override Uri? Target => options.Plan.Target;
+
+    public override IConfiguration Parameters => test.Parameters;
+
+    public override DroneInfo Drone => options.Drone;
+
+    public override string? SwarmState => options.SwarmState.GetValueOrDefault(Scenario);
+
+    public override ILogger Logger => test.Logger;
+
+    public override TimeProvider Clock => options.Clock;
+
+    private ScenarioHttp Http => load?.Http ?? throw new InvalidOperationException("Each drone needs its own handlers and transport. Add them in SetUpAsync.");
+
+    public override DataFile Data(string file) => DataFolder.Open(options.DataFolder, file);
+
+    public override void AddHttpHandler(Func<VirtualUser, DelegatingHandler> create) => Http.AddHandler(create);
+
+    public override void UseHttpTransport(HttpMessageHandler transport) => Http.UseTransport(transport);
+
+    public override void StopRun(string reason)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(reason);
+
+        // In this order, so that the leader has the reason before it sees that this drone is done.
+        var text = PlainText.OneLine(Credentials.Hide(options.Mask.Hide(reason)));
+        options.StoppedByTest?.Invoke($"{NameTable.Shorten(text, MaxReasonCharacters).TrimEnd('.', ' ')} (scenario '{Scenario}')");
+        load?.Run.Stop();
+        load?.Run.Dispatcher.WakeNow();
+    }
+
+    public override void Attach(string name, JsonNode? value)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        var json = value?.ToJsonString() ?? "null";
+        var bytes = Encoding.UTF8.GetByteCount(json);
+        if (bytes > MaxAttachmentBytes)
+        {
+            throw new ArgumentException(
+                $"Attachment '{name}' of scenario '{Scenario}' has {bytes} bytes of JSON; at most {MaxAttachmentBytes} are kept. Attach a summary, and log the rest.",
+                nameof(value));
+        }
+
+        if (!options.Recorder.Attach(Scenario, options.Mask.Hide(name), options.Mask.HideInJson(json)))
+        {
+            throw new InvalidOperationException(
+                $"Attachment '{name}' of scenario '{Scenario}' is one too many: a drone keeps {Recorder.MostAttachments} in a run. Attach under fewer names.");
+        }
+    }
+
+    protected override (int[] Counts, long Used) DealRows(int rows) =>
+        (RowDeal.Deal(options.Plan, Drone.Count, rows), FeedPositions.Of(options.Plan)?.Unique ?? 0);
+}

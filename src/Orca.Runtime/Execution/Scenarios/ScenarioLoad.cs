@@ -1,0 +1,192 @@
+using System.Collections.Concurrent;
+using Orca.Execution.Http;
+using Orca.Execution.Users;
+using Orca.Measurement;
+using Orca.Plans;
+using Orca.Plans.Schedule;
+
+namespace Orca.Execution.Scenarios;
+
+/// <summary>What all users of one scenario share on this drone.</summary>
+internal sealed class ScenarioLoad : IDisposable
+{
+    private readonly ConcurrentDictionary<string, string?> _errorPlaces = new(StringComparer.Ordinal);
+    private readonly TimeSpan _warmUp;
+
+    public ScenarioLoad(LoadEngineOptions options, int index, RunState run)
+    {
+        var test = options.Tests[index];
+        Run = run;
+        Dismissals = new Dismissals(options.Plan, test.Scenario, run.Clock);
+        Scenario = test.Scenario;
+        Test = test.Test;
+        (StartsUsers, StopsUsers) = (test.StartsUsers, ScenarioTest.Implements(test.Test, nameof(ILoadTest.StopUserAsync)));
+        (HasCode, CleanUpTime) = (test.Test is not ITestWithoutCode, options.Plan.CleanUpTime);
+        Lifecycle = new(this, options);
+        Cover = new(options.Plan, Scenario.Name);
+        Recorder = options.Recorder[index];
+        Context = new ScenarioContext(options, test, this);
+        Drone = options.Drone;
+        Shift = ScenarioShifts.Read(options.SwarmState, Scenario.Name);
+        var seed = options.Plan.Seed ?? 0;
+        Seed = SeededRandom.Mix((ulong)seed, SeededRandom.Hash(Scenario.Name));
+        Sender = SeededRandom.Mix(SeededRandom.Mix(Seed, (ulong)Drone.Index), (ulong)run.Clock.Now);
+        Schedule = ScenarioSchedule.Create(Scenario, seed);
+        Rows = new ScenarioRows(options, index, Schedule.PeakUsers);
+        Http = new ScenarioHttp(this, options, test);
+        Targets = options.Targets;
+        Interval = options.Plan.Interval;
+        _warmUp = options.Plan.WarmUp;
+
+        // Without a warm-up, what users do before the load is measured too, such as logging in.
+        MeasuredFrom = _warmUp > TimeSpan.Zero ? long.MaxValue : long.MinValue;
+        HttpStep = Recorder.StepOf(StepMeasurement.OutsideSteps);
+
+        // Endpoints that thresholds name must not end up among those beyond the limit.
+        foreach (var name in options.Plan.Thresholds.Select(threshold => threshold.Step).Where(name => name?.Contains('/', StringComparison.Ordinal) == true))
+        {
+            Recorder.Endpoints.NumberOf(name!);
+        }
+
+        foreach (var threshold in options.Plan.Thresholds.Where(threshold => threshold is { Step: not null, Statistic.Of: not null }))
+        {
+            Recorder.Streams.NumberOf(threshold.Step!);
+        }
+    }
+
+    public RunState Run { get; }
+
+    public TestLifecycle Lifecycle { get; }
+
+    public FailureCover Cover { get; }
+
+    /// <summary>Gets the timestamp at which the warm-up ends.</summary>
+    public long MeasuredFrom { get; private set; }
+
+    /// <summary>Gets the timestamp of run time 0.</summary>
+    public long StartsAt { get; private set; } = long.MaxValue;
+
+    /// <summary>Gets the timestamp at which the scenario ends, or at which the run was stopped.</summary>
+    public long EndsAt { get; private set; } = long.MaxValue;
+
+    /// <summary>Gets the timestamp before which arrivals are due that show how long an arrival takes without a backlog.</summary>
+    public long FirstArrivalsTo { get; private set; }
+
+    /// <summary>Gets the timestamp after which a dismissed user is one of the scenario's last.</summary>
+    public long LastUsersFrom { get; private set; }
+
+    /// <summary>Gets or sets the think time of the first iteration that had any, for users that fail before they have thought.</summary>
+    public long FirstThinkTime { get; set; }
+
+    public Dismissals Dismissals { get; }
+
+    public Scenario Scenario { get; }
+
+    public ILoadTest Test { get; set; }
+
+    public bool StartsUsers { get; }
+
+    /// <summary>Gets whether the test is code, and not a URL or a .http file.</summary>
+    public bool HasCode { get; }
+
+    public TimeSpan CleanUpTime { get; }
+
+    public bool StopsUsers { get; }
+
+    public TargetRules Targets { get; }
+
+    /// <summary>Gets the time from one snapshot to the next.</summary>
+    public TimeSpan Interval { get; }
+
+    public ScenarioRecorder Recorder { get; }
+
+    /// <summary>Gets the recorder of stages; null for a load of one stage, and until the start is known.</summary>
+    public StageRecorder? Stages { get; private set; }
+
+    public LoadTestContext Context { get; }
+
+    public DroneInfo Drone { get; }
+
+    /// <summary>Gets the slot of the scenario's first user, and of its first arrival.</summary>
+    public int Shift { get; }
+
+    /// <summary>Gets or sets the schedule. The dispatcher replaces it when the load is changed.</summary>
+    public ScenarioSchedule Schedule { get; set; }
+
+    public ScenarioHttp Http { get; }
+
+    public ScenarioRows Rows { get; }
+
+    /// <summary>Gets the seed of the scenario, which follows from that of the plan.</summary>
+    public ulong Seed { get; }
+
+    /// <summary>Gets a number for stamps that no other scenario, drone, or life of this drone has.</summary>
+    public ulong Sender { get; }
+
+    public Streams.StampSenders Senders { get; } = new();
+
+    public TimeSpan WarmUp => _warmUp;
+
+    /// <summary>Gets or sets whether a user has begun to listen, and so must be told when the scenario is over.</summary>
+    public bool HasListeners { get; set; }
+
+    /// <summary>Gets the step that counts requests outside any step.</summary>
+    public int HttpStep { get; }
+
+    /// <summary>Returns the part of the measurements that an iteration due at a timestamp counts in.</summary>
+    public MeasuredPart PartAt(long intended) => intended < MeasuredFrom ? MeasuredPart.WarmUp : MeasuredPart.Measured;
+
+    /// <summary>Does the same for an event of a stream, which can be in the moments before the load without any warm-up.</summary>
+    public MeasuredPart PartOfStreamAt(long now) => _warmUp == TimeSpan.Zero ? MeasuredPart.Measured : PartAt(now);
+
+    public bool IsUnderLoad(long now) => now >= StartsAt && now <= EndsAt;
+
+    /// <summary>Called when the start of the run is known.</summary>
+    public void Begin()
+    {
+        MeasuredFrom = Run.Clock.TimestampAt(_warmUp);
+        StartsAt = Run.Clock.TimestampAt(TimeSpan.Zero);
+        EndsAt = Run.Clock.TimestampAt(Scenario.End);
+        FirstArrivalsTo = Run.Clock.TimestampAt(Scenario.FirstArrivals(_warmUp).To);
+        LastUsersFrom = Run.Clock.TimestampAt(Scenario.LastUsers.From);
+        Stages = StagePeriod.Of(Scenario, _warmUp) is [_, ..] periods ? new(periods, this) : null;
+        Recorder.LoadBegins();
+    }
+
+    /// <summary>Called when the run is stopped before its end.</summary>
+    public void Stop(long now) => EndsAt = Math.Min(EndsAt, now);
+
+    /// <summary>Records user time from one run time to another, divided between warm-up and the rest.</summary>
+    public void RecordUserTime(long users, TimeSpan from, TimeSpan to)
+    {
+        if (users <= 0)
+        {
+            return;
+        }
+
+        var border = TimeSpan.FromTicks(Math.Clamp(_warmUp.Ticks, from.Ticks, to.Ticks));
+        if (border > from)
+        {
+            Recorder.UserTime(MeasuredPart.WarmUp, (border - from) * users);
+        }
+
+        if (to > border)
+        {
+            Recorder.UserTime(MeasuredPart.Measured, (to - border) * users);
+        }
+    }
+
+    /// <summary>Logs the first exception of each error kind, and finds the line of the test that threw it. Returns the message with that line.</summary>
+    public ErrorFacts DescribeError(string kind, Exception exception)
+    {
+        if (_errorPlaces.TryAdd(kind, null))
+        {
+            ExecutionLog.IterationFailed(Context.Logger, exception, Scenario.Name);
+        }
+
+        var place = _errorPlaces[kind] ??= ErrorKind.Locate(exception) ?? "";
+        return ErrorKind.Describe(exception, place.Length > 0 ? place : null);
+    }
+
+    public void Dispose() => Http.Dispose();
+}

@@ -1,0 +1,260 @@
+using Orca.Execution.Platform;
+using Orca.Execution.Users;
+using Orca.Measurement;
+
+namespace Orca.Execution.Scenarios;
+
+/// <summary>Calls the setup and teardown methods of a scenario's test, and stops waiting for them when their time is over.</summary>
+internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options)
+{
+    private const int MaxConcurrency = 64;
+
+    private readonly Queue<TaskCompletionSource> _waitingStops = [];
+    private readonly CancellationTokenSource _over = new();
+    private readonly TaskCompletionSource _dismissedStopped = new();
+    private Problem? _stopProblem;
+    private int _stopSlots = MaxConcurrency;
+
+    // The teardown counts as one, so that the number reaches zero only once.
+    private int _stopping = 1;
+
+    public Task<Problem?> SetUpAsync(CancellationToken ct) =>
+        CallAsync(nameof(ILoadTest.SetUpAsync), load.Test.SetUpAsync, ct);
+
+    public Task<Problem?> TearDownAsync(CancellationToken ct) =>
+        CallAsync(nameof(ILoadTest.TearDownAsync), load.Test.TearDownAsync, ct);
+
+    /// <summary>Starts users. If only some of them fail, this is no problem: they start again with the load.</summary>
+    public async Task<Problem?> StartUsersAsync(IReadOnlyList<SimulatedUser> users, int inSwarm, CancellationToken ct)
+    {
+        var problem = await ForEachAsync(nameof(ILoadTest.StartUserAsync), users, StartUserAsync, ct);
+        if (problem is null || ct.IsCancellationRequested)
+        {
+            return problem;
+        }
+
+        var hasEachDroneUsers = options.Drone.Count > 1 && inSwarm >= options.Drone.Count;
+        return load.Recorder.Users > 0 ? null : problem with { Code = hasEachDroneUsers ? ProblemCode.FailedStarts : problem.Code };
+    }
+
+    /// <summary>Stops all users that were started, and returns the first problem.</summary>
+    public Task<Problem?> StopUsersAsync(IReadOnlyList<SimulatedUser> users, CancellationToken ct) =>
+        ForEachAsync(nameof(ILoadTest.StopUserAsync), users, StopUserAsync, ct);
+
+    /// <summary>Stops a user that the plan has dismissed, within the plan's grace. Never throws: the teardown reports a problem.</summary>
+    public async Task StopDismissedAsync(UserLoop user)
+    {
+        if (!load.StopsUsers)
+        {
+            await StopStartedAsync(user, CancellationToken.None);
+            return;
+        }
+
+        Interlocked.Increment(ref _stopping);
+        user.IsStarted = false;
+        await TakeStopSlotAsync();
+        using (var grace = new CancellationTokenSource(options.Plan.Grace, options.Clock))
+        using (var either = CancellationTokenSource.CreateLinkedTokenSource(grace.Token, _over.Token))
+        {
+            Interlocked.CompareExchange(ref _stopProblem, await StopStartedAsync(user, either.Token), null);
+        }
+
+        FreeStopSlot();
+        EndOneStop();
+    }
+
+    /// <summary>Keeps the failed stop of a canceled user for the teardown to report.</summary>
+    public void StopFailed(Exception failure) =>
+        Interlocked.CompareExchange(ref _stopProblem, Failed(nameof(ILoadTest.StopUserAsync), failure, load.Run.Cut), null);
+
+    /// <summary>Waits for the stops of dismissed users, and returns their first problem.</summary>
+    public async Task<Problem?> WaitForDismissedAsync(CancellationToken ct)
+    {
+        try
+        {
+            EndOneStop();
+            await _dismissedStopped.Task.WaitAsync(ct);
+            return _stopProblem;
+        }
+        catch (OperationCanceledException e)
+        {
+            await CancelDismissedAsync();
+            await LetUnwindAsync(_dismissedStopped.Task);
+            return _stopProblem ?? Failed(nameof(ILoadTest.StopUserAsync), e, ct);
+        }
+    }
+
+    public async Task CancelDismissedAsync()
+    {
+        try
+        {
+            await load.Run.Dispatcher.CancelAsync(_over);
+        }
+        catch (AggregateException e)
+        {
+            ExecutionLog.CallbackFailed(options.Logger, e);
+        }
+    }
+
+    /// <summary>Gives canceled code a moment, so that its requests are recorded before the last snapshot.</summary>
+    public static Task LetUnwindAsync(Task canceled) =>
+        Task.WhenAny(canceled, Task.Delay(TimeSpan.FromMilliseconds(250), TimeProvider.System));
+
+    // A semaphore would continue on the thread pool, and so leave the one thread of a simulated run.
+    private Task TakeStopSlotAsync()
+    {
+        lock (_waitingStops)
+        {
+            if (--_stopSlots >= 0)
+            {
+                return Task.CompletedTask;
+            }
+
+            var turn = new TaskCompletionSource();
+            _waitingStops.Enqueue(turn);
+            return turn.Task;
+        }
+    }
+
+    private void FreeStopSlot()
+    {
+        TaskCompletionSource? next;
+        lock (_waitingStops)
+        {
+            _stopSlots++;
+            _waitingStops.TryDequeue(out next);
+        }
+
+        if (next is not null)
+        {
+            _ = load.Run.Dispatcher.RunAsideAsync(() => Task.FromResult(next.TrySetResult()));
+        }
+    }
+
+    private void EndOneStop()
+    {
+        if (Interlocked.Decrement(ref _stopping) == 0)
+        {
+            _dismissedStopped.TrySetResult();
+        }
+    }
+
+    private async Task<Problem?> StartUserAsync(SimulatedUser user, CancellationToken ct)
+    {
+        Headroom.CheckMemory(load.Run.Clock.Now);
+        if (load.Run.IsStopped)
+        {
+            return null;
+        }
+
+        user.BeginStart(load.Run.Clock.Now);
+        try
+        {
+            await WaitAsync(user.CallStartAsync(ct), ct);
+            user.EndStartStep(null);
+            user.Activity.End(load.Run.Clock.Now, isGivenUp: false);
+            user.IsStarted = true;
+            load.Recorder.UsersStarted();
+            return null;
+        }
+        catch (Exception e)
+        {
+            user.EndStartStep(e);
+            user.Activity.End(load.Run.Clock.Now, isGivenUp: false);
+
+            // The user starts again with the load. If the target still doesn't answer then, the run fails, and the report says why.
+            var kind = ErrorKind.From(e);
+            var triesAgain = LimitKind.Contains(kind) || (e is HttpRequestException && HttpMeasurement.IsUnreachable(kind));
+            using var secrets = user.HideSecrets();
+            return triesAgain ? null : Failed(nameof(ILoadTest.StartUserAsync), e, ct);
+        }
+    }
+
+    private async Task<Problem?> StopUserAsync(SimulatedUser user, CancellationToken ct)
+    {
+        user.Activity.Leave();
+        var problem = user.IsStarted ? await StopStartedAsync(user, ct) : null;
+        user.Release();
+        return problem;
+    }
+
+    private async Task<Problem?> StopStartedAsync(UserLoop user, CancellationToken ct)
+    {
+        try
+        {
+            user.Activity.Leave();
+            await user.StopAsync(ct);
+            return null;
+        }
+        catch (Exception e)
+        {
+            using var secrets = user.HideSecrets();
+            return Failed(nameof(ILoadTest.StopUserAsync), e, ct);
+        }
+    }
+
+    private async Task<Problem?> CallAsync(string hook, Func<LoadTestContext, CancellationToken, ValueTask> call, CancellationToken ct)
+    {
+        try
+        {
+            // A hook may block its thread, so it runs on another than the one that stops waiting for it.
+            await load.Run.Dispatcher.RunAsideAsync(() => call(load.Context, ct).AsTask()).WaitAsync(ct);
+            return null;
+        }
+        catch (Exception e)
+        {
+            return Failed(hook, e, ct);
+        }
+    }
+
+    private async Task<Problem?> ForEachAsync(string hook, IReadOnlyList<SimulatedUser> users, Func<SimulatedUser, CancellationToken, Task<Problem?>> call, CancellationToken ct)
+    {
+        if (users.Count == 0)
+        {
+            return null;
+        }
+
+        Problem? first = null;
+        var next = -1;
+        async Task WorkAsync()
+        {
+            for (int i; (i = Interlocked.Increment(ref next)) < users.Count;)
+            {
+                if (await call(users[i], ct) is { } problem)
+                {
+                    Interlocked.CompareExchange(ref first, problem, null);
+                }
+            }
+        }
+
+        try
+        {
+            var workers = Enumerable.Range(0, Math.Min(MaxConcurrency, users.Count))
+                .Select(_ => load.Run.Dispatcher.RunAsideAsync(WorkAsync));
+            await Task.WhenAll(workers).WaitAsync(ct);
+        }
+        catch (OperationCanceledException e)
+        {
+            Interlocked.CompareExchange(ref first, Failed(hook, e, ct), null);
+        }
+
+        return first;
+    }
+
+    private static ValueTask WaitAsync(ValueTask hook, CancellationToken ct) =>
+        hook.IsCompleted ? hook : new ValueTask(hook.AsTask().WaitAsync(ct));
+
+    private Problem Failed(string hook, Exception exception, CancellationToken ct)
+    {
+        ExecutionLog.HookFailed(options.Logger, exception, hook, load.Scenario.Name);
+        var test = load.Scenario.Test == load.Scenario.Name ? "" : $" (test '{load.Scenario.Test}')";
+        var what = $"{hook} of scenario '{load.Scenario.Name}'{test}";
+        var message = options.Mask.Hide(ErrorKind.GetMessage(exception)).TrimEnd('.');
+        return exception is OperationCanceledException && ct.IsCancellationRequested
+            ? new Problem($"{what} had not ended when its time was over or the run was stopped.")
+            {
+                Advice = "Make it observe its cancellation token, or raise the plan's setUpTimeout or grace.",
+            }
+            : new Problem($"{what} {ErrorKind.SayFailed(exception)}: {message}.");
+    }
+}

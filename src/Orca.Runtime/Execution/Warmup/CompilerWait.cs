@@ -1,0 +1,61 @@
+using System.Reflection;
+using System.Reflection.Metadata;
+using Orca.Plans;
+
+namespace Orca.Execution.Warmup;
+
+/// <summary>Decides whether a drone waits for .NET's optimizing compiler. That pays only if the load leaves it no processor.</summary>
+internal static class CompilerWait
+{
+    // What fills one processor while the code isn't optimized.
+    private const double UsersOfProcessor = 16, ArrivalsOfProcessor = 10_000;
+
+    private const double FewestArrivals = 1_000;
+    private static readonly TimeSpan ShortestStage = TimeSpan.FromSeconds(5);
+    private static readonly string[] Pauses =
+        [nameof(VirtualUser.ThinkAsync), nameof(VirtualUser.PaceAsync), nameof(VirtualUser.ListenAsync)];
+
+    private static readonly string[] Json = ["GetFromJsonAsync", "ReadFromJsonAsync", "PostAsJsonAsync", "PutAsJsonAsync"];
+
+    /// <summary>Returns whether to wait before a plan's load.</summary>
+    /// <param name="plan">The plan.</param>
+    /// <param name="pauses">Tells whether the test of the scenario with an index thinks.</param>
+    /// <param name="processors">The processors of this drone.</param>
+    public static bool Pays(RunPlan plan, Func<int, bool> pauses, int processors)
+    {
+        if (plan.Target is null || plan.WarmUp > TimeSpan.Zero)
+        {
+            return false;
+        }
+
+        var needed = plan.Scenarios.Index().Where(each => each.Item.Load[0].Duration >= ShortestStage).Sum(each => each.Item.Load[0] switch
+        {
+            RateStage rate when (double)rate.From >= FewestArrivals => (double)rate.From / ArrivalsOfProcessor,
+            UsersStage users when users.From >= UsersOfProcessor && each.Item.Pace == TimeSpan.Zero && !pauses(each.Index) =>
+                users.From / UsersOfProcessor,
+            _ => 0,
+        });
+        return needed / plan.Quorum.Min > processors - 1;
+    }
+
+    /// <summary>Returns whether code of an assembly makes users think. That can't be tried out, because a test has effects.</summary>
+    public static bool HasPauses(Assembly assembly) => Calls(assembly, Pauses);
+
+    /// <summary>Returns whether code of an assembly reads or writes JSON with the methods of <see cref="HttpClient"/>.</summary>
+    public static bool HasJson(Assembly assembly) => Calls(assembly, Json);
+
+    /// <summary>Returns whether code of an assembly opens a gRPC channel, which speaks HTTP/2 whatever the plan says.</summary>
+    public static bool HasGrpc(Assembly assembly) => Calls(assembly, ["ForAddress"]);
+
+    public static unsafe bool Calls(Assembly assembly, string[] methods)
+    {
+        if (!assembly.TryGetRawMetadata(out var bytes, out var length))
+        {
+            return false;
+        }
+
+        var metadata = new MetadataReader(bytes, length);
+        return metadata.MemberReferences.Select(metadata.GetMemberReference)
+            .Any(member => Array.Exists(methods, name => metadata.StringComparer.Equals(member.Name, name)));
+    }
+}

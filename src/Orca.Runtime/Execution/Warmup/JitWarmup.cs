@@ -1,0 +1,265 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using System.Runtime;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orca.Execution.Engine;
+using Orca.Execution.Platform;
+using Orca.Execution.Scenarios;
+using Orca.Measurement;
+using Orca.Measurement.Wire;
+using Orca.Plans;
+using Orca.Plans.Schedule;
+
+namespace Orca.Execution.Warmup;
+
+/// <summary>Runs the engine, the recorder, and the HTTP client once per process against a local server, so that .NET compiles them before the load.</summary>
+/// <remarks>
+/// Neither the test nor its target notices. Measured at 2,000 requests per second on one processor: p99 of the first second is 1.5 ms,
+/// without a warm-up 55 ms.
+/// </remarks>
+internal static class JitWarmup
+{
+    private static readonly TimeSpan Length = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(20);
+    private static readonly RunClock Clock = new(TimeProvider.System);
+    private static readonly Lock _lock = new();
+    private static Task<Exception?>? _run;
+    private static Task? _loggedRun;
+    private static Task? _longRun;
+
+    /// <summary>Starts the warm-up, or returns the running one. The result is its failure, if any.</summary>
+    public static Task<Exception?> Begin()
+    {
+        lock (_lock)
+        {
+            return _run ??= Task.Run(() => RunAsync(Length));
+        }
+    }
+
+    /// <summary>Waits for the warm-up, and logs its failure. After a failure, the first second of load is only slower.</summary>
+    public static Task OnceAsync(ILogger logger)
+    {
+        lock (_lock)
+        {
+            return _loggedRun ??= LogFailureAsync(Begin(), logger);
+        }
+    }
+
+    /// <summary>Gets whether this process has waited for the compiler, which it needs only once.</summary>
+    public static bool IsOptimized => _longRun is { IsCompleted: true };
+
+    /// <summary>Warms up until the optimizing compiler is done, for load that would share its processors with it for seconds.</summary>
+    public static async Task OptimizeAsync(WarmupWork work, Func<RunPlan, Snapshot, Task>? warmUpResults, ILogger logger)
+    {
+        await OnceAsync(logger);
+        lock (_lock)
+        {
+            _longRun ??= LogFailureAsync(Task.Run(() => RunAsync(work.Longest, work, warmUpResults)), logger);
+        }
+
+        await _longRun;
+        CompilerPriority.Lower();
+
+        // Otherwise, the first collections of the load would copy all that the start has left.
+        GC.Collect(1);
+        TouchYoungMemory();
+        GC.Collect(1);
+    }
+
+    // The system supplies each page at its first use, which would take 6% of the first second.
+    private static void TouchYoungMemory()
+    {
+        const int Piece = 4096, Most = 64 << 20;
+        for (var (collections, touched) = (GC.CollectionCount(0), 0); GC.CollectionCount(0) == collections && touched < Most; touched += Piece)
+        {
+            GC.KeepAlive(new byte[Piece]);
+        }
+    }
+
+    private static async Task LogFailureAsync(Task<Exception?> run, ILogger logger)
+    {
+        if (await run is { } failure)
+        {
+            ExecutionLog.RehearsalFailed(logger, failure);
+        }
+    }
+
+    /// <summary>Warms up for at most a time, and returns the failure, if any. Tells <paramref name="ended"/> what it measured.</summary>
+    internal static async Task<Exception?> RunAsync(
+        TimeSpan length, WarmupWork work = default, Func<RunPlan, Snapshot, Task>? warmUpResults = null, Action<Snapshot>? ended = null)
+    {
+        try
+        {
+            // The first failure of the load is masked on a thread that others wait for.
+            _ = new SecretMask(["warm-up"]).Hide("> Cookie: a=b\n> http://a:b@host/?token=warm%2Dup <a> bearer …");
+
+            await using var server = new JitWarmupServer(work);
+            var recorder = await RunLoadAsync(server.Address, length, work, warmUpResults);
+            ended?.Invoke(Cut(recorder));
+            return null;
+        }
+        catch (Exception e)
+        {
+            return e;
+        }
+    }
+
+    private static async Task<Recorder> RunLoadAsync(
+        Uri target, TimeSpan length, WarmupWork work, Func<RunPlan, Snapshot, Task>? warmUpResults)
+    {
+        // The long warm-up has over 1,000 arrivals within QuietFor, and .NET optimizes a method after that many calls.
+        var isLong = length > Length;
+        var (pause, rate) = isLong ? (8, 2_500) : (4, 200);
+        var http = new HttpSettings { Trust = HttpSettings.TrustAny, Proxy = HttpSettings.ProxyNone };
+        http = work.UsesHttp2 ? http with { Version = HttpVersion.Version20 } : http;
+        var plan = new RunPlan
+        {
+            Name = "warm-up",
+            Target = target,
+            Seed = 1,
+            Grace = TimeSpan.FromSeconds(1),
+            Scenarios =
+            [
+                new() { Name = "closed", Test = "warm-up", MaxUsers = 4, Load = [new UsersStage(4, 4, length)], Http = http },
+                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(rate, rate, length)], Http = http },
+            ],
+        };
+        var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);
+        ILoadTest test = work.UsesJson ? new JsonWarmupTest() : new WarmupLoadTest(TimeSpan.FromMilliseconds(pause));
+        var parameters = new ConfigurationBuilder().Build();
+        await using var engine = new LoadEngine(new LoadEngineOptions
+        {
+            RunId = plan.Name,
+            Plan = plan,
+            Tests = [.. plan.Scenarios.Select(scenario => new ScenarioTest(scenario, scenario.Name == "open" ? new OneRequestTest() : test, parameters, NullLogger.Instance))],
+            Drone = new DroneInfo(0, 1),
+            Recorder = recorder,
+            HttpMeters = new SilentMeters(),
+            Clock = TimeProvider.System,
+            Logger = NullLogger.Instance,
+        });
+        var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(0, 1));
+        if (await engine.SetUpAsync(share, CancellationToken.None) is null)
+        {
+            var began = Clock.Now;
+            engine.ExtendLease(isLong ? began + Clock.Units(Length) : long.MaxValue);
+            _ = engine.MeasureHealth();
+            engine.Start(share, began);
+            if (isLong)
+            {
+                await Task.Delay(Length, TimeProvider.System);
+                await (warmUpResults?.Invoke(plan, Cut(recorder)) ?? Task.CompletedTask);
+                await TakeTurnsWithCompilerAsync(engine, until: began + Clock.Units(length));
+                engine.Stop();
+            }
+
+            await engine.Completion;
+            await engine.TearDownAsync(CancellationToken.None);
+            ProcessSnapshot(recorder);
+        }
+
+        return recorder;
+    }
+
+    /// <summary>Lets the load run only while the compiler has no work, until the load has stopped giving it more.</summary>
+    /// <remarks>Beside the load, the compiler would get a third of one processor.</remarks>
+    private static async Task TakeTurnsWithCompilerAsync(LoadEngine engine, long until)
+    {
+        var (compiled, quietFrom, loaded) = (JitInfo.GetCompilationTime(), JitInfo.GetCompilationTime(), TimeSpan.Zero);
+        while (loaded < QuietFor && Clock.Now < until)
+        {
+            (var before, compiled) = (compiled, JitInfo.GetCompilationTime());
+            if (compiled - quietFrom > QuietFor / 10)
+            {
+                (quietFrom, loaded) = (compiled, TimeSpan.Zero);
+            }
+
+            if (compiled - before < Turn / 4)
+            {
+                engine.ExtendLease(Clock.Now + Clock.Units(Turn * 1.25));
+                loaded += Turn;
+            }
+
+            await Task.Delay(Turn, TimeProvider.System);
+        }
+    }
+
+    private static Snapshot Cut(Recorder recorder) => recorder.Cut(new("warm-up", "1", 0, 1, Length, Final: true), new() { SchedulingDelay = new(recorder.Precision) });
+
+    // Does what a drone and its leader do with a snapshot.
+    private static void ProcessSnapshot(Recorder recorder)
+    {
+        var bytes = SnapshotCodec.Encode(Cut(recorder));
+        if (SnapshotCodec.Decode(bytes).TryGet(out var snapshot, out _))
+        {
+            var sum = new ScenarioMeasurement(recorder.Precision);
+            foreach (var scenario in snapshot.Scenarios)
+            {
+                sum.Add(scenario.Measured);
+                sum.AddSince(scenario.Measured, scenario.WarmUp);
+            }
+
+            sum.ResponseOk.ValueAt(99);
+        }
+    }
+
+    private sealed class OneRequestTest : ILoadTest
+    {
+        public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) => await GetAsync(user, ct);
+
+        // A test isn't optimized at first, so it calls methods that would only be inlined here, and never compiled by themselves.
+        [MethodImpl(MethodImplOptions.NoOptimization | MethodImplOptions.NoInlining)]
+        private static Task<string> GetAsync(VirtualUser user, CancellationToken ct) => user.Http.GetStringAsync("/", ct);
+    }
+
+    /// <summary>Keeps the requests of the warm-up out of the host's monitoring: a disposed meter publishes no instruments.</summary>
+    private sealed class SilentMeters : IMeterFactory
+    {
+        public Meter Create(MeterOptions options)
+        {
+            var meter = new Meter(options);
+            meter.Dispose();
+            return meter;
+        }
+
+        public void Dispose()
+        {
+        }
+    }
+
+    /// <summary>Does once what most tests do all the time.</summary>
+    private sealed class WarmupLoadTest(TimeSpan pause) : ILoadTest
+    {
+        public async ValueTask RunAsync(VirtualUser user, CancellationToken ct)
+        {
+            await user.StepAsync("get", user, static (user, _, ct) => GetAsync(user, ct));
+            var text = await user.StepAsync("read", async ct => await user.Http.GetStringAsync("/", ct));
+            Task[] together = [.. Enumerable.Range(0, 4).Select(_ => GetTwiceAsync(user, ct))];
+
+            // The responses then arrive together, as under heavy load. The compiler optimizes for the paths that it has seen.
+            Thread.Yield();
+            await Task.WhenAll(together);
+            user.Check("answered", text.Length > 0);
+            user.Count("answers");
+            user.Record("length", text.Length);
+            await user.ThinkAsync(pause, 2 * pause);
+            _ = user.Random.Next();
+        }
+
+        private static async Task GetTwiceAsync(VirtualUser user, CancellationToken ct)
+        {
+            await user.Http.GetStringAsync("/", ct);
+            await user.StepAsync("item", user, static (user, _, ct) => GetAsync(user, ct));
+        }
+
+        private static async ValueTask GetAsync(VirtualUser user, CancellationToken ct)
+        {
+            using var response = await user.Http.GetAsync("/items/1", ct);
+            response.EnsureSuccessStatusCode();
+        }
+    }
+}

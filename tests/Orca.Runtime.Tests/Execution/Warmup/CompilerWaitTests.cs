@@ -1,0 +1,59 @@
+using Orca.Execution.Warmup;
+using Orca.Plans;
+using Orca.Tests.Results;
+
+namespace Orca.Tests.Execution.Warmup;
+
+public sealed class CompilerWaitTests
+{
+    private static readonly Scenario Busy = FakeRun.Closed("browse", 64, 10);
+
+    [Theory]
+    [InlineData(64, 1, true)]
+    [InlineData(64, 4, true)]
+    [InlineData(64, 5, false)]
+    [InlineData(16, 1, true)]
+    [InlineData(16, 2, false)]
+    [InlineData(15, 1, false)]
+    public void Pays_UsersWithoutPauses_OnlyIfNoProcessorIsFree(int users, int processors, bool pays) =>
+        Assert.Equal(pays, CompilerWait.Pays(PlanOf(FakeRun.Closed("browse", users, 10)), _ => false, processors));
+
+    [Theory]
+    [InlineData(999, 1, false)]
+    [InlineData(1_000, 1, true)]
+    [InlineData(10_000, 2, false)]
+    [InlineData(35_000, 4, true)]
+    public void Pays_Arrivals_OnlyIfNoProcessorIsFree(int rate, int processors, bool pays) =>
+        Assert.Equal(pays, CompilerWait.Pays(PlanOf(FakeRun.Open("pay", rate, 10)), _ => true, processors));
+
+    [Fact]
+    public void Pays_UsersThinkOrArePaced_IsFalse()
+    {
+        Assert.False(CompilerWait.Pays(PlanOf(Busy), _ => true, processors: 1));
+        Assert.False(CompilerWait.Pays(PlanOf(Busy with { Pace = TimeSpan.FromSeconds(1) }), _ => false, processors: 1));
+    }
+
+    [Fact]
+    public void Pays_WarmUpOrShortStageOrManyDrones_IsFalse()
+    {
+        Assert.False(CompilerWait.Pays(PlanOf(Busy) with { WarmUp = TimeSpan.FromSeconds(1) }, _ => false, processors: 1));
+        Assert.False(CompilerWait.Pays(PlanOf(FakeRun.Closed("browse", 64, 4)), _ => false, processors: 1));
+        Assert.False(CompilerWait.Pays(PlanOf(Busy) with { Quorum = Quorum.Exactly(4) }, _ => false, processors: 2));
+    }
+
+    [Fact]
+    public void HasPauses_Assembly_TellsWhetherItsCodeThinks()
+    {
+        Assert.True(CompilerWait.HasPauses(typeof(CompilerWaitTests).Assembly));
+        Assert.False(CompilerWait.HasPauses(typeof(HttpClient).Assembly));
+    }
+
+    [Fact]
+    public void HasJson_Assembly_TellsWhetherItsCodeSendsOrReadsJson()
+    {
+        Assert.True(CompilerWait.HasJson(typeof(JsonWarmupTest).Assembly));
+        Assert.False(CompilerWait.HasJson(typeof(VirtualUser).Assembly));
+    }
+
+    private static RunPlan PlanOf(Scenario scenario) => FakeRun.Plan(scenario) with { Target = new("http://shop.test/") };
+}
