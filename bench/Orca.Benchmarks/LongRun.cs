@@ -3,7 +3,7 @@ using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Files;
-using Orca.Results.Merging;
+using Orca.Results.Reporting;
 
 namespace Orca.Benchmarks;
 

@@ -4,8 +4,9 @@ using Orca.Measurement;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
 using Orca.Results.Merging;
+using Orca.Results.Thresholds;
 
 namespace Orca.Benchmarks;
 

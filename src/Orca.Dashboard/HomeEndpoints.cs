@@ -6,7 +6,7 @@ using Orca.Dashboard.Pages;
 using Orca.Dashboard.Runs;
 using Orca.Dashboard.Starting;
 using Orca.Results;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Dashboard;
 

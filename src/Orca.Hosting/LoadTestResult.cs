@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Hosting;
 using Orca.Results;
-using Orca.Results.Diagnosing;
+using Orca.Results.Text;
 
 namespace Orca;
 

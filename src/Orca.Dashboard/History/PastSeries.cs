@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 using Orca.Results;
 using Orca.Results.Capacity;
 using Orca.Results.Comparing;
-using Orca.Results.Console;
 using Orca.Results.Files;
+using Orca.Results.Text;
 
 namespace Orca.Dashboard.History;
 

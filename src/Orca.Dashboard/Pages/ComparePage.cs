@@ -3,7 +3,7 @@ using Orca.Dashboard.Access;
 using Orca.Results;
 using Orca.Results.Answers;
 using Orca.Results.Comparing;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Dashboard.Pages;
 

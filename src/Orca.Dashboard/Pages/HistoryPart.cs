@@ -3,8 +3,7 @@ using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Dashboard.Pages;

@@ -1,8 +1,7 @@
 using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
 using Orca.Dashboard.Runs;
-using Orca.Results.Console;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 using Orca.Swarm;
 
 namespace Orca.Dashboard.Pages;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Orca.Plans;
 using Orca.Plans.Schedule;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Dashboard.Pages;
 

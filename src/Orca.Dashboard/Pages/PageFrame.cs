@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Orca.Dashboard.Access;
 using Orca.Results.Answers;
 using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Dashboard.Pages;
 

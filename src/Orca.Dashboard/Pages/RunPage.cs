@@ -4,8 +4,8 @@ using Orca.Dashboard.Access;
 using Orca.Dashboard.Runs;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
 using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Dashboard.Pages;
 

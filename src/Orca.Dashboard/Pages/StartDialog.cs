@@ -5,8 +5,7 @@ using Orca.Dashboard.Starting;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Dashboard.Pages;
 

@@ -7,6 +7,7 @@ using Orca.Dashboard.Access;
 using Orca.Dashboard.Pages;
 using Orca.Plans;
 using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Dashboard.Runs;
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Judging;
+using Orca.Results.Text;
+using Orca.Results.Thresholds;
 using Orca.Runs;
 using Orca.Swarm;
 

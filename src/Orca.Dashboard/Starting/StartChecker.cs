@@ -9,8 +9,8 @@ using Orca.Hosting.Leaders;
 using Orca.Hosting.Requests;
 using Orca.Packages;
 using Orca.Plans;
-using Orca.Results.Console;
 using Orca.Results.Files;
+using Orca.Results.Text;
 using Orca.Runs;
 
 namespace Orca.Dashboard.Starting;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Diagnostics.Model;
 using Orca.Results;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Diagnostics.Rules;
 

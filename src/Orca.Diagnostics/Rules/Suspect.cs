@@ -1,6 +1,6 @@
 using Orca.Diagnostics.Model;
 using Orca.Results;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Diagnostics.Rules;
 

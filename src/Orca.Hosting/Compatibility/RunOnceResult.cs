@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Text.Json;
 using Orca.Results;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Hosting;
 

@@ -1,5 +1,5 @@
 using Orca.Results;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Hosting.Live;
 

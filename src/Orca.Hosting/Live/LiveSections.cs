@@ -1,5 +1,5 @@
 using Orca.Results;
-using Orca.Results.Console;
+using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Hosting.Live;

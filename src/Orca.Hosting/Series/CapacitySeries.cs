@@ -3,6 +3,7 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Capacity;
 using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Hosting.Series;
 

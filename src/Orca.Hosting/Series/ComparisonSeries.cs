@@ -4,6 +4,7 @@ using Orca.Results;
 using Orca.Results.Comparing;
 using Orca.Results.Console;
 using Orca.Results.Findings;
+using Orca.Results.Text;
 
 namespace Orca.Hosting.Series;
 

@@ -3,6 +3,7 @@ using Orca.Results;
 using Orca.Results.Answers;
 using Orca.Results.Console;
 using Orca.Results.Files;
+using Orca.Results.Text;
 
 namespace Orca.Hosting.Series;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Orca.Results.Findings;
 
 namespace Orca.Results;
 

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Results;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Orca.Measurement;
-using Orca.Results.Merging;
 
 namespace Orca.Results;
 

@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Orca.Measurement;
 using Orca.Plans;
-using Orca.Results.Merging;
 
 namespace Orca.Results;
 

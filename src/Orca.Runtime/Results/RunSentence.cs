@@ -1,3 +1,5 @@
+using Orca.Results.Facts;
+
 namespace Orca.Results;
 
 /// <summary>Says what happened in a run, and what to do about it. The console, the report page, the summary, and JUnit begin with it.</summary>

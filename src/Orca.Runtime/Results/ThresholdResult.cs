@@ -1,3 +1,5 @@
+using Orca.Results.Facts;
+
 namespace Orca.Results;
 
 /// <summary>The result of a threshold.</summary>

@@ -1,8 +1,8 @@
 using System.Text;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
 using Orca.Results.Merging;
+using Orca.Results.Text;
 using Orca.Swarm;
 
 namespace Orca.Runs;

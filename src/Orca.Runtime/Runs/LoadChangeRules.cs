@@ -1,6 +1,6 @@
 using Orca.Plans;
 using Orca.Plans.Schedule;
-using Orca.Results.Console;
+using Orca.Results.Text;
 using Orca.Swarm;
 
 namespace Orca.Runs;

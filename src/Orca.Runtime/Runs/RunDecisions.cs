@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Plans;
 using Orca.Plans.Schedule;
-using Orca.Results.Console;
+using Orca.Results.Text;
 using Orca.Swarm;
 
 namespace Orca.Runs;

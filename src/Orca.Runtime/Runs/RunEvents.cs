@@ -1,5 +1,6 @@
 using Orca.Results;
-using Orca.Results.Console;
+using Orca.Results.Findings;
+using Orca.Results.Text;
 using Orca.Swarm;
 
 namespace Orca.Runs;

@@ -6,6 +6,8 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Merging;
+using Orca.Results.Reporting;
+using Orca.Results.Sinks;
 using Orca.Swarm;
 
 namespace Orca.Runs;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Results;
 using Orca.Results.Merging;
+using Orca.Results.Reporting;
 using Orca.Results.Series;
 using Orca.Swarm;
 

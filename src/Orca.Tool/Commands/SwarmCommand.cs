@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Connectors;
-using Orca.Results.Console;
+using Orca.Results.Text;
 using Orca.Results.Views;
 using Orca.Runs;
 using Orca.Swarm;

@@ -4,7 +4,7 @@ using Orca.Hosting.Commands;
 using Orca.Hosting.Requests;
 using Orca.Hosting.Sources;
 using Orca.Plans;
-using Orca.Results.Console;
+using Orca.Results.Text;
 using Orca.Tool.Output;
 using Orca.Tool.Requests;
 

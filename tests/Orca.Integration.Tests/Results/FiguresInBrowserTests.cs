@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Tests.Results;
 

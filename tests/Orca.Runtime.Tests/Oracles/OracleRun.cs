@@ -10,6 +10,7 @@ using Orca.Plans.FileFormat;
 using Orca.Plans.Schedule;
 using Orca.Results;
 using Orca.Results.Merging;
+using Orca.Results.Reporting;
 using Orca.Tests.Execution;
 using Orca.Tests.Simulation;
 

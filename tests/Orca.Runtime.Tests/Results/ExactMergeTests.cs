@@ -1,7 +1,6 @@
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Merging;
 
 namespace Orca.Tests.Results;
 

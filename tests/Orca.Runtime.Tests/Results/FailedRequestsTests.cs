@@ -6,6 +6,7 @@ using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;
 using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Tests.Results;
 

@@ -2,7 +2,6 @@ using Orca.Measurement;
 using Orca.Measurement.Histograms;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Merging;
 
 namespace Orca.Tests.Results;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Merging;
+using Orca.Results.Reporting;
 
 namespace Orca.Tests.Results;
 

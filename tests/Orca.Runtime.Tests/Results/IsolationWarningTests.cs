@@ -1,4 +1,5 @@
 using Orca.Results;
+using Orca.Results.Findings;
 
 namespace Orca.Tests.Results;
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Sinks;
 
 namespace Orca.Tests.Results;
 

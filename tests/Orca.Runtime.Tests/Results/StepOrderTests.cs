@@ -5,6 +5,7 @@ using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;
 using Orca.Results.Files.Page;
+using Orca.Results.Text;
 using Orca.TestKit;
 
 namespace Orca.Tests.Results;

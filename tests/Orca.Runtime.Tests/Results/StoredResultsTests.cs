@@ -5,6 +5,7 @@ using Orca.Measurement.Wire;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Merging;
+using Orca.Results.Reporting;
 
 namespace Orca.Tests.Results;
 

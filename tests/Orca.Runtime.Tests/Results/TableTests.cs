@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 using Orca.Results.Views;
 using Orca.TestKit;
 

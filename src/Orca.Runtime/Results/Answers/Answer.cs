@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json.Serialization;
 using Orca.Results.Files;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Answers;

@@ -1,4 +1,5 @@
 using Orca.Results.Files.Page;
+using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Answers;

@@ -1,5 +1,6 @@
 using Orca.Results.Console;
 using Orca.Results.Files;
+using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Answers;

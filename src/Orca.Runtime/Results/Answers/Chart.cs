@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Results.Answers;
 

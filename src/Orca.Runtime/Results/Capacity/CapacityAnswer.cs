@@ -1,9 +1,8 @@
 using System.Text.Json;
 using Orca.Plans;
 using Orca.Results.Answers;
-using Orca.Results.Console;
-using Orca.Results.Diagnosing;
 using Orca.Results.Files.Page;
+using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Capacity;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Results.Capacity;
 

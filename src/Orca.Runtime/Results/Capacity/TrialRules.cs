@@ -3,8 +3,9 @@ using System.Text.RegularExpressions;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results.Comparing;
-using Orca.Results.Console;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
+using Orca.Results.Text;
+using Orca.Results.Thresholds;
 
 namespace Orca.Results.Capacity;
 

@@ -1,4 +1,4 @@
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Results.Comparing;
 

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Orca.Results.Answers;
-using Orca.Results.Console;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 using Orca.Results.Views;
 using static Orca.Results.Comparing.ComparisonWording;
 

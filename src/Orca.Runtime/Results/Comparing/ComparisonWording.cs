@@ -1,6 +1,6 @@
 using System.Globalization;
-using Orca.Results.Console;
 using Orca.Results.Statistics;
+using Orca.Results.Text;
 
 namespace Orca.Results.Comparing;
 

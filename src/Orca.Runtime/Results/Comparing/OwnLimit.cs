@@ -1,6 +1,5 @@
 using Orca.Measurement;
 using Orca.Results.Findings;
-using Orca.Results.Judging;
 
 namespace Orca.Results.Comparing;
 

@@ -1,5 +1,7 @@
 using Orca.Plans;
 using Orca.Results.Series;
+using Orca.Results.Text;
+using Orca.Results.Views;
 
 namespace Orca.Results.Console;
 

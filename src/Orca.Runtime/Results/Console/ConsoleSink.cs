@@ -1,3 +1,6 @@
+using Orca.Results.Text;
+using Orca.Results.Views;
+
 namespace Orca.Results.Console;
 
 /// <summary>Writes a run as text: a line for each interval and event while it runs, and a summary at its end.</summary>

@@ -1,3 +1,4 @@
+using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Console;
@@ -42,7 +43,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
     }
 
     private void WriteHeadlines() =>
-        Array.ForEach(Diagnosing.DiagnosisText.Headlines(report), line => WriteWrapped(" ", line, ink.Strong));
+        Array.ForEach(DiagnosisText.Headlines(report), line => WriteWrapped(" ", line, ink.Strong));
 
     private void WriteSentence()
     {
@@ -59,7 +60,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
             WriteWrapped(" · ", $"{reason.Text}{(reason.Advice is null ? "" : $" {reason.Advice}")}{when}", Same);
         }
 
-        foreach (var note in report.Notes.Concat(Diagnosing.DiagnosisText.Remarks(report)))
+        foreach (var note in report.Notes.Concat(DiagnosisText.Remarks(report)))
         {
             WriteWrapped(" · ", note, Same);
         }

@@ -1,3 +1,5 @@
+using Orca.Results.Text;
+
 namespace Orca.Results.Console;
 
 /// <summary>How long a series of runs still takes.</summary>

@@ -1,5 +1,5 @@
 using Orca.Measurement;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Results.Diagnosing;
 

@@ -1,5 +1,5 @@
 using Orca.Plans;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Results.Diagnosing;
 

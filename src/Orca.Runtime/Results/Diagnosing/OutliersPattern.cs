@@ -1,6 +1,6 @@
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Results.Diagnosing;
 

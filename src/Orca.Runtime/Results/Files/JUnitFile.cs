@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Xml;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Results.Files;
 
@@ -46,12 +46,12 @@ internal static class JUnitFile
         if (hasFailed)
         {
             var request = report.Sentence.Request;
-            var message = string.Join(' ', Diagnosing.DiagnosisText.Headlines(report));
+            var message = string.Join(' ', DiagnosisText.Headlines(report));
             await StartAsync(xml, isError ? "error" : "failure", ("message", Clean(message)), ("type", VerdictText(report.Verdict)));
 
             // GitLab shows only the text, not the message.
             await xml.WriteStringAsync(Clean(string.Join('\n', [
-                .. Diagnosing.DiagnosisText.Headlines(report),
+                .. DiagnosisText.Headlines(report),
                 .. request is null ? (string[])[] : [$"{request.Request} → {request.Status}".TrimEnd(), request.Body],
                 .. report.FurtherReasons.Select(reason => $"{reason.Text} {reason.Advice}".TrimEnd())])));
             await xml.WriteEndElementAsync();
@@ -73,7 +73,7 @@ internal static class JUnitFile
         }
 
         await xml.WriteElementStringAsync(null, "system-out", null, Clean(string.Join('\n', [
-            .. Diagnosing.DiagnosisText.Headlines(report),
+            .. DiagnosisText.Headlines(report),
             .. RequestText.Failures(report).Select(failure => $"{Figures.Count(failure.Error.Count)} × {failure.Error.Kind}: {failure.Where}")])));
         await xml.WriteElementStringAsync(null, "system-err", null, "");
         await xml.WriteEndElementAsync();

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Orca.Results.Console;
+using Orca.Results.Text;
 using Orca.Results.Views;
 using static Orca.Results.Views.MarkdownTable;
 
@@ -20,7 +20,7 @@ internal static partial class SummaryFile
 
         var sentence = report.Sentence;
         Line($"{(sentence.IsWarning ? "⚠️" : Icon(report.Verdict))} **{Escape(sentence.Text)}** {Escape($"{sentence.Effect} {sentence.Advice}".Trim())}".TrimEnd());
-        if (Diagnosing.DiagnosisText.Lead(report) is { } lead)
+        if (DiagnosisText.Lead(report) is { } lead)
         {
             Line($"\n{Escape(lead)}");
         }
@@ -36,7 +36,7 @@ internal static partial class SummaryFile
         var others = report.FurtherReasons
             .Select(reason => $"{reason.Text} {reason.Advice}".TrimEnd()
                 + (reason.Windows.IsEmpty ? "" : $" ({Figures.Windows(reason.Windows)})"))
-            .Concat(report.Notes).Concat(Diagnosing.DiagnosisText.Remarks(report)).ToList();
+            .Concat(report.Notes).Concat(DiagnosisText.Remarks(report)).ToList();
         if (others.Count > 0)
         {
             Line();

@@ -1,4 +1,4 @@
-using Orca.Results.Judging;
+using Orca.Results.Facts;
 using static Orca.Results.Findings.Phrases;
 
 namespace Orca.Results.Findings;

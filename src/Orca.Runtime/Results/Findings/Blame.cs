@@ -1,5 +1,5 @@
 using Orca.Plans.FileFormat;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
 
 namespace Orca.Results.Findings;
 

@@ -1,7 +1,7 @@
 using Orca.Measurement;
 using Orca.Plans;
-using Orca.Results.Console;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
+using Orca.Results.Text;
 
 namespace Orca.Results.Findings;
 

@@ -1,5 +1,5 @@
-using Orca.Results.Console;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
+using Orca.Results.Text;
 
 namespace Orca.Results.Findings;
 

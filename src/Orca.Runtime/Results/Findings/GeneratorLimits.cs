@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Orca.Measurement;
 using Orca.Plans;
-using Orca.Results.Console;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
+using Orca.Results.Text;
 
 namespace Orca.Results.Findings;
 

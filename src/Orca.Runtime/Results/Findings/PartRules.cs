@@ -1,4 +1,5 @@
-using Orca.Results.Judging;
+using Orca.Results.Facts;
+using Orca.Results.Thresholds;
 
 namespace Orca.Results.Findings;
 

@@ -1,4 +1,4 @@
-using Orca.Results.Judging;
+using Orca.Results.Facts;
 
 namespace Orca.Results.Findings;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Orca.Results.Console;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
 using Orca.Results.Merging;
+using Orca.Results.Text;
 
 namespace Orca.Results.Findings;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orca.Results.Facts;
 using static Orca.Results.Findings.Phrases;
 
 namespace Orca.Results.Findings;

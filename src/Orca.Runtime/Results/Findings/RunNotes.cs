@@ -1,6 +1,6 @@
 using Orca.Measurement;
-using Orca.Results.Console;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
+using Orca.Results.Text;
 
 namespace Orca.Results.Findings;
 

@@ -2,8 +2,9 @@ using Orca.Measurement;
 using Orca.Measurement.Histograms;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
-using Orca.Results.Console;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
+using Orca.Results.Text;
+using Orca.Results.Thresholds;
 
 namespace Orca.Results.Findings;
 

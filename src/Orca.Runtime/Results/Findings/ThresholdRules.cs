@@ -1,6 +1,7 @@
 using Orca.Plans;
-using Orca.Results.Console;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
+using Orca.Results.Text;
+using Orca.Results.Thresholds;
 
 namespace Orca.Results.Findings;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
 using Orca.Results.Merging;
 
 namespace Orca.Results.Findings;

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
 using Orca.Measurement.Wire;
+using Orca.Results.Reporting;
 using Orca.Results.Series;
 
 namespace Orca.Results.Merging;

@@ -1,5 +1,4 @@
-using Orca.Results.Console;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Results.Views;
 

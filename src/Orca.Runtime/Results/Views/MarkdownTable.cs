@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Results.Views;
 

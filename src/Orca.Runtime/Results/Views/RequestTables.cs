@@ -1,8 +1,7 @@
 using Orca.Measurement;
 using Orca.Plans;
-using Orca.Results.Console;
 using Orca.Results.Diagnosing;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Results.Views;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
-using Orca.Results.Console;
-using Orca.Results.Files.Page;
+using Orca.Results.Text;
 
 namespace Orca.Results.Views;
 

@@ -1,6 +1,6 @@
 using NuGet.Versioning;
 using Orca.Packages;
-using Orca.Results.Console;
+using Orca.Results.Text;
 using Orca.Swarm;
 using Orca.Swarm.Redis;
 

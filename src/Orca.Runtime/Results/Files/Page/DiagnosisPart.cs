@@ -1,3 +1,4 @@
+using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Files.Page;

@@ -2,8 +2,8 @@ using System.Buffers;
 using System.IO.Compression;
 using System.Text.Json;
 using Orca.Plans.FileFormat;
-using Orca.Results.Console;
-using Orca.Results.Judging;
+using Orca.Results.Facts;
+using Orca.Results.Text;
 
 namespace Orca.Results.Files.Page;
 

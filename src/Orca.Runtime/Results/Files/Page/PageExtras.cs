@@ -1,3 +1,5 @@
+using Orca.Results.Text;
+
 namespace Orca.Results.Files.Page;
 
 /// <summary>What the dashboard adds to the page of a run.</summary>

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Orca.Plans;
-using Orca.Results.Console;
+using Orca.Results.Text;
 
 namespace Orca.Results.Files.Page;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Files.Page;

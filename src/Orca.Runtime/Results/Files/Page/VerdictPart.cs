@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orca.Results.Console;
+using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Files.Page;
@@ -19,12 +19,12 @@ internal static class VerdictPart
             page.Add($"<p>{sentence.Effect} {sentence.Advice}</p>");
         }
 
-        if (Diagnosing.DiagnosisText.Lead(report) is { } lead)
+        if (DiagnosisText.Lead(report) is { } lead)
         {
             page.Add($"<p><b>{lead}</b></p>");
         }
 
-        foreach (var remark in Diagnosing.DiagnosisText.Remarks(report))
+        foreach (var remark in DiagnosisText.Remarks(report))
         {
             page.Add($"<p>{remark}</p>");
         }

@@ -1,0 +1,180 @@
+using Orca.Measurement;
+using Orca.Measurement.Histograms;
+using Orca.Packages;
+using Orca.Plans;
+using Orca.Results.Merging;
+using Orca.Results.Text;
+
+namespace Orca.Results.Facts;
+
+/// <summary>Measures how well the drones kept up with the load, so that the verdict doesn't blame the target for delays of the drones.</summary>
+internal sealed class DroneDelays
+{
+    public const string NoRowLeft = nameof(DataFeedExhaustedException);
+
+    /// <summary>The minimum number of samples for a reliable p99: ten of them are above it.</summary>
+    private const int FewestSamples = 1000;
+
+    private const double BusyMachine = 0.8;
+
+    /// <summary>The share of its processors at which a drone still starts arrivals on time.</summary>
+    private const double HealthyShare = 0.6;
+
+    /// <summary>The share of the run from which blocked threads are no accident of a few probes.</summary>
+    private const double BlockedShare = 0.02;
+
+    /// <summary>The TLS handshakes that take much of a processor's second, at 2 to 10 ms each.</summary>
+    private const int FillingHandshakes = 50;
+
+    /// <summary>A delay in nanoseconds at which a drone's own work looks like a target that doesn't answer.</summary>
+    private const long SwampingDelay = 500_000_000;
+
+    private readonly RunStarted _run;
+    private readonly IReadOnlyList<LedgerMember> _members;
+    private readonly Lazy<Histogram> _schedulingDelay;
+
+    public DroneDelays(RunStarted run, IEnumerable<LedgerMember> members, bool lostDrone)
+    {
+        (_run, _members, LostDrone) = (run, [.. members.Where(member => member.Newest is not null)], lostDrone);
+        _schedulingDelay = new(MergeSchedulingDelay);
+    }
+
+    /// <summary>Whether a drone was lost, or its final measurements didn't arrive.</summary>
+    public bool LostDrone { get; }
+
+    /// <summary>Counts the errors that a lost drone may have caused: the others take over its load, but not its unique rows.</summary>
+    public long CountWithoutRows(Dictionary<string, ErrorCount> errors) => LostDrone && errors.TryGetValue(NoRowLeft, out var error) ? error.Count : 0;
+
+    /// <summary>Whether the drones started the arrivals of a scenario on time, ran its code without delay, and sent its requests at once. The p99 of each delay must be within the plan's limits.</summary>
+    public bool KeptUp(ScenarioMeasurement work) => !IsOver(_schedulingDelay.Value, work) && !IsOver(work.Lateness, work) && !IsOver(MergeWaits(work), work);
+
+    /// <summary>Whether the drones' processors were full, and so far behind that their requests can have waited there for good.</summary>
+    public bool WereSwamped(ScenarioMeasurement work) =>
+        _members.Any(member => member.BusiestShare >= BusyMachine || member.Newest!.Health.MachineShare >= BusyMachine)
+        && (work.Lateness.ValueAt(50) >= SwampingDelay || _schedulingDelay.Value.ValueAt(95) >= SwampingDelay);
+
+    /// <summary>Gets the maximum p99 of the delays, in nanoseconds: a fixed time or a share of the p99 of the service time, whichever is greater.</summary>
+    public long DelayLimit(ScenarioMeasurement work)
+    {
+        var limits = _run.Plan.Limits;
+        return Math.Max(limits.Lateness.Ticks * 100, (long)(limits.LatenessOfService * work.ServiceOk.Plus(work.ServiceFailed).ValueAt(99)));
+    }
+
+    /// <summary>Estimates how much of a measured time the drones caused, in milliseconds. Waiting for a thread or for an HTTP/2 stream adds to all times, starting late only to response times.</summary>
+    public double EstimateDelay(Statistic time, bool isResponse, ScenarioMeasurement work)
+    {
+        var waited = _schedulingDelay.Value.Count >= FewestSamples ? At(_schedulingDelay.Value) : 0;
+        return (waited + At(MergeWaits(work)) + (isResponse ? At(work.Lateness) : 0)) / 1e6;
+
+        double At(Histogram delay) => delay.Count == 0 ? 0 : time.Kind switch
+        {
+            StatisticKind.Mean => delay.Mean,
+            StatisticKind.Min => delay.Min,
+            StatisticKind.Max => delay.Max,
+            _ => delay.ValueAt(time.Percentile),
+        };
+    }
+
+    /// <summary>Estimates the share of iterations that are missing in <c>users</c> stages, because virtual users waited for a thread before their next iteration.</summary>
+    public double Slowdown(ScenarioMeasurement work) =>
+        !KeptUp(work) && work.ServiceOk.Plus(work.ServiceFailed) is { Count: > 0 } service ? Math.Min(1, _schedulingDelay.Value.Mean / service.Mean) : 0;
+
+    /// <summary>Explains why the drones didn't keep up with the work of all scenarios, and what to do about it.</summary>
+    public (string What, Advice Advice) Diagnose(ScenarioMeasurement work)
+    {
+        if (_members.MaxBy(member => member.BusiestShare) is { BusiestShare: >= BusyMachine, Newest.Health: var full } fullest)
+        {
+            var processors = full.Allowed == 1 ? "one processor" : $"{Figures.Number(full.Allowed)} processors";
+            var who = _run.IsLocal ? "Orca" : $"Drone {fullest.Key.Drone}";
+            return (
+                $"{who} used {WholePercent(fullest.BusiestShare)} of the {processors} that it may use.",
+                new("add-drones", ExplainHandshakes(work) + AdviseDrones(work)));
+        }
+
+        var busiest = _members.MaxBy(member => member.Newest!.Health.MachineShare);
+        if (busiest?.Newest!.Health.MachineShare is not >= BusyMachine && IsOver(MergeWaits(work), work))
+        {
+            return ("Requests waited for a free HTTP/2 stream.", new("separate-connections",
+                "Give each user separate connections: add \"http\": { \"connections\": \"perUser\" } to the plan."));
+        }
+
+        if (busiest?.Newest!.Health is not { MachineShare: { } inUse } health)
+        {
+            return ("The drones didn't keep up.", new("free-processors", "Close other programs on their machines, or run more drones."));
+        }
+
+        var host = _run.Drones.FirstOrDefault(drone => drone.Id == busiest.Key.Drone)?.Host;
+        var machine = host is null || host == Environment.MachineName ? "this machine" : $"machine '{host}'";
+        if (inUse < BusyMachine)
+        {
+            return (
+                $"The drones didn't keep up, though {machine} had free processors ({WholePercent(inUse)} in use).",
+                _run.Packages is [{ Id: BuiltInPackage.Id }] || !_members.Any(HadBlockedThreads)
+                    ? new("run-again", "Something held them up for moments, such as another program or a virtual machine's host. "
+                        + "Run again, or on a quieter machine.")
+                    : new("avoid-blocking", "Check the test for code that blocks a thread, such as .Result or Thread.Sleep."));
+        }
+
+        var own = Math.Min(1, health.Processor / health.MachineBusy);
+        return (
+            $"{char.ToUpperInvariant(machine[0])}{machine[1..]} was busy: {WholePercent(inUse)} of its processors were in use, {WholePercent(own)} of that by Orca.",
+            own < 0.5
+                ? new("free-processors", ExplainHandshakes(work) + "Close other programs, or run the drones on other machines.")
+                : new("add-machines", ExplainHandshakes(work) + "Run the drones on more machines, or lower the load."));
+    }
+
+    private string ExplainHandshakes(ScenarioMeasurement work)
+    {
+        const string Advice = "Keep connections open, or on Linux use a newer OpenSSL. ";
+        var seconds = _members.Select(member => member.Newest!.Health.Processor.TotalSeconds).ToList();
+        var handshakes = work.Connections?.Tls.Count ?? 0;
+        if (handshakes > 0 && handshakes >= FillingHandshakes * (_run.IsLocal ? seconds.Max() : seconds.Sum()))
+        {
+            return $"Much of that went into {Figures.Count(handshakes)} TLS handshakes. {Advice}";
+        }
+
+        // A drone that is far behind begins many handshakes, and finishes few.
+        var reconnects = _run.Plan.Scenarios.Any(scenario => scenario.Http.Connections == ConnectionMode.PerIteration);
+        return reconnects && _run.Plan.Target?.Scheme == Uri.UriSchemeHttps && WereSwamped(work)
+            ? $"Each iteration begins with a TLS handshake, which takes milliseconds of a processor. {Advice}"
+            : "";
+    }
+
+    // Local drones share one process. Closed load has no planned rate to calculate with.
+    private string AdviseDrones(ScenarioMeasurement work)
+    {
+        var shares = _members.Select(member => member.BusiestShare).ToList();
+        var (drones, used) = _run.IsLocal ? (1, shares.Max()) : (shares.Count, shares.Sum());
+        var needed = Math.Max(drones + 1, (long)Math.Ceiling(used * (work.Started + work.Missed + work.Dropped) / Math.Max(1, work.Started) / HealthyShare));
+        return $"This plan needs {(work.Lateness.Count > 0 ? "about" : "at least")} {Figures.Count(needed)} drones of this size, each with separate processors. Or allow more processors, or lower the load.";
+    }
+
+    private static bool HadBlockedThreads(LedgerMember member) =>
+        member.Newest is { Health: var health } && health.Blocked > BlockedShare * health.Elapsed;
+
+    private static string WholePercent(double share) => Figures.Percent(Math.Round(share, 2));
+
+    private bool IsOver(Histogram delay, ScenarioMeasurement work) => delay.Count >= FewestSamples && delay.ValueAt(99) > DelayLimit(work);
+
+    private static Histogram MergeWaits(ScenarioMeasurement work)
+    {
+        var waits = new Histogram(work.Precision);
+        foreach (var step in work.Steps.Values.Where(step => step.Http is not null))
+        {
+            waits.Add(step.Http!.Waited);
+        }
+
+        return waits;
+    }
+
+    private Histogram MergeSchedulingDelay()
+    {
+        var all = new Histogram(_run.Plan.Precision);
+        foreach (var member in _members)
+        {
+            all.Add(member.SchedulingDelay);
+        }
+
+        return all;
+    }
+}

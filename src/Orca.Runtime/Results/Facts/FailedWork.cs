@@ -1,0 +1,166 @@
+using System.Collections.Immutable;
+using Orca.Measurement;
+using Orca.Plans;
+
+namespace Orca.Results.Facts;
+
+/// <summary>What failed in one scenario, and which thresholds cover it.</summary>
+internal sealed class FailedWork
+{
+    /// <summary>The maximum share of failed iterations, unless the plan sets a limit.</summary>
+    public const double DefaultLimit = 0.01;
+
+    private readonly List<(Threshold Planned, ThresholdResult Result)> _limits;
+
+    public FailedWork(RunOutcome run, ImmutableArray<ThresholdResult> results, int scenario, ImmutableArray<Threshold>? thresholds = null)
+    {
+        var (measured, warmUp) = (run.Totals.Measured[scenario], run.Totals.WarmUp[scenario]);
+        var isOnlyWarmUp = Tally.OfIterations(measured).Of == 0 && !warmUp.IsEmpty && (run.EndedEarly || warmUp.Finished > 0);
+        (Index, Name, Work) = (scenario, run.Plan.Scenarios[scenario].Name, isOnlyWarmUp ? warmUp : measured);
+        _limits =
+        [
+            .. (thresholds ?? run.Plan.Thresholds).Zip(results).Where(limit => limit.First.IsAbout(Name))
+                .Where(limit => limit.First.CountsFailures || limit.First.Statistic.Kind == StatisticKind.HttpErrors),
+        ];
+    }
+
+    public int Index { get; }
+
+    public string Name { get; }
+
+    /// <summary>Gets the work after the warm-up or, if no iteration ended there, that of the warm-up.</summary>
+    public ScenarioMeasurement Work { get; }
+
+    public Tally Iterations => Tally.OfIterations(Work);
+
+    /// <summary>Gets the iterations with a failure that no threshold on a step or on requests counts.</summary>
+    public Tally Uncovered
+    {
+        get
+        {
+            // Drones before 2.2 don't say which of their failed iterations are covered.
+            var told = Work.Uncovered.Values.Sum(error => error.Count) - Work.InterruptedUncovered;
+            var untold = Math.Max(0, Work.ResponseFailed.Count + Work.CarriedFailed - Work.Covered - told);
+            return Tally.Among(Work, told + Math.Max(0, untold - EstimateCovered()), Work.InterruptedUncovered);
+        }
+    }
+
+    /// <summary>Gets whether a threshold counts all failed iterations, so that it replaces the default limit.</summary>
+    public bool HasOwnLimit => _limits.Exists(limit => limit.Planned is { CountsFailures: true, Step: null });
+
+    public bool HasBrokenLimit => _limits.Exists(limit => limit.Result is { Passed: false, Undecided: false, Value: not null });
+
+    public bool HasAllFailed => Work.Finished > 0 && Work.ResponseOk.Count + Work.CarriedOk == 0;
+
+    /// <summary>Gets whether nothing failed but by a timeout, or at the end of the run.</summary>
+    public bool HasOnlyWaited => Work.Errors.Keys.Concat(Work.Requests.SelectMany(http => http.Errors.Keys))
+        .All(kind => kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind));
+
+    /// <summary>Gets whether every request got no response, or an unexpected status from 500 on.</summary>
+    public bool NoRequestSucceeded =>
+        RequestsOfLoad > 0 && !HasOnlyStarts
+            && RequestsBeforeStop.Sum(http => http.Broken + http.CountErrors(kind => kind is [>= '5' and <= '9', _, _])) >= RequestsOfLoad;
+
+    /// <summary>
+    /// Gets whether the target rejected more than half of the requests, and neither a threshold nor the test's checks deal with that.
+    /// </summary>
+    public bool MostWereRejected
+    {
+        get
+        {
+            var rejected = RequestsBeforeStop.Sum(Rejected);
+            var uncovered = rejected - CountCovered(RequestLimits, Rejected);
+            return uncovered * 2 > Math.Max(0, RequestsOfLoad - Redirected(rejected)) && Work.CheckedRejections * 2 <= rejected
+                && !HasOnlyStarts;
+
+            static long Rejected(HttpMeasurement http) => http.CountErrors(HttpMeasurement.IsRejection);
+        }
+    }
+
+    /// <summary>Gets how many failed requests are within thresholds that held.</summary>
+    public long AllowedRequests => CountCovered(RequestLimits.Where(limit => limit.Result.Passed), http => http.Failed);
+
+    // The errors of an endpoint are its failed requests.
+    private IEnumerable<(Threshold Planned, ThresholdResult Result)> RequestLimits => _limits.Where(limit =>
+        limit.Planned.Statistic.Kind == StatisticKind.HttpErrors || (limit.Planned.Step is { } name && Work.Endpoints.ContainsKey(name)));
+
+    // A successful login or logout must not hide that nothing else worked.
+    private IEnumerable<HttpMeasurement> RequestsBeforeStop =>
+        Work.Steps.Where(step => step.Key != StepMeasurement.StopUser).Select(step => step.Value.Http).OfType<HttpMeasurement>();
+
+    // If some users started and then sent nothing, the failed attempts of the others are all the requests of the load.
+    private bool HasOnlyStarts => Work.Starting is { Started: > 0, Errors.Count: > 0 }
+        && Work.RequestsWithin(StepMeasurement.StartUser).Sum(http => http.Requests) == RequestsBeforeStop.Sum(http => http.Requests);
+
+    private long RequestsOfLoad => RequestsBeforeStop.Sum(http => http.Requests) - Work.AnsweredBeforeLoad;
+
+    /// <summary>Finds the requests that broke a threshold on them, or returns null.</summary>
+    public List<HttpMeasurement>? FindOverLimit() => RequestLimits
+        .Where(limit => !limit.Result.Passed && limit.Result.Value >= limit.Result.Limit)
+        .Select(limit => Work.RequestsWithin(limit.Planned.Step).ToList())
+        .FirstOrDefault(requests => requests.Exists(http => http.Failed > 0));
+
+    /// <summary>
+    /// Explains why iterations failed, except for one error kind. While all thresholds hold, it looks past what they cover.
+    /// </summary>
+    public FailureCause Explain(string? excused)
+    {
+        var isPart = Work.Uncovered.Count > 0 && Work.Covered > 0 && !HasBrokenLimit;
+        var errors = (isPart ? Work.Uncovered : Work.Errors.Concat(Work.ErrorsWithoutTime)).Where(error => error.Key != excused)
+            .GroupBy(error => error.Key, error => error.Value)
+            .ToDictionary(kind => kind.Key, kind => kind.First() with { Count = kind.Sum(error => error.Count) });
+        var covered = _limits.Where(_ => isPart).Select(limit => limit.Planned.Step).ToHashSet();
+        var places = Work.Endpoints.Keys.Any(covered.Contains)
+            ? Work.Endpoints.ToDictionary(place => place.Key, place => new StepMeasurement(Work.Precision) { Http = place.Value.Http })
+            : Work.Steps;
+        var steps = places.Where(place => !covered.Contains(place.Key)).Select(place => place.Value);
+        return FailureCause.Find(errors, steps, errors.Values.Sum(error => error.Count), isDown: Iterations.Count == Iterations.Of, Work);
+    }
+
+    private long EstimateCovered()
+    {
+        var held = RequestLimits.Where(limit => limit.Result.Passed).ToList();
+        var ofRequests =
+            Work.Errors.Where(error => error.Key != HttpMeasurement.TooManyRedirects && HttpMeasurement.IsOfRequest(error.Key));
+        var elsewhere = Work.Requests.Sum(Fatal) - CountCovered(held, Fatal);
+        var inSteps = _limits.Where(limit => limit.Planned.CountsFailures).Select(limit => limit.Planned.Step).Distinct()
+            .Sum(step => Work.Steps.GetValueOrDefault(step ?? "")?.Failed ?? 0);
+        return Math.Max(inSteps, Math.Clamp(ofRequests.Sum(error => error.Value.Count) - elsewhere, 0, AllowedRequests));
+
+        static long Fatal(HttpMeasurement http) => http.Failed - http.CountErrors(HttpMeasurement.IsRejection);
+    }
+
+    // If all that the test asked for was rejected after a redirect, that is more than half.
+    private long Redirected(long rejected)
+    {
+        var redirects = Work.Requests.SelectMany(http => http.Statuses).Where(status => status.Key is 301 or 302 or 303 or 307 or 308)
+            .Sum(status => status.Value);
+        return redirects + rejected >= RequestsOfLoad && redirects <= 3 * rejected ? redirects : 0;
+    }
+
+    // Each request is in the scenario, in a step, and under an endpoint, so only limits of the same kind add up.
+    private long CountCovered(IEnumerable<(Threshold Planned, ThresholdResult Result)> limits, Func<HttpMeasurement, long> count) => limits
+        .Select(limit => limit.Planned.Step).Distinct().GroupBy(name => name is null ? (bool?)null : Work.Steps.ContainsKey(name))
+        .Select(names => names.Where(name => name is null || !Work.PathOf(name).Skip(1).Any(names.Contains)))
+        .Select(outermost => outermost.SelectMany(Work.RequestsWithin).Sum(count)).DefaultIfEmpty().Max();
+}
+
+/// <summary>How many of some iterations failed.</summary>
+internal readonly record struct Tally(long Count, long Of)
+{
+    public double Share => Of == 0 ? 0 : (double)Count / Of;
+
+    /// <summary>Counts the iterations that failed after the warm-up, whenever they began.</summary>
+    public static Tally OfIterations(ScenarioMeasurement work) =>
+        Among(work, work.ResponseFailed.Count + work.CarriedFailed, work.InterruptedFailed);
+
+    /// <summary>Counts failures among the iterations that ended. Interrupted ones join them if they failed more often before.</summary>
+    public static Tally Among(ScenarioMeasurement work, long ofEnded, long ofInterrupted)
+    {
+        var ended = new Tally(ofEnded, work.Finished + work.CarriedOk + work.CarriedFailed);
+        var all = new Tally(ofEnded + ofInterrupted, ended.Of + Math.Max(ofInterrupted, work.Interrupted));
+        return all.Share > ended.Share ? all : ended;
+    }
+
+    public Tally Without(long failed) => new(Count - failed, Of - failed);
+}

@@ -1,0 +1,249 @@
+using System.Globalization;
+using System.Net.Sockets;
+using Orca.Measurement;
+using Orca.Results.Text;
+
+namespace Orca.Results.Facts;
+
+/// <summary>Explains why iterations or requests of a scenario failed.</summary>
+/// <param name="What">The cause, such as <c>localhost:5080 refused connections</c>. For a failure of the test itself, how it failed.</param>
+/// <param name="Advice">What to do about it.</param>
+internal sealed record FailureCause(string What, Advice Advice)
+{
+    public static readonly Advice CheckForCrash = new("check-for-crash", "Check the target's log: it may have crashed or restarted.");
+
+    private const string GrpcError = "RpcException";
+
+    private static readonly Advice CheckLog = new("check-log", "Check the target's log.");
+    private static readonly Advice ProxyAdvice =
+        new("check-proxy", "Check the proxy and its password, or send directly with --set http.proxy=none.");
+    private static readonly Advice CertificateAdvice =
+        new("set-certificate", "Set http.certificate to one that the target trusts, and http.certificateKey if its key is a separate file.");
+    private static readonly Advice NoRowsAdvice =
+        new("provide-rows", "Provide a row for each call of the feed, or use Circular or Random.");
+    private static readonly Advice RedirectAdvice =
+        new(Advice.RunOnce, "Run it with --once to see each redirect, and check the login and its cookies.")
+        {
+            Rest = new("check-cookies", "Check the login and its cookies."),
+        };
+
+    /// <summary>The endpoint of the failed requests, or their host if they didn't get as far. Else the step that failed, if any.</summary>
+    public string Where { get; init; } = "";
+
+    /// <summary>The status or error kind of the failed requests; empty if the test itself failed.</summary>
+    public string Kind { get; init; } = "";
+
+    /// <summary>The first failed request, or null if the test itself failed.</summary>
+    public FailedRequest? Request { get; init; }
+
+    /// <summary>The number of failures with this cause.</summary>
+    public required long Count { get; init; }
+
+    /// <summary>Whether a unique feed had no rows left, which is a limit of the test.</summary>
+    public bool IsOutOfRows { get; init; }
+
+    /// <summary>Whether every request of the step was answered with the same status code.</summary>
+    public bool IsOnlyResponse { get; init; }
+
+    /// <summary>Explains the most frequent failure among some of a scenario's requests; null if none failed.</summary>
+    public static FailureCause? FindAmong(List<HttpMeasurement> requests, ScenarioMeasurement work) => requests
+        .SelectMany(http => ErrorStatistics.Create(http.Errors).Select(error => (Http: http, Error: error)))
+        .Where(found => found.Error.Kind != HttpMeasurement.Interrupted && !LimitKind.Contains(found.Error.Kind))
+        .OrderByDescending(found => found.Error.Count).ThenBy(found => found.Error.Sample, StringComparer.Ordinal)
+        .Select(found => FromRequest(found.Http, found.Error, isDown: requests.TrueForAll(http => http.Failed == http.Requests), work)).FirstOrDefault();
+
+    /// <summary>Finds when iterations began to fail, unless they could have passed by chance before.</summary>
+    public static (TimeSpan? From, TimeSpan? To) Since(RunOutcome run, List<int> scenarios)
+    {
+        var intervals = run.Series.Closed.Where(interval => !interval.Correction && interval.From >= run.Plan.WarmUp)
+            .Select(interval => (interval.From, interval.To, Failed: scenarios.Sum(scenario => interval.Scenarios[scenario].Failed), Ok: scenarios.Sum(scenario => interval.Scenarios[scenario].Ok)))
+            .Where(interval => interval.Failed + interval.Ok > 0).ToList();
+        var (first, last) = (intervals.FindIndex(interval => interval.Failed > 0), intervals.FindLastIndex(interval => interval.Failed > 0));
+        if (first <= 0)
+        {
+            return default;
+        }
+
+        var failing = intervals[first..(last + 1)];
+        var passes = (double)failing.Sum(interval => interval.Ok) / failing.Sum(interval => interval.Ok + interval.Failed);
+        if (!IsNoChance(intervals[..first]))
+        {
+            return default;
+        }
+
+        return (intervals[first].From, IsNoChance(intervals[(last + 1)..]) ? intervals[last].To : null);
+
+        bool IsNoChance(List<(TimeSpan From, TimeSpan To, long Failed, long Ok)> passed) => Math.Pow(passes, passed.Sum(interval => interval.Ok)) < 0.001;
+    }
+
+    /// <summary>Explains some errors by the requests of some steps, or else by the test.</summary>
+    public static FailureCause Find(Dictionary<string, ErrorCount> errors, IEnumerable<StepMeasurement> steps, long failed, bool isDown,
+        ScenarioMeasurement? work = null)
+    {
+        var thrown = ErrorStatistics.Create(errors).FirstOrDefault();
+        if (thrown?.Kind == DroneDelays.NoRowLeft)
+        {
+            return new("The test ran out of unique rows", NoRowsAdvice) { Count = thrown.Count, IsOutOfRows = true };
+        }
+
+        if (thrown?.Kind == ListenerMeasurement.ConnectionLost)
+        {
+            return new("with a lost connection", CheckForCrash) { Count = thrown.Count };
+        }
+
+        var facts = thrown is not null && errors[thrown.Kind].Facts is { IsEmpty: false } recorded
+            ? recorded
+            : LegacyDrone.ReadThrown(thrown?.Sample ?? "");
+        var isRequest = thrown is null || HttpMeasurement.IsOfRequest(thrown.Kind);
+
+        // A test can ask for a status on purpose, so prefer the one that the iterations' error names, and steps that failed.
+        var candidates = (from step in steps
+                          where step.Http is not null
+                          from error in ErrorStatistics.Create(step.Http!.Errors)
+                          where error.Kind == HttpMeasurement.Interrupted ? thrown is null : isRequest || !HttpMeasurement.IsRejection(error.Kind)
+                          where isRequest || !WasSurvived(step, error.Kind)
+                          orderby Names(thrown, facts, error.Kind) descending, HasThrown(step) descending,
+                              step.Failed > 0 descending, error.Count descending
+                          select (Http: step.Http!, Error: error)).ToList();
+
+        var failedStep = work?.Steps.Where(step => work.Steps.Count > 1 && HasThrown(step.Value))
+            .OrderByDescending(step => (step.Value.Errors[thrown!.Kind].Count, work.PathOf(step.Key).Count)).FirstOrDefault().Key;
+        var inStep = failedStep is null ? "" : $"in step '{failedStep}' ";
+
+        // If most failures had no failed request, the test itself failed.
+        return candidates is [var first, ..] && (Names(thrown, facts, first.Error.Kind) || first.Error.Count * 2 >= failed)
+            ? FromRequest(first.Http, first.Error, isDown, work)
+            : new(thrown is null ? "for a reason that wasn't recorded" : inStep + FromTest(thrown.Kind, facts),
+                new(Advice.RunOnce, "Run it with --once to see each step."))
+            {
+                Count = thrown?.Count ?? failed,
+                Where = failedStep ?? "",
+            };
+
+        bool HasThrown(StepMeasurement step) => thrown is not null && 2 * step.Errors.GetValueOrDefault(thrown.Kind)?.Count >= thrown.Count;
+
+        // If the iterations' exception came from elsewhere, the test has caught that of this request. A status fails them by itself.
+        bool WasSurvived(StepMeasurement step, string kind) => !HttpMeasurement.IsStatus(kind) && !step.Errors.ContainsKey(thrown!.Kind)
+            && (step.Ok + step.Failed > 0 || steps.Any(HasThrown));
+    }
+
+    /// <summary>Whether the error of an iteration is that of a failed request of one kind.</summary>
+    private static bool Names(ErrorStatistics? thrown, ErrorFacts facts, string kind) => thrown is not null
+        && (thrown.Kind == kind || thrown.Kind == HttpMeasurement.StatusPrefix + kind || thrown.Kind == kind.Replace(GrpcStatus.Prefix, GrpcError + ".", StringComparison.Ordinal)
+            || (HttpMeasurement.IsOfRequest(thrown.Kind) && facts.Cause == kind));
+
+    /// <summary>Names the endpoints behind the part that several failed addresses share; null if they aren't known.</summary>
+    private static string? NameEndpoints(ScenarioMeasurement? work, string kind, string shared)
+    {
+        var names = (from endpoint in work?.Endpoints ?? []
+                     let error = endpoint.Value.Http.Errors.GetValueOrDefault(kind)
+                     where endpoint.Key != NameTable.OtherName && error is { Count: > 0 }
+                     where FactsOf(error).Request?.Contains(shared, StringComparison.Ordinal) == true
+                     select (Name: endpoint.Key, error.Count)).OrderByDescending(found => found.Count).ThenBy(found => found.Name, StringComparer.Ordinal).Select(found => found.Name).ToList();
+        return names.Count == 0 ? null : names.Count <= 2 ? string.Join(" and ", names) : $"{names[0]} and {names.Count - 1} other endpoints";
+    }
+
+    private static ErrorFacts FactsOf(ErrorCount request) =>
+        request.Facts.IsEmpty ? LegacyDrone.ReadRequest(request.Sample ?? "") : request.Facts;
+
+    private static string FromTest(string kind, ErrorFacts facts)
+    {
+        var at = facts.Place is null ? "" : $"at {facts.Place} ";
+        return $"{at}with {kind}{(string.IsNullOrEmpty(facts.Message) ? "" : $": {Sentence(facts.Message)}")}";
+    }
+
+    /// <summary>Returns text for the middle of a sentence.</summary>
+    private static string Sentence(string text) => Column.OneLine(text).TrimEnd('.', ' ');
+
+    private static FailureCause FromRequest(HttpMeasurement http, ErrorStatistics error, bool isDown, ScenarioMeasurement? work)
+    {
+        var facts = FactsOf(http.Errors[error.Kind]);
+        var (line, detail) = (facts.Request ?? "", facts.Message ?? "");
+        var (method, address) = line.Contains(' ', StringComparison.Ordinal) ? Split(line, ' ') : ("", line);
+        var uri = Uri.TryCreate(address, UriKind.Absolute, out var parsed) ? parsed : null;
+        var host = uri?.Authority ?? "The target";
+
+        // If the failed requests share no path, only their host is known.
+        var path = uri is null ? "" : Uri.UnescapeDataString(uri.AbsolutePath);
+        var request = (line.EndsWith('…') ? NameEndpoints(work, error.Kind, line[..^1]) : null) ?? (path is "" or "/…" ? host : $"{method} {path}".TrimStart());
+        int? status = int.TryParse(error.Kind, CultureInfo.InvariantCulture, out var code) ? code : null;
+        var (what, advice) = HttpMeasurement.IsStatus(error.Kind)
+            ? ($"{request} answered {error.Kind}", Advise(error.Kind))
+            : ExplainAlert(detail, host) ?? Explain(error.Kind, facts.Cause, Sentence(detail), request, host, uri?.Host ?? host, isDown);
+        return new(what, advice)
+        {
+            Request = line.Length > 0 ? new(line, status, detail) : null,
+            Kind = error.Kind,
+            Where = IsOfHost(error.Kind, facts.Cause) ? host : request,
+            Count = error.Count,
+            IsOnlyResponse = HttpMeasurement.IsStatus(error.Kind) && error.Count == http.Requests,
+        };
+    }
+
+    private static bool IsOfHost(string kind, string? cause) =>
+        HttpMeasurement.IsUnreachable(kind) || (kind == HttpMeasurement.ResponseEnded && cause != ErrorFacts.AfterHeaders);
+
+    private static (string Head, string Tail) Split(string text, char at) =>
+        text.IndexOf(at, StringComparison.Ordinal) is >= 0 and var index ? (text[..index], text[(index + 1)..]) : (text, "");
+
+    private static Advice Advise(string status) => status switch
+    {
+        "401" or "403" or "grpc:Unauthenticated" or "grpc:PermissionDenied" =>
+            new("check-login", "Check the login or the token that the test sends."),
+        "404" or "grpc:Unimplemented" => new("check-path", "Check the target's address and the path in the test."),
+        "407" => ProxyAdvice,
+        "429" or "grpc:ResourceExhausted" => new("raise-rate-limit", "The target limits requests: raise its limit, or lower the load."),
+        ['4', _, _] or "grpc:InvalidArgument" or "grpc:NotFound" or "grpc:AlreadyExists" or "grpc:FailedPrecondition" or "grpc:OutOfRange" =>
+            new("check-request", "Check what the test sends."),
+        _ => CheckLog,
+    };
+
+    private static (string What, Advice Advice) Explain(string kind, string? cause, string detail, string request, string host, string hostName, bool isDown) => kind switch
+    {
+        "HttpRequestException.ConnectionError" when cause == nameof(SocketError.ConnectionRefused) =>
+            ($"{host} refused connections", isDown ? new("start-target", "Start the target, or correct its address.") : CheckForCrash),
+        "HttpRequestException.ConnectionError" => ($"{host} can't be reached ({detail})",
+            new("check-network", "Check the target's address, the network, and firewalls.")),
+        HttpMeasurement.UnreachableProxy => ($"The proxy for {host} can't be reached ({detail})", ProxyAdvice),
+        "HttpRequestException.ProxyTunnelError" => ($"The proxy opened no connection to {host} ({detail})", ProxyAdvice),
+        "HttpRequestException.NameResolutionError" => ($"The host name '{hostName}' is unknown",
+            new("check-dns", "Correct the target's address, or check DNS.")),
+        "HttpRequestException.SecureConnectionError" => (ExplainCertificate(detail, host),
+            new("trust-certificate", "To accept any certificate, set http.trust to any, for example with --set http.trust=any.")),
+        HttpMeasurement.ResponseEnded when cause == ErrorFacts.AfterHeaders =>
+            ($"{request} broke off in the middle of its response", CheckLog),
+        HttpMeasurement.ResponseEnded => ($"{host} closed connections without a response", CheckLog),
+        HttpMeasurement.KeepAlive => ($"{host} closed idle keep-alive connections just as {request} was sent",
+            new("raise-keep-alive", "Orca can't safely send such a request again. Raise the target's keep-alive timeout, or let it send a Keep-Alive header.")),
+        HttpMeasurement.UndecodableBody => ($"{request} answered with a body that can't be decoded ({detail})",
+            new("check-encoding", "Check the Content-Encoding that the target sends.")),
+        HttpMeasurement.BodyTooLarge => ($"{request} answered with a body that is too large to keep in memory",
+            new("read-as-stream", "Read it as a stream, for example with GetStreamAsync.")),
+        HttpMeasurement.TooManyRedirects => ($"{request} redirected without end", RedirectAdvice),
+        nameof(TimeoutException) when cause == ErrorFacts.NotAwaited => ($"{request}, which no iteration awaited, gave {detail}",
+            new("await-or-raise-grace", "Await the request, or raise the plan's grace.")),
+        nameof(TimeoutException) => ($"{request} gave {detail}",
+            new("speed-up-or-raise-timeout", "Make the target faster, lower the load, or raise the timeout.")),
+        HttpMeasurement.Interrupted => ($"{request} gave {detail}",
+            new("check-log-or-raise-grace", "Check the target's log, or raise the plan's grace.")),
+        _ => ($"{request} failed with {kind}: {detail}", CheckLog),
+    };
+
+    // .NET has no code for a TLS alert. These are OpenSSL's names, which it never translates.
+    private static (string What, Advice Advice)? ExplainAlert(string detail, string host) => detail.Split(" alert ") switch
+    {
+        [_, "certificate required"] => ($"{host} requires a client certificate", CertificateAdvice),
+        [_, "bad certificate" or "unknown ca" or "unsupported certificate" or "certificate unknown" or "certificate expired"
+            or "certificate revoked"] parts => ($"{host} accepted no client certificate ({parts[1]})", CertificateAdvice),
+        [_, "handshake failure"] => ($"{host} ended the TLS handshake",
+            new("check-tls", "If the target requires a client certificate, set http.certificate. Otherwise, check its TLS settings.")),
+        _ => null,
+    };
+
+    private static string ExplainCertificate(string detail, string host) =>
+        detail.Contains("UntrustedRoot", StringComparison.Ordinal) ? $"The certificate of {host} is self-signed, or its authority is unknown"
+        : detail.Contains("PartialChain", StringComparison.Ordinal) ? $"The authority of the certificate of {host} is unknown"
+        : detail.Contains("NameMismatch", StringComparison.Ordinal) ? $"The certificate of {host} is for another host name"
+        : detail.Contains("NotTimeValid", StringComparison.Ordinal) ? $"The certificate of {host} has expired"
+        : $"{host} failed to set up TLS ({detail})";
+}

@@ -1,0 +1,225 @@
+using System.Collections.Immutable;
+using Orca.Measurement;
+using Orca.Plans;
+using Orca.Results.Merging;
+
+namespace Orca.Results.Facts;
+
+/// <summary>Compares the measured work with the planned load, up to a run time.</summary>
+internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> planned, MeasuredWork work, IReadOnlyList<TimeSpan> lastFinished, TimeSpan to, DroneDelays delays)
+{
+    private readonly WorkRates?[] _rates = new WorkRates?[plan.Scenarios.Length];
+    private ScenarioMeasurement? _swarm;
+
+    public const string SwarmName = "swarm";
+
+    public DroneDelays Delays => delays;
+
+    public ImmutableArray<PlannedLoad> Planned => planned;
+
+    public ImmutableArray<ScenarioMeasurement> Measured => work.Measured;
+
+    /// <summary>The stuck users of each scenario that has any.</summary>
+    public List<StuckUsers> Stuck =>
+        field ??= [.. Enumerable.Range(0, planned.Length).Select(i => StuckUsers.Find(this, i)).OfType<StuckUsers>()];
+
+    /// <summary>Whether all work was done before the plan's end. The iterations of all stages are then expected.</summary>
+    public bool IsDone { get; init; }
+
+    /// <summary>All scenarios together.</summary>
+    public ScenarioMeasurement Swarm => _swarm ??= Merge(work.Measured);
+
+    public ScenarioMeasurement? FindScenario(string scenario) =>
+        scenario == SwarmName ? Swarm : IndexOf(scenario) is >= 0 and var index ? work.Measured[index] : null;
+
+    public ScenarioMeasurement FindWarmUp(string scenario) => scenario == SwarmName ? Merge(work.WarmUp) : work.WarmUp[IndexOf(scenario)];
+
+    /// <summary>Finds the warm-up of a scenario, if a step or endpoint occurred there at most once for each user that started.</summary>
+    public ScenarioMeasurement? FindStartingIn(string scenario, string name) =>
+        FindWarmUp(scenario) is var warmUp && warmUp.CountOf(name) is > 0 and var count
+            && count <= warmUp.CountOf(StepMeasurement.StartUser) ? warmUp : null;
+
+    /// <summary>Gets how long a scenario was measured: the time of its stages, without the warm-up. A last stage of iterations ends when they are done.</summary>
+    public TimeSpan GetSpan(string scenario) => GetSpan(scenario, to);
+
+    /// <summary>Gets the run time at which a scenario ends, or its iterations were done.</summary>
+    public TimeSpan EndOf(int scenario)
+    {
+        var planEnd = plan.Scenarios[scenario].End;
+        if (!IsEndedByIterations(scenario))
+        {
+            return planEnd;
+        }
+
+        // Drones before 2.2 only show the interval in which that was.
+        var last = work.Measured[scenario].Edges?.LastEnds.Max ?? 0;
+        var done = last > 0 ? TimeSpan.FromMicroseconds(last) : lastFinished[scenario];
+        return done < planEnd ? done : planEnd;
+    }
+
+    public WorkRates RatesOf(int scenario) =>
+        _rates[scenario] ??= new(work.Measured[scenario], work.WarmUp[scenario], planned[scenario], WindowOf([scenario], to));
+
+    /// <summary>Gets how often the target finished an iteration, a step, a request, or a metric's value in a second.</summary>
+    public double GetRate(string scenario, Counted kind = Counted.Iterations, string name = "") =>
+        GetSpan(scenario).TotalSeconds is > 0 and var seconds ? IndexesOf(scenario).Sum(i => RatesOf(i).Count(kind, name)) / seconds : 0;
+
+    /// <summary>
+    /// Estimates, during the run, what a rate can be at the end, if the rest of the plan runs without a further backlog.
+    /// </summary>
+    public double GetReachableRate(string scenario, double rateSoFar)
+    {
+        var (soFar, whole) = (GetRate(scenario), GetSpan(scenario, TimeSpan.MaxValue).TotalSeconds);
+        var count = IndexesOf(scenario).Sum(i => RatesOf(i).CountReachable(Running(work.Measured[i]) + Running(work.WarmUp[i])));
+        return soFar > 0 && whole > 0 ? Math.Max(rateSoFar, rateSoFar / soFar * count / whole) : double.PositiveInfinity;
+
+        static long Running(ScenarioMeasurement set) => Math.Max(0, set.Started - set.Finished - set.Interrupted);
+    }
+
+    /// <summary>Gets the statistic <c>stuck</c>. For the swarm, it is the highest of any scenario.</summary>
+    public double GetStuckShare(string scenario) =>
+        Stuck.Where(stuck => scenario == SwarmName || stuck.Scenario == scenario).Select(stuck => stuck.Share).DefaultIfEmpty().Max();
+
+    /// <summary>Counts all arrivals: started, dropped, or missed.</summary>
+    public long ArrivalsDue(string scenario) => scenario == SwarmName
+        ? plan.Scenarios.Sum(candidate => ArrivalsDue(candidate.Name))
+        : IndexOf(scenario) is >= 0 and var index ? planned[index].ArrivalsStarted(work.Measured[index]) + work.Measured[index].Dropped + work.Measured[index].Missed : 0;
+
+    /// <summary>Gets the planned and the delivered load of one scenario.</summary>
+    public ScenarioCompleteness GetLoad(int scenario)
+    {
+        var (load, set, warmUp) = (planned[scenario], work.Measured[scenario], work.WarmUp[scenario]);
+        var end = load.Scenario.End < to ? load.Scenario.End : to;
+        var (arrivals, users) = end > plan.WarmUp
+            ? (load.Arrivals(plan.WarmUp, end), load.UserTime(plan.WarmUp, end))
+            : (0, TimeSpan.Zero);
+        var iterations = IsDone ? load.Iterations : load.IterationsDue(to);
+        long? iterated = load.HasUsers || load.Iterations == 0 ? (load.Iterations == 0 ? 0 : null)
+            : load.IsOpen ? set.Started + warmUp.Started - set.Lateness.Count - warmUp.Lateness.Count - set.Interrupted - warmUp.Interrupted
+            : set.Finished + warmUp.Finished;
+        var startedArrivals = load.ArrivalsStarted(set);
+        return new()
+        {
+            Name = load.Scenario.Name,
+            ArrivalsPlanned = arrivals,
+            ArrivalsStarted = startedArrivals,
+            Dropped = set.Dropped,
+            Missed = set.Missed,
+            ArrivalsUnaccounted = arrivals - startedArrivals - set.Dropped - set.Missed,
+            UserTimePlanned = users,
+            UserTime = set.UserTime,
+            IterationsPlanned = iterations,
+            IterationsFinished = iterated,
+            Interrupted = set.Interrupted,
+            Delivered = Math.Clamp(
+                Math.Min(
+                    Math.Min(arrivals > 0 ? (double)startedArrivals / arrivals : 1, users > TimeSpan.Zero ? set.UserTime / users : 1),
+                    iterations > 0 && iterated is { } done ? (double)done / iterations : 1),
+                0,
+                1),
+        };
+    }
+
+    /// <summary>Estimates how many iterations are missing because the drones didn't deliver the whole load.</summary>
+    public double Undelivered(string scenario)
+    {
+        if (scenario == SwarmName)
+        {
+            return plan.Scenarios.Sum(candidate => Undelivered(candidate.Name));
+        }
+
+        var index = IndexOf(scenario);
+        var (load, set) = (GetLoad(index), work.Measured[index]);
+        var arrivals = Math.Max(0, load.ArrivalsUnaccounted) + load.Missed + (delays.LostDrone || !delays.KeptUp(set) ? load.Dropped : 0);
+        var iterations = delays.LostDrone ? load.IterationsPlanned - load.IterationsFinished ?? 0 : 0;
+        var share = load.UserTimePlanned > TimeSpan.Zero ? Math.Min(load.UserTime / load.UserTimePlanned, 1) * (1 - delays.Slowdown(set)) : 1;
+        return arrivals + iterations + (share > 0 ? (set.Started - load.ArrivalsStarted) * ((1 / share) - 1) : double.PositiveInfinity);
+    }
+
+    /// <summary>Gets the share of the work that has no time, because it was dropped, missed, interrupted, or lost with a drone. If it's 5%, percentiles above p95 are unknown.</summary>
+    /// <param name="scenario">The scenario.</param>
+    /// <param name="kind">Whose times are meant. An interruption hides only what it cut.</param>
+    /// <param name="name">The name of the step or endpoint.</param>
+    /// <param name="ofTarget">Whether to count only what the drones can't have caused.</param>
+    public double UnknownShare(string scenario, Counted kind = Counted.Iterations, string name = "", bool ofTarget = false)
+    {
+        var (set, lost) = (FindScenario(scenario)!, LostArrivals(scenario));
+        var notStarted = set.Dropped + set.Missed + lost;
+        var counted = ofTarget ? DroppedByTarget(set) : notStarted;
+        var interrupted = set.Interrupted - kind switch
+        {
+            Counted.Iterations => 0,
+            Counted.Metric => set.InterruptedThinking,
+            _ => set.InterruptedInPlace,
+        };
+        var cut = kind switch
+        {
+            Counted.Step when set.Steps.GetValueOrDefault(name) is { } step =>
+                Share(step.Interrupted, step.Ok + step.Failed + step.Interrupted),
+            Counted.Endpoint when set.Endpoints.GetValueOrDefault(name)?.Http is { } http =>
+                Share(http.CountErrors(error => error == HttpMeasurement.Interrupted), http.Requests),
+            _ => 0,
+        };
+        var ofIterations = Share(counted + Math.Max(0, interrupted), set.Started + notStarted);
+        return ofIterations + cut - (ofIterations * cut);
+    }
+
+    private long DroppedByTarget(ScenarioMeasurement set) => delays.LostDrone || !delays.KeptUp(set) ? 0 : set.Dropped;
+
+    private TimeSpan GetSpan(string scenario, TimeSpan until)
+    {
+        var window = WindowOf([.. IndexesOf(scenario)], until);
+        return window.To - window.From;
+    }
+
+    private RunWindow WindowOf(int[] scenarios, TimeSpan until)
+    {
+        var from = scenarios.Min(index => plan.Scenarios[index].StartAfter);
+        var end = scenarios.Max(EndOf);
+        from = from > plan.WarmUp ? from : plan.WarmUp;
+        end = end < until ? end : until;
+        return new(from, end > from ? end : from);
+    }
+
+    private IEnumerable<int> IndexesOf(string scenario) =>
+        scenario == SwarmName ? Enumerable.Range(0, plan.Scenarios.Length) : [IndexOf(scenario)];
+
+    private static double Share(long part, long whole) => whole == 0 ? 0 : (double)part / whole;
+
+    /// <summary>Counts the arrivals that were lost with a drone.</summary>
+    private long LostArrivals(string scenario) => !delays.LostDrone ? 0
+        : scenario == SwarmName ? plan.Scenarios.Sum(candidate => LostArrivals(candidate.Name))
+        : Math.Max(0, GetLoad(IndexOf(scenario)).ArrivalsUnaccounted);
+
+    private bool IsEndedByIterations(int scenario) =>
+        plan.Scenarios[scenario].Load[^1] is IterationsStage && GetLoad(scenario).IterationsFinished >= planned[scenario].Iterations;
+
+    private int IndexOf(string scenario)
+    {
+        for (var i = 0; i < plan.Scenarios.Length; i++)
+        {
+            if (plan.Scenarios[i].Name == scenario)
+            {
+                return i;
+            }
+        }
+
+        return -1;
+    }
+
+    private ScenarioMeasurement Merge(ImmutableArray<ScenarioMeasurement> sets)
+    {
+        if (sets.Length == 1)
+        {
+            return sets[0];
+        }
+
+        var swarm = new ScenarioMeasurement(plan.Precision);
+        foreach (var set in sets)
+        {
+            swarm.Add(set);
+        }
+
+        return swarm;
+    }
+}

@@ -1,0 +1,208 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Orca.Measurement;
+using Orca.Measurement.Histograms;
+using Orca.Plans;
+using Orca.Plans.Schedule;
+using Orca.Results.Diagnosing;
+using Orca.Results.Facts;
+using Orca.Results.Findings;
+using Orca.Results.Merging;
+
+namespace Orca.Results.Reporting;
+
+/// <summary>Creates the report of a finished run.</summary>
+internal static class ReportBuilder
+{
+    /// <summary>Creates the report.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="thresholds">The results of the thresholds.</param>
+    /// <param name="last">The intervals that closed at the end of the run, with their details for the sinks.</param>
+    public static RunReport Build(RunOutcome run, ImmutableArray<ThresholdResult> thresholds, IReadOnlyList<RunInterval> last)
+    {
+        var (plan, ending) = (run.Plan, run.Ending);
+        var loads = ending.Started ? [.. Enumerable.Range(0, plan.Scenarios.Length).Select(run.Judged.GetLoad)] : ImmutableArray<ScenarioCompleteness>.Empty;
+        run.Thresholds = GeneratorLimits.Weigh(run, thresholds);
+        var findings = VerdictJudge.Judge(run);
+        var reasons = findings.Where(finding => finding.IsReason).Select(finding => finding.ToReason()).ToImmutableArray();
+        var notes = findings.Where(finding => finding is { Severity: Severity.Note, Mention: Mention.None });
+        var verdict = VerdictJudge.Decide(reasons);
+        var roster = run.Started.Drones.ToDictionary(drone => new MemberKey(drone.Id, drone.Life));
+        var report = new RunReport
+        {
+            RunId = run.Started.RunId,
+            Name = plan.Name,
+            Swarm = run.Started.Swarm,
+            Sentence = new FirstSentence(run, findings).Write(),
+            Verdict = verdict,
+            ExitCode = VerdictJudge.ExitCode(verdict, ending),
+            Reasons = reasons,
+            Remarks = [.. findings.Where(finding => !finding.IsReason).Select(finding => finding.ToReason())],
+            Notes = [.. notes.Select(note => note.Describe()), .. run.Series.Limit.Notes],
+            StartTime = ending.Started ? run.Started.StartTime : null,
+            EndTime = ending.EndTime,
+            RunTime = ending.RunTime,
+            WarmUp = plan.WarmUp,
+            Interval = run.Started.Interval,
+            Plan = BuildPlan(plan),
+            LoadChanges = run.Changes,
+            Packages = run.Started.Packages,
+            Tags = Redaction.HideCredentials(plan).Tags,
+            Thresholds = run.Thresholds,
+            Totals = BuildMeasured(run.Judged, JudgedWork.SwarmName),
+            TracesSent = plan.Traces is null ? null : run.Members.Sum(member => member.Newest?.Scenarios.Sum(one => one.Traces.Count)),
+            Scenarios = [.. plan.Scenarios.Select((scenario, i) => BuildScenario(run, scenario, i))],
+            Intervals = [.. run.Series.Closed.SkipLast(last.Count), .. last],
+            Drones = [.. run.Members.Select(member => BuildDrone(run, member, roster.GetValueOrDefault(member.Key)))],
+            Events = [.. run.Events],
+            Attachments = [.. run.Members.Where(member => member.Newest is not null).SelectMany(BuildAttachments)],
+            Completeness = new()
+            {
+                Scenarios = loads,
+                IntervalsMissing = run.Series.Missing,
+                DronesUnfinished = ending.Started ? run.Unfinished : [],
+            },
+            Detail = ending.Started ? new(run.Totals.Measured, run.Totals.WarmUp) : null,
+        };
+        return Patterns.Find(report, plan) is [_, ..] patterns
+            ? Ranking.YieldToDiagnosis(report with { Diagnosis = new() { Patterns = patterns } })
+            : report;
+    }
+
+    private static JsonElement BuildPlan(RunPlan plan) => Parse(PlanFile.WriteRedacted(plan));
+
+    private static ScenarioReport BuildScenario(RunOutcome run, Scenario scenario, int index) => new()
+    {
+        Name = scenario.Name,
+        Test = scenario.Test,
+        Measured = WithTraceLinks(BuildMeasured(run.Judged, scenario.Name), run.Plan),
+        WarmUp = run.Plan.WarmUp > TimeSpan.Zero
+            ? WorkStatistics.Create(run.Totals.WarmUp[index], GetWarmUpSpan(run, scenario), withSteps: true)
+            : null,
+        Stages = new StageFigures(run, index).Build(),
+        NamesOverCap = run.Members.Where(member => member.Newest is not null).Sum(member => run.Totals.FindScenario(member.Newest!, index)?.NamesOverCap ?? 0),
+        Transcript = [.. run.Members.Where(member => member.Newest is not null).SelectMany(member => run.Totals.FindScenario(member.Newest!, index)?.Transcript ?? [])],
+    };
+
+    /// <summary>Gives the figures the rates and the known percentiles that thresholds get.</summary>
+    private static WorkStatistics BuildMeasured(JudgedWork judged, string scenario)
+    {
+        var (span, rate) = (judged.GetSpan(scenario), judged.GetRate(scenario));
+        var work = WorkStatistics.Create(judged.FindScenario(scenario)!, span, withSteps: scenario != JudgedWork.SwarmName);
+        return work with
+        {
+            Rate = rate,
+            Span = rate > 0 && work.Finished > 0 && rate != work.Rate ? TimeSpan.FromSeconds(Math.Min(work.Finished / rate, 1e9)) : span,
+            Stuck = judged.GetStuckShare(scenario),
+            KnownPercentile = Known(Counted.Iterations, ""),
+            Steps = [.. work.Steps.Select(
+                step => step with { Rate = Rate(Counted.Step, step.Name), KnownPercentile = Known(Counted.Step, step.Name) })],
+            Endpoints =
+            [
+                .. work.Endpoints.Select(endpoint => endpoint with
+                {
+                    Rate = endpoint.Name == NameTable.OtherName ? endpoint.Rate : Rate(Counted.Endpoint, endpoint.Name),
+                    KnownPercentile = Known(Counted.Endpoint, endpoint.Name),
+                }),
+            ],
+            Streams = work.Streams is null
+                ? null
+                : StreamStatistics.Create(judged.FindScenario(scenario)!, judged.FindWarmUp(scenario), span.TotalSeconds),
+            Listeners = SilentListeners.Find(judged, scenario) is { } users ? new(users.Count, users.Counted) : null,
+            Metrics = [.. work.Metrics.Select(metric => metric with { Rate = Rate(Counted.Metric, metric.Name) })],
+        };
+
+        double Rate(Counted kind, string name) => judged.GetRate(scenario, kind, name);
+
+        double Known(Counted kind, string name) => 100 * (1 - judged.UnknownShare(scenario, kind, name));
+    }
+
+    private static WorkStatistics WithTraceLinks(WorkStatistics work, RunPlan plan)
+    {
+        if (plan.Traces?.Link is not { } link)
+        {
+            return work;
+        }
+
+        var shown = new TraceSettings { Link = Redaction.HideCredentials(link) };
+        return work with { Endpoints = [.. work.Endpoints.Select(one => one with { Slowest = [.. one.Slowest.Select(Link)] })] };
+
+        SlowRequest Link(SlowRequest request) => request.TraceId is { } id ? request with { TraceLink = shown.LinkTo(id) } : request;
+    }
+
+    private static TimeSpan GetWarmUpSpan(RunOutcome run, Scenario scenario)
+    {
+        var end = new[] { run.Plan.WarmUp, scenario.End, run.Ending.RunTime }.Min();
+        return end > scenario.StartAfter ? end - scenario.StartAfter : TimeSpan.Zero;
+    }
+
+    private static DroneReport BuildDrone(RunOutcome run, LedgerMember member, ReportedDrone? roster)
+    {
+        var report = new DroneReport
+        {
+            Id = member.Key.Drone,
+            Life = member.Key.Life,
+            Rank = roster?.Rank,
+            Host = roster?.Host,
+            Slots = roster is null ? null : SlotSet.ForRank(roster.Rank, run.Started.Drones.Length).ToString(),
+            Lost = roster is not null && run.Lost.Contains(member.Key.Drone),
+        };
+        if (member.Newest is not { } newest)
+        {
+            return report;
+        }
+
+        long Sum(Func<ScenarioMeasurement, long> figure) => newest.Scenarios.Sum(scenario => figure(scenario.Measured) + figure(scenario.WarmUp));
+        var lateness = new Histogram(run.Plan.Precision);
+        foreach (var scenario in newest.Scenarios)
+        {
+            lateness.Add(scenario.Measured.Lateness);
+        }
+
+        var all = run.Totals.Measured.Sum(set => set.Started) + run.Totals.WarmUp.Sum(set => set.Started);
+        var started = Sum(set => set.Started);
+        var health = newest.Health;
+        return report with
+        {
+            Epoch = newest.Header.Epoch,
+            Share = all == 0 ? 0 : (double)started / all,
+            MeasuredTo = newest.Header.RunTime,
+            Finished = newest.Header.Final,
+            Started = started,
+            Ok = Sum(set => set.ResponseOk.Count),
+            Failed = Sum(set => set.ResponseFailed.Count),
+            Dropped = Sum(set => set.Dropped),
+            Missed = Sum(set => set.Missed),
+            Interrupted = Sum(set => set.Interrupted),
+            Processors = health.Processors,
+            Cpu = health.ProcessorShare,
+            MachineCpu = health.MachineShare,
+            GcPause = health.GcPause,
+            WorkingSet = health.WorkingSet,
+            Lateness = TimeStatistics.Create(lateness),
+            SchedulingDelay = TimeStatistics.Create(member.SchedulingDelay),
+        };
+    }
+
+    private static IEnumerable<AttachmentReport> BuildAttachments(LedgerMember member) =>
+        member.Newest!.Attachments.Select(attachment => new AttachmentReport(member.Key.Drone, attachment.Scenario, attachment.Name, ParseOrQuote(attachment.Json)));
+
+    /// <summary>Parses JSON. If it isn't valid, returns the text as a JSON string.</summary>
+    private static JsonElement ParseOrQuote(string json)
+    {
+        try
+        {
+            return Parse(json);
+        }
+        catch (JsonException)
+        {
+            return JsonSerializer.SerializeToElement(json, ReportJsonContext.Default.String);
+        }
+    }
+
+    private static JsonElement Parse(string json)
+    {
+        using var document = JsonDocument.Parse(json);
+        return document.RootElement.Clone();
+    }
+}

@@ -1,0 +1,362 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Orca.Measurement;
+using Orca.Measurement.Wire;
+using Orca.Plans;
+using Orca.Results.Facts;
+using Orca.Results.Merging;
+using Orca.Results.Series;
+using Orca.Results.Text;
+using Orca.Results.Thresholds;
+
+namespace Orca.Results.Reporting;
+
+/// <summary>Merges the snapshots of all drones into intervals, checks the thresholds, and creates the report at the end.</summary>
+/// <remarks>
+/// The report's totals come from the newest snapshot of each drone, because a snapshot contains everything that the drone has measured so far.
+/// Intervals are the differences between snapshots. Not thread-safe: only the leader's loop uses it.
+/// </remarks>
+internal sealed class RunLedger
+{
+    private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(5);
+
+    private readonly RunStarted _started;
+    private readonly Dictionary<MemberKey, LedgerMember> _members = [];
+    private readonly List<RunEvent> _events = [];
+    private readonly List<RunEvent> _newEvents = [];
+    private readonly Dictionary<Threshold, ThresholdResult> _broken = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Threshold, TimeSpan> _firstFailed = new(ReferenceEqualityComparer.Instance);
+    private readonly ImmutableArray<PlannedLoad> _planned;
+    private readonly IntervalSeries _series;
+    private ImmutableArray<LoadChange> _changes = [];
+    private TimeSpan _reportedTo;
+
+    public RunLedger(RunStarted started)
+    {
+        _started = started;
+        _series = new(started, _members.Values);
+        _planned = _series.Planned;
+        foreach (var drone in started.Drones)
+        {
+            GetMember(new(drone.Id, drone.Life));
+        }
+    }
+
+    /// <summary>The intervals closed so far.</summary>
+    public IReadOnlyList<RunInterval> Intervals => _series.Closed;
+
+    /// <summary>Restores the intervals and events that earlier leaders stored in Redis. Call this before any other method except <see cref="Follow"/>.</summary>
+    /// <remarks>
+    /// Add the newest snapshots before you close intervals. The next interval is a wide one, with all work that is in the snapshots but not in the
+    /// restored intervals. If an interval can't be read, it's ignored, and so are all intervals after it. They are decoded one at a time, because
+    /// all together may not fit into memory.
+    /// </remarks>
+    /// <param name="series">The stored intervals, in order.</param>
+    /// <param name="events">The stored events, in order.</param>
+    /// <param name="restored">Called for each restored interval, with its detail.</param>
+    /// <returns>Why the restore ended before the last interval, or null.</returns>
+    public Problem? Restore(IEnumerable<ReadOnlyMemory<byte>> series, IEnumerable<RunEvent> events, Action<RunInterval>? restored = null)
+    {
+        _series.Resume();
+        _events.InsertRange(0, events);
+        foreach (var threshold in _started.Plan.Thresholds)
+        {
+            if (_events.Find(happened => happened.Threshold == threshold.Text)?.RunTime is { } at)
+            {
+                _firstFailed.TryAdd(threshold, at);
+            }
+        }
+
+        foreach (var bytes in series)
+        {
+            if (!StoredResults.DecodeInterval(bytes).TryGet(out var stored, out var problems) || !SnapshotCodec.Decode(stored.Work).TryGet(out var measured, out problems))
+            {
+                return problems[0];
+            }
+
+            if (_series.Restore(stored.Interval, measured) is not { } interval)
+            {
+                return new($"Interval {stored.Interval.Number} of an earlier leader doesn't match the plan or the intervals before it.");
+            }
+
+            _series.History.Shorten();
+            restored?.Invoke(interval);
+            foreach (var (member, delay) in stored.DelaysAtWarmUp)
+            {
+                GetMember(member).DelayAtWarmUp = delay;
+            }
+
+            foreach (var (index, result, predicate) in stored.FirstFailed)
+            {
+                if (index < _started.Plan.Thresholds.Length && _started.Plan.Thresholds[index] is var threshold && threshold.Text == result.Text)
+                {
+                    var whole = result with { Step = threshold.Step, Predicate = predicate ?? LegacyLeader.PredicateOf(result) };
+                    AddFailure(threshold, whole, stored.Interval.To);
+                }
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Adds a snapshot. Returns false if the same or a newer one of that life exists.</summary>
+    public bool Add(Snapshot snapshot) => GetMember(new(snapshot.Header.Drone, snapshot.Header.Life)).Add(snapshot);
+
+    /// <summary>Adds what the leader's sources have measured.</summary>
+    public void Add(SeriesSample sample) => _series.Samples.Add(sample);
+
+    /// <summary>Finds the end of the last interval: that of the load, or of the last measurements.</summary>
+    public TimeSpan FindEnd(RunEnding ending) =>
+        _members.Values.Select(member => member.MeasuredTo).Append(ending.Started ? ending.RunTime : TimeSpan.Zero).Max();
+
+    /// <summary>Takes all changes of the load so far. Intervals and the verdict then expect the changed load.</summary>
+    public void Follow(ImmutableArray<LoadChange> changes)
+    {
+        if (!changes.SequenceEqual(_changes))
+        {
+            _changes = changes;
+            foreach (var load in _planned)
+            {
+                load.Follow(changes);
+            }
+        }
+    }
+
+    /// <summary>Adds an event to the report.</summary>
+    public void Note(RunEvent happened) => _events.Add(happened);
+
+    /// <summary>Returns the events that the ledger itself created since the last call. They're in the report already.</summary>
+    public IReadOnlyList<RunEvent> TakeEvents()
+    {
+        RunEvent[] events = [.. _newEvents];
+        _newEvents.Clear();
+        return events;
+    }
+
+    /// <summary>Closes intervals that all live members have reported, or that ended more than two interval lengths ago.</summary>
+    public IReadOnlyList<RunInterval> CloseIntervals(IReadOnlyCollection<MemberKey> live, TimeSpan runTime)
+    {
+        foreach (var member in _members.Values)
+        {
+            member.IsLive = false;
+        }
+
+        foreach (var key in live)
+        {
+            GetMember(key).IsLive = true;
+        }
+
+        List<RunInterval> closed = [];
+        while (_series.CloseNext(runTime) is { } interval)
+        {
+            closed.Add(interval with { Thresholds = CheckThresholds(), Detail = interval.Detail! with { ReportSoFar = ReportIfDue() } });
+        }
+
+        _series.History.Shorten();
+        return closed;
+    }
+
+    /// <summary>Returns the failed thresholds that end the run.</summary>
+    public IReadOnlyList<ThresholdResult> BrokenAbortingThresholds() =>
+        [.. _started.Plan.Thresholds.Where(threshold => threshold.Abort && _broken.ContainsKey(threshold)).Select(threshold => _broken[threshold])];
+
+    /// <summary>Closes the remaining intervals, decides the verdict, and creates the report.</summary>
+    public RunReport Complete(RunEnding ending)
+    {
+        foreach (var member in _members.Values)
+        {
+            member.IsLive = false;
+        }
+
+        if (ending.RunTime <= TimeSpan.Zero && _members.Values.All(member => member.Newest is null))
+        {
+            ending = ending with { Started = false };
+        }
+
+        var totals = new MeasuredWork(_started.Plan);
+        var end = FindEnd(ending);
+        foreach (var member in _members.Values.Where(member => member.Newest is not null))
+        {
+            totals.Add(member.Newest!);
+        }
+
+        List<RunInterval> last = [];
+        while (_series.CloseRest(end) is { } interval)
+        {
+            last.Add(interval);
+        }
+
+        if (_series.CloseCorrection() is { } correction)
+        {
+            last.Add(correction);
+        }
+
+        // A snapshot disappeared from Redis, or was replaced by an older one, while the run had no leader. Its work still counts.
+        if (_series.Unmatched is { } unmatched)
+        {
+            totals.Add(unmatched);
+            var iterations = unmatched.Measured.Concat(unmatched.WarmUp).Sum(set => set.Started);
+            _events.Add(new(
+                RunEventKind.Warning,
+                ending.EndTime,
+                string.Create(CultureInfo.InvariantCulture, $"{iterations:N0} iterations from before the change of leader are missing in the drones' measurements. The totals include them, but no drone's figures do."))
+            {
+                Code = "unmatched-work",
+            });
+        }
+
+        return Report(ending, totals, last);
+    }
+
+    /// <summary>Creates a report up to the last closed interval, with the verdict that the run would get if it ended there.</summary>
+    public RunReport ReportSoFar(TimeSpan loadEnd)
+    {
+        // The closed intervals lack the work of snapshots that came late, which would look like missing load.
+        var (at, totals) = (_series.ClosedTo, new MeasuredWork(_started.Plan));
+        foreach (var member in _members.Values.Where(member => member.Newest is not null))
+        {
+            totals.Add(member.Newest!);
+        }
+
+        return Report(new() { EndTime = _started.StartTime + at, RunTime = at < loadEnd ? at : loadEnd, IsProvisional = true }, totals, []) with { Detail = null };
+    }
+
+    /// <summary>Creates the report that remains if this process is killed. A short run is spared the work, which could delay its load.</summary>
+    private RunReport? ReportIfDue()
+    {
+        var (at, whole) = (_series.ClosedTo, _started.Plan.Duration);
+        if (whole <= 2 * ReportPeriod || at < _reportedTo + ReportPeriod)
+        {
+            return null;
+        }
+
+        _reportedTo = at;
+        var unfinished = new Problem($"The run is unfinished: these figures end at {Figures.Clock(at)} of {Figures.Clock(whole)}.") { Advice = "Its process was killed, or is still running." };
+        var ending = new RunEnding { EndTime = _started.StartTime + at, RunTime = at < whole ? at : whole, Aborted = unfinished, IsProvisional = true };
+        return Report(ending, _series.ClosedWork, []) with { Intervals = [], Detail = null };
+    }
+
+    private RunReport Report(RunEnding ending, MeasuredWork totals, List<RunInterval> last)
+    {
+        var ranks = _started.Drones.ToDictionary(drone => new MemberKey(drone.Id, drone.Life), drone => drone.Rank);
+        var members = _members.Values
+            .OrderBy(member => ranks.GetValueOrDefault(member.Key, int.MaxValue)).ThenBy(member => member.Key.Drone, StringComparer.Ordinal)
+            .ThenBy(member => member.Key.Life, StringComparer.Ordinal).ToList();
+        var outcome = new RunOutcome(_started, ending, totals, _planned, _series, members, _events)
+        {
+            Changes = [.. _changes.Where(change => ending.IsProvisional || change.From < ending.RunTime)],
+        };
+        return ReportBuilder.Build(outcome, CheckThresholdsAtEnd(outcome), last);
+    }
+
+    /// <summary>A target that takes no connection ends the run within three intervals, unless a threshold still allows for that.</summary>
+    public bool IsTargetUnreachable()
+    {
+        var plan = _started.Plan;
+        var allowed = plan.Thresholds.Where(threshold => threshold is { Step: null, InPercent: true, Value: > FailedWork.DefaultLimit })
+            .Where(threshold => threshold.Statistic.Kind is StatisticKind.Errors or StatisticKind.HttpErrors)
+            .Select(threshold => threshold.Value).DefaultIfEmpty().Min();
+        var from = plan.WarmUp + ((plan.Duration - plan.WarmUp) * allowed);
+        if (_series.ClosedTo <= from || _series.Closed.Reverse().TakeWhile(interval => interval.To > from).Skip(3).Any())
+        {
+            return false;
+        }
+
+        var work = _series.ClosedWork;
+        var parts = work.Measured.Concat(work.WarmUp).ToList();
+        if (parts.Exists(set => set.Connections?.Connect.Count > 0 || set.Streams.Values.Any(HasConnected)))
+        {
+            return false;
+        }
+
+        var steps = parts.SelectMany(set => set.Requests).ToList();
+        return work.Measured.SelectMany(set => set.Requests).Any(http => http.Broken > 0)
+            && steps.TrueForAll(
+            http => http.Broken == http.Requests && http.CountErrors(kind => !HttpMeasurement.IsUnreachable(kind)) == 0);
+
+        static bool HasConnected(StreamMeasurement stream) =>
+            stream is { Level: StreamMeasurement.Connection, Opened: > 0 } or { Received: > 0 };
+    }
+
+    private LedgerMember GetMember(MemberKey key)
+    {
+        if (!_members.TryGetValue(key, out var member))
+        {
+            _members.Add(key, member = new(key, _started.Plan.WarmUp));
+        }
+
+        return member;
+    }
+
+    /// <summary>Checks all thresholds against the closed intervals during the run.</summary>
+    private ImmutableArray<ThresholdResult> CheckThresholds()
+    {
+        var at = _series.ClosedTo;
+        if (_started.Plan.Thresholds.IsEmpty || at <= _started.Plan.WarmUp)
+        {
+            return [];
+        }
+
+        var delays = new DroneDelays(_started, _members.Values, _events.Exists(happened => happened.Kind == RunEventKind.DroneLost));
+        var work = new JudgedWork(_started.Plan, _planned, _series.ClosedWork, _series.LastFinished, at, delays);
+        var results = ImmutableArray.CreateBuilder<ThresholdResult>(_started.Plan.Thresholds.Length);
+        foreach (var threshold in _started.Plan.Thresholds)
+        {
+            var result = ThresholdJudge.Judge(threshold, work);
+            // A percentile of few samples is often too high at first.
+            var isBroken = ThresholdJudge.IsBrokenEarly(threshold, result) && !ThresholdJudge.CanStillBeReached(threshold, result, work);
+            if (at >= threshold.After && isBroken && (threshold.Abort || !result.Few))
+            {
+                AddFailure(threshold, result, at);
+            }
+
+            results.Add(WithHistory(threshold, result));
+        }
+
+        return results.MoveToImmutable();
+    }
+
+    private void AddFailure(Threshold threshold, ThresholdResult result, TimeSpan at)
+    {
+        if (_firstFailed.TryAdd(threshold, at))
+        {
+            var happened = new RunEvent(RunEventKind.ThresholdFailed, _started.StartTime + at, $"{FailureText(threshold)} {result.Reason}")
+            {
+                RunTime = at,
+                Code = "threshold-failed",
+                Threshold = threshold.Text,
+            };
+            Note(happened);
+            _newEvents.Add(happened);
+        }
+
+        if (threshold.Abort)
+        {
+            _broken.TryAdd(threshold, WithHistory(threshold, result));
+        }
+    }
+
+    private static string FailureText(Threshold threshold) =>
+        $"Threshold '{threshold.Text}' {(threshold.Abort ? "failed" : "is failing so far")}.";
+
+    private ThresholdResult WithHistory(Threshold threshold, ThresholdResult result) =>
+        _firstFailed.TryGetValue(threshold, out var at) ? result with { FirstFailedAt = at } : result;
+
+    /// <summary>Checks all thresholds against the whole run. A threshold that ended the run keeps its result from that time.</summary>
+    private ImmutableArray<ThresholdResult> CheckThresholdsAtEnd(RunOutcome outcome)
+    {
+        if (!outcome.Ending.Started)
+        {
+            return [.. _started.Plan.Thresholds.Select(threshold =>
+                ThresholdJudge.Judge(threshold, outcome.Judged) with { Reason = "The load never began." })];
+        }
+
+        return
+        [
+            .. _started.Plan.Thresholds.Select(threshold =>
+                outcome.Ending.AbortedByThreshold && _broken.TryGetValue(threshold, out var broken)
+                    ? broken.Adding($"It ended the run after {Figures.Clock(broken.FirstFailedAt ?? default)}.") with { EndedRun = true }
+                    : WithHistory(threshold, ThresholdJudge.Judge(threshold, outcome.Judged))),
+        ];
+    }
+}

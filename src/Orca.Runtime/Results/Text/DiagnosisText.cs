@@ -1,0 +1,64 @@
+namespace Orca.Results.Text;
+
+/// <summary>What all outputs say about a diagnosis, in the same words.</summary>
+internal static class DiagnosisText
+{
+    // About three lines of a terminal.
+    private const int MostCharacters = 240;
+
+    /// <summary>Returns the first finding with its strongest evidence, which follows the first sentence; null if there is none.</summary>
+    public static string? Lead(RunReport report) => Lead(report.Diagnosis, "Cause");
+
+    public static string? Lead(Diagnosis? diagnosis, string label)
+    {
+        if (diagnosis is not { First: { } first })
+        {
+            return null;
+        }
+
+        var lead = diagnosis.Causes.IsEmpty ? first.Text : $"{label}: {Uncapitalize(first)}";
+        foreach (var (index, sentence) in first.Evidence.Take(2).Index())
+        {
+            if (lead.Length + sentence.Length >= (index == 0 ? 1.5 : 1) * MostCharacters)
+            {
+                break;
+            }
+
+            lead = $"{lead} {sentence}";
+        }
+
+        return lead;
+    }
+
+    /// <summary>Returns the first sentence and the lead, on a line each.</summary>
+    public static string[] Headlines(RunReport report) => Lead(report) is { } lead ? [$"{report.Sentence}", lead] : [$"{report.Sentence}"];
+
+    /// <summary>Returns the gaps of a watched run and, without a cause, why there is none.</summary>
+    public static IEnumerable<string> Remarks(RunReport? report)
+    {
+        if (report?.Diagnosis is not { } diagnosis)
+        {
+            return [];
+        }
+
+        if (diagnosis.Note is not { } note)
+        {
+            return diagnosis.Gaps;
+        }
+
+        return [note, .. diagnosis.Gaps, .. report.Verdict == Verdict.Passed ? [] : diagnosis.Unseen];
+    }
+
+    /// <summary>Says how many requests were traced; null if the plan has no <c>traces</c>.</summary>
+    public static string? Traces(RunReport report) => report.TracesSent switch
+    {
+        null => null,
+        0 when report.Plan.Target().Length == 0 => "No request was traced, because the plan names no target.",
+        var sent => $"{Figures.Count(sent.Value, "request")} carried a sampled traceparent.",
+    };
+
+    private static string Uncapitalize(DiagnosisFinding cause) =>
+        !(cause.StartsWithName ?? LegacyLeader.StartsWithName(cause.Text)) && cause.Text is [var first, .. var rest]
+            ? char.ToLowerInvariant(first) + rest
+            : cause.Text;
+}

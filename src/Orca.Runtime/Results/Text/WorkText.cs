@@ -1,0 +1,40 @@
+namespace Orca.Results.Text;
+
+/// <summary>What all outputs say about iterations, in the same words.</summary>
+internal static class WorkText
+{
+    public const string WithoutThinking = "without think time";
+
+    /// <summary>The name of a table's row with the active times.</summary>
+    public const string ActiveRow = "(active)";
+
+    public const string ActiveNote = $"{ActiveRow} is the response time {WithoutThinking}.";
+
+    /// <summary>Returns the words that follow a figure, with a leading space, if it comes from active times.</summary>
+    public static string Qualify(TimeStatistics? active) => active is null ? "" : $" {WithoutThinking}";
+
+    /// <summary>Lists the planned work that a scenario lacks, such as <c>15 dropped</c>.</summary>
+    public static IEnumerable<string> ListMissing(ScenarioCompleteness load)
+    {
+        (long Count, string What)[] parts =
+            [(load.Dropped, "dropped"), (load.Missed, "missed"), (load.ArrivalsUnaccounted, "unknown"), (load.Interrupted, "interrupted")];
+        return parts.Where(part => part.Count > 0).Select(part => $"{Figures.Count(part.Count)} {part.What}");
+    }
+
+    /// <summary>Lists the trouble that the count of failed iterations leaves out, such as <c>12% stuck</c>.</summary>
+    public static IEnumerable<string> ListUncounted(WorkStatistics work)
+    {
+        if (work.FailedAfterWarmUp > 0)
+        {
+            yield return $"{Figures.Count(work.FailedAfterWarmUp)} began in the warm-up and failed after it";
+        }
+
+        if (work.Stuck > 0)
+        {
+            yield return $"{Figures.Percent(work.Stuck)} stuck";
+        }
+    }
+
+    public static string Format(this MetricStatistics metric, double? value) =>
+        value is { } known ? Figures.InUnit(known, metric.Unit ?? "") : "–";
+}

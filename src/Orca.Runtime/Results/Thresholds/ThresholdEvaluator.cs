@@ -1,0 +1,254 @@
+using System.Globalization;
+using Orca.Measurement;
+using Orca.Measurement.Histograms;
+using Orca.Plans;
+using Orca.Results.Facts;
+using Orca.Results.Text;
+
+namespace Orca.Results.Thresholds;
+
+/// <summary>Gets the value of a threshold's statistic from the measured work.</summary>
+internal static class ThresholdEvaluator
+{
+    public static ThresholdReading Read(Threshold threshold, JudgedWork work)
+    {
+        var statistic = threshold.Statistic;
+        if (work.FindScenario(threshold.Scenario) is not { } set)
+        {
+            return ThresholdReading.Missing($"The plan has no scenario '{threshold.Scenario}'.");
+        }
+
+        if (statistic.Of is not null)
+        {
+            return StreamThresholds.Read(threshold, work);
+        }
+
+        // All users can have logged in by the end of the warm-up. A rate or count must still be that of the measured time.
+        if (threshold.Step is { } named && statistic.Kind is not (StatisticKind.Rate or StatisticKind.Count) && set.CountOf(named) == 0
+            && !IsCutInIterations(set, named))
+        {
+            set = work.FindStartingIn(threshold.Scenario, named) ?? set;
+        }
+
+        var span = work.GetSpan(threshold.Scenario).TotalSeconds;
+        switch (statistic.Kind)
+        {
+            case StatisticKind.Checks:
+                return Check(threshold, set);
+            case StatisticKind.Metric:
+                return Metric(threshold, set, span > 0 ? work.GetRate(threshold.Scenario, Counted.Metric, statistic.Name ?? "") : null);
+            case StatisticKind.HttpErrors:
+                var requests = set.RequestsWithin(threshold.Step).Sum(sent => sent.Requests);
+                return requests == 0
+                    ? ThresholdReading.Missing($"{Name(threshold)} sent no request through user.Http in the measured time.")
+                    : Part(threshold, set.RequestsWithin(threshold.Step).Sum(sent => sent.Failed), requests);
+            case StatisticKind.Stuck:
+                return new(100 * work.GetStuckShare(threshold.Scenario), "%");
+            case StatisticKind.Errors when threshold.Step is null && Tally.OfIterations(set) is { Of: > 0 } tally:
+                var allFailed = set.ResponseFailed.Count + set.CarriedFailed + set.InterruptedFailed;
+                return Part(threshold, threshold.InPercent ? tally.Count : allFailed, tally.Of);
+            case StatisticKind.Dropped:
+                var due = work.ArrivalsDue(threshold.Scenario);
+                return due == 0
+                    ? ThresholdReading.Missing($"{Name(threshold)} had no arrivals, so none could be dropped.")
+                    : Part(threshold, set.Dropped, due);
+        }
+
+        var (ok, failed, times) = threshold.Step is not { } name ? (set.ResponseOk.Count, set.ResponseFailed.Count, IterationTimes(set, statistic))
+            : set.Steps.GetValueOrDefault(name) is { } step ? (step.Ok, step.Failed, StepTimes(step, statistic))
+            : set.Endpoints.GetValueOrDefault(name) is { Http: var http } endpoint
+                ? (http.Requests - http.CountErrors(_ => true), http.Failed, EndpointTimes(endpoint, statistic))
+            : (0, 0, null);
+        if (ok + failed == 0)
+        {
+            return ThresholdReading.Missing($"{Name(threshold)} never occurred: {(threshold.Step is null ? "no iteration" : "no such step or endpoint")} finished in the measured time.{Overflow(threshold.Step is not null && set.Steps.ContainsKey(NameTable.OtherName))}");
+        }
+
+        var counted = statistic.Ok switch { true => ok - CountRejected(threshold, set), false => failed, _ => ok + failed };
+        return statistic.Kind switch
+        {
+            StatisticKind.Rate => span > 0
+                ? new(Rate(threshold, work, counted, span), "/s")
+                : ThresholdReading.Missing("The run ended before any time was measured.", "/s"),
+            StatisticKind.Count => new(counted, ""),
+            StatisticKind.Errors => Part(threshold, failed, ok + failed),
+            _ => Time(threshold, times),
+        };
+    }
+
+    /// <summary>Gets what a threshold's statistic is about: iterations, a step, an endpoint, or a metric.</summary>
+    public static (Counted Kind, string Name) SubjectOf(Threshold threshold, ScenarioMeasurement set) => threshold switch
+    {
+        { Statistic.Kind: StatisticKind.Metric } => (Counted.Metric, threshold.Statistic.Name ?? ""),
+        { Step: { } name } => (set.Steps.ContainsKey(name) ? Counted.Step : Counted.Endpoint, name),
+        _ => (Counted.Iterations, ""),
+    };
+
+    private static bool IsCutInIterations(ScenarioMeasurement set, string step) =>
+        (set.Steps.GetValueOrDefault(step)?.Interrupted > 0 || set.RequestsWithin(step).Any(http => http.Requests > 0))
+        && !set.PathOf(step).Contains(StepMeasurement.StartUser);
+
+    // Timeouts count in the rate of failures, though the target didn't finish them.
+    private static double Rate(Threshold threshold, JudgedWork work, long counted, double span)
+    {
+        var set = work.FindScenario(threshold.Scenario)!;
+        var (kind, name) = SubjectOf(threshold, set);
+        var (rate, finished) = (work.GetRate(threshold.Scenario, kind, name), WorkRates.CountFinished(set, kind, name));
+        return threshold.Statistic.Ok switch
+        {
+            null => rate,
+            true => rate * counted / Math.Max(1, finished),
+            false => finished > 0 && rate > 0 ? rate * counted / finished : counted / span,
+        };
+    }
+
+    /// <summary>Gets the threshold's scenario and step as written in plans.</summary>
+    public static string Name(Threshold threshold) =>
+        threshold.Step is null ? $"'{threshold.Scenario}'" : $"'{threshold.Scenario}/{threshold.Step}'";
+
+    private static string Overflow(bool hasOther) =>
+        hasOther ? $" The test used more than {Figures.Count(NameTable.Cap)} names, and the rest is counted as '{NameTable.OtherName}'." : "";
+
+    public static ThresholdReading Time(Threshold threshold, Histogram? times)
+    {
+        var statistic = threshold.Statistic;
+        if (times is null)
+        {
+            return ThresholdReading.Missing("The times of a step include both passed and failed ones. Remove 'ok.' or 'failed.' from the threshold.", "ms");
+        }
+
+        if (times.Count == 0)
+        {
+            var which = statistic.Ok == true ? "none passed without an error status" : "no iteration failed";
+            return ThresholdReading.Missing($"{Name(threshold)} has no such times: {which} in the measured time.", "ms");
+        }
+
+        return statistic.Kind switch
+        {
+            StatisticKind.Mean => new(times.Mean / 1e6, "ms"),
+            StatisticKind.Min => new(times.Min / 1e6, "ms"),
+            StatisticKind.Max => Percentile(threshold, times, 100, 1e6, "ms") with { Few = false },
+            _ => Percentile(threshold, times, statistic.Percentile, 1e6, "ms"),
+        };
+    }
+
+    private static ThresholdReading Percentile(Threshold threshold, Histogram times, double percentile, double scale, string unit) =>
+        new(times.ValueAt(percentile) / scale, unit)
+        {
+            Percentile = percentile,
+            Few = SampleSize.IsTooSmall(times, percentile, threshold.Value * scale),
+        };
+
+    public static ThresholdReading Part(Threshold threshold, long part, long whole) =>
+        threshold.InPercent ? new(100.0 * part / whole, "%") : new(part, "");
+
+    private static ThresholdReading Check(Threshold threshold, ScenarioMeasurement set)
+    {
+        if (threshold.Statistic.Name is not { } name)
+        {
+            var (passed, failed) = (set.Checks.Values.Sum(one => one.Passed), set.Checks.Values.Sum(one => one.Failed));
+            return passed + failed > 0
+                ? Part(threshold, passed, passed + failed)
+                : ThresholdReading.Missing($"{Name(threshold)} made no check in the measured time.");
+        }
+
+        return set.Checks.GetValueOrDefault(name) is { } check && check.Passed + check.Failed > 0
+            ? Part(threshold, check.Passed, check.Passed + check.Failed)
+            : ThresholdReading.Missing($"Check '{name}' of {Name(threshold)} never occurred.{Overflow(set.Checks.ContainsKey(NameTable.OtherName))}");
+    }
+
+    private static ThresholdReading Metric(Threshold threshold, ScenarioMeasurement set, double? rate)
+    {
+        var name = threshold.Statistic.Name ?? "";
+        var asked = threshold.Statistic.MetricStatistic ?? "count";
+        if (set.Metrics.GetValueOrDefault(name) is not { Recorded: > 0 } metric)
+        {
+            return ThresholdReading.Missing($"Metric '{name}' of {Name(threshold)} never occurred.{Overflow(set.Metrics.ContainsKey(NameTable.OtherName))}");
+        }
+
+        if (threshold.IsMetricTime && metric.Kind != MetricKind.Times)
+        {
+            return ThresholdReading.Missing($"Metric '{name}' has plain numbers, not times. Record a TimeSpan, or remove the threshold's unit.");
+        }
+
+        var (values, unit) = (metric.Values, metric.Kind == MetricKind.Times ? "ms" : "");
+        var counted = values?.Count ?? metric.Count;
+        ThresholdReading? reading = asked switch
+        {
+            "count" => new(counted, ""),
+            "sum" when metric.Kind == MetricKind.Counter => new(metric.Count, ""),
+            "sum" when values is not null => new((double)values.Sum / metric.Scale, unit),
+            "rate" => rate is not null ? new(rate, "/s") : ThresholdReading.Missing("The run ended before any time was measured.", "/s"),
+            "last" when metric.Kind == MetricKind.Gauge => new(metric.Last, ""),
+            "min" when metric.Kind == MetricKind.Gauge => new(metric.Min, ""),
+            "max" when metric.Kind == MetricKind.Gauge => new(metric.Max, ""),
+            "min" when values is not null => new(values.Min / metric.Scale, unit),
+            "max" when values is not null => new(values.Max / metric.Scale, unit),
+            "mean" when values is not null => new(values.Mean / metric.Scale, unit),
+            ['p', .. var digits] when values is not null
+                && double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percentile)
+                && percentile is > 0 and <= 100 => Percentile(threshold, values, percentile, metric.Scale, unit),
+            _ => null,
+        };
+        return reading ?? ThresholdReading.Missing($"Metric '{name}' is a {metric.KindName} and has no '{asked}'.");
+    }
+
+    private static Histogram IterationTimes(ScenarioMeasurement set, Statistic statistic)
+    {
+        if (statistic.Ok == true && set.Rejected is { } rejected)
+        {
+            return statistic switch
+            {
+                { OfActive: true } => set.Active(ok: true).Since(rejected.Active),
+                { OfService: true } => set.ServiceOk.Since(rejected.Service),
+                _ => set.ResponseOk.Since(rejected.Response),
+            };
+        }
+
+        if (statistic.OfActive)
+        {
+            return set.Active(statistic.Ok);
+        }
+
+        var (ok, failed) = statistic.OfService ? (set.ServiceOk, set.ServiceFailed) : (set.ResponseOk, set.ResponseFailed);
+        return statistic.Ok switch { true => ok, false => failed, _ => ok.Plus(failed) };
+    }
+
+    private static long CountRejected(Threshold threshold, ScenarioMeasurement set)
+    {
+        if (threshold.Step is null)
+        {
+            return set.Rejected?.Response.Count ?? 0;
+        }
+
+        return set.Steps.TryGetValue(threshold.Step, out var step) ? Math.Max(0, step.NotOk.Count - step.Failed) : 0;
+    }
+
+    private static Histogram EndpointTimes(EndpointMeasurement endpoint, Statistic statistic) =>
+        statistic.Ok == true ? endpoint.Times.Since(endpoint.Http.NotOk) : endpoint.Times;
+
+    private static Histogram? StepTimes(StepMeasurement step, Statistic statistic) => statistic.Ok switch
+    {
+        null => step.Service,
+        true when step.NotOk.Count >= step.Failed => step.Service.Since(step.NotOk),
+        false when step.Ok == 0 => step.Service,
+        _ => null,
+    };
+}
+
+/// <summary>The value of a threshold's statistic.</summary>
+/// <param name="Value">The value, or null if nothing was measured.</param>
+/// <param name="Unit">The unit of the value.</param>
+internal sealed record ThresholdReading(double? Value, string Unit)
+{
+    /// <summary>Why there is no value.</summary>
+    public string? Why { get; init; }
+
+    /// <summary>The percentile, or null for other statistics.</summary>
+    public double? Percentile { get; init; }
+
+    /// <summary>Whether there are so few samples that more could change the result.</summary>
+    public bool Few { get; init; }
+
+    public static ThresholdReading Missing(string why, string unit = "") => new(null, unit) { Why = why };
+}

@@ -1,0 +1,180 @@
+using Orca.Measurement;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results.Facts;
+using Orca.Results.Text;
+
+namespace Orca.Results.Thresholds;
+
+/// <summary>Checks thresholds against the measured work.</summary>
+internal static class ThresholdJudge
+{
+    public static readonly Advice RaiseGrace =
+        new("raise-grace", "The grace ended while users thought. Raise it, or put the threshold on a step.");
+
+    public static ThresholdResult Judge(Threshold threshold, JudgedWork work)
+    {
+        var reading = ThresholdEvaluator.Read(threshold, work);
+        var limit = threshold.InPercent ? threshold.Value * 100 : threshold.Value;
+        var result = new ThresholdResult
+        {
+            Text = threshold.Text,
+            Step = threshold.Step,
+            Passed = false,
+            Limit = limit,
+            Unit = reading.Unit,
+            Few = reading.Few,
+        };
+        if (reading.Value is not { } value)
+        {
+            var nothingStarted = work.FindScenario(threshold.Scenario) is { Started: 0 } && work.Undelivered(threshold.Scenario) > 0;
+            return result with { Reason = reading.Why, Unit = reading.Unit.Length > 0 ? reading.Unit : GetUnit(threshold), Undecided = nothingStarted };
+        }
+
+        result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
+        if (StreamThresholds.FindDoubt(threshold, value, Holds(threshold.Operator, value, limit), work) is var (doubt, advice))
+        {
+            return result.Saying($"was {Figures.InUnit(value, reading.Unit)}, but {doubt}.") with { Undecided = true, Advice = advice };
+        }
+
+        // A stream that is cut off has recorded its messages and its silence.
+        var (kind, name) = threshold.Statistic.Of is null
+            ? ThresholdEvaluator.SubjectOf(threshold, work.FindScenario(threshold.Scenario)!)
+            : (Counted.Step, "");
+        if (reading.Percentile is { } percentile && work.UnknownShare(threshold.Scenario, kind, name) is var unknown
+            && IsUnknown(percentile, unknown))
+        {
+            // A user that only thought didn't wait for the target.
+            var set = work.FindScenario(threshold.Scenario)!;
+            var isByThinking = kind == Counted.Iterations && Holds(threshold.Operator, value, limit) && set.InterruptedThinking > 0
+                && !IsUnknown(percentile, unknown - ((double)set.InterruptedThinking / (set.Started + set.Dropped + set.Missed)));
+            var gap = $"{Figures.Percent(unknown)} of the work was dropped, missed, interrupted, or lost";
+            return result.Saying($"is unknown: {gap}, so no percentile above {Figures.Number(100 * (1 - unknown))} is known.") with
+            {
+                Unknown = true,
+                Advice = isByThinking ? RaiseGrace : null,
+                Undecided = isByThinking || !IsUnknown(percentile, work.UnknownShare(threshold.Scenario, kind, name, ofTarget: true)),
+            };
+        }
+
+        if (Holds(threshold.Operator, value, limit))
+        {
+            return result with { Passed = true };
+        }
+
+        var was = $"was {Figures.InUnit(value, reading.Unit)}{(reading.Few ? ", based on few samples" : "")}";
+        return WhyUndecided(threshold, value, limit, work) is { } why
+            ? result.Saying($"{was}, but {why}.") with { Undecided = true }
+            : result.Saying($"{was}.");
+    }
+
+    /// <summary>Explains how the drones could have caused the failure. Returns null if the target caused it.</summary>
+    private static string? WhyUndecided(Threshold threshold, double value, double limit, JudgedWork work)
+    {
+        var (statistic, set) = (threshold.Statistic, work.FindScenario(threshold.Scenario)!);
+        if (StatisticText.IsTime(statistic) && threshold.Operator is "<" or "<=")
+        {
+            var isResponse = threshold.Step is null && statistic is { OfService: false, Of: null };
+            var delay = work.Delays.EstimateDelay(statistic, isResponse, set);
+            return Holds(threshold.Operator, value - delay, limit) ? $"up to {Figures.Time(delay)} of that was the drones' own delay" : null;
+        }
+
+        if (statistic.Kind == StatisticKind.Dropped)
+        {
+            return work.Delays.LostDrone || !work.Delays.KeptUp(set) ? "the drones didn't keep up, which keeps virtual users busy for longer" : null;
+        }
+
+        var errors = threshold.Step is null ? set.Errors : set.Steps.GetValueOrDefault(threshold.Step)?.Errors ?? [];
+        if (statistic is { Kind: StatisticKind.Errors } or { Kind: StatisticKind.Count or StatisticKind.Rate, Ok: false } && work.Delays.CountWithoutRows(errors) is > 0 and var withoutRows)
+        {
+            var others = value * (1 - ((double)withoutRows / errors.Sum(error => error.Value.Count)));
+            return Holds(threshold.Operator, others, limit) ? "the other drones ran out of unique rows" : null;
+        }
+
+        if (!threshold.InPercent && IsAmount(statistic) && threshold.Operator is ">" or ">=" && work.Undelivered(threshold.Scenario) + work.Delays.CountWithoutRows(set.Errors) is > 0 and var undelivered)
+        {
+            var whole = value * (1 + (undelivered / Math.Max(1, set.Started)));
+            return Holds(threshold.Operator, whole, limit) ? $"the drones didn't deliver the whole load. Otherwise, it could have been {Figures.InUnit(whole, GetUnit(threshold))}" : null;
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether a percentile is unknown because of work without a time, which could be slower than all other work.</summary>
+    private static bool IsUnknown(double percentile, double unknownShare) => unknownShare > 0 && percentile / 100 > 1 - unknownShare + 1e-12;
+
+    public static bool IsAmount(Statistic statistic) =>
+        statistic.Kind is StatisticKind.Rate or StatisticKind.Count or StatisticKind.Checks
+        || statistic is { Kind: StatisticKind.Metric, MetricStatistic: null or "count" or "sum" or "rate" };
+
+    /// <summary>Whether a threshold counts as failed before the end of the run. For example, <c>count &gt; 100</c> doesn't, because the count still grows.</summary>
+    public static bool IsBrokenEarly(Threshold threshold, ThresholdResult result)
+    {
+        if (result.Passed || result.Undecided || result.Value is not { } value)
+        {
+            return false;
+        }
+
+        var (grows, shrinks) = GetTrend(threshold);
+        return threshold.Operator switch
+        {
+            "<" or "<=" => !shrinks,
+            ">" or ">=" => !grows,
+            "==" => (!grows || value > result.Limit) && (!shrinks || value < result.Limit),
+            _ => !grows && !shrinks,
+        };
+    }
+
+    /// <summary>Whether a threshold is a lower limit on a rate that the rest of the plan could reach.</summary>
+    public static bool CanStillBeReached(Threshold threshold, ThresholdResult result, JudgedWork work) =>
+        StatisticText.IsRate(threshold.Statistic) && threshold.Operator is ">" or ">=" && result.Value is { } rate
+        && Holds(threshold.Operator, work.GetReachableRate(threshold.Scenario, rate), result.Limit);
+
+    // Counts and maximums only grow, and minimums only shrink.
+    private static (bool Grows, bool Shrinks) GetTrend(Threshold threshold) => threshold.Statistic switch
+    {
+        { Kind: StatisticKind.Count or StatisticKind.Max } => (true, false),
+        { Kind: StatisticKind.Errors or StatisticKind.HttpErrors or StatisticKind.Dropped or StatisticKind.Checks } => (!threshold.InPercent, false),
+        { Kind: StatisticKind.StreamErrors } => (!threshold.InPercent, false),
+        { Kind: StatisticKind.Metric, MetricStatistic: null or "count" or "sum" or "max" } => (true, false),
+        { Kind: StatisticKind.Min } or { Kind: StatisticKind.Metric, MetricStatistic: "min" } => (false, true),
+        _ => (false, false),
+    };
+
+    private static bool Holds(string comparison, double value, double limit) => comparison switch
+    {
+        "<" => value < limit,
+        "<=" => value <= limit,
+        ">" => value > limit,
+        ">=" => value >= limit,
+        "==" => Same(value, limit),
+        "!=" => !Same(value, limit),
+        _ => throw new InvalidOperationException($"A valid plan has no threshold operator '{comparison}'."),
+    };
+
+    private static bool Same(double value, double limit) => Math.Abs(value - limit) <= 1e-9 * Math.Max(1, Math.Abs(limit));
+
+    private static double? GetMargin(Threshold threshold, double value, double limit)
+    {
+        if (limit == 0)
+        {
+            return null;
+        }
+
+        return threshold.Operator switch
+        {
+            // A share can't exceed 100%, so what counts is how many of the allowed failures are left.
+            ">" or ">=" when threshold.InPercent => limit < 100 ? (value - limit) / (100 - limit) : null,
+            "<" or "<=" => (limit - value) / Math.Abs(limit),
+            ">" or ">=" => (value - limit) / Math.Abs(limit),
+            _ => null,
+        };
+    }
+
+    private static string GetUnit(Threshold threshold) => threshold.Statistic.Kind switch
+    {
+        StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Min or StatisticKind.Max => "ms",
+        StatisticKind.Rate => "/s",
+        _ => threshold.InPercent ? "%" : threshold.IsMetricTime ? "ms" : "",
+    };
+}

@@ -1,0 +1,36 @@
+using System.Globalization;
+using System.Text;
+using Orca.Measurement;
+using Orca.Results.Text;
+
+namespace Orca.Results.Views;
+
+/// <summary>Draws the responses of requests, in the colors of their statuses.</summary>
+internal static class RequestsPart
+{
+    public static bool HasAny(RunReport report) => RequestText.OfSteps(report).Any();
+
+    /// <summary>Lists how often each status, and each error without a response, occurred.</summary>
+    public static Trusted ListResponses(IEnumerable<HttpStatistics> all)
+    {
+        var text = new StringBuilder();
+        foreach (var (kind, count) in RequestText.CountResponses(all))
+        {
+            text.Append(CultureInfo.InvariantCulture, $"<span class=\"code {Class(kind)}\"><b>{Figures.Count(count)}</b> × {Markup.Escape(kind)}</span>");
+        }
+
+        return new(text.ToString());
+    }
+
+    /// <summary>Draws the shares of the responses as a bar, above their list.</summary>
+    public static Trusted DrawResponses(HttpStatistics http)
+    {
+        var bar = string.Concat(RequestText.CountResponses([http]).Select(some =>
+            string.Create(CultureInfo.InvariantCulture, $"<i class=\"{Class(some.Kind)}\" style=\"flex:{some.Count}\"></i>")));
+        return new($"<span class=\"codes\" aria-hidden=\"true\">{bar}</span>{ListResponses([http]).Markup}");
+    }
+
+    /// <summary>The class of a status, from c1 to c5, or c0 without a response.</summary>
+    private static string Class(string kind) =>
+        kind == GrpcStatus.Prefix + GrpcStatus.NameOf(0) ? "c2" : HttpMeasurement.IsRejection(kind) ? "c4" : kind is [>= '1' and <= '5', _, _] ? $"c{kind[0]}" : "c0";
+}
