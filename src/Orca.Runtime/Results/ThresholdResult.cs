@@ -1,5 +1,3 @@
-using Orca.Results.Facts;
-
 namespace Orca.Results;
 
 /// <summary>The result of a threshold.</summary>

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Threading.Tasks.Sources;
-using Orca.Execution.Http;
 using Orca.Execution.Platform;
 
 namespace Orca.Execution.Connections;

@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks.Sources;
-using Orca.Execution.Http;
 
 namespace Orca.Execution.Platform;
 

@@ -1,5 +1,5 @@
 using Orca.Results.Facts;
-using static Orca.Results.Findings.Phrases;
+using static Orca.Results.Text.Phrases;
 
 namespace Orca.Results.Findings;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Orca.Results.Facts;
-using static Orca.Results.Findings.Phrases;
+using static Orca.Results.Text.Phrases;
 
 namespace Orca.Results.Findings;
 

@@ -2,7 +2,7 @@ using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results.Facts;
 using Orca.Results.Text;
-using static Orca.Results.Findings.Phrases;
+using static Orca.Results.Text.Phrases;
 
 namespace Orca.Results.Findings;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
-using Orca.Results.Text;
 
-namespace Orca.Results.Findings;
+namespace Orca.Results.Text;
 
 /// <summary>Parts of sentences that several findings use.</summary>
 internal static class Phrases

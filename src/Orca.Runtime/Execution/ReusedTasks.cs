@@ -1,6 +1,6 @@
 using System.Threading.Tasks.Sources;
 
-namespace Orca.Execution.Http;
+namespace Orca.Execution;
 
 /// <summary>Helps the streams that return the same task for each read or write.</summary>
 internal static class ReusedTasks

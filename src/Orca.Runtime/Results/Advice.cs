@@ -1,4 +1,4 @@
-namespace Orca.Results.Facts;
+namespace Orca.Results;
 
 /// <summary>What to do about a finding. A report gives each advice once, and tells them apart by all but their text.</summary>
 /// <param name="Code">The <c>adviceCode</c> of the report. It never changes.</param>
