@@ -14,7 +14,7 @@ internal static class AnswerText
     public static string ToMarkdown(Answer answer)
     {
         var table = answer.Table;
-        var label = $"{char.ToUpperInvariant(answer.Label[0])}{answer.Label[1..]}";
+        var label = Phrases.Capitalize(answer.Label);
         var clear = table.Rows.TakeWhile(row => row.Cells[^1]?.Tone is Tone.Bad or Tone.Good).Count();
         var unfolded = table.Rows.Length <= MostUnfoldedRows ? MostUnfoldedRows : Math.Min(clear, MostUnfoldedRows);
         string[] paragraphs =

@@ -60,20 +60,11 @@ internal sealed class Course
 
         var p99 = Figures.Time(spared.Max(endpoint => endpoint.Times!.P99));
         return spared.Count <= slowed.Count
-            ? $"All endpoints slowed down except {List(spared.Select(endpoint => endpoint.Name))}, with a p99 of {p99}."
-            : $"Only {List(slowed.Select(endpoint => endpoint.Name))} slowed down. The other endpoints had a p99 of at most {p99}.";
+            ? $"All endpoints slowed down except {Phrases.List(spared.Select(endpoint => endpoint.Name))}, with a p99 of {p99}."
+            : $"Only {Phrases.List(slowed.Select(endpoint => endpoint.Name))} slowed down. The other endpoints had a p99 of at most {p99}.";
 
         static double Growth(EndpointStatistics endpoint) => endpoint.Times!.P99 - endpoint.Times.Min;
     }
-
-    /// <summary>Such as <c>a, b, and c</c>, or <c>a, b, c, and 4 more</c>.</summary>
-    public static string List(IEnumerable<string> names) => names.ToList() switch
-    {
-        [var one] => one,
-        [var one, var other] => $"{one} and {other}",
-        [var one, var other, var third] => $"{one}, {other}, and {third}",
-        var all => $"{string.Join(", ", all.Take(3))}, and {all.Count - 3} more",
-    };
 
     /// <summary>Returns the value below which a share of some values lies.</summary>
     public static double Quantile(IEnumerable<double> values, double share)

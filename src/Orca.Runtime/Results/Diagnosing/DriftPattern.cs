@@ -81,8 +81,8 @@ internal static class DriftPattern
         }
 
         return spared.Count < slowed.Count
-            ? $"All steps slowed down except {Course.List(spared)}."
-            : $"Only {Course.List(slowed)} slowed down.";
+            ? $"All steps slowed down except {Phrases.List(spared)}."
+            : $"Only {Phrases.List(slowed)} slowed down.";
     }
 
     /// <summary>Compares the quarters of a period; null if one of them has too little to tell.</summary>

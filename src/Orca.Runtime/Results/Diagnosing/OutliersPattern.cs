@@ -126,7 +126,7 @@ internal static class OutliersPattern
 
         return addresses is [var only]
             ? $"The {slowest.Count} slowest all went to {only}."
-            : $"The slowest went to {Course.List(addresses.Take(3))}.";
+            : $"The slowest went to {Phrases.List(addresses.Take(3))}.";
     }
 
     private sealed record Subject(string Name, Histogram Times, EndpointStatistics? Endpoint);

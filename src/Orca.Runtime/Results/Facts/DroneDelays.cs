@@ -117,7 +117,7 @@ internal sealed class DroneDelays
 
         var own = Math.Min(1, health.Processor / health.MachineBusy);
         return (
-            $"{char.ToUpperInvariant(machine[0])}{machine[1..]} was busy: {WholePercent(inUse)} of its processors were in use, {WholePercent(own)} of that by Orca.",
+            $"{Phrases.Capitalize(machine)} was busy: {WholePercent(inUse)} of its processors were in use, {WholePercent(own)} of that by Orca.",
             own < 0.5
                 ? new("free-processors", ExplainHandshakes(work) + "Close other programs, or run the drones on other machines.")
                 : new("add-machines", ExplainHandshakes(work) + "Run the drones on more machines, or lower the load."));

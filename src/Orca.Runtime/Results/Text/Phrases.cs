@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orca.Results.Text;
 
-/// <summary>Parts of sentences that several findings use.</summary>
+/// <summary>Parts of sentences that several findings and tables use.</summary>
 internal static class Phrases
 {
     public static string Part(long part, long whole, string what) =>
@@ -24,4 +24,13 @@ internal static class Phrases
         string.Join(' ', parts.Where(part => !string.IsNullOrEmpty(part))) is { Length: > 0 } text ? text : null;
 
     public static string Rate(double perSecond) => Figures.Rate(Math.Round(perSecond, perSecond < 1 ? 2 : 1));
+
+    /// <summary>Such as <c>a, b, and c</c>, or <c>a, b, c, and 4 more</c>.</summary>
+    public static string List(IEnumerable<string> names) => names.ToList() switch
+    {
+        [var one] => one,
+        [var one, var other] => $"{one} and {other}",
+        [var one, var other, var third] => $"{one}, {other}, and {third}",
+        var all => $"{string.Join(", ", all.Take(3))}, and {all.Count - 3} more",
+    };
 }

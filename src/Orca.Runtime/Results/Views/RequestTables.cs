@@ -39,7 +39,7 @@ internal static class RequestTables
             Notes =
             [
                 new("Connecting, waiting, and download are means over all requests. Each redirect is a request.", Outputs.Page),
-                new(timings.Count > 0 ? $"The Server-Timing header gave {Course.List(timings)}." : null, Outputs.Page),
+                new(timings.Count > 0 ? $"The Server-Timing header gave {Phrases.List(timings)}." : null, Outputs.Page),
                 new(report.Totals.Connections is { } opened ? Describe(opened) : null, Outputs.Console),
                 new(RequestText.Slowest(report), Outputs.Console),
                 new(DiagnosisText.Traces(report)),
