@@ -22,34 +22,112 @@ public sealed class ArchitectureTests
         ["Runs"] = ["Plans", "Packages", "Isolation", "Measurement", "Execution", "Swarm", "Results"],
     };
 
+    /// <summary>The only subfolders that use each other: a user has requests and streams, and they report to it.</summary>
+    private static readonly string[] UsersWork = ["Scenarios", "Users", "Http", "Streams"];
+
+    /// <summary>The subfolders that each subfolder may use, besides the types at the root of its folder.</summary>
+    private static readonly Dictionary<string, (string[] Folders, string[] MayUse)[]> Layers = new()
+    {
+        ["Execution"] =
+        [
+            (["Platform"], []),
+            (["Connections"], ["Platform"]),
+            (["Logins"], ["Connections"]),
+            (UsersWork, ["Platform", "Connections", "Logins"]),
+            (["Requests"], UsersWork),
+            (["Engine"], ["Platform", .. UsersWork]),
+            (["Warmup"], ["Platform", .. UsersWork, "Engine"]),
+        ],
+        ["Results"] =
+        [
+            (["Text"], []),
+            (["Series"], []),
+            (["Merging"], ["Series"]),
+            (["Facts"], ["Text", "Merging"]),
+            (["Thresholds"], ["Text", "Merging", "Facts"]),
+            (["Diagnosing"], ["Text"]),
+            (["Findings"], ["Text", "Merging", "Facts", "Thresholds", "Diagnosing"]),
+            (["Reporting"], ["Text", "Series", "Merging", "Facts", "Thresholds", "Diagnosing", "Findings"]),
+            (["Views"], ["Text"]),
+            (["Files"], ["Text", "Series", "Merging", "Views"]),
+            (["Console"], ["Text", "Series", "Views"]),
+            (["Sinks"], ["Series", "Findings", "Files"]),
+            (["Statistics"], []),
+            (["Answers"], ["Text", "Views", "Files", "Console"]),
+            (["Comparing"], ["Text", "Findings", "Views", "Files", "Statistics", "Answers"]),
+            (["Capacity"], ["Text", "Facts", "Thresholds", "Views", "Files", "Console", "Statistics", "Answers", "Comparing"]),
+        ],
+    };
+
+    /// <summary>Types that use a subfolder against the order. This list may only get shorter.</summary>
+    private static readonly (string Type, string Uses)[] Exceptions =
+    [
+        // Its released methods compare runs, and write the page.
+        ("RunComparison", "Answers"),
+        ("RunComparison", "Comparing"),
+
+        // A stored page contains a report, so a context of its own would generate all code for reports again.
+        ("ReportJsonContext", "Files"),
+
+        // Reading a report of 1.0 words the sentences that it lacks.
+        ("LegacyReport", "Text"),
+    ];
+
+    private static readonly Use[] All = [.. Uses(typeof(Problem).Assembly.Location)];
+
     [Fact]
     public void Dependencies_BetweenRuntimeFolders_AreAllowed() =>
         Faults.None(
-            from use in Uses(typeof(Problem).Assembly.Location)
-            where !Allowed.ContainsKey(use.From) || (use.To != Root && !Allowed[use.From].Contains(use.To))
-            select $"{use.From} → {use.To}: {use.User} uses {use.Used}");
+            from use in All
+            where use.From.Folder != use.To.Folder
+            where !Allowed.TryGetValue(use.From.Folder, out var allowed) || (use.To.Folder != Root && !allowed.Contains(use.To.Folder))
+            select $"{use.From.Folder} → {use.To.Folder}: {use.Member} uses {use.To.Type}");
+
+    [Fact]
+    public void Dependencies_BetweenSubfolders_FollowTheirOrder() =>
+        Faults.None(
+            from use in All.Where(BreaksTheOrder)
+            where !Exceptions.Contains((use.From.Type, use.To.Subfolder))
+            select $"{use.From.Subfolder} → {use.To.Subfolder}: {use.Member} uses {use.To.Type}");
+
+    [Fact]
+    public void Exceptions_Each_IsStillNeeded() =>
+        Assert.Empty(Exceptions.Except(All.Where(BreaksTheOrder).Select(use => (use.From.Type, use.To.Subfolder))));
+
+    [Fact]
+    public void Layers_Each_MayUseOnlyEarlierOnes() =>
+        Faults.None(
+            from layers in Layers.Values
+            from layer in layers.Index()
+            from later in layer.Item.MayUse.Except(layers[..layer.Index].SelectMany(earlier => earlier.Folders))
+            select $"{layer.Item.Folders[0]} may use {later}");
 
     [Fact]
     public void PublicApi_OfTheRuntime_HasNoNuGetTypes() =>
         Assert.DoesNotContain("NuGet.", PublicApi.Of(typeof(Problem).Assembly));
 
-    private static IEnumerable<(string From, string To, string User, string Used)> Uses(string path)
+    private static bool BreaksTheOrder(Use use) =>
+        use.From.Folder == use.To.Folder && use.To.Subfolder != Root && Layers.TryGetValue(use.From.Folder, out var layers)
+        && !layers.Any(layer => layer.Folders.Contains(use.From.Subfolder)
+            && layer.Folders.Union(layer.MayUse).Contains(use.To.Subfolder));
+
+    private static IEnumerable<Use> Uses(string path)
     {
         using var assembly = AssemblyDefinition.ReadAssembly(path);
         return
         [
             .. from type in assembly.MainModule.GetTypes()
-               let @from = FolderOf(type)
+               let @from = PlaceOf(type)
                where @from is not null
                from use in TypeUses.Of(type)
                where use.Used.Scope == assembly.MainModule
-               let to = FolderOf(use.Used)
+               let to = PlaceOf(use.Used)
                where to is not null && to != @from
-               select (@from, to, use.User, use.Used.FullName),
+               select new Use(@from, to, use.User),
         ];
     }
 
-    private static string? FolderOf(TypeReference type)
+    private static Place? PlaceOf(TypeReference type)
     {
         while (type.DeclaringType is not null)
         {
@@ -57,13 +135,16 @@ public sealed class ArchitectureTests
         }
 
         // Types that the compiler and source generators add have other namespaces.
-        return type.Namespace switch
+        return type.Namespace.Split('.') switch
         {
             // A load test in one file needs only 'using Orca;'.
-            "Orca" when type.Name == "Load" => "Plans",
-            "Orca" => Root,
-            var name when name.StartsWith("Orca.", StringComparison.Ordinal) => name.Split('.')[1],
+            ["Orca"] => new(type.Name == "Load" ? "Plans" : Root, Root, type.Name),
+            ["Orca", var folder, .. var below] => new(folder, below.FirstOrDefault(Root), type.Name),
             _ => null,
         };
     }
+
+    private sealed record Place(string Folder, string Subfolder, string Type);
+
+    private sealed record Use(Place From, Place To, string Member);
 }
