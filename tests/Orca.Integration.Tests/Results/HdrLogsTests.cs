@@ -102,7 +102,7 @@ public sealed class HdrLogsTests : IDisposable
             {
                 var parts = line.Split(',');
                 var key = $"{Path.GetFileName(file)} {(parts.Length == 5 ? parts[0] : "")}";
-                Assert.True(HdrEncoding.DecodeCompressed(Convert.FromBase64String(parts[^1])).TryGet(out var times, out _));
+                Assert.True(HdrDecoding.DecodeCompressed(Convert.FromBase64String(parts[^1])).TryGet(out var times, out _));
                 counts[key] = counts.GetValueOrDefault(key) + times.Count;
             }
         }

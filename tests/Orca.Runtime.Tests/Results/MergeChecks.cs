@@ -2,6 +2,7 @@ using Orca.Measurement;
 using Orca.Measurement.Histograms;
 using Orca.Plans;
 using Orca.Results;
+using Orca.TestKit;
 
 namespace Orca.Tests.Results;
 
@@ -64,7 +65,7 @@ internal static class MergeChecks
         var response = new Histogram(plan.Precision);
         foreach (var part in parts.Where(part => !part.ResponseHistogram.IsEmpty))
         {
-            Assert.True(HdrEncoding.DecodeCompressed(part.ResponseHistogram.Span).TryGet(out var histogram, out _));
+            Assert.True(HdrDecoding.DecodeCompressed(part.ResponseHistogram.Span).TryGet(out var histogram, out _));
             response.Add(histogram);
         }
 

@@ -14,8 +14,6 @@ internal sealed class BlockParts(ClosedLoadScheduler scheduler, ScenarioLoad loa
     private int _begun;
     private volatile int _takenEpoch = -1;
 
-    public IReadOnlyList<BlockPart> All => _parts;
-
     private BlockPart? Running => _begun > 0 ? _parts[_begun - 1] : null;
 
     /// <summary>Returns the run time after a given one at which a stage begins or ends.</summary>

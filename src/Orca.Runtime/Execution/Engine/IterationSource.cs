@@ -80,16 +80,12 @@ internal sealed class FixedIterationSource : IterationSource
     public FixedIterationSource(ClosedLoadScheduler scheduler, IterationBlock block, SlotSet slots)
         : base(scheduler)
     {
-        (_block, Slots) = (block, slots);
+        _block = block;
         _users = [.. Enumerable.Range(0, block.Users).Where(user => slots.Owns(user))];
         _firstRow = block.First / block.Users;
         _skipped = UsersBefore(block.UserOf(block.First));
         Count = _users.Sum(user => block.CountOf(user, block.End));
     }
-
-    public IterationBlock Block => _block;
-
-    public SlotSet Slots { get; }
 
     /// <summary>Gets the numbers of the users.</summary>
     public IReadOnlyList<int> Users => _users;

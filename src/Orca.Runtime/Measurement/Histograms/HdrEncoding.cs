@@ -21,7 +21,6 @@ internal static class HdrEncoding
     private const int HeaderLength = 40;
     private const int CompressedHeaderLength = 8;
     private const int MostBytesOfCount = 9;
-    private const int MostBytesOfPayload = 8 << 20;
 
     private static readonly uint[] OneByte = [.. Enumerable.Range(0, 0x80).Select(MeaningOf)];
 
@@ -51,17 +50,6 @@ internal static class HdrEncoding
         BinaryPrimitives.WriteInt64BigEndian(header[16..], 1);
         BinaryPrimitives.WriteInt64BigEndian(header[24..], HistogramLayout.Highest);
         BinaryPrimitives.WriteDoubleBigEndian(header[32..], 1.0);
-    }
-
-    public static Outcome<Histogram> Decode(ReadOnlySpan<byte> bytes)
-    {
-        var decoded = DecodeCounts(bytes, new(DecodeBudget.Usual), out _);
-        if (decoded.TryGet(out var histogram, out _))
-        {
-            histogram.Recount();
-        }
-
-        return decoded;
     }
 
     /// <summary>Decodes only the counts, and their sum. The caller sets the other figures.</summary>
@@ -106,39 +94,6 @@ internal static class HdrEncoding
         BinaryPrimitives.WriteInt32BigEndian(bytes, CompressedCookie);
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(4), bytes.Length - CompressedHeaderLength);
         return bytes;
-    }
-
-    public static Outcome<Histogram> DecodeCompressed(ReadOnlySpan<byte> bytes)
-    {
-        if (bytes.Length < CompressedHeaderLength
-            || BinaryPrimitives.ReadInt32BigEndian(bytes) != CompressedCookie
-            || BinaryPrimitives.ReadInt32BigEndian(bytes[4..]) != bytes.Length - CompressedHeaderLength)
-        {
-            return Bad($"it doesn't start like the compressed V2 encoding, with {CompressedCookie:x8} and the length of the rest");
-        }
-
-        try
-        {
-            using var zlib = new ZLibStream(new MemoryStream(bytes[CompressedHeaderLength..].ToArray()), CompressionMode.Decompress);
-            var header = new byte[HeaderLength];
-            zlib.ReadExactly(header);
-
-            // Some encoders add padding, so the header decides the length.
-            var length = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(4));
-            if (length is < 0 or > MostBytesOfPayload)
-            {
-                return Bad($"a payload of {length} bytes is too long for a histogram");
-            }
-
-            var plain = new byte[HeaderLength + length];
-            header.CopyTo(plain, 0);
-            zlib.ReadExactly(plain.AsSpan(HeaderLength));
-            return Decode(plain);
-        }
-        catch (Exception e) when (e is InvalidDataException or EndOfStreamException)
-        {
-            return Bad(e.Message);
-        }
     }
 
     /// <summary>Writes the counts of a page, each after the number of zeros before it. Returns the zeros that are still to be written.</summary>

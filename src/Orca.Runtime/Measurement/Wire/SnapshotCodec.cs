@@ -33,12 +33,6 @@ internal static class SnapshotCodec
         : SnapshotReader.Read(bytes[PrefixLength..]) is { } snapshot ? snapshot
         : Invalid(bytes);
 
-    /// <summary>Decodes only the header.</summary>
-    public static Outcome<SnapshotHeader> DecodeHeader(ReadOnlySpan<byte> bytes) =>
-        PrefixProblem(bytes) is { } problem ? problem
-        : SnapshotReader.ReadHeader(bytes[PrefixLength..]) is { } header ? header
-        : Invalid(bytes);
-
     private static Problem? PrefixProblem(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < PrefixLength || !bytes.StartsWith(Magic))

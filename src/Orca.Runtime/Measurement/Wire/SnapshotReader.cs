@@ -53,20 +53,6 @@ internal sealed class SnapshotReader
             };
     }
 
-    /// <summary>Reads only the header, which is the first field, or returns null if it is invalid.</summary>
-    public static SnapshotHeader? ReadHeader(ReadOnlySpan<byte> bytes)
-    {
-        var fields = new WireReader(bytes);
-        if (!fields.Next() || fields.Field != SnapshotFields.Header)
-        {
-            return null;
-        }
-
-        var reader = new SnapshotReader();
-        var header = reader.Header(new(fields.Bytes()));
-        return fields.Failed || reader.Failed ? null : header;
-    }
-
     private SnapshotHeader Header(WireReader fields)
     {
         var (drone, life, epoch, sequence, runTime, final) = ("", "", 0, 0L, 0L, false);

@@ -3,6 +3,7 @@ using HdrHistogram.Encoding;
 using HdrHistogram.Utilities;
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
+using Orca.TestKit;
 
 namespace Orca.Tests.Measurement.Histograms;
 
@@ -43,13 +44,13 @@ public class HdrEncodingTests
     {
         var (histogram, oracle) = Both(new(seed), precision: seed == 4 ? 4 : 1 + (seed % 3));
 
-        Assert.True(HdrEncoding.Decode(Encoded(oracle)).TryGet(out var decoded, out var problems), string.Join(' ', problems));
+        Assert.True(HdrDecoding.Decode(Encoded(oracle)).TryGet(out var decoded, out var problems), string.Join(' ', problems));
         Assert.Equal(histogram.Buckets, decoded.Buckets);
         Assert.Equal(histogram.Count, decoded.Count);
 
         var buffer = ByteBuffer.Allocate(oracle.GetNeededByteBufferCapacity());
         oracle.EncodeIntoCompressedByteBuffer(buffer);
-        Assert.True(HdrEncoding.DecodeCompressed(Bytes(buffer, header: 8)).TryGet(out decoded, out problems), string.Join(' ', problems));
+        Assert.True(HdrDecoding.DecodeCompressed(Bytes(buffer, header: 8)).TryGet(out decoded, out problems), string.Join(' ', problems));
         Assert.Equal(histogram.Buckets, decoded.Buckets);
     }
 
@@ -59,7 +60,7 @@ public class HdrEncodingTests
     {
         var (histogram, _) = Both(new Random(seed), precision: 3);
 
-        foreach (var outcome in new[] { HdrEncoding.Decode(HdrEncoding.Encode(histogram)), HdrEncoding.DecodeCompressed(HdrEncoding.EncodeCompressed(histogram)) })
+        foreach (var outcome in new[] { HdrDecoding.Decode(HdrEncoding.Encode(histogram)), HdrDecoding.DecodeCompressed(HdrEncoding.EncodeCompressed(histogram)) })
         {
             Assert.True(outcome.TryGet(out var decoded, out _));
             Assert.Equal(histogram.Buckets, decoded.Buckets);
@@ -73,7 +74,7 @@ public class HdrEncodingTests
     [Fact]
     public void Decode_EmptyHistogram_IsEmpty()
     {
-        Assert.True(HdrEncoding.Decode(HdrEncoding.Encode(new Histogram(2))).TryGet(out var decoded, out _));
+        Assert.True(HdrDecoding.Decode(HdrEncoding.Encode(new Histogram(2))).TryGet(out var decoded, out _));
         Assert.Equal((0, 2, 0), (decoded.Count, decoded.Precision, decoded.Max));
     }
 
@@ -83,7 +84,7 @@ public class HdrEncodingTests
         var bytes = HdrEncoding.Encode(new Histogram(2));
         bytes[3] = 0x01;
 
-        Assert.False(HdrEncoding.Decode(bytes).TryGet(out _, out var problems));
+        Assert.False(HdrDecoding.Decode(bytes).TryGet(out _, out var problems));
         Assert.Contains("1c849301", problems[0].What, StringComparison.Ordinal);
         Assert.Contains("1c849313", problems[0].What, StringComparison.Ordinal);
     }
@@ -98,7 +99,7 @@ public class HdrEncodingTests
         var bytes = HdrEncoding.Encode(new Histogram(3));
         bytes[7] = (byte)counts.Length;
 
-        Assert.False(HdrEncoding.Decode([.. bytes, .. counts]).TryGet(out _, out var problems));
+        Assert.False(HdrDecoding.Decode([.. bytes, .. counts]).TryGet(out _, out var problems));
         Assert.Contains("invalid", problems[0].What, StringComparison.Ordinal);
     }
 
@@ -110,15 +111,6 @@ public class HdrEncodingTests
         Assert.False(HdrEncoding.DecodeCounts(bytes, new(2 * 2048), out _).TryGet(out _, out _));
         Assert.True(HdrEncoding.DecodeCounts(bytes, new(3 * 2048), out var total).TryGet(out _, out _));
         Assert.Equal(3, total);
-    }
-
-    [Fact]
-    public void DecodeCompressed_InvalidZlib_ReturnsProblem()
-    {
-        byte[] bytes = [0x1c, 0x84, 0x93, 0x14, 0, 0, 0, 4, 1, 2, 3, 4];
-
-        Assert.False(HdrEncoding.DecodeCompressed(bytes).TryGet(out _, out _));
-        Assert.False(HdrEncoding.DecodeCompressed(bytes.AsSpan(0, 5)).TryGet(out _, out _));
     }
 
     private static byte[] Encoded(HistogramBase oracle)

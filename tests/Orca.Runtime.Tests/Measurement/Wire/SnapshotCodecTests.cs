@@ -54,28 +54,15 @@ public class SnapshotCodecTests
     }
 
     [Fact]
-    public void DecodeHeader_OnlyTheHeader_ReturnsIt()
-    {
-        var bytes = SnapshotCodec.Encode(Snapshot(new(1)));
-        Assert.True(SnapshotCodec.DecodeHeader(bytes.AsSpan(0, 100)).TryGet(out var header, out _));
-
-        Assert.Equal(Snapshot(new(1)).Header, header);
-        Assert.False(SnapshotCodec.DecodeHeader(bytes.AsSpan(0, 10)).TryGet(out _, out _));
-    }
-
-    [Fact]
     public void Decode_OtherVersion_ReturnsProblemWithBothVersions()
     {
         var bytes = SnapshotCodec.Encode(Snapshot(new(1)));
         bytes[4] = 7;
 
-        foreach (var problems in new[] { SnapshotCodec.Decode(bytes).Problems, SnapshotCodec.DecodeHeader(bytes).Problems })
-        {
-            var problem = Assert.Single(problems);
-            Assert.Contains("version 7", problem.What, StringComparison.Ordinal);
-            Assert.Contains("version 1", problem.What, StringComparison.Ordinal);
-            Assert.NotNull(problem.Advice);
-        }
+        var problem = Assert.Single(SnapshotCodec.Decode(bytes).Problems);
+        Assert.Contains("version 7", problem.What, StringComparison.Ordinal);
+        Assert.Contains("version 1", problem.What, StringComparison.Ordinal);
+        Assert.NotNull(problem.Advice);
     }
 
     [Fact]
@@ -98,7 +85,6 @@ public class SnapshotCodecTests
     public void Decode_OtherBytes_ReturnsProblem(byte[] bytes)
     {
         Assert.Contains("Decoding a snapshot", Assert.Single(SnapshotCodec.Decode(bytes).Problems).What, StringComparison.Ordinal);
-        Assert.Single(SnapshotCodec.DecodeHeader(bytes).Problems);
     }
 
     [Fact]
@@ -136,7 +122,6 @@ public class SnapshotCodecTests
             var bytes = Mutated(original, random);
             try
             {
-                _ = SnapshotCodec.DecodeHeader(bytes);
                 if (!SnapshotCodec.Decode(bytes).TryGet(out var snapshot, out _))
                 {
                     refused++;
