@@ -55,6 +55,9 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
 
     protected SimulatedUser User => user;
 
+    /// <summary>Gets the flow of the code that awaits the step.</summary>
+    protected ExecutionContext? OuterFlow => _outer;
+
     /// <summary>Returns the open step of a user in whose flow the caller runs, or null.</summary>
     public static UserStep? FindCurrent(SimulatedUser user) => Flow.Value is { IsOpen: true } step && step.User == user ? step : null;
 
@@ -152,28 +155,6 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         else if (StatusFailure is not null || user.Outcomes?.TryHold(this, _part, time) != true)
         {
             recorder.Step(_part, Number, time, StatusFailure?.Kind, StatusFailure?.Message, IsRejected);
-        }
-    }
-
-    /// <summary>
-    /// Leaves the flow of an action that has ended, for the code that awaits the step. Returns the context to restore afterwards.
-    /// </summary>
-    protected ExecutionContext? LeaveFlow()
-    {
-        if (_outer is null || ExecutionContext.Capture() is not { } current)
-        {
-            return null;
-        }
-
-        ExecutionContext.Restore(_outer);
-        return current;
-    }
-
-    protected static void Restore(ExecutionContext? context)
-    {
-        if (context is not null)
-        {
-            ExecutionContext.Restore(context);
         }
     }
 }
