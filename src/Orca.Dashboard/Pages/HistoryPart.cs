@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
 using Orca.Plans;
@@ -69,18 +68,17 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
         var isActive = shown.TrueForAll(run => run.ActiveP99 is not null);
         var times = shown.ConvertAll(run => isActive ? run.ActiveP99!.Value : run.P99!.Value);
         var top = Math.Max(times.Max(), 1e-9);
-        var points = times.Select((time, i) => (X: shown.Count == 1 ? 100 : 100.0 * i / (shown.Count - 1), Y: 95 - (85 * time / top)))
-            .Select(point => string.Create(CultureInfo.InvariantCulture, $"{point.X:0.#},{point.Y:0.#}")).ToList();
+        var points = times.Select((time, i) => (shown.Count == 1 ? 100 : 100.0 * i / (shown.Count - 1), 95 - (85 * time / top))).ToList();
         var about = $"{Figures.Count(runs.Count, "run")} · {Figures.Rate(Math.Round(latest.Head!.Totals.Rate, 1))}{host}";
         var label = isActive ? $"last p99 {WorkText.WithoutThinking}" : "last p99";
         page.Add($"""
             <button type="button" class="card" name="plan" value="{latest.Plan}" data-key="{latest.Plan}" aria-pressed="{(latest.Plan == _plan ? "true" : "false")}">
             <span>{latest.Head!.Name}</span><b>{Figures.Time(times[^1])}</b><small>{about}</small><small>{label}</small>
-            <svg class="trend{Trusted.If(shown.Count == 1, " single")}" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true"><polygon points="{(shown.Count == 1 ? 100 : 0)},100 {string.Join(' ', points)} 100,100"/><polyline points="{string.Join(' ', points)}"/>
+            <svg class="trend{Trusted.If(shown.Count == 1, " single")}" {Svg.Stretched} aria-hidden="true">{Svg.Area(points)}
             """);
         foreach (var (run, point) in shown.Zip(points).Where(dot => dot.First == latest || dot.First.Head!.Verdict != Verdict.Passed))
         {
-            page.Add($"<path class=\"{run.Tone}\" d=\"M{point}h0\"/>");
+            page.Add($"<path class=\"{run.Tone}\" d=\"M{Svg.Points(point)}h0\"/>");
         }
 
         page.Add($"</svg></button>");

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Results.Text;
@@ -38,10 +37,10 @@ internal sealed record LoadShape(bool IsRate, double[][] Planned, double[][] Ask
     public void Draw(TimeSpan now, Markup page)
     {
         var (end, peak) = (Math.Max(Asked[^1][0], 1e-3), Math.Max(Asked.Max(point => point[1]), 1e-3));
-        var points = string.Join(' ', Asked.Select(point => string.Create(CultureInfo.InvariantCulture, $"{100 * point[0] / end:0.##},{98 - (90 * point[1] / peak):0.#}")));
+        var points = Asked.Select(point => (100 * point[0] / end, 98 - (90 * point[1] / peak))).ToList();
         page.Add($"""
-            <svg class="shape" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true"><polygon points="0,100 {points} 100,100"/><polyline class="ahead" points="{points}"/>
-            <svg width="{Math.Clamp(100 * now.TotalSeconds / end, 0, 100):0.##}" height="100"><polygon points="0,100 {points} 100,100"/><polyline points="{points}"/></svg></svg>
+            <svg class="shape" {Svg.Stretched} aria-hidden="true">{Svg.Area(points, new(" class=\"ahead\""))}
+            <svg width="{Math.Clamp(100 * now.TotalSeconds / end, 0, 100):0.##}" height="100">{Svg.Area(points)}</svg></svg>
             """);
     }
 

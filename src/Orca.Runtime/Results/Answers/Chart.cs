@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orca.Results.Text;
 
 namespace Orca.Results.Answers;
@@ -53,8 +52,8 @@ internal sealed record Chart(string Title, ChartAxis X, ChartAxis Y, IReadOnlyLi
     {
         if (line is { Symbol: null, Points.Count: > 1 })
         {
-            var points = string.Join(' ', line.Points.Select(point => string.Create(CultureInfo.InvariantCulture, $"{X.Place(point.X)},{Top(point.Y)}")));
-            page.Add($"<svg viewBox=\"0 0 100 100\" preserveAspectRatio=\"none\"><polyline points=\"{points}\" stroke=\"var(--{line.Color})\"{Trusted.If(line.IsDashed, " stroke-dasharray=\"6 3\"")}/></svg>");
+            var points = Svg.Points(line.Points.Select(point => (X.Place(point.X), Top(point.Y))));
+            page.Add($"<svg {Svg.Stretched}><polyline points=\"{points}\" stroke=\"var(--{line.Color})\"{Trusted.If(line.IsDashed, " stroke-dasharray=\"6 3\"")}/></svg>");
             return;
         }
 
