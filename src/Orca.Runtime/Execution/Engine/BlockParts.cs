@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Orca.Execution.Scenarios;
 using Orca.Plans.Schedule;
 

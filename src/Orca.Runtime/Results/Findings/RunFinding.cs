@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orca.Results.Facts;
 using static Orca.Results.Text.Phrases;
 
 namespace Orca.Results.Findings;
