@@ -7,11 +7,11 @@ namespace Orca.Tests.Architecture;
 public sealed partial class ReportsPageTests
 {
     [Fact]
-    public void Codes_OfFindings_AreListed() => Compare(Declared(FindingLine(), "Results/Findings", "Results/Findings/IsolationWarning.cs"), false);
+    public void Codes_OfFindings_AreListed() => Compare(Declared(FindingLine(), "Results/Findings"), false);
 
     [Fact]
     public void Codes_OfEvents_AreListed() =>
-        Compare(Declared(EventLine(), "Runs", "Results/Merging", "Results/Findings/IsolationWarning.cs"), true);
+        Compare(Declared(EventLine(), "Runs", "Results/Reporting", "Results/Findings/IsolationWarning.cs"), true);
 
     private static void Compare(string[] declared, bool ofEvents)
     {
