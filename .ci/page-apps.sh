@@ -21,6 +21,7 @@ start_app() {
 }
 
 stored() {
+  if declare -F "stored_$1" >/dev/null; then (cd "$work/$1" && "stored_$1"); return; fi
   case "$1" in
     django) sqlite3 "$work/django/db.sqlite3" \
       'select username, name from auth_group g join django_admin_log on object_id = g.id join auth_user u on u.id = user_id' ;;

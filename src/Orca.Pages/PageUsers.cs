@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using Orca.Pages.Html;
 
 namespace Orca;
 
@@ -18,6 +19,19 @@ public static partial class PageUsers
         await page.GotoAsync(address, ct);
         return page;
     }
+
+    /// <summary>Begins a request that a page's script would send.</summary>
+    /// <param name="user">The user.</param>
+    public static WebCall Call(this VirtualUser user) => new(user, []);
+
+    /// <summary>Returns a cookie's value without its percent escapes, as a script reads a token.</summary>
+    /// <param name="user">The user.</param>
+    /// <param name="name">The cookie's name.</param>
+    /// <param name="address">An address that gets the cookie. Default: the target.</param>
+    /// <exception cref="PageException">The user has no such cookie.</exception>
+    public static string ReadCookie(this VirtualUser user, string name, string address = "") => Uri.UnescapeDataString(
+        user.Cookies.Get(name, Addresses.Resolve(user.Http.BaseAddress, address))
+        ?? throw new PageException($"No response has set the cookie '{name}'."));
 
     /// <summary>Returns a text with a suffix of 16 small letters and digits that no other call has, on any drone or in any run.</summary>
     /// <param name="user">The user.</param>

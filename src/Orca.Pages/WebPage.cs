@@ -7,7 +7,7 @@ namespace Orca;
 
 /// <summary>A tab of a browser that runs no JavaScript. It changes as it navigates. Not thread-safe.</summary>
 /// <remarks>Each navigation is a step, with its redirects and assets, unless the test is already in a step.</remarks>
-public sealed class WebPage
+public sealed partial class WebPage
 {
     private readonly VirtualUser _user;
     private readonly Tab _tab;
@@ -40,9 +40,7 @@ public sealed class WebPage
     /// <exception cref="HttpRequestException">The page has an error status that the test doesn't expect.</exception>
     public Task GotoAsync(string address, CancellationToken ct)
     {
-        ArgumentNullException.ThrowIfNull(address);
-        var to = Addresses.Resolve(_user.Http.BaseAddress, address)
-            ?? throw new PageException($"{Quotes.Of(address)} isn't an HTTP address. Pass one such as '/login'.");
+        var to = Resolve(address);
         return NavigateAsync(_user.PageMeter.NameOf(to), "open", new(to), ct);
     }
 
@@ -174,7 +172,14 @@ public sealed class WebPage
         return new(_tab.Page, _tab.Input, within);
     }
 
-    private async Task NavigateAsync(string name, string? verb, Navigation navigation, CancellationToken ct)
+    internal Uri Resolve(string address)
+    {
+        ArgumentNullException.ThrowIfNull(address);
+        return Addresses.Resolve(_user.Http.BaseAddress, address)
+            ?? throw new PageException($"{Quotes.Of(address)} isn't an HTTP address. Pass one such as '/login'.");
+    }
+
+    internal async Task NavigateAsync(string name, string? verb, Navigation navigation, CancellationToken ct)
     {
         var mayBeRefused = _expectsRefusal && navigation.Fields is not null;
         (_within, _expectsRefusal) = (null, _expectsRefusal && !mayBeRefused);

@@ -111,6 +111,8 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
 
     public IEnumerable<IElement> Elements(string css) => Select(css).Where(IsWithin);
 
+    public string Source() => within is null ? page.Content : string.Concat(Parts.Select(part => part.OuterHtml));
+
     public void EnsureText(string text)
     {
         var shown = within is null ? ShownText.Of(Tree.Document) : string.Join(' ', Parts.Where(ShownText.IsShown).Select(ShownText.Of));

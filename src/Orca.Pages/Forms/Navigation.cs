@@ -11,7 +11,15 @@ internal sealed record Navigation(Uri Address, Referrer? From = null)
     public List<Entry>? Fields { get; init; }
 
     public PostedForm? Posted { get; init; }
+
+    public ScriptRequest? Script { get; init; }
+
+    /// <summary>Gets whether a script reads the response, so that nothing more is loaded.</summary>
+    public bool IsCall { get; init; }
 }
+
+/// <summary>What a script chooses for its request, and a link or a form can't.</summary>
+internal sealed record ScriptRequest(HttpMethod Method, IReadOnlyList<(string Name, string Value)> Headers);
 
 /// <summary>A name and a value that a form sends, with the type of their control.</summary>
 internal sealed record Entry(string Name, string Value, string Type, Upload? File = null)

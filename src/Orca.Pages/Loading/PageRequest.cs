@@ -14,13 +14,14 @@ internal static class PageRequest
         VirtualUser user, Navigation navigation, Uri requested, bool mayBeRefused, CancellationToken ct)
     {
         var began = user.Context.Clock.GetTimestamp();
-        using var request = Create(navigation with { Address = Sendable(user, navigation.Address) }, mayBeRefused);
+        List<Uri> addresses = [navigation.Address];
+        using var request = Create(navigation with { Address = Sendable(user, navigation.Address) }, mayBeRefused, addresses);
         using var response = await user.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, ct);
         var (status, address, type) = ((int)response.StatusCode, request.RequestUri!, response.Content.Headers.Text("Content-Type"));
         var isPage = status >= 400 || (status is not (204 or 205) && !IsDownload(response.Content.Headers, type));
         var body = await ReadAsync(user, response.Content, isPage ? address : null, began, ct);
         var page = isPage ? new PageSource(address, body, type, response.Headers.Text("Referrer-Policy")) { Requested = requested } : null;
-        return new(status, page, response.Headers.Text("Refresh"));
+        return new(status, page, [response.Headers, response.Content.Headers], addresses);
     }
 
     /// <summary>Lets .NET normalize a query for the test's handlers. Some, such as TestServer, throw for one that it has not.</summary>
@@ -40,24 +41,35 @@ internal static class PageRequest
 
     private static bool IsDownload(HttpHeaders headers, string? type) =>
         headers.Text("Content-Disposition")?.StartsWith("attachment", StringComparison.OrdinalIgnoreCase) == true
-        || (type is not null && !type.ToLowerInvariant().Split('/', '+', ';').Any(part => part is "text" or "xml" or "json"));
+        || type?.ToLowerInvariant().Split('/', '+', ';').Any(part => part is "text" or "xml" or "json" or "javascript") == false;
 
-    private static UserRequest Create(Navigation navigation, bool mayBeRefused)
+    private static UserRequest Create(Navigation navigation, bool mayBeRefused, List<Uri> addresses)
     {
-        var (from, last) = (navigation.From, navigation.Address);
-        var request = new UserRequest(navigation.Body is null ? HttpMethod.Get : HttpMethod.Post, "")
+        var (from, script) = (navigation.From, navigation.Script);
+        var request = new UserRequest(script?.Method ?? (navigation.Body is null ? HttpMethod.Get : HttpMethod.Post), "")
         {
             RequestUri = navigation.Address,
             MayBeRejected = mayBeRefused,
             OnRedirect = Redirect,
         };
-        request.Headers.Set("Accept", "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8");
-        request.Headers.Set("Referer", from?.RefererFor(last));
+        request.Headers.Set("Accept", navigation.IsCall ? null : "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8");
+        request.Headers.Set("Referer", from?.RefererFor(navigation.Address));
         if (navigation.Body is { } body)
         {
             request.Content = new ReadOnlyMemoryContent(body.Bytes);
             request.Content.Headers.Set("Content-Type", body.ContentType);
-            request.Headers.Set("Origin", from?.OriginFor(last));
+        }
+
+        if (request.Method != HttpMethod.Get)
+        {
+            request.Headers.Set("Origin", from?.OriginFor(navigation.Address));
+        }
+
+        foreach (var (name, value) in script?.Headers ?? [])
+        {
+            // A request's own headers refuse those of a body.
+            HttpHeaders? headers = request.Headers.TryAddWithoutValidation(name, value) ? request.Headers : request.Content?.Headers;
+            headers?.Set(name, value);
         }
 
         return request;
@@ -71,12 +83,12 @@ internal static class PageRequest
                 headers.Set("Referer", referer);
             }
 
-            if (next.Content is null || !to.HasOriginOf(last))
+            if (next.Content is null || !to.HasOriginOf(addresses[^1]))
             {
                 headers.Set("Origin", next.Content is null ? null : "null");
             }
 
-            last = to;
+            addresses.Add(to);
         }
     }
 
@@ -117,4 +129,7 @@ internal static class PageRequest
 }
 
 /// <summary>The response to a navigation. After a download or a response without content, it has no page, and the last one stays.</summary>
-internal sealed record Answer(int Status, PageSource? Page, string? Refresh);
+internal sealed record Answer(int Status, PageSource? Page, HttpHeaders[] Headers, List<Uri> Addresses)
+{
+    public string? Refresh => Headers[0].Text("Refresh");
+}

@@ -18,7 +18,9 @@ internal sealed partial class Tab(VirtualUser user)
 
     public FormInput Input { get; private set; } = new();
 
-    public int Status { get; private set; }
+    public Answer Answer { get; private set; } = new(0, null, [], []);
+
+    public int Status => Answer.Status;
 
     public string? Refusal { get; private set; }
 
@@ -34,7 +36,7 @@ internal sealed partial class Tab(VirtualUser user)
             }
 
             var answer = await PageRequest.SendAsync(user, next, first.Address, mayBeRefused, ct);
-            Status = answer.Status;
+            Answer = answer;
             if (answer.Page is not null || _page is null)
             {
                 (_page, Input) = (answer.Page ?? new(next.Address, default), new());
@@ -42,13 +44,13 @@ internal sealed partial class Tab(VirtualUser user)
 
             Refusal = answer.Page is null || Status >= 500 ? null : first.Posted?.FindRefusal(Page, isRetry);
             Judge(first, mayBeRefused);
-            if (answer.Page is null)
+            if (answer.Page is null || first.IsCall)
             {
                 return;
             }
 
             await AssetLoader.LoadAsync(user, Page, ct);
-            next = Refusal is null ? Actions.PostItself(Page) ?? Refresh(answer.Refresh ?? Page.Outline.Refresh) : null;
+            next = Refusal is null ? Actions.PostItself(Page) ?? Refresh(Page, answer.Refresh) : null;
         }
 
         if (first.Body is null && Page.Outline.HasPassword && WasSentToLogin(first.Address))
@@ -79,18 +81,24 @@ internal sealed partial class Tab(VirtualUser user)
         {
             throw new HttpRequestException($"{Page.Address.AbsolutePath} has an error status: {Status}.", null, (HttpStatusCode)Status);
         }
+
+        if (navigation.IsCall && Page.Outline.HasPassword && WasSentToLogin(navigation.Address))
+        {
+            throw new PageException($"The call ended on the log-in page {Page.Place}.");
+        }
     }
 
-    private Navigation? Refresh(string? content)
+    /// <summary>Returns where a page forwards to, by its header or its tag.</summary>
+    public static Navigation? Refresh(PageSource page, string? header)
     {
-        if (content is null || RefreshContent().Match(content) is not { Success: true } match)
+        if ((header ?? page.Outline.Refresh) is not { } content || RefreshContent().Match(content) is not { Success: true } match)
         {
             return null;
         }
 
         var (seconds, text) = (int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture), match.Groups[2].Value.Trim(' ', '\'', '"'));
-        var to = text.Length == 0 ? Page.Address : Page.Resolve(text);
-        return to is not null && seconds <= (to == Page.Address ? 0 : MaxRefreshSeconds) ? new(to, Page.Referrer) : null;
+        var to = text.Length == 0 ? page.Address : page.Resolve(text);
+        return to is not null && seconds <= (to == page.Address ? 0 : MaxRefreshSeconds) ? new(to, page.Referrer) : null;
     }
 
     // A password field alone could be a box in the header of any page.

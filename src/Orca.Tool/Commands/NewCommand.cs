@@ -3,6 +3,8 @@ using System.Text;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Requests;
 using Orca.Hosting.Sources;
+using Orca.Tool.Output;
+using Orca.Tool.Recordings;
 using Orca.Tool.Requests;
 
 namespace Orca.Tool.Commands;
@@ -12,37 +14,43 @@ internal sealed class NewCommand : ToolCommand
 {
     private const string DefaultUrl = "http://localhost:5000/";
 
-    private static readonly CommandOption From = new("--from", "url|file", $"The URL or the .http file whose requests the test sends. Default: {DefaultUrl}.");
+    private static readonly CommandOption From = new(
+        "--from", "url|file", $"The URL, the .http file, or the .har file whose requests the test sends. Default: {DefaultUrl}.");
 
-    private readonly Argument<string> _file = new("file") { Description = "The file to create.", DefaultValueFactory = _ => "load.cs" };
+    private readonly Argument<string> _file = CreateFileArgument();
 
     public NewCommand()
         : base(
             "new",
-            "Writes a load test in C# that sends the requests of a URL or a .http file. Overwrites nothing.",
+            "Writes a load test in C# that sends the requests of a URL, a .http file, or a recording. Overwrites nothing.",
             "orca new load.cs --from Shop.http",
+            "orca new load.cs --from visit.har",
             "orca new load.cs --from https://localhost:5001/products --rate 50 --for 1m")
     {
         Arguments.Add(_file);
         this.AddOptions([From, .. RequestRun.Options, .. RunOptions.Load, RunOptions.Target, RunOptions.Param, RunOptions.Environment]);
     }
 
-    protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) =>
-        new CommandOutput(json: false).Text(await WriteAsync(parsed.GetValue(_file)!, parsed, ct).ConfigureAwait(false));
+    public static Argument<string> CreateFileArgument() =>
+        new("file") { Description = "The file to create.", DefaultValueFactory = _ => "load.cs" };
 
-    private static async Task<Outcome<string>> WriteAsync(string file, ParseResult parsed, CancellationToken ct)
+    protected override Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) =>
+        Task.FromResult(new CommandOutput(json: false).Text(Write(parsed.GetValue(_file)!, parsed)));
+
+    private static Outcome<string> Write(string file, ParseResult parsed)
     {
-        if (!file.EndsWith(".cs", StringComparison.OrdinalIgnoreCase))
+        var from = parsed.Get(From) ?? DefaultUrl;
+        if ((NewFile.CheckProgram(file) ?? RecordedTest.RefuseOpenApi(from)) is { } unfit)
         {
-            return new Problem($"'{file}' isn't the name of a C# file.") { Advice = "Write it as 'orca new load.cs --from Shop.http'." };
+            return unfit;
         }
 
-        if (Path.Exists(file))
+        if (RecordedTest.IsRecording(from))
         {
-            return new Problem($"{file} already exists.") { Advice = "Choose another name." };
+            return RecordedTest.FromFile(from, file, parsed);
         }
 
-        if (!RunSource.Read(parsed.Get(From) ?? DefaultUrl, parsed, HandlerReader.Read).TryGet(out var source, out var problems))
+        if (!RunSource.Read(from, parsed, HandlerReader.Read).TryGet(out var source, out var problems))
         {
             return problems;
         }
@@ -58,16 +66,9 @@ internal sealed class NewCommand : ToolCommand
         }
 
         var writer = new ProgramWriter(run.List.Requests, plan);
-        var code = Encoding.UTF8.GetBytes(writer.Write());
-        try
+        if (NewFile.Write(file, Encoding.UTF8.GetBytes(writer.Write())) is { } unwritten)
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(file))!);
-            using var stream = new FileStream(file, FileMode.CreateNew);
-            await stream.WriteAsync(code, ct).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return new Problem($"Can't write {file}: {e.Message}");
+            return unwritten;
         }
 
         var secrets = string.Join(", ", writer.Secrets.Select(name => $"Orca__Secrets__{name}"));

@@ -19,6 +19,7 @@ internal static class OrcaCommand
             new FindCommand(),
             new CompareCommand(),
             new NewCommand(),
+            new RecordCommand(),
             new ValidateCommand(),
             new ListCommand(),
             new LockCommand(),

@@ -10,12 +10,13 @@ internal sealed partial class ProgramText
 
     private static readonly (string Name, string[] Words)[] Namespaces =
     [
+        ("System.Buffers.Text", ["Base64Url"]),
         ("System.Globalization", ["CultureInfo"]),
         ("System.Net.Http.Headers", ["HttpHeaders"]),
         ("System.Security.Cryptography", ["RandomNumberGenerator"]),
         ("System.Text", ["Encoding.UTF8"]),
         ("System.Text.Encodings.Web", ["JavaScriptEncoder"]),
-        ("System.Text.Json", ["JsonElement", "JsonValueKind", "JsonException"]),
+        ("System.Text.Json", ["JsonElement", "JsonValueKind", "JsonException", "JsonSerializer."]),
         ("System.Text.Json.Nodes", ["JsonNode"]),
         ("System.Text.RegularExpressions", ["Regex."]),
     ];

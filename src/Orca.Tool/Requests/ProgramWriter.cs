@@ -99,7 +99,7 @@ internal sealed class ProgramWriter(IReadOnlyList<RequestTemplate> requests, Run
         return settings is [] ? [] : Block(settings, "}))").Prepend(".Plan(plan => plan.Http(new()");
     }
 
-    private IEnumerable<string> WriteScenario()
+    public static string WriteLoad(RunPlan plan)
     {
         var load = plan.Scenarios[0].Load[0] switch
         {
@@ -109,8 +109,12 @@ internal sealed class ProgramWriter(IReadOnlyList<RequestTemplate> requests, Run
             IterationsStage(var iterations, var users, _) => $"Iterations({iterations}, users: {users})",
             var other => throw new InvalidOperationException($"No option creates {other}."),
         };
-        var seconds = ValueText.Format(plan.Duration.TotalSeconds);
-        var head = $".Scenario({Quote(RequestRun.Scenario)}, Load.{load}.For(seconds: {seconds}), async (user, ct) =>";
+        return $"Load.{load}.For(seconds: {ValueText.Format(plan.Duration.TotalSeconds)})";
+    }
+
+    private IEnumerable<string> WriteScenario()
+    {
+        var head = $".Scenario({Quote(RequestRun.Scenario)}, {WriteLoad(plan)}, async (user, ct) =>";
         if (requests.Any(request => request.IsLogin))
         {
             return

@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.Json;
+using Orca.Pages.Forms;
+using Orca.Pages.Html;
+
+namespace Orca;
+
+/// <summary>A request that a page's script would send. It is immutable, so one with common headers can begin many calls.</summary>
+/// <remarks>A call is a step, and goes through <see cref="VirtualUser.Http"/>. Its response is a page that loads no assets.</remarks>
+public sealed class WebCall
+{
+    private readonly VirtualUser _user;
+    private readonly ImmutableList<(string Name, string Value)> _headers;
+    private readonly FormBody? _body;
+    private readonly List<Entry> _parts;
+
+    internal WebCall(VirtualUser user, ImmutableList<(string, string)> headers, FormBody? body = null, List<Entry>? parts = null) =>
+        (_user, _headers, _body, _parts) = (user, headers, body, parts ?? []);
+
+    /// <summary>Returns the call with a header, which replaces one of the same name.</summary>
+    /// <param name="name">The name. It can be <c>Content-Type</c>.</param>
+    /// <param name="value">The value.</param>
+    public WebCall Header(string name, string value) => new(_user, _headers.Add((name, value)), _body, _parts);
+
+    /// <summary>Returns the call with a body of JSON. Names stay as they are written.</summary>
+    /// <param name="value">The value, such as <c>new { title }</c>.</param>
+    public WebCall Json(object? value) => Body(JsonSerializer.SerializeToUtf8Bytes(value), "application/json");
+
+    /// <summary>Returns the call with a URL-encoded form as its body.</summary>
+    /// <param name="fields">The fields, in their order.</param>
+    public WebCall Form(params (string Name, string Value)[] fields) =>
+        new(_user, _headers, FormBody.Of(EntriesOf(fields), enctype: null, Encoding.UTF8));
+
+    /// <summary>Returns the call with further fields in a multipart form.</summary>
+    /// <param name="fields">The fields, in their order.</param>
+    public WebCall Multipart(params (string Name, string Value)[] fields) => WithParts([.. _parts, .. EntriesOf(fields)]);
+
+    /// <summary>Returns the call with a further file in a multipart form.</summary>
+    /// <param name="field">The field's name.</param>
+    /// <param name="fileName">The file's name, such as <c>photo.png</c>.</param>
+    /// <param name="content">The file's bytes.</param>
+    /// <param name="contentType">The file's media type, such as <c>image/png</c>.</param>
+    public WebCall File(string field, string fileName, ReadOnlyMemory<byte> content, string contentType = Upload.AnyType) =>
+        WithParts([.. _parts, new(field, fileName, "file", new(fileName, content, contentType))]);
+
+    /// <summary>Returns the call with any other body.</summary>
+    /// <param name="content">The body. Text is sent as UTF-8.</param>
+    /// <param name="contentType">Its media type.</param>
+    public WebCall Body(string content, string contentType) => Body(Encoding.UTF8.GetBytes(content), contentType);
+
+    /// <inheritdoc cref="Body(string, string)"/>
+    public WebCall Body(ReadOnlyMemory<byte> content, string contentType) => new(_user, _headers, new(contentType, content));
+
+    /// <summary>Sends the call as a GET.</summary>
+    /// <inheritdoc cref="SendAsync"/>
+    public Task<WebPage> GetAsync(string address, CancellationToken ct) => SendAsync("GET", address, ct);
+
+    /// <summary>Sends the call, with the target as its <c>Origin</c> and <c>Referer</c>.</summary>
+    /// <param name="method">The method, such as <c>POST</c>.</param>
+    /// <param name="address">The address, which may be relative to the target.</param>
+    /// <param name="ct">The token of the start or the iteration.</param>
+    /// <exception cref="HttpRequestException">The response has an error status that the test doesn't expect.</exception>
+    /// <exception cref="PageException">The call was redirected to a log-in page.</exception>
+    public Task<WebPage> SendAsync(string method, string address, CancellationToken ct) => RunAsync(method, address, isCall: true, ct);
+
+    /// <summary>Sends it as a navigation in a new tab, with assets, for a form that a script has built.</summary>
+    /// <inheritdoc cref="SendAsync" path="/param"/>
+    public Task<WebPage> OpenAsync(string method, string address, CancellationToken ct) => RunAsync(method, address, isCall: false, ct);
+
+    private async Task<WebPage> RunAsync(string method, string address, bool isCall, CancellationToken ct)
+    {
+        var reply = new WebPage(_user);
+        var to = reply.Resolve(address);
+        var from = new Referrer(_user.Http.BaseAddress ?? to);
+        var call = new Navigation(to, from) { Body = _body, Script = new(HttpMethod.Parse(method), _headers), IsCall = isCall };
+        await reply.NavigateAsync($"{call.Script.Method} {_user.PageMeter.NameOf(to)}", "call", call, ct);
+        return reply;
+    }
+
+    private static List<Entry> EntriesOf((string Name, string Value)[] fields) =>
+        [.. fields.Select(field => new Entry(field.Name, field.Value, "text"))];
+
+    private WebCall WithParts(List<Entry> parts) => new(_user, _headers, FormBody.Of(parts, "multipart/form-data", Encoding.UTF8), parts);
+}

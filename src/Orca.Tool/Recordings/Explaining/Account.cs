@@ -1,0 +1,64 @@
+using System.Buffers.Text;
+using System.Text;
+using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Selecting;
+
+namespace Orca.Tool.Recordings.Explaining;
+
+/// <summary>The account with which the person logged in, and the step that sent its password. Its name can be empty.</summary>
+internal sealed record Account(Field Name, Field Password, VisitStep Login)
+{
+    /// <summary>Gets the attempts before the one that worked.</summary>
+    public List<VisitStep> Mistakes { get; private init; } = [];
+
+    public static Account? Find(List<VisitStep> steps, List<Field> typed)
+    {
+        var attempts = steps.Select((_, index) => SentBy(steps, index, typed)).OfType<Account>().ToList();
+        var failed = attempts.Zip(attempts.Skip(1)).TakeWhile(pair => IsRetry(pair.First, pair.Second)).Count();
+        return attempts is [] ? null : attempts[failed] with { Mistakes = attempts[..failed].ConvertAll(attempt => attempt.Login) };
+
+        bool IsRetry(Account first, Account second) => first.Login.Request.Address.AbsolutePath == second.Login.Request.Address.AbsolutePath
+            && (first.Name, first.Password) != (second.Name, second.Password)
+            && steps[(steps.IndexOf(first.Login) + 1)..steps.IndexOf(second.Login)].TrueForAll(step => !step.Request.Writes && !step.IsPage);
+    }
+
+    /// <summary>Returns the name and the password in a header for Basic authentication, or null.</summary>
+    public static string[]? OfBasic(string header) => header.Split(' ') is ["Basic", var pair] && Base64.IsValid(pair)
+        ? Encoding.UTF8.GetString(Convert.FromBase64String(pair)).Split(':', 2)
+        : null;
+
+    private static Account? SentBy(List<VisitStep> steps, int index, List<Field> typed)
+    {
+        var step = steps[index];
+        if (!step.IsPage && OfBasic(step.Request.Headers.ValueOf("Authorization")) is [var user, var secret]
+            && step.Request.Values.ValueOf("grant_type") is "")
+        {
+            return new(new("name", user), new("password", secret), step);
+        }
+
+        var values = step.Request.Values.FindAll(field => field.Value is not ("" or "true" or "false"));
+        var page = steps[..index].FindLast(each => each.ShowsPage)?.Html;
+        var controls = step.Request.Writes && page is { Outline.HasPassword: true } ? page.FormTree.Controls : [];
+        var password = values.Find(field => IsOfType(field, "password"))
+            ?? values.Find(field => Shapes.PasswordName().IsMatch(field.Name))
+            ?? values.FindLast(field => step.Request.Writes && typed.ValuesOf("password").Contains(field.Value));
+        if (password is null)
+        {
+            return null;
+        }
+
+        // A log-in in two parts has sent the name before.
+        var earlier = steps[..index].FindLast(each => each.Request.Writes)?.Request.Values ?? [];
+        var names = values.Concat(earlier).Where(field => field != password && field.Value is not "" && Likelihood(field) > 0);
+        return new(names.MaxBy(Likelihood) ?? new("", ""), password, step);
+
+        bool IsOfType(Field field, string type) => controls.Exists(control => control.Name == field.Name && control.Type == type);
+
+        int Likelihood(Field field)
+        {
+            var wasTyped = IsOfType(field, "text") || IsOfType(field, "email")
+                || typed.Exists(text => text.Name is "text" or "email" or "tel" && text.Value == field.Value);
+            return (wasTyped ? 2 : 0) + (Shapes.UserName().IsMatch(field.Name) && !Shapes.IsToken(field.Name, field.Value) ? 1 : 0);
+        }
+    }
+}

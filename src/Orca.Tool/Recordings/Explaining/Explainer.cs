@@ -1,0 +1,73 @@
+using System.Text.RegularExpressions;
+using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Selecting;
+
+namespace Orca.Tool.Recordings.Explaining;
+
+/// <summary>The third stage: works out what the person did. That is who logged in, what was typed, and what was clicked.</summary>
+internal static partial class Explainer
+{
+    public static Journey Explain(Visit visit, List<Field>? typed)
+    {
+        var account = Account.Find(visit.Steps, typed ?? []);
+        var steps = visit.Steps.Except(account?.Mistakes ?? []).ToList();
+        var texts = StoredText.Find(steps, typed, account);
+        Dictionary<VisitStep, PageAction> actions = [];
+        VisitStep? shown = null;
+        foreach (var step in visit.Steps.Where(step => step.IsPage))
+        {
+            if (shown?.Html is { } page && new ActionSearch(page, texts).Find(step.Request) is { } action)
+            {
+                actions[step] = action;
+            }
+
+            shown = step.ShowsPage ? step : shown;
+        }
+
+        var startCount = account is null ? 0 : CountStart(steps, account, texts);
+        if (steps[..startCount].FindLast(step => step.ShowsPage) is { } landing && NeedsPage(landing, steps[startCount..]))
+        {
+            steps.Insert(startCount, new([landing.Response], isPage: true) { Reopens = true });
+        }
+
+        return new(visit.Target, steps, startCount, account, texts, actions);
+
+        // Each iteration begins on the page after the log-in, if it clicks there, or sends the calls of that page.
+        bool NeedsPage(VisitStep landing, List<VisitStep> rest) => (rest.Find(step => step.IsPage) is { } next && actions.ContainsKey(next))
+            || (landing == steps[startCount - 1] && !rest[0].IsPage && !landing.Response.Writes);
+    }
+
+    /// <summary>Returns how many steps a user takes only once. None, if the visit logs out, or does its work before the log-in.</summary>
+    private static int CountStart(List<VisitStep> steps, Account account, List<StoredText> texts)
+    {
+        var login = steps.IndexOf(account.Login);
+        var beforeWork = steps.TakeWhile(step => !texts.Exists(text => step != account.Login && text.IsSentBy(step))).ToList();
+        var count = 1 + Math.Max(login, beforeWork.FindLastIndex(step => step.Hops.Exists(PassesCode)));
+        return count == steps.Count || beforeWork.Count < login || steps[count..].Exists(LogsOut) ? 0 : count;
+    }
+
+    private static bool PassesCode(Exchange hop) => hop.Values.ValueOf("grant_type") == "authorization_code"
+        || (hop.Values.ValueOf("code") is not "" && hop.Values.ValueOf("state") is not "" && Shapes.IsRandom(hop.Values.ValueOf("code")));
+
+    private static bool LogsOut(VisitStep step) => Logout().IsMatch($"{step.Request.Method} {step.Request.Address.PathAndQuery}")
+        || step.Request.Values.Exists(field => field.Value.Length < 60 && !field.Value.Contains('/') && Logout().IsMatch(field.Value));
+
+    [GeneratedRegex(@"(log|sign)[-_ ]?(out|off)(?![a-z])|end_?session|session/end|^DELETE .*(session|token)s?/?$", Shapes.AnyCase)]
+    private static partial Regex Logout();
+}
+
+/// <summary>A visit as a person would tell it. The first <paramref name="StartCount"/> steps are the log-in, for a user's start.</summary>
+internal sealed record Journey(
+    Uri Target, List<VisitStep> Steps, int StartCount, Account? Account, List<StoredText> Texts, Dictionary<VisitStep, PageAction> Actions)
+{
+    public bool IsInStart(VisitStep step) => Steps.IndexOf(step) < StartCount;
+
+    public IEnumerable<VisitStep> LatestBefore(VisitStep step) => Steps.TakeWhile(each => each != step).Reverse();
+
+    /// <summary>Returns whether a text has a stored one in it, as it was typed or as a part of an address.</summary>
+    public bool MentionsStored(string text) =>
+        Texts.Exists(stored => LettersOf(text).HasWord(LettersOf(stored.Text)));
+
+    private static string LettersOf(string text) => string.Join(
+        ' ', string.Concat(text.Select(c => char.IsLetterOrDigit(c) ? char.ToLowerInvariant(c) : ' ')).Split(' ').Where(word => word != ""));
+}

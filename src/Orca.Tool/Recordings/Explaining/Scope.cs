@@ -1,0 +1,36 @@
+using AngleSharp.Dom;
+using Orca.Pages.Html;
+
+namespace Orca.Tool.Recordings.Explaining;
+
+/// <summary>A part of a page, for <see cref="WebPage.Within"/>. With a stored text, it is the row that shows that text.</summary>
+internal sealed record Scope(string Selector, StoredText? Text = null)
+{
+    /// <summary>Gets the selector for the recorded page.</summary>
+    public string Recorded => Text is null ? Selector : $"{Selector}:contains({Quote(Text.Text)})";
+
+    public static string Quote(string text) => $"'{text.Replace(@"\", @"\\").Replace("'", @"\'").ReplaceLineEndings(" ")}'";
+
+    /// <summary>Finds the row of a stored text around an element. A recording can have one such row, but a load test makes many.</summary>
+    public static Scope? RowOf(IElement element, List<StoredText> texts)
+    {
+        const int MostLevels = 5;
+        var rows = from around in element.AndAncestors().Take(MostLevels).TakeWhile(each => each.LocalName is not ("body" or "main"))
+                   from text in texts
+                   where around.TextContent.HasWord(text.Text)
+                   let style = around.ClassList.FirstOrDefault(IsPlain)
+                   let isRow = around.LocalName is "tr" or "li" or "article" or "a"
+                   where isRow || (style is not null && IsPlain(around.LocalName))
+                   select new Scope(isRow ? around.LocalName : $"{around.LocalName}.{style}", text);
+        return rows.FirstOrDefault();
+    }
+
+    /// <summary>Returns the parts of a page that have an element and a lasting name, the nearest first.</summary>
+    public static IEnumerable<Scope> Around(IElement element) =>
+        from around in element.AndAncestors()
+        from selector in around.ClassList.Select(name => $".{name}").Prepend($"#{around.Id}")
+        where IsPlain(selector[1..])
+        select new Scope(selector);
+
+    public static bool IsPlain(string name) => name is [not '-', ..] && name.All(c => char.IsAsciiLetter(c) || c is '-' or '_');
+}

@@ -1,0 +1,85 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Orca.Pages.Html;
+using Orca.Pages.Values;
+using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Selecting;
+
+namespace Orca.Tool.Recordings.Explaining;
+
+/// <summary>A text that the person typed for the application to keep. Each iteration sends its start with another suffix.</summary>
+internal sealed partial record StoredText(VisitStep Step, string Field, string Text, string Start)
+{
+    public const int SuffixLength = 16;
+
+    /// <summary>Gets the text as addresses usually have it.</summary>
+    public string Slug => Text.ToLowerInvariant().Replace(' ', '-');
+
+    public static List<StoredText> Find(List<VisitStep> steps, List<Field>? typed, Account? account)
+    {
+        List<StoredText> found = [];
+        var typedLines = typed?.Where(text => text.Name is "text" or "textarea" or "editor").SelectMany(text => LinesOf(text.Value))
+            .Distinct().OrderByDescending(line => line.Length).ToList();
+        foreach (var (index, step) in steps.Index().Where(each => each.Item.Request.Writes && each.Item != account?.Login))
+        {
+            var controls = step.Request.Body?.Form is null ? null : steps[..index].FindLast(each => each.ShowsPage)?.Html?.FormTree.Controls;
+            foreach (var field in step.Request.Values.Where(field => MayBeStored(field, account)))
+            {
+                var control = controls?.Find(each => each.Name == field.Name && each.IsField);
+                var lines = LinesOf(field.Value).Where(line => !found.Exists(known => line == known.Text));
+                var text = control is not null
+                    ? lines.Except(LinesOf(control.Value + control.Element.TextContent)).FirstOrDefault(_ => TakesAnyText(control))
+                    : lines.Select(line => typedLines is null ? Guess(field.Name, line, steps, index) : typedLines.Find(IsIn(line)))
+                        .FirstOrDefault(line => line is not null);
+                var room = int.TryParse(control?["maxlength"] ?? control?["data-val-length-max"], out var most) ? most : int.MaxValue;
+                room -= Math.Min(room, SuffixLength);
+                if (text is not null && room > 0 && !found.Exists(known => known.Text == text))
+                {
+                    found.Add(new(step, field.Name, text, text[..Math.Min(text.Length, room)]));
+                }
+            }
+        }
+
+        return found;
+
+        static Predicate<string> IsIn(string line) => text => line == text || (text.Length >= 4 && line.HasWord(text));
+    }
+
+    public bool IsSentBy(VisitStep step) => step.Request.Writes
+        && (step.Request.Values.Exists(field => field.Value.HasWord(Text) || field.Value.HasWord(WebUtility.HtmlEncode(Text)))
+            || Uri.UnescapeDataString(step.Request.Address.AbsolutePath).HasWord(Text));
+
+    private static bool MayBeStored(Field field, Account? account) => field.FileType is null
+        && field.Value != account?.Name.Value && field.Value != account?.Password.Value && !Credentials.IsName(field.Name)
+        && !Shapes.WordsOf(field.Name).TakeLast(2).Any(FixedName().IsMatch);
+
+    private static bool TakesAnyText(Control control) =>
+        control.Type is "text" or "textarea" && !control.Has("list") && !control.Has("readonly");
+
+    // Without notes of what was typed, a text counts if it looks like a person's, is new, and comes back.
+    private static string? Guess(string name, string line, List<VisitStep> steps, int index)
+    {
+        const int Nearby = 20;
+        return (line.Contains(' ') || Shapes.WordsOf(name).Exists(ProseName().IsMatch))
+            && !steps[..index].TakeLast(Nearby).Any(step => step.Content.HasWord(line) && !ProseName().IsMatch(name))
+            && steps.Skip(index).Take(Nearby).Any(step => Escapes.Contains(step.Content, line))
+                ? line
+                : null;
+    }
+
+    private static IEnumerable<string> LinesOf(string text) => LineEnd().Split(text).Select(line => WebUtility.HtmlDecode(line).Trim())
+        .Where(line => line.Count(char.IsLetter) >= 2 && !NoProse().IsMatch(line) && !Shapes.IsRandom(line));
+
+    [GeneratedRegex(@"[\r\n\uFEFF]|<[/!a-z][^<>]*>")]
+    private static partial Regex LineEnd();
+
+    // Mail addresses, links, colors, amounts, and dates.
+    [GeneratedRegex(@"^\S+@\S+$|^(\w+:/)?/\S*$|^#\w+$|^[\d\W]*\d[\d\W]*\p{L}{1,3}[\d\W]*Z?$|^(\d+\.? )?\p{L}+ (\d+, )\d{4}$|^\d+\.? \p{L}+ \d{4}$")]
+    private static partial Regex NoProse();
+
+    [GeneratedRegex("^(q|query|search|filter|term|street|address|city|state|country|zip|postcode|code|coupon|phone|iban|date|captcha|zone)$")]
+    private static partial Regex FixedName();
+
+    [GeneratedRegex("^(title|name|subject|text|body|content|comment|message|description|note|label|summary|caption)$")]
+    private static partial Regex ProseName();
+}

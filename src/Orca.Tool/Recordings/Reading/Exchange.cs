@@ -1,0 +1,70 @@
+namespace Orca.Tool.Recordings.Reading;
+
+/// <summary>What a HAR file has. <paramref name="Typed"/> has each typed text under the type of its field, if Orca made the file.</summary>
+internal sealed record Recording(List<Exchange> Exchanges, List<Field>? Typed);
+
+/// <summary>A recorded request with its response.</summary>
+internal sealed class Exchange
+{
+    public required DateTimeOffset Began { get; init; }
+
+    public required TimeSpan Took { get; init; }
+
+    public required string Method { get; init; }
+
+    public required Uri Address { get; init; }
+
+    public required List<Field> Headers { get; init; }
+
+    public required RequestBody? Body { get; init; }
+
+    public required ExchangeKind Kind { get; init; }
+
+    public required bool IsCached { get; init; }
+
+    public required int Status { get; init; }
+
+    public required List<Field> ResponseHeaders { get; init; }
+
+    public required string ContentType { get; init; }
+
+    /// <summary>Gets the response's text, or null if the file lacks it. It is empty for an asset.</summary>
+    public required string? Content { get; init; }
+
+    public required Uri? RedirectsTo { get; init; }
+
+    public DateTimeOffset Ended => Began + Took;
+
+    public bool Writes => Method is not ("GET" or "HEAD" or "OPTIONS");
+
+    public bool IsHtml => ContentType.Contains("html");
+
+    public List<Field> Query => field ??= FieldList.OfQuery(Address.Query);
+
+    public List<Field> Cookies => field ??= FieldList.OfCookies(Headers.ValuesOf("Cookie").SelectMany(line => line.Split(';')));
+
+    public List<Field> SetCookies => field ??= FieldList.OfCookies(
+        ResponseHeaders.ValuesOf("Set-Cookie").SelectMany(lines => lines.Split('\n')).Select(line => line.Split(';')[0]));
+
+    /// <summary>Gets the single values of the query and the body, also those inside JSON.</summary>
+    public List<Field> Values => field ??= [.. Query.Concat(Body is null ? [] : Body.Form ?? [new("", Body.Text)]).SelectMany(Flatten)];
+
+    private static IEnumerable<Field> Flatten(Field field) =>
+        LooseJson.Parse(field.Value)?.Leaves().SelectMany(leaf => Flatten(new(leaf.Name, leaf.Value))) ?? [field];
+}
+
+/// <summary>The body of a request: a form, bytes that aren't text, or else a text.</summary>
+internal sealed record RequestBody(string ContentType, string Text, List<Field>? Form = null, byte[]? Bytes = null)
+{
+    public bool IsMultipart => ContentType.StartsWith("multipart/form-data", StringComparison.OrdinalIgnoreCase);
+
+    public bool IsMissing => this is { Text: "", Form: null or [], Bytes: null };
+}
+
+internal enum ExchangeKind
+{
+    Page,
+    Call,
+    Asset,
+    Stream,
+}

@@ -1,0 +1,50 @@
+using System.Text.RegularExpressions;
+using System.Web;
+using Orca.Pages.Html;
+
+namespace Orca.Tool.Recordings.Reading;
+
+/// <summary>A header, a cookie, or a field of a query or a form. For a file, the value is its name.</summary>
+internal sealed record Field(string Name, string Value, string? FileType = null);
+
+/// <summary>Reads lists of fields.</summary>
+internal static partial class FieldList
+{
+    public static string ValueOf(this IEnumerable<Field> fields, string name) => fields.ValuesOf(name).FirstOrDefault("");
+
+    public static IEnumerable<string> ValuesOf(this IEnumerable<Field> fields, string name) =>
+        fields.Where(field => field.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Select(field => field.Value);
+
+    public static List<Field> OfQuery(string query) => Split(query.TrimStart('?', '#').Split('&'), Decode);
+
+    public static List<Field> OfCookies(IEnumerable<string> pairs) => Split(pairs, text => Uri.UnescapeDataString(text.Trim()));
+
+    /// <summary>Decodes a name or a value of a form. One that isn't UTF-8 is from a page in the web's default encoding.</summary>
+    public static string Decode(string text) =>
+        HttpUtility.UrlDecode(text) is var utf8 && !utf8.Contains('\uFFFD') ? utf8 : HttpUtility.UrlDecode(text, Charset.Default);
+
+    public static List<Field> OfMultipart(string body)
+    {
+        var boundary = body.TrimStart().Split("\r\n", 2)[0];
+        var parts = from part in ("\r\n" + body).Split("\r\n" + boundary)
+                    let halves = part.Split("\r\n\r\n", 2)
+                    let names = PartNames().Match(halves[0])
+                    where names.Success
+                    select names.Groups["file"] is { Success: true } file
+                        ? new Field(names.Groups["name"].Value, file.Value, PartType().Match(halves[0]).Groups[1].Value)
+                        : new Field(names.Groups["name"].Value, halves.ElementAtOrDefault(1) ?? "");
+        return [.. parts];
+    }
+
+    private static List<Field> Split(IEnumerable<string> pairs, Func<string, string> decode) =>
+    [
+        .. pairs.Where(pair => pair.Length > 0).Select(pair => pair.Split('=', 2))
+            .Select(pair => new Field(decode(pair[0]), decode(pair.ElementAtOrDefault(1) ?? ""))),
+    ];
+
+    [GeneratedRegex("""; *name="?(?<name>[^"\r;]*)"?(; *filename="?(?<file>[^"\r]*))?""", RegexOptions.IgnoreCase)]
+    private static partial Regex PartNames();
+
+    [GeneratedRegex(@"Content-Type: *(\S+)", RegexOptions.IgnoreCase)]
+    private static partial Regex PartType();
+}

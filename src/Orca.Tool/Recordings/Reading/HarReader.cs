@@ -1,0 +1,182 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Orca.Pages.Html;
+
+namespace Orca.Tool.Recordings.Reading;
+
+/// <summary>The first stage: reads the HAR file of any browser or proxy.</summary>
+internal static partial class HarReader
+{
+    private const string Advice = "Export it again from the browser's network panel, or use 'orca record'.";
+
+    public static Outcome<Recording> Read(byte[] file)
+    {
+        if (file is [(byte)'P', (byte)'K', ..] or [0x1F, 0x8B, ..])
+        {
+            return new Problem("The recording is an archive.") { Advice = "Unpack it. In Playwright, record with content: 'embed'." };
+        }
+
+        try
+        {
+            using var document = JsonDocument.Parse(AsUtf8(file), new() { AllowTrailingCommas = true, MaxDepth = 1_000 });
+            var log = document.RootElement.Member("log");
+            if (log.Member("entries").ValueKind != JsonValueKind.Array)
+            {
+                return new Problem("The file isn't a HAR file: it has no 'log.entries'.") { Advice = Advice };
+            }
+
+            List<Exchange> exchanges = [];
+            foreach (var entry in log.Items("entries"))
+            {
+                if (ReadEntry(entry, exchanges.LastOrDefault()?.Ended ?? DateTimeOffset.UnixEpoch) is { } exchange)
+                {
+                    exchanges.Add(exchange);
+                }
+            }
+
+            var typed = log.Member("_typed").ValueKind == JsonValueKind.Array ? log.Fields("_typed") : null;
+            return new Recording([.. exchanges.OrderBy(exchange => exchange.Began)], typed);
+        }
+        catch (JsonException e)
+        {
+            return new Problem($"The file isn't a whole HAR file: its JSON breaks in line {e.LineNumber + 1}.") { Advice = Advice };
+        }
+    }
+
+    private static ReadOnlyMemory<byte> AsUtf8(byte[] file) => file switch
+    {
+        [0xEF, 0xBB, 0xBF, ..] => file.AsMemory(3),
+        [0xFF, 0xFE, ..] => Encoding.Convert(Encoding.Unicode, Encoding.UTF8, file, 2, file.Length - 2),
+        [0xFE, 0xFF, ..] => Encoding.Convert(Encoding.BigEndianUnicode, Encoding.UTF8, file, 2, file.Length - 2),
+        _ when System.Text.Unicode.Utf8.IsValid(file) => file,
+
+        // It is in a code page, unless only some binary bodies spoil it.
+        _ => Encoding.Convert(file.Contains((byte)0xC3) ? Encoding.UTF8 : Charset.Default, Encoding.UTF8, file),
+    };
+
+    private static Exchange? ReadEntry(JsonElement entry, DateTimeOffset lastEnd)
+    {
+        var (request, response) = (entry.Member("request"), entry.Member("response"));
+        var method = request.Text("method").Trim().ToUpperInvariant();
+        if (method is "" or "CONNECT" || !method.All(char.IsAsciiLetter) || Resolve(null, request.Text("url")) is not { } address)
+        {
+            return null;
+        }
+
+        var (headers, responseHeaders, status) = (request.Fields("headers"), response.Fields("headers"), (int)response.Number("status"));
+        var type = Either(responseHeaders.ValueOf("Content-Type"), response.Member("content").Text("mimeType")).ToLowerInvariant();
+        var location = Either(responseHeaders.ValueOf("Location"), response.Text("redirectURL"));
+        var redirectsTo = status is >= 300 and < 400 && location is not "" ? Resolve(address, location) : null;
+        var kind = status == 101 || address.Scheme is "ws" or "wss" || type.Contains("event-stream")
+            ? ExchangeKind.Stream
+            : KindOf(Either(headers.ValueOf("Sec-Fetch-Dest"), entry.Text("_resourceType")), method) ?? GuessKind();
+        var hasNoText = kind is ExchangeKind.Asset || redirectsTo is not null || status == 204 || method == "HEAD"
+            || responseHeaders.ValueOf("Content-Length") == "0" || !TextType().IsMatch(type);
+        var hasDate = DateTimeOffset.TryParse(
+            entry.Text("startedDateTime"), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var began);
+        return new()
+        {
+            Began = hasDate && began.Year < 3000 ? began : lastEnd,
+            Took = TimeSpan.FromMilliseconds(Math.Clamp(entry.Number("time"), 0, TimeSpan.MillisecondsPerHour)),
+            Method = method,
+            Address = address,
+            Headers = headers,
+            Body = ReadBody(request, headers),
+            Kind = kind,
+            IsCached = entry.Text("_fromCache") is "disk" or "memory" || entry.Text("_fetchType").Contains("Cache"),
+            Status = status,
+            ResponseHeaders = responseHeaders,
+            ContentType = type,
+            Content = hasNoText ? "" : ReadContent(response.Member("content"), type),
+            RedirectsTo = redirectsTo,
+        };
+
+        ExchangeKind GuessKind()
+        {
+            var (accept, isOfScript) = (headers.ValueOf("Accept"), headers.ValueOf("X-Requested-With") is not "");
+            if (method == "GET" && !isOfScript && (AssetType().IsMatch(type) || AssetPath().IsMatch(address.AbsolutePath)))
+            {
+                return ExchangeKind.Asset;
+            }
+
+            var wantsPage = accept is "" ? type.Contains("html") || redirectsTo is not null : accept.Contains("xhtml");
+            return wantsPage && !isOfScript ? ExchangeKind.Page : ExchangeKind.Call;
+        }
+    }
+
+    private static ExchangeKind? KindOf(string declared, string method) => declared.ToLowerInvariant() switch
+    {
+        "" or "other" => null,
+        "document" => ExchangeKind.Page,
+        "websocket" or "eventsource" => ExchangeKind.Stream,
+        "xhr" or "fetch" or "empty" or "iframe" or "frame" or "preflight" => ExchangeKind.Call,
+        "ping" or "report" or "cspviolationreport" => ExchangeKind.Asset,
+        _ => method == "GET" ? ExchangeKind.Asset : ExchangeKind.Call,
+    };
+
+    private static Uri? Resolve(Uri? from, string text) =>
+        (from is null ? Uri.TryCreate(text, UriKind.Absolute, out var address) : Uri.TryCreate(from, text, out address))
+        && address is { Scheme: "http" or "https" or "ws" or "wss" } && Ascii.IsValid(address.Host)
+            ? address
+            : null;
+
+    private static RequestBody? ReadBody(JsonElement request, List<Field> headers)
+    {
+        var data = request.Member("postData");
+        var bytes = BytesOf(data);
+        var type = Either(headers.ValueOf("Content-Type"), data.Text("mimeType"));
+        var body = new RequestBody(type, bytes is null ? data.Text("text") : Encoding.UTF8.GetString(bytes));
+        List<Field> listed = [.. data.Items("params").Select(each => each.Text("fileName") is not "" and var file
+            ? new Field(each.Text("name"), file, each.Text("contentType"))
+            : new Field(each.Text("name"), each.Text("value")))];
+        if (body.IsMultipart)
+        {
+            return body with { Form = FieldList.OfMultipart(body.Text) is [_, ..] parts ? parts : listed, Text = "" };
+        }
+
+        if (body.Text is "" && listed is [])
+        {
+            return request.Number("bodySize") > 0 || headers.ValueOf("Content-Length") is not ("" or "0") ? body : null;
+        }
+
+        if (body.Text is "")
+        {
+            // Some programs list the fields decoded, and others as they were sent.
+            var isEncoded = listed.Exists(field => Uri.UnescapeDataString(field.Value) != field.Value);
+            return body with { Form = isEncoded ? FieldList.OfQuery(string.Join('&', listed.Select(f => $"{f.Name}={f.Value}"))) : listed };
+        }
+
+        if (type.Contains("x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) && LooseJson.Parse(body.Text) is null)
+        {
+            return body with { Form = FieldList.OfQuery(body.Text) };
+        }
+
+        return bytes is null || System.Text.Unicode.Utf8.IsValid(bytes) ? body : body with { Bytes = bytes, Text = "" };
+    }
+
+    private static string? ReadContent(JsonElement content, string type)
+    {
+        var text = BytesOf(content) is { } bytes ? (Charset.OfContentType(type) ?? Encoding.UTF8).GetString(bytes) : content.Text("text");
+        var isEmpty = type is "" || (content.Member("text").ValueKind == JsonValueKind.String && content.Number("size") <= 0);
+        return text is "" && !isEmpty ? null : text.TrimStart('\uFEFF');
+    }
+
+    private static byte[]? BytesOf(JsonElement content) =>
+        content.Text("encoding") == "base64" && content.Text("text") is var text && Base64.IsValid(text)
+            ? Convert.FromBase64String(text)
+            : null;
+
+    private static string Either(string first, string second) => first is "" ? second : first;
+
+    [GeneratedRegex("^$|^text/|json|[/+]xml|javascript")]
+    private static partial Regex TextType();
+
+    [GeneratedRegex("^(image|font|audio|video)/|css|javascript|wasm|font-")]
+    private static partial Regex AssetType();
+
+    [GeneratedRegex(@"\.(m?js|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|wasm|dll|dat|webmanifest)$", RegexOptions.IgnoreCase)]
+    public static partial Regex AssetPath();
+}

@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Text.Json;
+using Orca.Pages.Values;
+
+namespace Orca.Tool.Recordings.Reading;
+
+/// <summary>Reads JSON in which any member can be missing, or have another type. Such a member is empty.</summary>
+internal static class LooseJson
+{
+    /// <summary>Returns the object or the array that a text is, or null.</summary>
+    public static JsonElement? Parse(string text) => text.AsSpan().TrimStart() is ['{' or '[', ..] ? JsonPath.Parse(text) : null;
+
+    public static JsonElement Member(this JsonElement json, string name) =>
+        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var member) ? member : default;
+
+    public static string Text(this JsonElement json, string name) => JsonPath.TextOf(json.Member(name)) ?? "";
+
+    public static double Number(this JsonElement json, string name) =>
+        double.TryParse(json.Text(name), CultureInfo.InvariantCulture, out var number) && double.IsFinite(number) ? number : 0;
+
+    public static IEnumerable<JsonElement> Items(this JsonElement json, string name) =>
+        json.Member(name) is { ValueKind: JsonValueKind.Array } items ? items.EnumerateArray() : [];
+
+    public static List<Field> Fields(this JsonElement json, string name) =>
+        [.. json.Items(name).Select(item => new Field(item.Text("name"), item.Text("value")))];
+
+    /// <summary>Returns each text, number, and switch, with the path that <see cref="WebPage.Json"/> takes.</summary>
+    public static List<JsonLeaf> Leaves(this JsonElement json, string? withValue = null)
+    {
+        List<JsonLeaf> leaves = [];
+        List<object> path = [];
+        Visit(json, "");
+        return leaves;
+
+        void Visit(JsonElement node, string name)
+        {
+            if (node.ValueKind == JsonValueKind.Object)
+            {
+                foreach (var member in node.EnumerateObject())
+                {
+                    Enter(member.Name, member.Value, name);
+                }
+            }
+            else if (node.ValueKind == JsonValueKind.Array)
+            {
+                foreach (var (index, item) in node.EnumerateArray().Index())
+                {
+                    Enter(index, item, name);
+                }
+            }
+            else if (JsonPath.TextOf(node) is { } value && value == (withValue ?? value))
+            {
+                leaves.Add(new(JsonPath.Write(path), name, value));
+            }
+        }
+
+        void Enter(object key, JsonElement node, string outerName)
+        {
+            path.Add(key);
+            Visit(node, key as string ?? outerName);
+            path.RemoveAt(path.Count - 1);
+        }
+    }
+}
+
+internal sealed record JsonLeaf(string Path, string Name, string Value);

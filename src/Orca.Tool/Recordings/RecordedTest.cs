@@ -1,0 +1,126 @@
+using System.CommandLine;
+using System.Text;
+using System.Text.RegularExpressions;
+using Orca.Hosting.Commands;
+using Orca.Hosting.Requests;
+using Orca.Hosting;
+using Orca.Plans;
+using Orca.Tool.Output;
+using Orca.Tool.Recordings.Explaining;
+using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Selecting;
+using Orca.Tool.Recordings.Tracing;
+using Orca.Tool.Recordings.Writing;
+
+namespace Orca.Tool.Recordings;
+
+/// <summary>Takes a recording through the stages: read, select, explain, trace, and write. Only this class touches files.</summary>
+internal static partial class RecordedTest
+{
+    public const int MaxMegabytes = 250;
+
+    public static bool IsRecording(string source) =>
+        !source.Contains("://") && Path.GetExtension(source).ToLowerInvariant() is ".har" or ".json" or ".zip" or ".gz";
+
+    public static Problem? RefuseOpenApi(string source) => OpenApiName().IsMatch(source) ? OpenApi() : null;
+
+    /// <summary>Returns the load, the thresholds, and the target that the command line asks for.</summary>
+    public static Outcome<RunPlan> ReadPlan(ParseResult parsed) =>
+        ConfiguredRun.ReadOverrides(parsed.Apply(new())).TryGet(out var overrides, out var problems)
+            ? new RunPlanBuilder("load").Scenario("visit", Load.Iterations(1, users: 1).For(minutes: 10)).Build(overrides)
+            : problems;
+
+    public static Outcome<string> FromFile(string source, string file, ParseResult parsed)
+    {
+        if (RequestRun.Options.Concat([RunOptions.Param, RunOptions.Environment]).FirstOrDefault(parsed.Has) is { } option)
+        {
+            return new Problem($"'{option.Name}' isn't for a recording.") { Advice = "Leave it out, and edit the test." };
+        }
+
+        try
+        {
+            if (new FileInfo(source).Length > MaxMegabytes * 1_000_000)
+            {
+                return new Problem($"{source} exceeds the limit of {MaxMegabytes} MB.")
+                {
+                    Advice = "Record a shorter visit, or use 'orca record', which keeps no assets.",
+                };
+            }
+
+            return ReadPlan(parsed).TryGet(out var plan, out var problems) ? Create(File.ReadAllBytes(source), file, plan) : problems;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new Problem($"Can't read {source}: {e.Message}") { Advice = "Correct the path." };
+        }
+    }
+
+    /// <summary>Writes the test and its accounts, and returns what to tell the user.</summary>
+    public static Outcome<string> Create(byte[] har, string file, RunPlan plan)
+    {
+        if (!Convert(har, plan.Target).TryGet(out var script, out var problems))
+        {
+            return OpenApiStart().IsMatch(Encoding.UTF8.GetString(har.AsSpan(0, Math.Min(har.Length, 1_000)))) ? OpenApi() : problems;
+        }
+
+        var accounts = Enumerable.InfiniteSequence(1, 1)
+            .Select(number => Path.Join(Path.GetDirectoryName(file), "data", number == 1 ? "users.csv" : $"users{number}.csv"))
+            .First(path => !Path.Exists(path));
+        var lines = TestWriter.Write(script, plan, Path.GetFileName(accounts));
+        if (NewFile.Write(file, Encoding.UTF8.GetBytes(string.Join('\n', lines) + '\n')) is { } unwritten)
+        {
+            return unwritten;
+        }
+
+        if (script.Journey.Account is { } account && NewFile.Write(accounts, CsvOf(account), isPrivate: true) is { } unsaved)
+        {
+            File.Delete(file);
+            return unsaved;
+        }
+
+        return string.Join(Environment.NewLine, Summary.Write(script, lines, file, accounts));
+    }
+
+    public static Outcome<Script> Convert(byte[] har, Uri? target)
+    {
+        try
+        {
+            if (!HarReader.Read(har).TryGet(out var recording, out var problems)
+                || !Selector.Select(recording, target).TryGet(out var visit, out problems))
+            {
+                return problems;
+            }
+
+            if (Gaps.Refuse(recording, visit) is { } useless)
+            {
+                return useless;
+            }
+
+            var journey = Explainer.Explain(visit, recording.Typed);
+            var script = ScriptBuilder.Build(journey, recording);
+            return script with { Notes = [.. visit.Notes, .. Gaps.Describe(recording, visit, journey.Account is not null), .. script.Notes] };
+        }
+        catch (PageException e)
+        {
+            return new Problem($"Can't read a page of the recording: {e.Message}") { Advice = "Record the visit without that page." };
+        }
+    }
+
+    private static byte[] CsvOf(Account account)
+    {
+        return Encoding.UTF8.GetBytes($"name,password\n{Cell(account.Name.Value)},{Cell(account.Password.Value)}\n");
+
+        static string Cell(string text) => text.AsSpan().ContainsAny(",\"\r\n ") ? $"\"{text.Replace("\"", "\"\"")}\"" : text;
+    }
+
+    private static Problem OpenApi() => new("An OpenAPI document lists endpoints, but not what a user does with them.")
+    {
+        Advice = "Record a visit with 'orca record', or write the requests into a .http file.",
+    };
+
+    [GeneratedRegex(@"(openapi|swagger)(/[^/]+)?\.(json|ya?ml)$|/api-docs$|^[^:]*\.ya?ml$", Shapes.AnyCase)]
+    private static partial Regex OpenApiName();
+
+    [GeneratedRegex("""["'](openapi|swagger)["']\s*:""")]
+    private static partial Regex OpenApiStart();
+}

@@ -1,0 +1,142 @@
+using System.Text.RegularExpressions;
+using Orca.Pages.Forms;
+using Orca.Pages.Html;
+using Orca.Pages.Loading;
+using Orca.Tool.Recordings.Reading;
+
+namespace Orca.Tool.Recordings.Selecting;
+
+/// <summary>The second stage: keeps the pages and calls of the application, each with its redirects.</summary>
+internal static partial class Selector
+{
+    public const int MaxSteps = 1_000;
+
+    // How many other requests can begin between a redirect and the request that follows it.
+    private const int MaxBetweenHops = 100;
+
+    public static Outcome<Visit> Select(Recording recording, Uri? wanted)
+    {
+        var requests = recording.Exchanges.FindAll(exchange => !IsAsset(exchange));
+        var assets = recording.Exchanges.Count - requests.Count;
+        var preflights = requests.RemoveAll(IsPreflight);
+        requests.RemoveAll(Gaps.IsOfStream);
+        var steps = Chain(requests);
+        var failed = steps.RemoveAll(HasFailed);
+        if (steps.Count == 0)
+        {
+            return new Problem("The recording has no page or call that succeeded.")
+            {
+                Advice = "Check that the application runs, and begin to record before you open it.",
+            };
+        }
+
+        var target = Hosts.FindTarget(steps, wanted);
+        var own = Hosts.FindOwn(steps, target);
+        var foreign = steps.Select(step => step.Request.Address).Where(address => !own.Contains(address.Origin())).ToList();
+        steps.RemoveAll(step => !own.Contains(step.Request.Address.Origin()));
+        var repeats = steps.RemoveAll(step => !step.IsPage && step.Request.IsCached) + steps.RemoveAll(FindRepeats(steps).Contains);
+        if (steps.Count is 0 or > MaxSteps)
+        {
+            return new Problem($"The recording has {steps.Count} pages and calls, but a test takes 1 to {MaxSteps}.")
+            {
+                Advice = "Record one task for each test.",
+            };
+        }
+
+        (int Count, string What)[] leftOut =
+        [
+            (assets, "asset"), (preflights, "preflight"), (failed, "failed request"), (repeats, "repeated call"),
+        ];
+        var parts = leftOut.Where(part => part.Count > 0).Select(part => Sentences.Count(part.Count, part.What)).ToList();
+        if (foreign.Count > 0)
+        {
+            parts.Add($"{Sentences.Count(foreign.Count, "request")} to {Sentences.List(foreign.Select(address => address.Authority))}");
+        }
+
+        var others = steps.SelectMany(step => step.Hops).Select(hop => hop.Address.Origin()).Except([target.Origin()]);
+        return new Visit(target, steps, [.. Sentences.Listing("Left out", parts), .. Sentences.Listing("Also sends to", others)]);
+    }
+
+    private static bool IsAsset(Exchange exchange) => exchange.Kind == ExchangeKind.Asset
+        || (exchange is { Kind: ExchangeKind.Call, Method: "GET" } && HarReader.AssetPath().IsMatch(exchange.Address.AbsolutePath));
+
+    private static bool IsPreflight(Exchange exchange) => exchange.Method == "OPTIONS"
+        && (exchange.Headers.ValueOf("Access-Control-Request-Method") is not "" || string.IsNullOrEmpty(exchange.Content));
+
+    // Some applications show their log-in form, or a page that doesn't exist yet, with an error status.
+    private static bool HasFailed(VisitStep step) => step.Response.Status is < 200 or >= 400
+        && step is not { IsPage: true, Request.Writes: false, Response.Status: 401 or 403 or 404, Html.Outline.HasForm: true };
+
+    private static List<VisitStep> Chain(List<Exchange> requests)
+    {
+        List<VisitStep> steps = [];
+        HashSet<Exchange> taken = [];
+        foreach (var (index, first) in requests.Index().Where(each => !taken.Contains(each.Item)))
+        {
+            List<Exchange> hops = [first];
+            var later = requests.Skip(index + 1).Take(MaxBetweenHops).Where(each => each.Status > 0 && !taken.Contains(each));
+            while (NextAddress(hops[^1], first.Kind) is { } next && later.FirstOrDefault(each => each.Address.IsSameAs(next)) is { } hop)
+            {
+                taken.Add(hop);
+                hops.Add(hop);
+            }
+
+            steps.Add(new(hops, first.Kind == ExchangeKind.Page || IsEnhancedNavigation(first, hops[^1])));
+        }
+
+        return steps;
+    }
+
+    public static bool IsSameAs(this Uri address, Uri other) => address.HasOriginOf(other)
+        && FieldList.Decode(address.PathAndQuery.Split('#')[0]).TrimEnd('?') == FieldList.Decode(other.PathAndQuery).TrimEnd('?');
+
+    private static Uri? NextAddress(Exchange last, ExchangeKind kind)
+    {
+        if (kind != ExchangeKind.Page || VisitStep.HtmlOf(last) is not { } page)
+        {
+            return last.RedirectsTo;
+        }
+
+        return (Actions.PostItself(page) ?? Tab.Refresh(page, last.ResponseHeaders.ValuesOf("Refresh").FirstOrDefault()))?.Address;
+    }
+
+    // Some frameworks fetch the whole page that a link or a form leads to. A frame asks as a browser does, with 'Upgrade-…'.
+    private static bool IsEnhancedNavigation(Exchange request, Exchange response) =>
+        request.Headers.ValueOf("Accept").Contains("text/html") && WholePage().IsMatch(response.Content ?? "")
+        && request.Headers.ValueOf("X-Requested-With") is "" && request.Headers.ValueOf("Upgrade-Insecure-Requests") is "";
+
+    /// <summary>Finds polling: calls that were already sent since the last page or change.</summary>
+    private static HashSet<VisitStep> FindRepeats(List<VisitStep> steps)
+    {
+        HashSet<VisitStep> repeats = [];
+        Dictionary<string, VisitStep> sent = [];
+        foreach (var step in steps)
+        {
+            var request = step.Request;
+            var key = Timestamp().Replace($"{request.Method} {request.Address} {string.Concat(request.Values)}", "");
+            if (!step.IsPage && sent.TryGetValue(key, out var earlier) && (!request.Writes || earlier.Content == step.Content))
+            {
+                repeats.Add(step);
+                continue;
+            }
+
+            if (step.IsPage || request.Writes)
+            {
+                sent.Clear();
+            }
+
+            if (!step.IsPage)
+            {
+                sent[key] = step;
+            }
+        }
+
+        return repeats;
+    }
+
+    [GeneratedRegex(@"^\s*<(!doctype|html)", Shapes.AnyCase)]
+    private static partial Regex WholePage();
+
+    [GeneratedRegex(@"(?<== ?)([12]\d{9}(\d{3})?|0\.\d{10,})\b")]
+    private static partial Regex Timestamp();
+}

@@ -1,0 +1,39 @@
+using System.Text;
+using Orca.Pages.Html;
+using Orca.Tool.Recordings.Reading;
+
+namespace Orca.Tool.Recordings.Selecting;
+
+/// <summary>The part of a recording that a test repeats, and sentences about the rest.</summary>
+internal sealed record Visit(Uri Target, List<VisitStep> Steps, List<string> Notes);
+
+/// <summary>A navigation or a script's call, with the requests that followed from it by themselves.</summary>
+internal sealed class VisitStep(List<Exchange> hops, bool isPage)
+{
+    public List<Exchange> Hops => hops;
+
+    public bool IsPage => isPage;
+
+    /// <summary>Gets whether it only opens the page after the log-in again, for an iteration to begin on.</summary>
+    public bool Reopens { get; init; }
+
+    public Exchange Request => hops[0];
+
+    public Exchange Response => hops[^1];
+
+    public string Content => Response.Content ?? "";
+
+    /// <summary>Gets the response as a test will see it, if it is HTML.</summary>
+    public PageSource? Html => field ??= HtmlOf(Response);
+
+    /// <summary>Gets whether it replaces the tab's page, which a download doesn't.</summary>
+    public bool ShowsPage => isPage && Response.IsHtml && Response.Status != 204;
+
+    public static PageSource? HtmlOf(Exchange exchange) => exchange is { IsHtml: true, Content: [_, ..] content }
+        ? new(new(exchange.Address.GetLeftPart(UriPartial.Query)), Encoding.UTF8.GetBytes(content), "text/html; charset=utf-8")
+        : null;
+
+    /// <summary>Returns a name for messages, without the tokens that a path can have.</summary>
+    public override string ToString() => $"{Request.Method} "
+        + string.Join('/', Request.Address.AbsolutePath.Split(';')[0].Split('/').Select(part => Shapes.IsRandom(part) ? "{id}" : part));
+}

@@ -1,0 +1,93 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using Orca.Tool.Recordings.Reading;
+
+namespace Orca.Tool.Recordings.Tracing;
+
+/// <summary>Recognizes what a browser made, so that the test makes it again: times, new IDs, and the random values of OAuth.</summary>
+internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
+{
+    private static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
+
+    private readonly Dictionary<string, Variable> _made = [];
+    private readonly List<string> _verifiers = [.. requests.SelectMany(request => request.Values.ValuesOf("code_verifier"))];
+
+    public Variable? Known(string text) => _made.GetValueOrDefault(text);
+
+    /// <summary>Returns how to make a value that no response had, or null.</summary>
+    public Value? Make(Exchange request, Wanted wanted)
+    {
+        var (name, text) = (wanted.Name.ToLowerInvariant(), wanted.Text);
+        if (name == "code_challenge")
+        {
+            var verifier = _made[_verifiers.Find(each => ChallengeOf(each) == text) ?? text] = new("verifier", Hex(64));
+            return request.Values.ValueOf("code_challenge_method") == "S256"
+                ? new Code("Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes({0})))", verifier)
+                : verifier;
+        }
+
+        if (name is "state" or "nonce" && request.Values.ValueOf("response_type") is not "")
+        {
+            return _made[text] = new(name, Hex(32));
+        }
+
+        if (name == "traceparent")
+        {
+            return Value.Join("00-", Hex(32), "-", Hex(16), "-01");
+        }
+
+        return Time(text, request.Began) ?? (NewId(request, wanted) is { } id ? _made[text] = new(wanted.Hint, id) : null);
+    }
+
+    private static string ChallengeOf(string verifier) => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(verifier)));
+
+    private static Code Hex(int length) => new($"RandomNumberGenerator.GetHexString({length}, true)");
+
+    // An ID that only reads, or that names the application, is a constant of a script.
+    private static Code? NewId(Exchange request, Wanted wanted)
+    {
+        var isOfRequest = OfRequest().IsMatch(wanted.Name);
+        var isInsidePath = request.Address.AbsolutePath.TrimEnd('/').Contains($"/{wanted.Text}/");
+        if (!isOfRequest && (!request.Writes || isInsidePath || Constant().IsMatch(wanted.Name) || Credentials.IsName(wanted.Name)))
+        {
+            return null;
+        }
+
+        if (Guid.TryParseExact(wanted.Text, "D", out _))
+        {
+            return new("Guid.NewGuid().ToString()");
+        }
+
+        var isRandom = Shapes.IsRandom(wanted.Text) && wanted.Text.Any(char.IsLetter) && !wanted.Text.AsSpan().ContainsAny("./:");
+        return isRandom && (isOfRequest || Wanted.IsId(wanted.Name)) ? Hex(wanted.Text.Length) : null;
+    }
+
+    private static Value? Time(string text, DateTimeOffset sent)
+    {
+        if (text.Length is 10 or 13 && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        {
+            var (unit, milliseconds) = text.Length == 10 ? ("Seconds", number * 1000) : ("Milliseconds", number);
+            return IsRecent(DateTimeOffset.FromUnixTimeMilliseconds(milliseconds))
+                ? new Code($"DateTimeOffset.UtcNow.ToUnixTime{unit}().ToString()")
+                : null;
+        }
+
+        return IsoTime().IsMatch(text) && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time) && IsRecent(time)
+            ? Value.Join(new Code($"DateTime.UtcNow.ToString(\"O\")[..{(text.Contains('.') ? 23 : 19)}]"), "Z")
+            : null;
+
+        bool IsRecent(DateTimeOffset moment) => (moment - sent).Duration() < Recent;
+    }
+
+    [GeneratedRegex(@"idempoten|(request|correlation|trace|operation|mutation)[-_]?id", Shapes.AnyCase)]
+    private static partial Regex OfRequest();
+
+    [GeneratedRegex("client|tenant|app|site|subscription|query", Shapes.AnyCase)]
+    private static partial Regex Constant();
+
+    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$")]
+    private static partial Regex IsoTime();
+}

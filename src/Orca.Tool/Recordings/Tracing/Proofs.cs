@@ -1,0 +1,106 @@
+using System.Text.RegularExpressions;
+using Orca.Pages.Html;
+using Orca.Pages.Values;
+using Orca.Tool.Recordings.Explaining;
+using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Selecting;
+
+namespace Orca.Tool.Recordings.Tracing;
+
+/// <summary>Finds what each response shows of success. It takes the steps in their order.</summary>
+internal sealed partial class Proofs(Journey journey, PersonalValues personal)
+{
+    private readonly List<StoredText> _awaited = [];
+    private readonly HashSet<StoredText> _proven = [];
+
+    /// <summary>Gets the steps of whose texts none came back.</summary>
+    public IEnumerable<VisitStep> Unproven =>
+        journey.Texts.GroupBy(text => text.Step).Where(texts => !texts.Any(_proven.Contains)).Select(texts => texts.Key);
+
+    /// <summary>Returns the checks of a step's response, or null if a status below 400 is all that it shows.</summary>
+    public Value? For(VisitStep step)
+    {
+        Value proof = new Reply(step);
+        var writes = step.Request.Writes && !step.Reopens;
+        if (writes && step.Response.Status is > 200 and < 300)
+        {
+            proof = proof.Then("EnsureStatus", new Code($"{step.Response.Status}"));
+        }
+
+        // A page that a password field could replace proves that the user is still logged in.
+        var isLastPage = step.ShowsPage && journey.Account is not null && step == journey.Steps.FindLast(each => each.ShowsPage);
+        if (step.Response.RedirectsTo is null && (writes ? step.Hops.Count > 1 || step.ShowsPage : isLastPage))
+        {
+            proof = proof.Then("EnsurePath", string.Join('/', step.Response.Address.AbsolutePath.Split('/').Select(Fold)));
+        }
+
+        _awaited.AddRange(journey.Texts.Where(text => !journey.IsInStart(step) && text.IsSentBy(step)).Except(_awaited).ToList());
+        var before = proof;
+        foreach (var text in _awaited.ToList())
+        {
+            if (CheckFor(step, text.Text) is { } check)
+            {
+                proof = proof.Then(check, personal.Of(text));
+                _awaited.Remove(text);
+                _proven.Add(text);
+            }
+        }
+
+        proof = writes ? OfAnswer(step, proof, needsAny: proof == before) : proof;
+        return proof is Reply ? null : proof;
+    }
+
+    private static string? CheckFor(VisitStep step, string text)
+    {
+        if (!step.Content.Contains(Patterns.CoreOf(text)) && text.Any(char.IsAsciiLetterOrDigit))
+        {
+            return null;
+        }
+
+        if (step.Html is { } page && ShownText.Of(page.Tree.Document).HasWord(ShownText.Collapse(text)))
+        {
+            return "EnsureText";
+        }
+
+        // A refused form repeats what was typed.
+        var mayBeRefusal = step.Response.Writes && step.Html is { Outline.HasForm: true };
+        return !mayBeRefusal && Escapes.Contains(step.Content, text) ? "EnsureContent" : null;
+    }
+
+    // Many APIs refuse with the status 200, and say so in the body.
+    private Value OfAnswer(VisitStep step, Value proof, bool needsAny)
+    {
+        if (LooseJson.Parse(step.Content) is not { } json)
+        {
+            return Success().IsMatch(step.Content) ? proof.Then("EnsureContent", step.Content.Trim()) : proof;
+        }
+
+        var leaves = json.Leaves().Where(leaf => !leaf.Path.Contains('[') && Fold(leaf.Path) == leaf.Path).Take(100)
+            .OrderBy(leaf => leaf.Path.Count('.')).ToList();
+        var verdict = leaves.Find(leaf => Verdict().IsMatch(leaf.Name) && leaf.Path.Count('.') <= 2 && Word().IsMatch(leaf.Value))
+            ?? leaves.Find(leaf => needsAny && leaf.Value is "true" or "false" && step.Request.Values.Contains(new(leaf.Name, leaf.Value)));
+        if (verdict is not null && Fold(verdict.Value.TrimStart("0123456789".ToCharArray())) != "*")
+        {
+            return proof.Then("EnsureJson", verdict.Path, verdict.Value);
+        }
+
+        var telling = leaves.Find(leaf => Credentials.IsName(leaf.Name) || Wanted.IsId(leaf.Name)) ?? leaves.FirstOrDefault();
+        return needsAny && telling is not null ? proof.Then("EnsureJson", telling.Path) : proof;
+    }
+
+    private string Fold(string segment)
+    {
+        var text = Uri.UnescapeDataString(segment);
+        var isOwn = journey.Account is { } account && text.ToUpperInvariant().HasWord(account.Name.Value.Split('@')[0].ToUpperInvariant());
+        return isOwn || Shapes.MayVary(text) || journey.MentionsStored(text) ? "*" : segment;
+    }
+
+    [GeneratedRegex("^(ok|(is_?)?success(ful)?|succeeded|status|result|(has|is)?_?error|code|(is_?)?(valid|authenticated))$", Shapes.AnyCase)]
+    private static partial Regex Verdict();
+
+    [GeneratedRegex("^([A-Za-z][a-z]{1,11}|OK|SUCCESS|0|200)$")]
+    private static partial Regex Word();
+
+    [GeneratedRegex("""^"?(ok|true|success|done|saved)\.?"?\s*$""", Shapes.AnyCase)]
+    private static partial Regex Success();
+}

@@ -1,0 +1,161 @@
+using System.Text.RegularExpressions;
+using Orca.Pages.Forms;
+using Orca.Pages.Values;
+using Orca.Tool.Recordings.Explaining;
+using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Selecting;
+
+namespace Orca.Tool.Recordings.Tracing;
+
+/// <summary>The fourth stage: makes each step an action on a page or a call, with traced values in place of the recorded ones.</summary>
+internal sealed partial class ScriptBuilder
+{
+    private readonly Journey _journey;
+    private readonly Origins _origins;
+    private readonly CallHeaders _headers;
+    private readonly HashSet<Field> _knownCookies;
+    private readonly List<string> _uploads = [];
+
+    private ScriptBuilder(Journey journey, Recording recording)
+    {
+        (_journey, _origins, _headers) = (journey, new(journey, recording), new(journey, Gaps.LacksCredentials(recording)));
+        _knownCookies = [.. recording.Exchanges.SelectMany(exchange => exchange.SetCookies), .. journey.Steps[0].Request.Cookies];
+    }
+
+    public static Script Build(Journey journey, Recording recording) => new ScriptBuilder(journey, recording).Build();
+
+    private Script Build()
+    {
+        var proofs = new Proofs(_journey, _origins.Personal);
+        List<ScriptStep> steps = [];
+        foreach (var step in _journey.Steps)
+        {
+            var tracer = new Tracer(_journey, step, _origins);
+            steps.Add(new(step, [.. Prepare(step)], Act(step, tracer), proofs.For(step), tracer.WithoutSource));
+        }
+
+        FindRenewals(steps[_journey.StartCount..]);
+        return new(_journey, steps,
+        [
+            .. Sentences.Listing("Uploads", _uploads, "Put a file of that name into the folder data."),
+            .. Sentences.Listing(
+                "No proof", proofs.Unproven.Select(step => $"{step}"), "No response shows what it stored. Record a look at the result too."),
+        ]);
+    }
+
+    private IEnumerable<Value> Prepare(VisitStep step)
+    {
+        if (step.Response.Status >= 400)
+        {
+            yield return Code.User.Then("Expect", new Code($"{step.Response.Status}"));
+        }
+
+        // A script can keep a token in a cookie.
+        foreach (var cookie in step.Request.Cookies.Where(cookie => _knownCookies.Add(cookie) && Shapes.IsRandom(cookie.Value)))
+        {
+            if (_origins.Sources.Find(step, new(cookie.Name, cookie.Value, "", IsDistinct: true)) is { } token)
+            {
+                yield return new Code("user.Cookies").Then("Set", cookie.Name, token);
+            }
+        }
+    }
+
+    private Value Act(VisitStep step, Tracer tracer)
+    {
+        if (_journey.Actions.TryGetValue(step, out var action))
+        {
+            var filled = action.Fills.Aggregate<Filling, Value>(Code.Page, (page, filling) => Fill(page, filling, step, tracer));
+            return action.Click is null
+                ? filled.Then("SubmitAsync", Code.Token)
+                : _origins.Sources.Within(filled, action.Scope).Then("ClickAsync", Shown(step, action.Click), Code.Token);
+        }
+
+        var (request, address) = (step.Request, tracer.TraceAddress());
+        if (step.IsPage && (!request.Writes || step.Reopens))
+        {
+            var hasTab = _journey.LatestBefore(step).Any(each => each.IsPage && _journey.IsInStart(each) == _journey.IsInStart(step));
+            return hasTab ? Code.Page.Then("GotoAsync", address, Code.Token) : Code.User.Then("OpenPageAsync", address, Code.Token);
+        }
+
+        var call = _headers.Begin(step, tracer);
+        call = request.Body is { } body ? WithBody(call, body, tracer) : call;
+        return request.Method == "GET"
+            ? call.Then("GetAsync", address, Code.Token)
+            : call.Then(step.IsPage ? "OpenAsync" : "SendAsync", request.Method, address, Code.Token);
+    }
+
+    // What a page showed before a text was stored can't be that text.
+    private Value Shown(VisitStep step, string text) =>
+        _journey.Texts.Exists(stored => text.HasWord(stored.Text) && !_journey.LatestBefore(step).Contains(stored.Step))
+            ? text
+            : _origins.Personal.Find(step, "", text) ?? _origins.Personal.Replace(step, "", text, piece => piece);
+
+    private Value Fill(Value page, Filling filling, VisitStep step, Tracer tracer)
+    {
+        if (filling.Type == "file")
+        {
+            return filling.Values.Aggregate(
+                page, (filled, file) => _origins.Sources.Within(filled, filling.Scope).Then("SetInputFile", [filling.Label, .. FileOf(file)]));
+        }
+
+        var values = filling.Values.ConvertAll(field => filling.Type switch
+        {
+            "switch" => new Code(field.Value == "true" ? "true" : "false"),
+            "hidden" => tracer.Trace(field.Name, field.Value),
+            "password" => tracer.Trace("password", field.Value),
+            _ when _origins.IsPrivate(field.Name, field.Value) => tracer.Trace(field.Name, field.Value),
+            _ => _origins.Personal.Find(step, field.Name, field.Value) ?? _origins.Personal.Replace(step, field.Name, field.Value, text => text),
+        });
+        var list = new Code($"[{string.Join(", ", values.Select((_, index) => $"{{{index}}}"))}]", values);
+        return _origins.Sources.Within(page, filling.Scope).Then("Fill", filling.Label, values is [var only] ? only : list);
+    }
+
+    private Value WithBody(Value call, RequestBody body, Tracer tracer)
+    {
+        if (body.Form is { } form)
+        {
+            var fields = form.Where(field => field.FileType is null)
+                .Select(field => new Code("({0}, {1})", field.Name, tracer.Trace(field.Name, field.Value)));
+            return form.Where(field => field is { FileType: not null, Value: not "" }).Aggregate(
+                call.Then(body.IsMultipart ? "Multipart" : "Form", fields), (rest, file) => rest.Then("File", [file.Name, .. FileOf(file)]));
+        }
+
+        if (body.Bytes is not null)
+        {
+            return call.Then("Body", FileOf(new("", $"body{_uploads.Count + 1}.bin", body.ContentType))[1..]);
+        }
+
+        if (LooseJson.Parse(body.Text) is not { } json)
+        {
+            return call.Then("Body", tracer.Trace("", body.Text), body.ContentType);
+        }
+
+        call = call.Then("Json", tracer.TraceJson(json));
+        return body.ContentType.Split(';')[0] is "application/json" or "" ? call : call.Then("Header", "Content-Type", body.ContentType);
+    }
+
+    private Value[] FileOf(Field file)
+    {
+        var name = file.Value.Split('/', '\\')[^1];
+        _uploads.Add(name);
+        return [name, new Code("await File.ReadAllBytesAsync(test.Data({0}).Path, ct)", name), file.FileType is [_, ..] type ? type : Upload.AnyType];
+    }
+
+    private void FindRenewals(List<ScriptStep> iteration)
+    {
+        foreach (var token in iteration.SelectMany(step => step.Values).OfType<Variable>().Distinct())
+        {
+            if (token is { Source: { } source, JsonPath: { } path } && _journey.IsInStart(source) && Shapes.IsToken(path, Read(source, path)!))
+            {
+                iteration.FindLast(step => IsOfSession(step.Recorded, source) && Read(step.Recorded, path) is not null)?.Renews.Add(token);
+            }
+        }
+
+        static string? Read(VisitStep step, string path) => LooseJson.Parse(step.Content) is { } json ? JsonPath.Read(json, path) : null;
+
+        static bool IsOfSession(VisitStep step, VisitStep login) => $"{step}" == $"{login}" || Renewal().IsMatch($"{step}");
+    }
+
+    [GeneratedRegex("refresh|renew", Shapes.AnyCase)]
+    private static partial Regex Renewal();
+}

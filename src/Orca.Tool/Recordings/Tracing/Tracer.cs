@@ -1,0 +1,247 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Orca.Pages.Html;
+using Orca.Pages.Values;
+using Orca.Tool.Recordings.Explaining;
+using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Selecting;
+
+namespace Orca.Tool.Recordings.Tracing;
+
+/// <summary>Works out where each value of one request came from.</summary>
+internal sealed partial class Tracer(Journey journey, VisitStep step, Origins origins)
+{
+    private const int LongValue = 16;
+
+    private Exchange Request => step.Request;
+
+    /// <summary>Gets the names of the long values that stay as they were recorded.</summary>
+    public List<string> WithoutSource { get; } = [];
+
+    /// <summary>Traces a field, a header, or a text in JSON: as a whole, or else in its parts.</summary>
+    public Value Trace(string name, string text) => Trace(name, text, TopicOf(Request.Address.AbsolutePath.Split('/')));
+
+    public Value TraceAddress()
+    {
+        var address = Request.Address;
+        var origin = address.HasOriginOf(journey.Target) && !address.AbsolutePath.StartsWith("//", StringComparison.Ordinal) ? "" : address.Origin();
+        return NamedAddress() ?? Value.Join(origin, TracePath(address.PathAndQuery));
+    }
+
+    public Value TraceJson(JsonElement json, string name = "")
+    {
+        var text = JsonPath.TextOf(json) ?? "";
+        switch (json.ValueKind)
+        {
+            case JsonValueKind.Object:
+                var members = json.EnumerateObject().DistinctBy(member => member.Name).ToList();
+                return new Structure(
+                    members.Select(member => TraceJson(member.Value, member.Name == "id" ? $"{name} id".Trim() : member.Name)),
+                    members.ConvertAll(member => member.Name));
+            case JsonValueKind.Array:
+                return new Structure(json.EnumerateArray().Select(item => TraceJson(item, name)));
+            case JsonValueKind.String:
+                return Trace(name, text);
+            case JsonValueKind.Number when long.TryParse(text, CultureInfo.InvariantCulture, out _):
+                return Trace(name, text) is not Literal and var traced ? new Code("long.Parse({0})", traced) : new Code(text);
+            case JsonValueKind.Number:
+                return text.Length < 20 && text.All(c => !char.IsLetter(c)) ? new Code(text + "m") : new Code("JsonElement.Parse({0})", text);
+            default:
+                return new Code(text is "" ? "(object?)null" : text);
+        }
+    }
+
+    private static string TopicOf(IEnumerable<string> segments) => segments.LastOrDefault(each => each is not "" && !Shapes.MayVary(each), "");
+
+    private Value Trace(string name, string text, string topic, bool isSegment = false)
+    {
+        if (text is "" or "true" or "false")
+        {
+            return text;
+        }
+
+        if ((origins.Personal.Find(step, isSegment ? topic : name, text) ?? origins.Made.Known(text) ?? Unwrap(name, text)) is { } known)
+        {
+            return known;
+        }
+
+        var isToken = Shapes.IsToken(name, text);
+        var isDistinct = isToken || Shapes.IsRandom(text) || Distinct().IsMatch(text) || (!text.Contains(' ') && journey.MentionsStored(text));
+        var wanted = new Wanted(name, text, topic, isDistinct);
+        var isWorthSearch = (isDistinct || wanted.IsKey || IsHiddenNumber(name, text)) && text is not ("0" or "-1");
+        var found = (isDistinct ? FromCookie(text) : null) ?? (isWorthSearch ? origins.Sources.Find(step, wanted) : null)
+            ?? Guess(wanted) ?? origins.Made.Make(Request, wanted) ?? FromBase64(name, text);
+        if (found is not null)
+        {
+            return found;
+        }
+
+        // A signature is of no use for another request, so it is no credential.
+        if ((isToken && !name.EndsWith("signature", StringComparison.OrdinalIgnoreCase)) || origins.IsPrivate(name, text))
+        {
+            return origins.SecretFor(name, text);
+        }
+
+        var traced = origins.Personal.Replace(step, name, text, piece => TraceInside(name, piece, text));
+        if (traced is Literal && text.Length >= LongValue && Shapes.IsRandom(text))
+        {
+            WithoutSource.Add(isSegment ? "a part of the path" : name);
+        }
+
+        return traced;
+    }
+
+    /// <summary>Traces the parts of a value that has a structure: an authorization, JSON, or an address.</summary>
+    private Value? Unwrap(string name, string text)
+    {
+        if (Account.OfBasic(text) is [var user, var password])
+        {
+            return Value.Join("Basic ", AsBase64(Value.Join(Trace("user", user), ":", Trace("password", password))));
+        }
+
+        if (text.Split(' ') is [var scheme, var token] && (scheme == "Bearer" || name.EndsWith("authorization", StringComparison.OrdinalIgnoreCase)))
+        {
+            return Value.Join(scheme + " ", Trace("token", token));
+        }
+
+        if (LooseJson.Parse(text) is { } json)
+        {
+            var traced = TraceJson(json);
+            var varies = traced.AndParts().Any(part => part is Variable or Secret or Joined or Invocation or Code { Parts: [_, ..] });
+            return varies ? new Code("JsonSerializer.Serialize({0})", traced) : text;
+        }
+
+        if (text.StartsWith(journey.Target.AbsoluteUri, StringComparison.Ordinal))
+        {
+            return Value.Join(new Code("user.Context.Target!.AbsoluteUri"), TracePath(text[journey.Target.AbsoluteUri.Length..]));
+        }
+
+        return text[0] == '/' && !text.Contains(' ') && !Shapes.IsRandom(text) && !Shapes.IsToken(name, text) && text.Count('/') < 20
+            && !text.Contains("%2F", StringComparison.OrdinalIgnoreCase) && !origins.IsPrivate(name, text)
+                ? TracePath(text)
+                : null;
+    }
+
+    private Value TracePath(string pathAndQuery)
+    {
+        var halves = pathAndQuery.Split('?', 2);
+        var segments = halves[0].Split('/');
+        var path = Value.Join("/", segments.Select(
+            (segment, at) => Escape(segment, Trace("id", Uri.UnescapeDataString(segment), TopicOf(segments[..at]), isSegment: true))));
+        return halves is [_, var query] ? Value.Join(path, "?", Value.Join("&", query.Split('&').Select(TracePair))) : path;
+
+        Value TracePair(string pair) => pair.Split('=', 2) is [var name, var value]
+            ? Value.Join(name + "=", Escape(value, Trace(FieldList.Decode(name), FieldList.Decode(value), TopicOf(segments))))
+            : Escape(pair, Trace("", FieldList.Decode(pair)));
+
+        static Value Escape(string written, Value traced) => traced switch
+        {
+            Literal => written,
+            _ when written.All(char.IsAsciiDigit) || Guid.TryParse(written, out _) => traced,
+            _ => new Code("Uri.EscapeDataString({0})", traced),
+        };
+    }
+
+    /// <summary>Finds an address that the response to a change named as a whole, in its JSON or in <c>Location</c>.</summary>
+    private Variable? NamedAddress()
+    {
+        string[] forms = [Request.Address.PathAndQuery, Request.Address.AbsoluteUri];
+        if (journey.LatestBefore(step).FirstOrDefault(each => each.Request.Writes) is not { IsPage: false } source
+            || !(Shapes.MayVary(forms[0]) || journey.MentionsStored(forms[0])))
+        {
+            return null;
+        }
+
+        var header = source.Response.ResponseHeaders.Find(each => forms.Contains(each.Value));
+        var leaf = forms.Where(form => Escapes.Contains(source.Content, form))
+            .SelectMany(form => LooseJson.Parse(source.Content)?.Leaves(form) ?? []).FirstOrDefault(each => !each.Path.Contains('['));
+        if (header is not null)
+        {
+            return new(header.Name, new Reply(source).Then("Header", header.Name), source);
+        }
+
+        return leaf is null ? null : new(leaf.Name, new Reply(source).Then("Json", leaf.Path), source);
+    }
+
+    /// <summary>Traces the named values and the tokens in a text of any format, such as XML or GraphQL.</summary>
+    private Value TraceInside(string name, string piece, string whole)
+    {
+        List<Value> parts = [];
+        var done = 0;
+        foreach (Match match in Inner().Matches(piece))
+        {
+            var (inner, named) = (match.Groups["value"], match.Groups["name"]);
+            if (inner.Length < whole.Length && (named.Success || Shapes.IsRandom(inner.Value)) && whole.Length < 100_000)
+            {
+                parts.AddRange(piece[done..inner.Index], Trace(named.Success ? named.Value : name, inner.Value));
+                done = inner.Index + inner.Length;
+            }
+        }
+
+        return Value.Join([.. parts, piece[done..]]);
+    }
+
+    private bool IsHiddenNumber(string name, string text) => Request.Body?.Form is not null && text.Length > 1 && Shapes.MayVary(text)
+        && LastPage()?.Html?.FormTree.Controls.Exists(control => control.Type == "hidden" && control.Name == name) == true;
+
+    private VisitStep? LastPage() => journey.LatestBefore(step).FirstOrDefault(each => each.ShowsPage);
+
+    // A cookie is read when it is needed, because any response can renew it.
+    private Value? FromCookie(string text)
+    {
+        var setter = journey.LatestBefore(step).SelectMany(each => each.Hops).FirstOrDefault(hop => hop.SetCookies.Exists(HasText));
+        if (setter?.SetCookies.Find(HasText)?.Name is not { } name)
+        {
+            return null;
+        }
+
+        var line = setter.ResponseHeaders.ValuesOf("Set-Cookie").FirstOrDefault(each => each.StartsWith(name, StringComparison.Ordinal), "");
+        var path = CookiePath().Match(line) is { Success: true } given ? given.Groups[1].Value : setter.Address.AbsolutePath;
+        var address = (setter.Address.Host == journey.Target.Host ? "" : setter.Address.Origin()) + path;
+        return address == "/" ? Code.User.Then("ReadCookie", name) : Code.User.Then("ReadCookie", name, address);
+
+        bool HasText(Field cookie) => cookie.Value == text;
+    }
+
+    /// <summary>Assumes the usual place of a token, if the file lacks cookies or the body of the last page.</summary>
+    private Value? Guess(Wanted wanted)
+    {
+        if (wanted.IsDistinct && (Shapes.IsToken(wanted.Name, wanted.Text) || Shapes.IsRandom(wanted.Text))
+            && !Shapes.PasswordName().IsMatch(wanted.Name) && LastPage() is { Response.Content: null } page
+            && Request.Body?.Form?.ValueOf(wanted.Name) == wanted.Text && Request.Values.ValueOf("grant_type") is "")
+        {
+            return new Variable(wanted.Name, new Reply(page).Then("Read", $"[name={Scope.Quote(wanted.Name)}]", "value"), page);
+        }
+
+        return wanted.Name.ToUpperInvariant() switch
+        {
+            "X-XSRF-TOKEN" when Request.Cookies is [] => Code.User.Then("ReadCookie", "XSRF-TOKEN"),
+            "X-CSRFTOKEN" when Request.Cookies is [] => Code.User.Then("ReadCookie", "csrftoken"),
+            _ => null,
+        };
+    }
+
+    private Code? FromBase64(string name, string text)
+    {
+        var decoded = text.Length >= 8 && Base64.IsValid(text) ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : "";
+        return decoded.All(c => c is >= ' ' and <= '~') && Trace(name, decoded) is not (Literal or Secret) and var inner ? AsBase64(inner) : null;
+    }
+
+    private static Code AsBase64(Value text) => new("Convert.ToBase64String(Encoding.UTF8.GetBytes({0}))", text);
+
+    // A word with a digit that is no date or version, a very long word, or a time.
+    [GeneratedRegex(@"^(?![\d./-]{8,10}$)(?=.*\d)[^\s,;]{8,}$|^[A-Za-z]{24,}$|^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d")]
+    private static partial Regex Distinct();
+
+    [GeneratedRegex("""
+        \b(?<name>\w{1,40})(>(?<value>[^<>\s]+)(?=</) | ["']?\s?[=:]\s?("(?<value>[^"\s]+)" | '(?<value>[^'\s]+)' | (?<value>[\w.-]+)))
+        | (?<value>eyJ[\w.-]+ | [\w-]{8,})
+        """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex Inner();
+
+    [GeneratedRegex(@";\s*path=([^;\s]+)", Shapes.AnyCase)]
+    private static partial Regex CookiePath();
+}

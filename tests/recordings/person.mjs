@@ -1,0 +1,101 @@
+// Acts as the person in the window that 'orca record' has opened.
+//   node person.mjs PORT APP NAME PASSWORD close|stay
+import { chromium } from 'playwright-core';
+
+const [port, app, name, password, end] = process.argv.slice(2);
+const browser = await chromium.connectOverCDP(`http://127.0.0.1:${port}`);
+const page = browser.contexts()[0].pages()[0];
+page.setDefaultTimeout(60_000);
+const title = 'Groceries';
+
+/** @param {string} selector */
+const find = selector => page.locator(selector).filter({ visible: true }).first();
+
+/** @param {string} selector */
+async function click(selector) {
+  await find(selector).waitFor();
+  await page.waitForLoadState();
+  await find(selector).click();
+}
+
+/** @param {string} selector @param {string} text */
+async function type(selector, text) {
+  await click(selector);
+  await page.keyboard.type(text);
+}
+
+/** @param {string} nameField */
+async function logIn(nameField) {
+  await find(nameField).fill(name);
+  await find('[type=password]').fill(password);
+  await find('[type=password]').press('Enter');
+}
+
+/** @param {string} field @param {string} button */
+async function save(field, button = 'text="Save"') {
+  await type(field, title);
+  await click(button);
+  await find(`text=${title}`).waitFor();
+}
+
+const visits = {
+  async django() {
+    await logIn('[name=username]');
+    await click('.model-group .addlink');
+    await save('[name=name]');
+  },
+  async gitea() {
+    await click('text=Sign In');
+    await logIn('[name=user_name]');
+    await click('a[href$="/repo/create"]');
+    await save('[name=repo_name]', 'button:has-text("Create Repository")');
+    await click(`a[href$="${title}/issues"]`);
+    await click('text=New Issue');
+    await type('[name=title]', 'Buy more tea');
+    await click('button:has-text("Create Issue")');
+    await page.waitForURL('**/issues/1');
+  },
+  async identity() {
+    await logIn('[name="Input.Email"]');
+    await save('[name=Title]');
+    await click('text=Logout');
+    await find('text=Register').waitFor();
+  },
+  async webforms() {
+    await logIn('[type=text]');
+    await save('[name=NewTitle]');
+    await click('text=Select');
+    await find('text=Selected:').waitFor();
+  },
+  async openiddict() {
+    await logIn('[name=name]');
+    await save('[name=title]');
+  },
+  async wordpress() {
+    await logIn('[name=log]');
+    await click('.page-title-action');
+    await click('[aria-label="Close dialog"], .components-guide [aria-label=Close]');
+    await type('[aria-label="Add title"]', title);
+    await page.keyboard.type('\nTea and milk');
+    await click('.editor-post-publish-panel__toggle');
+    await click('.editor-post-publish-panel .editor-post-publish-button');
+    await find('text=is now live').waitFor();
+  },
+  async spa() {
+    await click('text=Sign in');
+    await logIn('[name=name]');
+    await save('[name=title]');
+    await click('text=Pin');
+    await find('text=pinned').waitFor();
+  },
+};
+
+try {
+  await visits[app]();
+  await page.waitForLoadState();
+} catch (error) {
+  console.error(error, page.url(), await page.locator('body').ariaSnapshot());
+  process.exitCode = 1;
+}
+if (end === 'close') await page.close();
+process.exit();
