@@ -23,8 +23,9 @@ internal static class CompiledProgram
 
         var program = Path.Combine(output, "load.dll");
         using var image = File.Create(program);
-        var result = TestCompiler.Parse("load", $"{Usings}\n{source.Replace("#:sdk", "//")}")
+        var result = TestCompiler.Parse("load", $"{Usings}\n{source.Replace("#:sdk", "//").Replace("\n#:package", "\n//")}")
             .AddReferences(MetadataReference.CreateFromFile(typeof(LoadTest).Assembly.Location), MetadataReference.CreateFromFile(typeof(Problem).Assembly.Location))
+            .AddReferences(MetadataReference.CreateFromFile(typeof(WebPage).Assembly.Location))
             .WithOptions(new CSharpCompilationOptions(OutputKind.ConsoleApplication, nullableContextOptions: NullableContextOptions.Enable))
             .Emit(image);
         Assert.DoesNotContain(result.Diagnostics, found => found.Severity >= DiagnosticSeverity.Warning);

@@ -88,6 +88,64 @@ const visits = {
     await click('text=Pin');
     await find('text=pinned').waitFor();
   },
+  async dokuwiki() {
+    await logIn('[name=u]');
+    await find('text=Log Out').waitFor();
+    await type('[name=q]', `${title}\n`);
+    await click('#dokuwiki__content a.wikilink2');
+    await type('[name=wikitext]', 'Tea and milk');
+    await click('#edbtn__save');
+    await find('p:has-text("Tea and milk")').waitFor();
+  },
+  async fossil() {
+    await click('text=Login');
+    await logIn('[name=u]');
+    await find('text=Logout').waitFor();
+    await click('text=Tickets');
+    await click('text="New ticket"');
+    await type('[name=title]', title);
+    await type('[name=icomment]', 'Tea and milk');
+    await click('[name=preview]');
+    await click('[name=submit]');
+    await page.waitForURL('**/tktview/*');
+  },
+  async radicale() {
+    await logIn('[data-name=user]');
+    await click('text=Create new');
+    await save('[data-name=displayname]', 'button:has-text("Create")');
+  },
+  async mediawiki() {
+    await click('#pt-login a');
+    await logIn('[name=wpName]');
+    await find('#pt-logout').waitFor();
+    await type('[name=search]', `${title}\n`);
+    await click('.mw-search-createlink a');
+    await type('[name=wpTextbox1]', 'Tea and milk');
+    await click('[name=wpSave]');
+    await find('p:has-text("Tea and milk")').waitFor();
+  },
+  async adminer() {
+    await logIn('[name="auth[username]"]');
+    await click('a:text-is("shop")');
+    await click('a:text-is("select")');
+    await click('text=New item');
+    await save('[name="fields[title]"]');
+  },
+  async nodered() {
+    await logIn('#node-dialog-login-username');
+    await find('text=Flow 1').waitFor();
+    await click('#red-ui-header-button-sidemenu');
+    await click('#menu-item-export');
+    await click('#red-ui-clipboard-dialog-export-tabs >> text=Local');
+    await find('#red-ui-clipboard-dialog-tab-library-name').clear();
+    await type('#red-ui-clipboard-dialog-tab-library-name', title);
+    await click('#red-ui-clipboard-dialog-export');
+    await find('text=Saved nodes').waitFor();
+    await click('#red-ui-header-button-sidemenu');
+    await click('#menu-item-import');
+    await click('#red-ui-clipboard-dialog-import-tabs >> text=Local');
+    await find(`text=${title}`).waitFor();
+  },
 };
 
 try {

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.RegularExpressions;
+using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Requests;
-using Orca.Hosting;
 using Orca.Plans;
 using Orca.Tool.Output;
 using Orca.Tool.Recordings.Explaining;

@@ -15,7 +15,7 @@ internal static partial class Shapes
         && (Hexadecimal().IsMatch(text) || ChangeOfKind().Count(text) >= Math.Max(3, text.Length / 7));
 
     /// <summary>Returns whether a part of an address may differ for another user or iteration.</summary>
-    public static bool MayVary(string text) => text.Any(char.IsAsciiDigit) || IsRandom(text);
+    public static bool MayVary(string text) => (text.Any(char.IsAsciiDigit) && text is not ['v', _] and not ['v', _, '.', _]) || IsRandom(text);
 
     /// <summary>Returns whether a field has a credential, or a token against forgery.</summary>
     public static bool IsToken(string name, string value) => value.Length >= 6 && !value.All(char.IsAsciiLetterLower)

@@ -30,6 +30,7 @@ internal sealed partial class Recorder(IBrowser browser, ICDPSession session)
                 UserDataDir = profile.FullName,
                 Headless = false,
                 DefaultViewport = null,
+                NetworkEnabled = false,
 
                 // Chromium doesn't start as root with its sandbox.
                 Args = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess ? ["--no-sandbox"] : [],

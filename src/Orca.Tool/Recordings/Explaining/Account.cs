@@ -58,7 +58,9 @@ internal sealed record Account(Field Name, Field Password, VisitStep Login)
         {
             var wasTyped = IsOfType(field, "text") || IsOfType(field, "email")
                 || typed.Exists(text => text.Name is "text" or "email" or "tel" && text.Value == field.Value);
-            return (wasTyped ? 2 : 0) + (Shapes.UserName().IsMatch(field.Name) && !Shapes.IsToken(field.Name, field.Value) ? 1 : 0);
+            var standsBefore = controls is [] && typed is [] && values.ElementAtOrDefault(values.IndexOf(password) - 1) == field;
+            var points = (wasTyped ? 4 : 0) + (Shapes.UserName().IsMatch(field.Name) ? 2 : 0) + (standsBefore ? 1 : 0);
+            return Shapes.IsToken(field.Name, field.Value) ? 0 : points;
         }
     }
 }

@@ -126,7 +126,8 @@ internal sealed class ActionSearch(PageSource page, List<StoredText> texts)
     {
         // A number in a text is often a count, which other users don't share.
         var names = Finder.NamesOf(element).Where(name => IsStored(name) || (name.Length <= LongestName && !Shapes.MayVary(name))).ToList();
-        var row = fills is [] && !names.Exists(IsStored) ? Scope.RowOf(element, texts) : null;
+        var isAboutStored = texts.Exists(text => page.Address.AbsolutePath.ToLowerInvariant().HasWord(text.Slug));
+        var row = (fills is [] || element.LocalName == "a") && !names.Exists(IsStored) && !isAboutStored ? Scope.RowOf(element, texts) : null;
         var ways = from scope in row is null ? ScopesOf(element) : [row]
                    from name in names
                    where Sends(Try(() => Click(name, scope)), request)

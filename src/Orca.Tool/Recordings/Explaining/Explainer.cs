@@ -14,9 +14,10 @@ internal static partial class Explainer
         var texts = StoredText.Find(steps, typed, account);
         Dictionary<VisitStep, PageAction> actions = [];
         VisitStep? shown = null;
-        foreach (var step in visit.Steps.Where(step => step.IsPage))
+        foreach (var (index, step) in visit.Steps.Index().Where(each => each.Item.IsPage))
         {
-            if (shown?.Html is { } page && new ActionSearch(page, texts).Find(step.Request) is { } action)
+            var stored = texts.FindAll(text => visit.Steps.IndexOf(text.Step) < index);
+            if (shown?.Html is { } page && new ActionSearch(page, stored).Find(step.Request) is { } action)
             {
                 actions[step] = action;
             }

@@ -17,7 +17,7 @@ internal sealed record Scope(string Selector, StoredText? Text = null)
         const int MostLevels = 5;
         var rows = from around in element.AndAncestors().Take(MostLevels).TakeWhile(each => each.LocalName is not ("body" or "main"))
                    from text in texts
-                   where around.TextContent.HasWord(text.Text)
+                   where ShownText.Of(around).HasWord(text.Text)
                    let style = around.ClassList.FirstOrDefault(IsPlain)
                    let isRow = around.LocalName is "tr" or "li" or "article" or "a"
                    where isRow || (style is not null && IsPlain(around.LocalName))

@@ -41,6 +41,9 @@ internal sealed class Exchange
 
     public List<Field> Query => field ??= FieldList.OfQuery(Address.Query);
 
+    /// <summary>Gets the path, and the route that some applications pass to a script such as <c>index.php</c>.</summary>
+    public string Route => Address.AbsolutePath + (Path.HasExtension(Address.AbsolutePath) && Query is [{ Value: ['/', ..] route }, ..] ? route : "");
+
     public List<Field> Cookies => field ??= FieldList.OfCookies(Headers.ValuesOf("Cookie").SelectMany(line => line.Split(';')));
 
     public List<Field> SetCookies => field ??= FieldList.OfCookies(

@@ -97,7 +97,8 @@ internal static partial class HarReader
         ExchangeKind GuessKind()
         {
             var (accept, isOfScript) = (headers.ValueOf("Accept"), headers.ValueOf("X-Requested-With") is not "");
-            if (method == "GET" && !isOfScript && (AssetType().IsMatch(type) || AssetPath().IsMatch(address.AbsolutePath)))
+            if (method == "GET" && !isOfScript && (AssetType().IsMatch(type) || accept.StartsWith("image/", StringComparison.Ordinal)
+                || AssetPath().IsMatch(address.AbsolutePath)))
             {
                 return ExchangeKind.Asset;
             }

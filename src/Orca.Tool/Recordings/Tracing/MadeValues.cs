@@ -31,7 +31,7 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
 
         if (name is "state" or "nonce" && request.Values.ValueOf("response_type") is not "")
         {
-            return _made[text] = new(name, Hex(32));
+            return Keep(wanted, Hex(32));
         }
 
         if (name == "traceparent")
@@ -39,7 +39,15 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
             return Value.Join("00-", Hex(32), "-", Hex(16), "-01");
         }
 
-        return Time(text, request.Began) ?? (NewId(request, wanted) is { } id ? _made[text] = new(wanted.Hint, id) : null);
+        return Time(text, request.Began) ?? (NewId(request, wanted) is { } id ? Keep(wanted, id) : null);
+    }
+
+    // A value that is sent once needs no name.
+    private Value Keep(Wanted wanted, Code made)
+    {
+        var texts = requests.SelectMany(request => request.Values.Concat(request.Headers.Where(header => header.Name is not ("Referer" or "referer")))
+            .Select(field => field.Value).Append(request.Address.AbsolutePath));
+        return texts.Count(text => text.Contains(wanted.Text)) == 1 ? made : _made[wanted.Text] = new(wanted.Hint, made);
     }
 
     private static string ChallengeOf(string verifier) => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(verifier)));

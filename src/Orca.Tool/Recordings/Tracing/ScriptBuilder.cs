@@ -51,9 +51,9 @@ internal sealed partial class ScriptBuilder
         }
 
         // A script can keep a token in a cookie.
-        foreach (var cookie in step.Request.Cookies.Where(cookie => _knownCookies.Add(cookie) && Shapes.IsRandom(cookie.Value)))
+        foreach (var cookie in step.Request.Cookies.Where(cookie => _knownCookies.Add(cookie) && _origins.IsPrivate(cookie.Name, cookie.Value)))
         {
-            if (_origins.Sources.Find(step, new(cookie.Name, cookie.Value, "", IsDistinct: true)) is { } token)
+            if (_origins.Sources.Find(step, new(cookie.Name, cookie.Value, "", IsDistinct: true)) is { JsonPath: not null } token)
             {
                 yield return new Code("user.Cookies").Then("Set", cookie.Name, token);
             }

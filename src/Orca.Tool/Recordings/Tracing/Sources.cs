@@ -65,7 +65,9 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
                 : [];
         }
 
-        return InAddresses(source, wanted).Concat(InBody(source, wanted)).Concat(InHeaders(source, wanted));
+        // A call that was asked for the value only repeats it.
+        var repeats = !source.IsPage && source.Request.Query.Exists(field => field.Value == wanted.Text);
+        return repeats ? [] : InAddresses(source, wanted).Concat(InBody(source, wanted)).Concat(InHeaders(source, wanted));
     }
 
     private IEnumerable<Place> InBody(VisitStep source, Wanted wanted)
@@ -85,7 +87,7 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         if (places is [] && PatternFor(source.Content, source, wanted) is { } pattern)
         {
             var isOnlyOne = Regex.Matches(source.Content, pattern).DistinctBy(match => match.Groups[1].Value).Count() == 1;
-            var isFirm = isOnlyOne && (source.Request.Writes || Shapes.IsToken(wanted.Name, wanted.Text));
+            var isFirm = isOnlyOne && (source.IsPage || source.Request.Writes || Shapes.IsToken(wanted.Name, wanted.Text));
             yield return new(new(wanted.Hint, new Reply(source).Then("Match", pattern), source), isFirm);
         }
     }
@@ -131,7 +133,7 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         foreach (var (path, name, _) in json.Leaves(wanted.Text).OrderBy(leaf => leaf.Name != wanted.Name).ThenBy(leaf => leaf.Path.Length))
         {
             var owner = Shapes.WordsOf(path[..Math.Max(0, path.LastIndexOf(name, StringComparison.Ordinal))]).FindLast(IsNoWrapper);
-            var fits = wanted.Fits(name, owner ?? Uri.UnescapeDataString(source.Request.Address.PathAndQuery));
+            var fits = wanted.Fits(name, owner ?? source.Request.Route);
             var anyItem = Index().Replace(path, "[*]");
             var stored = anyItem == path ? null : StoredBy(source).Find(text => JsonPath.Read(json, anyItem, text.Text) == wanted.Text);
             var isNewId = Wanted.IsId(name) && Wanted.IsId(wanted.Name) && (stored is not null || (source.Request.Writes && anyItem == path));

@@ -22,7 +22,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
     public List<string> WithoutSource { get; } = [];
 
     /// <summary>Traces a field, a header, or a text in JSON: as a whole, or else in its parts.</summary>
-    public Value Trace(string name, string text) => Trace(name, text, TopicOf(Request.Address.AbsolutePath.Split('/')));
+    public Value Trace(string name, string text) => Trace(name, text, TopicOf(Request.Route.Split('/')));
 
     public Value TraceAddress()
     {
@@ -141,6 +141,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         {
             Literal => written,
             _ when written.All(char.IsAsciiDigit) || Guid.TryParse(written, out _) => traced,
+            Joined => Value.Join(traced.Parts.Select(part => part is Literal { Text: var text } ? Uri.EscapeDataString(text) : Escape("%", part))),
             _ => new Code("Uri.EscapeDataString({0})", traced),
         };
     }

@@ -9,6 +9,7 @@ internal sealed class StepWriter(Script script, ValueWriter values, IEnumerable<
     public const string NoSource = "// No source: ";
 
     private const int LongestPause = 5;
+    private const int ShortLine = 90;
 
     private readonly HashSet<Variable> _declared = [Variable.Name, Variable.Password, .. given];
     private readonly ILookup<VisitStep?, Variable> _read = script.Values.OfType<Variable>().ToLookup(variable => variable.Source);
@@ -74,8 +75,7 @@ internal sealed class StepWriter(Script script, ValueWriter values, IEnumerable<
 
     private void Send(List<ScriptStep> group)
     {
-        var (first, action) = (group[0].Recorded, string.Join($", {ValueWriter.Break}", group.Select(step => values.Write(step.Action))));
-        var receiver = "";
+        var (first, receiver) = (group[0].Recorded, "");
         if (first.IsPage)
         {
             if (!group[0].Action.AndParts().Contains(Code.Page))
@@ -87,7 +87,7 @@ internal sealed class StepWriter(Script script, ValueWriter values, IEnumerable<
         }
         else if (group.Exists(step => step.Proof is not null || step.Renews.Count > 0 || _read.Contains(step.Recorded)))
         {
-            var topic = first.Request.Address.AbsolutePath.Split('/').LastOrDefault(part => part is not "" && part.All(char.IsAsciiLetterLower));
+            var topic = first.Request.Route.Split('/').LastOrDefault(part => part is not "" && part.All(char.IsAsciiLetterLower));
             var name = values.NewName(group.Count > 1 ? "replies" : $"{topic} reply");
             receiver = $"var {name} = ";
             foreach (var (index, step) in group.Index())
@@ -96,7 +96,14 @@ internal sealed class StepWriter(Script script, ValueWriter values, IEnumerable<
             }
         }
 
-        _lines.Add($"{receiver}await {(group.Count > 1 ? $"Task.WhenAll({action})" : action)};");
+        var actions = group.ConvertAll(step => values.Write(step.Action));
+        if (actions.Count == 1 || actions.Sum(action => action.Length) < ShortLine)
+        {
+            _lines.Add($"{receiver}await {(actions is [var only] ? only : $"Task.WhenAll({string.Join(", ", actions)})")};");
+            return;
+        }
+
+        _lines.AddRange([$"{receiver}await Task.WhenAll(", .. actions[..^1].Select(action => $"    {action},"), $"    {actions[^1]});"]);
     }
 
     private void Read(ScriptStep step)

@@ -75,7 +75,7 @@ internal static class TestWriter
             if (line.Length > 0 && line.Length + piece.Length > Width)
             {
                 yield return line.TrimEnd();
-                line = "    ";
+                line = new(' ', 4 + statement.AsSpan().IndexOfAnyExcept(' '));
             }
 
             line += piece;

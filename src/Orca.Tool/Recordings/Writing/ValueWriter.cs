@@ -60,7 +60,7 @@ internal sealed class ValueWriter
     private string WriteInvocation(Invocation call)
     {
         var arguments = string.Join(call.Method is "Form" or "Multipart" ? $", {Break}" : ", ", call.Parts.Skip(1).Select(Write));
-        return $"{Write(call.Parts[0])}{(call.Parts[0] is Invocation ? Break : "")}.{call.Method}({arguments})";
+        return $"{Write(call.Parts[0])}{(call.Parts[0] is Invocation { Method: not "Call" } ? Break : "")}.{call.Method}({arguments})";
     }
 
     private string WriteInText(Value part) =>

@@ -1,0 +1,53 @@
+namespace Orca.Tests;
+
+public sealed class WebCallTests
+{
+    [Fact]
+    public async Task SendAsync_FromASharedCall_SendsItsHeadersAndOnlyItsOwnBody()
+    {
+        await using var site = await Site.StartAsync(("PUT /a", "<img src=/b.png>"), ("GET /a", "Hi"));
+
+        var result = await site.RunAsync(async (user, ct) =>
+        {
+            var api = user.Call().Header("X-Token", "t");
+            await api.Json(new { Title = "Tea" }).Header("Content-Type", "text/plain").SendAsync("PUT", "/a", ct);
+            await Task.WhenAll(api.GetAsync("/a", ct), api.GetAsync("/a", ct));
+        });
+
+        Assert.Equal((1, 2), (result.Step("PUT /a").Ok, result.Step("GET /a").Ok));
+        Assert.Equal(
+            [$$"""PUT|t|text/plain|{{site.Origin}}|{"Title":"Tea"}""", "GET|t|||", "GET|t|||"],
+            site.Log.Select(got => $"{got.Method}|{got.Headers["X-Token"]}|{got.Headers.ContentType}|{got.Headers.Origin}|{got.Body}"));
+    }
+
+    [Fact]
+    public async Task GetAsync_RedirectedToALogin_FailsTheIteration()
+    {
+        await using var site = await Site.StartAsync(("GET /a", "/login"), ("GET /login", "<input type=password>"));
+
+        var result = await site.RunAsync((user, ct) => user.Call().GetAsync("/a", ct));
+
+        Assert.Equal(0, result.Step("GET /a").Ok);
+    }
+
+    [Fact]
+    public async Task Values_OfAResponse_AreReadOrFail()
+    {
+        await using var site = await Site.StartAsync(
+            ("GET /", "/middle?code=a%2Bb"), ("GET /middle", "/notes/7#state=s"),
+            ("GET /notes/7", """{"ok":false,"a.b":[{"id":1,"title":"Tea"},{"id":2,"title":"Caf\u00e9"}]}"""));
+
+        await site.VisitAsync((page, _) =>
+        {
+            Assert.Equal(["a+b", "s", "1", "2"], [page.Query("code"), page.Query("state"), page.Json("['a.b'][0].id"), page.Json("['a.b'][*].id", "Café")]);
+            Assert.Equal("Café", page.EnsurePath("/notes/*").EnsureContent("Café").EnsureJson("ok", "false").Match("(Caf[^\"]+)"));
+            Func<object>[] missing =
+            [
+                () => page.Json("['a.b'][*].id", "Milk"), () => page.Query("x"), () => page.Header("X"), () => page.Match("(x)"),
+                () => page.EnsurePath("/*"), () => page.EnsureContent("Milk"), () => page.EnsureJson("ok", "true"), () => page.EnsureStatus(201),
+            ];
+            Assert.All(missing, read => Assert.Throws<PageException>(read));
+            return Task.CompletedTask;
+        });
+    }
+}

@@ -1,0 +1,102 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Orca.TestKit;
+
+namespace Orca.Tests.Tool.Recordings;
+
+public sealed class HarReaderTests
+{
+    private static readonly Action<JsonObject>[] Dialects =
+    [
+        entry => entry.Remove("_resourceType"),
+        entry => entry["time"] = null,
+        entry => entry["startedDateTime"] = "",
+        entry => entry["response"]!["status"] = $"{entry["response"]!["status"]}",
+        entry => entry["request"]!["headers"]!.AsArray().Add(new JsonObject { ["name"] = ":authority", ["value"] = "shop.test" }),
+        entry =>
+        {
+            var content = entry["response"]!["content"]!;
+            (content["text"], content["encoding"]) = (Convert.ToBase64String(Encoding.UTF8.GetBytes($"{content["text"]}")), "base64");
+        },
+        entry => ListFields(entry, text => text),
+        entry => ListFields(entry, Uri.UnescapeDataString),
+    ];
+
+    [Fact]
+    public void Fuzz_AnyDialectAndEncoding_GivesTheSameTest()
+    {
+        var expected = Visit().Test;
+        Assert.Contains("""Unique("Grüner")""", expected);
+        Fuzz.Run(60, random =>
+        {
+            var har = Visit();
+            foreach (var change in Dialects.Where(_ => random.Next(2) == 0))
+            {
+                har.Entries.ToList().ForEach(entry => change(entry!.AsObject()));
+            }
+
+            var encoding = Fuzz.OneOf(random, new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode);
+            Assert.Equal(expected, Har.Convert([.. encoding.Preamble, .. encoding.GetBytes(har.Add("", "CONNECT shop.test:443", "").Text)]));
+        });
+    }
+
+    [Fact]
+    public void Fuzz_DamagedFile_GivesValidCodeOrOneProblem() => Fuzz.Run(500, random =>
+    {
+        var har = Visit();
+        var nodes = Descendants(har.Entries).ToArray();
+        foreach (var node in random.GetItems(nodes, 6).Where(node => node.Parent is not null))
+        {
+            JsonNode? other = Fuzz.OneOf<JsonNode?>(random, null, -1e300, "", true, new JsonArray(), new JsonObject());
+            node.ReplaceWith(node is JsonValue && random.Next(4) > 0 ? Fuzz.Mutate(random, $"{node}") : other);
+        }
+
+        var test = Har.Convert(Encoding.UTF8.GetBytes(random.Next(5) == 0 ? Fuzz.Mutate(random, har.Text) : har.Text));
+        Assert.DoesNotContain(CSharpSyntaxTree.ParseText(test.Replace("#:", "//")).GetDiagnostics(), found => found.Severity > DiagnosticSeverity.Info);
+    });
+
+    [Fact]
+    public void Convert_PageWithoutBody_ReadsTheTokenByItsNameAndSaysSo()
+    {
+        var har = Visit();
+        har.Entries[0]!["response"]!["content"]!["text"] = null;
+
+        Assert.Contains("""var csrf = page.Read("[name='csrf']", "value");""", har.Test);
+        Assert.Contains("""("csrf", csrf), ("u", name), ("pwd", password)""", har.Test);
+        Assert.Contains("No response body: GET /login.", har.Test);
+    }
+
+    [Fact]
+    public void Convert_ExportWithoutAuthorization_SendsTheTokenOfTheLoginAndSaysSo()
+    {
+        var test = new Har().Call("""POST /session {"user":"ann","password":"x"}""", $$"""{"token":"{{Har.Token}}"}""").Call("GET /me").Test;
+
+        Assert.Contains("""Header("Authorization", $"Bearer {session["token"]}")""", test);
+        Assert.Contains("no cookies and no Authorization", test);
+    }
+
+    private static Har Visit() => Har.LoggedIn("<form method=post action=/notes><input name=title><button>Save</button></form>")
+        .Add("script", "GET /app.js", "run()")
+        .Page("POST /notes title=Gr%C3%BCner", "<li data-note-id=7>Grüner</li><script>start({ nonce: 'a1b2c3d4e5' })</script>")
+        .Call("""PUT /api/notes/7?back=%2Fhome {"done":true,"tags":["a",null,1.5]}""", """{"ok":true}""", "X-Nonce: a1b2c3d4e5");
+
+    private static void ListFields(JsonObject entry, Func<string, string> write)
+    {
+        if (entry["request"]!["postData"] is JsonObject data && $"{data["text"]}" is [not '{', ..] text && data.Remove("text"))
+        {
+            data["params"] = JsonSerializer.SerializeToNode(
+                text.Split('&').Select(pair => pair.Split('=')).Select(pair => new { name = pair[0], value = write(pair[1]) }));
+        }
+    }
+
+    private static IEnumerable<JsonNode> Descendants(JsonNode? node) => node switch
+    {
+        null => [],
+        JsonObject members => members.SelectMany(member => Descendants(member.Value)).Append(node),
+        JsonArray items => items.SelectMany(Descendants).Append(node),
+        _ => [node],
+    };
+}
