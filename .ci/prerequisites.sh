@@ -17,6 +17,16 @@ install_missing() {
   { "${apt[@]}" install -y "${missing[@]}" || { "${apt[@]}" update && "${apt[@]}" install -y "${missing[@]}"; }; } >/dev/null </dev/null
 }
 
+# install_recent COMMAND[=PACKAGE]: installs a package of conda-forge into ./artifacts, or Debian's older one if micromamba is missing.
+install_recent() {
+  local folder="$PWD/artifacts/${1#*=}"
+  PATH="$PATH:$folder/bin"
+  if ! command -v "${1%=*}" >/dev/null && command -v micromamba >/dev/null; then
+    micromamba create --yes --quiet --prefix "$folder" --channel conda-forge "${1#*=}"
+  fi
+  install_missing "$1"
+}
+
 # fetch_history COMMIT: completes a shallow clone that lacks the commit.
 fetch_history() {
   git cat-file -e "$1^{commit}" 2>/dev/null || git fetch --quiet --unshallow

@@ -19,7 +19,7 @@ if (Path.GetExtension(args[0]) == ".md")
 }
 
 var workflow = JsonNode.Parse(new SerializerBuilder().JsonCompatible().Build().Serialize(new Deserializer().Deserialize(text)!))!;
-var job = workflow["jobs"]!.AsObject().Single().Value!;
+var job = workflow["jobs"]!.AsObject().Single(each => each.Value!["steps"] is not null).Value!;
 
 var comments = File.Exists(args[1]) ? JsonNode.Parse(File.ReadAllText(args[1]))!.AsArray() : [];
 var builder = WebApplication.CreateSlimBuilder();
@@ -49,9 +49,9 @@ foreach (var step in job["steps"]!.AsArray().OfType<JsonNode>())
     // Of the actions, only the upload uses what the commands made.
     var action = step["uses"]?.GetValue<string>() ?? "";
     var command = action.StartsWith("actions/upload-artifact@") ? $"ls -l {step["with"]!["path"]}" : step["run"]?.GetValue<string>();
-    if (command is null || command.StartsWith(".ci/run"))
+    if (command is null)
     {
-        continue; // .ci/run runs this script.
+        continue;
     }
 
     Console.WriteLine($"--- {name}");

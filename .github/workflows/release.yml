@@ -7,17 +7,19 @@ on:
 permissions:
   contents: read
 jobs:
+  test:
+    uses: ./.github/workflows/long.yml
+    with:
+      parts: tests integration stores lint samples end-to-end released laws verdicts streams
+
   release:
+    needs: test
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0 # The tests build the released versions.
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - name: Test
-        run: .ci/run --long tests integration lint samples end-to-end released
       - name: Pack
         run: |
           for project in src/*/*.csproj templates/*.csproj; do

@@ -6,6 +6,9 @@ on:
 permissions:
   contents: read
 jobs:
+  long:
+    uses: ./.github/workflows/long.yml
+
   localdb:
     runs-on: windows-latest
     timeout-minutes: 45

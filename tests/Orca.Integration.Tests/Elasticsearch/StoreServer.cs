@@ -6,7 +6,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Elasticsearch;
 
-/// <summary>A real Elasticsearch or OpenSearch: the server in <c>ORCA_ELASTICSEARCH</c>, or one in Docker. Without either, the test is skipped.</summary>
+/// <summary>A real Elasticsearch or OpenSearch: the server in <c>ORCA_ELASTICSEARCH</c>, or one in Docker.</summary>
 internal static class StoreServer
 {
     private const ushort Port = 9200;
@@ -54,7 +54,7 @@ internal static class StoreServer
 
         if (!File.Exists("/var/run/docker.sock") && Environment.GetEnvironmentVariable("DOCKER_HOST") is null)
         {
-            Assert.Skip("Set ORCA_ELASTICSEARCH to the address of a server, or start Docker.");
+            Prerequisite.Missing("Set ORCA_ELASTICSEARCH to the address of a server, or start Docker.");
         }
 
         // Stopped by Testcontainers when the process ends.

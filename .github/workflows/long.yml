@@ -1,0 +1,81 @@
+# Runs parts of '.ci/run --long', each in a separate job.
+name: Long parts
+on:
+  workflow_call:
+    inputs:
+      parts:
+        description: The names of the parts, separated by spaces. By default, all that .ci/run has.
+        type: string
+        default: ""
+permissions:
+  contents: read
+defaults:
+  run:
+    shell: bash
+jobs:
+  list:
+    runs-on: ubuntu-latest
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        env:
+          PARTS: ${{ inputs.parts }}
+        run: xargs .ci/run --list <<<"$PARTS" | jq --raw-input --raw-output '"parts=\(split(" "))"' >>"$GITHUB_OUTPUT"
+
+  part:
+    name: ${{ matrix.part }}
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    # The parts install Debian's packages. As root, they also mount disks, create namespaces, and run podman.
+    container:
+      image: buildpack-deps:bookworm
+      options: --init --privileged --cgroupns host --shm-size 1g
+      volumes: [/var/lib/containers]
+    # A service without an image doesn't start.
+    services:
+      opensearch:
+        image: ${{ matrix.part == 'stores' && 'opensearchproject/opensearch:2.19.1' || '' }}
+        env:
+          discovery.type: single-node
+          cluster.routing.allocation.disk.threshold_enabled: "false"
+          DISABLE_INSTALL_DEMO_CONFIG: "true"
+          DISABLE_SECURITY_PLUGIN: "true"
+          OPENSEARCH_JAVA_OPTS: -Xms512m -Xmx512m
+        options: --health-cmd "curl --fail localhost:9200/_cluster/health" --health-interval 5s --health-retries 60
+      elasticsearch:
+        image: ${{ matrix.part == 'stores' && 'elasticsearch:8.19.5' || '' }}
+        env:
+          discovery.type: single-node
+          cluster.routing.allocation.disk.threshold_enabled: "false"
+          xpack.security.enabled: "false"
+          ES_JAVA_OPTS: -Xms512m -Xmx512m
+        options: --health-cmd "curl --fail localhost:9200/_cluster/health" --health-interval 5s --health-retries 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The tests build the released versions.
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Prepare the container
+        run: |
+          git config --system --add safe.directory '*' # The checkout belongs to the runner's user.
+          apt-get -qq update
+      - name: Run the part
+        env:
+          PART: ${{ matrix.part }}
+          ORCA_STORES: http://opensearch:9200 http://elasticsearch:9200
+        run: .ci/run --long "$PART"
