@@ -79,9 +79,9 @@ public abstract class DashboardSetting : IAsyncLifetime
     {
         var redis = await RedisServer.StartAsync();
         _started.Push(redis);
-        Start(["drone", "--redis", redis.Endpoint, "--allow", Package, "--drones", "3", "--name", "fjord", "--isolation", "InProcess",
+        Start(["drone", "--redis", redis.PatientAddress, "--allow", Package, "--drones", "3", "--name", "fjord", "--isolation", "InProcess",
             .. droneOptions]);
-        return redis.Endpoint;
+        return redis.PatientAddress;
     }
 
     protected RunReport ReadOnlyReport(string folder = "orca-reports") =>

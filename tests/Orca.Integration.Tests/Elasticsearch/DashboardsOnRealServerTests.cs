@@ -5,10 +5,12 @@ using Microsoft.Extensions.Logging;
 using Orca.Elasticsearch;
 using Orca.Hosting;
 using Orca.TestKit;
+using Orca.Tests.Runs;
 
 namespace Orca.Tests.Elasticsearch;
 
 /// <summary>The figures that the dashboards' panels get from a real server.</summary>
+[Collection(MachineAlone.Name)]
 [Trait("Duration", "Long")]
 public sealed class DashboardsOnRealServerTests
 {
@@ -21,7 +23,7 @@ public sealed class DashboardsOnRealServerTests
     [InlineData(5)]
     public async Task Rates_AnyIntervalAndBucketWidth_AreThoseOfTheRun(int seconds)
     {
-        await using var setting = new StoreSetting(await SetUpAsync(), TimeProvider.System);
+        await using var setting = new StoreSetting(await SetUpAsync(), new PatientClock());
         var run = new SyntheticRun(drones: 2, steps: 3, intervals: 10, samples: 100 * seconds, seconds: seconds);
         var sink = setting.CreateSink();
         await sink.BeginAsync(run.Started with { Swarm = _swarm }, Token);

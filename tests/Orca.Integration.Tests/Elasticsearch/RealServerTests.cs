@@ -7,10 +7,12 @@ using Orca.Hosting;
 using Orca.Results;
 using Orca.TestKit;
 using Orca.Tests.Results;
+using Orca.Tests.Runs;
 
 namespace Orca.Tests.Elasticsearch;
 
 /// <summary>Runs stored on a real server, each in the data streams of its own swarm.</summary>
+[Collection(MachineAlone.Name)]
 [Trait("Duration", "Long")]
 public sealed class RealServerTests
 {
@@ -48,7 +50,7 @@ public sealed class RealServerTests
     [Fact]
     public async Task EndAsync_RunWithManyResults_StoresEachFigureOfReport()
     {
-        await using var setting = new StoreSetting(await StoreServer.GetUrlAsync(), TimeProvider.System);
+        await using var setting = new StoreSetting(await StoreServer.GetUrlAsync(), new PatientClock());
         var (started, intervals, report) = SampleReport.MakeWithIntervals();
         var sink = setting.CreateSink();
         await sink.BeginAsync(started with { Swarm = _swarm }, Token);
@@ -80,7 +82,7 @@ public sealed class RealServerTests
     {
         await StoreServer.SendAsync(HttpMethod.Put, $"other-{_swarm}", $"{{\"aliases\":{{\"orca-intervals-{_swarm}\":{{}}}}}}");
         await StoreServer.SendAsync(HttpMethod.Post, $"other-{_swarm}/_doc", """{"orca":{"run":{"id":"one"}}}""");
-        await using var setting = new StoreSetting(await StoreServer.GetUrlAsync(), TimeProvider.System, _swarm);
+        await using var setting = new StoreSetting(await StoreServer.GetUrlAsync(), new PatientClock(), _swarm);
 
         var problem = Assert.Single((await setting.StoreAsync(Run)).Problems);
 
@@ -108,7 +110,7 @@ public sealed class RealServerTests
     public async Task EndAsync_ServerAwayInTheMiddle_StoresEachDocumentOnce()
     {
         await using var proxy = await StoreProxy.StartAsync();
-        await using var setting = new StoreSetting(proxy.Url, TimeProvider.System, _swarm);
+        await using var setting = new StoreSetting(proxy.Url, new PatientClock(), _swarm);
 
         var sink = await setting.StoreAsync(Run, async interval =>
         {
@@ -128,7 +130,7 @@ public sealed class RealServerTests
     public async Task EndAsync_ResponseLostBeforeRollover_StoresEachDocumentOnce()
     {
         await using var proxy = await StoreProxy.StartAsync();
-        await using var setting = new StoreSetting(proxy.Url, TimeProvider.System, _swarm);
+        await using var setting = new StoreSetting(proxy.Url, new PatientClock(), _swarm);
 
         var sink = await setting.StoreAsync(Run, async interval =>
         {
@@ -149,7 +151,7 @@ public sealed class RealServerTests
     public async Task BeginAsync_LeaderLostAndStreamRolledOver_StoresEachDocumentOnce()
     {
         var url = await StoreServer.GetUrlAsync();
-        await using (var lost = new StoreSetting(url, TimeProvider.System, _swarm))
+        await using (var lost = new StoreSetting(url, new PatientClock(), _swarm))
         {
             var first = lost.CreateSink();
             await first.BeginAsync(Run.Started with { Swarm = _swarm }, Token);
@@ -167,7 +169,7 @@ public sealed class RealServerTests
         }
 
         await StoreServer.SendAsync(HttpMethod.Post, $"orca-intervals-{_swarm}/_rollover");
-        await using var setting = new StoreSetting(url, TimeProvider.System, _swarm);
+        await using var setting = new StoreSetting(url, new PatientClock(), _swarm);
 
         var sink = await setting.StoreAsync(Run, takenOver: true);
 
@@ -178,13 +180,15 @@ public sealed class RealServerTests
     [Fact]
     public async Task EndAsync_DiskOfServerFull_WaitsUntilItHasRoom()
     {
-        await using var setting = new StoreSetting(await StoreServer.GetUrlAsync(), TimeProvider.System, _swarm);
+        await using var setting = new StoreSetting(await StoreServer.GetUrlAsync(), new PatientClock(), _swarm);
 
         var sink = await setting.StoreAsync(Run, async interval =>
         {
             await Task.Delay(200, Token);
             if (interval is 10 or 25)
             {
+                await StoreServer.WaitForStreamAsync($"orca-intervals-{_swarm}");
+
                 // This is what the server does when its disk is nearly full, and when it has room again.
                 await StoreServer.SendAsync(HttpMethod.Put, $"orca-intervals-{_swarm}/_settings", $$"""{"index.blocks.read_only_allow_delete":{{(interval == 10 ? "true" : "null")}}}""");
             }
@@ -199,16 +203,21 @@ public sealed class RealServerTests
     {
         await using var proxy = await StoreProxy.StartAsync();
         await using var setting = new StoreSetting(proxy.Url, TimeProvider.System, _swarm);
-        var stopped = 0L;
 
-        var sink = await setting.StoreAsync(Run, async interval =>
+        // Making up the results takes a busy machine seconds, which aren't the sink's.
+        var (intervals, report) = (Enumerable.Range(0, Run.Intervals - 1).Select(Run.IntervalAt).ToList(), Run.Report());
+        var sink = setting.CreateSink();
+        await sink.BeginAsync(Run.Started with { Swarm = _swarm }, Token);
+        foreach (var interval in intervals[..^1])
         {
-            await Task.Delay(interval < 15 ? 150 : 0, Token);
-            if (interval == 15)
-            {
-                (proxy.IsFrozen, stopped) = (true, Stopwatch.GetTimestamp());
-            }
-        });
+            await sink.IntervalAsync(interval, Token);
+            await Task.Delay(75, Token);
+        }
+
+        proxy.IsFrozen = true;
+        var stopped = Stopwatch.GetTimestamp();
+        await sink.IntervalAsync(intervals[^1], Token);
+        await StoreSetting.EndAsync(sink, report with { Swarm = _swarm });
 
         Assert.InRange(Stopwatch.GetElapsedTime(stopped).TotalSeconds, 0, 9);
         Assert.Contains("because no response in time", Assert.Single(sink.Problems).What, StringComparison.Ordinal);
@@ -219,7 +228,7 @@ public sealed class RealServerTests
     [Fact]
     public async Task EndAsync_DocumentThatServerRejects_StoresOthersAndKeepsIt()
     {
-        await using var setting = new StoreSetting(await StoreServer.GetUrlAsync(), TimeProvider.System, _swarm);
+        await using var setting = new StoreSetting(await StoreServer.GetUrlAsync(), new PatientClock(), _swarm);
         var sink = setting.CreateSink();
         await sink.BeginAsync(Run.Started with { Swarm = _swarm }, Token);
         var interval = Run.IntervalAt(0);

@@ -41,9 +41,10 @@ public sealed class SeriesOnRealServerTests(Chromium chromium) : IClassFixture<C
             .Drones(2, more: builder => builder.Configuration["Orca:Swarm"] = swarm);
         await drones.StartAsync(Ct);
         await File.WriteAllTextAsync(Path.Combine(_shop.Folder, "orca.json"), """
-            { "package": "Acme.Series@1.0.0", "quorum": 2, "scenarios": { "sample": { "load": [ { "rate": 40, "for": "30s" } ] } } }
+            { "package": "Acme.Series@1.0.0", "quorum": 2, "leaderTimeout": "5m",
+              "scenarios": { "sample": { "load": [ { "rate": 40, "for": "5m" } ] } } }
             """, Ct);
-        string[] options = ["--redis", redis.Endpoint, "--swarm", swarm, "--otlp", prometheus.OtlpAddress, "--elastic", store];
+        string[] options = ["--redis", redis.PatientAddress, "--swarm", swarm, "--otlp", prometheus.OtlpAddress, "--elastic", store];
         string[] run = ["run", "orca.json", "--feed", _shop.Feed, "--cache", _shop.Cache, "--out", "first"];
 
         await using (var first = new RunningOrca(_shop.Folder, ["dotnet", RunningOrca.Built, .. run, .. options]))
@@ -57,7 +58,16 @@ public sealed class SeriesOnRealServerTests(Chromium chromium) : IClassFixture<C
 
         var now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         var id = (await prometheus.EvaluateAsync("orca_run_time_seconds", now, "run")).Keys;
-        var second = await OrcaProcess.RunAsync(_shop.Folder, ["resume", id.Single(), "--out", "second", "--json", .. options]);
+        var resumed = OrcaProcess.RunAsync(_shop.Folder, ["resume", id.Single(), "--out", "second", "--json", .. options]);
+
+        // The run lasts until the second leader has exported enough, however long it takes to start.
+        while (!resumed.IsCompleted && (await prometheus.QueryAsync("orca_run_time_seconds"))[0].Count(time => time.Value >= 20) < 8)
+        {
+            await Task.Delay(500, Ct);
+        }
+
+        await OrcaProcess.RunAsync(_shop.Folder, "stop", id.Single(), "--redis", redis.PatientAddress, "--swarm", swarm);
+        var second = await resumed;
         await drones.StopAsync(Ct);
         await prometheus.FlushAsync();
 
@@ -66,7 +76,7 @@ public sealed class SeriesOnRealServerTests(Chromium chromium) : IClassFixture<C
         var folder = Assert.Single(Directory.GetDirectories(Path.Combine(_shop.Folder, "second")));
         var (gauge, failed) = (Of(report, "queue", null), Of(report, "found", "failed"));
         Assert.Equal(report.Scenarios[0].Measured.Checks[0].Failed, failed.Values.Sum());
-        Assert.InRange(gauge.Count, 8, 31);
+        Assert.InRange(gauge.Count, 8, Math.Ceiling(report.RunTime.TotalSeconds) + 1);
 
         Assert.Equal([gauge, failed], [ReadCsv(folder, "metrics,queue,sample,,"), ReadCsv(folder, "checks,found,sample,failed,")]);
         Assert.Equal([gauge, failed], [await ReadStoreAsync(swarm, "queue", "level"), await ReadStoreAsync(swarm, "found", "failed")]);
@@ -90,7 +100,7 @@ public sealed class SeriesOnRealServerTests(Chromium chromium) : IClassFixture<C
         await StoreServer.SendAsync(HttpMethod.Post, $"orca-intervals-{swarm}/_refresh");
         var query = $"orca.series.name:{name} AND (orca.series.kind:{kindOrFigure} OR orca.series.figure:{kindOrFigure})";
         var found = await StoreServer.SendAsync(
-            HttpMethod.Get, $"orca-intervals-{swarm}/_search?size=100&q={Uri.EscapeDataString(query)}");
+            HttpMethod.Get, $"orca-intervals-{swarm}/_search?size=1000&q={Uri.EscapeDataString(query)}");
         IEnumerable<JsonNode> documents = found["hits"]!["hits"]!.AsArray().Select(hit => hit!["_source"]!["orca"]!);
         return new(documents.ToDictionary(orca => (int)orca["interval_number"]!, orca => (double)orca["series"]!["value"]!));
     }

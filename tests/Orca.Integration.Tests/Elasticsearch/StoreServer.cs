@@ -12,7 +12,7 @@ internal static class StoreServer
     private const ushort Port = 9200;
 
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(60) };
-    private static readonly Lazy<Task<string>> Address = new(FindAsync);
+    private static readonly Lazy<Task<string>> Address = new(WarmUpAsync);
 
     public static Task<string> GetUrlAsync() => Address.Value;
 
@@ -43,6 +43,16 @@ internal static class StoreServer
         await SendAsync(HttpMethod.Post, $"{indices}/_refresh");
         var hits = (await SendAsync(HttpMethod.Post, $"{indices}/_search", """{"size":10000}"""))["hits"]!["hits"]!.AsArray();
         return new(hits.ToDictionary(hit => hit!["_id"]!.ToString(), hit => hit!["_source"]!.ToJsonString()), StringComparer.Ordinal);
+    }
+
+    // At the end of a run, Orca waits 5 s for each response. On a busy machine, a new server takes longer for its first ones.
+    private static async Task<string> WarmUpAsync()
+    {
+        var url = await FindAsync();
+        await using var setting = new StoreSetting(url, new PatientClock(), $"test-{Guid.NewGuid():n}");
+        setting.Options.Drain = TimeSpan.FromMinutes(5);
+        Assert.Empty((await setting.StoreAsync(new(drones: 5, steps: 6, intervals: 30))).Problems);
+        return url;
     }
 
     private static async Task<string> FindAsync()

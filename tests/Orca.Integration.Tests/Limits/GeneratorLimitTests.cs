@@ -133,10 +133,10 @@ public sealed class GeneratorLimitTests(HogProgram program) : IClassFixture<HogP
         await using var redis = await RedisServer.StartAsync();
         await using var target = await HttpRun.KestrelAsync(_ => Task.CompletedTask);
         var script = $"""
-            {string.Join(' ', FewFiles)} "$@" drone --redis {redis.Endpoint} --allow Orca.Http \
+            {string.Join(' ', FewFiles)} "$@" drone --redis {redis.PatientAddress} --allow Orca.Http \
                 --allow-target 127.0.0.1 --cache cache > drone.log 2>&1 &
             drone=$!
-            "$@" run {target.Address()} --redis {redis.Endpoint} --users 1000 --for 3s \
+            "$@" run {target.Address()} --redis {redis.PatientAddress} --users 1000 --for 3s \
                 --set scenarios.requests.pace=10s --set http.connections=perUser
             code=$?; kill $drone; wait; exit $code
             """;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Orca.TestKit;
-using Orca.Tests.Tool;
 
 namespace Orca.Tests.Runs;
 
@@ -25,31 +24,19 @@ public sealed class BlockedThreadPoolTests : IDisposable
 
     public void Dispose() => _shop.Dispose();
 
-    [Fact]
-    public async Task Run_InTheProcessOfTheCommand_EndsWithAReport()
+    [Theory]
+    [InlineData("InProcess")]
+    [InlineData("Process")]
+    public async Task Run_InTheProcessOfTheCommandOrOfADrone_EndsWithAReport(string isolation)
     {
         _shop.Configure($"<add key=\"feed\" value=\"{_shop.Feed}\" />");
         await File.WriteAllTextAsync(Path.Combine(_shop.Folder, "plan.json"), Plan, TestContext.Current.CancellationToken);
         var began = TimeProvider.System.GetTimestamp();
 
-        var run = await OrcaProcess.RunAsync(_shop.Folder, "run", "plan.json", "--json", "--cache", _shop.Cache);
+        var run = await IdleMachine.RunAsync(
+            _shop.Folder, ("Orca__Isolation", isolation), "run", "plan.json", "--json", "--cache", _shop.Cache);
 
-        AssertTellsOfBlockedThreads(JsonElement.Parse(run.Output).GetProperty("sentence").GetProperty("advice").GetString(), began);
-    }
-
-    [Fact]
-    public async Task Run_InAProcessOfADrone_EndsWithAReport()
-    {
-        await using var swarm = new TestSwarm(_shop, drones: 1, inProcess: false);
-        var began = TimeProvider.System.GetTimestamp();
-
-        var result = await swarm.RunAsync(Plan);
-
-        AssertTellsOfBlockedThreads(result.Report!.Sentence.Advice, began);
-    }
-
-    private static void AssertTellsOfBlockedThreads(string? advice, long began)
-    {
+        var advice = JsonElement.Parse(run.Output).GetProperty("sentence").GetProperty("advice").GetString();
         var took = TimeProvider.System.GetElapsedTime(began);
         TestContext.Current.TestOutputHelper!.WriteLine($"{took.TotalSeconds:0} s: {advice}");
         Assert.Contains("Check the test for code that blocks a thread", advice, StringComparison.Ordinal);

@@ -16,7 +16,9 @@ public sealed class DroneCommandTests : IDisposable
     {
         await using var server = await RedisServer.StartAsync();
 
-        var ended = await OrcaProcess.RunAsync(_folder.Path, ["drone", "--redis", server.Endpoint, "--allow", "Acme.*", .. options.Split(' ').Select(option => option.Replace('~', ' '))]);
+        var ended = await OrcaProcess.RunAsync(
+            _folder.Path,
+            ["drone", "--redis", server.PatientAddress, "--allow", "Acme.*", .. options.Split(' ').Select(option => option.Replace('~', ' '))]);
 
         Assert.Contains(words, ended.Error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.BadInput, ended.ExitCode);

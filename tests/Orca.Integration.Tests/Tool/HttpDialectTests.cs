@@ -236,7 +236,7 @@ public sealed class HttpDialectTests : IAsyncLifetime
         using var drones = builder.Build();
         await drones.StartAsync(TestContext.Current.CancellationToken);
         var ended = await OrcaProcess.RunAsync(
-            _folder.Path, ["run", "a.http", .. options, .. plan, "--redis", redis.Endpoint, "--quorum", "1"]);
+            _folder.Path, ["run", "a.http", .. options, .. plan, "--redis", redis.PatientAddress, "--quorum", "1"]);
         await drones.StopAsync(TestContext.Current.CancellationToken);
         return ended;
     }

@@ -55,7 +55,7 @@ public sealed class LoadCommandTests : IDisposable
 
         async Task<string> OrcaAsync(params string[] arguments)
         {
-            var ended = await OrcaProcess.RunAsync(_shop.Folder, [.. arguments, "--redis", redis.Endpoint]);
+            var ended = await OrcaProcess.RunAsync(_shop.Folder, [.. arguments, "--redis", redis.PatientAddress]);
             Assert.True(ended.ExitCode == 0, ended.Error);
             return ended.Output;
         }

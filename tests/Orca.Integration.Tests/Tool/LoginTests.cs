@@ -84,7 +84,7 @@ public sealed class LoginTests : IDisposable
         }).UseRedis(options => options.Endpoints.Add(redis.Endpoint));
         using var drones = builder.Build();
         await drones.StartAsync(ct);
-        var run = $"http://127.0.0.1:{apache.Port}/ntlm --redis {redis.Endpoint} --quorum 1 {TwoUsers}";
+        var run = $"http://127.0.0.1:{apache.Port}/ntlm --redis {redis.PatientAddress} --quorum 1 {TwoUsers}";
 
         var passed = await RunAsync($@"{run} --auth ntlm --account CORP\user2 --set http.auth.password.secret=shop --json");
         var asDrone = await RunAsync($"{run} --auth ntlm --account process --set joinTimeout=10s");

@@ -52,7 +52,8 @@ public sealed class MetricsExportTests : IDisposable
             """, Ct);
 
         var report = ReportOf(await OrcaProcess.RunAsync(
-            _shop.Folder, "run", "orca.json", "--redis", redis.Endpoint, "--feed", _shop.Feed, "--cache", _shop.Cache, "--otlp", prometheus.OtlpAddress, "--json"));
+            _shop.Folder, "run", "orca.json", "--redis", redis.PatientAddress, "--feed", _shop.Feed, "--cache", _shop.Cache,
+            "--otlp", prometheus.OtlpAddress, "--json"));
         await drones.StopAsync(Ct);
         await prometheus.FlushAsync();
 

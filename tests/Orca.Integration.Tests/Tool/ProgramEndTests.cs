@@ -108,7 +108,7 @@ public sealed class ProgramEndTests : IDisposable
         using var drones = builder.Build();
         await drones.StartAsync(ct);
 
-        var options = $"--redis {redis.Endpoint} -q 2 -f feed --cache cache -n 9 --users 2 --scenario visit -p baskte=5".Split(' ');
+        var options = $"--redis {redis.PatientAddress} -q 2 -f feed --cache cache -n 9 --users 2 --scenario visit -p baskte=5".Split(' ');
         var ended = await OrcaProcess.RunProgramAsync(
             program, _folder.Path, [.. options, "--threshold", "other count > 0"], ("Orca__Package", "load"));
         await drones.StopAsync(ct);

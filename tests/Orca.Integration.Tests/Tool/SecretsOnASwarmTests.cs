@@ -53,7 +53,8 @@ public sealed class SecretsOnASwarmTests
         OrcaProcess[] runs =
         [
             await OrcaProcess.RunAsync(folder.Path, "run", "a.http", "--once"),
-            await OrcaProcess.RunAsync(folder.Path, $"run a.http --rate 5 --for 1s --json --redis {redis.Endpoint} --quorum 1".Split(' ')),
+            await OrcaProcess.RunAsync(
+                folder.Path, $"run a.http --rate 5 --for 1s --json --redis {redis.PatientAddress} --quorum 1".Split(' ')),
         ];
         await drones.StopAsync(ct);
 

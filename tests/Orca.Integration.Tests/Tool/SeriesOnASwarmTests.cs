@@ -24,7 +24,8 @@ public sealed class SeriesOnASwarmTests
         }).UseRedis(options => options.Endpoints.Add(redis.Endpoint));
         using var drones = builder.Build();
         await drones.StartAsync(TestContext.Current.CancellationToken);
-        var (url, swarm) = ($"http://127.0.0.1:{nginx.Port}", $$"""--redis {{redis.Endpoint}} --quorum 2 --set limits={"lateness":"30s","notStarted":1,"delivered":0}""");
+        var url = $"http://127.0.0.1:{nginx.Port}";
+        var swarm = $$"""--redis {{redis.PatientAddress}} --quorum 2 --set limits={"lateness":"30s","notStarted":1,"delivered":0}""";
 
         var compared = await OrcaProcess.RunAsync(folder.Path, $"run {url}/new --against {url}/old --rounds 1 --rate 20 --for 1s {swarm}".Split(' '));
         var found = await OrcaProcess.RunAsync(folder.Path, $"find {url}/old --max 15 --for 200ms --until p99<1m {swarm}".Split(' '));

@@ -45,7 +45,7 @@ public sealed class SetUpOnASwarmTests
         new TestPackage("load", "1.0.0").File("lib/net10.0/load.dll", await File.ReadAllBytesAsync(program, ct)).WriteTo(feed);
 
         // As 'orca run' starts the program once it is packed.
-        var options = $"-t {target.Address()} --redis {redis.Endpoint} -q 2 -f feed --cache cache --quiet {RunOptionsTests.AnySpeed}";
+        var options = $"-t {target.Address()} --redis {redis.PatientAddress} -q 2 -f feed --cache cache --quiet {RunOptionsTests.AnySpeed}";
         using var first = Process.Start(new ProcessStartInfo("dotnet", [program, .. options.Split(' ')])
         {
             WorkingDirectory = folder.Path,
@@ -54,12 +54,12 @@ public sealed class SetUpOnASwarmTests
         string listed;
         do
         {
-            listed = (await OrcaProcess.RunAsync(folder.Path, "runs", "--redis", redis.Endpoint, "--json")).Output;
+            listed = (await OrcaProcess.RunAsync(folder.Path, "runs", "--redis", redis.PatientAddress, "--json")).Output;
         }
         while (!listed.Contains("shared", StringComparison.Ordinal) && !first.HasExited);
         first.Kill();
 
-        var resuming = OrcaProcess.RunAsync(folder.Path, "resume", "shared", "--redis", redis.Endpoint);
+        var resuming = OrcaProcess.RunAsync(folder.Path, "resume", "shared", "--redis", redis.PatientAddress);
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.AddOrcaDrone(drone =>
         {

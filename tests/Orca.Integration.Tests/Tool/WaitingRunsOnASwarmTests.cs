@@ -32,14 +32,14 @@ public sealed class WaitingRunsOnASwarmTests
         });
 
         using var first = await StartDroneAsync("first");
-        using var older = new LeaderProcess(folder.Path, $"{target.Address()}older", redis.Endpoint);
+        using var older = new LeaderProcess(folder.Path, $"{target.Address()}older", redis.PatientAddress);
         await older.WaitForAsync("first joined");
 
         // Drones pass over a run whose leader is silent.
         Signals.Send(older.Id, Signals.Stop);
         await Task.Delay(RunTimings.LeaderLostAfter + RunTimings.Poll, Ct);
         using var second = await StartDroneAsync("second");
-        using var newer = new LeaderProcess(folder.Path, $"{target.Address()}newer", redis.Endpoint);
+        using var newer = new LeaderProcess(folder.Path, $"{target.Address()}newer", redis.PatientAddress);
         await newer.WaitForAsync("second joined");
         Signals.Send(older.Id, Signals.Continue);
 

@@ -23,6 +23,9 @@ internal sealed class RedisServer : IAsyncDisposable
 
     public string Endpoint => $"127.0.0.1:{Port}";
 
+    /// <summary>Gets the address for <c>--redis</c>. A command connects only once, and on a full machine that takes it seconds.</summary>
+    public string PatientAddress => $"{Endpoint},connectTimeout=60000,asyncTimeout=60000";
+
     public int ProcessId => _process!.Id;
 
     /// <summary>Starts redis-server. If it isn't installed, the test is skipped.</summary>
