@@ -90,6 +90,7 @@ public sealed class ElasticsearchSinkTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_ResponsesLostAndStreamRolledOver_StoresNothingTwice()
     {
         await using var server = await FakeElasticsearch.StartAsync();

@@ -51,6 +51,7 @@ public sealed class LimitTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Page_Of60KilobytesThatWasReadAndFilled_KeepsLittleMore()
     {
         var html = "<form><input name=a></form>" + string.Concat(Enumerable.Repeat("<p><a href=/x>Some tea</a></p>", 2_000));

@@ -74,6 +74,7 @@ public sealed class ExportReaderTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Read_TooManyElements_IsRefused()
     {
         var emptyResources = Enumerable.Repeat<byte[]>([10, 0], ExportReader.MaxElements + 1).SelectMany(bytes => bytes).ToArray();

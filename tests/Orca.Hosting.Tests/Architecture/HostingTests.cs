@@ -20,6 +20,7 @@ public sealed class HostingTests
 
     /// <summary>A project that only references Orca.Hosting also imports the build files of its package.</summary>
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task BuildFiles_InAWebApplication_LeaveTheRuntimeSettingsAsTheyAre()
     {
         var props = Repository.PathOf("src", "Orca.Hosting", "buildTransitive", "Orca.Hosting.props");

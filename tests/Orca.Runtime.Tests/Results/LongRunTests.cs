@@ -16,6 +16,7 @@ public sealed class LongRunTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_StoppedAfterAnHour_KeepsEveryInterval()
     {
         var run = await RunAsync(planned: 28_800, seconds: 3_600, sink: null);
@@ -24,6 +25,7 @@ public sealed class LongRunTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_OverAnHour_MergesOldIntervalsExactlyAndKeepsTheCsvFine()
     {
         var sink = new FilesSink(_root.Path);

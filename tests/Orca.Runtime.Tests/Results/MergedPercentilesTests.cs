@@ -19,6 +19,7 @@ public class MergedPercentilesTests
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Duration", "Slow")]
     public void Complete_OneThreeOrTenDrones_HasPercentilesOfRawValues(int precision)
     {
         // From a microsecond to minutes, both similar and very different values.

@@ -11,6 +11,7 @@ public class NamedSeriesTests
     [Theory]
     [InlineData(1, 20)]
     [InlineData(2, 4_000)]
+    [Trait("Duration", "Slow")]
     public void Counts_OfAllIntervals_AddUpToTheTotalsWithTheWarmUp(int seed, int seconds)
     {
         var plan = FakeRun.Plan(FakeRun.Open("shop", 1, seconds)) with { Precision = 1, WarmUp = TimeSpan.FromSeconds(2.5) };
@@ -46,6 +47,7 @@ public class NamedSeriesTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void LongRun_MergesEachKindByItsRuleAndPercentilesFromHistograms()
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("shop", 1, 4_000)) with { Precision = 1 });

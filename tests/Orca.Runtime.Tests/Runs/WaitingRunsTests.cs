@@ -10,6 +10,7 @@ namespace Orca.Tests.Runs;
 public sealed class WaitingRunsTests
 {
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Runs_AnnouncedTogetherByDelayedLeaders_AllGetTheirQuorum() =>
         Assert.Empty(FindFaults(Seeds.Count(few: 25, many: 2_000), Mutation.None, delaysRoster: true));
 
@@ -19,6 +20,7 @@ public sealed class WaitingRunsTests
         Assert.Empty(FindFaults(Seeds.Count(few: 10, many: 1_000), Mutation.MovesNotCompared, delaysRoster: false));
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Runs_RosterIsDelayedWithoutTheGuard_OneHasADroneThatLeft() =>
         Assert.Contains(
             FindFaults(1_000, Mutation.MovesNotCompared, delaysRoster: true),

@@ -20,6 +20,7 @@ public sealed class SimulationTests
 
     [Theory]
     [MemberData(nameof(Mutations))]
+    [Trait("Duration", "Slow")]
     public void Seeds_OfAMutatedProtocol_CatchIt(Mutation mutation)
     {
         var (seed, violation) = Enumerable.Range(1, 1_000).Select(seed => (seed, new SimulatedRun(seed, mutation).Run().Violations.FirstOrDefault())).First(run => run.Item2 is not null);

@@ -57,6 +57,7 @@ public abstract class ReleasedCommandsTests(string release, string version, stri
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Tool_PackageThatChecksFor404_Passes()
     {
         await using var target = await StartTargetAsync();
@@ -92,6 +93,7 @@ public abstract class ReleasedCommandsTests(string release, string version, stri
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Program_BuiltByTheRelease_ObeysItsOptionsOnTheseLibraries()
     {
         await using var target = await StartTargetAsync();

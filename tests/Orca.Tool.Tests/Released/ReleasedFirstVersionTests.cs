@@ -99,6 +99,7 @@ public sealed class ReleasedFirstVersionTests : IDisposable
     [InlineData("Orca:Elasticsearch:SpoolLimit", "2097152")]
     [InlineData("Orca:Elasticsearch:SetUp", "false")]
     [InlineData("Orca:Elasticsearch:Pasword", "secret")]
+    [Trait("Duration", "Slow")]
     public async Task Key_WithoutEffect_WarnsOnce(string key, string value)
     {
         Environment.SetEnvironmentVariable(key, value);
@@ -116,6 +117,7 @@ public sealed class ReleasedFirstVersionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Package_BuiltByTheRelease_RunsWithItsDataFile()
     {
         var ended = await RunPackageAsync();

@@ -18,6 +18,7 @@ public sealed class ReleasedResultsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Report_WithMergedIntervals_KeepsEveryFigureAndGetsAPage()
     {
         await using var file = File.OpenRead(_folder.At("long", "report.json.gz"));

@@ -32,6 +32,7 @@ public sealed class HandlerTests : IDisposable
     [Theory]
     [InlineData(false, 150)]
     [InlineData(true, 10)]
+    [Trait("Duration", "Slow")]
     public async Task Run_RandomScripts_GiveTheValuesThatNodeGives(bool asProgram, int count)
     {
         await using var target = await RecordingTarget.StartAsync();

@@ -40,6 +40,7 @@ public sealed class RequestRunTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Duration", "Slow")]
     public async Task Run_HttpFileOrTheProgramFromIt_SendsItsRequestsInOrder(bool asProgram)
     {
         await using var target = await RecordingTarget.StartAsync();

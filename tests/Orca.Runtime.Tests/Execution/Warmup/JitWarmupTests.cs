@@ -27,6 +27,7 @@ public sealed class JitWarmupTests
     [InlineData(true, false, true)]
     [InlineData(false, true, false)]
     [InlineData(true, true, true)]
+    [Trait("Duration", "Slow")]
     public async Task RunAsync_ForHeavyLoad_FailsNeitherIterationsNorResults(bool usesTls, bool usesHttp2, bool usesJson)
     {
         var work = new WarmupWork(usesTls, usesHttp2, usesJson);

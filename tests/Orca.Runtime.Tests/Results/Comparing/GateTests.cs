@@ -194,6 +194,7 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData(1)]
     [InlineData(4)]
     [InlineData(5)]
+    [Trait("Duration", "Slow")]
     public void Of_EqualBuilds_RaisesAtMostFiveAlarmsInHundred(int runs)
     {
         var comparisons = Seeds.Count(200, 4000);
