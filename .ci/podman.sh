@@ -12,6 +12,7 @@ default_ulimits = ["nofile=1024:1024", "nproc=1000:1000"]
 dns_options = ["no-aaaa", "timeout:1", "attempts:5"] # podman's name server sometimes doesn't answer
 [engine]
 runtime = "runc"
+cgroup_manager = "cgroupfs"
 [engine.runtimes]
 runc = ["$(command -v runc)"]
 CONF
@@ -23,7 +24,8 @@ if ! podman image exists "$base"; then
   echo "making the base image"
   dotnet="$(dirname "$(readlink -f "$(command -v dotnet)")")"
   # shellcheck source=/dev/null
-  quietly debootstrap --variant=minbase --include=ca-certificates,openssl,redis-server "$(. /etc/os-release && echo "$VERSION_CODENAME")" "$work/root"
+  quietly debootstrap --variant=minbase --include=ca-certificates,openssl,redis-server \
+    "$(. /etc/os-release && echo "$VERSION_CODENAME")" "$work/root"
   mkdir "$work/root/usr/share/dotnet"
   cp -r "$dotnet/dotnet" "$dotnet/host" "$dotnet/shared" "$work/root/usr/share/dotnet/"
   ln -s /usr/share/dotnet/dotnet "$work/root/usr/bin/dotnet"

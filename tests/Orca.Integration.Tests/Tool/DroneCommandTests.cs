@@ -18,7 +18,8 @@ public sealed class DroneCommandTests : IDisposable
 
         var ended = await OrcaProcess.RunAsync(
             _folder.Path,
-            ["drone", "--redis", server.PatientAddress, "--allow", "Acme.*", .. options.Split(' ').Select(option => option.Replace('~', ' '))]);
+            ["drone", "--redis", server.PatientAddress, "--allow", "Acme.*",
+                .. options.Split(' ').Select(option => option.Replace('~', ' '))]);
 
         Assert.Contains(words, ended.Error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.BadInput, ended.ExitCode);
