@@ -70,12 +70,14 @@ public sealed class ExampleTests
         Assert.Equal((false, null), (result.Passed, result.Value));
     }
 
-    [Fact]
-    public void Rate_BacklogOfAFewArrivals_IsWhatTheTargetFinished()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Rate_BacklogOfAFewArrivals_IsWhatTheTargetFinished(double warmUp)
     {
         Script script = new("shop", [new RateStage(4, 4, 0.4 * Ten)], [Step("first"), Step("second")]) { Feed = new(IsUnique: true, 15) };
 
-        var work = Run(new([script], new() { Latency = 0.01, Capacity = 4.6 })).Scenarios[0].Measured;
+        var work = Run(new([script], new() { Latency = 0.01, Capacity = 4.6 }) { WarmUp = warmUp }).Scenarios[0].Measured;
 
         Assert.Equal(4.6, work.Endpoints.Sum(endpoint => endpoint.Rate), 0.25);
     }

@@ -17,6 +17,7 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
 
     private readonly EdgeMeasurement _edges = work.Edges ?? new(work.Precision);
     private bool? _hasBacklogGrown;
+    private long? _usualTime;
 
     /// <summary>Gets whether clearly more arrivals were left at the end than the times of the first ones explain.</summary>
     public bool HasBacklogGrown => _hasBacklogGrown ??= planned.IsOpen && CountLeftOver() is var left
@@ -31,10 +32,14 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
         ? before
         : work.FirstArrivals;
 
-    // The fewer first arrivals there are, the less they show of the slow ones. A load that begins with a pause has none.
-    private long UsualTime => Undisturbed.Count == 0
+    // A load that begins with a pause has no first arrivals.
+    private long UsualTime => _usualTime ??= Undisturbed.Count == 0
         ? 2 * work.Active(ok: true).Min
-        : (long)(Undisturbed.ValueAt(UsualPercentile) * (1 + (1 / Math.Sqrt(Undisturbed.Count))));
+        : (long)(Undisturbed.ValueAt(UsualPercentile) * Margin);
+
+    // The fewer first arrivals there are, the less they show of the slow ones. But times that rose all along are no matter of chance.
+    private double Margin => warmUp.Active(ok: true) is { Count: >= 3 } before && before.Max < Undisturbed.Min
+        && Undisturbed.Max < work.Active(ok: true).ValueAt(50) ? 1 : 1 + (1 / Math.Sqrt(Undisturbed.Count));
 
     /// <summary>Returns how many iterations, or occurrences of a step, endpoint, or metric, belong to the measured time.</summary>
     public double Count(Counted kind, string name)
