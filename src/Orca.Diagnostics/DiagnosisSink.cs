@@ -78,6 +78,11 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
     public ValueTask IntervalAsync(RunInterval interval, CancellationToken ct)
     {
         AddRequests(interval);
+        if (Trouble.IsLikely(interval, _model.SlowFrom))
+        {
+            _model.NoteFailing();
+        }
+
         return default;
     }
 

@@ -247,7 +247,7 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
             {
                 CompareClocks(new(data.TimeStamp.ToUniversalTime().Ticks - start - ticks));
                 var end = TargetModel.Seconds(data.TimeStamp);
-                if (!_hasDriverSpans && !schedule.Covers(end - new TimeSpan(ticks).TotalSeconds, end))
+                if (schedule.WereOn(end - new TimeSpan(ticks).TotalSeconds, end) is not { } wereOn || !(wereOn || _hasDriverSpans))
                 {
                     feed.NoteUnheard(Field("TraceId"));
                 }

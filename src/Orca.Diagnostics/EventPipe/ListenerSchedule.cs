@@ -1,37 +1,42 @@
+using Orca.Diagnostics.Model;
+
 namespace Orca.Diagnostics.EventPipe;
 
 /// <summary>
 /// Decides when the listeners of queries are on. They also report untraced requests, so a busy service has them on only for moments,
-/// unless it is slow. Times are in seconds. Thread-safe.
+/// unless it fails. Times are in seconds. Thread-safe.
 /// </summary>
 internal sealed class ListenerSchedule
 {
-    private const double CheapEventsPerSecond = 300, Moment = 2, Pause = 30, AfterSlow = 15;
+    private const double CheapEventsPerSecond = 300, Moment = 2, Pause = 30, AfterSlow = 3, AfterFailing = 15;
+
+    // The first signs take this long to come from the drones.
+    private const double FirstMoment = 5;
 
     private readonly Lock _lock = new();
-    private double _onSince = double.MinValue;
-    private double? _offSince;
+    private Period _current = new(IsOn: true, From: double.MinValue);
+    private Period? _previous;
     private double? _busySince;
     private double _neededUntil;
+    private double _nextLook;
     private double _last;
-    private long _slow;
+    private SlowSigns _signs;
     private int _events;
 
     public void CountEvent() => Interlocked.Increment(ref _events);
 
-    /// <summary>Returns whether they were on for all of a period that has just ended.</summary>
-    public bool Covers(double from, double to)
+    /// <summary>Returns whether they were on during a request that has just ended, or null if a switch can have lost any spans.</summary>
+    public bool? WereOn(double from, double to)
     {
         lock (_lock)
         {
-            return from >= _onSince && !(to >= _offSince);
+            var period = from >= _current.From ? _current : _previous;
+            return period is not null && from >= period.From && to < period.To ? period.IsOn : null;
         }
     }
 
     /// <summary>Returns whether to switch them on or off now, or null.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="slow">The slow requests so far.</param>
-    public bool? Next(double now, long slow)
+    public bool? Next(double now, SlowSigns signs)
     {
         lock (_lock)
         {
@@ -42,23 +47,34 @@ internal sealed class ListenerSchedule
                 (_busySince, _last) = (isBusy ? _busySince ?? _last : null, now);
             }
 
-            _neededUntil = slow > _slow ? now + AfterSlow : _neededUntil;
-            _slow = slow;
-            if (_offSince is not null)
+            // The listeners can make requests slow themselves, so that alone must not keep them on.
+            if (signs.Slow > _signs.Slow && now >= _nextLook)
             {
-                return now < _neededUntil || now >= _offSince + Pause ? true : null;
+                (_neededUntil, _nextLook) = (Math.Max(_neededUntil, now + AfterSlow), now + AfterSlow + Pause);
             }
 
-            _offSince = now >= _neededUntil && now >= _busySince + Moment ? now : null;
-            return _offSince is null ? null : false;
+            _neededUntil = signs.Failing > _signs.Failing ? now + AfterFailing : _neededUntil;
+            _signs = signs;
+            var isDue = _current.IsOn
+                ? now >= _neededUntil && now >= _busySince + (_previous is null ? FirstMoment : Moment)
+                : now < _neededUntil || now >= _current.From + Pause;
+            if (isDue && _current.To > now)
+            {
+                _current = _current with { To = now };
+            }
+
+            // A switch that failed is tried again.
+            return _current.To <= now ? !_current.IsOn : null;
         }
     }
 
-    public void SwitchedOn(double now)
+    public void Switched(double now)
     {
         lock (_lock)
         {
-            (_onSince, _offSince) = (now, null);
+            (_previous, _current) = (_current, new(!_current.IsOn, now));
         }
     }
+
+    private sealed record Period(bool IsOn, double From, double To = double.MaxValue);
 }

@@ -194,7 +194,7 @@ internal sealed class ProcessWatch
 
     private void LookCloser(double now, SlowSigns signs)
     {
-        if (_switching.IsCompleted && _schedule.Next(now, signs.Slow) is { } isOn)
+        if (_switching.IsCompleted && _schedule.Next(now, signs) is { } isOn)
         {
             _switching = TryAsync(ct => SwitchListenersAsync(isOn, ct));
         }
@@ -238,10 +238,7 @@ internal sealed class ProcessWatch
         await EndSwitchAsync(ct).ConfigureAwait(false);
         var session = await _client.StartEventPipeSessionAsync(Providers.Switch(_isOld, isOn), ct).ConfigureAwait(false);
         _switch = (session, TryAsync(_ => session.EventStream.CopyToAsync(Stream.Null, CancellationToken.None)));
-        if (isOn)
-        {
-            _schedule.SwitchedOn(TargetModel.Seconds(_clock.GetUtcNow()));
-        }
+        _schedule.Switched(TargetModel.Seconds(_clock.GetUtcNow()));
     }
 
     private async Task EndSwitchAsync(CancellationToken ct)

@@ -112,7 +112,16 @@ internal sealed class TargetModel
             var paths = slow.OrderByDescending(request => request.Time).DistinctBy(request => request.Endpoint)
                 .Take(5).Select(_traces.Peek);
             var unexplained = paths.Count(path => path is { HasSpans: true } && path.OwnTime >= 0.3 * path.Time);
-            _signs = new(_signs.Slow + slow.Count, _signs.Unexplained + unexplained);
+            _signs = _signs with { Slow = _signs.Slow + slow.Count, Unexplained = _signs.Unexplained + unexplained };
+        }
+    }
+
+    /// <summary>Notes that the run is likely to need a cause, which is worth more of the target's time.</summary>
+    public void NoteFailing()
+    {
+        lock (_lock)
+        {
+            _signs = _signs with { Failing = _signs.Failing + 1 };
         }
     }
 
@@ -303,8 +312,8 @@ internal sealed class TargetModel
     }
 }
 
-/// <summary>Counts that rise while traced requests are slow, and while their spans don't say why.</summary>
-internal readonly record struct SlowSigns(long Slow, long Unexplained);
+/// <summary>Counts that rise while traced requests are slow, while their spans don't say why, and while the run fails.</summary>
+internal readonly record struct SlowSigns(long Slow, long Unexplained, long Failing);
 
 /// <summary>What is known at the end of a run. Times are run times in seconds.</summary>
 internal sealed record Observations(ImmutableArray<ServiceView> Services, ImmutableArray<RequestPath> Requests)

@@ -32,6 +32,16 @@ internal sealed record Trouble
     /// <summary>Gets the p99 of how long Orca's own work waited.</summary>
     public double OrcaDelay { get; init; }
 
+    /// <summary>Returns whether a run that goes on is too slow in an interval, and would fail if it ended there.</summary>
+    public static bool IsLikely(RunInterval interval, TimeSpan slowFrom)
+    {
+        var slowest = interval.Detail?.Traces.Max(request => (TimeSpan?)request.Time);
+        var limits = interval.Thresholds.Where(threshold => threshold.Unit is "ms" or "/s").ToList();
+        var isStuck = interval.Total is { Response: null, Started: > 0 };
+        var fails = limits is [] ? slowest >= 3 * slowFrom : slowest >= slowFrom && limits.Exists(limit => !limit.Passed);
+        return isStuck || (fails && interval.To.TotalSeconds > ColdSeconds);
+    }
+
     public static Trouble? Of(RunReport report)
     {
         var failed = report.Thresholds.Where(threshold => !threshold.Passed).ToList();

@@ -33,9 +33,10 @@ public sealed class QueryListenersTests
         Assert.All(Read(fields => Fuzz.Mutate(random, fields, "99999999999")), span => Assert.True(span.Length >= 0)));
 
     [Theory]
-    [InlineData(100, "")]
-    [InlineData(5_000, "2 off, 32 on, 34 off, 40 on, 55 off")]
-    public void Next_OneSlowRequest_BusyListenersAreOnOnlyThenAndForMoments(int events, string expected)
+    [InlineData(100, 0, "")]
+    [InlineData(5_000, 0, "5 off, 35 on, 37 off, 40 on, 43 off")]
+    [InlineData(5_000, 1, "5 off, 35 on, 37 off, 40 on, 55 off")]
+    public void Next_RequestsTurnSlow_BusyListenersStayOnOnlyIfTheRunFails(int events, int failing, string expected)
     {
         var (schedule, isOn, changes) = (new ListenerSchedule(), true, new List<string>());
         for (var second = 1; second < 60; second++)
@@ -45,17 +46,15 @@ public sealed class QueryListenersTests
                 schedule.CountEvent();
             }
 
-            if (schedule.Next(second, slow: second >= 40 ? 1 : 0) is { } next)
+            if (schedule.Next(second, second >= 40 ? new(Slow: second, Unexplained: 0, failing) : default) is { } next)
             {
                 isOn = next;
                 changes.Add($"{second} {(isOn ? "on" : "off")}");
-                if (isOn)
-                {
-                    schedule.SwitchedOn(second);
-                }
+                schedule.Switched(second);
+                Assert.Null(schedule.WereOn(second - 0.5, second + 0.5));
             }
 
-            Assert.Equal(isOn, schedule.Covers(second, second + 0.5));
+            Assert.Equal(isOn, schedule.WereOn(second, second + 0.5));
         }
 
         Assert.Equal(expected, string.Join(", ", changes));
