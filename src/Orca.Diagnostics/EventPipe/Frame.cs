@@ -103,7 +103,7 @@ internal sealed partial record Frame(string Type, string Method)
         if (own is null && isOfPool && isNative && inner.Exists(frame => frame.WaitsForTask))
         {
             var caller = inner.Find(frame => !frame.IsIn(Basics)) is { } by ? $"called by {by.Name}" : "without a frame of its own";
-            return new(ThreadActivity.Blocked, $"Code {caller}", "Task.Wait", 1);
+            return new(ThreadActivity.Blocked, $"Code {caller}", "Task.Wait", 1) { IsOfLibrary = true };
         }
 
         if (own is null && (!isOfPool || inner.TrueForAll(frame => frame.IsIn(Basics))))

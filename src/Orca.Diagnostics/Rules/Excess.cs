@@ -89,6 +89,8 @@ internal sealed class Excess
         return slow.Count < MinRequests || pieces is [] ? null : new(requests, pieces, matters);
     }
 
+    public bool Overlaps(RequestPath request) => request.End > From && request.Start < To;
+
     /// <summary>Takes time out of the pieces.</summary>
     /// <param name="explained">Returns the seconds of a piece that the rule explains.</param>
     public List<Piece> Claim(Func<Piece, double> explained)

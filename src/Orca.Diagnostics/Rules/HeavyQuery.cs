@@ -33,7 +33,7 @@ internal sealed record HeavyQuery(Place Place, string Text)
         // The other queries get their part of the processor time first.
         double Runs(PathStep step) => step.Place == query.Key ? step.Count : step.Count / 2.0;
 
-        var runs = excess.Requests.Where(request => request.End > excess.From && request.Start < excess.To)
+        var runs = excess.Requests.Where(excess.Overlaps)
             .Sum(request => request.Weight * request.Steps.Where(step => step.Place.Kind == StepKind.Query).Sum(Runs));
         var least = Math.Max(0.15, LeastProcessorTime * runs / (excess.To - excess.From));
         var database = Mean(Signal.DatabaseCpu);

@@ -22,6 +22,8 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
             .Select(capture => FindNativeWaits(capture, service)),
     ];
 
+    private bool? _computesTooLong;
+
     public ServiceView Service => service;
 
     /// <summary>Gets the method that takes much of the service's processor time, other than by starting I/O, or null.</summary>
@@ -82,7 +84,7 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
             && (!service.Has(Signal.Cpu) || service.Total(Signal.Cpu, excess.From, excess.To) >= excess.Left(IsOwn) / 4);
 
         // At a low rate, stacks meet few requests. The processor time then has to cover most of their own time.
-        var own = excess.Requests.Where(request => request.End > excess.From && request.Start < excess.To)
+        var own = excess.Requests.Where(excess.Overlaps)
             .Sum(request => request.Weight * request.OwnTime) / (excess.To - excess.From);
         computes |= Mean(Signal.Cpu) >= 0.6 * own && Busiest(ThreadActivity.Running)?.Count >= 0.35 * own;
         var pieces = excess.Claim(piece =>
@@ -114,7 +116,7 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
                 ? " On a full machine, that includes waiting for a processor. Send the metric process.cpu.time to tell."
                 : "";
             return new(
-                text + method + doubt,
+                text + method + DescribeEndpoint(busy) + doubt,
                 [DescribeRunning(busy), waiting >= 0.5 ? $"On average, {Count(waiting, "thread")} waited for a processor." : null],
                 service.Has(Signal.EventLoop) ? Signal.EventLoop : Signal.Cpu)
             {
@@ -166,7 +168,7 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
             if (AreCollectionsInduced)
             {
                 var collector = service.Captures.Select(capture => capture.Collector).LastOrDefault(name => name is not null);
-                reason = $" It calls GC.Collect{(collector is null ? "" : $" in {collector}")}.";
+                reason = collector is null ? $" It calls GC.Collect.{DescribeEndpoint()}" : $" It calls GC.Collect in {collector}.";
             }
 
             return new(
@@ -201,7 +203,7 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
             var holder = Busiest(ThreadActivity.Blocked) is { } blocked && blocked.Method == busy?.Method ? blocked : null;
             return new(
                 $"Requests waited for a lock in {busy?.Method ?? service.Name}: {Count(waiters, "thread")} on average"
-                + (longest is null ? "." : $", for up to {Time(longest.Value)}."),
+                + (longest is null ? "." : $", for up to {Time(longest.Value)}.") + DescribeEndpoint(busy),
                 [holder is null ? null : $"That method also waits in {holder.Call}.", holdsPool ? DescribePool(claim) : null],
                 Signal.LockWait,
                 Signal.Threads);
@@ -222,6 +224,7 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
             var text = busy is null
                 ? $"The thread pool of {service.Name} was starved."
                 : $"{busy.Method} blocks {Count(busy.Count, "thread")} of the thread pool in {call}.";
+            text += DescribeEndpoint(busy);
             return new($"{text} {DescribePool(claim)}".TrimEnd(), [], Signal.Threads) { StartsWithName = busy is not null };
         });
     }
@@ -314,6 +317,22 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
         return holders[true].Sum(request => request.Weight * request.Held) <= holders[false].Sum(request => request.Weight * request.Held);
     }
 
+    // ASP.NET Core compiles its call of an action, and a short action is inlined there. No stack then has a method of the service.
+    private string DescribeEndpoint(BusyThreads? busy = null)
+    {
+        var requests = excess.Requests.Where(request => request.HasSpans && excess.Overlaps(request)).ToList();
+        if (busy is { IsOfLibrary: false } || requests is [])
+        {
+            return "";
+        }
+
+        var endpoint = requests.Largest(request => request.Endpoint, OwnTime);
+        return endpoint.Sum(OwnTime) > 0.6 * requests.Sum(OwnTime) ? $" The service's code takes longest in {endpoint.Key}." : "";
+
+        double OwnTime(RequestPath request) =>
+            request.Weight * request.Steps.Where(step => step.Place.IsOwn && step.Place.IsIn(service)).Sum(step => step.Time);
+    }
+
     private string? DescribePool(Claim claim)
     {
         var (least, most) = (service.Min(Signal.Threads, claim.From - 2, claim.To), claim.Max(service, Signal.Threads));
@@ -391,10 +410,27 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
 
     private bool IsOutOfCpu(Piece piece)
     {
-        // On a full machine, the service has to be the main user, or a large one with a busy method.
+        // On a full machine, the service has to be the main user, a large one with a busy method, or too slow on an idle one too.
         var (used, others) = (piece.Mean(service, Signal.Cpu), piece.Mean(service, Signal.OthersCpu));
         return (IsLoopFull(piece) && !(used < LeastCpuOfLoop)) || used >= 0.8 * Processors
-            || (LacksProcessors(piece) && (used > others || (used > others / 2 && BusyMethod is not null)));
+            || (LacksProcessors(piece) && (used > others || (used > others / 2 && BusyMethod is not null)))
+            || (LacksProcessors(piece) && (_computesTooLong ??= ComputesTooLong()));
+    }
+
+    // Waiting for a processor adds nothing to the processor time of a request, so that shows what the request takes at best.
+    private bool ComputesTooLong()
+    {
+        var inside = excess.Whole.FindAll(piece => piece.IsIn(service) && piece.Kind != StepKind.BeforeServer);
+        if (inside.FindAll(IsOwn) is not [_, ..] own || own.Sum(piece => piece.Size) < 0.35 * inside.Sum(piece => piece.Size))
+        {
+            return false;
+        }
+
+        var endpoint = own.Largest(piece => piece.Request.Endpoint, piece => piece.Size).Key;
+        var requests = excess.Requests.Where(request => request.Endpoint == endpoint && excess.Overlaps(request));
+        var share = Busiest(ThreadActivity.Running)?.Count / Threads(ThreadActivity.Running);
+        return ShareOfOwnTime(ThreadActivity.Running) >= 0.4 && share >= 0.5
+            && share * service.Total(Signal.Cpu, excess.From, excess.To) >= excess.Matters * requests.Sum(request => request.Weight);
     }
 
     private bool IsMachineShort(Piece piece) => (LacksProcessors(piece) || IsLoopFull(piece)) && !IsOutOfCpu(piece);

@@ -22,7 +22,7 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
             return floods.Count > 0 && Count(step => step.Count >= 10 && floods.Contains(step.Place)) >= 0.6 * Count(_ => true);
 
             double Count(Func<PathStep, bool> counts) => excess.Requests
-                .Where(request => request.End > excess.From && request.Start < excess.To)
+                .Where(excess.Overlaps)
                 .Sum(one => one.Weight * one.Steps.Sum(step => step.Place.Kind == StepKind.Query && counts(step) ? step.Count : 0));
         }
     }

@@ -54,6 +54,22 @@ public sealed class DiagnoserTests
         new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Prices.Find", "", 6)] }
             .Slow(Before, 1).Slow(After, 0.3).OnFullMachine(waiting: 5).With((Signal.Cpu, used), (Signal.OthersCpu, 2 - used)));
 
+    [Theory]
+    [InlineData(0.01, "cpu")]
+    [InlineData(0.3, "machine")]
+    public void Diagnose_SmallShareOfAFullMachine_IsTheCauseIfItsProcessorTimeBreaksTheLimit(double limit, string kind) => AssertOnly(
+        kind,
+        "",
+        new ImaginedRun { From = 0, Limit = limit, Stacks = [new(ThreadActivity.Running, "Scans.Latest", "", 6)] }
+            .Slow(Before, 1).Slow(After, 0.3).OnFullMachine(waiting: 5).With((Signal.Cpu, 0.4), (Signal.OthersCpu, 1.6)));
+
+    [Fact]
+    public void Diagnose_ActionIsInlined_NamesItsEndpoint() => AssertOnly(
+        "cpu",
+        "takes longest in POST /checkout.",
+        new ImaginedRun { Stacks = [new(ThreadActivity.Running, "SyncObjectResultExecutor.Execute", "", 2) { IsOfLibrary = true }] }
+            .Slow(Before, 1).Slow(After, 0.1).With((Signal.Cpu, 1.9)));
+
     [Fact]
     public void Diagnose_BusyProcessorsThatDelayNobody_NamesTheQuery() =>
         AssertOnly("slow-query", "SELECT a", new ImaginedRun().Slow(Query, 0.8, every: 25).With((Signal.Cpu, 1.7)));
