@@ -21,7 +21,7 @@ internal sealed partial record Frame(string Type, string Method)
     [
         "System.", "Microsoft.", "Internal.", "Interop", "dynamicClass", "Npgsql", "MySql", "Oracle.", "MongoDB.", "StackExchange.",
         "Dapper.", "Newtonsoft.", "Google.", "Grpc.", "Polly", "Serilog.", "NLog.", "OpenTelemetry.", "Azure.", "Amazon.",
-        "Castle.", "SQLitePCL.", "Pomelo.", "Microting.", "ILStubClass",
+        "Castle.", "SQLitePCL.", "Pomelo.", "Microting.", "RESPite.", "Pipelines.Sockets.", "ILStubClass",
     ];
 
     private static readonly string[] WaitingTypes =

@@ -69,13 +69,18 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
             return (SpanKind.Query, TargetText.Query(query, Read(SystemKeys), Read(CollectionKeys)));
         }
 
+        // MySqlConnector adds its attributes only once it has a connection.
+        if (span is { Name: Open, Kind: ActivityKind.Client } && Read(AddressKeys) is null)
+        {
+            return (SpanKind.Connection, "getting a connection");
+        }
+
         if (Read(SystemKeys) is { } system)
         {
             // The operation comes first, as in "CONNECT shop" and "pg.connect". The rest can be any name.
             return span.Name.Split(' ')[0].Split('.', '-')[^1].ToUpperInvariant() switch
             {
                 "CONNECT" => (SpanKind.Query, Connecting),
-                _ when span.Name == Open => (SpanKind.Connection, "getting a connection"),
                 _ when span.Name == "transaction" => (SpanKind.Transaction, ""),
                 _ => (SpanKind.Query, TargetText.Query(span.Name, system)),
             };

@@ -49,6 +49,7 @@ internal static class Causes
         var heavy = isFlooded ? null : resources.Select(rules => HeavyQuery.Find(excess, rules)).OfType<HeavyQuery>().FirstOrDefault();
         var machine = new Suspect(Kinds.Machine, [], claim => DescribeMachine(claim, resources));
         List<Suspect> suspects = [.. resources.Select(rules => rules.Cpu()), machine];
+        var unpooled = spans.Unpooled();
         machine.Pieces.AddRange(resources.SelectMany(rules => rules.Machine()));
         suspects.AddRange(resources.Select(rules => rules.Gc()));
         suspects.AddRange(resources.Select(rules => rules.Lock()));
@@ -60,7 +61,7 @@ internal static class Causes
         var consequences = suspects.FindAll(suspect => suspect.Kind is Kinds.Cpu or Kinds.Machine or Kinds.DatabasePool
             || (suspect.Kind == Kinds.Gc && resources.Exists(rules => rules.CollectsForQueries)));
         var (many, slow) = (spans.ManyQueries(), spans.SlowQuery(heavy));
-        suspects.AddRange(many, slow, spans.Downstream(), spans.Wait());
+        suspects.AddRange(many, slow, spans.Downstream(), unpooled, spans.Wait());
         machine.Pieces.AddRange(spans.Jitters());
         foreach (var consequence in isFlooded || heavy is not null ? consequences : [])
         {

@@ -117,9 +117,9 @@ internal sealed class Excess
     {
         var warm = hasColdOnes ? from : Math.Max(from, requests.Min(request => request.End));
         var later = requests.FindAll(request => request.Start >= warm);
-        if (later.Count < MinRequests)
+        if (later.Count < Math.Max(MinRequests, requests.Count(request => request.Start >= from) / 2))
         {
-            // A first response that takes the whole run is more than a cold start.
+            // A first response that takes most of the run is more than a cold start.
             later = requests.FindAll(request => request.Start >= from);
         }
 

@@ -37,13 +37,12 @@ internal sealed record HeavyQuery(Place Place, string Text)
             .Sum(request => request.Weight * request.Steps.Where(step => step.Place.Kind == StepKind.Query).Sum(Runs));
         var least = Math.Max(0.15, LeastProcessorTime * runs / (excess.To - excess.From));
         var database = Mean(Signal.DatabaseCpu);
-        if (database >= Math.Max(least, Math.Max(Mean(Signal.Cpu), Mean(Signal.OthersCpu) / 3)))
+        var isReading = rules.QueryingShare >= 0.6 && Mean(Signal.Cpu) >= least && rules.IsComputing;
+        if (database >= Math.Max(least, isReading ? Mean(Signal.Cpu) / 2 : Math.Max(Mean(Signal.Cpu), Mean(Signal.OthersCpu) / 3)))
         {
             return new(query.Key, $"The database took {Count(database, "processor")} of this machine.");
         }
 
-        return rules.QueryingShare >= 0.6 && Mean(Signal.Cpu) >= least && rules.IsComputing
-            ? new(query.Key, $"{service.Name} itself computed for it, with {Count(Mean(Signal.Cpu), "processor")}.")
-            : null;
+        return isReading ? new(query.Key, $"{service.Name} itself computed for it, with {Count(Mean(Signal.Cpu), "processor")}.") : null;
     }
 }

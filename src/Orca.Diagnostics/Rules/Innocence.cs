@@ -18,9 +18,8 @@ internal sealed class Innocence(Excess excess, IReadOnlyList<ServiceView> servic
         (Kinds.Lock, InAll(service => Max(service, Signal.LockWait) < Math.Min(Small, excess.Matters / 2)
             && !Shows(service, ThreadActivity.Locked))),
         (Kinds.Threads, InAll(service => Max(service, Signal.ThreadQueue) < 3 && !Shows(service, ThreadActivity.Blocked))),
-        (Kinds.DatabasePool, Has(StepKind.Connection)
-            ? IsShort(place => place.Kind == StepKind.Connection)
-            : InAll(service => service.Has(Signal.DatabaseSize) && !(Max(service, Signal.DatabaseWaiters) > 0))),
+        (Kinds.DatabasePool, IsShort(place => place is { Kind: StepKind.Connection } or { Name: TargetSpan.Connecting })
+            && (Has(StepKind.Connection) || InAll(one => one.Has(Signal.DatabaseSize) && !(Max(one, Signal.DatabaseWaiters) > 0)))),
         (Kinds.HttpPool, IsShort(place => place.Kind == StepKind.CallQueue)
             && InAll(service => SpanRules.ShowsHttpPool(service) && !(Max(service, Signal.HttpWaiters) >= Small))),
         (Kinds.ManyQueries, HasSpans && Has(StepKind.Query)

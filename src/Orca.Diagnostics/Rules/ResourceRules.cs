@@ -22,8 +22,6 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
             .Select(capture => FindNativeWaits(capture, service)),
     ];
 
-    private bool? _computesTooLong;
-
     public ServiceView Service => service;
 
     /// <summary>Gets the method that takes much of the service's processor time, other than by starting I/O, or null.</summary>
@@ -87,8 +85,14 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
         var own = excess.Requests.Where(excess.Overlaps)
             .Sum(request => request.Weight * request.OwnTime) / (excess.To - excess.From);
         computes |= Mean(Signal.Cpu) >= 0.6 * own && Busiest(ThreadActivity.Running)?.Count >= 0.35 * own;
+        var isTooLong = ComputesTooLong();
         var pieces = excess.Claim(piece =>
         {
+            if (isTooLong && piece.IsIn(service))
+            {
+                return piece.Place.IsOwn ? piece.Time : Queueing(piece);
+            }
+
             if (!(piece.IsIn(service) || WaitsForLoopAfterCall(piece)) || IsCollecting(piece))
             {
                 return 0;
@@ -115,8 +119,11 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
             var doubt = service.Has(Signal.EventLoop) && !service.Has(Signal.Cpu)
                 ? " On a full machine, that includes waiting for a processor. Send the metric process.cpu.time to tell."
                 : "";
+            var garbage = claim.Mean(service, Signal.GcPause) is >= 0.1 and var paused
+                ? $" Garbage collection paused it for {Share(paused)} of the time.{DescribeGarbage()}"
+                : "";
             return new(
-                text + method + DescribeEndpoint(busy) + doubt,
+                text + method + DescribeEndpoint(busy) + garbage + doubt,
                 [DescribeRunning(busy), waiting >= 0.5 ? $"On average, {Count(waiting, "thread")} waited for a processor." : null],
                 service.Has(Signal.EventLoop) ? Signal.EventLoop : Signal.Cpu)
             {
@@ -160,21 +167,10 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
         {
             var longest = service.PausesIn(claim.From, claim.To).Max(pause => (double?)pause.Length);
             var (least, most) = (service.Min(Signal.Heap, 0, claim.From + 1), claim.Max(service, Signal.Heap));
-            var allocations = _captures.SelectMany(capture => capture.Allocations).ToList();
-            var type = allocations is [] ? null : allocations.Largest(allocation => allocation.Type, allocation => allocation.Bytes);
-            var method = type?.Largest(allocation => allocation.Method, allocation => allocation.Bytes).Key;
-            var large = service.Reasons.GetValueOrDefault(Signal.GcPause) == "AllocLarge" ? " Large objects set it off." : "";
-            var reason = type is null ? large : $"{large} It allocates mostly {type.Key}{(method is [_, ..] ? $", in {method}" : "")}.";
-            if (AreCollectionsInduced)
-            {
-                var collector = service.Captures.Select(capture => capture.Collector).LastOrDefault(name => name is not null);
-                reason = collector is null ? $" It calls GC.Collect.{DescribeEndpoint()}" : $" It calls GC.Collect in {collector}.";
-            }
-
             return new(
                 $"Garbage collection paused {service.Name} for {Share(claim.Mean(service, Signal.GcPause))} of the time"
                 + (longest is null ? "." : $", up to {Time(longest.Value)} at once.")
-                + reason,
+                + DescribeGarbage(),
                 [
                     most > 1.5 * least ? $"The heap grew from {Bytes(least!.Value)} to {Bytes(most)}." : null,
                     service.Has(Signal.Allocated) ? $"It allocated {Bytes(claim.Mean(service, Signal.Allocated))} a second." : null,
@@ -317,6 +313,21 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
         return holders[true].Sum(request => request.Weight * request.Held) <= holders[false].Sum(request => request.Weight * request.Held);
     }
 
+    private string DescribeGarbage()
+    {
+        if (AreCollectionsInduced)
+        {
+            var collector = service.Captures.Select(capture => capture.Collector).LastOrDefault(name => name is not null);
+            return collector is null ? $" It calls GC.Collect.{DescribeEndpoint()}" : $" It calls GC.Collect in {collector}.";
+        }
+
+        var allocations = _captures.SelectMany(capture => capture.Allocations).ToList();
+        var type = allocations is [] ? null : allocations.Largest(allocation => allocation.Type, allocation => allocation.Bytes);
+        var method = type?.Largest(allocation => allocation.Method, allocation => allocation.Bytes).Key;
+        var large = service.Reasons.GetValueOrDefault(Signal.GcPause) == "AllocLarge" ? " Large objects set it off." : "";
+        return type is null ? large : $"{large} It allocates mostly {type.Key}{(method is [_, ..] ? $", in {method}" : "")}.";
+    }
+
     // ASP.NET Core compiles its call of an action, and a short action is inlined there. No stack then has a method of the service.
     private string DescribeEndpoint(BusyThreads? busy = null)
     {
@@ -410,11 +421,10 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
 
     private bool IsOutOfCpu(Piece piece)
     {
-        // On a full machine, the service has to be the main user, a large one with a busy method, or too slow on an idle one too.
+        // On a full machine, the service has to be the main user, or a large one with a busy method.
         var (used, others) = (piece.Mean(service, Signal.Cpu), piece.Mean(service, Signal.OthersCpu));
         return (IsLoopFull(piece) && !(used < LeastCpuOfLoop)) || used >= 0.8 * Processors
-            || (LacksProcessors(piece) && (used > others || (used > others / 2 && BusyMethod is not null)))
-            || (LacksProcessors(piece) && (_computesTooLong ??= ComputesTooLong()));
+            || (LacksProcessors(piece) && (used > others || (used > others / 2 && BusyMethod is not null)));
     }
 
     // Waiting for a processor adds nothing to the processor time of a request, so that shows what the request takes at best.
@@ -428,9 +438,14 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
 
         var endpoint = own.Largest(piece => piece.Request.Endpoint, piece => piece.Size).Key;
         var requests = excess.Requests.Where(request => request.Endpoint == endpoint && excess.Overlaps(request));
-        var share = Busiest(ThreadActivity.Running)?.Count / Threads(ThreadActivity.Running);
-        return ShareOfOwnTime(ThreadActivity.Running) >= 0.4 && share >= 0.5
-            && share * service.Total(Signal.Cpu, excess.From, excess.To) >= excess.Matters * requests.Sum(request => request.Weight);
+        var (running, paused) = (Threads(ThreadActivity.Running), Mean(Signal.GcPause));
+        var share = Busiest(ThreadActivity.Running)?.Count / running;
+        var computed = share * (1 - paused) * service.Total(Signal.Cpu, excess.From, excess.To);
+
+        // A request that awaits in between queues for a thread, behind the others that compute.
+        var fillsPool = running >= Processors && Mean(Signal.ThreadQueue) >= 2;
+        return (ShareOfOwnTime(ThreadActivity.Running) >= 0.5 || fillsPool) && share >= 0.5 && paused < 0.5
+            && !AreCollectionsInduced && !IsPoolHeld && computed >= excess.Matters * requests.Sum(request => request.Weight);
     }
 
     private bool IsMachineShort(Piece piece) => (LacksProcessors(piece) || IsLoopFull(piece)) && !IsOutOfCpu(piece);

@@ -152,6 +152,23 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
             return new($"{what} to {call.Key.Name} was slow. {DescribeShare(call)}{doubt}", [DescribeUsual(call)], Signal.HttpCalls);
         });
 
+    /// <summary>Claims the opening of connections that no pool keeps. That is a fault of the service on any machine.</summary>
+    public Suspect Unpooled()
+    {
+        static bool Opens(PathStep step) => step.Place is { Kind: StepKind.Query, Name: TargetSpan.Connecting };
+
+        // A pool that grows opens connections too, but then it has them.
+        var kept = services.Sum(service => service.Max(Signal.DatabaseUsed, 0, excess.To + 1) ?? double.PositiveInfinity);
+        var endpoints = from request in excess.Requests
+                        group request by request.Endpoint into endpoint
+                        let opening = endpoint.Where(request => request.Steps.Any(Opens)).Sum(request => request.Weight)
+                        where opening >= Math.Max(3 * kept, 0.8 * endpoint.Sum(request => request.Weight))
+                        select endpoint.Key;
+        var unpooled = endpoints.ToHashSet();
+        var pieces = excess.Claim(piece => Opens(piece.Step) && unpooled.Contains(piece.Request.Endpoint) ? piece.Time : 0);
+        return new(Kinds.Wait, pieces, claim => Waits.Describe(claim, excess, Find(pieces[0])));
+    }
+
     /// <summary>Claims the one place that has most of the rest.</summary>
     public Suspect Wait()
     {

@@ -17,7 +17,8 @@ internal static class Waits
         if (typical.Kind == StepKind.Query || (typical.Kind == StepKind.Connection && service?.Has(Signal.DatabaseOpened) == true
             && claim.Mean(service, Signal.DatabaseOpened) * (claim.To - claim.From) >= claim.Pieces.Count / 2.0))
         {
-            return new($"{spent} in opening a connection to the database.", ["Check that pooling is on."]);
+            return new(
+                $"{spent} in opening a connection to the database.", ["Check that pooling is on, and that requests share a data source."]);
         }
 
         if (typical.Kind == StepKind.BeforeServer)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Model;
 using Orca.TestKit;
@@ -27,6 +28,11 @@ public sealed class QueryListenersTests
     public void Take_BothListenersAndALateOpening_GiveEachStepOnce() => Assert.Equal(
         ["0-11 getting a connection", "11-50 SELECT ?", "60-70 SELECT ?"],
         Read(fields => fields).Select(span => $"{span.Start % 100}-{span.End % 100} {span.Name}"));
+
+    [Fact]
+    public void From_OpeningThatGotNoConnection_IsNoCall() => Assert.Equal(
+        SpanKind.Connection,
+        TargetSpan.From("shop", new("t", "s", "p", "Open", ActivityKind.Client, default, default, new Dictionary<string, string>())).Kind);
 
     [Fact]
     public void Fuzz_Fields_GiveSpansInOrder() => Fuzz.Run(200, random =>

@@ -70,6 +70,35 @@ public sealed class DiagnoserTests
         new ImaginedRun { Stacks = [new(ThreadActivity.Running, "SyncObjectResultExecutor.Execute", "", 2) { IsOfLibrary = true }] }
             .Slow(Before, 1).Slow(After, 0.1).With((Signal.Cpu, 1.9)));
 
+    [Theory]
+    [InlineData(0.3, "cpu")]
+    [InlineData(0.7, "gc")]
+    public void Diagnose_MethodComputesAndAllocates_NamesTheLargerPartAndTheGarbage(double paused, string kind) => AssertOnly(
+        kind,
+        "Offer, in Cache.Add",
+        new ImaginedRun { From = 0, Limit = 0.01, Stacks = [new(ThreadActivity.Running, "Cache.Add", "", 6)] }
+            .Slow(After, 0.3).With((Signal.Cpu, 1.9), (Signal.GcPause, paused)));
+
+    [Theory]
+    [InlineData(4, "wait")]
+    [InlineData(400, "machine")]
+    public void Diagnose_EachRequestConnectsOnAFullMachine_SaysSoUnlessThePoolGrows(int connections, string kind)
+    {
+        var opening = Query with { Name = TargetSpan.Connecting };
+        var diagnosis = new ImaginedRun { From = 0, Limit = 0.05, Called = [opening] }.Slow(opening, 0.2).Slow(Before, 0.05)
+            .OnFullMachine(waiting: 3).With((Signal.DatabaseUsed, connections)).Diagnose();
+
+        Assert.Equal(kind, diagnosis.Causes[0].Kind);
+        Assert.DoesNotContain("database-pool", diagnosis.RuledOut);
+    }
+
+    [Fact]
+    public void Diagnose_DatabaseComputesAsMuchAsItsDriver_NamesTheDatabase() => AssertOnly(
+        "slow-query",
+        "The database took 0.3 processors",
+        new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Shows.List", "", 0.3) { IsQuerying = true }] }
+            .Slow(Query, 0.6).OnFullMachine(1).With((Signal.Cpu, 0.3), (Signal.DatabaseCpu, 0.3)));
+
     [Fact]
     public void Diagnose_BusyProcessorsThatDelayNobody_NamesTheQuery() =>
         AssertOnly("slow-query", "SELECT a", new ImaginedRun().Slow(Query, 0.8, every: 25).With((Signal.Cpu, 1.7)));
@@ -293,6 +322,10 @@ public sealed class DiagnoserTests
     [Fact]
     public void Diagnose_FirstResponseComesAfterTheLastRequest_NamesTheQuery() =>
         AssertOnly("many-queries", "400 times", new ImaginedRun { From = 0 }.Slow(Query, 21, count: 400));
+
+    [Fact]
+    public void Diagnose_FirstResponseComesLate_CountsTheRequestsBeforeIt() => AssertOnly(
+        "slow-query", "SELECT a", new ImaginedRun { From = 0 }.Slow(Query, number => 15 - ((double)number / Rate)));
 
     [Fact]
     public void Diagnose_HalfAProcessorIsFull_NamesItOrDoesNotRuleItOut()
