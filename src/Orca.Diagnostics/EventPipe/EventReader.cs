@@ -48,7 +48,7 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
         source.Process();
         if (source.EventsLost > 0)
         {
-            model.NoteLoss($"{feed.Name} had more events than Orca could read, and dropped some.");
+            model.NoteLoss($"{feed.Name} dropped some events: there were too many, or a query had more than about 30,000 characters.");
         }
     }
 

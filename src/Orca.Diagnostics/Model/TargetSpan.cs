@@ -70,7 +70,7 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
         }
 
         // MySqlConnector adds its attributes only once it has a connection.
-        if (span is { Name: Open, Kind: ActivityKind.Client } && Read(AddressKeys) is null)
+        if (span.Name == Open && (span.Kind == ActivityKind.Client || Read(SystemKeys) is not null) && Read(AddressKeys) is null)
         {
             return (SpanKind.Connection, "getting a connection");
         }

@@ -32,7 +32,8 @@ internal static partial class TargetText
 
         var tokens = system switch
         {
-            "postgresql" or "mssql" or "microsoft.sql_server" or "sqlite" or "oracle" or "oracle.db" => StandardToken(),
+            "postgresql" or "oracle" or "oracle.db" => StandardToken(),
+            "mssql" or "microsoft.sql_server" or "sqlite" => BracketToken(),
             "mysql" or "mariadb" or "tidb" => MySqlToken(),
             _ when system is "mongodb" || text.AsSpan().TrimStart() is ['{' or '[', ..] => DocumentToken(),
             _ => OtherToken(),
@@ -44,6 +45,7 @@ internal static partial class TargetText
             _ => "?",
         });
         masked = ValueList().Replace(Spaces().Replace(masked, " ").Trim(), "?, …");
+        masked = ParameterList().Replace(masked, "$1(…)");
         if (collection is not null && masked is ['{' or '[', ..])
         {
             return Clean($"{Name(collection)} {masked}");
@@ -91,6 +93,10 @@ internal static partial class TargetText
     [GeneratedRegex("""e'(?>[^'\\]|\\.?|'')*(?:'|\z)|n?'(?>[^']|'')*(?:'|\z)|(?<name>"[^"]*")|""" + NestedComment + Tokens, Options)]
     private static partial Regex StandardToken();
 
+    // A name in brackets can have a quote, which begins no literal.
+    [GeneratedRegex("""n?'(?>[^']|'')*(?:'|\z)|(?<name>"[^"]*"|\[(?>(?:[^\]]|\]\]){0,256})\])|""" + NestedComment + Tokens, Options)]
+    private static partial Regex BracketToken();
+
     [GeneratedRegex(EscapedStrings + @"(?<comment>\#[^\n]*)|" + Tokens, Options)]
     private static partial Regex MySqlToken();
 
@@ -104,6 +110,10 @@ internal static partial class TargetText
 
     [GeneratedRegex(@"\?(?: ?, ?\?){2,}")]
     private static partial Regex ValueList();
+
+    // EF Core and Dapper give each value of a list its own parameter.
+    [GeneratedRegex(@"\b(IN ?)\((?> ?[$@:]\w+ ?,?)+\)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex ParameterList();
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Spaces();

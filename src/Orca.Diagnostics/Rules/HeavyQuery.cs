@@ -9,7 +9,7 @@ namespace Orca.Diagnostics.Rules;
 internal sealed record HeavyQuery(Place Place, string Text)
 {
     // Any query fills the processors if it runs often enough. An ordinary one takes far less than this.
-    private const double LeastProcessorTime = 0.01;
+    private const double LeastProcessorTime = 0.01, LeastBytes = 1e6;
 
     public static HeavyQuery? Find(Excess excess, ResourceRules rules)
     {
@@ -37,7 +37,8 @@ internal sealed record HeavyQuery(Place Place, string Text)
             .Sum(request => request.Weight * request.Steps.Where(step => step.Place.Kind == StepKind.Query).Sum(Runs));
         var least = Math.Max(0.15, LeastProcessorTime * runs / (excess.To - excess.From));
         var database = Mean(Signal.DatabaseCpu);
-        var isReading = rules.QueryingShare >= 0.6 && Mean(Signal.Cpu) >= least && rules.IsComputing;
+        var makesGarbage = rules.CollectsForQueries && service.Total(Signal.Allocated, excess.From, excess.To) >= LeastBytes * runs;
+        var isReading = rules.QueryingShare >= 0.6 && (Mean(Signal.Cpu) >= least || makesGarbage) && rules.IsComputing;
         if (database >= Math.Max(least, isReading ? Mean(Signal.Cpu) / 2 : Math.Max(Mean(Signal.Cpu), Mean(Signal.OthersCpu) / 3)))
         {
             return new(query.Key, $"The database took {Count(database, "processor")} of this machine.");

@@ -331,18 +331,16 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
     // ASP.NET Core compiles its call of an action, and a short action is inlined there. No stack then has a method of the service.
     private string DescribeEndpoint(BusyThreads? busy = null)
     {
-        var requests = excess.Requests.Where(request => request.HasSpans && excess.Overlaps(request)).ToList();
-        if (busy is { IsOfLibrary: false } || requests is [])
-        {
-            return "";
-        }
-
-        var endpoint = requests.Largest(request => request.Endpoint, OwnTime);
-        return endpoint.Sum(OwnTime) > 0.6 * requests.Sum(OwnTime) ? $" The service's code takes longest in {endpoint.Key}." : "";
-
-        double OwnTime(RequestPath request) =>
-            request.Weight * request.Steps.Where(step => step.Place.IsOwn && step.Place.IsIn(service)).Sum(step => step.Time);
+        // Other endpoints are held up too, but some of their requests get through.
+        var endpoints = excess.Requests.Where(request => request.HasSpans && excess.Overlaps(request))
+            .GroupBy(request => request.Endpoint, OwnTime, (name, times) => (Name: name, Best: times.AtShare(0.1, time => time, _ => 1)))
+            .OrderByDescending(endpoint => endpoint.Best).ToList();
+        return busy is not { IsOfLibrary: false } && endpoints is [{ Best: >= 0.005 } first, .. var others]
+            && others.TrueForAll(other => first.Best > 3 * other.Best) ? $" The service's code takes longest in {first.Name}." : "";
     }
+
+    private double OwnTime(RequestPath request) =>
+        request.Steps.Where(step => step.Place.IsOwn && step.Place.IsIn(service)).Sum(step => step.Time);
 
     private string? DescribePool(Claim claim)
     {
@@ -399,9 +397,8 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
     {
         var requests = _captures.Average(capture => (double?)excess.Requests.Sum(request =>
         {
-            var own = request.Steps.Where(step => step.Place.IsOwn && step.Place.IsIn(service)).Sum(step => step.Time);
             var overlap = new Sample(request.Start, request.End, 0, 0).Overlap(capture.From - 0.5, capture.To + 0.5);
-            return overlap > 0 ? request.Weight * own * overlap / request.Time / (capture.To - capture.From + 1) : 0;
+            return overlap > 0 ? request.Weight * OwnTime(request) * overlap / request.Time / (capture.To - capture.From + 1) : 0;
         }));
         return requests > 0 && Threads(activity) >= 0.25 ? Math.Min(1, Threads(activity) / requests.Value) : 0;
     }

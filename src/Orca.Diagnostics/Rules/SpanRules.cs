@@ -119,7 +119,9 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
             var query = Main(claim);
             var isAlone = query.Sum(piece => piece.Size) >= 0.5 * claim.Pieces.Sum(piece => piece.Size);
             var what = isAlone ? "A query was slow" : "Several queries were slow, most of all";
-            return new($"{what}: \"{query.Key.Name}\". {DescribeShare(query)}", [DescribeUsual(query)]);
+            return new(
+                $"{what}: \"{query.Key.Name}\". {DescribeShare(query)}",
+                [DescribeUsual(query), "If the service works on each row while it reads them, that time can be included."]);
         });
 
     public Suspect Downstream() => new(

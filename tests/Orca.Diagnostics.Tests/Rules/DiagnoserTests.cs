@@ -76,7 +76,7 @@ public sealed class DiagnoserTests
     public void Diagnose_MethodComputesAndAllocates_NamesTheLargerPartAndTheGarbage(double paused, string kind) => AssertOnly(
         kind,
         "Offer, in Cache.Add",
-        new ImaginedRun { From = 0, Limit = 0.01, Stacks = [new(ThreadActivity.Running, "Cache.Add", "", 6)] }
+        new ImaginedRun { From = 0, Limit = 0.025, Stacks = [new(ThreadActivity.Running, "Cache.Add", "", 6)] }
             .Slow(After, 0.3).With((Signal.Cpu, 1.9), (Signal.GcPause, paused)));
 
     [Theory]
@@ -326,6 +326,13 @@ public sealed class DiagnoserTests
     [Fact]
     public void Diagnose_FirstResponseComesLate_CountsTheRequestsBeforeIt() => AssertOnly(
         "slow-query", "SELECT a", new ImaginedRun { From = 0 }.Slow(Query, number => 15 - ((double)number / Rate)));
+
+    [Fact]
+    public void Diagnose_RowsMakeGarbageInAStarvedService_NamesTheQuery() => AssertOnly(
+        "slow-query",
+        "SELECT a",
+        new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Shows.List", "", 2) { IsQuerying = true }] }
+            .Slow(Before, 1).Slow(Query, 4).OnFullMachine(5).With((Signal.GcPause, 0.3), (Signal.Allocated, 50e6)));
 
     [Fact]
     public void Diagnose_HalfAProcessorIsFull_NamesItOrDoesNotRuleItOut()
