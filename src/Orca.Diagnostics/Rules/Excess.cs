@@ -125,6 +125,8 @@ internal sealed class Excess
 
         var isStuck = requests.Count(request => !request.HasSpans && request.Time >= 1) > requests.Count / 2
             && later.Count(request => request.HasSpans) < 10;
+        isStuck |= later is not [] && !later.Exists(request => request.HasSpans)
+            && requests.Exists(request => request.HasSpans && request.End > from + 1);
         return isStuck ? requests : later;
     }
 

@@ -335,6 +335,12 @@ public sealed class DiagnoserTests
             .Slow(Before, 1).Slow(Query, 4).OnFullMachine(5).With((Signal.GcPause, 0.3), (Signal.Allocated, 50e6)));
 
     [Fact]
+    public void Diagnose_OnlyTheFirstRequestsEnd_CountsTheirQueries() => AssertOnly(
+        "many-queries",
+        "query 400 times",
+        new ImaginedRun { From = 0, UnfinishedFrom = 1 }.Slow(Query, number => number < Rate ? 12 : 0.5, count: 400));
+
+    [Fact]
     public void Diagnose_HalfAProcessorIsFull_NamesItOrDoesNotRuleItOut()
     {
         var run = new ImaginedRun().Slow(Before, 2).With((Signal.Cpu, 0.5));
