@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Threading.Tasks.Sources;
 using Orca.Execution.Platform;
 
@@ -25,6 +26,7 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
     private Action? _onRead;
     private volatile State _state;
     private bool _isUsed;
+    private bool _wasLastAnswer;
     private long _lastRead;
     private long _sent;
     private IOException? _writeFailure;
@@ -92,6 +94,11 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
 
     private static HttpIOException NoAnswer() => new(HttpRequestError.ResponseEnded, "The server closed the connection without an answer.");
 
+    // RFC 9112, section 9.3. The handler would keep such a connection.
+    private static bool EndsConnection(ReadOnlySpan<byte> answer) =>
+        answer.StartsWith("HTTP/1.0"u8) && answer.IndexOf("\r\n\r\n"u8) is > 0 and var end
+        && !Encoding.Latin1.GetString(answer[..end]).Contains("keep-alive", StringComparison.OrdinalIgnoreCase);
+
     [SuppressMessage("Usage", "VSTHRD002", Justification = "Called when the task has completed.")]
     private void OnRead()
     {
@@ -142,7 +149,8 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         if (_state == State.Open)
         {
             _sent = time.GetTimestamp();
-            if (_isUsed && (bytes.StartsWith("POST "u8) || bytes.StartsWith("PATCH "u8)) && keepAlive.IsAboutToClose(time.GetElapsedTime(_lastRead, _sent)))
+            if (_isUsed && (bytes.StartsWith("POST "u8) || bytes.StartsWith("PATCH "u8))
+                && (_wasLastAnswer || keepAlive.IsAboutToClose(time.GetElapsedTime(_lastRead, _sent))))
             {
                 throw new KeepAliveException(wasSent: false);
             }
@@ -165,6 +173,7 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
 
             // After "100 Continue", the server has the request, so a close no longer crosses it.
             _isUsed = !bytes.StartsWith("HTTP/1.1 100"u8);
+            _wasLastAnswer = EndsConnection(bytes);
             _state = bytes.StartsWith("HTTP/1.1 101"u8) ? State.Upgraded : State.Open;
         }
 

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Text;
 using System.Threading.Tasks.Sources;
 using Orca.Execution.Connections;
 using Orca.Execution.Platform;
@@ -27,6 +28,22 @@ public class SingleSendStreamTests
 
         var close = await Assert.ThrowsAsync<KeepAliveException>(() => stream.WriteAsync("GET / HTTP/1.1"u8.ToArray(), Ct).AsTask());
         Assert.False(close.WasSent);
+    }
+
+    [Theory]
+    [InlineData("HTTP/1.0 200 OK\r\nContent-Length: 10\r\n\r\nkeep-alive", true)]
+    [InlineData("HTTP/1.0 204 OK\r\nConnection: Keep-Alive\r\n\r\n", false)]
+    [InlineData("HTTP/1.1 204 OK\r\n\r\n", false)]
+    public async Task Write_PostAfterAnAnswer_AvoidsAConnectionThatIsNotKept(string answer, bool isAvoided)
+    {
+        var connection = new Connection(new MemoryStream(Encoding.ASCII.GetBytes(answer)));
+        await using var stream = new SingleSendStream(connection, new(), TimeProvider.System);
+        await stream.WriteAsync("GET / HTTP/1.1"u8.ToArray(), Ct);
+        Assert.Equal(answer.Length, await stream.ReadAsync(new byte[100], Ct));
+
+        var failure = await Record.ExceptionAsync(() => stream.WriteAsync("POST / HTTP/1.1"u8.ToArray(), Ct).AsTask());
+
+        Assert.True(isAvoided ? failure is KeepAliveException { WasSent: false } : failure is null);
     }
 
     [Fact]
