@@ -48,8 +48,10 @@ start_spa() { serve log "$1" node "$kit/spa/server.mjs" "$1" "$(free_ports 1)"; 
 # The recorded visit goes on to open an issue in the new repository.
 stored_gitea() { sqlite3 data/gitea.db 'select owner_name, i.name from issue i join repository r on r.id = repo_id'; }
 
+# Two saves at the same moment find its database locked.
 start_fossil() {
-  local account
+  local account port
+  port="$(free_ports 1)"
   install_missing fossil
   export FOSSIL_HOME="$PWD"
   fossil init --admin-user boss notes.fossil >>log
@@ -57,10 +59,13 @@ start_fossil() {
     fossil user new "$account" '' "${password:?}" -R notes.fossil --user boss
     fossil user capabilities "$account" uv -R notes.fossil --user boss >>log
   done
-  serve log "$1" fossil server --localhost --nojail --port "$1" notes.fossil
+  serve log "$port" fossil server --localhost --nojail --port "$port" notes.fossil
+  serve log "$1" node "$kit/one-at-a-time.mjs" "$1" "$port"
 }
 
-stored_fossil() { sqlite3 notes.fossil 'select distinct user, title from ticket join ticketchng using (tkt_id) join event on objid = tkt_rid'; }
+stored_fossil() {
+  sqlite3 notes.fossil 'select distinct user, title from ticket join ticketchng using (tkt_id) join event on objid = tkt_rid'
+}
 
 start_radicale() {
   install_missing /usr/lib/python3/dist-packages/radicale=python3-radicale
@@ -72,8 +77,8 @@ start_radicale() {
 stored_radicale() { find notes -name .Radicale.props | cut -d / -f 3,4 | tr / '|'; }
 
 start_dokuwiki() {
-  install_missing php=php-cli '/usr/lib/php/*/xml.so=php-xml' /usr/share/php/phpseclib=php-phpseclib /usr/share/php/simplepie=libphp-simplepie \
-    /usr/share/php/random_compat=php-random-compat /usr/share/php-geshi=php-geshi
+  install_missing php=php-cli '/usr/lib/php/*/xml.so=php-xml' /usr/share/php/phpseclib=php-phpseclib \
+    /usr/share/php/simplepie=libphp-simplepie /usr/share/php/random_compat=php-random-compat /usr/share/php-geshi=php-geshi
   unpack dokuwiki libjs-jquery libjs-jquery-ui libjs-jquery-cookie
   echo "<?php define('DOKU_CONF', '$PWD/etc/dokuwiki/');" >usr/share/dokuwiki/inc/preload.php
   echo "<?php \$conf = ['useacl' => 1, 'updatecheck' => 0, 'savedir' => '$PWD/var/lib/dokuwiki/data'] + \$conf;" >etc/dokuwiki/local.php
@@ -97,7 +102,9 @@ start_mediawiki() {
   serve log "$1" php -d opcache.enable_cli=1 -S "127.0.0.1:$1" -t usr/share/mediawiki
 }
 
-stored_mediawiki() { sqlite3 -cmd '.timeout 9000' notes/my_wiki.sqlite 'select lower(actor_name), rc_id from recentchanges join actor on actor_id = rc_actor'; }
+stored_mediawiki() {
+  sqlite3 -cmd '.timeout 9000' notes/my_wiki.sqlite 'select lower(actor_name), rc_id from recentchanges join actor on actor_id = rc_actor'
+}
 
 start_adminer() {
   local account

@@ -39,12 +39,14 @@ public sealed class WebCallTests
 
         await site.VisitAsync((page, _) =>
         {
-            Assert.Equal(["a+b", "s", "1", "2"], [page.Query("code"), page.Query("state"), page.Json("['a.b'][0].id"), page.Json("['a.b'][*].id", "Café")]);
+            Assert.Equal(["a+b", "s", "1", "2"],
+                [page.Query("code"), page.Query("state"), page.Json("['a.b'][0].id"), page.Json("['a.b'][*].id", "Café")]);
             Assert.Equal("Café", page.EnsurePath("/notes/*").EnsureContent("Café").EnsureJson("ok", "false").Match("(Caf[^\"]+)"));
             Func<object>[] missing =
             [
                 () => page.Json("['a.b'][*].id", "Milk"), () => page.Query("x"), () => page.Header("X"), () => page.Match("(x)"),
-                () => page.EnsurePath("/*"), () => page.EnsureContent("Milk"), () => page.EnsureJson("ok", "true"), () => page.EnsureStatus(201),
+                () => page.EnsurePath("/*"), () => page.EnsureContent("Milk"), () => page.EnsureJson("ok", "true"),
+                () => page.EnsureStatus(201),
             ];
             Assert.All(missing, read => Assert.Throws<PageException>(read));
             return Task.CompletedTask;

@@ -3,7 +3,11 @@ const users = async username => ({ username, permissions: '*' });
 
 module.exports = {
   uiHost: '127.0.0.1',
-  adminAuth: { type: 'credentials', users, authenticate: async (name, password) => (password === process.env.PASSWORD ? users(name) : null) },
+  adminAuth: {
+    type: 'credentials',
+    users,
+    authenticate: async (name, password) => (password === process.env.PASSWORD ? users(name) : null),
+  },
   editorTheme: { tours: false },
   externalModules: { palette: { allowInstall: false } },
   logging: { console: { level: 'info', audit: true } },

@@ -128,7 +128,7 @@ internal static class PageRequest
     }
 }
 
-/// <summary>The response to a navigation. After a download or a response without content, it has no page, and the last one stays.</summary>
+/// <summary>The response to a navigation. After a download or a response without content, it has no page.</summary>
 internal sealed record Answer(int Status, PageSource? Page, HttpHeaders[] Headers, List<Uri> Addresses)
 {
     public string? Refresh => Headers[0].Text("Refresh");

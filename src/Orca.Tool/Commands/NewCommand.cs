@@ -6,6 +6,7 @@ using Orca.Hosting.Sources;
 using Orca.Tool.Output;
 using Orca.Tool.Recordings;
 using Orca.Tool.Requests;
+using Orca.Tool.Sources;
 
 namespace Orca.Tool.Commands;
 
@@ -40,7 +41,7 @@ internal sealed class NewCommand : ToolCommand
     private static Outcome<string> Write(string file, ParseResult parsed)
     {
         var from = parsed.Get(From) ?? DefaultUrl;
-        if ((NewFile.CheckProgram(file) ?? RecordedTest.RefuseOpenApi(from)) is { } unfit)
+        if ((NewFile.CheckProgram(file) ?? OpenApiDocument.Refuse(from)) is { } unfit)
         {
             return unfit;
         }
@@ -57,7 +58,10 @@ internal sealed class NewCommand : ToolCommand
 
         if (source.Requests is not { } run)
         {
-            return new Problem($"'--from {parsed.Get(From)}' is neither a URL nor a .http file.") { Advice = "Write it as https://localhost:5001/products or Shop.http." };
+            return new Problem($"'--from {from}' is neither a URL nor a .http file nor a .har file.")
+            {
+                Advice = "Write it as https://localhost:5001/products, Shop.http, or visit.har.",
+            };
         }
 
         if (!run.BuildPlan(parsed.Apply(new())).TryGet(out var plan, out problems))

@@ -17,12 +17,9 @@ namespace Orca.Tool.Recordings;
 /// <summary>Takes a recording through the stages: read, select, explain, trace, and write. Only this class touches files.</summary>
 internal static partial class RecordedTest
 {
-    public const int MaxMegabytes = 250;
+    private const int MaxMegabytes = 250;
 
-    public static bool IsRecording(string source) =>
-        !source.Contains("://") && Path.GetExtension(source).ToLowerInvariant() is ".har" or ".json" or ".zip" or ".gz";
-
-    public static Problem? RefuseOpenApi(string source) => OpenApiName().IsMatch(source) ? OpenApi() : null;
+    public static bool IsRecording(string source) => !source.Contains("://") && RecordingName().IsMatch(source);
 
     /// <summary>Returns the load, the thresholds, and the target that the command line asks for.</summary>
     public static Outcome<RunPlan> ReadPlan(ParseResult parsed) =>
@@ -60,7 +57,7 @@ internal static partial class RecordedTest
     {
         if (!Convert(har, plan.Target).TryGet(out var script, out var problems))
         {
-            return OpenApiStart().IsMatch(Encoding.UTF8.GetString(har.AsSpan(0, Math.Min(har.Length, 1_000)))) ? OpenApi() : problems;
+            return problems;
         }
 
         var accounts = Enumerable.InfiniteSequence(1, 1)
@@ -98,7 +95,8 @@ internal static partial class RecordedTest
 
             var journey = Explainer.Explain(visit, recording.Typed);
             var script = ScriptBuilder.Build(journey, recording);
-            return script with { Notes = [.. visit.Notes, .. Gaps.Describe(recording, visit, journey.Account is not null), .. script.Notes] };
+            var gaps = Gaps.Describe(recording, visit, logsIn: journey.Account is not null);
+            return script with { Notes = [.. visit.Notes, .. gaps, .. script.Notes] };
         }
         catch (PageException e)
         {
@@ -113,14 +111,6 @@ internal static partial class RecordedTest
         static string Cell(string text) => text.AsSpan().ContainsAny(",\"\r\n ") ? $"\"{text.Replace("\"", "\"\"")}\"" : text;
     }
 
-    private static Problem OpenApi() => new("An OpenAPI document lists endpoints, but not what a user does with them.")
-    {
-        Advice = "Record a visit with 'orca record', or write the requests into a .http file.",
-    };
-
-    [GeneratedRegex(@"(openapi|swagger)(/[^/]+)?\.(json|ya?ml)$|/api-docs$|^[^:]*\.ya?ml$", Shapes.AnyCase)]
-    private static partial Regex OpenApiName();
-
-    [GeneratedRegex("""["'](openapi|swagger)["']\s*:""")]
-    private static partial Regex OpenApiStart();
+    [GeneratedRegex(@"\.(har(\.json)?|zip|gz)$", Shapes.AnyCase)]
+    private static partial Regex RecordingName();
 }

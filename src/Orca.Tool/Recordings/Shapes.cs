@@ -10,12 +10,16 @@ internal static partial class Shapes
     /// <summary>Returns the words of a name such as <c>X-CSRFToken</c> or <c>post_ID</c>, in lower case.</summary>
     public static List<string> WordsOf(string name) => [.. Word().Matches(name).Select(word => word.Value.ToLowerInvariant())];
 
+    /// <summary>Returns a text in lower case, with one space in place of all that isn't a letter or a digit.</summary>
+    public static string LettersOf(string text) => Separators().Replace(text, " ").Trim().ToLowerInvariant();
+
     /// <summary>Returns whether a text looks as if a program has drawn it.</summary>
     public static bool IsRandom(string text) => text.Length >= 8 && TokenCharacters().IsMatch(text)
         && (Hexadecimal().IsMatch(text) || ChangeOfKind().Count(text) >= Math.Max(3, text.Length / 7));
 
     /// <summary>Returns whether a part of an address may differ for another user or iteration.</summary>
-    public static bool MayVary(string text) => (text.Any(char.IsAsciiDigit) && text is not ['v', _] and not ['v', _, '.', _]) || IsRandom(text);
+    public static bool MayVary(string text) =>
+        (text.Any(char.IsAsciiDigit) && text is not ['v', _] and not ['v', _, '.', _]) || IsRandom(text);
 
     /// <summary>Returns whether a field has a credential, or a token against forgery.</summary>
     public static bool IsToken(string name, string value) => value.Length >= 6 && !value.All(char.IsAsciiLetterLower)
@@ -47,6 +51,9 @@ internal static partial class Shapes
 
     [GeneratedRegex("[A-Z]+(?![a-z])|[A-Z]?[a-z]+")]
     private static partial Regex Word();
+
+    [GeneratedRegex(@"[\W_]+")]
+    private static partial Regex Separators();
 
     [GeneratedRegex(@"^(?!\d{4}-\d\d-\d\d)[\w+/=.~:|$-]+$")]
     private static partial Regex TokenCharacters();

@@ -52,7 +52,8 @@ public sealed class ConversionTests
     [Fact]
     public void Link_InTheOnlyRow_IsFoundByTheStoredText() => Assert.Contains(
         """page.Within($"tr:contains('{title}')").ClickAsync("Edit", ct)""",
-        Har.LoggedIn(Form).Page("POST /notes title=Tea", "<table><tr><td>Tea<td><a href=/notes/1>Edit</a>").Page("GET /notes/1", "Tea").Test);
+        Har.LoggedIn(Form).Page("POST /notes title=Tea", "<table><tr><td>Tea<td><a href=/notes/1>Edit</a>").Page("GET /notes/1", "Tea")
+            .Test);
 
     [Theory]
     [InlineData("<input name=a>", "12.5", "\"12.5\"")]
@@ -62,7 +63,8 @@ public sealed class ConversionTests
     [InlineData("<select name=a><option>-<option value=7>Large</select>", "7", "\"Large\"")]
     [InlineData("<input name=a type=checkbox value=true><input name=a type=hidden value=false>", "true&a=false", "true")]
     public void Field_ThatTakesNoSuffix_KeepsItsValue(string field, string sent, string written) => Assert.Contains(
-        $"""Fill("a", {written})""", new Har().Page("GET /", $"<form method=post>{field}<button>Go</button>").Page($"POST / a={sent}", "Hi").Test);
+        $"""Fill("a", {written})""",
+        new Har().Page("GET /", $"<form method=post>{field}<button>Go</button>").Page($"POST / a={sent}", "Hi").Test);
 
     [Theory]
     [InlineData("GET /a?_=1800000000000", "ToUnixTimeMilliseconds()")]
@@ -71,7 +73,8 @@ public sealed class ConversionTests
     [InlineData($"GET /a?api_key={Har.Session}", "Credentials without a source: Orca__Secrets__api_key.")]
     [InlineData("POST /a g-recaptcha-response=abc", "A CAPTCHA: POST /a.")]
     [InlineData("POST /a Input.TwoFactorCode=123456", "A second factor: POST /a.")]
-    public void Value_WithoutSource_IsMadeOrNamed(string request, string expected) => Assert.Contains(expected, new Har().Call(request).Test);
+    public void Value_WithoutSource_IsMadeOrNamed(string request, string expected) =>
+        Assert.Contains(expected, new Har().Call(request).Test);
 
     [Fact]
     public void RefreshToken_RenewedInAnIteration_IsKeptForTheNext() => Assert.Contains(
@@ -96,9 +99,30 @@ public sealed class ConversionTests
         Assert.Contains("No proof: POST /notes.", Har.LoggedIn(Form).Page("POST /notes title=Tea", "Thanks").Test);
 
     [Fact]
+    public void Form_WhoseAnswerOnlyConfirms_ChecksTheMessage() => Assert.Contains(
+        """EnsureText("Saved")""", Har.LoggedIn(Form).Page("POST /notes title=5", "<p class=alert-success>Saved</p>").Test);
+
+    [Fact]
+    public void Account_InTheAddressOfACall_IsSentAsBasic() => Assert.Contains(
+        """Encoding.UTF8.GetBytes($"{name}:{password}")""", new Har().Call("PROPFIND http://ann:a%2Fb@shop.test/").Test);
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("An older text", false)]
+    public void Search_ThatLeadsToAnEditor_IsUniqueOnlyForANewPage(string content, bool isUnique)
+    {
+        var har = new Har().Page("GET /?q=Tea", "<a href=/edit/tea>Edit</a>")
+            .Page("GET /edit/tea", $"<form method=post><textarea name=text>{content}</textarea><button>Save</button>")
+            .Page("POST /edit/tea text=Green", "Green");
+
+        Assert.Equal(isUnique, har.Test.Contains("""Unique("Tea")"""));
+    }
+
+    [Fact]
     public void Recording_WithNothingUseful_IsRefused()
     {
         Assert.Contains("Refused: The recording has no response bodies", new Har().Page("GET /", null).Page("POST / a=b", null).Test);
-        Assert.Contains("Refused: The application uses an interactive", new Har().Page("GET /", "Hi").Call("POST /_blazor/negotiate").Test);
+        Assert.Contains("Refused: The application uses an interactive", new Har().Page("GET /", "Hi").Call("POST /_blazor/negotiate")
+            .Test);
     }
 }

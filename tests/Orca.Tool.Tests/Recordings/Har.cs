@@ -60,7 +60,8 @@ internal sealed class Har(string origin = "http://shop.test")
     public Har Add(string type, string request, string? content, params string[] headers)
     {
         var parts = request.Split(' ', 3);
-        var pairs = headers.ToLookup(line => line[0] == '<', line => new { name = line.Split(':')[0].Trim('<', ' '), value = line.Split(": ")[1] });
+        var pairs = headers.ToLookup(
+            line => line[0] == '<', line => new { name = line.Split(':')[0].Trim('<', ' '), value = line.Split(": ")[1] });
         Entries.Add(JsonSerializer.SerializeToNode(new
         {
             startedDateTime = _now,

@@ -39,7 +39,8 @@ public sealed class HarReaderTests
             }
 
             var encoding = Fuzz.OneOf(random, new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode);
-            Assert.Equal(expected, Har.Convert([.. encoding.Preamble, .. encoding.GetBytes(har.Add("", "CONNECT shop.test:443", "").Text)]));
+            Assert.Equal(
+                expected, Har.Convert([.. encoding.Preamble, .. encoding.GetBytes(har.Add("", "CONNECT shop.test:443", "").Text)]));
         });
     }
 
@@ -55,7 +56,8 @@ public sealed class HarReaderTests
         }
 
         var test = Har.Convert(Encoding.UTF8.GetBytes(random.Next(5) == 0 ? Fuzz.Mutate(random, har.Text) : har.Text));
-        Assert.DoesNotContain(CSharpSyntaxTree.ParseText(test.Replace("#:", "//")).GetDiagnostics(), found => found.Severity > DiagnosticSeverity.Info);
+        var syntax = CSharpSyntaxTree.ParseText(test.Replace("#:", "//"));
+        Assert.DoesNotContain(syntax.GetDiagnostics(), found => found.Severity > DiagnosticSeverity.Info);
     });
 
     [Fact]
@@ -72,7 +74,8 @@ public sealed class HarReaderTests
     [Fact]
     public void Convert_ExportWithoutAuthorization_SendsTheTokenOfTheLoginAndSaysSo()
     {
-        var test = new Har().Call("""POST /session {"user":"ann","password":"x"}""", $$"""{"token":"{{Har.Token}}"}""").Call("GET /me").Test;
+        var test = new Har().Call("""POST /session {"user":"ann","password":"x"}""", $$"""{"token":"{{Har.Token}}"}""").Call("GET /me")
+            .Test;
 
         Assert.Contains("""Header("Authorization", $"Bearer {session["token"]}")""", test);
         Assert.Contains("no cookies and no Authorization", test);

@@ -57,17 +57,17 @@ public sealed class RecordedTestTests : IDisposable
     }
 
     [Theory]
-    [InlineData("new --from given.json", """{"openapi":"3.1.0"}""", "An OpenAPI document")]
+    [InlineData("new --from given.har.json", """{"openapi":"3.1.0"}""", "An OpenAPI document")]
     [InlineData("new --from http://shop.test/swagger/v1/swagger.json", "", "An OpenAPI document")]
-    [InlineData("new --from given.json", """{"log":{"entries":[""", "breaks in line 1")]
-    [InlineData("new --from given.json", """{"log":{"entries":[]}}""", "no page or call")]
+    [InlineData("new --from given.har.json", """{"log":{"entries":[""", "breaks in line 1")]
+    [InlineData("new --from given.har.json", """{"log":{"entries":[]}}""", "no page or call")]
     [InlineData("new --from other.har", "", "Can't read other.har")]
     [InlineData("record shop", "", "isn't an HTTP address")]
-    [InlineData("record http://shop.test/ --har given.json", "", "already exists")]
+    [InlineData("record http://shop.test/ --har given.har.json", "", "already exists")]
     [InlineData("record http://shop.test/ --browser missing", "", "orca new --from visit.har")]
     public async Task Command_BadInput_SaysWhyAndWritesNothing(string command, string file, string expected)
     {
-        _folder.Write("given.json", file);
+        _folder.Write("given.har.json", file);
 
         var ended = await OrcaHere.RunAsync(_folder.Path, command.Split(' '));
 

@@ -45,7 +45,25 @@ internal sealed class HarLog(TimeProvider clock)
     }
 
     /// <summary>Notes the cookies of a response, which arrive in a separate event for each hop of a chain of redirects.</summary>
-    public void GotRawHeaders(JsonElement info) => _cookies.Add((info.Text("requestId"), HeadersOf(info).ValueOf("Set-Cookie")));
+    public void GotRawHeaders(JsonElement info)
+    {
+        // A challenge that the browser answers by itself is no hop.
+        if (HeadersOf(info) is var headers && headers.ValueOf("WWW-Authenticate") is "")
+        {
+            _cookies.Add((info.Text("requestId"), headers.ValueOf("Set-Cookie")));
+        }
+    }
+
+    /// <summary>Notes an authorization that the browser itself has added.</summary>
+    public void SentRawHeaders(JsonElement info)
+    {
+        if (HeadersOf(info).ValueOf("Authorization") is not "" and var value
+            && _hops.FindLast(hop => hop.Chain == info.Text("requestId")).Entry?["request"]!["headers"] is JsonArray headers
+            && !headers.Any(header => "Authorization".Equals((string?)header!["name"], StringComparison.OrdinalIgnoreCase)))
+        {
+            headers.Add(new JsonObject { ["name"] = "Authorization", ["value"] = value });
+        }
+    }
 
     public void OpenedSocket(string address) => Add("GET", address, "websocket");
 

@@ -5,7 +5,8 @@ internal static class InstalledBrowser
 {
     public const string Instead = "save a HAR file in the developer tools of any browser, and run 'orca new --from visit.har'.";
 
-    private static readonly string[] Commands = ["google-chrome", "google-chrome-stable", "microsoft-edge", "chromium", "chromium-browser"];
+    private static readonly string[] Commands =
+        ["google-chrome", "google-chrome-stable", "microsoft-edge", "chromium", "chromium-browser"];
     private static readonly string[] MacNames = ["Google Chrome", "Microsoft Edge", "Chromium"];
     private static readonly string[] WindowsFolders = ["ProgramFiles", "ProgramFiles(x86)", "LocalAppData"];
 

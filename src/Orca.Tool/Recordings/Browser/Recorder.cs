@@ -142,6 +142,9 @@ internal sealed partial class Recorder(IBrowser browser, ICDPSession session)
                 _log.Sent(data, _tabs.Contains(data.Text("frameId")));
                 Begin(() => session.SendAsync("Fetch.continueRequest", new { requestId = data.Text("requestId") }));
                 break;
+            case "Network.requestWillBeSentExtraInfo":
+                _log.SentRawHeaders(data);
+                break;
             case "Network.responseReceivedExtraInfo":
                 _log.GotRawHeaders(data);
                 break;

@@ -17,9 +17,10 @@ internal sealed record Account(Field Name, Field Password, VisitStep Login)
         var failed = attempts.Zip(attempts.Skip(1)).TakeWhile(pair => IsRetry(pair.First, pair.Second)).Count();
         return attempts is [] ? null : attempts[failed] with { Mistakes = attempts[..failed].ConvertAll(attempt => attempt.Login) };
 
-        bool IsRetry(Account first, Account second) => first.Login.Request.Address.AbsolutePath == second.Login.Request.Address.AbsolutePath
+        bool IsRetry(Account first, Account second) =>
+            first.Login.Request.Address.AbsolutePath == second.Login.Request.Address.AbsolutePath
             && (first.Name, first.Password) != (second.Name, second.Password)
-            && steps[(steps.IndexOf(first.Login) + 1)..steps.IndexOf(second.Login)].TrueForAll(step => !step.Request.Writes && !step.IsPage);
+            && !steps[(steps.IndexOf(first.Login) + 1)..steps.IndexOf(second.Login)].Exists(step => step.Request.Writes || step.IsPage);
     }
 
     /// <summary>Returns the name and the password in a header for Basic authentication, or null.</summary>
@@ -52,7 +53,8 @@ internal sealed record Account(Field Name, Field Password, VisitStep Login)
         var names = values.Concat(earlier).Where(field => field != password && field.Value is not "" && Likelihood(field) > 0);
         return new(names.MaxBy(Likelihood) ?? new("", ""), password, step);
 
-        bool IsOfType(Field field, string type) => controls.Exists(control => control.Name == field.Name && control.Type == type);
+        bool IsOfType(Field field, string type) =>
+            field.Name is not "" && controls.Exists(control => control.Name == field.Name && control.Type == type);
 
         int Likelihood(Field field)
         {

@@ -62,12 +62,14 @@ internal sealed class ActionSearch(PageSource page, List<StoredText> texts)
         var (input, controls) = (new FormInput(), _tree.ControlsOf(form));
         var defaults = input.EntriesOf(_tree, form, button: null, "UTF-8").ToLookup(entry => entry.Name, entry => Plain(entry.Value));
         List<Filling> fills = [];
-        var fillable = controls.Where(control => control is { IsButton: false, IsDisabled: false });
-        foreach (var group in fillable.GroupBy(control => control.Name).Where(same => same.Key is not ("" or "__EVENTTARGET" or "__EVENTARGUMENT")))
+        var fillable = controls.Where(control => control is { IsButton: false, IsDisabled: false })
+            .Where(control => control.Name is not ("" or "__EVENTTARGET" or "__EVENTARGUMENT"));
+        foreach (var group in fillable.GroupBy(control => control.Name))
         {
             var control = group.FirstOrDefault(each => each.IsField) ?? group.First();
             var values = sent.FindAll(field => field.Name == group.Key);
-            if (values.Select(field => Plain(field.Value)).SequenceEqual(defaults[group.Key]) || (values is [] && control.Type != "checkbox")
+            if (values.Select(field => Plain(field.Value)).SequenceEqual(defaults[group.Key])
+                || (values is [] && control.Type != "checkbox")
                 || (!control.IsField && controls.Exists(each => each.IsButton && each.Name == group.Key)))
             {
                 continue;
@@ -112,11 +114,13 @@ internal sealed class ActionSearch(PageSource page, List<StoredText> texts)
         // A checkbox can have a hidden twin. A choice is written by its text, because its value is often an ID.
         var choices = control.IsCheckable ? group.ConvertAll(Choice.Of) : control.Options;
         var values = sent.Select(field => Plain(field.Value)).Where(value => !control.IsCheckable || choices.Exists(c => c.Value == value))
-            .Select(value => choices.Find(choice => choice.Value == value) is { } chosen && IsClear(chosen) ? chosen.Text : value).ToList();
+            .Select(value => choices.Find(choice => choice.Value == value) is { } chosen && IsClear(chosen) ? chosen.Text : value)
+            .ToList();
         var isSwitch = group is [{ Type: "checkbox" }];
         values = isSwitch ? [values is [] ? "false" : "true"] : values;
         input.Fill(filling.Label, group, values);
-        return filling with { Type = isSwitch ? "switch" : control.Type, Values = values.ConvertAll(value => new Field(control.Name, value)) };
+        var fields = values.ConvertAll(value => new Field(control.Name, value));
+        return filling with { Type = isSwitch ? "switch" : control.Type, Values = fields };
 
         bool IsClear(Choice chosen) => chosen.Text is not ""
             && choices.Count(each => each.Value == chosen.Text || each.Text.Equals(chosen.Text, StringComparison.OrdinalIgnoreCase)) == 1;
@@ -125,9 +129,12 @@ internal sealed class ActionSearch(PageSource page, List<StoredText> texts)
     private PageAction? NameClick(IElement element, FormInput input, List<Filling> fills, Exchange request)
     {
         // A number in a text is often a count, which other users don't share.
-        var names = Finder.NamesOf(element).Where(name => IsStored(name) || (name.Length <= LongestName && !Shapes.MayVary(name))).ToList();
+        var names = Finder.NamesOf(element).Where(name => IsStored(name) || (name.Length <= LongestName && !Shapes.MayVary(name)))
+            .ToList();
         var isAboutStored = texts.Exists(text => page.Address.AbsolutePath.ToLowerInvariant().HasWord(text.Slug));
-        var row = (fills is [] || element.LocalName == "a") && !names.Exists(IsStored) && !isAboutStored ? Scope.RowOf(element, texts) : null;
+        var row = (fills is [] || element.LocalName == "a") && !names.Exists(IsStored) && !isAboutStored
+            ? Scope.RowOf(element, texts)
+            : null;
         var ways = from scope in row is null ? ScopesOf(element) : [row]
                    from name in names
                    where Sends(Try(() => Click(name, scope)), request)

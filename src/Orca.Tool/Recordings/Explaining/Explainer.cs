@@ -34,7 +34,8 @@ internal static partial class Explainer
         return new(visit.Target, steps, startCount, account, texts, actions);
 
         // Each iteration begins on the page after the log-in, if it clicks there, or sends the calls of that page.
-        bool NeedsPage(VisitStep landing, List<VisitStep> rest) => (rest.Find(step => step.IsPage) is { } next && actions.ContainsKey(next))
+        bool NeedsPage(VisitStep landing, List<VisitStep> rest) =>
+            (rest.Find(step => step.IsPage) is { } next && actions.ContainsKey(next))
             || (landing == steps[startCount - 1] && !rest[0].IsPage && !landing.Response.Writes);
     }
 
@@ -66,9 +67,5 @@ internal sealed record Journey(
     public IEnumerable<VisitStep> LatestBefore(VisitStep step) => Steps.TakeWhile(each => each != step).Reverse();
 
     /// <summary>Returns whether a text has a stored one in it, as it was typed or as a part of an address.</summary>
-    public bool MentionsStored(string text) =>
-        Texts.Exists(stored => LettersOf(text).HasWord(LettersOf(stored.Text)));
-
-    private static string LettersOf(string text) => string.Join(
-        ' ', string.Concat(text.Select(c => char.IsLetterOrDigit(c) ? char.ToLowerInvariant(c) : ' ')).Split(' ').Where(word => word != ""));
+    public bool MentionsStored(string text) => Texts.Exists(stored => Shapes.LettersOf(text).HasWord(Shapes.LettersOf(stored.Text)));
 }

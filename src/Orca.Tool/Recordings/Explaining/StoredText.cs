@@ -22,7 +22,9 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
             .Distinct().OrderByDescending(line => line.Length).ToList();
         foreach (var (index, step) in steps.Index().Where(each => each.Item.Request.Writes && each.Item != account?.Login))
         {
-            var controls = step.Request.Body?.Form is null ? null : steps[..index].FindLast(each => each.ShowsPage)?.Html?.FormTree.Controls;
+            var controls = step.Request.Body?.Form is null
+                ? null
+                : steps[..index].FindLast(each => each.ShowsPage)?.Html?.FormTree.Controls;
             foreach (var field in step.Request.Values.Where(field => MayBeStored(field, account)))
             {
                 var control = controls?.Find(each => each.Name == field.Name && each.IsField);
@@ -40,7 +42,8 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
             }
         }
 
-        return found;
+        var names = found.Select(text => NameOfNewPage(steps, text)).OfType<StoredText>();
+        return [.. found.Concat(names).DistinctBy(text => text.Text)];
 
         static Predicate<string> IsIn(string line) => text => line == text || (text.Length >= 4 && line.HasWord(text));
     }
@@ -48,6 +51,27 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
     public bool IsSentBy(VisitStep step) => step.Request.Writes
         && (step.Request.Values.Exists(field => field.Value.HasWord(Text) || field.Value.HasWord(WebUtility.HtmlEncode(Text)))
             || Uri.UnescapeDataString(step.Request.Address.AbsolutePath).HasWord(Text));
+
+    /// <summary>Finds a text that was searched for, and then named an empty page to edit. That is how a wiki gets a new page.</summary>
+    private static StoredText? NameOfNewPage(List<VisitStep> steps, StoredText content)
+    {
+        var pages = steps.TakeWhile(step => step != content.Step).Where(step => step.ShowsPage).ToList();
+        if (pages is not [.., { Html: { } editor }] || !editor.Address.PathAndQuery.HasWord("edit")
+            || !editor.FormTree.Controls.Exists(IsEmptyArea))
+        {
+            return null;
+        }
+
+        var address = Shapes.LettersOf(FieldList.Decode(editor.Address.PathAndQuery));
+        var searches = from step in pages
+                       from field in step.Request.Query
+                       where field.Name is "q" or "query" or "search" && address.HasWord(Shapes.LettersOf(field.Value))
+                       select new StoredText(step, "pageName", field.Value, field.Value);
+        return searches.FirstOrDefault();
+
+        bool IsEmptyArea(Control control) =>
+            control.Type == "textarea" && control.Name == content.Field && string.IsNullOrWhiteSpace(control.Element.TextContent);
+    }
 
     private static bool MayBeStored(Field field, Account? account) => field.FileType is null
         && field.Value != account?.Name.Value && field.Value != account?.Password.Value && !Credentials.IsName(field.Name)
@@ -74,10 +98,12 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
     private static partial Regex LineEnd();
 
     // Mail addresses, links, colors, amounts, and dates.
-    [GeneratedRegex(@"^\S+@\S+$|^(\w+:/)?/\S*$|^#\w+$|^[\d\W]*\d[\d\W]*\p{L}{1,3}[\d\W]*Z?$|^(\d+\.? )?\p{L}+ (\d+, )\d{4}$|^\d+\.? \p{L}+ \d{4}$")]
+    [GeneratedRegex(@"^\S+@\S+$|^(\w+:/)?/\S*$|^#\w+$|^[\d\W]*\d[\d\W]*\p{L}{1,3}[\d\W]*Z?$"
+        + @"|^\p{L}+ \d+, \d{4}$|^\d+\.? \p{L}+ \d{4}$")]
     private static partial Regex NoProse();
 
-    [GeneratedRegex("^(q|query|search|filter|term|street|address|city|state|country|zip|postcode|code|coupon|phone|iban|date|captcha|zone)$")]
+    [GeneratedRegex(
+        "^(q|query|search|filter|term|street|address|city|state|country|zip|postcode|code|coupon|phone|iban|date|captcha|zone)$")]
     private static partial Regex FixedName();
 
     [GeneratedRegex("^(title|name|subject|text|body|content|comment|message|description|note|label|summary|caption)$")]

@@ -1,6 +1,6 @@
 namespace Orca.Tool.Recordings.Reading;
 
-/// <summary>What a HAR file has. <paramref name="Typed"/> has each typed text under the type of its field, if Orca made the file.</summary>
+/// <summary>What a HAR file has. <paramref name="Typed"/> has the typed texts by their type of field, if Orca made it.</summary>
 internal sealed record Recording(List<Exchange> Exchanges, List<Field>? Typed);
 
 /// <summary>A recorded request with its response.</summary>
@@ -35,14 +35,15 @@ internal sealed class Exchange
 
     public DateTimeOffset Ended => Began + Took;
 
-    public bool Writes => Method is not ("GET" or "HEAD" or "OPTIONS");
+    public bool Writes => Method is not ("GET" or "HEAD" or "OPTIONS" or "PROPFIND" or "REPORT" or "QUERY");
 
     public bool IsHtml => ContentType.Contains("html");
 
     public List<Field> Query => field ??= FieldList.OfQuery(Address.Query);
 
     /// <summary>Gets the path, and the route that some applications pass to a script such as <c>index.php</c>.</summary>
-    public string Route => Address.AbsolutePath + (Path.HasExtension(Address.AbsolutePath) && Query is [{ Value: ['/', ..] route }, ..] ? route : "");
+    public string Route =>
+        Address.AbsolutePath + (Path.HasExtension(Address.AbsolutePath) && Query is [{ Value: ['/', ..] route }, ..] ? route : "");
 
     public List<Field> Cookies => field ??= FieldList.OfCookies(Headers.ValuesOf("Cookie").SelectMany(line => line.Split(';')));
 

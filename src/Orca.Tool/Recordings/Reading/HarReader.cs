@@ -67,6 +67,12 @@ internal static partial class HarReader
         }
 
         var (headers, responseHeaders, status) = (request.Fields("headers"), response.Fields("headers"), (int)response.Number("status"));
+        if (address.UserInfo is not "" && headers.ValueOf("Authorization") is "")
+        {
+            var account = Encoding.UTF8.GetBytes(Uri.UnescapeDataString(address.UserInfo));
+            headers.Add(new("Authorization", $"Basic {Convert.ToBase64String(account)}"));
+        }
+
         var type = Either(responseHeaders.ValueOf("Content-Type"), response.Member("content").Text("mimeType")).ToLowerInvariant();
         var location = Either(responseHeaders.ValueOf("Location"), response.Text("redirectURL"));
         var redirectsTo = status is >= 300 and < 400 && location is not "" ? Resolve(address, location) : null;
@@ -146,8 +152,8 @@ internal static partial class HarReader
         if (body.Text is "")
         {
             // Some programs list the fields decoded, and others as they were sent.
-            var isEncoded = listed.Exists(field => Uri.UnescapeDataString(field.Value) != field.Value);
-            return body with { Form = isEncoded ? FieldList.OfQuery(string.Join('&', listed.Select(f => $"{f.Name}={f.Value}"))) : listed };
+            var query = string.Join('&', listed.Select(field => $"{field.Name}={field.Value}"));
+            return body with { Form = Uri.UnescapeDataString(query) == query ? listed : FieldList.OfQuery(query) };
         }
 
         if (type.Contains("x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) && LooseJson.Parse(body.Text) is null)
@@ -175,7 +181,7 @@ internal static partial class HarReader
     [GeneratedRegex("^$|^text/|json|[/+]xml|javascript")]
     private static partial Regex TextType();
 
-    [GeneratedRegex("^(image|font|audio|video)/|css|javascript|wasm|font-")]
+    [GeneratedRegex("^(image|font|audio|video)/|css|javascript|wasm|font-|manifest|opensearch")]
     private static partial Regex AssetType();
 
     [GeneratedRegex(@"\.(m?js|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|wasm|dll|dat|webmanifest)$", RegexOptions.IgnoreCase)]

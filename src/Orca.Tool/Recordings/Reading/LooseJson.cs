@@ -1,14 +1,16 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Orca.Pages.Values;
 
 namespace Orca.Tool.Recordings.Reading;
 
 /// <summary>Reads JSON in which any member can be missing, or have another type. Such a member is empty.</summary>
-internal static class LooseJson
+internal static partial class LooseJson
 {
     /// <summary>Returns the object or the array that a text is, or null.</summary>
-    public static JsonElement? Parse(string text) => text.AsSpan().TrimStart() is ['{' or '[', ..] ? JsonPath.Parse(text) : null;
+    public static JsonElement? Parse(string text) =>
+        text.AsSpan().TrimStart() is ['{' or '[', ..] ? JsonPath.Parse(HalfCharacter().Replace(text, @"\uFFFD")) : null;
 
     public static JsonElement Member(this JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var member) ? member : default;
@@ -61,6 +63,10 @@ internal static class LooseJson
             path.RemoveAt(path.Count - 1);
         }
     }
+
+    // JavaScript writes half of a surrogate pair if it cuts a text there, and .NET refuses to read that.
+    [GeneratedRegex(@"\\ud([89ab]\w\w(?!\\ud[c-f])|(?<!\\ud[89ab]\w\w\\ud)[c-f]\w\w)", Shapes.AnyCase)]
+    private static partial Regex HalfCharacter();
 }
 
 internal sealed record JsonLeaf(string Path, string Name, string Value);

@@ -12,6 +12,10 @@ internal static partial class Gaps
     public static bool IsOfStream(Exchange exchange) =>
         exchange.Kind == ExchangeKind.Stream || StreamAddress().IsMatch(exchange.Address.PathAndQuery);
 
+    public static bool IsLoginOfBrowser(Field header, VisitStep step) =>
+        header.Name.Equals("Authorization", StringComparison.OrdinalIgnoreCase)
+        && (step.IsPage || header.Value.Split(' ')[0] is "Digest" or "NTLM" or "Negotiate");
+
     public static bool LacksCredentials(Recording recording) => recording.Typed is null && !recording.Exchanges.Exists(
         exchange => exchange.Cookies.Count + exchange.SetCookies.Count > 0 || exchange.Headers.ValueOf("Authorization") is not "");
 
@@ -55,7 +59,7 @@ internal static partial class Gaps
                 + "If the test fails, export it with sensitive data, or use 'orca record'.");
         }
 
-        if (visit.Steps.Exists(step => step.IsPage && step.Request.Headers.ValueOf("Authorization") is not ""))
+        if (visit.Steps.Exists(step => step.Request.Headers.Exists(header => IsLoginOfBrowser(header, step))))
         {
             notes.Add("The browser itself logged in. Run the test with --auth and --account, as docs/requests.md shows.");
         }

@@ -18,7 +18,8 @@ internal sealed partial class CallHeaders
         string? token = null;
         foreach (var step in journey.Steps)
         {
-            var headers = _headers[step] = step.Request.Headers.FindAll(header => IsOfScript(header, step));
+            var headers = _headers[step] =
+                step.Request.Headers.FindAll(header => IsOfScript(header, step) && !Gaps.IsLoginOfBrowser(header, step));
             if (token is not null && !step.IsPage && !headers.Exists(header => header.Value.Contains(token)))
             {
                 headers.Add(new("Authorization", $"Bearer {token}"));

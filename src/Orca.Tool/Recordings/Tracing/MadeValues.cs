@@ -45,8 +45,8 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
     // A value that is sent once needs no name.
     private Value Keep(Wanted wanted, Code made)
     {
-        var texts = requests.SelectMany(request => request.Values.Concat(request.Headers.Where(header => header.Name is not ("Referer" or "referer")))
-            .Select(field => field.Value).Append(request.Address.AbsolutePath));
+        var texts = requests.SelectMany(request => request.Values.Concat(request.Headers).Append(new("", request.Address.AbsolutePath)))
+            .Where(field => field.Name is not ("Referer" or "referer")).Select(field => field.Value);
         return texts.Count(text => text.Contains(wanted.Text)) == 1 ? made : _made[wanted.Text] = new(wanted.Hint, made);
     }
 

@@ -14,7 +14,8 @@ internal sealed class Origins
         Personal = new(journey);
         Made = new(journey.Steps.Select(step => step.Request));
         Sources = new(journey, Personal.Of);
-        var cookies = recording.Exchanges.SelectMany(exchange => exchange.Cookies.Concat(exchange.SetCookies)).Select(cookie => cookie.Value);
+        var cookies = recording.Exchanges.SelectMany(exchange => exchange.Cookies.Concat(exchange.SetCookies))
+            .Select(cookie => cookie.Value);
         var passwords = recording.Typed?.ValuesOf("password").Where(password => !PersonalValues.IsOrdinary(password));
         _private = [.. cookies.Distinct().Where(cookie => cookie.Length >= 16 && Shapes.IsRandom(cookie)), .. passwords ?? []];
     }

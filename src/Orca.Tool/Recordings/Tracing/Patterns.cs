@@ -18,7 +18,8 @@ internal static partial class Patterns
     {
         var patterns = from found in Occurrences(content, wanted.Text).Take(50 * MostOccurrences)
                        let before = content[Math.Max(0, found.Start - MostBefore)..found.Start]
-                       where wanted.Fits(NameAtEnd().Match(before).Groups[1].Value, surroundings + " " + before[^Math.Min(30, before.Length)..])
+                       let nearby = before[^Math.Min(30, before.Length)..]
+                       where wanted.Fits(NameAtEnd().Match(before).Groups[1].Value, $"{surroundings} {nearby}")
                        let capture = Capture(content[found.Start..found.End], wanted.Text, content.ElementAtOrDefault(found.End))
                        select Contexts(before, found.Start <= MostBefore, isPersonal).Select(context => context + capture)
                            .FirstOrDefault(pattern => Escapes.Match(content, pattern) == wanted.Text);

@@ -9,7 +9,8 @@ namespace Orca.Tool.Recordings.Tracing;
 internal sealed partial class PersonalValues(Journey journey)
 {
     private readonly Dictionary<StoredText, Variable> _texts = journey.Texts.ToDictionary(
-        text => text, text => new Variable(text.Field is "" ? "text" : text.Field.Split('.', '$')[^1], Code.User.Then("Unique", text.Start)));
+        text => text,
+        text => new Variable(text.Field is "" ? "text" : text.Field.Split('.', '$')[^1], Code.User.Then("Unique", text.Start)));
 
     public Value Of(StoredText text) => _texts[text];
 
@@ -19,7 +20,8 @@ internal sealed partial class PersonalValues(Journey journey)
         if (journey.Account is var (user, password, _))
         {
             var isOnlyPassword = text != user.Value && !IsOrdinary(text);
-            if (text == password.Value && (isOnlyPassword || name == password.Name || name.Contains("pass", StringComparison.OrdinalIgnoreCase)))
+            if (text == password.Value
+                && (isOnlyPassword || name == password.Name || name.Contains("pass", StringComparison.OrdinalIgnoreCase)))
             {
                 return Variable.Password;
             }
@@ -50,7 +52,8 @@ internal sealed partial class PersonalValues(Journey journey)
     }
 
     /// <summary>Returns whether a password could be any word or number of a request.</summary>
-    public static bool IsOrdinary(string password) => password.Length < 6 || (password.Length < 12 && password.All(char.IsAsciiLetterLower));
+    public static bool IsOrdinary(string password) =>
+        password.Length < 6 || (password.Length < 12 && password.All(char.IsAsciiLetterLower));
 
     private IEnumerable<(string Text, Value Value)> FormsOf(VisitStep step, string name)
     {
@@ -85,6 +88,7 @@ internal sealed partial class PersonalValues(Journey journey)
         || (stored.Step.Request is { Method: "POST", Address.AbsolutePath: var path } && path.HasWord(word)
             && (word != stored.Text || word.All(char.IsAsciiLetterLower) || journey.Actions.ContainsKey(stored.Step)));
 
-    [GeneratedRegex(@"^(admin(istrator)?|root|user|test|demo|guest|api|app|dev|manager|editor|customer|staff|.{0,2}|\d{1,4})$", Shapes.AnyCase)]
+    [GeneratedRegex(
+        @"^(admin(istrator)?|root|user|test|demo|guest|api|app|dev|manager|editor|customer|staff|.{0,2}|\d{1,4})$", Shapes.AnyCase)]
     private static partial Regex CommonName();
 }

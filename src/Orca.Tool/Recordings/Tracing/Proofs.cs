@@ -10,12 +10,12 @@ namespace Orca.Tool.Recordings.Tracing;
 /// <summary>Finds what each response shows of success. It takes the steps in their order.</summary>
 internal sealed partial class Proofs(Journey journey, PersonalValues personal)
 {
-    private readonly List<StoredText> _awaited = [];
-    private readonly HashSet<StoredText> _proven = [];
+    // The texts that haven't come back yet, each with the step that sent it last.
+    private readonly OrderedDictionary<StoredText, VisitStep> _awaited = [];
+    private readonly HashSet<VisitStep> _proven = [];
 
     /// <summary>Gets the steps of whose texts none came back.</summary>
-    public IEnumerable<VisitStep> Unproven =>
-        journey.Texts.GroupBy(text => text.Step).Where(texts => !texts.Any(_proven.Contains)).Select(texts => texts.Key);
+    public IEnumerable<VisitStep> Unproven => _awaited.Values.Except(_proven);
 
     /// <summary>Returns the checks of a step's response, or null if a status below 400 is all that it shows.</summary>
     public Value? For(VisitStep step)
@@ -27,22 +27,22 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
             proof = proof.Then("EnsureStatus", new Code($"{step.Response.Status}"));
         }
 
-        // A page that a password field could replace proves that the user is still logged in.
+        // The path of the last page proves that the user is still logged in.
         var isLastPage = step.ShowsPage && journey.Account is not null && step == journey.Steps.FindLast(each => each.ShowsPage);
         if (step.Response.RedirectsTo is null && (writes ? step.Hops.Count > 1 || step.ShowsPage : isLastPage))
         {
             proof = proof.Then("EnsurePath", string.Join('/', step.Response.Address.AbsolutePath.Split('/').Select(Fold)));
         }
 
-        _awaited.AddRange(journey.Texts.Where(text => !journey.IsInStart(step) && text.IsSentBy(step)).Except(_awaited).ToList());
+        journey.Texts.FindAll(text => writes && !journey.IsInStart(step) && text.IsSentBy(step)).ForEach(text => _awaited[text] = step);
         var before = proof;
-        foreach (var text in _awaited.ToList())
+        foreach (var (text, sender) in _awaited.ToList())
         {
             if (CheckFor(step, text.Text) is { } check)
             {
                 proof = proof.Then(check, personal.Of(text));
                 _awaited.Remove(text);
-                _proven.Add(text);
+                _proven.Add(sender);
             }
         }
 
@@ -70,6 +70,11 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
     // Many APIs refuse with the status 200, and say so in the body.
     private Value OfAnswer(VisitStep step, Value proof, bool needsAny)
     {
+        if (needsAny && MessageOf(step) is { } message)
+        {
+            return proof.Then("EnsureText", message);
+        }
+
         if (LooseJson.Parse(step.Content) is not { } json)
         {
             return Success().IsMatch(step.Content) ? proof.Then("EnsureContent", step.Content.Trim()) : proof;
@@ -78,8 +83,9 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
         var leaves = json.Leaves().Where(leaf => !leaf.Path.Contains('[') && Fold(leaf.Path) == leaf.Path).Take(100)
             .OrderBy(leaf => leaf.Path.Count('.')).ToList();
         var verdict = leaves.Find(leaf => Verdict().IsMatch(leaf.Name) && leaf.Path.Count('.') <= 2 && Word().IsMatch(leaf.Value))
-            ?? leaves.Find(leaf => needsAny && leaf.Value is "true" or "false" && step.Request.Values.Contains(new(leaf.Name, leaf.Value)));
-        if (verdict is not null && Fold(verdict.Value.TrimStart("0123456789".ToCharArray())) != "*")
+            ?? leaves.Find(leaf => needsAny && leaf.Value is "true" or "false"
+                && step.Request.Values.Contains(new(leaf.Name, leaf.Value)));
+        if (verdict is not null && !IsPersonal(verdict.Value))
         {
             return proof.Then("EnsureJson", verdict.Path, verdict.Value);
         }
@@ -88,14 +94,29 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
         return needsAny && telling is not null ? proof.Then("EnsureJson", telling.Path) : proof;
     }
 
-    private string Fold(string segment)
+    /// <summary>Returns a message such as "Saved" that the page before didn't show. After a log-in, it could greet one user.</summary>
+    private string? MessageOf(VisitStep step)
     {
-        var text = Uri.UnescapeDataString(segment);
-        var isOwn = journey.Account is { } account && text.ToUpperInvariant().HasWord(account.Name.Value.Split('@')[0].ToUpperInvariant());
-        return isOwn || Shapes.MayVary(text) || journey.MentionsStored(text) ? "*" : segment;
+        if (step.Html is not { } page || step == journey.Account?.Login || journey.IsInStart(step))
+        {
+            return null;
+        }
+
+        var before = journey.LatestBefore(step).FirstOrDefault(each => each.ShowsPage)?.Html;
+        var known = before is null ? "" : ShownText.Of(before.Tree.Document);
+        return page.Tree.Document.QuerySelectorAll("[role=status], [role=alert], [class*=success]:not(a, button)").Where(ShownText.IsShown)
+            .SelectMany(ShownText.Lines)
+            .FirstOrDefault(line => line.Length is > 3 and < 100 && !known.Contains(line) && Fold(line) == line);
     }
 
-    [GeneratedRegex("^(ok|(is_?)?success(ful)?|succeeded|status|result|(has|is)?_?error|code|(is_?)?(valid|authenticated))$", Shapes.AnyCase)]
+    private string Fold(string segment) =>
+        Uri.UnescapeDataString(segment) is var text && (Shapes.MayVary(text) || IsPersonal(text)) ? "*" : segment;
+
+    private bool IsPersonal(string text) => journey.MentionsStored(text)
+        || (journey.Account is { } account && text.ToUpperInvariant().HasWord(account.Name.Value.Split('@')[0].ToUpperInvariant()));
+
+    [GeneratedRegex(
+        "^(ok|(is_?)?success(ful)?|succeeded|status|result|(has|is)?_?error|code|(is_?)?(valid|authenticated))$", Shapes.AnyCase)]
     private static partial Regex Verdict();
 
     [GeneratedRegex("^([A-Za-z][a-z]{1,11}|OK|SUCCESS|0|200)$")]

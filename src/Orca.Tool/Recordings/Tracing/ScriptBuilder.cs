@@ -39,7 +39,8 @@ internal sealed partial class ScriptBuilder
         [
             .. Sentences.Listing("Uploads", _uploads, "Put a file of that name into the folder data."),
             .. Sentences.Listing(
-                "No proof", proofs.Unproven.Select(step => $"{step}"), "No response shows what it stored. Record a look at the result too."),
+                "No proof", proofs.Unproven.Select(step => $"{step}"),
+                "No response shows what it stored. Record a look at the result too."),
         ]);
     }
 
@@ -51,7 +52,7 @@ internal sealed partial class ScriptBuilder
         }
 
         // A script can keep a token in a cookie.
-        foreach (var cookie in step.Request.Cookies.Where(cookie => _knownCookies.Add(cookie) && _origins.IsPrivate(cookie.Name, cookie.Value)))
+        foreach (var cookie in step.Request.Cookies.Where(_knownCookies.Add).Where(each => _origins.IsPrivate(each.Name, each.Value)))
         {
             if (_origins.Sources.Find(step, new(cookie.Name, cookie.Value, "", IsDistinct: true)) is { JsonPath: not null } token)
             {
@@ -95,7 +96,8 @@ internal sealed partial class ScriptBuilder
         if (filling.Type == "file")
         {
             return filling.Values.Aggregate(
-                page, (filled, file) => _origins.Sources.Within(filled, filling.Scope).Then("SetInputFile", [filling.Label, .. FileOf(file)]));
+                page, (filled, file) => _origins.Sources.Within(filled, filling.Scope)
+                    .Then("SetInputFile", [filling.Label, .. FileOf(file)]));
         }
 
         var values = filling.Values.ConvertAll(field => filling.Type switch
@@ -104,7 +106,8 @@ internal sealed partial class ScriptBuilder
             "hidden" => tracer.Trace(field.Name, field.Value),
             "password" => tracer.Trace("password", field.Value),
             _ when _origins.IsPrivate(field.Name, field.Value) => tracer.Trace(field.Name, field.Value),
-            _ => _origins.Personal.Find(step, field.Name, field.Value) ?? _origins.Personal.Replace(step, field.Name, field.Value, text => text),
+            _ => _origins.Personal.Find(step, field.Name, field.Value)
+                ?? _origins.Personal.Replace(step, field.Name, field.Value, text => text),
         });
         var list = new Code($"[{string.Join(", ", values.Select((_, index) => $"{{{index}}}"))}]", values);
         return _origins.Sources.Within(page, filling.Scope).Then("Fill", filling.Label, values is [var only] ? only : list);
@@ -117,7 +120,8 @@ internal sealed partial class ScriptBuilder
             var fields = form.Where(field => field.FileType is null)
                 .Select(field => new Code("({0}, {1})", field.Name, tracer.Trace(field.Name, field.Value)));
             return form.Where(field => field is { FileType: not null, Value: not "" }).Aggregate(
-                call.Then(body.IsMultipart ? "Multipart" : "Form", fields), (rest, file) => rest.Then("File", [file.Name, .. FileOf(file)]));
+                call.Then(body.IsMultipart ? "Multipart" : "Form", fields),
+                (rest, file) => rest.Then("File", [file.Name, .. FileOf(file)]));
         }
 
         if (body.Bytes is not null)
@@ -138,14 +142,16 @@ internal sealed partial class ScriptBuilder
     {
         var name = file.Value.Split('/', '\\')[^1];
         _uploads.Add(name);
-        return [name, new Code("await File.ReadAllBytesAsync(test.Data({0}).Path, ct)", name), file.FileType is [_, ..] type ? type : Upload.AnyType];
+        var content = new Code("await File.ReadAllBytesAsync(test.Data({0}).Path, ct)", name);
+        return [name, content, file.FileType is [_, ..] type ? type : Upload.AnyType];
     }
 
     private void FindRenewals(List<ScriptStep> iteration)
     {
         foreach (var token in iteration.SelectMany(step => step.Values).OfType<Variable>().Distinct())
         {
-            if (token is { Source: { } source, JsonPath: { } path } && _journey.IsInStart(source) && Shapes.IsToken(path, Read(source, path)!))
+            if (token is { Source: { } source, JsonPath: { } path } && _journey.IsInStart(source)
+                && Shapes.IsToken(path, Read(source, path)!))
             {
                 iteration.FindLast(step => IsOfSession(step.Recorded, source) && Read(step.Recorded, path) is not null)?.Renews.Add(token);
             }

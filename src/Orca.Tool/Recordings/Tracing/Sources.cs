@@ -28,7 +28,7 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         }
 
         var earlier = journey.LatestBefore(step).ToList();
-        var near = earlier.Where((each, back) => wanted.IsDistinct || back < MostLatest || back >= earlier.Count - journey.StartCount - MostFirst);
+        var near = wanted.IsDistinct ? earlier : earlier.Take(MostLatest).Union(earlier.TakeLast(journey.StartCount + MostFirst));
         Variable? weak = null;
         foreach (var (variable, isFirm) in near.SelectMany(source => PlacesIn(source, wanted)).Take(MostLatest))
         {
@@ -51,7 +51,8 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
             return scope is null ? page : page.Then("Within", scope.Selector);
         }
 
-        var text = stored.Text.AsSpan().ContainsAny(@"'\") ? new Code($"{{0}}[^{StoredText.SuffixLength}..]", textOf(stored)) : textOf(stored);
+        var needsEscapes = stored.Text.AsSpan().ContainsAny(@"'\");
+        var text = needsEscapes ? new Code($"{{0}}[^{StoredText.SuffixLength}..]", textOf(stored)) : textOf(stored);
         return page.Then("Within", Value.Join($"{scope.Selector}:contains('", text, "')"));
     }
 
@@ -96,12 +97,13 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
     {
         // Only what the application chose: the address of a link, or of a redirect.
         var reply = new Reply(source);
-        var addresses = source.Hops.Select(hop => hop.RedirectsTo).Prepend(journey.Actions.ContainsKey(source) ? source.Request.Address : null)
+        var addresses = source.Hops.Select(hop => hop.RedirectsTo)
+            .Prepend(journey.Actions.ContainsKey(source) ? source.Request.Address : null)
             .OfType<Uri>().ToList();
         var fields = addresses.SelectMany(address => address.AbsoluteUri.Split('?', '#').Skip(1)).SelectMany(FieldList.OfQuery);
         var path = source.Response.Address.AbsolutePath;
-        if (fields.Reverse().DistinctBy(each => each.Name).FirstOrDefault(each => each.Value == wanted.Text && wanted.Fits(each.Name, path))
-            is { } field)
+        var latest = fields.Reverse().DistinctBy(each => each.Name);
+        if (latest.FirstOrDefault(each => each.Value == wanted.Text && wanted.Fits(each.Name, path)) is { } field)
         {
             yield return new(new(wanted.Hint, reply.Then("Query", field.Name), source));
         }
@@ -130,13 +132,15 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
 
     private IEnumerable<Place> InJson(VisitStep source, JsonElement json, Wanted wanted)
     {
-        foreach (var (path, name, _) in json.Leaves(wanted.Text).OrderBy(leaf => leaf.Name != wanted.Name).ThenBy(leaf => leaf.Path.Length))
+        var leaves = json.Leaves(wanted.Text).OrderBy(leaf => leaf.Name != wanted.Name).ThenBy(leaf => leaf.Path.Length);
+        foreach (var (path, name, _) in leaves)
         {
             var owner = Shapes.WordsOf(path[..Math.Max(0, path.LastIndexOf(name, StringComparison.Ordinal))]).FindLast(IsNoWrapper);
             var fits = wanted.Fits(name, owner ?? source.Request.Route);
             var anyItem = Index().Replace(path, "[*]");
             var stored = anyItem == path ? null : StoredBy(source).Find(text => JsonPath.Read(json, anyItem, text.Text) == wanted.Text);
-            var isNewId = Wanted.IsId(name) && Wanted.IsId(wanted.Name) && (stored is not null || (source.Request.Writes && anyItem == path));
+            var isNewId = Wanted.IsId(name) && Wanted.IsId(wanted.Name)
+                && (stored is not null || (source.Request.Writes && anyItem == path));
             if ((fits || isNewId) && JsonPath.Read(json, path) == wanted.Text && !path.Split('.').Any(Shapes.IsRandom))
             {
                 var read = stored is null ? new Reply(source).Then("Json", path) : new Reply(source).Then("Json", anyItem, textOf(stored));
@@ -193,9 +197,11 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
     private List<StoredText> StoredBy(VisitStep source) =>
         journey.Texts.FindAll(text => journey.Steps.IndexOf(text.Step) <= journey.Steps.IndexOf(source));
 
-    private string? PatternFor(string text, VisitStep source, Wanted wanted) => Patterns.Find(
-        text, wanted, source.Response.Address.AbsolutePath, word => journey.Texts.Exists(stored => stored.Slug.HasWord(word.ToLowerInvariant()))
-            || (journey.Account is { } account && (account.Name.Value.HasWord(word) || account.Password.Value.HasWord(word))));
+    private string? PatternFor(string text, VisitStep source, Wanted wanted) =>
+        Patterns.Find(text, wanted, source.Response.Address.AbsolutePath, IsPersonal);
+
+    private bool IsPersonal(string word) => journey.Texts.Exists(stored => stored.Slug.HasWord(word.ToLowerInvariant()))
+        || (journey.Account is { } account && (account.Name.Value.HasWord(word) || account.Password.Value.HasWord(word)));
 
     [GeneratedRegex(@"\[\d+\]")]
     private static partial Regex Index();

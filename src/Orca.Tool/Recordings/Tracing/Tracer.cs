@@ -27,7 +27,9 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
     public Value TraceAddress()
     {
         var address = Request.Address;
-        var origin = address.HasOriginOf(journey.Target) && !address.AbsolutePath.StartsWith("//", StringComparison.Ordinal) ? "" : address.Origin();
+        var origin = address.HasOriginOf(journey.Target) && !address.AbsolutePath.StartsWith("//", StringComparison.Ordinal)
+            ? ""
+            : address.Origin();
         return NamedAddress() ?? Value.Join(origin, TracePath(address.PathAndQuery));
     }
 
@@ -48,13 +50,16 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             case JsonValueKind.Number when long.TryParse(text, CultureInfo.InvariantCulture, out _):
                 return Trace(name, text) is not Literal and var traced ? new Code("long.Parse({0})", traced) : new Code(text);
             case JsonValueKind.Number:
-                return text.Length < 20 && text.All(c => !char.IsLetter(c)) ? new Code(text + "m") : new Code("JsonElement.Parse({0})", text);
+                return text.Length < 20 && text.All(c => !char.IsLetter(c))
+                    ? new Code(text + "m")
+                    : new Code("JsonElement.Parse({0})", text);
             default:
                 return new Code(text is "" ? "(object?)null" : text);
         }
     }
 
-    private static string TopicOf(IEnumerable<string> segments) => segments.LastOrDefault(each => each is not "" && !Shapes.MayVary(each), "");
+    private static string TopicOf(IEnumerable<string> segments) =>
+        segments.LastOrDefault(each => each is not "" && !Shapes.MayVary(each), "");
 
     private Value Trace(string name, string text, string topic, bool isSegment = false)
     {
@@ -63,13 +68,16 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             return text;
         }
 
+        // 1. The person typed it, an earlier request made it, or it has parts.
         if ((origins.Personal.Find(step, isSegment ? topic : name, text) ?? origins.Made.Known(text) ?? Unwrap(name, text)) is { } known)
         {
             return known;
         }
 
+        // 2. Look for the whole value in cookies and responses, or see whether the browser made it.
         var isToken = Shapes.IsToken(name, text);
-        var isDistinct = isToken || Shapes.IsRandom(text) || Distinct().IsMatch(text) || (!text.Contains(' ') && journey.MentionsStored(text));
+        var isDistinct = isToken || Shapes.IsRandom(text) || Distinct().IsMatch(text)
+            || (!text.Contains(' ') && journey.MentionsStored(text));
         var wanted = new Wanted(name, text, topic, isDistinct);
         var isWorthSearch = (isDistinct || wanted.IsKey || IsHiddenNumber(name, text)) && text is not ("0" or "-1");
         var found = (isDistinct ? FromCookie(text) : null) ?? (isWorthSearch ? origins.Sources.Find(step, wanted) : null)
@@ -79,12 +87,13 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             return found;
         }
 
-        // A signature is of no use for another request, so it is no credential.
+        // 3. A credential is never written. A signature is none, because it is of no use for another request.
         if ((isToken && !name.EndsWith("signature", StringComparison.OrdinalIgnoreCase)) || origins.IsPrivate(name, text))
         {
             return origins.SecretFor(name, text);
         }
 
+        // 4. It stays, except for what can be traced inside it.
         var traced = origins.Personal.Replace(step, name, text, piece => TraceInside(name, piece, text));
         if (traced is Literal && text.Length >= LongValue && Shapes.IsRandom(text))
         {
@@ -102,7 +111,8 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             return Value.Join("Basic ", AsBase64(Value.Join(Trace("user", user), ":", Trace("password", password))));
         }
 
-        if (text.Split(' ') is [var scheme, var token] && (scheme == "Bearer" || name.EndsWith("authorization", StringComparison.OrdinalIgnoreCase)))
+        if (text.Split(' ') is [var scheme, var token]
+            && (scheme == "Bearer" || name.EndsWith("authorization", StringComparison.OrdinalIgnoreCase)))
         {
             return Value.Join(scheme + " ", Trace("token", token));
         }
@@ -129,9 +139,16 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
     {
         var halves = pathAndQuery.Split('?', 2);
         var segments = halves[0].Split('/');
-        var path = Value.Join("/", segments.Select(
-            (segment, at) => Escape(segment, Trace("id", Uri.UnescapeDataString(segment), TopicOf(segments[..at]), isSegment: true))));
+        var path = Value.Join("/", segments.Select(TraceSegment));
         return halves is [_, var query] ? Value.Join(path, "?", Value.Join("&", query.Split('&').Select(TracePair))) : path;
+
+        // A segment can have parameters, such as ';jsessionid=…'.
+        Value TraceSegment(string segment, int at)
+        {
+            var parts = segment.Split(';');
+            var traced = Trace("id", Uri.UnescapeDataString(parts[0]), TopicOf(segments[..at]), isSegment: true);
+            return Value.Join(";", [Escape(parts[0], traced), .. parts[1..].Select(TracePair)]);
+        }
 
         Value TracePair(string pair) => pair.Split('=', 2) is [var name, var value]
             ? Value.Join(name + "=", Escape(value, Trace(FieldList.Decode(name), FieldList.Decode(value), TopicOf(segments))))
@@ -141,8 +158,14 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         {
             Literal => written,
             _ when written.All(char.IsAsciiDigit) || Guid.TryParse(written, out _) => traced,
-            Joined => Value.Join(traced.Parts.Select(part => part is Literal { Text: var text } ? Uri.EscapeDataString(text) : Escape("%", part))),
-            _ => new Code("Uri.EscapeDataString({0})", traced),
+            _ => EscapeAll(traced),
+        };
+
+        static Value EscapeAll(Value value) => value switch
+        {
+            Literal { Text: var text } => Uri.EscapeDataString(text),
+            Joined => Value.Join(value.Parts.Select(EscapeAll)),
+            _ => new Code("Uri.EscapeDataString({0})", value),
         };
     }
 
@@ -199,7 +222,8 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             return null;
         }
 
-        var line = setter.ResponseHeaders.ValuesOf("Set-Cookie").FirstOrDefault(each => each.StartsWith(name, StringComparison.Ordinal), "");
+        var line = setter.ResponseHeaders.ValuesOf("Set-Cookie")
+            .FirstOrDefault(each => each.StartsWith(name, StringComparison.Ordinal), "");
         var path = CookiePath().Match(line) is { Success: true } given ? given.Groups[1].Value : setter.Address.AbsolutePath;
         var address = (setter.Address.Host == journey.Target.Host ? "" : setter.Address.Origin()) + path;
         return address == "/" ? Code.User.Then("ReadCookie", name) : Code.User.Then("ReadCookie", name, address);
@@ -228,7 +252,9 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
     private Code? FromBase64(string name, string text)
     {
         var decoded = text.Length >= 8 && Base64.IsValid(text) ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : "";
-        return decoded.All(c => c is >= ' ' and <= '~') && Trace(name, decoded) is not (Literal or Secret) and var inner ? AsBase64(inner) : null;
+        return decoded.All(c => c is >= ' ' and <= '~') && Trace(name, decoded) is not (Literal or Secret) and var inner
+            ? AsBase64(inner)
+            : null;
     }
 
     private static Code AsBase64(Value text) => new("Convert.ToBase64String(Encoding.UTF8.GetBytes({0}))", text);

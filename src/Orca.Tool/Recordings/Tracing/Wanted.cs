@@ -19,7 +19,8 @@ internal sealed partial record Wanted(string Name, string Text, string Topic, bo
     private bool IsBareId => _words is [var word] && IdWord().IsMatch(word);
 
     /// <summary>Gets what it is the ID of: <c>order</c> for <c>orderId</c>, and for <c>/orders/7</c>.</summary>
-    private string Subject => Synonym(_words.FindLast(word => !IdWord().IsMatch(word)) ?? Singular(Shapes.WordsOf(Topic).LastOrDefault("")));
+    private string Subject =>
+        Synonym(_words.FindLast(word => !IdWord().IsMatch(word)) ?? Singular(Shapes.WordsOf(Topic).LastOrDefault("")));
 
     public static bool IsId(string name) => Shapes.WordsOf(name) is [.., var last] && IdWord().IsMatch(last);
 

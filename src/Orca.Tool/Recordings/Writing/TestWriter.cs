@@ -16,8 +16,11 @@ internal static class TestWriter
         var target = plan.Target ?? script.Journey.Target;
         List<string> lines = [$"var test = LoadTest.Create(args).Target({Quote(target.AbsoluteUri)});"];
         lines.AddRange(plan.Thresholds.Select(threshold => $"test.Threshold({Quote(threshold.Text)});"));
-        lines.AddRange(script.Values.OfType<Secret>().Select(secret => secret.Name).Select(
-            name => $"test.Plan(plan => plan.Secret({Quote(name)}, {Quote(name)})); // From the environment variable Orca__Secrets__{name}."));
+        foreach (var name in script.Values.OfType<Secret>().Select(secret => secret.Name))
+        {
+            lines.Add($"test.Plan(plan => plan.Secret({Quote(name)}, {Quote(name)})); // From the variable Orca__Secrets__{name}.");
+        }
+
         if (script.Journey.Account is not null)
         {
             const string Row = """row => (Name: row["name"], Password: row["password"])""";
@@ -52,6 +55,7 @@ internal static class TestWriter
         // The iterations get the user's name, or a dictionary if they need more.
         var needsSession = kept.Exists(variable => variable != Variable.Name);
         var entries = string.Join($", {ValueWriter.Break}", kept.Select(values.Write).Select(name => $"[{Quote(name)}] = {name}"));
+        login.Add(needsSession ? $"return new Dictionary<string, string> {{ {entries} }};" : "return name;");
         if (needsSession)
         {
             kept.ForEach(values.MoveToSession);
@@ -59,7 +63,7 @@ internal static class TestWriter
 
         return
         [
-            .. Body([TakeAccount, .. login, needsSession ? $"return new Dictionary<string, string> {{ {entries} }};" : "return name;"], "},"),
+            .. Body([TakeAccount, .. login], "},"),
             $"async (user, {(needsSession ? "session" : "name")}, ct) =>",
             .. Body(new StepWriter(script, values, kept).Write(iteration, thinks: true), "}).RunAsync();"),
         ];

@@ -17,7 +17,8 @@ internal sealed class ValueWriter
         abstract as async await base bool break byte case catch char checked class const continue decimal default delegate do double else
         enum event explicit extern false finally fixed float for foreach goto if implicit in int interface internal is lock long namespace
         new null object operator out override params private protected public readonly ref return sbyte sealed short sizeof stackalloc
-        static string struct switch this throw true try typeof uint ulong unchecked unsafe ushort using var virtual void volatile while from
+        static string struct switch this throw true try typeof uint ulong unchecked unsafe ushort using var virtual void volatile while
+        from
         """.Split(),
     ];
 
@@ -52,7 +53,8 @@ internal sealed class ValueWriter
 
     private static string Verbatim(string text) => $"@\"{text.Replace("\"", "\"\"")}\"";
 
-    private static string Braces(IEnumerable<string> items) => string.Join($", {Break}", items) is not "" and var list ? $"{{ {list} }}" : "{ }";
+    private static string Braces(IEnumerable<string> items) =>
+        string.Join($", {Break}", items) is not "" and var list ? $"{{ {list} }}" : "{ }";
 
     private static bool IsIdentifier(string name) => name is [not (>= '0' and <= '9'), ..] and not ['_', '_', ..]
         && name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_') && name is not ("Equals" or "GetHashCode" or "ToString");
@@ -64,7 +66,9 @@ internal sealed class ValueWriter
     }
 
     private string WriteInText(Value part) =>
-        part is Literal { Text: var text } ? Quote(text)[1..^1].Replace("{", "{{").Replace("}", "}}") : $"{{{Write(part).Replace(Break, "")}}}";
+        part is Literal { Text: var text }
+            ? Quote(text)[1..^1].Replace("{", "{{").Replace("}", "}}")
+            : $"{{{Write(part).Replace(Break, "")}}}";
 
     private string WriteObject(List<string> names, Value[] values)
     {
