@@ -27,10 +27,13 @@ public sealed class WebCall
     /// <param name="value">The value, such as <c>new { title }</c>.</param>
     public WebCall Json(object? value) => Body(JsonSerializer.SerializeToUtf8Bytes(value), "application/json");
 
-    /// <summary>Returns the call with a URL-encoded form as its body.</summary>
+    /// <summary>Returns the call with a URL-encoded form as its body, in the charset of an earlier <c>Content-Type</c>.</summary>
     /// <param name="fields">The fields, in their order.</param>
-    public WebCall Form(params (string Name, string Value)[] fields) =>
-        new(_user, _headers, FormBody.Of(EntriesOf(fields), enctype: null, Encoding.UTF8));
+    public WebCall Form(params (string Name, string Value)[] fields)
+    {
+        var type = _headers.FindLast(header => header.Name.Equals("Content-Type", StringComparison.OrdinalIgnoreCase)).Value;
+        return new(_user, _headers, FormBody.Of(EntriesOf(fields), enctype: null, EncodingOf(type)));
+    }
 
     /// <summary>Returns the call with further fields in a multipart form.</summary>
     /// <param name="fields">The fields, in their order.</param>
@@ -38,16 +41,16 @@ public sealed class WebCall
 
     /// <summary>Returns the call with a further file in a multipart form.</summary>
     /// <param name="field">The field's name.</param>
-    /// <param name="fileName">The file's name, such as <c>photo.png</c>.</param>
+    /// <param name="fileName">The file's name, such as <c>photo.png</c>, or null for a part that only has a type.</param>
     /// <param name="content">The file's bytes.</param>
     /// <param name="contentType">The file's media type, such as <c>image/png</c>.</param>
-    public WebCall File(string field, string fileName, ReadOnlyMemory<byte> content, string contentType = Upload.AnyType) =>
-        WithParts([.. _parts, new(field, fileName, "file", new(fileName, content, contentType))]);
+    public WebCall File(string field, string? fileName, ReadOnlyMemory<byte> content, string contentType = Upload.AnyType) =>
+        WithParts([.. _parts, new(field, fileName ?? "", fileName is null ? "text" : "file", new(fileName ?? "", content, contentType))]);
 
     /// <summary>Returns the call with any other body.</summary>
-    /// <param name="content">The body. Text is sent as UTF-8.</param>
-    /// <param name="contentType">Its media type.</param>
-    public WebCall Body(string content, string contentType) => Body(Encoding.UTF8.GetBytes(content), contentType);
+    /// <param name="content">The body. Text is sent in the type's charset, or as UTF-8.</param>
+    /// <param name="contentType">Its media type, or an empty text for none.</param>
+    public WebCall Body(string content, string contentType) => Body(Charset.Encode(content, EncodingOf(contentType)), contentType);
 
     /// <inheritdoc cref="Body(string, string)"/>
     public WebCall Body(ReadOnlyMemory<byte> content, string contentType) => new(_user, _headers, new(contentType, content));
@@ -77,6 +80,8 @@ public sealed class WebCall
         await reply.NavigateAsync($"{call.Script.Method} {_user.PageMeter.NameOf(to)}", "call", call, ct);
         return reply;
     }
+
+    private static Encoding EncodingOf(string? contentType) => Charset.OfContentType(contentType) ?? Encoding.UTF8;
 
     private static List<Entry> EntriesOf((string Name, string Value)[] fields) =>
         [.. fields.Select(field => new Entry(field.Name, field.Value, "text"))];

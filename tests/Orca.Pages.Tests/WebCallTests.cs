@@ -21,6 +21,23 @@ public sealed class WebCallTests
     }
 
     [Fact]
+    public async Task Body_WithACharsetOrNoType_IsSentAsDeclared()
+    {
+        await using var site = await Site.StartAsync(("PUT /", "Hi"));
+
+        await site.RunAsync(async (user, ct) =>
+        {
+            await user.Call().Body("é", "text/xml; charset=latin1").SendAsync("PUT", "/", ct);
+            await user.Call().Header("Content-Type", "a/b; charset=latin1").Form(("v", "é")).SendAsync("PUT", "/", ct);
+            await user.Call().Body("a", "").SendAsync("PUT", "/", ct);
+            await user.Call().File("meta", null, "{}"u8.ToArray(), "a/b").SendAsync("PUT", "/", ct);
+        });
+
+        Assert.Equal([("é", 1), ("v=%E9", 1), ("a", 0)], site.Log.Take(3).Select(got => (got.Body, got.Headers.ContentType.Count)));
+        Assert.Contains("name=\"meta\"\r\nContent-Type: a/b\r\n\r\n{}", site.Log.Last().Body);
+    }
+
+    [Fact]
     public async Task GetAsync_RedirectedToALogin_FailsTheIteration()
     {
         await using var site = await Site.StartAsync(("GET /a", "/login"), ("GET /login", "<input type=password>"));

@@ -140,7 +140,7 @@ const visits = {
     await find('#red-ui-clipboard-dialog-tab-library-name').clear();
     await type('#red-ui-clipboard-dialog-tab-library-name', title);
     await click('#red-ui-clipboard-dialog-export');
-    await find('text=Saved nodes').waitFor();
+    await find('#red-ui-clipboard-dialog').waitFor({ state: 'hidden' });
     await click('#red-ui-header-button-sidemenu');
     await click('#menu-item-import');
     await click('#red-ui-clipboard-dialog-import-tabs >> text=Local');

@@ -41,7 +41,8 @@ internal sealed record FormBody(string ContentType, ReadOnlyMemory<byte> Bytes)
             Write($"--{boundary}\r\nContent-Disposition: form-data; name=\"{InHeader(Crlf(entry.Name))}\"");
             if (entry.File is { } file)
             {
-                Write($"; filename=\"{InHeader(file.Name)}\"\r\nContent-Type: {InHeader(file.ContentType)}\r\n\r\n");
+                Write(entry.Type == "file" ? $"; filename=\"{InHeader(file.Name)}\"" : "");
+                Write($"\r\nContent-Type: {InHeader(file.ContentType)}\r\n\r\n");
                 body.Write(file.Content.Span);
                 Write("\r\n");
             }

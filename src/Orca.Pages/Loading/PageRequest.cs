@@ -33,7 +33,7 @@ internal static class PageRequest
     public static void Set(this HttpHeaders headers, string name, string? value)
     {
         headers.Remove(name);
-        if (value is not null)
+        if (!string.IsNullOrEmpty(value))
         {
             headers.TryAddWithoutValidation(name, value);
         }

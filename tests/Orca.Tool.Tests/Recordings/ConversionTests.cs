@@ -118,6 +118,13 @@ public sealed class ConversionTests
         Assert.Equal(isUnique, har.Test.Contains("""Unique("Tea")"""));
     }
 
+    [Theory]
+    [InlineData("tea.txt", """$"/files/{Uri.EscapeDataString(nameInPath)}.txt", ct""")]
+    [InlineData("tea", "EnsureContent(nameInPath)")]
+    [InlineData("other", "No unique text: POST /files/tea.txt.")]
+    public void Name_OnlyInThePath_IsUniqueIfItWasTyped(string typed, string expected) =>
+        Assert.Contains(expected, new Har { Typed = [typed] }.Call("POST /files/tea.txt {}").Call("GET /files", """["tea.txt"]""").Test);
+
     [Fact]
     public void Recording_WithNothingUseful_IsRefused()
     {

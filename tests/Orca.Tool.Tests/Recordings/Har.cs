@@ -18,7 +18,10 @@ internal sealed class Har(string origin = "http://shop.test")
 
     public JsonArray Entries { get; } = [];
 
-    public string Text => JsonSerializer.Serialize(new { log = new { entries = Entries } });
+    public string[]? Typed { get; init; }
+
+    public string Text => JsonSerializer.Serialize(
+        new { log = new { entries = Entries, _typed = Typed?.Select(value => new { name = "text", value }) } });
 
     /// <summary>Gets the test, followed by the console's lines, or else the problem.</summary>
     public string Test => Convert(Encoding.UTF8.GetBytes(Text));

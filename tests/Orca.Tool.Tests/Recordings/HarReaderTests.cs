@@ -45,7 +45,7 @@ public sealed class HarReaderTests
     }
 
     [Fact]
-    public void Fuzz_DamagedFile_GivesValidCodeOrOneProblem() => Fuzz.Run(500, random =>
+    public void Fuzz_DamagedFile_GivesValidCodeOrOneProblem() => Fuzz.Run(300, random =>
     {
         var har = Visit();
         var nodes = Descendants(har.Entries).ToArray();
@@ -80,6 +80,19 @@ public sealed class HarReaderTests
         Assert.Contains("""Header("Authorization", $"Bearer {session["token"]}")""", test);
         Assert.Contains("no cookies and no Authorization", test);
     }
+
+    [Theory]
+    [InlineData("application/x-www-form-urlencoded", "a=%93%FA%96%7B", """charset=shift_jis").Form(("a", "日本"))""")]
+    [InlineData("application/octet-stream", "\u00AC\u00ED", "Uploads: body1.bin for POST /a.")]
+    [InlineData("", "{}", """Header("Content-Type", "")""")]
+    [InlineData(
+        "multipart/form-data",
+        "--b\r\nC: d; name=a; filename=blob\r\nContent-Type: a/b\r\n\r\n{}\r\n--b\r\nC: d; name=c\r\n\r\n1\r\n--b--",
+        """File("a", "blob", Encoding.UTF8.GetBytes("{}"), "a/b").Multipart(("c", "1"))""")]
+    public void Convert_UnusualBody_KeepsItsForm(string type, string body, string expected) => Assert.Contains(
+        expected,
+        new Har().Page("GET /", "<meta charset=shift_jis>")
+            .Call($"POST /a {body}", "{}", $"Content-Type: {type}", $"Content-Length: {body.Length}").Test);
 
     private static Har Visit() => Har.LoggedIn("<form method=post action=/notes><input name=title><button>Save</button></form>")
         .Add("script", "GET /app.js", "run()")

@@ -11,6 +11,7 @@ public sealed class RecordedTestTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task New_TextThatLooksLikeCode_IsSentAsRecordedWithTheValuesOfAnotherUser()
     {
         const string Odd = "\"); Environment.Exit(9); // {name} {{0}} \\ \"\"\" \u2028\u0001\n#:package Other */";

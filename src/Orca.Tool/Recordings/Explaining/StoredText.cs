@@ -12,6 +12,9 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
 {
     public const int SuffixLength = 16;
 
+    /// <summary>The field of a text that only a path has.</summary>
+    public const string InPath = "nameInPath";
+
     /// <summary>Gets the text as addresses usually have it.</summary>
     public string Slug => Text.ToLowerInvariant().Replace(' ', '-');
 
@@ -25,14 +28,18 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
             var controls = step.Request.Body?.Form is null
                 ? null
                 : steps[..index].FindLast(each => each.ShowsPage)?.Html?.FormTree.Controls;
-            foreach (var field in step.Request.Values.Where(field => MayBeStored(field, account)))
+            foreach (var field in step.Request.Values.Concat(NameInPath(step, typedLines)).Where(field => MayBeStored(field, account)))
             {
                 var control = controls?.Find(each => each.Name == field.Name && each.IsField);
                 var lines = LinesOf(field.Value).Where(line => !found.Exists(known => line == known.Text));
-                var text = control is not null
-                    ? lines.Except(LinesOf(control.Value + control.Element.TextContent)).FirstOrDefault(_ => TakesAnyText(control))
-                    : lines.Select(line => typedLines is null ? Guess(field.Name, line, steps, index) : typedLines.Find(IsIn(line)))
-                        .FirstOrDefault(line => line is not null);
+                var texts = (control, typedLines) switch
+                {
+                    (not null, _) => TakesAnyText(control) ? lines.Except(LinesOf(control.Value + control.Element.TextContent)) : [],
+                    (_, null) => lines.Where(line => LooksTyped(field.Name, line, steps, index)),
+                    _ when field.Name == InPath => lines,
+                    _ => lines.SelectMany(line => typedLines.FindAll(IsIn(line))),
+                };
+                var text = texts.FirstOrDefault();
                 var room = int.TryParse(control?["maxlength"] ?? control?["data-val-length-max"], out var most) ? most : int.MaxValue;
                 room -= Math.Min(room, SuffixLength);
                 if (text is not null && room > 0 && !found.Exists(known => known.Text == text))
@@ -49,8 +56,8 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
     }
 
     public bool IsSentBy(VisitStep step) => step.Request.Writes
-        && (step.Request.Values.Exists(field => field.Value.HasWord(Text) || field.Value.HasWord(WebUtility.HtmlEncode(Text)))
-            || Uri.UnescapeDataString(step.Request.Address.AbsolutePath).HasWord(Text));
+        && (step == Step || step.Request.Values.Exists(
+            field => !FixedName().IsMatch(field.Name) && (field.Value.HasWord(Text) || field.Value.HasWord(WebUtility.HtmlEncode(Text)))));
 
     /// <summary>Finds a text that was searched for, and then named an empty page to edit. That is how a wiki gets a new page.</summary>
     private static StoredText? NameOfNewPage(List<VisitStep> steps, StoredText content)
@@ -70,10 +77,20 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
         return searches.FirstOrDefault();
 
         bool IsEmptyArea(Control control) =>
-            control.Type == "textarea" && control.Name == content.Field && string.IsNullOrWhiteSpace(control.Element.TextContent);
+            control.Type == "textarea" && string.IsNullOrWhiteSpace(control.Element.TextContent)
+            && steps.Exists(step => step.Request.Values.ValueOf(control.Name).HasWord(content.Text));
     }
 
-    private static bool MayBeStored(Field field, Account? account) => field.FileType is null
+    /// <summary>Finds a typed name at the end of a call's path, as in <c>PUT /files/Tea.txt</c>.</summary>
+    private static IEnumerable<Field> NameInPath(VisitStep step, List<string>? typed)
+    {
+        var last = Uri.UnescapeDataString(step.Request.Address.AbsolutePath.TrimEnd('/').Split('/')[^1]);
+        var stem = Path.GetFileNameWithoutExtension(last);
+        var creates = step is { IsPage: false, Request.Method: "POST" or "PUT" or "MKCOL" };
+        return creates && typed?.Exists(text => text == last || text == stem) == true ? [new(InPath, stem)] : [];
+    }
+
+    private static bool MayBeStored(Field field, Account? account) => !field.IsUpload
         && field.Value != account?.Name.Value && field.Value != account?.Password.Value && !Credentials.IsName(field.Name)
         && !Shapes.WordsOf(field.Name).TakeLast(2).Any(FixedName().IsMatch);
 
@@ -81,14 +98,12 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
         control.Type is "text" or "textarea" && !control.Has("list") && !control.Has("readonly");
 
     // Without notes of what was typed, a text counts if it looks like a person's, is new, and comes back.
-    private static string? Guess(string name, string line, List<VisitStep> steps, int index)
+    private static bool LooksTyped(string name, string line, List<VisitStep> steps, int index)
     {
         const int Nearby = 20;
         return (line.Contains(' ') || Shapes.WordsOf(name).Exists(ProseName().IsMatch))
             && !steps[..index].TakeLast(Nearby).Any(step => step.Content.HasWord(line) && !ProseName().IsMatch(name))
-            && steps.Skip(index).Take(Nearby).Any(step => Escapes.Contains(step.Content, line))
-                ? line
-                : null;
+            && steps.Skip(index).Take(Nearby).Any(step => Escapes.Contains(step.Content, line));
     }
 
     private static IEnumerable<string> LinesOf(string text) => LineEnd().Split(text).Select(line => WebUtility.HtmlDecode(line).Trim())

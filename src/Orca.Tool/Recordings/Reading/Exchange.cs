@@ -57,14 +57,6 @@ internal sealed class Exchange
         LooseJson.Parse(field.Value)?.Leaves().SelectMany(leaf => Flatten(new(leaf.Name, leaf.Value))) ?? [field];
 }
 
-/// <summary>The body of a request: a form, bytes that aren't text, or else a text.</summary>
-internal sealed record RequestBody(string ContentType, string Text, List<Field>? Form = null, byte[]? Bytes = null)
-{
-    public bool IsMultipart => ContentType.StartsWith("multipart/form-data", StringComparison.OrdinalIgnoreCase);
-
-    public bool IsMissing => this is { Text: "", Form: null or [], Bytes: null };
-}
-
 internal enum ExchangeKind
 {
     Page,

@@ -1,11 +1,24 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using System.Web;
 using Orca.Pages.Html;
 
 namespace Orca.Tool.Recordings.Reading;
 
-/// <summary>A header, a cookie, or a field of a query or a form. For a file, the value is its name.</summary>
-internal sealed record Field(string Name, string Value, string? FileType = null);
+/// <summary>A header, a cookie, or a field of a query or a form. For an upload, the value is its name.</summary>
+internal sealed record Field(string Name, string Value, string? PartType = null)
+{
+    public string? FileName { get; private init; }
+
+    /// <summary>Gets whether it is a file that the person chose, and not a text that a script sends as one.</summary>
+    public bool IsUpload { get; private init; }
+
+    public static Field OfPart(string name, string content, string? file, string type)
+    {
+        var isUpload = file is not (null or "") && (file != "blob" || content is "" || content.AsSpan().ContainsAny('\0', '\uFFFD'));
+        return new(name, isUpload ? file! : content, file is null && type is "" ? null : type) { FileName = file, IsUpload = isUpload };
+    }
+}
 
 /// <summary>Reads lists of fields.</summary>
 internal static partial class FieldList
@@ -16,6 +29,9 @@ internal static partial class FieldList
         fields.Where(field => field.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Select(field => field.Value);
 
     public static List<Field> OfQuery(string query) => Split(query.TrimStart('?', '#').Split('&'), Decode);
+
+    public static List<Field> OfForm(string body, Encoding charset) =>
+        Split(body.Split('&'), text => HttpUtility.UrlDecode(text, charset));
 
     public static List<Field> OfCookies(IEnumerable<string> pairs) => Split(pairs, text => Uri.UnescapeDataString(text.Trim()));
 
@@ -30,9 +46,9 @@ internal static partial class FieldList
                     let halves = part.Split("\r\n\r\n", 2)
                     let names = PartNames().Match(halves[0])
                     where names.Success
-                    select names.Groups["file"] is { Success: true } file
-                        ? new Field(names.Groups["name"].Value, file.Value, PartType().Match(halves[0]).Groups[1].Value)
-                        : new Field(names.Groups["name"].Value, halves.ElementAtOrDefault(1) ?? "");
+                    let file = names.Groups["file"].Captures.FirstOrDefault()?.Value
+                    let type = PartType().Match(halves[0]).Groups[1].Value
+                    select Field.OfPart(names.Groups["name"].Value, halves.ElementAtOrDefault(1) ?? "", file, type);
         return [.. parts];
     }
 
@@ -45,6 +61,6 @@ internal static partial class FieldList
     [GeneratedRegex("""; *name="?(?<name>[^"\r;]*)"?(; *filename="?(?<file>[^"\r]*))?""", RegexOptions.IgnoreCase)]
     private static partial Regex PartNames();
 
-    [GeneratedRegex(@"Content-Type: *(\S+)", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"Content-Type: *([^\r]+)", RegexOptions.IgnoreCase)]
     private static partial Regex PartType();
 }

@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
@@ -29,11 +28,13 @@ internal static partial class HarReader
             }
 
             List<Exchange> exchanges = [];
+            var charset = Charset.Default;
             foreach (var entry in log.Items("entries"))
             {
-                if (ReadEntry(entry, exchanges.LastOrDefault()?.Ended ?? DateTimeOffset.UnixEpoch) is { } exchange)
+                if (ReadEntry(entry, exchanges.LastOrDefault()?.Ended ?? DateTimeOffset.UnixEpoch, charset) is { } exchange)
                 {
                     exchanges.Add(exchange);
+                    charset = CharsetOf(exchange) ?? charset;
                 }
             }
 
@@ -57,7 +58,12 @@ internal static partial class HarReader
         _ => Encoding.Convert(file.Contains((byte)0xC3) ? Encoding.UTF8 : Charset.Default, Encoding.UTF8, file),
     };
 
-    private static Exchange? ReadEntry(JsonElement entry, DateTimeOffset lastEnd)
+    // The forms of a page are sent in its character set.
+    private static Encoding? CharsetOf(Exchange exchange) => exchange is { IsHtml: true, Content: [_, ..] html }
+        ? Charset.OfContentType(exchange.ContentType) ?? Charset.Find(MetaCharset().Match(html).Groups[1].Value)
+        : null;
+
+    private static Exchange? ReadEntry(JsonElement entry, DateTimeOffset lastEnd, Encoding charset)
     {
         var (request, response) = (entry.Member("request"), entry.Member("response"));
         var method = request.Text("method").Trim().ToUpperInvariant();
@@ -90,7 +96,7 @@ internal static partial class HarReader
             Method = method,
             Address = address,
             Headers = headers,
-            Body = ReadBody(request, headers),
+            Body = RequestBody.Read(request, headers, charset),
             Kind = kind,
             IsCached = entry.Text("_fromCache") is "disk" or "memory" || entry.Text("_fetchType").Contains("Cache"),
             Status = status,
@@ -130,53 +136,17 @@ internal static partial class HarReader
             ? address
             : null;
 
-    private static RequestBody? ReadBody(JsonElement request, List<Field> headers)
-    {
-        var data = request.Member("postData");
-        var bytes = BytesOf(data);
-        var type = Either(headers.ValueOf("Content-Type"), data.Text("mimeType"));
-        var body = new RequestBody(type, bytes is null ? data.Text("text") : Encoding.UTF8.GetString(bytes));
-        List<Field> listed = [.. data.Items("params").Select(each => each.Text("fileName") is not "" and var file
-            ? new Field(each.Text("name"), file, each.Text("contentType"))
-            : new Field(each.Text("name"), each.Text("value")))];
-        if (body.IsMultipart)
-        {
-            return body with { Form = FieldList.OfMultipart(body.Text) is [_, ..] parts ? parts : listed, Text = "" };
-        }
-
-        if (body.Text is "" && listed is [])
-        {
-            return request.Number("bodySize") > 0 || headers.ValueOf("Content-Length") is not ("" or "0") ? body : null;
-        }
-
-        if (body.Text is "")
-        {
-            // Some programs list the fields decoded, and others as they were sent.
-            var query = string.Join('&', listed.Select(field => $"{field.Name}={field.Value}"));
-            return body with { Form = Uri.UnescapeDataString(query) == query ? listed : FieldList.OfQuery(query) };
-        }
-
-        if (type.Contains("x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) && LooseJson.Parse(body.Text) is null)
-        {
-            return body with { Form = FieldList.OfQuery(body.Text) };
-        }
-
-        return bytes is null || System.Text.Unicode.Utf8.IsValid(bytes) ? body : body with { Bytes = bytes, Text = "" };
-    }
-
     private static string? ReadContent(JsonElement content, string type)
     {
-        var text = BytesOf(content) is { } bytes ? (Charset.OfContentType(type) ?? Encoding.UTF8).GetString(bytes) : content.Text("text");
+        var text = content.Bytes() is { } bytes ? (Charset.OfContentType(type) ?? Encoding.UTF8).GetString(bytes) : content.Text("text");
         var isEmpty = type is "" || (content.Member("text").ValueKind == JsonValueKind.String && content.Number("size") <= 0);
         return text is "" && !isEmpty ? null : text.TrimStart('\uFEFF');
     }
 
-    private static byte[]? BytesOf(JsonElement content) =>
-        content.Text("encoding") == "base64" && content.Text("text") is var text && Base64.IsValid(text)
-            ? Convert.FromBase64String(text)
-            : null;
-
     private static string Either(string first, string second) => first is "" ? second : first;
+
+    [GeneratedRegex("""<meta[^<>]+charset=["']?([\w-]+)""", Shapes.AnyCase)]
+    private static partial Regex MetaCharset();
 
     [GeneratedRegex("^$|^text/|json|[/+]xml|javascript")]
     private static partial Regex TextType();
@@ -184,6 +154,6 @@ internal static partial class HarReader
     [GeneratedRegex("^(image|font|audio|video)/|css|javascript|wasm|font-|manifest|opensearch")]
     private static partial Regex AssetType();
 
-    [GeneratedRegex(@"\.(m?js|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|wasm|dll|dat|webmanifest)$", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\.(m?js|ts|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|wasm|dll|dat|webmanifest)$", RegexOptions.IgnoreCase)]
     public static partial Regex AssetPath();
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -19,6 +20,10 @@ internal static partial class LooseJson
 
     public static double Number(this JsonElement json, string name) =>
         double.TryParse(json.Text(name), CultureInfo.InvariantCulture, out var number) && double.IsFinite(number) ? number : 0;
+
+    /// <summary>Returns the bytes of a body that is written in Base64, or null.</summary>
+    public static byte[]? Bytes(this JsonElement body) =>
+        body.Text("encoding") == "base64" && body.Text("text") is var text && Base64.IsValid(text) ? Convert.FromBase64String(text) : null;
 
     public static IEnumerable<JsonElement> Items(this JsonElement json, string name) =>
         json.Member(name) is { ValueKind: JsonValueKind.Array } items ? items.EnumerateArray() : [];

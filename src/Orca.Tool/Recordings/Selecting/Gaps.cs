@@ -53,7 +53,7 @@ internal static partial class Gaps
             notes.Add($"{Circuit} The test has only its other requests.");
         }
 
-        if (LacksCredentials(recording) && visit.Steps.Exists(step => step.Request.Writes))
+        if (LacksCredentials(recording) && logsIn)
         {
             notes.Add("The file has no cookies and no Authorization header, so Orca has guessed where tokens go. "
                 + "If the test fails, export it with sensitive data, or use 'orca record'.");

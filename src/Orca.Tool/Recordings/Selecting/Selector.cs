@@ -113,7 +113,8 @@ internal static partial class Selector
         foreach (var step in steps)
         {
             var request = step.Request;
-            var key = Timestamp().Replace($"{request.Method} {request.Address} {string.Concat(request.Values)}", "");
+            var key = Timestamp().Replace(
+                $"{request.Method} {request.Address} {request.Headers.ValueOf("Accept")} {string.Concat(request.Values)}", "");
             if (!step.IsPage && sent.TryGetValue(key, out var earlier) && (!request.Writes || earlier.Content == step.Content))
             {
                 repeats.Add(step);

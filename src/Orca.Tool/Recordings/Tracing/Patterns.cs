@@ -27,7 +27,7 @@ internal static partial class Patterns
     }
 
     /// <summary>Returns the longest part of a value that no encoding changes.</summary>
-    public static string CoreOf(string text) => Plain().Matches(text).Select(run => run.Value).MaxBy(run => run.Length) ?? text;
+    public static string CoreOf(string text) => Plain().Matches(text).Select(run => run.Value).MaxBy(run => run.Length) ?? "";
 
     private static IEnumerable<(int Start, int End)> Occurrences(string content, string text)
     {

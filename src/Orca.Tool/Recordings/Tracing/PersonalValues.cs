@@ -85,7 +85,8 @@ internal sealed partial class PersonalValues(Journey journey)
     // Someone who names a note 'notes' hasn't named /api/notes.
     private bool IsWordOfApplication(string word, StoredText stored) =>
         journey.Steps[0].Request.Address.AbsolutePath.HasWord(word)
-        || (stored.Step.Request is { Method: "POST", Address.AbsolutePath: var path } && path.HasWord(word)
+        || (stored.Field != StoredText.InPath && stored.Step.Request is { Method: "POST", Address.AbsolutePath: var path }
+            && path.HasWord(word)
             && (word != stored.Text || word.All(char.IsAsciiLetterLower) || journey.Actions.ContainsKey(stored.Step)));
 
     [GeneratedRegex(

@@ -52,7 +52,7 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
 
     private static string? CheckFor(VisitStep step, string text)
     {
-        if (!step.Content.Contains(Patterns.CoreOf(text)) && text.Any(char.IsAsciiLetterOrDigit))
+        if (!step.Content.Contains(Patterns.CoreOf(text)))
         {
             return null;
         }

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Orca.Pages.Forms;
 using Orca.Pages.Values;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
@@ -14,7 +13,7 @@ internal sealed partial class ScriptBuilder
     private readonly Origins _origins;
     private readonly CallHeaders _headers;
     private readonly HashSet<Field> _knownCookies;
-    private readonly List<string> _uploads = [];
+    private readonly CallBodies _bodies = new();
 
     private ScriptBuilder(Journey journey, Recording recording)
     {
@@ -35,12 +34,16 @@ internal sealed partial class ScriptBuilder
         }
 
         FindRenewals(steps[_journey.StartCount..]);
+        var changes = _journey.Steps[_journey.StartCount..].Where(step => step.Request.Writes && step != _journey.Account?.Login);
         return new(_journey, steps,
         [
-            .. Sentences.Listing("Uploads", _uploads, "Put a file of that name into the folder data."),
+            .. Sentences.Listing("Uploads", _bodies.Uploads, "Put a file of that name into the folder data."),
             .. Sentences.Listing(
                 "No proof", proofs.Unproven.Select(step => $"{step}"),
                 "No response shows what it stored. Record a look at the result too."),
+            .. Sentences.Listing(
+                "No unique text", _journey.Texts is [] ? changes.Select(step => $"{step}") : [],
+                "The test can't tell whether an iteration stores something new."),
         ]);
     }
 
@@ -79,7 +82,7 @@ internal sealed partial class ScriptBuilder
         }
 
         var call = _headers.Begin(step, tracer);
-        call = request.Body is { } body ? WithBody(call, body, tracer) : call;
+        call = request.Body is { } body ? _bodies.Add(call, body, step, tracer) : call;
         return request.Method == "GET"
             ? call.Then("GetAsync", address, Code.Token)
             : call.Then(step.IsPage ? "OpenAsync" : "SendAsync", request.Method, address, Code.Token);
@@ -97,7 +100,7 @@ internal sealed partial class ScriptBuilder
         {
             return filling.Values.Aggregate(
                 page, (filled, file) => _origins.Sources.Within(filled, filling.Scope)
-                    .Then("SetInputFile", [filling.Label, .. FileOf(file)]));
+                    .Then("SetInputFile", [filling.Label, .. _bodies.FileOf(file, step)]));
         }
 
         var values = filling.Values.ConvertAll(field => filling.Type switch
@@ -111,39 +114,6 @@ internal sealed partial class ScriptBuilder
         });
         var list = new Code($"[{string.Join(", ", values.Select((_, index) => $"{{{index}}}"))}]", values);
         return _origins.Sources.Within(page, filling.Scope).Then("Fill", filling.Label, values is [var only] ? only : list);
-    }
-
-    private Value WithBody(Value call, RequestBody body, Tracer tracer)
-    {
-        if (body.Form is { } form)
-        {
-            var fields = form.Where(field => field.FileType is null)
-                .Select(field => new Code("({0}, {1})", field.Name, tracer.Trace(field.Name, field.Value)));
-            return form.Where(field => field is { FileType: not null, Value: not "" }).Aggregate(
-                call.Then(body.IsMultipart ? "Multipart" : "Form", fields),
-                (rest, file) => rest.Then("File", [file.Name, .. FileOf(file)]));
-        }
-
-        if (body.Bytes is not null)
-        {
-            return call.Then("Body", FileOf(new("", $"body{_uploads.Count + 1}.bin", body.ContentType))[1..]);
-        }
-
-        if (LooseJson.Parse(body.Text) is not { } json)
-        {
-            return call.Then("Body", tracer.Trace("", body.Text), body.ContentType);
-        }
-
-        call = call.Then("Json", tracer.TraceJson(json));
-        return body.ContentType.Split(';')[0] is "application/json" or "" ? call : call.Then("Header", "Content-Type", body.ContentType);
-    }
-
-    private Value[] FileOf(Field file)
-    {
-        var name = file.Value.Split('/', '\\')[^1];
-        _uploads.Add(name);
-        var content = new Code("await File.ReadAllBytesAsync(test.Data({0}).Path, ct)", name);
-        return [name, content, file.FileType is [_, ..] type ? type : Upload.AnyType];
     }
 
     private void FindRenewals(List<ScriptStep> iteration)

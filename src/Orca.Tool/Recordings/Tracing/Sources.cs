@@ -194,8 +194,8 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         return element.GetAttribute(key) is { } name ? (name, $"[{key}={Scope.Quote(name)}]") : ("", null);
     }
 
-    private List<StoredText> StoredBy(VisitStep source) =>
-        journey.Texts.FindAll(text => journey.Steps.IndexOf(text.Step) <= journey.Steps.IndexOf(source));
+    private List<StoredText> StoredBy(VisitStep source) => journey.Texts.FindAll(
+        text => journey.Steps.IndexOf(text.Step) <= journey.Steps.IndexOf(source) && source.Content.Contains(Patterns.CoreOf(text.Text)));
 
     private string? PatternFor(string text, VisitStep source, Wanted wanted) =>
         Patterns.Find(text, wanted, source.Response.Address.AbsolutePath, IsPersonal);

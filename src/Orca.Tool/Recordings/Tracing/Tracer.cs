@@ -264,7 +264,8 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
     private static partial Regex Distinct();
 
     [GeneratedRegex("""
-        \b(?<name>\w{1,40})(>(?<value>[^<>\s]+)(?=</) | ["']?\s?[=:]\s?("(?<value>[^"\s]+)" | '(?<value>[^'\s]+)' | (?<value>[\w.-]+)))
+        (?<!<\?xml\s)\b(?<name>\w{1,40})
+        (>(?<value>[^<>\s]+)(?=</) | ["']?\s?[=:]\s?("(?<value>[^"\s]+)" | '(?<value>[^'\s]+)' | (?<value>[\w.-]+)))
         | (?<value>eyJ[\w.-]+ | [\w-]{8,})
         """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Inner();

@@ -65,10 +65,12 @@ internal sealed class ValueWriter
         return $"{Write(call.Parts[0])}{(call.Parts[0] is Invocation { Method: not "Call" } ? Break : "")}.{call.Method}({arguments})";
     }
 
-    private string WriteInText(Value part) =>
-        part is Literal { Text: var text }
-            ? Quote(text)[1..^1].Replace("{", "{{").Replace("}", "}}")
-            : $"{{{Write(part).Replace(Break, "")}}}";
+    private string WriteInText(Value part) => part switch
+    {
+        Literal { Text: var text } => Quote(text)[1..^1].Replace("{", "{{").Replace("}", "}}"),
+        Code { Parts: [], Format: var code } => $"{{{code.Replace(".ToString()", "")}}}",
+        _ => $"{{{Write(part).Replace(Break, "")}}}",
+    };
 
     private string WriteObject(List<string> names, Value[] values)
     {

@@ -1,0 +1,64 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using System.Web;
+using Orca.Pages.Html;
+
+namespace Orca.Tool.Recordings.Reading;
+
+/// <summary>The body of a request: a form, bytes that aren't text, or else a text.</summary>
+internal sealed record RequestBody(string ContentType, string Text = "", List<Field>? Form = null, bool IsBinary = false)
+{
+    public bool IsMultipart => ContentType.StartsWith("multipart/form-data", StringComparison.OrdinalIgnoreCase);
+
+    public bool IsMissing => this is { Text: "", Form: null or [], IsBinary: false };
+
+    public static RequestBody? Read(JsonElement request, List<Field> headers, Encoding ofPage)
+    {
+        var data = request.Member("postData");
+        var body = new RequestBody(headers.ValuesOf("Content-Type").FirstOrDefault(data.Text("mimeType")));
+        var (bytes, declared) = (data.Bytes(), Charset.OfContentType(body.ContentType));
+        var text = bytes is null ? data.Text("text") : (declared ?? Encoding.UTF8).GetString(bytes);
+        var size = int.TryParse(headers.ValueOf("Content-Length"), out var length) ? length : request.Number("bodySize");
+        List<Field> listed = [.. data.Items("params").Select(each => each.Text("fileName") is not "" and var file
+            ? Field.OfPart(each.Text("name"), each.Text("value"), file, each.Text("contentType"))
+            : new Field(each.Text("name"), each.Text("value")))];
+        if (body.IsMultipart)
+        {
+            return body with { Form = FieldList.OfMultipart(text) is [_, ..] parts ? parts : listed };
+        }
+
+        var isListed = text is "";
+        text = isListed ? TextOf(listed, size) : text;
+        if (text is "")
+        {
+            return size > 0 ? body : null;
+        }
+
+        if ((isListed || body.ContentType.Contains("urlencoded", StringComparison.OrdinalIgnoreCase)) && LooseJson.Parse(text) is null)
+        {
+            var encoding = Utf8.IsValid(HttpUtility.UrlDecodeToBytes(text)) ? Encoding.UTF8 : declared ?? ofPage;
+            var type = declared is null ? $"{body.ContentType}; charset={encoding.WebName}" : body.ContentType;
+            return new(type, Form: FieldList.OfForm(text, encoding));
+        }
+
+        // Some programs write one character for each byte.
+        var isBinary = bytes is null ? size == text.Length && !Ascii.IsValid(text) && LooseJson.Parse(text) is null : !Utf8.IsValid(bytes);
+        return isBinary && declared is null ? body with { IsBinary = true } : body with { Text = text };
+    }
+
+    // Some programs list the fields as they were sent, and others decoded.
+    private static string TextOf(List<Field> listed, double size)
+    {
+        if (listed is [{ Name: ['{' or '[', ..] json, Value: "" }])
+        {
+            return json;
+        }
+
+        var joined = Join(text => text);
+        var isAsSent = size > 0 ? joined.Length == size : Uri.UnescapeDataString(joined) != joined;
+        return isAsSent ? joined : Join(Uri.EscapeDataString);
+
+        string Join(Func<string, string> write) => string.Join('&', listed.Select(field => $"{write(field.Name)}={write(field.Value)}"));
+    }
+}
