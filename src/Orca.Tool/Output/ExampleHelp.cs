@@ -21,7 +21,8 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
           find       Find the highest rate that the target takes
 
         Write and check tests:
-          new        Write a test in C# from a URL or a .http file
+          new        Write a test in C# from a URL, a .http file, or a .har file
+          record     Write a test in C# from what you do in a browser
           validate   Check a plan without running it
           list       List the tests of a package or project
           lock       Pin a plan to the contents of its packages

@@ -83,11 +83,13 @@ internal sealed partial class PersonalValues(Journey journey)
         : journey.Texts.Where(stored => stored.Field == name || !IsWordOfApplication(stored.Text, stored));
 
     // Someone who names a note 'notes' hasn't named /api/notes.
-    private bool IsWordOfApplication(string word, StoredText stored) =>
-        journey.Steps[0].Request.Address.AbsolutePath.HasWord(word)
-        || (stored.Field != StoredText.InPath && stored.Step.Request is { Method: "POST", Address.AbsolutePath: var path }
-            && path.HasWord(word)
-            && (word != stored.Text || word.All(char.IsAsciiLetterLower) || journey.Actions.ContainsKey(stored.Step)));
+    private bool IsWordOfApplication(string word, StoredText stored)
+    {
+        var isInPost = stored.Step.Request is { Method: "POST", Address.AbsolutePath: var path } && path.HasWord(word);
+        var looksFixed = word != stored.Text || word.All(char.IsAsciiLetterLower) || journey.Actions.ContainsKey(stored.Step);
+        var isInFirst = journey.Steps[0].Request.Address.AbsolutePath.HasWord(word);
+        return stored.Field != StoredText.InPath && (isInFirst || (isInPost && looksFixed));
+    }
 
     [GeneratedRegex(
         @"^(admin(istrator)?|root|user|test|demo|guest|api|app|dev|manager|editor|customer|staff|.{0,2}|\d{1,4})$", Shapes.AnyCase)]
