@@ -28,6 +28,11 @@ internal sealed record HeavyQuery(Place Place, string Text)
             return null;
         }
 
+        // A light query that runs more often can add up to more, only by waiting behind the heavy one.
+        var most = query.Sum(piece => piece.Size);
+        query = queries.GroupBy(piece => piece.Place).Where(same => same.Sum(piece => piece.Size) >= most / 3)
+            .MaxBy(same => same.Average(piece => piece.Step.Time / piece.Step.Count))!;
+
         double Mean(Signal signal) => service.Mean(signal, excess.From, excess.To) ?? 0;
 
         // The other queries get their part of the processor time first.

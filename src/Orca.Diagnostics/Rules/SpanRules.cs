@@ -12,6 +12,9 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
     // A full machine stretches any step by about this much.
     private const double Jitter = 0.05;
 
+    // Only a request that got its response tells how long it waited before the server.
+    private readonly bool _knowsAmbient = excess.Requests.Any(one => one.Steps.Any(step => step.Place.Kind == StepKind.BeforeServer));
+
     /// <summary>Gets whether repeated queries are most of all queries, so that they also fill processors and the pool.</summary>
     public bool HasFloodOfQueries
     {
@@ -228,6 +231,7 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
     private bool StandsOut(Piece piece) => IsMachineFull(piece) switch
     {
         false => true,
+        true when !_knowsAmbient && piece.Mean(Find(piece)!, Signal.CpuWait) >= 2 => false,
         _ when piece.Kind == StepKind.BeforeServer => piece.Time >= Jitter,
         true => piece.Time >= Math.Max(Jitter, 5 * piece.Ambient) * Math.Sqrt(piece.Step.Count),
         null => piece.Time >= 5 * piece.Ambient,

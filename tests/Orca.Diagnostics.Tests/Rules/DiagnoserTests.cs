@@ -325,7 +325,7 @@ public sealed class DiagnoserTests
 
     [Fact]
     public void Diagnose_FirstResponseComesLate_CountsTheRequestsBeforeIt() => AssertOnly(
-        "slow-query", "SELECT a", new ImaginedRun { From = 0 }.Slow(Query, number => 15 - ((double)number / Rate)));
+        "slow-query", "SELECT a", new ImaginedRun { From = 0 }.Slow(Query, number => Math.Max(0, 15 - ((double)number / Rate))));
 
     [Fact]
     public void Diagnose_RowsMakeGarbageInAStarvedService_NamesTheQuery() => AssertOnly(
@@ -339,6 +339,19 @@ public sealed class DiagnoserTests
         "many-queries",
         "query 400 times",
         new ImaginedRun { From = 0, UnfinishedFrom = 1 }.Slow(Query, number => number < Rate ? 12 : 0.5, count: 400));
+
+    [Fact]
+    public void Diagnose_NoRequestShowsItsWaitBeforeAStarvedServer_BlamesNoStep() =>
+        AssertOnly("machine", "", new ImaginedRun { From = 0 }.Slow(Before, -1).Slow(Query, 12).OnFullMachine(waiting: 5));
+
+    [Fact]
+    public void Diagnose_LightQueriesWaitBehindAHeavyOne_NamesTheHeavyOne()
+    {
+        var heavy = Query with { Name = "SELECT b" };
+        var run = new ImaginedRun { Called = [heavy] }.Slow(Query, 1).Slow(heavy, 2, every: 3);
+
+        AssertOnly("slow-query", "SELECT b", run.OnFullMachine(3).With((Signal.DatabaseCpu, 1.8)));
+    }
 
     [Fact]
     public void Diagnose_HalfAProcessorIsFull_NamesItOrDoesNotRuleItOut()

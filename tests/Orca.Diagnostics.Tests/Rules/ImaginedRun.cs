@@ -59,7 +59,7 @@ internal sealed class ImaginedRun
 
     public ImaginedRun Slow(Place place, Func<int, double> seconds, int count = 1)
     {
-        _faults.Add((number, at, step) => at == place && seconds(number) is > 0 and var more ? new(at, step.Time + more, count) : step);
+        _faults.Add((number, at, step) => at == place && seconds(number) is not 0 and var more ? new(at, step.Time + more, count) : step);
         return this;
     }
 
