@@ -5,7 +5,7 @@ import { chromium } from 'playwright-core';
 const [port, app, name, password, end] = process.argv.slice(2);
 const browser = await chromium.connectOverCDP(`http://127.0.0.1:${port}`);
 const page = browser.contexts()[0].pages()[0];
-page.setDefaultTimeout(60_000);
+page.setDefaultTimeout(240_000);
 const title = 'Groceries';
 
 /** @param {string} selector */
