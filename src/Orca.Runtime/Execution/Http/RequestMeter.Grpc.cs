@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Orca.Execution.Streams;
 
 namespace Orca.Execution.Http;
 
@@ -10,7 +11,7 @@ internal sealed partial class RequestMeter
     private const int GrpcDeadlineExceeded = 4;
 
     /// <summary>Gets whether the response is that of a gRPC call that ended with its headers.</summary>
-    public bool IsTrailersOnly => IsGrpc && Header(_response!.Headers, "grpc-status") is not null;
+    public bool IsTrailersOnly => IsGrpc && HttpStream.Header(_response!.Headers, "grpc-status") is not null;
 
     private bool IsGrpc => ContentType.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase);
 
@@ -24,5 +25,6 @@ internal sealed partial class RequestMeter
         : isComplete && _response!.StatusCode == HttpStatusCode.OK && !ContentType.Contains("-web", StringComparison.OrdinalIgnoreCase) ? GrpcStatus.Normalize(-1)
         : null;
 
-    private string? GrpcHeader(string name) => Header(_response!.Headers, name) ?? Header(_response.TrailingHeaders, name);
+    private string? GrpcHeader(string name) =>
+        HttpStream.Header(_response!.Headers, name) ?? HttpStream.Header(_response.TrailingHeaders, name);
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Http.Headers;
 using Orca.Execution.Connections;
 using Orca.Execution.Streams;
 using Orca.Execution.Users;
@@ -167,7 +166,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         var now = _clock.Now;
         (_response, _firstByte) = (response, _clock.Nanoseconds(now - _began));
         http.Recent.Add(_request!);
-        ContentType = Header(response.Content.Headers, "Content-Type") ?? "";
+        ContentType = HttpStream.Header(response.Content.Headers, "Content-Type") ?? "";
         HasErrorStatus = response.StatusCode >= HttpStatusCode.BadRequest && !_expected.Contains((int)response.StatusCode);
         if (!_isCarrier)
         {
@@ -286,8 +285,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
 
     public void Close() => (_request, _response, Body, Trace, _ct) = (null, null, null, null, default);
 
-    private static string? Header(HttpHeaders headers, string name) => headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
-
     private HttpStream? FindStream(HttpResponseMessage response)
     {
         if (HttpStream.IsWebSocket(_request!, response))
@@ -358,11 +355,11 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
 
     private void RecordServerTiming(int endpoint)
     {
-        var timing = Header(_response!.Headers, ServerTimingReader.Header);
+        var timing = HttpStream.Header(_response!.Headers, ServerTimingReader.Header);
 
         // Asking a response without trailers for them would allocate.
         if (Body is not null && (IsGrpc || _response.Headers.NonValidated.Contains("Trailer"))
-            && Header(_response.TrailingHeaders, ServerTimingReader.Header) is { } trailer)
+            && HttpStream.Header(_response.TrailingHeaders, ServerTimingReader.Header) is { } trailer)
         {
             timing = timing is null ? trailer : $"{timing}, {trailer}";
         }

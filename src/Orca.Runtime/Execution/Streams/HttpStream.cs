@@ -145,7 +145,7 @@ internal sealed class HttpStream
         }
     }
 
-    private static string? Header(HttpHeaders headers, string name) =>
+    public static string? Header(HttpHeaders headers, string name) =>
         headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
 
     /// <summary>Holds back what a unary call can have, and returns null. Otherwise, it returns the stream.</summary>
