@@ -1,8 +1,5 @@
 namespace Orca.Tool.Recordings.Reading;
 
-/// <summary>What a HAR file has. <paramref name="Typed"/> has the typed texts by their type of field, if Orca made it.</summary>
-internal sealed record Recording(List<Exchange> Exchanges, List<Field>? Typed);
-
 /// <summary>A recorded request with its response.</summary>
 internal sealed class Exchange
 {
@@ -64,3 +61,6 @@ internal enum ExchangeKind
     Asset,
     Stream,
 }
+
+/// <summary>What a HAR file has. <paramref name="Typed"/> has the typed texts by their type of field, if Orca made it.</summary>
+internal sealed record Recording(List<Exchange> Exchanges, List<Field>? Typed);
