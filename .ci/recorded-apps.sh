@@ -125,9 +125,9 @@ start_nodered() {
   serve log "$1" env "PASSWORD=$password" node_modules/.bin/node-red --settings "$kit/nodered.cjs" --userDir "$PWD/notes" --port "$1"
 }
 
-# The files of the library have no owner, so that comes from the audit log.
+# The files of the library have no owner, so that comes from the log of requests.
 stored_nodered() {
   find notes/lib/flows -type f -printf '%f\n' | while read -r file; do
-    echo "$(grep -F "\"${file%.json}" log | grep -o -m 1 'user0[1-3]' | head -n 1)|$file"
+    echo "$(grep -F "/${file%.json}" log | grep -o -m 1 'user0[1-3]' | head -n 1)|$file"
   done
 }

@@ -10,5 +10,8 @@ module.exports = {
   },
   editorTheme: { tours: false },
   externalModules: { palette: { allowInstall: false } },
-  logging: { console: { level: 'info', audit: true } },
+  httpAdminMiddleware(request, response, next) {
+    response.on('finish', () => console.log(request.user?.username, request.originalUrl));
+    next();
+  },
 };
