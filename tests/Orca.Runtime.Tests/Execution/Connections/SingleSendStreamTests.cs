@@ -32,6 +32,7 @@ public class SingleSendStreamTests
 
     [Theory]
     [InlineData("HTTP/1.0 200 OK\r\nContent-Length: 10\r\n\r\nkeep-alive", true)]
+    [InlineData("HTTP/1.0 200 OK\r\n", true)]
     [InlineData("HTTP/1.0 204 OK\r\nConnection: Keep-Alive\r\n\r\n", false)]
     [InlineData("HTTP/1.1 204 OK\r\n\r\n", false)]
     public async Task Write_PostAfterAnAnswer_AvoidsAConnectionThatIsNotKept(string answer, bool isAvoided)
