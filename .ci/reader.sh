@@ -4,11 +4,15 @@
 work="$(mktemp -d "${TMPDIR:-/tmp}/orca-reader.XXXXXX")"
 [ -z "${ORCA_PACKAGES:-}" ] || cp -r "$ORCA_PACKAGES" "$work/orca-packages"
 
-finish() {
+stop_servers() {
   local pid
   exec 9>&-
   for pid in $(jobs -p); do kill "$pid" 2>/dev/null || true; done
   wait
+}
+
+finish() {
+  stop_servers
   rm -rf "$work"
 }
 trap finish EXIT
@@ -43,42 +47,54 @@ serve() {
   fail "$(cat "$log")"
 }
 
-# run COMMAND: runs a line of a document. It must succeed, unless its comment says "exit code 1".
+# run COMMAND: runs a line of a document. It must succeed, unless its comment names another code, as in "exit code 1".
+# A command that names a sample runs in the clone.
 run() {
-  local code=0 expected=0
+  local code=0 expected=0 folder=.
   echo "> $1"
-  [[ "$1" != *"# exit code 1"* ]] || expected=1
+  [[ ! "$1" =~ "# exit code "([0-9]+) ]] || expected="${BASH_REMATCH[1]}"
+  [[ "$1" != *" samples/"* ]] || folder="$work/orca"
   [[ -z "${ORCA_PACKAGES:-}" || ! "$1" =~ ^dotnet\ (pack|test) ]] || return 0
   case "$1" in
     redis-server*) serve "Ready to accept connections" "${1%&}" ;;
     *"--project samples/Orca.Samples.Target"*) (cd "$work/orca" && dotnet build samples/Orca.Samples.Target --verbosity quiet 9>&-)
       serve "^ready" "env --chdir '$work/orca' $1" ;;
+    *"--project samples/SlowShop"*) serve "^The shop listens" "env --chdir '$work/orca' $1" ;;
     *"&") eval "$1" </dev/null 9>&- ;;
     *)
-      eval "$1" </dev/null >"$work/output" 2>&1 9>&- || code=$?
+      (cd "$folder" && eval "$1") </dev/null >"$work/output" 2>&1 9>&- || code=$?
       cat "$work/output"
       [ "$code" -eq "$expected" ] || fail "The command ended with $code instead of $expected." ;;
   esac
 }
 
-# follow FILE [LINES]: goes through the code blocks, in the lines that a sed address selects. It runs commands, and saves C# as load.cs.
-# A verdict in a block of output must be that of the last command, which must also name a cause if the block does.
+# follow FILE [LINES]: goes through the code blocks, in the lines that a sed address selects. It runs those marked 'sh'.
+# It saves a whole program as load.cs, and a block after the words "as `NAME`:" under that name.
+# A verdict in a block of output must be that of the last command, which must also name a cause or a limit if the block does.
 follow() {
-  local line lines language=
+  local line lines language='' file='' named=$' as `([^`]+)`:$'
   lines="$(sed -n "${2:-1,\$}p" "$work/orca/$1")"
   grep -q '^```sh' <<<"$lines" || fail "$1 has no commands in ${2:-any line}."
   while IFS= read -r line; do
     if [[ "$line" == '```'* ]]; then
       language="${line:3}"
-      [ "$language" != csharp ] || : >load.cs
-    elif [ "$language" = csharp ]; then
-      echo "$line" >>load.cs
+      [ -n "$language" ] || file=''
     elif [ "$language" = sh ]; then
       run "$line"
-    elif [[ "$language" == text && "$line" =~ PASSED|FAILED|SLOWER|Cause: ]]; then
+    elif [[ -z "$language" && "$line" =~ $named ]]; then
+      file="${BASH_REMATCH[1]}"
+      mkdir -p "$(dirname "$file")" && : >"$file"
+    elif [[ "$line" == '#:sdk '* ]]; then
+      file=load.cs
+      echo "$line" >"$file"
+    elif [[ -n "$language" && -n "$file" ]]; then
+      echo "$line" >>"$file"
+    elif [[ "$language" == text && "$line" =~ PASSED|FAILED|ABORTED|SLOWER|FASTER|Cause:|"/s, but not" ]]; then
       grep -q "${BASH_REMATCH[0]}" "$work/output" || fail "$1 shows another verdict: $line"
     fi
   done <<<"$lines"
 }
 
-install_orca() { follow README.md '/^## Install/,/^## Test your own service/'; }
+install_orca() { follow docs/guide/install.md; }
+
+start_shop() { run "dotnet run --project samples/Orca.Samples.Target -- --urls http://127.0.0.1:$1"; }

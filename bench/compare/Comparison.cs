@@ -11,7 +11,7 @@ internal sealed class Comparison(Options options)
 {
     public const string Usage = """
         Usage: bench/compare/run [--rows cost,rate] [--rounds 5] [--seconds 3] [--json results.jsonl]
-          --rows     the rows to run, by their names in docs/performance.md. Default: all
+          --rows     the rows to run, by their names in docs/reference/performance.md. Default: all
           --rounds   how often to run each subject
           --seconds  how long to measure the rows without a target, and the soak
           --packages a folder with Orca's packages. Default: packs the repository

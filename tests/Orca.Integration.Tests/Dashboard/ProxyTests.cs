@@ -11,7 +11,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Orca.Tests.Dashboard;
 
-/// <summary><c>orca dashboard</c> behind nginx, as docs/dashboard.md shows it, and with the probes of deploy.</summary>
+/// <summary><c>orca dashboard</c> behind nginx, as docs/guide/dashboard.md shows it, and with the probes of deploy.</summary>
 [Collection(MachineAlone.Name)]
 public sealed class ProxyTests(Chromium browser) : DashboardSetting, IClassFixture<Chromium>
 {
@@ -123,13 +123,13 @@ public sealed class ProxyTests(Chromium browser) : DashboardSetting, IClassFixtu
 
     private RunningOrca StartDashboard(params string[] more)
     {
-        var command = Find(Repository.PathOf("docs", "dashboard.md"), @"\norca (dashboard .*--path \S+)").Split(' ');
+        var command = Find(Repository.PathOf("docs", "guide", "dashboard.md"), @"\norca (dashboard .*--path \S+)").Split(' ');
         return Start([.. command, "--listen", $"http://127.0.0.1:{_port}", .. more]);
     }
 
     private Task<NginxServer> StartProxyAsync(string block)
     {
-        block = block == Documented ? Find(Repository.PathOf("docs", "dashboard.md"), "```nginx([^`]+)```") : block;
+        block = block == Documented ? Find(Repository.PathOf("docs", "guide", "dashboard.md"), "```nginx([^`]+)```") : block;
         return NginxServer.StartAsync(block.Replace(":6722", $":{_port}", StringComparison.Ordinal));
     }
 }

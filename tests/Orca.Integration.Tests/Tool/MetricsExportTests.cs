@@ -103,7 +103,7 @@ public sealed class MetricsExportTests : IDisposable
         Assert.All(await prometheus.QueryAsync("{__name__=~'orca_.+_total'}"), series => Assert.Equal(0, series[0].Value));
 
         // The query has a window of 10 s. At the time of a sample, Prometheus has nothing to extrapolate.
-        var query = File.ReadLines(Repository.PathOf("docs", "monitoring.md"))
+        var query = File.ReadLines(Repository.PathOf("docs", "guide", "export.md"))
             .Single(line => line.StartsWith("sum by (status)", StringComparison.Ordinal));
         var counted = Assert.Single(await prometheus.QueryAsync("orca_requests_total{status='500'}")).First(sample => sample.Value == 20);
         var rates = await prometheus.EvaluateAsync(query, counted.Time, "status");

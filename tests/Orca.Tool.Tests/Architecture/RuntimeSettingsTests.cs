@@ -3,7 +3,7 @@ using Orca.Tool;
 
 namespace Orca.Tests.Architecture;
 
-/// <summary>The tool makes load: it runs with the settings that docs/performance.md measures with.</summary>
+/// <summary>The tool makes load: it runs with the settings that docs/reference/performance.md measures with.</summary>
 public sealed class RuntimeSettingsTests
 {
     [Fact]

@@ -91,7 +91,7 @@ public sealed class ConversionTests
         Assert.Contains("ThinkAsync(TimeSpan.FromSeconds(5))", test);
         Assert.Contains("""Task.WhenAll(user.Call().GetAsync("/a", ct), user.Call().GetAsync("/b", ct));""", test);
         Assert.Contains("Left out: 2 repeated calls and 1 request to ads.test.", test);
-        Assert.Contains("GET /live. docs/streams.md", test);
+        Assert.Contains("GET /live. docs/guide/streams.md", test);
     }
 
     [Fact]

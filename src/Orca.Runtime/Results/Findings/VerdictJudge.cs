@@ -4,7 +4,7 @@ using Orca.Results.Merging;
 
 namespace Orca.Results.Findings;
 
-/// <summary>Applies the rules of docs/how-it-measures.md to a run.</summary>
+/// <summary>Applies the rules of docs/reference/how-it-measures.md to a run.</summary>
 /// <remarks>
 /// 1. Find: each rule turns facts into findings. 2. <see cref="Blame"/>: what the swarm can have caused is invalid, not failed.
 /// 3. <see cref="Ranking"/>: the decisive finding comes first, and nothing is said twice. 4. <see cref="FirstSentence"/> words them.

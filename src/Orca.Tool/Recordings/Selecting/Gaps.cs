@@ -42,7 +42,7 @@ internal static partial class Gaps
             .Select(exchange => $"{new VisitStep([exchange], isPage: false)}");
         List<string> notes =
         [
-            .. Sentences.Listing("WebSockets and events, left out", streams, "docs/streams.md shows how to add them."),
+            .. Sentences.Listing("WebSockets and events, left out", streams, "docs/guide/streams.md shows how to add them."),
             .. About("No response body", step => step.Response.Content is null, "Values and proofs may be missing. Use 'orca record'."),
             .. About("No request body", step => step.Request.Body is { IsMissing: true }, "Add it to the test."),
             .. About("A CAPTCHA", step => Sends(step, Captcha()), "It can't be replayed. Turn it off for the test."),
@@ -61,7 +61,7 @@ internal static partial class Gaps
 
         if (visit.Steps.Exists(step => step.Request.Headers.Exists(header => IsLoginOfBrowser(header, step))))
         {
-            notes.Add("The browser itself logged in. Run the test with --auth and --account, as docs/requests.md shows.");
+            notes.Add("The browser itself logged in. Run the test with --auth and --account, as docs/guide/requests.md shows.");
         }
         else if (!logsIn && recording.Typed?.ValueOf("password") is [_, ..])
         {
