@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using MongoDB.Bson;
 using MongoDB.Driver;
 
@@ -37,6 +38,34 @@ internal static class Faults
         await Task.Delay(150);
     }
 
+    public static async Task MailAsync(Store store)
+    {
+        await foreach (var _ in store.ReadFourAsync())
+        {
+            await Task.Delay(80);
+        }
+    }
+
+    public static async Task SignAsync(Store store)
+    {
+        await foreach (var row in store.ReadFourAsync())
+        {
+            Rfc2898DeriveBytes.Pbkdf2($"{row}", new byte[16], 100_000, HashAlgorithmName.SHA256, 32);
+        }
+    }
+
+    public static async Task<int> CountPagesAsync()
+    {
+        await Task.Delay(5);
+        var count = 0;
+        await foreach (var _ in ReadPagesAsync())
+        {
+            count++;
+        }
+
+        return count;
+    }
+
     public static async Task TransactAsync(IMongoClient mongo)
     {
         using var session = await mongo.StartSessionAsync();
@@ -69,6 +98,15 @@ internal static class Faults
         while (!ct.IsCancellationRequested)
         {
             await Task.Delay(200, CancellationToken.None);
+        }
+    }
+
+    private static async IAsyncEnumerable<int> ReadPagesAsync()
+    {
+        for (var page = 0; page < 2; page++)
+        {
+            await Task.Delay(160);
+            yield return page;
         }
     }
 

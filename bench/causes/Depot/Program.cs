@@ -45,7 +45,13 @@ app.MapGet("/twenty", (Store store) => store.RunAsync(Store.From("parts"), times
 app.MapGet("/repeated", (Store store) => store.RunAsync(Store.From("parts"), times: 400));
 app.MapGet("/slow", (Store store) => store.RunAsync(store.Slow));
 app.MapGet("/scan", (Store store) => store.RunAsync(Store.Scan));
-app.MapGet("/rows", (Store store) => store.RunAsync(Store.Rows));
+app.MapGet("/rows", (Store store) => store.RunAsync(Store.Rows(100_000)));
+app.MapGet("/huge", (Store store) => store.RunAsync(store.Huge));
+app.MapGet("/trickle", (Store store) =>
+    store.RunAsync("""SELECT 1 AS "Value", repeat({0}, 3000), pg_sleep(0.03) FROM generate_series(1, 10) invoices"""));
+app.MapGet("/loop", Faults.MailAsync);
+app.MapGet("/busyloop", Faults.SignAsync);
+app.MapGet("/iterator", Faults.CountPagesAsync);
 app.MapGet("/unpooled", (Store store) => store.RunAsync(Store.From("parts"), times: 4));
 app.MapGet("/pool", Faults.HoldAsync);
 app.MapGet("/transaction", Faults.TransactAsync);

@@ -18,9 +18,11 @@ internal sealed class Store(IConfiguration settings) : DbContext
         _ => $"WAITFOR DELAY '00:00:00.4'; {From("invoices")}",
     };
 
+    public string Huge => $"{Slow} AND name <> '{new string('x', 60_000)}'";
+
     public static string Scan => $"{From("invoices")} AND 0 < ({Numbers(600_000)} SELECT count(*) FROM n)";
 
-    public static string Rows => $"{Numbers(100_000)} {From("invoices, n")}";
+    public static string Rows(int count) => $"{Numbers(count)} {From("invoices, n")}";
 
     public static string From(string table) => $$"""SELECT 1 AS "Value" FROM (SELECT 'hunter2' AS name) {{table}} WHERE name <> {0}""";
 
@@ -33,6 +35,8 @@ internal sealed class Store(IConfiguration settings) : DbContext
                 : await Database.SqlQueryRaw<int>(query, Parameter).ToListAsync();
         }
     }
+
+    public IAsyncEnumerable<int> ReadFourAsync() => Database.SqlQueryRaw<int>(Rows(4), Parameter).AsAsyncEnumerable();
 
     public int Run(string query) => Database.SqlQueryRaw<int>(query, Parameter).AsEnumerable().Sum();
 

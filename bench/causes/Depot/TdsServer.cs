@@ -7,7 +7,7 @@ namespace Depot;
 /// <summary>Enough of SQL Server's protocol (MS-TDS) for the real SqlClient. It takes any login, and answers with one row.</summary>
 internal sealed class TdsServer : ConnectionHandler
 {
-    private const byte Response = 4, Attention = 6, Login = 16, PreLogin = 18, HeaderLength = 8;
+    private const byte Response = 4, Attention = 6, Login = 16, PreLogin = 18, HeaderLength = 8, LastPacket = 1;
 
     // The offsets and lengths of two options, and then their values: version 16, and no encryption.
     private static readonly byte[] Options = [0, 0, 11, 0, 6, 1, 0, 17, 0, 1, 0xFF, 16, 0, 0, 0, 0, 0, 2];
@@ -22,12 +22,16 @@ internal sealed class TdsServer : ConnectionHandler
         var (input, header) = (connection.Transport.Input.AsStream(), new byte[HeaderLength]);
         while (await input.ReadAtLeastAsync(header, HeaderLength, throwOnEndOfStream: false) == HeaderLength)
         {
-            // Each of the depot's messages fits into one packet.
             var message = new byte[BinaryPrimitives.ReadUInt16BigEndian(header.AsSpan(2)) - HeaderLength];
             await input.ReadExactlyAsync(message);
             if (header[0] == Login || message.AsSpan().IndexOf(WaitFor) >= 0)
             {
                 await Task.Delay(header[0] == Login ? 30 : 400);
+            }
+
+            if ((header[1] & LastPacket) == 0)
+            {
+                continue;
             }
 
             byte[] body = header[0] switch

@@ -28,14 +28,14 @@ internal static class AwaitTree
         HashSet<TaskWait> visited = new(ReferenceEqualityComparer.Instance);
         var sums = from root in all
                    where root.Awaiter.IsOfAspNet && !awaited.Contains(root.OwnTask)
-                   from place in Walk(root, []).GroupBy(part => part.Place)
+                   from place in Walk(root, []).GroupBy(part => (part.Method, part.Call))
                    let time = place.Sum(part => part.Time)
                    where time >= Shortest
                    orderby time descending
-                   select new Awaited(place.Key.Method, place.Key.Call, root.From, time, place.Any(part => part.IsOpen));
+                   select place.First() with { Began = root.From, Time = time, IsOpen = place.Any(part => part.IsOpen) };
         return [.. sums.Take(MaxKept)];
 
-        List<((string Method, string Call) Place, double Time, bool IsOpen)> Walk(TaskWait wait, List<Frame> callers)
+        List<Awaited> Walk(TaskWait wait, List<Frame> callers)
         {
             if (wait.Awaiter.HasSpan || callers.Count > MaxDepth || !visited.Add(wait))
             {
@@ -51,7 +51,9 @@ internal static class AwaitTree
             if (rest > 0 && below is not [{ Awaiter.HasSpan: true }, ..])
             {
                 var isOpen = wait.To is null && below.TrueForAll(inner => inner.To is not null);
-                parts.Add((Frame.Locate(below is [] ? chain : [below[0].Awaiter, .. below[0].Callers, .. chain]), rest, isOpen));
+                var stack = below is [] ? chain : [below[0].Awaiter, .. below[0].Callers, .. chain];
+                var (method, call) = Frame.Locate(stack);
+                parts.Add(new(method, call, wait.From, rest, isOpen) { IsQuerying = Frame.IsQuerying(stack) });
             }
 
             return parts;

@@ -208,6 +208,7 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
         if (_listeners.Take($"{data.PayloadValue(0)}", $"{data.PayloadValue(1)}", ReadArguments(data), now) is { } span)
         {
             feed.Add(span);
+            schedule.Notice(span.TraceId, hasEndedQuickly: false);
         }
     }
 
@@ -246,6 +247,7 @@ internal sealed partial class EventReader(TargetModel model, TargetModel.Feed fe
             if (kind == ActivityKind.Server)
             {
                 CompareClocks(new(data.TimeStamp.ToUniversalTime().Ticks - start - ticks));
+                schedule.Notice(Field("TraceId"), hasEndedQuickly: ticks < model.SlowFrom.Ticks);
                 var end = TargetModel.Seconds(data.TimeStamp);
                 if (schedule.WereOn(end - new TimeSpan(ticks).TotalSeconds, end) is not { } wereOn || !(wereOn || _hasDriverSpans))
                 {

@@ -41,6 +41,13 @@ internal sealed partial record Frame(string Type, string Method)
     /// <summary>Gets whether it is the body of an async method.</summary>
     public bool IsAsync => Method == "MoveNext" && Type.Split('[')[0].Contains(">d", StringComparison.Ordinal);
 
+    /// <summary>Gets whether it gets the next item of an async iterator. Either of these two methods can be inlined.</summary>
+    public bool AdvancesIterator =>
+        Has(">.MoveNextAsync") || (IsIn("System.Runtime.CompilerServices.AsyncIterator") && Has("MoveNext"));
+
+    /// <summary>Gets whether an async method that it calls continues after an await.</summary>
+    public bool Resumes => IsIn("System.Threading.") || Type.Contains("StateMachineBox", StringComparison.Ordinal);
+
     public bool IsOfAsyncBuilder => IsIn("System.Runtime.CompilerServices.");
 
     /// <summary>Gets whether all that it awaits is a query or a call.</summary>

@@ -13,7 +13,11 @@ internal sealed class ListenerSchedule
     // The first signs take this long to come from the drones.
     private const double FirstMoment = 5;
 
+    // A moment ends early once its first traced requests have all ended quickly.
+    private const int EnoughRequests = 20;
+
     private readonly Lock _lock = new();
+    private readonly Dictionary<string, bool> _firstRequests = [];
     private Period _current = new(IsOn: true, From: double.MinValue);
     private Period? _previous;
     private double? _busySince;
@@ -24,6 +28,18 @@ internal sealed class ListenerSchedule
     private int _events;
 
     public void CountEvent() => Interlocked.Increment(ref _events);
+
+    /// <summary>Notes a query of a traced request, or its end.</summary>
+    public void Notice(string trace, bool hasEndedQuickly)
+    {
+        lock (_lock)
+        {
+            if (_firstRequests.TryGetValue(trace, out var wasQuick) || _firstRequests.Count < EnoughRequests)
+            {
+                _firstRequests[trace] = wasQuick || hasEndedQuickly;
+            }
+        }
+    }
 
     /// <summary>Returns whether they were on during a request that has just ended, or null if a switch can have lost any spans.</summary>
     public bool? WereOn(double from, double to)
@@ -41,7 +57,7 @@ internal sealed class ListenerSchedule
         lock (_lock)
         {
             // Events arrive in batches, so a shorter period can be empty.
-            if (now >= _last + 1)
+            if (now >= _last + 1 || _events > CheapEventsPerSecond)
             {
                 var isBusy = Interlocked.Exchange(ref _events, 0) > CheapEventsPerSecond * (now - _last);
                 (_busySince, _last) = (isBusy ? _busySince ?? _last : null, now);
@@ -55,8 +71,10 @@ internal sealed class ListenerSchedule
 
             _neededUntil = signs.Failing > _signs.Failing ? now + AfterFailing : _neededUntil;
             _signs = signs;
+            var isHealthy = _firstRequests.Count(request => request.Value) == EnoughRequests;
+            var moment = _previous is null ? FirstMoment : Moment;
             var isDue = _current.IsOn
-                ? now >= _neededUntil && now >= _busySince + (_previous is null ? FirstMoment : Moment)
+                ? now >= _neededUntil && now >= _busySince + (isHealthy ? 0 : moment)
                 : now < _neededUntil || now >= _current.From + Pause;
             if (isDue && _current.To > now)
             {
@@ -73,6 +91,7 @@ internal sealed class ListenerSchedule
         lock (_lock)
         {
             (_previous, _current) = (_current, new(!_current.IsOn, now));
+            _firstRequests.Clear();
         }
     }
 

@@ -10,12 +10,15 @@ internal sealed class QueryListeners
 {
     public const string EntityFramework = "Microsoft.EntityFrameworkCore", SqlClient = "SqlClientDiagnosticListener";
 
-    private const int MaxPending = 10_000;
+    private const int MaxPending = 10_000, MaxText = 30_000;
 
     // The activity's ID has the form of a traceparent.
     private const string Parent = "Parent=*Activity.Id", Timed = $"{Parent};Ticks=Duration.Ticks";
 
     private static readonly string[] SqlClients = ["Microsoft.Data.SqlClient", "System.Data.SqlClient"];
+
+    // The runtime drops an event of more than 64 KB, and can't shorten a text. So each query also has an event with only its length.
+    private static readonly string[] Texts = ["Text=Command.CommandText", "Length=Command.CommandText.Length"];
 
     private readonly Dictionary<string, Begun> _pending = [];
     private readonly Dictionary<string, Begun> _openings = [];
@@ -24,10 +27,11 @@ internal sealed class QueryListeners
     /// <summary>Gets the events and their fields, one on each line.</summary>
     public static string Filter { get; } = string.Join('\n', (string[])
     [
-        .. OfEntityFramework("Command.Command", $"{Timed};Type=Connection;Text=Command.CommandText", "Executed", "Error", "Canceled"),
+        .. Texts.SelectMany(text =>
+            OfEntityFramework("Command.Command", $"{Timed};Type=Connection;{text}", "Executed", "Error", "Canceled")),
         .. OfEntityFramework("Command.DataReader", Timed, "Disposing"),
         .. OfEntityFramework("Connection.Connection", $"{Timed};Type=Connection", "Opened", "Error"),
-        .. OfSqlClient($"{Parent};OperationId;ConnectionId;Text=Command.CommandText", "CommandBefore"),
+        .. Texts.SelectMany(text => OfSqlClient($"{Parent};OperationId;ConnectionId;{text}", "CommandBefore")),
         .. OfSqlClient($"{Parent};OperationId", "ConnectionOpenBefore"),
         .. OfSqlClient("OperationId;ConnectionId", "ConnectionOpenAfter"),
         .. OfSqlClient("OperationId", "CommandAfter", "CommandError", "ConnectionOpenError"),
@@ -43,12 +47,11 @@ internal sealed class QueryListeners
             return End(Field("OperationId"), Field("ConnectionId"), now);
         }
 
-        if (Field("Parent").Split('-') is not [_, var trace, var parent, "01" or "03"])
+        if (Field("Parent").Split('-') is not [_, var trace, var parent, "01" or "03"] || ReadText(fields) is not { } text)
         {
             return null;
         }
 
-        var text = Field("Text");
         var begun = new Begun(trace, parent, text[..Math.Min(text.Length, TargetText.MaxInput)], now);
         if (listener == SqlClient)
         {
@@ -63,6 +66,17 @@ internal sealed class QueryListeners
 
         var origin = name.EndsWith("Disposing", StringComparison.Ordinal) ? SpanOrigin.Rows : SpanOrigin.EntityFramework;
         return ToSpan(begun with { At = now.AddTicks(-ticks) }, now, DatabaseOf(Field("Type")), origin);
+    }
+
+    // Returns null for the one of a query's two events that doesn't count.
+    private static string? ReadText(IReadOnlyDictionary<string, string> fields)
+    {
+        if (int.TryParse(fields.GetValueOrDefault("Length"), CultureInfo.InvariantCulture, out var length))
+        {
+            return length > MaxText ? TargetSpan.TooLong : null;
+        }
+
+        return fields.GetValueOrDefault("Text", "") is { Length: <= MaxText } text ? text : null;
     }
 
     private static IEnumerable<string> OfEntityFramework(string prefix, string fields, params string[] names) =>

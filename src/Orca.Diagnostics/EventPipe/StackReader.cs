@@ -80,38 +80,25 @@ internal static partial class StackReader
     // Both events begin with three numbers, of which the last is the task. A start goes on with its kind, and the awaiter's task.
     private static AwaitCapture ReadAwaits(TraceLog log, MethodTable methods)
     {
-        List<TaskWait> waits = [];
-        Dictionary<int, double> ends = [];
+        var awaits = new AwaitLog();
         Dictionary<CallStackIndex, List<Frame>> stacks = [];
         foreach (var data in log.Events.Where(data => data.ProviderName == Providers.Tasks))
         {
             var (numbers, now) = (MemoryMarshal.Cast<byte, int>(data.EventData().AsSpan()).ToArray(), data.TimeStampRelativeMSec / 1e3);
             if ((int)data.ID == WaitEnds && numbers is [_, _, var ended, ..])
             {
-                ends[ended] = now;
+                awaits.End(data.ThreadID, ended, now);
             }
             else if ((int)data.ID == WaitBegins && numbers is [_, _, var task, Asynchronous, var own, ..])
             {
                 var stack = data.CallStackIndex();
-                var frames = stacks[stack] = stacks.GetValueOrDefault(stack) ?? FindAwaiter(ReadFrames(log, methods, stack));
-                if (frames is [var awaiter, .. var callers])
-                {
-                    waits.Add(new(awaiter, own, task, now, null) { Callers = callers });
-                }
+                var frames = stacks[stack] = stacks.GetValueOrDefault(stack) ?? ReadFrames(log, methods, stack);
+                awaits.Begin(data.ThreadID, frames, own, task, now);
             }
         }
 
         var (from, to) = (TargetModel.Seconds(log.SessionStartTime), TargetModel.Seconds(log.SessionEndTime));
-        var timed = waits.Select(wait => ends.TryGetValue(wait.Task, out var end) ? wait with { To = end } : wait);
-        return new(from, to, [.. AwaitTree.Sum(timed, to - from)]);
-    }
-
-    // After a method has resumed, the rest of its stack is whatever completed its task.
-    private static List<Frame> FindAwaiter(List<Frame> stack)
-    {
-        var frames = stack.SkipWhile(frame => !frame.IsAsync).ToList();
-        var callers = frames is [_, { IsOfAsyncBuilder: true, Method: "Start" }, ..] ? frames.Skip(1) : [];
-        return [.. frames.Take(1), .. callers.TakeWhile(frame => !frame.IsAsync).Where(frame => !frame.IsOfAsyncBuilder)];
+        return new(from, to, [.. AwaitTree.Sum(awaits.Waits, to - from)]);
     }
 
     private static List<Frame> ReadFrames(TraceLog log, MethodTable methods, CallStackIndex stack)

@@ -10,22 +10,20 @@ internal static class DatabaseSpans
     {
         var reporters = spans.Where(span => span.Database.Length > 0 && span.Name != TargetSpan.Connecting)
             .DistinctBy(span => (span.Service, span.Kind, span.Database, span.Origin)).ToList();
-        bool IsCopy(TargetSpan span) => span.Origin is SpanOrigin.SqlClient or SpanOrigin.EntityFramework && reporters.Exists(other =>
-            other.Origin < span.Origin && other.Kind == span.Kind && other.Service == span.Service
-            && (other.Database == span.Database || (span.Database == Unknown && other.Database is not ("redis" or "mongodb"))));
 
-        // Rows come by their end. If another span begins while they are read, their time is also that of other work.
+        // A driver's span is lost if its text is too long, so the driver's other spans say nothing about such a query.
+        bool IsCopy(TargetSpan span) => span.Origin is SpanOrigin.SqlClient or SpanOrigin.EntityFramework
+            && (span.Name == TargetSpan.TooLong ? spans.Where(other => Overlap(other, span) > span.Length / 2) : reporters)
+            .Any(other => Replaces(other, span));
+
+        // Rows come by their end.
         List<TargetSpan> joined = [];
         var kept = spans.Where(span => span.Kind != SpanKind.Transaction && !IsCopy(span));
         foreach (var span in kept.OrderBy(span => span.Origin == SpanOrigin.Rows ? span.End : span.Start))
         {
             if (span.Origin == SpanOrigin.Rows)
             {
-                if (joined is [.., { Kind: SpanKind.Query, Origin: not SpanOrigin.Span } query] && query.Start <= span.Start)
-                {
-                    joined[^1] = query with { End = Math.Max(query.End, span.End) };
-                }
-
+                AddRows(joined, span);
                 continue;
             }
 
@@ -39,5 +37,32 @@ internal static class DatabaseSpans
         }
 
         return joined;
+    }
+
+    private static bool Replaces(TargetSpan other, TargetSpan span) =>
+        other.Origin < span.Origin && other.Kind == span.Kind && other.Service == span.Service
+        && (other.Database == span.Database || (span.Database == Unknown && other.Database is not ("redis" or "mongodb")));
+
+    private static long Overlap(TargetSpan one, TargetSpan other) => Math.Min(one.End, other.End) - Math.Max(one.Start, other.Start);
+
+    // A driver's span lasts until the last row, and a listener's until the first.
+    private static void AddRows(List<TargetSpan> joined, TargetSpan rows)
+    {
+        var index = joined.FindLastIndex(span => span.Start <= rows.Start);
+        if (index < 0 || joined[index] is not { Kind: SpanKind.Query } query)
+        {
+            return;
+        }
+
+        if (index == joined.Count - 1)
+        {
+            var whole = query.Origin == SpanOrigin.Span ? query : query with { End = Math.Max(query.End, rows.End) };
+            joined[index] = whole with { Rows = Math.Max(0, Overlap(whole, rows)) };
+        }
+        else if (joined.Skip(index + 1).Where(span => span.End <= query.End).Sum(span => span.Length) > (query.End - rows.Start) / 2)
+        {
+            // The time belongs to the calls and queries that the service makes for the rows.
+            joined[index] = query with { End = Math.Min(query.End, rows.Start) };
+        }
     }
 }

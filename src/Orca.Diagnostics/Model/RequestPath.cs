@@ -26,11 +26,17 @@ internal sealed record RequestPath(string TraceId, string Endpoint, double Start
     /// <summary>Gets the time in servers' own code, which no query or call covers.</summary>
     public double OwnTime => Steps.Where(step => step.Place.IsOwn).Sum(step => step.Time);
 
+    public double BeforeServer => Steps.Where(step => step.Place.Kind == StepKind.BeforeServer).Sum(step => step.Time);
+
     public bool HasSpans => Steps.All(step => step.Place.Kind != StepKind.Unknown);
 }
 
 /// <summary>The time that a request spent in one place, and how often it came there.</summary>
-internal sealed record PathStep(Place Place, double Time, int Count = 1);
+internal sealed record PathStep(Place Place, double Time, int Count = 1)
+{
+    /// <summary>Gets the part of a query's time in which the service read its rows, or worked on them.</summary>
+    public double Rows { get; init; }
+}
 
 /// <summary>A place in a request.</summary>
 /// <param name="Kind">Its kind.</param>

@@ -51,8 +51,10 @@ internal sealed class SpanTree
         var held = first < 0 ? [] : path[first..(last > first ? last + 1 : path.Count)];
 
         // Queries that overlap, if only by a coarse clock, aren't all on the path.
-        var queries = Flatten(_root).Select(node => PlaceOf(node, null, null)).Where(IsQuery).CountBy(place => place).ToDictionary();
-        var steps = AddUp(path).ConvertAll(step => step with { Count = queries.GetValueOrDefault(step.Place, step.Count) });
+        var queries = Flatten(_root).ToLookup(node => PlaceOf(node, null, null), node => node.Span.Rows);
+        var steps = AddUp(path).ConvertAll(step => IsQuery(step.Place)
+            ? step with { Count = queries[step.Place].Count(), Rows = Math.Min(step.Time, Seconds(queries[step.Place].Sum())) }
+            : step);
         return new(_request.TraceId, _request.Endpoint, _request.Start.TotalSeconds, _request.Time.TotalSeconds, [.. Limit(steps)])
         {
             Held = Seconds(held.Sum(step => step.Ticks)),

@@ -22,7 +22,11 @@ internal sealed record AwaitCapture(double From, double To, ImmutableArray<Await
 /// <param name="Began">When the request first awaited anything, from the start of the capture.</param>
 /// <param name="Time">How long it waited in the method.</param>
 /// <param name="IsOpen">Whether it still waited there at the end of the capture.</param>
-internal sealed record Awaited(string Method, string Call, double Began, double Time, bool IsOpen);
+internal sealed record Awaited(string Method, string Call, double Began, double Time, bool IsOpen)
+{
+    /// <summary>Gets whether it waited in a database's driver or mapper.</summary>
+    public bool IsQuerying { get; init; }
+}
 
 /// <summary>Threads that did the same.</summary>
 /// <param name="Activity">What they did.</param>

@@ -111,7 +111,8 @@ internal sealed class TargetModel
 
             var paths = slow.OrderByDescending(request => request.Time).DistinctBy(request => request.Endpoint)
                 .Take(5).Select(_traces.Peek);
-            var unexplained = paths.Count(path => path is { HasSpans: true } && path.OwnTime >= 0.3 * path.Time);
+            var unexplained = paths.Count(path =>
+                path is { HasSpans: true } && path.OwnTime + path.Steps.Sum(step => step.Rows) >= 0.3 * path.Time);
             _signs = _signs with { Slow = _signs.Slow + slow.Count, Unexplained = _signs.Unexplained + unexplained };
         }
     }

@@ -11,6 +11,9 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
     /// <summary>MySqlConnector's name of the span for getting a connection from the pool. The listeners' spans have it too.</summary>
     public const string Open = "Open";
 
+    /// <summary>The name of a query whose text doesn't fit into an event.</summary>
+    public const string TooLong = "(text too long to read)";
+
     private static readonly string[] StatusKeys = ["http.response.status_code", "http.status_code", "error.type"];
     private static readonly string[] QueryKeys = ["db.query.text", "db.statement"];
     private static readonly string[] SystemKeys = ["db.system.name", "db.system"];
@@ -29,6 +32,9 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
 
     /// <summary>Gets the status or the error of a call that failed, or empty.</summary>
     public string Failure { get; init; } = "";
+
+    /// <summary>Gets the last part of a query's time, in which its rows were read. Only EF Core reports it.</summary>
+    public long Rows { get; init; }
 
     public long Length => End - Start;
 

@@ -87,6 +87,14 @@ internal static partial class TargetText
     // In PostgreSQL and SQL Server, a comment can have another one inside it.
     private const string NestedComment = @"(?<comment>/\*(?>(?:/\*(?<open>)|\*/(?<-open>)|(?!\*/).)*)(?:\*/|\z))|";
 
+    // In SQLite and SQL Server, double quotes enclose a name or a value. The text stays only where its place shows a name.
+    private const string Quoted = """
+        (?=")(?<name>
+            (?<=\.|\b(?:(?<!distinct\s+)from|join|into|update|table|as)\s+)(?>(?:"[^"]*")+)
+            |(?>(?:"[^"]*")+)(?=\.|\s*=\s*@|(?>[\w\s",]{0,1000})\)\s*values\b))
+        |(?>(?:"[^"]*(?:"|\z))+)|
+        """;
+
     // A key that doesn't look like the name of a field, such as an e-mail address or a number, is data.
     private const string Key = """(?<name>(?<quote>["'])[$@]?[^\W\d][\w$]*(?:\.(?:[$\w-[\d]][\w$]*|\d\d?))*\k<quote>(?=\s*:))|""";
 
@@ -94,7 +102,7 @@ internal static partial class TargetText
     private static partial Regex StandardToken();
 
     // A name in brackets can have a quote, which begins no literal.
-    [GeneratedRegex("""n?'(?>[^']|'')*(?:'|\z)|(?<name>"[^"]*"|\[(?>(?:[^\]]|\]\]){0,256})\])|""" + NestedComment + Tokens, Options)]
+    [GeneratedRegex(Quoted + """n?'(?>[^']|'')*(?:'|\z)|(?<name>\[(?>(?:[^\]]|\]\]){0,256})\])|""" + NestedComment + Tokens, Options)]
     private static partial Regex BracketToken();
 
     [GeneratedRegex(EscapedStrings + @"(?<comment>\#[^\n]*)|" + Tokens, Options)]

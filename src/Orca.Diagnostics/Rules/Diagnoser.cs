@@ -10,13 +10,14 @@ internal static class Diagnoser
 {
     public static Diagnosis Diagnose(Observations seen, RunReport report)
     {
+        var requests = RowLoops.Separate([.. WeighRequests(seen, report)], seen.Services);
         var diagnosis = (report.Diagnosis ?? new()) with
         {
             Watched = [.. seen.Services.Select(service => $"{service.Name}: {service.How}")],
             Unseen = [.. FindUnseen(seen)],
             Gaps = seen.Gaps,
             Traces = seen.Traces,
-            Endpoints = Split(seen.Requests.Where(request => request.Start >= report.WarmUp.TotalSeconds)),
+            Endpoints = Split(requests.Where(request => request.Start >= report.WarmUp.TotalSeconds)),
             Slowest = seen.Slowest,
         };
         if (Trouble.Of(report) is not { } trouble)
@@ -24,7 +25,6 @@ internal static class Diagnoser
             return diagnosis with { Note = "Orca looked for no cause, because it saw no pattern, and no time or rate failed." };
         }
 
-        List<RequestPath> requests = [.. WeighRequests(seen, report)];
         if (Excess.Find(requests, trouble) is not { } excess)
         {
             return FindEarlyStarvation(requests, seen, trouble with { From = report.WarmUp.TotalSeconds }) is { } starved

@@ -49,6 +49,8 @@ internal sealed record HeavyQuery(Place Place, string Text)
             return new(query.Key, $"The database took {Count(database, "processor")} of this machine.");
         }
 
-        return isReading ? new(query.Key, $"{service.Name} itself computed for it, with {Count(Mean(Signal.Cpu), "processor")}.") : null;
+        return isReading && (rules.QueryingCpu >= least || makesGarbage)
+            ? new(query.Key, $"{service.Name} itself computed for it, with {Count(Mean(Signal.Cpu), "processor")}.")
+            : null;
     }
 }

@@ -36,6 +36,10 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
         .Where(busy => busy is { Activity: ThreadActivity.Running, IsQuerying: true }).Sum(busy => busy.Count)
         / Math.Max(_captures.Count * Threads(ThreadActivity.Running), 1e-9);
 
+    /// <summary>Gets the processors that those threads used. On a full machine, they share the service's with all that wait.</summary>
+    public double QueryingCpu => Mean(Signal.Cpu)
+        * Math.Min(1, QueryingShare * Threads(ThreadActivity.Running) / Math.Max(Mean(Signal.Cpu) + Mean(Signal.CpuWait), 1e-9));
+
     /// <summary>Gets whether most garbage comes from queries and their rows.</summary>
     public bool CollectsForQueries => !AreCollectionsInduced
         && _captures.SelectMany(capture => capture.Allocations).Sum(made => made.IsQuerying ? made.Bytes : -made.Bytes) > 0;

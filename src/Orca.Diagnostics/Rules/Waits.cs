@@ -57,7 +57,7 @@ internal static class Waits
 
     private static Awaited? Match(Piece piece, AwaitCapture capture)
     {
-        var before = piece.Request.Steps.Where(step => step.Place.Kind == StepKind.BeforeServer).Sum(step => step.Time);
+        var before = piece.Request.BeforeServer;
         var (sent, end) = (piece.Request.Start - capture.From, piece.Request.End - capture.From);
         var left = capture.To - capture.From - sent;
         if (sent + before < -Slack || left < 0)

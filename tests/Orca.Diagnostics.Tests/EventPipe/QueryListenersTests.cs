@@ -27,7 +27,19 @@ public sealed class QueryListenersTests
     [Fact]
     public void Take_BothListenersAndALateOpening_GiveEachStepOnce() => Assert.Equal(
         ["0-11 getting a connection", "11-50 SELECT ?", "60-70 SELECT ?"],
-        Read(fields => fields).Select(span => $"{span.Start % 100}-{span.End % 100} {span.Name}"));
+        Read(Events).Select(span => $"{span.Start % 100}-{span.End % 100} {span.Name}"));
+
+    [Theory]
+    [InlineData(30_000, true, "SELECT ?")]
+    [InlineData(30_001, true, TargetSpan.TooLong)]
+    [InlineData(90_000, false, TargetSpan.TooLong)]
+    public void Take_QueryOfAnyLength_CountsOnce(int length, bool fits, string name)
+    {
+        string[] texts = fits ? [$"Length={length}", $"Text={"SELECT 1".PadRight(length)}"] : [$"Length={length}"];
+        var events = Events.SelectMany(one => texts.Select(text => one with { Fields = one.Fields.Replace(Text, text) }).Distinct());
+
+        Assert.Equal(["getting a connection", name, name], Read(events).Select(span => span.Name));
+    }
 
     [Fact]
     public void From_OpeningThatGotNoConnection_IsNoCall() => Assert.Equal(
@@ -35,8 +47,9 @@ public sealed class QueryListenersTests
         TargetSpan.From("shop", new("t", "s", "p", "Open", ActivityKind.Client, default, default, new Dictionary<string, string>())).Kind);
 
     [Fact]
-    public void Fuzz_Fields_GiveSpansInOrder() => Fuzz.Run(200, random =>
-        Assert.All(Read(fields => Fuzz.Mutate(random, fields, "99999999999")), span => Assert.True(span.Length >= 0)));
+    public void Fuzz_Fields_GiveSpansInOrder() => Fuzz.Run(200, random => Assert.All(
+        Read(Events.Select(one => one with { Fields = Fuzz.Mutate(random, one.Fields, "99999999999") })),
+        span => Assert.True(span.Length >= 0)));
 
     [Theory]
     [InlineData(100, 0, "")]
@@ -66,11 +79,28 @@ public sealed class QueryListenersTests
         Assert.Equal(expected, string.Join(", ", changes));
     }
 
-    private static List<TargetSpan> Read(Func<string, string> change)
+    [Theory]
+    [InlineData(1_000, false, false)]
+    [InlineData(1_000, true, null)]
+    [InlineData(50, false, null)]
+    public void Next_FirstRequestsEndQuickly_BusyListenersGoOffAtOnce(int events, bool isOneStuck, bool? expected)
+    {
+        var schedule = new ListenerSchedule();
+        for (var request = 0; request < events; request++)
+        {
+            schedule.CountEvent();
+            schedule.Notice($"{request}", hasEndedQuickly: false);
+            schedule.Notice($"{request}", hasEndedQuickly: !(isOneStuck && request == 7));
+        }
+
+        Assert.Equal(expected, schedule.Next(0.5, default));
+    }
+
+    private static List<TargetSpan> Read(IEnumerable<(int At, string Listener, string Name, string Fields)> events)
     {
         var listeners = new QueryListeners();
-        var spans = from one in Events
-                    let pairs = change(one.Fields).Split(';').Select(field => field.Split('=')).DistinctBy(pair => pair[0])
+        var spans = from one in events
+                    let pairs = one.Fields.Split(';').Select(field => field.Split('=')).DistinctBy(pair => pair[0])
                     let fields = pairs.ToDictionary(pair => pair[0], pair => pair[^1])
                     select listeners.Take(one.Listener, one.Name, fields, DateTimeOffset.UnixEpoch.AddTicks(one.At));
         return DatabaseSpans.Join([.. spans.OfType<ReceivedSpan>().Select(span => TargetSpan.From("shop", span))]);

@@ -28,6 +28,7 @@ public sealed class TargetTextTests
     [InlineData("mssql", "SELECT [a]]'b], N'secret' FROM [t 1]", "SELECT [a]]'b], ? FROM [t 1]")]
     [InlineData("sqlite", "SELECT 1 AS [it's], '[secret]'", "SELECT ? AS [it's], ?")]
     [InlineData("sqlite", "SELECT min(@a) WHERE b IN (@ids1) OR c in (@ids1, @ids2)", "SELECT min(@a) WHERE b IN (…) OR c in (…)")]
+    [InlineData("sqlite", "SELECT a WHERE b = \"cut off", "SELECT a WHERE b = ?")]
     [InlineData("other_sql", "SELECT a #>> 'b' FROM #temp # secret", "SELECT a #>> ? FROM #temp")]
     [InlineData("cassandra", "SELECT a FROM t // secret", "SELECT a FROM t")]
     [InlineData("mongodb", """{"find":"users","filter":{"email":"ann@x.example"}}""", """{"find":?,"filter":{"email":?}}""")]
@@ -44,6 +45,19 @@ public sealed class TargetTextTests
     [InlineData("SELECT a FROM users", "SELECT a FROM users")]
     public void Query_WithACollection_NamesItOnce(string query, string expected) =>
         Assert.Equal(expected, TargetText.Query(query, collection: "users"));
+
+    [Theory]
+    [InlineData("""SELECT "c"."Id" AS "Key" FROM "Order Lines" AS "c" JOIN "B" ON "c"."Mail" = ?""")]
+    [InlineData("""UPDATE "Users" SET "Name" = @p0, Mail = ? WHERE "Id" = @p1 OR ? = Mail""")]
+    [InlineData("""INSERT INTO "Users" ("Name", "Mail") VALUES (?, lower(?))""")]
+    [InlineData("SELECT ? FROM t WHERE a IN (?) OR b LIKE ? OR c IS DISTINCT FROM ?")]
+    public void Fuzz_DoubleQuotes_KeepNamesAndHideValues(string masked) => Fuzz.Run(100, random =>
+    {
+        var value = Fuzz.OneOf(random, "secret", Fuzz.Mutate(random, "ann@x.example", "a\".\"b' -- [ FROM \"c"));
+        var query = masked.Replace("?", $"\"{value.Replace("\"", "\"\"", StringComparison.Ordinal)}\"", StringComparison.Ordinal);
+
+        Assert.Equal(masked, TargetText.Query(query, Fuzz.OneOf(random, "sqlite", "mssql")));
+    });
 
     [Fact]
     public void Fuzz_ValueInJson_NeverShows() => Fuzz.Run(500, random =>
@@ -67,7 +81,7 @@ public sealed class TargetTextTests
         var text = Fuzz.Mutate(random, "SELECT 'a', $t$b$t$ /* c */ FROM \"d\"", "http://a:b@c/d?e", "\u001b[2J\u202E");
         text = string.Concat(Enumerable.Repeat(text, Fuzz.OneOf(random, 1, 1, 1, 20, random.Next(20) == 0 ? 2_000 : 1)));
 
-        string?[] systems = [null, "postgresql", "mysql", "mongodb"];
+        string?[] systems = [null, "postgresql", "sqlite", "mysql", "mongodb"];
         string[] all = [TargetText.Name(text), TargetText.Call("GET", text), .. systems.Select(system => TargetText.Query(text, system))];
 
         Assert.All(all, safe =>

@@ -362,6 +362,44 @@ public sealed class DiagnoserTests
         Assert.DoesNotContain("cpu", run.Without(Signal.CpuLimit, Signal.MachineBusy).Diagnose().RuledOut);
     }
 
+    [Theory]
+    [InlineData(0.98, false, "wait", "at an await in Mailer.SendAsync")]
+    [InlineData(0.98, true, "slow-query", "SELECT a")]
+    [InlineData(0.02, false, "slow-query", "SELECT a")]
+    public void Diagnose_RequestsAwaitWhileRowsAreOpen_GoesByTheMethod(double rows, bool isQuerying, string kind, string text)
+    {
+        var wait = new Awaited("Mailer.SendAsync", "", 0, 0.49, false) { IsQuerying = isQuerying };
+        var awaits = Enumerable.Range(0, 30).Select(number => wait with { Began = (double)number / Rate });
+
+        AssertOnly(kind, text, new ImaginedRun { Rows = rows, Awaits = [.. awaits] }.Slow(Query, 0.5));
+    }
+
+    [Theory]
+    [InlineData(1.2, false, "cpu", "Bills.Sign")]
+    [InlineData(1.2, true, "slow-query", "SELECT a")]
+    [InlineData(0, false, "slow-query", "SELECT a")]
+    public void Diagnose_ThreadsRunWhileRowsAreOpen_GoesByTheMethod(double threads, bool isQuerying, string kind, string text)
+    {
+        var busy = new BusyThreads(ThreadActivity.Running, "Bills.Sign", "", threads) { IsQuerying = isQuerying };
+        var run = new ImaginedRun { Limit = 0.07, Rows = 0.98, Stacks = [busy] };
+
+        AssertOnly(kind, text, run.Slow(Query, 0.06).With((Signal.Cpu, threads)));
+    }
+
+    [Theory]
+    [InlineData(0.3, 0.6, "machine")]
+    [InlineData(6, 0.6, "slow-query")]
+    [InlineData(6, 2, "slow-query")]
+    public void Diagnose_StarvedThreadsStandInTheDriver_DoesNotSayThatTheyCompute(double query, double threads, string kind)
+    {
+        var run = new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Shows.List", "", threads) { IsQuerying = true }] };
+
+        var cause = run.Slow(Before, 0.3).Slow(Query, query).OnFullMachine(waiting: 4).With((Signal.Cpu, 0.3)).Diagnose().Causes[0];
+
+        Assert.Equal(kind, cause.Kind);
+        Assert.DoesNotContain("computed", cause.Text);
+    }
+
     private static string[] Kinds(Diagnosis diagnosis) => [.. diagnosis.Causes.Select(cause => cause.Kind)];
 
     private static void AssertOnly(string kind, string text, ImaginedRun run)

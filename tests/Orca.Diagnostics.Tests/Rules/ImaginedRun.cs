@@ -48,6 +48,9 @@ internal sealed class ImaginedRun
 
     public ImmutableArray<Awaited> Awaits { get; init; } = [];
 
+    /// <summary>Gets the share of the query's time in which its rows are open.</summary>
+    public double Rows { get; init; }
+
     public bool SharesProcess { get; init; }
 
     /// <summary>Gets further steps, such as those inside a called service. They only take time if a test makes them slow.</summary>
@@ -119,6 +122,7 @@ internal sealed class ImaginedRun
             [new(Before, 0.001), new(BeforeQuery, 0.001), new(Query, 0.004), new(CallQueue, 0), new(Call, 0.02), new(After, 0.001)];
         var steps = usual.Concat(Called.Select(place => new PathStep(place, 0)))
             .Select(first => start < From ? first : _faults.Aggregate(first, (step, fault) => fault(number, step.Place, step)))
+            .Select(step => step.Place == Query ? step with { Rows = Rows * step.Time } : step)
             .Where(step => step.Time > 0).ToImmutableArray();
         steps = start < UnfinishedFrom ? steps : [new(new(StepKind.Unknown, ""), steps.Sum(step => step.Time))];
         var held = steps.Where(step => step.Place.Kind is StepKind.Query or StepKind.Call).ToList();
