@@ -319,12 +319,18 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
 
     private string DescribeGarbage()
     {
-        if (AreCollectionsInduced)
+        if (!AreCollectionsInduced)
         {
-            var collector = service.Captures.Select(capture => capture.Collector).LastOrDefault(name => name is not null);
-            return collector is null ? $" It calls GC.Collect.{DescribeEndpoint()}" : $" It calls GC.Collect in {collector}.";
+            return DescribeAllocations();
         }
 
+        return service.Captures.Select(capture => capture.Collector).LastOrDefault(name => name is not null) is { } collector
+            ? $" It calls GC.Collect in {collector}."
+            : $" It calls GC.Collect.{DescribeEndpoint()}{DescribeAllocations()}";
+    }
+
+    private string DescribeAllocations()
+    {
         var allocations = _captures.SelectMany(capture => capture.Allocations).ToList();
         var type = allocations is [] ? null : allocations.Largest(allocation => allocation.Type, allocation => allocation.Bytes);
         var method = type?.Largest(allocation => allocation.Method, allocation => allocation.Bytes).Key;

@@ -400,6 +400,12 @@ public sealed class DiagnoserTests
         Assert.DoesNotContain("computed", cause.Text);
     }
 
+    [Fact]
+    public void Diagnose_NoStackMeetsTheCallOfCollect_NamesWhatAllocates() => AssertOnly(
+        "gc",
+        "It calls GC.Collect. It allocates mostly Offer, in Cache.Add.",
+        new ImaginedRun { GcReason = "Induced" }.Slow(Before, 1).With((Signal.GcPause, 0.4)));
+
     private static string[] Kinds(Diagnosis diagnosis) => [.. diagnosis.Causes.Select(cause => cause.Kind)];
 
     private static void AssertOnly(string kind, string text, ImaginedRun run)

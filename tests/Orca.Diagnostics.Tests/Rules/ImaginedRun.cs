@@ -51,6 +51,8 @@ internal sealed class ImaginedRun
     /// <summary>Gets the share of the query's time in which its rows are open.</summary>
     public double Rows { get; init; }
 
+    public string GcReason { get; init; } = "AllocSmall";
+
     public bool SharesProcess { get; init; }
 
     /// <summary>Gets further steps, such as those inside a called service. They only take time if a test makes them slow.</summary>
@@ -94,6 +96,7 @@ internal sealed class ImaginedRun
         var service = new ServiceView("shop", "all", SharesProcess)
         {
             Series = SharesProcess ? [] : _signals.ToImmutableDictionary(signal => signal.Key, signal => Samples(signal.Value)),
+            Reasons = ImmutableDictionary<Signal, string>.Empty.Add(Signal.GcPause, GcReason),
             Awaits = [new(15, 17, Awaits)],
             Captures = [new(15, 15.3, Stacks, [new("Offer", "Cache.Add", 1e6) { IsQuerying = Stacks.Any(busy => busy.IsQuerying) }])],
         };
