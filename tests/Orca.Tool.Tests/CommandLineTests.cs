@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
+using Orca.Hosting.Commands;
 using Orca.Tool.Commands;
 
 namespace Orca.Tests.Tool;
@@ -28,6 +30,23 @@ public sealed class CommandLineTests
         Assert.All(examples, example => Assert.Contains(example, help.ToString()));
         Assert.All(examples, example => Assert.True(ParsesAsWritten(example), example));
         Assert.All(command.Options.Where(option => option is not (System.CommandLine.Help.HelpOption or VersionOption)), option => Assert.False(string.IsNullOrWhiteSpace(option.Description), option.Name));
+    }
+
+    [Theory]
+    [InlineData("run", "Load:")]
+    [InlineData("find", "Search:")]
+    public async Task Help_OfARun_HasExamplesFirstAndTheGroupsOfAProgram(string name, string firstGroup)
+    {
+        var tool = ListNames((await OrcaHere.RunAsync(Path.GetTempPath(), name, "--help")).Output);
+        var program = ListNames(new ProgramArguments(name == "find" ? [name] : []).FormatHelp("load.cs"));
+
+        var options = OrcaCommand.Build().Subcommands.Single(command => command.Name == name).Options.Select(option => option.Name);
+        Assert.Equal(["Examples:", "Arguments:", firstGroup], tool[..3]);
+        Assert.Equal(options.Order(), tool.Where(word => word.StartsWith('-')).Order());
+        Assert.Equal(program.Except(["--write-plan", "--help"]), tool.Intersect(program));
+
+        static string[] ListNames(string help) =>
+            [.. Regex.Matches(help, @"^\w.*:(?=\r?$)|(?<=^  )--[\w-]+", RegexOptions.Multiline).Select(match => match.Value)];
     }
 
     [Theory]

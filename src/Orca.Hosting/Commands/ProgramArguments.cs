@@ -108,14 +108,23 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
     /// <summary>Returns whether a parameter got its value from an argument.</summary>
     public bool Sets(string name) => (_declared.GetValueOrDefault($"--{name}").Given ?? FindSetting(name)) is not null;
 
-    public string FormatHelp(string program) => string.Join(Environment.NewLine,
-    [
-        $"Usage: dotnet run {(program == "." ? "" : $"{program} ")}-- {(_isSearch ? $"{SeriesOptions.Find} " : "")}[options]",
-        "",
-        .. _declared.Select(parameter => new CommandOption(parameter.Key, "value", $"Default: {parameter.Value.Default}"))
-            .Concat(Options.Where(option => !_declared.ContainsKey(option.Name)))
-            .Select(option => $"  {option.Names.Replace(" ", ", ") + (option.Value is null ? "" : $" <{option.Value}>"),-27}{option.Help}"),
-    ]);
+    public string FormatHelp(string program)
+    {
+        var start = $"dotnet run {(program == "." ? "" : $"{program} ")}--";
+        var search = $"{start} {SeriesOptions.Find} --until \"p99 < 200ms\" --max 2000";
+        HelpSection[] sections =
+        [
+            new("Parameters", [.. _declared.Select(one => new HelpRow($"{one.Key} <value>", $"Default: {one.Value.Default}"))]),
+            .. CommandHelp.Group(Options.Where(option => !_declared.ContainsKey(option.Name)).Select(option => option.Create())),
+        ];
+        if (_isSearch)
+        {
+            return CommandHelp.Format($"{start} {SeriesOptions.Find} [options]", SeriesOptions.FindDescription, [search], sections);
+        }
+
+        string[] examples = [$"{start} --once", $"{start} --target http://localhost:5000/ --open", search];
+        return CommandHelp.Format($"{start} [options]", "Runs this load test. For a swarm, start it with 'orca run'.", examples, sections);
+    }
 
     private string? FindSetting(string name) => _rest.Count > 0 && ReadOverrides().TryGet(out var layers, out _)
         ? layers.Select(layer => PlanJson.Parse(layer, 0, new()) is { Kind: System.Text.Json.JsonValueKind.Object } root ? ParameterReader.Read(new(root, "", new())).GetValueOrDefault(name) : null)

@@ -10,6 +10,9 @@ internal static class SeriesOptions
     /// <summary>The command of the tool, and the first argument of a program, that starts a search.</summary>
     public const string Find = "find";
 
+    public const string FindDescription =
+        "Finds the highest rate that the target takes. It overloads the target on the way, with up to --max.";
+
     public static readonly CommandOption Against = new("--against", "url|folder", "Compare with a baseline, in turn: its address or, for 'orca run', the folder of another checkout.")
     {
         Check = text => ComparisonSeries.IsAddress(text) ? null : "names no baseline. Write its address, such as http://localhost:5001/, or give 'orca run' the folder of a checkout that has the same test.",

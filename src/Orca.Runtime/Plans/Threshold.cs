@@ -111,13 +111,30 @@ public enum StatisticKind
 
 internal enum StreamFigure
 {
+    /// <summary>Whole messages that were sent, as a count or, with <c>.rate</c>, per second.</summary>
     Sent,
+
+    /// <summary>Whole messages that were received, as a count or, with <c>.rate</c>, per second.</summary>
     Received,
+
+    /// <summary>The time from the request to the first message received.</summary>
     First,
+
+    /// <summary>The time between two received messages of a stream.</summary>
     Gap,
+
+    /// <summary>Streams that broke, or that the server ended with an error, as a count or a share.</summary>
     Errors,
+
+    /// <summary>The time from <c>Stamp</c> to <c>Received</c>, for each receiver.</summary>
     Delivery,
+
+    /// <summary>Messages that are missing between two that a receiver got from one sender.</summary>
     Lost,
+
+    /// <summary>Messages that a receiver got again.</summary>
     Duplicates,
+
+    /// <summary>Messages that arrived after a later one of their sender.</summary>
     Reordered,
 }

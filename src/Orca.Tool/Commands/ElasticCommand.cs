@@ -46,7 +46,7 @@ internal static class ElasticCommand
 /// <summary><c>orca elastic setup</c>: creates templates, data streams, index, and dashboards.</summary>
 internal sealed class ElasticSetUpCommand : ToolCommand
 {
-    private readonly Option<string> _swarm = new("--swarm") { Description = "The swarm whose runs will be stored.", HelpName = "name", DefaultValueFactory = _ => "default" };
+    private readonly Option<string> _swarm = new("--swarm") { Description = "The swarm whose runs will be stored. Default: default.", HelpName = "name", DefaultValueFactory = _ => "default" };
 
     public ElasticSetUpCommand()
         : base("setup", "Creates the templates and data streams for runs, and with --kibana the dashboards. Repeating it changes nothing.", "orca elastic setup --elastic https://elastic.internal:9200 --swarm nightly")
@@ -63,7 +63,7 @@ internal sealed class ElasticSetUpCommand : ToolCommand
 internal sealed class ElasticReplayCommand : ToolCommand
 {
     private readonly LegacyReplay _legacy = new();
-    private readonly Argument<string> _folder = new("folder") { Description = "The folder with the documents. Default: the one for reports, orca-reports.", DefaultValueFactory = _ => new Orca.Hosting.OrcaOptions().Out };
+    private readonly Argument<string> _folder = new("folder") { Description = "The folder with the documents.", DefaultValueFactory = _ => new Orca.Hosting.OrcaOptions().Out };
 
     public ElasticReplayCommand()
         : base("replay", "Stores documents that runs couldn't store, because Elasticsearch was unavailable.", "orca elastic replay --elastic https://elastic.internal:9200", "orca elastic replay /var/lib/orca/reports")

@@ -34,8 +34,7 @@ internal static class OrcaCommand
             new ResumeCommand(),
             ElasticCommand.CreateGroup(),
         };
-        var help = root.Options.OfType<HelpOption>().Single();
-        help.Action = new ExampleHelp((HelpAction)help.Action!);
+        root.Options.OfType<HelpOption>().Single().Action = new ExampleHelp();
         return root;
     }
 
@@ -128,5 +127,6 @@ internal static class OrcaCommand
         return new($"'{option.Option.Name} {string.Join(' ', option.Tokens.Select(token => token.Value))}' isn't a whole number.");
     }
 
-    private static string GetFullName(Symbol command) => command is RootCommand ? "orca" : $"{GetFullName(command.Parents.First())} {command.Name}";
+    public static string GetFullName(Symbol command) =>
+        command is RootCommand ? "orca" : $"{GetFullName(command.Parents.First())} {command.Name}";
 }

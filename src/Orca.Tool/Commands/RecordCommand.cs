@@ -12,7 +12,8 @@ namespace Orca.Tool.Commands;
 internal sealed class RecordCommand : ToolCommand
 {
     private static readonly CommandOption Har = new("--har", "file", "Also keep the recording. It contains your password and cookies.");
-    private static readonly CommandOption Browser = new("--browser", "program", "The Chrome, Edge, or Chromium to open.");
+    private static readonly CommandOption Browser = new(
+        "--browser", "program", "The Chrome, Edge, or Chromium to open. Default: the installed one.");
 
     private readonly Argument<string> _url = new("url") { Description = "The page on which the visit begins." };
     private readonly Argument<string> _file = NewCommand.CreateFileArgument();

@@ -1,13 +1,16 @@
 using System.CommandLine;
-using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using Orca.Hosting.Commands;
 using Orca.Tool.Commands;
 
 namespace Orca.Tool.Output;
 
-/// <summary>Shows a command's usual help and its examples, or the overview of all commands. Both end with the exit codes.</summary>
-internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineAction
+/// <summary>Shows a command's examples and options, or the overview of all commands. Both end with the exit codes.</summary>
+internal sealed class ExampleHelp : SynchronousCommandLineAction
 {
+    private const string ExitCodes =
+        "Exit codes: 0 passed, 1 failed, 2 bad input, 3 aborted, 4 invalid (the drones didn't produce the planned load), 130 Ctrl-C.";
+
     private const string Overview = """
         Orca runs load tests, on this machine or on a swarm of machines.
 
@@ -52,24 +55,9 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
     public override int Invoke(ParseResult parseResult)
     {
         var output = parseResult.InvocationConfiguration.Output;
-        var exitCode = 0;
-        if (parseResult.CommandResult.Command is ExampleCommand command)
-        {
-            exitCode = usual.Invoke(parseResult);
-            output.WriteLine("Examples:");
-            foreach (var example in command.Examples)
-            {
-                output.WriteLine($"  {example}");
-            }
-        }
-        else
-        {
-            output.WriteLine(Overview.ReplaceLineEndings());
-        }
-
+        output.WriteLine((parseResult.CommandResult.Command as ExampleCommand)?.FormatHelp() ?? Overview.ReplaceLineEndings());
         output.WriteLine();
-        output.WriteLine("Exit codes: 0 passed, 1 failed, 2 bad input, 3 aborted, 4 invalid (the drones didn't produce the planned load), 130 Ctrl-C.");
-        output.WriteLine();
-        return exitCode;
+        output.WriteLine(string.Join(Environment.NewLine, CommandHelp.Wrap(ExitCodes)));
+        return 0;
     }
 }

@@ -1,0 +1,21 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Orca.Analyzers;
+using Orca.TestKit;
+
+namespace Orca.Tests.Reference;
+
+public sealed class AnalyzersPageTests
+{
+    [Fact]
+    public void Rules_OfThePackage_AreWarningsAndOnThePage()
+    {
+        var rules = typeof(LoadTestAnalyzer).Assembly.GetTypes().Where(type => type.IsDefined(typeof(DiagnosticAnalyzerAttribute), false))
+            .SelectMany(type => ((DiagnosticAnalyzer)Activator.CreateInstance(type)!).SupportedDiagnostics)
+            .OrderBy(rule => rule.Id, StringComparer.Ordinal).ToList();
+        var sections = rules.Select(rule => $"## {rule.Id}\n\n**{rule.Title}.** {rule.Description}");
+
+        Assert.All(rules, rule => Assert.True(rule is { IsEnabledByDefault: true, DefaultSeverity: DiagnosticSeverity.Warning }, rule.Id));
+        GeneratedPage.Check("analyzers", ("Rules", string.Join("\n\n", sections)));
+    }
+}
