@@ -1,5 +1,8 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
+using Orca.Pages;
 using Orca.Pages.Html;
 
 namespace Orca;
@@ -22,7 +25,20 @@ public static partial class PageUsers
 
     /// <summary>Begins a request that a page's script would send.</summary>
     /// <param name="user">The user.</param>
-    public static WebCall Call(this VirtualUser user) => new(user, []);
+    public static WebCall Call(this VirtualUser user) => new(user);
+
+    /// <summary>Reads the calls that a recorded test keeps in a data file.</summary>
+    /// <param name="file">The file, such as <c>test.Data("calls.jsonl")</c>.</param>
+    /// <exception cref="DataFileException">The file is missing or malformed.</exception>
+    public static CallList ReadCalls(this DataFile file) => new(file);
+
+    /// <summary>Returns a new <c>code_verifier</c> for an OAuth log-in, and its <c>code_challenge</c> by the method S256.</summary>
+    /// <param name="user">The user.</param>
+    public static (string Verifier, string Challenge) NewPkce(this VirtualUser user)
+    {
+        var verifier = RandomNumberGenerator.GetHexString(64, lowercase: true);
+        return (verifier, ChallengeOf(verifier));
+    }
 
     /// <summary>Returns a cookie's value without its percent escapes, as a script reads a token.</summary>
     /// <param name="user">The user.</param>
@@ -46,6 +62,8 @@ public static partial class PageUsers
 
     /// <summary>Returns a text without the suffixes of <see cref="Unique"/>, as the name of a step.</summary>
     internal static string Fold(string text) => Suffix().Replace(text, "{id}");
+
+    internal static string ChallengeOf(string verifier) => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(verifier)));
 
     [GeneratedRegex(@"[0-9]{2}[0-9a-z]{14}\b")]
     private static partial Regex Suffix();

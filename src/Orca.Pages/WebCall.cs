@@ -11,17 +11,23 @@ namespace Orca;
 public sealed class WebCall
 {
     private readonly VirtualUser _user;
-    private readonly ImmutableList<(string Name, string Value)> _headers;
-    private readonly FormBody? _body;
-    private readonly List<Entry> _parts;
+    private readonly Settings _call;
 
-    internal WebCall(VirtualUser user, ImmutableList<(string, string)> headers, FormBody? body = null, List<Entry>? parts = null) =>
-        (_user, _headers, _body, _parts) = (user, headers, body, parts ?? []);
+    internal WebCall(VirtualUser user)
+        : this(user, new([], Body: null, [], Pause: 0))
+    {
+    }
+
+    private WebCall(VirtualUser user, Settings call) => (_user, _call) = (user, call);
+
+    /// <summary>Returns the call with think time before it, which isn't a part of its step.</summary>
+    /// <inheritdoc cref="WebPage.Think" path="/param"/>
+    public WebCall Think(double seconds) => new(_user, _call with { Pause = seconds });
 
     /// <summary>Returns the call with a header, which replaces one of the same name.</summary>
     /// <param name="name">The name. It can be <c>Content-Type</c>.</param>
     /// <param name="value">The value.</param>
-    public WebCall Header(string name, string value) => new(_user, _headers.Add((name, value)), _body, _parts);
+    public WebCall Header(string name, string value) => new(_user, _call with { Headers = _call.Headers.Add((name, value)) });
 
     /// <summary>Returns the call with a body of JSON. Names stay as they are written.</summary>
     /// <param name="value">The value, such as <c>new { title }</c>.</param>
@@ -31,13 +37,13 @@ public sealed class WebCall
     /// <param name="fields">The fields, in their order.</param>
     public WebCall Form(params (string Name, string Value)[] fields)
     {
-        var type = _headers.FindLast(header => header.Name.Equals("Content-Type", StringComparison.OrdinalIgnoreCase)).Value;
-        return new(_user, _headers, FormBody.Of(EntriesOf(fields), enctype: null, EncodingOf(type)));
+        var type = _call.Headers.FindLast(header => header.Name.Equals("Content-Type", StringComparison.OrdinalIgnoreCase)).Value;
+        return With(FormBody.Of(EntriesOf(fields), enctype: null, EncodingOf(type)), []);
     }
 
     /// <summary>Returns the call with further fields in a multipart form.</summary>
     /// <param name="fields">The fields, in their order.</param>
-    public WebCall Multipart(params (string Name, string Value)[] fields) => WithParts([.. _parts, .. EntriesOf(fields)]);
+    public WebCall Multipart(params (string Name, string Value)[] fields) => WithParts([.. _call.Parts, .. EntriesOf(fields)]);
 
     /// <summary>Returns the call with a further file in a multipart form.</summary>
     /// <param name="field">The field's name.</param>
@@ -45,7 +51,8 @@ public sealed class WebCall
     /// <param name="content">The file's bytes.</param>
     /// <param name="contentType">The file's media type, such as <c>image/png</c>.</param>
     public WebCall File(string field, string? fileName, ReadOnlyMemory<byte> content, string contentType = Upload.AnyType) =>
-        WithParts([.. _parts, new(field, fileName ?? "", fileName is null ? "text" : "file", new(fileName ?? "", content, contentType))]);
+        WithParts(
+            [.. _call.Parts, new(field, fileName ?? "", fileName is null ? "text" : "file", new(fileName ?? "", content, contentType))]);
 
     /// <summary>Returns the call with any other body.</summary>
     /// <param name="content">The body. Text is sent in the type's charset, or as UTF-8.</param>
@@ -53,7 +60,7 @@ public sealed class WebCall
     public WebCall Body(string content, string contentType) => Body(Charset.Encode(content, EncodingOf(contentType)), contentType);
 
     /// <inheritdoc cref="Body(string, string)"/>
-    public WebCall Body(ReadOnlyMemory<byte> content, string contentType) => new(_user, _headers, new(contentType, content));
+    public WebCall Body(ReadOnlyMemory<byte> content, string contentType) => With(new(contentType, content), []);
 
     /// <summary>Sends the call as a GET.</summary>
     /// <inheritdoc cref="SendAsync"/>
@@ -73,10 +80,10 @@ public sealed class WebCall
 
     private async Task<WebPage> RunAsync(string method, string address, bool isCall, CancellationToken ct)
     {
-        var reply = new WebPage(_user);
+        var reply = new WebPage(_user).Think(_call.Pause);
         var to = reply.Resolve(address);
         var from = new Referrer(_user.Http.BaseAddress ?? to);
-        var call = new Navigation(to, from) { Body = _body, Script = new(HttpMethod.Parse(method), _headers), IsCall = isCall };
+        var call = new Navigation(to, from) { Body = _call.Body, Script = new(HttpMethod.Parse(method), _call.Headers), IsCall = isCall };
         await reply.NavigateAsync($"{call.Script.Method} {_user.PageMeter.NameOf(to)}", "call", call, ct);
         return reply;
     }
@@ -86,5 +93,9 @@ public sealed class WebCall
     private static List<Entry> EntriesOf((string Name, string Value)[] fields) =>
         [.. fields.Select(field => new Entry(field.Name, field.Value, "text"))];
 
-    private WebCall WithParts(List<Entry> parts) => new(_user, _headers, FormBody.Of(parts, "multipart/form-data", Encoding.UTF8), parts);
+    private WebCall WithParts(List<Entry> parts) => With(FormBody.Of(parts, "multipart/form-data", Encoding.UTF8), parts);
+
+    private WebCall With(FormBody body, List<Entry> parts) => new(_user, _call with { Body = body, Parts = parts });
+
+    private sealed record Settings(ImmutableList<(string Name, string Value)> Headers, FormBody? Body, List<Entry> Parts, double Pause);
 }

@@ -13,6 +13,7 @@ public sealed partial class WebPage
     private readonly Tab _tab;
     private string? _within;
     private bool _expectsRefusal;
+    private double _pause;
 
     internal WebPage(VirtualUser user) => (_user, _tab) = (user, new(user));
 
@@ -119,6 +120,14 @@ public sealed partial class WebPage
         return this;
     }
 
+    /// <summary>Lets the user think before the next navigation. The time isn't a part of its step.</summary>
+    /// <param name="seconds">The time, as for <see cref="VirtualUser.ThinkAsync(TimeSpan)"/>.</param>
+    public WebPage Think(double seconds)
+    {
+        _pause = seconds;
+        return this;
+    }
+
     /// <summary>Narrows the next call to a part of the page.</summary>
     /// <param name="css">A CSS selector, such as <c>main</c> or <c>tr:contains('Lisbon')</c>.</param>
     public WebPage Within(string css)
@@ -172,6 +181,9 @@ public sealed partial class WebPage
         return new(_tab.Page, _tab.Input, within);
     }
 
+    internal static ValueTask ThinkAsync(VirtualUser user, double seconds) =>
+        seconds == 0 ? default : user.ThinkAsync(TimeSpan.FromSeconds(seconds));
+
     internal Uri Resolve(string address)
     {
         ArgumentNullException.ThrowIfNull(address);
@@ -183,6 +195,8 @@ public sealed partial class WebPage
     {
         var mayBeRefused = _expectsRefusal && navigation.Fields is not null;
         (_within, _expectsRefusal) = (null, _expectsRefusal && !mayBeRefused);
+        (var pause, _pause) = (_pause, 0);
+        await ThinkAsync(_user, pause);
         await (_user.PageMeter.IsInStep ? RunAsync(ct) : _user.StepAsync(name, RunAsync));
 
         ValueTask RunAsync(CancellationToken _)

@@ -11,14 +11,11 @@ await test.Scenario("visit", Load.Iterations(1, users: 1).For(seconds: 600), asy
     await page.Fill("Username", name).Fill("Password", password).ClickAsync("Log in", ct);
     page.EnsurePath("/admin/");
     return name;
-},
-async (user, name, ct) =>
+}, async (user, name, ct) =>
 {
     var page = await user.OpenPageAsync("/admin/", ct);
-    await user.ThinkAsync(TimeSpan.FromSeconds(3));
-    await page.Within(".model-group").ClickAsync("Add", ct);
-    await user.ThinkAsync(TimeSpan.FromSeconds(4));
+    await page.Think(seconds: 3).Within(".model-group").ClickAsync("Add", ct);
     var newName = user.Unique("Groceries");
-    await page.Fill("Name", newName).ClickAsync("Save", ct);
+    await page.Think(seconds: 4).Fill("Name", newName).ClickAsync("Save", ct);
     page.EnsurePath("/admin/auth/group/").EnsureText(newName);
 }).RunAsync();

@@ -44,7 +44,7 @@ internal static partial class RecordedTest
                 };
             }
 
-            return ReadPlan(parsed).TryGet(out var plan, out var problems) ? Create(File.ReadAllBytes(source), file, plan) : problems;
+            return ReadPlan(parsed).TryGet(out var plan, out var problems) ? Create(Read(source), file, plan) : problems;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -52,37 +52,41 @@ internal static partial class RecordedTest
         }
     }
 
-    /// <summary>Writes the test and its accounts, and returns what to tell the user.</summary>
-    public static Outcome<string> Create(byte[] har, string file, RunPlan plan)
+    /// <summary>Writes the test and its data, and returns what to tell the user.</summary>
+    public static Outcome<string> Create(Outcome<Recording> har, string file, RunPlan plan)
     {
         if (!Convert(har, plan.Target).TryGet(out var script, out var problems))
         {
             return problems;
         }
 
-        var accounts = Enumerable.InfiniteSequence(1, 1)
-            .Select(number => Path.Join(Path.GetDirectoryName(file), "data", number == 1 ? "users.csv" : $"users{number}.csv"))
-            .First(path => !Path.Exists(path));
-        var lines = TestWriter.Write(script, plan, Path.GetFileName(accounts));
-        if (NewFile.Write(file, Encoding.UTF8.GetBytes(string.Join('\n', lines) + '\n')) is { } unwritten)
+        var files = new TestFiles(file, FreePath("users", "csv"), FreePath("calls", "jsonl"));
+        var test = TestWriter.Write(script, plan, files);
+        (string Path, List<string> Lines)[] contents =
+            [(file, test.Code), (files.Accounts, CsvOf(script.Journey.Account)), (files.Calls, test.Calls)];
+        List<string> written = [];
+        foreach (var (path, lines) in contents.Where(content => content.Lines.Count > 0))
         {
-            return unwritten;
+            if (NewFile.Write(path, Encoding.UTF8.GetBytes(string.Join('\n', lines) + '\n'), path == files.Accounts) is { } unwritten)
+            {
+                written.ForEach(File.Delete);
+                return unwritten;
+            }
+
+            written.Add(path);
         }
 
-        if (script.Journey.Account is { } account && NewFile.Write(accounts, CsvOf(account), isPrivate: true) is { } unsaved)
-        {
-            File.Delete(file);
-            return unsaved;
-        }
+        return string.Join(Environment.NewLine, Summary.Write(script, test, files));
 
-        return string.Join(Environment.NewLine, Summary.Write(script, lines, file, accounts));
+        string FreePath(string stem, string extension) => Enumerable.InfiniteSequence(2, 1).Select(number => stem + number).Prepend(stem)
+            .Select(name => Path.Join(Path.GetDirectoryName(file), "data", $"{name}.{extension}")).First(path => !Path.Exists(path));
     }
 
-    public static Outcome<Script> Convert(byte[] har, Uri? target)
+    public static Outcome<Script> Convert(Outcome<Recording> har, Uri? target)
     {
         try
         {
-            if (!HarReader.Read(har).TryGet(out var recording, out var problems)
+            if (!har.TryGet(out var recording, out var problems)
                 || !Selector.Select(recording, target).TryGet(out var visit, out problems))
             {
                 return problems;
@@ -104,9 +108,12 @@ internal static partial class RecordedTest
         }
     }
 
-    private static byte[] CsvOf(Account account)
+    // In a separate method, the bytes of a large file are free again before its values are traced.
+    private static Outcome<Recording> Read(string source) => HarReader.Read(File.ReadAllBytes(source));
+
+    private static List<string> CsvOf(Account? account)
     {
-        return Encoding.UTF8.GetBytes($"name,password\n{Cell(account.Name.Value)},{Cell(account.Password.Value)}\n");
+        return account is null ? [] : ["name,password", $"{Cell(account.Name.Value)},{Cell(account.Password.Value)}"];
 
         static string Cell(string text) => text.AsSpan().ContainsAny(",\"\r\n ") ? $"\"{text.Replace("\"", "\"\"")}\"" : text;
     }

@@ -10,7 +10,6 @@ internal sealed partial class ProgramText
 
     private static readonly (string Name, string[] Words)[] Namespaces =
     [
-        ("System.Buffers.Text", ["Base64Url"]),
         ("System.Globalization", ["CultureInfo"]),
         ("System.Net.Http.Headers", ["HttpHeaders"]),
         ("System.Security.Cryptography", ["RandomNumberGenerator"]),

@@ -69,6 +69,8 @@ public sealed class ConversionTests
     [Theory]
     [InlineData("GET /a?_=1800000000000", "ToUnixTimeMilliseconds()")]
     [InlineData("PUT /notes/0e984725-c51c-4bf4-9960-e1c80e27aba0 {}", "Guid.NewGuid()")]
+    [InlineData("""POST /a data={"id":"0e984725-c51c-4bf4-9960-e1c80e27aba0"}""", "Guid.NewGuid()")]
+    [InlineData("GET /auth?code_challenge=a1&code_challenge_method=S256", "code_challenge={pkce.Challenge}&")]
     [InlineData("GET /notes/0e984725-c51c-4bf4-9960-e1c80e27aba0", "No source: a part of the path in GET /notes/{id} (line 8)")]
     [InlineData($"GET /a?api_key={Har.Session}", "Credentials without a source: Orca__Secrets__api_key.")]
     [InlineData("POST /a g-recaptcha-response=abc", "A CAPTCHA: POST /a.")]
@@ -92,6 +94,68 @@ public sealed class ConversionTests
         Assert.Contains("""Task.WhenAll(user.Call().GetAsync("/a", ct), user.Call().GetAsync("/b", ct));""", test);
         Assert.Contains("Left out: 2 repeated calls and 1 request to ads.test.", test);
         Assert.Contains("GET /live. docs/guide/streams.md", test);
+    }
+
+    [Theory]
+    [InlineData("GET /a?t=1800000000", "GET /a?t=1800000001", "1 call")]
+    [InlineData("GET /a?1800000000000", "GET /a?1800000000100", "1 call")]
+    [InlineData("GET /a?_=1700000000000", "GET /a?_=1700000000001", "1 call")]
+    [InlineData("GET /a?order=1000000001", "GET /a?order=1000000002", "2 calls")]
+    public void Calls_ThatDifferInANumber_ArePollingOnlyIfItIsTheTime(string first, string second, string count) =>
+        Assert.Contains($"0 pages, {count}.", new Har().Call(first).Call(second).Test);
+
+    [Fact]
+    public void Calls_WithBinaryBodies_AreNotPolling()
+    {
+        string[] headers = ["Content-Type: application/octet-stream", "Content-Length: 1"];
+
+        Assert.Contains("2 calls.", new Har().Call("POST /a \u00AC", "{}", headers).Call("POST /a \u00ED", "{}", headers).Test);
+    }
+
+    [Theory]
+    [InlineData("www.tea.de", "api.tea.de", "Also sends to")]
+    [InlineData("www.tea.co.uk", "api.tea.co.uk", "Also sends to")]
+    [InlineData("tea.com.au", "ads.com.au", "Left out")]
+    public void Host_OfAnApi_IsKeptOnlyOnTheSameSite(string page, string api, string expected) => Assert.Contains(
+        expected, new Har($"http://{page}").Page("GET /", "Hi").Call($"GET http://{api}/a", "{}", $"Origin: http://{page}").Test);
+
+    [Theory]
+    [InlineData(@"a\ud83d", "a\uFFFD")]
+    [InlineData(@"a\ud83d\ude00", "a\ud83d\ude00")]
+    [InlineData(@"a\\ud83d\\ude00", @"a\ud83d\ude00")]
+    public void Json_WithSurrogates_LosesOnlyAHalfCharacter(string sent, string written) =>
+        Assert.Contains(written, new Har().Call($$"""POST /a {"b":"{{sent}}"}""").Test);
+
+    [Fact]
+    public void Change_AfterAnExpectedError_ChecksItsStatus()
+    {
+        var har = new Har().Page("GET /", Form).Page("POST /notes title=5", "Thanks");
+        har.Entries[0]!["response"]!["status"] = 403;
+
+        Assert.Matches(@"(?s)Expect\(403\).*EnsureStatus\(200\)", har.Test);
+    }
+
+    [Fact]
+    public void Frame_ThatLooksLikeAPage_LeavesTheTabWhereItIs() => Assert.Contains(
+        """ClickAsync("Save", ct)""",
+        new Har().Page("GET /", $"<iframe src=help></iframe>{Form}").Page("GET /help", "Hi").Page("POST /notes title=5", "Hi").Test);
+
+    [Fact]
+    public void Pause_BeforeAClick_IsInItsLine() => Assert.Contains(
+        """await page.Think(seconds: 2).ClickAsync("Go", ct);""",
+        new Har().Page("GET /", "<a href=/b>Go</a>").Wait(2).Page("GET /b", "Hi").Test);
+
+    [Fact]
+    public void Visit_WithManyCalls_KeepsTheTaskInTheCodeAndTheTimingInTheFile()
+    {
+        var har = new Har().Call("GET /best/products", """{"id":7}""").Wait(4).Call("GET /a").Wait(-0.09).Call("GET /b");
+        har = Enumerable.Range(1, 40).Aggregate(har, (rest, page) => rest.Call($"GET /c?page={page}"));
+        var test = har.Call("""POST /cart {"productId":7}""").Wait(-0.09).Call("GET /products/7").Test;
+
+        Assert.Matches(@"(?s)/best/products.*part: 1.*WhenAll.*/cart.*part: 2, new \{ productId \}.*RunAsync", test);
+        Assert.Contains("""{"part":1,"think":4,"address":"/a"}""", test);
+        Assert.Contains("""{"part":1,"together":true,"address":"/b"}""", test);
+        Assert.Contains("Sent from data/calls.jsonl: 43 calls", test);
     }
 
     [Fact]

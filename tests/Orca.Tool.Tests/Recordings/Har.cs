@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orca.Tool.Commands;
 using Orca.Tool.Recordings;
+using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Writing;
 
 namespace Orca.Tests.Tool.Recordings;
@@ -23,19 +24,20 @@ internal sealed class Har(string origin = "http://shop.test")
     public string Text => JsonSerializer.Serialize(
         new { log = new { entries = Entries, _typed = Typed?.Select(value => new { name = "text", value }) } });
 
-    /// <summary>Gets the test, followed by the console's lines, or else the problem.</summary>
+    /// <summary>Gets the test, followed by its file of calls and the console's lines, or else the problem.</summary>
     public string Test => Convert(Encoding.UTF8.GetBytes(Text));
 
     public static string Convert(byte[] file)
     {
         Assert.True(RecordedTest.ReadPlan(OrcaCommand.Parse(["new"])).TryGet(out var plan, out _));
-        if (!RecordedTest.Convert(file, target: null).TryGet(out var script, out var problems))
+        if (!RecordedTest.Convert(HarReader.Read(file), target: null).TryGet(out var script, out var problems))
         {
             return $"// Refused: {Assert.Single(problems)}";
         }
 
-        var code = TestWriter.Write(script, plan, "users.csv");
-        return string.Join('\n', [.. code, .. Summary.Write(script, code, "load.cs", "data/users.csv").Select(line => $"// {line}")]);
+        var files = new TestFiles("load.cs", "data/users.csv", "data/calls.jsonl");
+        var test = TestWriter.Write(script, plan, files);
+        return string.Join('\n', [.. test.Code, .. test.Calls.Concat(Summary.Write(script, test, files)).Select(line => $"// {line}")]);
     }
 
     public static Har LoggedIn(string home, string name = "ann", string password = Password) => new Har()

@@ -77,7 +77,7 @@ public sealed class HarReaderTests
         var test = new Har().Call("""POST /session {"user":"ann","password":"x"}""", $$"""{"token":"{{Har.Token}}"}""").Call("GET /me")
             .Test;
 
-        Assert.Contains("""Header("Authorization", $"Bearer {session["token"]}")""", test);
+        Assert.Contains("""Header("Authorization", $"Bearer {token}")""", test);
         Assert.Contains("no cookies and no Authorization", test);
     }
 
@@ -93,6 +93,16 @@ public sealed class HarReaderTests
         expected,
         new Har().Page("GET /", "<meta charset=shift_jis>")
             .Call($"POST /a {body}", "{}", $"Content-Type: {type}", $"Content-Length: {body.Length}").Test);
+
+    [Fact]
+    public void Convert_PageInBase64_IsReadInTheCharsetOfItsTag()
+    {
+        var page = Convert.ToBase64String(Encoding.Latin1.GetBytes("<meta charset=latin1><a href=/b>Café</a>"));
+        var har = new Har().Page("GET /", page).Page("GET /b", "Hi");
+        har.Entries[0]!["response"]!["content"]!["encoding"] = "base64";
+
+        Assert.Contains("""ClickAsync("Café", ct)""", har.Test);
+    }
 
     private static Har Visit() => Har.LoggedIn("<form method=post action=/notes><input name=title><button>Save</button></form>")
         .Add("script", "GET /app.js", "run()")

@@ -10,9 +10,11 @@ public sealed class RecordedTestTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Theory]
+    [InlineData(0)]
+    [InlineData(40)]
     [Trait("Duration", "Slow")]
-    public async Task New_TextThatLooksLikeCode_IsSentAsRecordedWithTheValuesOfAnotherUser()
+    public async Task New_TextThatLooksLikeCode_IsSentAsRecordedWithTheValuesOfAnotherUser(int furtherCalls)
     {
         const string Odd = "\"); Environment.Exit(9); // {name} {{0}} \\ \"\"\" \u2028\u0001\n#:package Other */";
         await using var target = await RecordingTarget.StartAsync();
@@ -20,16 +22,24 @@ public sealed class RecordedTestTests : IDisposable
             .Call($$"""POST /login {"user":"ann","password":"{{Har.Password}}"}""", $$"""{"token":"{{Har.Token}}","items":[{"id":7}]}""")
             .Call($"POST /notes {Body("ann")}", """{"items":[]}""", $"Authorization: Bearer {Har.Token}")
             .Call("POST /orders", "{}", "< Location: /orders/3")
-            .Call("GET /orders/3");
+            .Call("GET /orders/3")
+            .Call($"POST /settings {Body("ann")}")
+            .Call("""POST /settings/ann {"by":"ann","all":[null,1.50,true,{}]}""", "{}", $"Authorization: Bearer {Har.Token}")
+            .Call("POST /ping a%5B%5D=b%26c&user=ann");
+        var further = Enumerable.Range(1, furtherCalls).Select(page => $"GET /notes?page={page}").ToList();
+        further.ForEach(request => har.Call(request));
         _folder.Write("visit.har", har.Text);
 
         Assert.Equal(0, (await OrcaHere.RunAsync(_folder.Path, "new", "--from", "visit.har")).ExitCode);
         Assert.Equal($"name,password\nann,{Har.Password}\n", File.ReadAllText(_folder.At("data/users.csv")));
         var code = File.ReadAllText(_folder.At("load.cs"));
-        Assert.DoesNotMatch("S3cret|k3J9x", code);
+        var calls = furtherCalls > 0 ? File.ReadAllText(_folder.At("data/calls.jsonl")) : "";
+        Assert.DoesNotMatch("S3cret|k3J9x", code + calls);
+        Assert.InRange(code.Count('\n'), 1, 40);
         var program = CompiledProgram.Create(_folder, code);
         File.Delete(_folder.At("data/users.csv"));
         _folder.Write("program/bin/Debug/data/users.csv", "name,password\nbob,other\n");
+        _folder.Write("program/bin/Debug/data/calls.jsonl", calls);
         var run = await OrcaProcess.RunProgramAsync(program, _folder.Path, ["--once"]);
 
         Assert.True(run.ExitCode == 0, run.ToString());
@@ -37,6 +47,9 @@ public sealed class RecordedTestTests : IDisposable
             [
                 """POST /login|application/json||{"user":"bob","password":"other"}""",
                 $"POST /notes|application/json|Bearer abc|{Body("bob")}", "POST /orders|||", "GET /orders/7|||",
+                $"POST /settings|application/json||{Body("bob")}",
+                """POST /settings/bob|application/json|Bearer abc|{"by":"bob","all":[null,1.50,true,{}]}""",
+                "POST /ping|application/x-www-form-urlencoded||a%5B%5D=b%26c&user=bob", .. further.Select(request => $"{request}|||"),
             ],
             target.Requests);
 

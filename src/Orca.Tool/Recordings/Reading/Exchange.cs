@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Orca.Tool.Recordings.Reading;
 
 /// <summary>A recorded request with its response.</summary>
@@ -49,6 +51,13 @@ internal sealed class Exchange
 
     /// <summary>Gets the single values of the query and the body, also those inside JSON.</summary>
     public List<Field> Values => field ??= [.. Query.Concat(Body is null ? [] : Body.Form ?? [new("", Body.Text)]).SelectMany(Flatten)];
+
+    public bool IsNear(DateTimeOffset moment) => (moment - Began).Duration() < TimeSpan.FromMinutes(5);
+
+    /// <summary>Returns whether a text is about the time of the request, in seconds or milliseconds since 1970.</summary>
+    public bool IsItsTimestamp(string text) =>
+        text.Length is 10 or 13 && long.TryParse(text.PadRight(13, '0'), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && IsNear(DateTimeOffset.FromUnixTimeMilliseconds(number));
 
     private static IEnumerable<Field> Flatten(Field field) =>
         LooseJson.Parse(field.Value)?.Leaves().SelectMany(leaf => Flatten(new(leaf.Name, leaf.Value))) ?? [field];

@@ -34,7 +34,10 @@ internal static partial class HarReader
                 if (ReadEntry(entry, exchanges.LastOrDefault()?.Ended ?? DateTimeOffset.UnixEpoch, charset) is { } exchange)
                 {
                     exchanges.Add(exchange);
-                    charset = CharsetOf(exchange) ?? charset;
+
+                    // The forms of a page are sent in its character set.
+                    var ofPage = exchange is { IsHtml: true, Content: [_, ..] html } ? CharsetOf(exchange.ContentType, html) : null;
+                    charset = ofPage ?? charset;
                 }
             }
 
@@ -58,10 +61,8 @@ internal static partial class HarReader
         _ => Encoding.Convert(file.Contains((byte)0xC3) ? Encoding.UTF8 : Charset.Default, Encoding.UTF8, file),
     };
 
-    // The forms of a page are sent in its character set.
-    private static Encoding? CharsetOf(Exchange exchange) => exchange is { IsHtml: true, Content: [_, ..] html }
-        ? Charset.OfContentType(exchange.ContentType) ?? Charset.Find(MetaCharset().Match(html).Groups[1].Value)
-        : null;
+    private static Encoding? CharsetOf(string type, string text) =>
+        Charset.OfContentType(type) ?? (type.Contains("html") ? Charset.Find(MetaCharset().Match(text).Groups[1].Value) : null);
 
     private static Exchange? ReadEntry(JsonElement entry, DateTimeOffset lastEnd, Encoding charset)
     {
@@ -138,7 +139,9 @@ internal static partial class HarReader
 
     private static string? ReadContent(JsonElement content, string type)
     {
-        var text = content.Bytes() is { } bytes ? (Charset.OfContentType(type) ?? Encoding.UTF8).GetString(bytes) : content.Text("text");
+        var text = content.Bytes() is { } bytes
+            ? (CharsetOf(type, Encoding.Latin1.GetString(bytes, 0, Math.Min(bytes.Length, 4096))) ?? Encoding.UTF8).GetString(bytes)
+            : content.Text("text");
         var isEmpty = type is "" || (content.Member("text").ValueKind == JsonValueKind.String && content.Number("size") <= 0);
         return text is "" && !isEmpty ? null : text.TrimStart('\uFEFF');
     }

@@ -9,7 +9,7 @@ namespace Orca.Tool.Recordings.Reading;
 /// <summary>Reads JSON in which any member can be missing, or have another type. Such a member is empty.</summary>
 internal static partial class LooseJson
 {
-    /// <summary>Returns the object or the array that a text is, or null.</summary>
+    /// <summary>Returns the object or the array that a text is, or null. Unlike a test, it takes no single value for JSON.</summary>
     public static JsonElement? Parse(string text) =>
         text.AsSpan().TrimStart() is ['{' or '[', ..] ? JsonPath.Parse(HalfCharacter().Replace(text, @"\uFFFD")) : null;
 
@@ -70,7 +70,8 @@ internal static partial class LooseJson
     }
 
     // JavaScript writes half of a surrogate pair if it cuts a text there, and .NET refuses to read that.
-    [GeneratedRegex(@"\\ud([89ab]\w\w(?!\\ud[c-f])|(?<!\\ud[89ab]\w\w\\ud)[c-f]\w\w)", Shapes.AnyCase)]
+    // After an even number of backslashes, it is only text.
+    [GeneratedRegex(@"\\ud(?<=[^\\](\\\\)*\\ud)([89ab]\w\w(?!\\ud[c-f])|(?<!\\ud[89ab]\w\w\\ud)[c-f]\w\w)", Shapes.AnyCase)]
     private static partial Regex HalfCharacter();
 }
 

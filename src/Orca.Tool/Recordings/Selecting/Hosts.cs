@@ -47,8 +47,7 @@ internal static class Hosts
     private static string SiteOf(Uri address)
     {
         var labels = address.Host.Split('.');
-        return address.HostNameType == UriHostNameType.Dns
-            ? string.Join('.', labels.TakeLast(labels is [.., { Length: <= 3 }, { Length: 2 }] ? 3 : 2))
-            : address.Host;
+        var hasTwoEndings = labels is [.., { Length: <= 2 } or "com" or "org" or "net" or "edu" or "gov" or "gob" or "ltd", { Length: 2 }];
+        return address.HostNameType == UriHostNameType.Dns ? string.Join('.', labels.TakeLast(hasTwoEndings ? 3 : 2)) : address.Host;
     }
 }

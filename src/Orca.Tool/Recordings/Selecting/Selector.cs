@@ -81,7 +81,8 @@ internal static partial class Selector
                 hops.Add(hop);
             }
 
-            steps.Add(new(hops, first.Kind == ExchangeKind.Page || IsEnhancedNavigation(first, hops[^1])));
+            var isPage = first.Kind == ExchangeKind.Page || IsEnhancedNavigation(first, hops[^1]);
+            steps.Add(new(hops, isPage && !IsFrame(first, steps.FindLast(step => step.ShowsPage)?.Html)));
         }
 
         return steps;
@@ -100,6 +101,11 @@ internal static partial class Selector
         return (Actions.PostItself(page) ?? Tab.Refresh(page, last.ResponseHeaders.ValuesOf("Refresh").FirstOrDefault()))?.Address;
     }
 
+    // Without Sec-Fetch-Dest, the request of a frame looks like that of a tab.
+    private static bool IsFrame(Exchange request, PageSource? page) => !request.Writes && page?.Contains("<iframe"u8) == true
+        && page.Tree.Document.QuerySelectorAll("iframe").Any(
+            frame => frame.GetAttribute("src") is [not '#', ..] source && page.Resolve(source)?.IsSameAs(request.Address) == true);
+
     // Some frameworks fetch the whole page that a link or a form leads to. A frame asks as a browser does, with 'Upgrade-…'.
     private static bool IsEnhancedNavigation(Exchange request, Exchange response) =>
         request.Headers.ValueOf("Accept").Contains("text/html") && WholePage().IsMatch(response.Content ?? "")
@@ -113,8 +119,10 @@ internal static partial class Selector
         foreach (var step in steps)
         {
             var request = step.Request;
-            var key = Timestamp().Replace(
-                $"{request.Method} {request.Address} {request.Headers.ValueOf("Accept")} {string.Concat(request.Values)}", "");
+            var values = string.Concat(request.Values.Select(field => $"&{field.Name}={field.Value}"));
+            var key = CacheBuster().Replace(
+                $"{request.Method} {request.Address} {request.Headers.ValueOf("Accept")} {values}",
+                number => number.Groups["time"].Success && !request.IsItsTimestamp(number.Value) ? number.Value : "");
             if (!step.IsPage && sent.TryGetValue(key, out var earlier) && (!request.Writes || earlier.Content == step.Content))
             {
                 repeats.Add(step);
@@ -126,7 +134,8 @@ internal static partial class Selector
                 sent.Clear();
             }
 
-            if (!step.IsPage)
+            // Bodies that Orca doesn't have can't be compared.
+            if (!step.IsPage && request.Body is not ({ IsBinary: true } or { IsMissing: true }))
             {
                 sent[key] = step;
             }
@@ -138,6 +147,6 @@ internal static partial class Selector
     [GeneratedRegex(@"^\s*<(!doctype|html)", Shapes.AnyCase)]
     private static partial Regex WholePage();
 
-    [GeneratedRegex(@"(?<== ?)([12]\d{9}(\d{3})?|0\.\d{10,})\b")]
-    private static partial Regex Timestamp();
+    [GeneratedRegex(@"(?<=[?&]_=)\d+|(?<=[=?&])((?<time>\d{10,13})|0\.\d{10,})\b")]
+    private static partial Regex CacheBuster();
 }

@@ -5,12 +5,12 @@ using Orca.Tool.Recordings.Selecting;
 
 namespace Orca.Tool.Recordings.Tracing;
 
-/// <summary>Keeps the headers that scripts have set. Those that several calls share are written once.</summary>
+/// <summary>Keeps the headers that scripts have set.</summary>
 internal sealed partial class CallHeaders
 {
     private readonly Journey _journey;
     private readonly Dictionary<VisitStep, List<Field>> _headers = [];
-    private readonly List<(bool IsInStart, List<Field> Headers, Variable Call)> _shared = [];
+    private readonly Dictionary<(bool IsInStart, Field Recorded), Header> _traced = [];
 
     public CallHeaders(Journey journey, bool lacksAuthorization)
     {
@@ -33,26 +33,13 @@ internal sealed partial class CallHeaders
         }
     }
 
-    /// <summary>Returns a call that has a step's headers.</summary>
-    public Value Begin(VisitStep step, Tracer tracer)
+    /// <summary>Returns the headers of a call. Those that were equal in the recording are equal here.</summary>
+    public List<Header> Trace(VisitStep step, Tracer tracer) => _headers[step].ConvertAll(header =>
     {
-        var (own, isInStart) = (_headers[step], _journey.IsInStart(step));
-        var shared = _shared.FindLast(each => each.IsInStart == isInStart && each.Headers.TrueForAll(own.Contains));
-        if (shared.Call is null || own.Count - shared.Headers.Count > 1)
-        {
-            var later = _journey.Steps.SkipWhile(each => each != step).Skip(1).Where(each => _journey.IsInStart(each) == isInStart);
-            var common = later.Select(each => own.FindAll(_headers[each].Contains)).MaxBy(headers => headers.Count) ?? [];
-            if (common.Count > (shared.Headers?.Count ?? 0))
-            {
-                _shared.Add(shared = (isInStart, common, new("api", With(Code.User.Then("Call"), common))));
-            }
-        }
-
-        return With(shared.Call ?? Code.User.Then("Call"), own.Except(shared.Headers ?? []));
-
-        Value With(Value call, IEnumerable<Field> headers) => headers.Aggregate(call, (rest, header) =>
-            rest.Then("Header", header.Name, IsAccept(header) ? header.Value : tracer.Trace(header.Name, header.Value)));
-    }
+        var key = (_journey.IsInStart(step), header);
+        return _traced[key] = _traced.GetValueOrDefault(key)
+            ?? new(header.Name, IsAccept(header) ? header.Value : tracer.Trace(header.Name, header.Value));
+    });
 
     private static bool IsAccept(Field header) => header.Name.Equals("Accept", StringComparison.OrdinalIgnoreCase);
 

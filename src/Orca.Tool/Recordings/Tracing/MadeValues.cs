@@ -1,7 +1,4 @@
-using System.Buffers.Text;
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.RegularExpressions;
 using Orca.Tool.Recordings.Reading;
 
@@ -10,12 +7,10 @@ namespace Orca.Tool.Recordings.Tracing;
 /// <summary>Recognizes what a browser made, so that the test makes it again: times, new IDs, and the random values of OAuth.</summary>
 internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
 {
-    private static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
-
-    private readonly Dictionary<string, Variable> _made = [];
+    private readonly Dictionary<string, Value> _made = [];
     private readonly List<string> _verifiers = [.. requests.SelectMany(request => request.Values.ValuesOf("code_verifier"))];
 
-    public Variable? Known(string text) => _made.GetValueOrDefault(text);
+    public Value? Known(string text) => _made.GetValueOrDefault(text);
 
     /// <summary>Returns how to make a value that no response had, or null.</summary>
     public Value? Make(Exchange request, Wanted wanted)
@@ -23,10 +18,10 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
         var (name, text) = (wanted.Name.ToLowerInvariant(), wanted.Text);
         if (name == "code_challenge")
         {
-            var verifier = _made[_verifiers.Find(each => ChallengeOf(each) == text) ?? text] = new("verifier", Hex(64));
-            return request.Values.ValueOf("code_challenge_method") == "S256"
-                ? new Code("Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes({0})))", verifier)
-                : verifier;
+            var pkce = new Variable("pkce", Code.User.Then("NewPkce"));
+            var verifier = _made[_verifiers.Find(each => PageUsers.ChallengeOf(each) == text) ?? text] = new Code("{0}.Verifier", pkce);
+            var isHashed = request.Values.ValueOf("code_challenge_method") == "S256";
+            return isHashed ? new Code("{0}.Challenge", pkce) { IsUrlSafe = true } : verifier;
         }
 
         if (name is "state" or "nonce" && request.Values.ValueOf("response_type") is not "")
@@ -39,7 +34,7 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
             return Value.Join("00-", Hex(32), "-", Hex(16), "-01");
         }
 
-        return Time(text, request.Began) ?? (NewId(request, wanted) is { } id ? Keep(wanted, id) : null);
+        return Time(text, request) ?? (NewId(request, wanted) is { } id ? Keep(wanted, id) : null);
     }
 
     // A value that is sent once needs no name.
@@ -47,12 +42,11 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
     {
         var texts = requests.SelectMany(request => request.Values.Concat(request.Headers).Append(new("", request.Address.AbsolutePath)))
             .Where(field => field.Name is not ("Referer" or "referer")).Select(field => field.Value);
-        return texts.Count(text => text.Contains(wanted.Text)) == 1 ? made : _made[wanted.Text] = new(wanted.Hint, made);
+        return texts.Count(text => text.Contains(wanted.Text)) == 1 ? made : _made[wanted.Text] = new Variable(wanted.Hint, made);
     }
 
-    private static string ChallengeOf(string verifier) => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(verifier)));
-
-    private static Code Hex(int length) => new($"RandomNumberGenerator.GetHexString({length}, true)");
+    private static Code Hex(int length) =>
+        new(length == 32 ? "Guid.NewGuid().ToString(\"N\")" : $"RandomNumberGenerator.GetHexString({length}, true)") { IsUrlSafe = true };
 
     // An ID that only reads, or that names the application, is a constant of a script.
     private static Code? NewId(Exchange request, Wanted wanted)
@@ -66,28 +60,31 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
 
         if (Guid.TryParseExact(wanted.Text, "D", out _))
         {
-            return new("Guid.NewGuid().ToString()");
+            return new("Guid.NewGuid().ToString()") { Placeholder = "$guid" };
         }
 
         var isRandom = Shapes.IsRandom(wanted.Text) && wanted.Text.Any(char.IsLetter) && !wanted.Text.AsSpan().ContainsAny("./:");
         return isRandom && (isOfRequest || Wanted.IsId(wanted.Name)) ? Hex(wanted.Text.Length) : null;
     }
 
-    private static Value? Time(string text, DateTimeOffset sent)
+    private static Value? Time(string text, Exchange request)
     {
-        if (text.Length is 10 or 13 && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        if (request.IsItsTimestamp(text))
         {
-            var (unit, milliseconds) = text.Length == 10 ? ("Seconds", number * 1000) : ("Milliseconds", number);
-            return IsRecent(DateTimeOffset.FromUnixTimeMilliseconds(milliseconds))
-                ? new Code($"DateTimeOffset.UtcNow.ToUnixTime{unit}().ToString()")
-                : null;
+            var (unit, placeholder) = text.Length == 10 ? ("Seconds", "$timestamp") : ("Milliseconds", "$milliseconds");
+            return new Code($"DateTimeOffset.UtcNow.ToUnixTime{unit}().ToString()") { Placeholder = placeholder };
         }
 
-        return IsoTime().IsMatch(text) && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time) && IsRecent(time)
-            ? Value.Join(new Code($"DateTime.UtcNow.ToString(\"O\")[..{(text.Contains('.') ? 23 : 19)}]"), "Z")
-            : null;
+        if (!IsoTime().IsMatch(text) || !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time)
+            || !request.IsNear(time))
+        {
+            return null;
+        }
 
-        bool IsRecent(DateTimeOffset moment) => (moment - sent).Duration() < Recent;
+        Code now = text.Contains('.')
+            ? new("DateTime.UtcNow.ToString(\"O\")[..23]") { Placeholder = "$now" }
+            : new("DateTime.UtcNow.ToString(\"s\")");
+        return Value.Join(now, "Z");
     }
 
     [GeneratedRegex(@"idempoten|(request|correlation|trace|operation|mutation)[-_]?id", Shapes.AnyCase)]

@@ -22,13 +22,17 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
     {
         Value proof = new Reply(step);
         var writes = step.Request.Writes && !step.Reopens;
-        if (writes && step.Response.Status is > 200 and < 300)
+
+        // An error status that an earlier page had is expected from then on.
+        var passesErrors = journey.LatestBefore(step)
+            .Any(each => each.Response.Status >= 400 && journey.IsInStart(each) == journey.IsInStart(step));
+        if (writes && step.Response.Status < 300 && (step.Response.Status > 200 || passesErrors))
         {
             proof = proof.Then("EnsureStatus", new Code($"{step.Response.Status}"));
         }
 
         // The path of the last page proves that the user is still logged in.
-        var isLastPage = step.ShowsPage && journey.Account is not null && step == journey.Steps.FindLast(each => each.ShowsPage);
+        var isLastPage = step == journey.Steps.SkipWhile(each => each != journey.Account?.Login).LastOrDefault(each => each.ShowsPage);
         if (step.Response.RedirectsTo is null && (writes ? step.Hops.Count > 1 || step.ShowsPage : isLastPage))
         {
             proof = proof.Then("EnsurePath", string.Join('/', step.Response.Address.AbsolutePath.Split('/').Select(Fold)));

@@ -23,6 +23,8 @@ internal sealed partial class ScriptBuilder
 
     public static Script Build(Journey journey, Recording recording) => new ScriptBuilder(journey, recording).Build();
 
+    private static bool OnlyOpens(VisitStep step) => step.IsPage && (!step.Request.Writes || step.Reopens);
+
     private Script Build()
     {
         var proofs = new Proofs(_journey, _origins.Personal);
@@ -30,7 +32,8 @@ internal sealed partial class ScriptBuilder
         foreach (var step in _journey.Steps)
         {
             var tracer = new Tracer(_journey, step, _origins);
-            steps.Add(new(step, [.. Prepare(step)], Act(step, tracer), proofs.For(step), tracer.WithoutSource));
+            var headers = _journey.Actions.ContainsKey(step) || OnlyOpens(step) ? [] : _headers.Trace(step, tracer);
+            steps.Add(new(step, [.. Prepare(step)], headers, Act(step, tracer), proofs.For(step), tracer.WithoutSource));
         }
 
         FindRenewals(steps[_journey.StartCount..]);
@@ -75,14 +78,13 @@ internal sealed partial class ScriptBuilder
         }
 
         var (request, address) = (step.Request, tracer.TraceAddress());
-        if (step.IsPage && (!request.Writes || step.Reopens))
+        if (OnlyOpens(step))
         {
             var hasTab = _journey.LatestBefore(step).Any(each => each.IsPage && _journey.IsInStart(each) == _journey.IsInStart(step));
             return hasTab ? Code.Page.Then("GotoAsync", address, Code.Token) : Code.User.Then("OpenPageAsync", address, Code.Token);
         }
 
-        var call = _headers.Begin(step, tracer);
-        call = request.Body is { } body ? _bodies.Add(call, body, step, tracer) : call;
+        var call = request.Body is { } body ? _bodies.Add(Code.Call, body, step, tracer) : Code.Call;
         return request.Method == "GET"
             ? call.Then("GetAsync", address, Code.Token)
             : call.Then(step.IsPage ? "OpenAsync" : "SendAsync", request.Method, address, Code.Token);

@@ -48,14 +48,14 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             case JsonValueKind.String:
                 return Trace(name, text);
             case JsonValueKind.Number when long.TryParse(text, CultureInfo.InvariantCulture, out _):
-                return Trace(name, text) is not Literal and var traced ? new Code("long.Parse({0})", traced) : new Code(text);
+                return Trace(name, text) is not Literal and var traced ? new Code("long.Parse({0})", traced) : Constant(text);
             case JsonValueKind.Number:
-                return text.Length < 20 && text.All(c => !char.IsLetter(c))
-                    ? new Code(text + "m")
-                    : new Code("JsonElement.Parse({0})", text);
+                return text.Length < 20 && text.All(c => !char.IsLetter(c)) ? Constant(text + "m") : new("JsonElement.Parse({0})", text);
             default:
-                return new Code(text is "" ? "(object?)null" : text);
+                return Constant(text is "" ? "(object?)null" : text);
         }
+
+        Code Constant(string code) => new(code) { Json = json.GetRawText() };
     }
 
     private static string TopicOf(IEnumerable<string> segments) =>
@@ -120,7 +120,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         if (LooseJson.Parse(text) is { } json)
         {
             var traced = TraceJson(json);
-            var varies = traced.AndParts().Any(part => part is Variable or Secret or Joined or Invocation or Code { Parts: [_, ..] });
+            var varies = traced.AndParts().Any(part => part is not (Literal or Structure or Code { Json: not null }));
             return varies ? new Code("JsonSerializer.Serialize({0})", traced) : text;
         }
 
@@ -157,6 +157,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         static Value Escape(string written, Value traced) => traced switch
         {
             Literal => written,
+            Code { IsUrlSafe: true } => traced,
             _ when written.All(char.IsAsciiDigit) || Guid.TryParse(written, out _) => traced,
             _ => EscapeAll(traced),
         };
@@ -165,7 +166,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         {
             Literal { Text: var text } => Uri.EscapeDataString(text),
             Joined => Value.Join(value.Parts.Select(EscapeAll)),
-            _ => new Code("Uri.EscapeDataString({0})", value),
+            _ => new Code(Code.Escape, value),
         };
     }
 

@@ -7,11 +7,17 @@ internal abstract class Value(params IEnumerable<Value> parts)
 {
     public Value[] Parts { get; } = [.. parts];
 
+    /// <summary>Gets the texts that it consists of.</summary>
+    public Value[] Pieces => this is Joined ? Parts : [this];
+
+    /// <summary>Gets the start of a chain of invocations.</summary>
+    public Value Root => this is Invocation ? Parts[0].Root : this;
+
     public static implicit operator Value(string text) => new Literal(text);
 
     public static Value Join(params IEnumerable<Value> parts)
     {
-        var flat = parts.SelectMany(part => part is Joined ? part.Parts : [part]).Where(part => part is not Literal { Text: "" }).ToList();
+        var flat = parts.SelectMany(part => part.Pieces).Where(part => part is not Literal { Text: "" }).ToList();
         if (flat.TrueForAll(part => part is Literal))
         {
             return string.Concat(flat.Cast<Literal>().Select(part => part.Text));
@@ -27,6 +33,9 @@ internal abstract class Value(params IEnumerable<Value> parts)
     public IEnumerable<Value> AndParts() => Parts.SelectMany(part => part.AndParts()).Append(this);
 
     public Value Then(string method, params IEnumerable<Value> arguments) => new Invocation(this, method, arguments);
+
+    /// <summary>Returns a chain of invocations with another <see cref="Root"/>.</summary>
+    public Value On(Value root) => this is Invocation last ? Parts[0].On(root).Then(last.Method, Parts[1..]) : root;
 }
 
 internal sealed class Literal(string text) : Value
@@ -40,6 +49,10 @@ internal sealed class Joined(IEnumerable<Value> parts) : Value(parts);
 /// <summary>A piece of Orca's own C#, with <c>{0}</c> for its first part.</summary>
 internal sealed class Code(string format, params IEnumerable<Value> parts) : Value(parts)
 {
+    public const string Escape = "Uri.EscapeDataString({0})";
+
+    public static Code Call { get; } = new("user.Call()");
+
     public static Code User { get; } = new("user");
 
     public static Code Page { get; } = new("page");
@@ -47,6 +60,15 @@ internal sealed class Code(string format, params IEnumerable<Value> parts) : Val
     public static Code Token { get; } = new("ct");
 
     public string Format => format;
+
+    /// <summary>Gets whether its text needs no escapes in an address.</summary>
+    public bool IsUrlSafe { get; init; }
+
+    /// <summary>Gets the same as JSON, if it is a constant.</summary>
+    public string? Json { get; init; }
+
+    /// <summary>Gets its name in a file of calls, if it has one.</summary>
+    public string? Placeholder { get; init; }
 }
 
 internal sealed class Invocation(Value target, string method, IEnumerable<Value> arguments) : Value([target, .. arguments])

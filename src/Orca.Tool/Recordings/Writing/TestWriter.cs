@@ -5,13 +5,23 @@ using static Orca.Tool.Requests.ProgramText;
 
 namespace Orca.Tool.Recordings.Writing;
 
-/// <summary>The last stage: writes a script as a program in one file.</summary>
+/// <summary>The last stage: writes a script as a program.</summary>
 internal static class TestWriter
 {
+    private const int MostLines = 40;
     private const int Width = 135;
     private const string TakeAccount = "var (name, password) = users.Next(user);";
 
-    public static List<string> Write(Script script, RunPlan plan, string accountsFile)
+    /// <summary>Writes a test. A long one keeps the calls that would hide its task in a data file.</summary>
+    public static WrittenTest Write(Script script, RunPlan plan, TestFiles files)
+    {
+        var (whole, calls) = (Write(script, plan, files, calls: null), new CallFile(script));
+        return whole.Count > MostLines && Write(script, plan, files, calls) is var shorter && shorter.Count < whole.Count
+            ? new(shorter, calls.Lines)
+            : new(whole, []);
+    }
+
+    private static List<string> Write(Script script, RunPlan plan, TestFiles files, CallFile? calls)
     {
         var target = plan.Target ?? script.Journey.Target;
         List<string> lines = [$"var test = LoadTest.Create(args).Target({Quote(target.AbsoluteUri)});"];
@@ -24,11 +34,16 @@ internal static class TestWriter
         if (script.Journey.Account is not null)
         {
             const string Row = """row => (Name: row["name"], Password: row["password"])""";
-            lines.Add($"var users = DataFeed.Circular(test.Data({Quote(accountsFile)}).ReadCsv({Row}));");
+            lines.Add($"var users = DataFeed.Circular(test.Data({Quote(Path.GetFileName(files.Accounts))}).ReadCsv({Row}));");
+        }
+
+        if (calls is not null)
+        {
+            lines.Add($"var calls = test.Data({Quote(Path.GetFileName(files.Calls))}).ReadCalls(); // No other step depends on these.");
         }
 
         lines.AddRange("", $"await test.Scenario({Quote(plan.Scenarios[0].Name)}, {ProgramWriter.WriteLoad(plan)}, async (user, ct) =>");
-        lines.AddRange(script.Journey.StartCount > 0 ? WriteWithStart(script) : WriteWhole(script));
+        lines.AddRange(script.Journey.StartCount > 0 ? WriteWithStart(script, calls) : WriteWhole(script, calls));
         var code = string.Join(' ', script.Values.OfType<Code>().Select(value => value.Format));
         return
         [
@@ -37,36 +52,52 @@ internal static class TestWriter
         ];
     }
 
-    private static IEnumerable<string> WriteWhole(Script script)
+    private static IEnumerable<string> WriteWhole(Script script, CallFile? calls)
     {
         string[] beginning = script.Journey.Account is null ? [] : [TakeAccount, "user.Cookies.Clear();"];
-        return Body([.. beginning, .. new StepWriter(script, new(), []).Write(script.Steps, thinks: true)], "}).RunAsync();");
+        return Body([.. beginning, .. new StepWriter(script, new(), calls).Write(script.Steps, thinks: true)], "}).RunAsync();");
     }
 
-    private static IEnumerable<string> WriteWithStart(Script script)
+    private static IEnumerable<string> WriteWithStart(Script script, CallFile? calls)
     {
-        var values = new ValueWriter();
+        var (ofStart, ofIteration) = (new ValueWriter(), new ValueWriter());
         var (start, iteration) = (script.Steps[..script.Journey.StartCount], script.Steps[script.Journey.StartCount..]);
-        var ofStart = start.SelectMany(step => step.Values).Concat([Variable.Name, Variable.Password]).ToHashSet();
-        var kept = iteration.SelectMany(step => step.Values).OfType<Variable>().Distinct()
-            .Where(variable => variable.Source is { } source ? script.Journey.IsInStart(source) : ofStart.Contains(variable)).ToList();
-        var login = new StepWriter(script, values, []).Write(start, thinks: false);
-
-        // The iterations get the user's name, or a dictionary if they need more.
-        var needsSession = kept.Exists(variable => variable != Variable.Name);
-        var entries = string.Join($", {ValueWriter.Break}", kept.Select(values.Write).Select(name => $"[{Quote(name)}] = {name}"));
-        login.Add(needsSession ? $"return new Dictionary<string, string> {{ {entries} }};" : "return name;");
-        if (needsSession)
-        {
-            kept.ForEach(values.MoveToSession);
-        }
-
+        var login = new StepWriter(script, ofStart, calls).Write(start, thinks: false);
+        var kept = iteration.SelectMany(step => step.Values).OfType<Variable>().Intersect(ofStart.Declared).DefaultIfEmpty(Variable.Name)
+            .ToList();
+        var (state, parameter, read) = StateOf(kept.ConvertAll(ofStart.NameOf), changes: iteration.Exists(step => step.Renews.Count > 0));
+        kept.ForEach(variable => ofIteration.Inherit(variable, ofStart.NameOf(variable), read(ofStart.NameOf(variable))));
         return
         [
-            .. Body([TakeAccount, .. login], "},"),
-            $"async (user, {(needsSession ? "session" : "name")}, ct) =>",
-            .. Body(new StepWriter(script, values, kept).Write(iteration, thinks: true), "}).RunAsync();"),
+            .. Body([TakeAccount, .. Returning(login, state)], $"}}, async (user, {parameter}, ct) =>"),
+            .. Body(new StepWriter(script, ofIteration, calls).Write(iteration, thinks: true), "}).RunAsync();"),
         ];
+    }
+
+    private static List<string> Returning(List<string> statements, string state)
+    {
+        var declaration = $"var {state} = ";
+        return statements[^1].StartsWith(declaration, StringComparison.Ordinal)
+            ? [.. statements[..^1], $"return {statements[^1][declaration.Length..]}"]
+            : [.. statements, $"return {state};"];
+    }
+
+    /// <summary>Returns what the start hands to the iterations, its name there, and how they read a value of it.</summary>
+    private static (string State, string Parameter, Func<string, string> Read) StateOf(List<string> names, bool changes)
+    {
+        const string Comma = $", {ValueWriter.Break}";
+        if (changes)
+        {
+            var entries = string.Join(Comma, names.Select(name => $"[{Quote(name)}] = {name}"));
+            return ($"new Dictionary<string, string> {{ {entries} }}", "session", name => $"session[{Quote(name)}]");
+        }
+
+        if (names is [var only])
+        {
+            return (only, only, name => name);
+        }
+
+        return ($"({string.Join(Comma, names)})", "session", name => $"session.{name}");
     }
 
     private static IEnumerable<string> Body(IEnumerable<string> statements, string end) => Block(statements.SelectMany(Wrap), end);
@@ -88,3 +119,9 @@ internal static class TestWriter
         yield return line;
     }
 }
+
+/// <summary>The paths of a test and of its data.</summary>
+internal sealed record TestFiles(string Program, string Accounts, string Calls);
+
+/// <summary>The lines of a test, and of its file of calls.</summary>
+internal sealed record WrittenTest(List<string> Code, List<string> Calls);

@@ -22,11 +22,16 @@ internal sealed class ValueWriter
         """.Split(),
     ];
 
-    private readonly HashSet<string> _taken = ["args", "test", "users", "user", "ct", "page", "session", "name", "password", .. Keywords];
+    private readonly HashSet<string> _taken =
+        ["args", "test", "users", "calls", "user", "ct", "page", "session", "name", "password", .. Keywords];
+
+    private readonly Dictionary<Variable, string> _inSession = [];
     private readonly Dictionary<Variable, string> _names = new() { [Variable.Name] = "name", [Variable.Password] = "password" };
 
     /// <summary>Gets the C# for the response of each step that is written.</summary>
     public Dictionary<VisitStep, string> Replies { get; } = [];
+
+    public HashSet<Variable> Declared { get; } = [Variable.Name, Variable.Password];
 
     public string NewName(string hint)
     {
@@ -36,12 +41,20 @@ internal sealed class ValueWriter
         return Enumerable.InfiniteSequence(2, 1).Select(number => $"{stem}{number}").Prepend(stem).First(_taken.Add);
     }
 
-    public void MoveToSession(Variable variable) => _names[variable] = $"session[{Quote(Write(variable))}]";
+    public string NameOf(Variable variable) => _names[variable] = _names.GetValueOrDefault(variable) ?? NewName(variable.Hint);
+
+    /// <summary>Takes over a variable of the user's start, with its name and the code that reads it.</summary>
+    public void Inherit(Variable variable, string name, string code)
+    {
+        (_names[variable], _inSession[variable]) = (name, code);
+        _taken.Add(name);
+        Declared.Add(variable);
+    }
 
     public string Write(Value value) => value switch
     {
         Literal { Text: var text } => text.Contains('\\') && text.All(c => c is >= ' ' and <= '~') ? Verbatim(text) : Quote(text),
-        Variable variable => _names.TryGetValue(variable, out var name) ? name : _names[variable] = NewName(variable.Hint),
+        Variable variable => _inSession.GetValueOrDefault(variable) ?? NameOf(variable),
         Reply reply => Replies[reply.Step],
         Secret secret => $"user.Context.Parameters[{Quote(secret.Name)}]!",
         Code code => string.Format(CultureInfo.InvariantCulture, code.Format, [.. code.Parts.Select(Write)]),
@@ -62,13 +75,13 @@ internal sealed class ValueWriter
     private string WriteInvocation(Invocation call)
     {
         var arguments = string.Join(call.Method is "Form" or "Multipart" ? $", {Break}" : ", ", call.Parts.Skip(1).Select(Write));
-        return $"{Write(call.Parts[0])}{(call.Parts[0] is Invocation { Method: not "Call" } ? Break : "")}.{call.Method}({arguments})";
+        return $"{Write(call.Parts[0])}{(call.Parts[0] is Invocation ? Break : "")}.{call.Method}({arguments})";
     }
 
     private string WriteInText(Value part) => part switch
     {
         Literal { Text: var text } => Quote(text)[1..^1].Replace("{", "{{").Replace("}", "}}"),
-        Code { Parts: [], Format: var code } => $"{{{code.Replace(".ToString()", "")}}}",
+        Code { Parts: [], Format: var code } => $"{{{code.Replace(".ToString()", "").Replace(".ToString(\"N\")", ":N")}}}",
         _ => $"{{{Write(part).Replace(Break, "")}}}",
     };
 
@@ -83,7 +96,7 @@ internal sealed class ValueWriter
         return "new " + Braces(members.Select(member => member switch
         {
             _ when Keywords.Contains(member.Name) => $"@{member.Name} = {member.Value}",
-            _ when member.Name == member.Value => member.Name,
+            _ when member.Value == member.Name || member.Value == $"session.{member.Name}" => member.Value,
             _ => $"{member.Name} = {member.Value}",
         }));
     }
