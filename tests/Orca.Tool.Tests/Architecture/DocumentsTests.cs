@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Orca.Hosting.Commands;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 using Orca.TestKit;
 using Orca.Tool.Commands;
 
@@ -19,13 +20,16 @@ public sealed partial class DocumentsTests
         ["dotnet", ".ci/", "deploy/", "kubectl", "redis-server", "prometheus", "vmagent", "systemctl", "systemd-analyze", "install", "useradd", "curl", "cd", "git", "export", "for file in", "ORCA_", "npm", "docker", "kill", "apt-get", "bash", "jq", "bench/", "mv", "mkdir",
             "micromamba"];
 
+    // The index, and the addresses that the READMEs of released packages name.
+    private static readonly string[] Signposts = ["docs/README.md", "docs/install.md", "docs/diagnose.md"];
+
     public static TheoryData<string> Documents =>
     [
         "README.md",
         "CONTRIBUTING.md",
         "SKILL.md",
         "llms.txt",
-        .. Directory.EnumerateFiles(Repository.PathOf("docs"), "*.md").Select(Relative),
+        .. Pages("docs"),
         .. Directory.EnumerateFiles(Repository.PathOf("src"), "README.md", SearchOption.AllDirectories).Where(file => !file.Contains("/bin/", StringComparison.Ordinal)).Select(Relative),
         .. Directory.EnumerateFiles(Repository.PathOf("templates"), "README.md", SearchOption.AllDirectories).Where(file => !file.Contains("/obj/", StringComparison.Ordinal)).Select(Relative),
         .. Directory.EnumerateFiles(Repository.PathOf("deploy"), "README.md", SearchOption.AllDirectories).Select(Relative),
@@ -61,13 +65,27 @@ public sealed partial class DocumentsTests
 
     [Theory]
     [MemberData(nameof(Documents))]
-    public void CSharp_InADocument_IsCompiledSomewhere(string document)
-    {
-        var compiled = Compiled.Value;
-        Assert.All(
-            Blocks(document, "csharp"),
-            block => Assert.True(compiled.Any(code => code.Contains(Flat(SdkLine().Replace(block.Code, "")), StringComparison.Ordinal)), $"No sample, template or Snippets.cs holds:\n{block.Code}"));
-    }
+    [Trait("Duration", "Slow")]
+    public void CSharp_InADocument_IsPartOfASampleOrCompiles(string document) =>
+        Faults.None(
+            from block in Blocks(document, "csharp")
+            let shown = Flat(SdkLine().Replace(block.Code, ""))
+            where !Compiled.Value.Any(code => code.Contains(shown, StringComparison.Ordinal))
+            from error in ExampleCompiler.FindErrors(block.Code)
+            select $"{document}: {error} in:\n{block.Code}");
+
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public void CSharp_WithAnUnknownMember_IsAFault() =>
+        Assert.Equal("CS1061", Assert.Single(ExampleCompiler.FindErrors("user.Fly();")).Id);
+
+    [Theory]
+    [MemberData(nameof(Documents))]
+    public void Thresholds_InADocument_AreValid(string document) =>
+        Faults.None(
+            from Match threshold in Thresholds().Matches(Text(document))
+            from problem in ThresholdText.Parse(threshold.Groups["text"].Value).Problems
+            select $"{document}: {problem}");
 
     [Theory]
     [MemberData(nameof(Documents))]
@@ -92,7 +110,7 @@ public sealed partial class DocumentsTests
     [Fact]
     public void Recipes_AsShown_AreWholePrograms() =>
         Assert.All(
-            Blocks("docs/recipes.md", "csharp").Where(block => !block.Code.Contains("[Fact]", StringComparison.Ordinal)),
+            Blocks("docs/guide/recipes.md", "csharp").Where(block => !block.Code.Contains("[Fact]", StringComparison.Ordinal)),
             block => Assert.True(SdkLine().IsMatch(block.Code) && !SampleServer().IsMatch(block.Code), block.Code));
 
     [Theory]
@@ -103,8 +121,41 @@ public sealed partial class DocumentsTests
     [Fact]
     public void Index_OfTheDocuments_HasThemAll() =>
         Assert.All(
-            Directory.EnumerateFiles(Repository.PathOf("docs"), "*.md").Select(Path.GetFileName).Where(name => name != "README.md"),
-            name => Assert.Contains($"({name})", Text("docs/README.md")));
+            Pages("docs").Except(Signposts),
+            page =>
+            {
+                Assert.Contains($"({page["docs/".Length..]})", Text("docs/README.md"));
+                Assert.Contains($"({page})", Text("llms.txt"));
+            });
+
+    [Fact]
+    public void Guide_AsAWhole_IsShortAndHasAnExampleForEvery150Words()
+    {
+        var words = Pages("docs/guide").Sum(page => Words(page).Length);
+        var examples = Pages("docs/guide").Sum(page => Blocks(page, "csharp", "sh", "bash", "http", "yaml").Count());
+
+        Assert.InRange(words, 1, 15_500);
+        Assert.InRange(words / examples, 1, 150);
+    }
+
+    // The bars of its many tables aren't words.
+    [Fact]
+    public void Reference_WithoutGeneratedPages_IsShort() =>
+        Assert.InRange(
+            Pages("docs").Except(Pages("docs/guide")).Except(Signposts)
+                .Where(page => !Text(page).Contains("<!-- generated", StringComparison.Ordinal))
+                .Sum(page => Words(page).Count(word => word.Any(char.IsLetterOrDigit))),
+            1,
+            19_000);
+
+    // .ci/examples runs the blocks marked 'sh'. Commands that need the reader's own servers are marked 'bash'.
+    [Fact]
+    public void Commands_ThatCiRuns_StayOnThisMachine() =>
+        Faults.None(
+            from page in Pages("docs/guide")
+            from block in Blocks(page, "sh")
+            where OtherHost().IsMatch(block.Code)
+            select $"{page} names another host in: {block.Code}");
 
     private static readonly Lazy<IReadOnlyList<string>> Compiled = new(() =>
     [
@@ -124,7 +175,8 @@ public sealed partial class DocumentsTests
             return Path.Exists(Repository.PathOf(project)) ? null : $"there is no project {project}";
         }
 
-        var line = Environments().Replace(command, "");
+        // The tool takes the folder of a second checkout only if it exists, so an address stands in for it.
+        var line = Environments().Replace(command, "").Replace("--against ../main", $"--against {ShownTarget}", StringComparison.Ordinal);
         if (ProgramLine().Match(line) is { Success: true } program)
         {
             var options = program.Groups["options"].Value;
@@ -146,6 +198,11 @@ public sealed partial class DocumentsTests
             .Select(match => (match.Groups["language"].Value, match.Groups["code"].Value))
             .Where(block => languages.Contains(block.Item1));
 
+    private static IEnumerable<string> Pages(string folder) =>
+        Directory.EnumerateFiles(Repository.PathOf(folder), "*.md", SearchOption.AllDirectories).Select(Relative);
+
+    private static string[] Words(string document) => Text(document).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
+
     private static string Text(string document) => File.ReadAllText(Repository.PathOf(document)).ReplaceLineEndings("\n");
 
     private static string Relative(string file) => Path.GetRelativePath(Repository.Root, file).Replace('\\', '/');
@@ -156,9 +213,15 @@ public sealed partial class DocumentsTests
     [GeneratedRegex(@"^```(?<language>\w+)\n(?<code>.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Fences();
 
-    // A file that begins with these lines runs by itself, and .ci/programs builds it. What follows is in a sample or in Snippets.cs.
+    // A file that begins with these lines runs by itself, and .ci/programs builds it.
     [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.3\.0\n(#:package .*\n|using [\w.]+;\n)*")]
     private static partial Regex SdkLine();
+
+    [GeneratedRegex(@"(\.Threshold\(|--threshold )""(?<text>[^""]+)""")]
+    private static partial Regex Thresholds();
+
+    [GeneratedRegex(@"(://|--redis )(?!localhost:|127\.0\.0\.1:)")]
+    private static partial Regex OtherHost();
 
     [GeneratedRegex(@"\w+\.Urls\.Single\(\)")]
     private static partial Regex SampleServer();
