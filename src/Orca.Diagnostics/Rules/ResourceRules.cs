@@ -58,9 +58,14 @@ internal sealed class ResourceRules(Excess excess, ServiceView service)
 
             // A pool that has grown keeps its threads when they are idle again, so one moment can be enough.
             var threads = _captures.Average(capture => (double?)PoolSize(capture)) ?? Mean(Signal.Threads);
-            var isHeld = Locked + Threads(ThreadActivity.Blocked) >= Math.Max(1.5, 0.4 * threads) || _captures.Exists(capture =>
+            var held = Locked + Threads(ThreadActivity.Blocked);
+            var isHeld = held >= Math.Max(1.5, 0.4 * threads) || _captures.Exists(capture =>
                 capture.Threads.Where(busy => busy.Activity != ThreadActivity.Running).Sum(busy => busy.Count)
                 >= Math.Max(4, 0.6 * PoolSize(capture)));
+
+            // It also counts threads that it has put to rest, even while much work waits and processors are free.
+            isHeld |= held >= Math.Max(1.5, 2 * Threads(ThreadActivity.Running))
+                && Mean(Signal.ThreadQueue) >= 10 && Mean(Signal.MachineBusy) < 0.9;
             return isHeld && (service.Max(Signal.ThreadQueue, excess.From, excess.To + 1) is null or >= 2 || Growth >= 2);
         }
     }

@@ -406,6 +406,15 @@ public sealed class DiagnoserTests
         "It calls GC.Collect. It allocates mostly Offer, in Cache.Add.",
         new ImaginedRun { GcReason = "Induced" }.Slow(Before, 1).With((Signal.GcPause, 0.4)));
 
+    [Theory]
+    [InlineData(100, "threads", "Orders.Load blocks 2 threads")]
+    [InlineData(2, "wait", "before shop began")]
+    public void Diagnose_FewOfThePoolsThreadsAreBlocked_GoesByItsQueue(double queued, string kind, string text) => AssertOnly(
+        kind,
+        text,
+        new ImaginedRun { Stacks = [new(ThreadActivity.Blocked, "Orders.Load", "Enumerable.Sum", 2)] }
+            .Slow(Before, 2).With((Signal.Threads, 7), (Signal.ThreadQueue, queued)));
+
     private static string[] Kinds(Diagnosis diagnosis) => [.. diagnosis.Causes.Select(cause => cause.Kind)];
 
     private static void AssertOnly(string kind, string text, ImaginedRun run)
