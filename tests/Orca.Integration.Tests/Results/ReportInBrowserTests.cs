@@ -15,6 +15,22 @@ public sealed class ReportInBrowserTests(Chromium shared) : IClassFixture<Chromi
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public async Task Report_WithAWarmUp_HasTheSameP95AboveTheChartsAsInTheTable()
+    {
+        var browser = await OpenAsync(RichReport.Make() with { WarmUp = TimeSpan.FromSeconds(10) });
+        var table = browser.Locator("#statistics table").First;
+        var column = (await table.Locator("thead th").AllTextContentsAsync()).ToList().IndexOf("p95");
+        var p95 = await table.Locator("tr.scenario > *").Nth(column).TextContentAsync();
+
+        await browser.SelectOptionAsync("#scope", "s0");
+
+        await Assertions.Expect(browser.Locator("#window b").Nth(2)).ToHaveTextAsync(p95!);
+        await Assertions.Expect(browser.Locator("#window")).ToContainTextAsync("iterations after the warm-up");
+        await browser.DragAsync("#chart-latency .u-over", (0.02f, 0.5f), (0.5f, 0.5f));
+        await Assertions.Expect(browser.Locator("#window")).ToContainTextAsync("warm-up included: p50 ≈");
+    }
+
+    [Fact]
     public async Task Report_OpenedAndUsed_ZoomsSortsTogglesAndStaysInItsFile()
     {
         var browser = await OpenAsync(RichReport.Make());

@@ -68,17 +68,17 @@ public sealed partial class ReportPageTests
     }
 
     [Theory]
-    [InlineData("pay p99<250ms", "<", "of 250 ms")]
-    [InlineData("pay p99 < 250ms", "<", "of 250 ms")]
-    [InlineData("pay p99>=1ms", ">=", "of at least 1 ms")]
-    [InlineData("pay p99 != 1ms", "!=", "must be 1 ms")]
+    [InlineData("pay p99<250ms", "<", "limit 250 ms")]
+    [InlineData("pay p99 < 250ms", "<", "limit 250 ms")]
+    [InlineData("pay p99>=1ms", ">=", "minimum 1 ms")]
+    [InlineData("pay p99 != 1ms", "!=", "must not be 1 ms")]
     public async Task WriteAsync_Threshold_ShowsHowItsValueIsLimited(string text, string comparison, string limit)
     {
         var threshold = Thresholds.That(text, Thresholds.Percentile(99), comparison, comparison == "<" ? 250 : 1);
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 1)) with { Thresholds = [threshold] });
         run.Drones[0].Iterate(100);
 
-        Assert.Contains($"</b> {limit}</p>", await PageOf(run.Finish(1)), StringComparison.Ordinal);
+        Assert.Contains($"</b> <span>{limit}</span></p>", await PageOf(run.Finish(1)), StringComparison.Ordinal);
     }
 
     private static async Task<string> PageOf(RunReport report)

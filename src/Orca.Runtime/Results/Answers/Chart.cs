@@ -15,7 +15,8 @@ internal sealed record Chart(string Title, ChartAxis X, ChartAxis Y, IReadOnlyLi
         page.Add($"<figure class=\"card\"><header><h3>{Title}</h3>");
         foreach (var line in Lines.Where(line => line is { Name.Length: > 0, Points.Count: > 0 }).DistinctBy(line => line.Name))
         {
-            page.Add($"<p><b aria-hidden=\"true\" style=\"color:var(--{line.Color})\">{line.Symbol ?? (line.IsDashed ? "╍╍" : "━━")}</b> {line.Name}</p>");
+            var symbol = line.Symbol ?? (line.IsDashed ? "╍╍" : "━━");
+            page.Add($"<p><b aria-hidden=\"true\" style=\"color:var(--{line.Color})\">{symbol}</b> {line.Name}</p>");
         }
 
         page.Add($"</header><div class=\"drawn\"><svg width=\"100%\" height=\"{Height}\" role=\"img\" aria-label=\"{Title}\">");
@@ -27,24 +28,29 @@ internal sealed record Chart(string Title, ChartAxis X, ChartAxis Y, IReadOnlyLi
 
         if (Mark is var (value, text) && X.Place(value) is var at)
         {
-            page.Add($"<line x1=\"{at}%\" x2=\"{at}%\" y2=\"100%\" stroke=\"var(--ink)\"/><text class=\"called\" x=\"{at}%\" y=\"14\" dx=\"{(at > 50 ? -8 : 8)}\" text-anchor=\"{(at > 50 ? "end" : "start")}\">{text}</text>");
+            var (offset, anchor) = at > 50 ? (-8, "end") : (8, "start");
+            page.Add($"<line x1=\"{at}%\" x2=\"{at}%\" y2=\"100%\" stroke=\"var(--ink)\"/>");
+            page.Add($"<text class=\"called\" x=\"{at}%\" y=\"14\" dx=\"{offset}\" text-anchor=\"{anchor}\">{text}</text>");
         }
 
         page.Add($"</svg></div></figure>");
     }
 
-    private double Top(double value) => Math.Round(100 - Y.Place(value), 2);
+    private double Top(double value) =>
+        Math.Round(100 - Y.Place(value), 2);
 
     private void WriteAxes(Markup page)
     {
         foreach (var tick in X.Ticks)
         {
-            page.Add($"<line x1=\"{X.Place(tick)}%\" x2=\"{X.Place(tick)}%\" y2=\"100%\" stroke=\"var(--soft)\"/><text x=\"{X.Place(tick)}%\" y=\"100%\" dy=\"20\" text-anchor=\"middle\">{X.Format(tick)}</text>");
+            page.Add($"<line x1=\"{X.Place(tick)}%\" x2=\"{X.Place(tick)}%\" y2=\"100%\" stroke=\"var(--soft)\"/>");
+            page.Add($"<text x=\"{X.Place(tick)}%\" y=\"100%\" dy=\"20\" text-anchor=\"middle\">{X.Format(tick)}</text>");
         }
 
         foreach (var tick in Y.Ticks)
         {
-            page.Add($"<line y1=\"{Top(tick)}%\" y2=\"{Top(tick)}%\" x2=\"100%\" stroke=\"var(--soft)\"/><text x=\"-8\" y=\"{Top(tick)}%\" dy=\"4\" text-anchor=\"end\">{Y.Format(tick)}</text>");
+            page.Add($"<line y1=\"{Top(tick)}%\" y2=\"{Top(tick)}%\" x2=\"100%\" stroke=\"var(--soft)\"/>");
+            page.Add($"<text x=\"-8\" y=\"{Top(tick)}%\" dy=\"4\" text-anchor=\"end\">{Y.Format(tick)}</text>");
         }
     }
 
@@ -53,13 +59,16 @@ internal sealed record Chart(string Title, ChartAxis X, ChartAxis Y, IReadOnlyLi
         if (line is { Symbol: null, Points.Count: > 1 })
         {
             var points = Svg.Points(line.Points.Select(point => (X.Place(point.X), Top(point.Y))));
-            page.Add($"<svg {Svg.Stretched}><polyline points=\"{points}\" stroke=\"var(--{line.Color})\"{Trusted.If(line.IsDashed, " stroke-dasharray=\"6 3\"")}/></svg>");
+            var dashes = Trusted.If(line.IsDashed, " stroke-dasharray=\"6 3\"");
+            page.Add($"<svg {Svg.Stretched}><polyline points=\"{points}\" stroke=\"var(--{line.Color})\"{dashes}/></svg>");
             return;
         }
 
         foreach (var (x, y) in line.Points)
         {
-            page.Add($"<text x=\"{X.Place(x)}%\" y=\"{Top(y)}%\" dy=\"4\" text-anchor=\"middle\" style=\"fill:var(--{line.Color});font-size:15px\">{line.Symbol ?? "●"}<title>{X.Format(x)}: {Y.Format(y)}</title></text>");
+            page.Add($"<text x=\"{X.Place(x)}%\" y=\"{Top(y)}%\" dy=\"4\" text-anchor=\"middle\" "
+                + $"style=\"fill:var(--{line.Color});font-size:15px\">{line.Symbol ?? "●"}"
+                + $"<title>{X.Format(x)}: {Y.Format(y)}</title></text>");
         }
     }
 }
@@ -83,14 +92,16 @@ internal sealed record ChartAxis(double[] Ticks, Func<double, double> Scale, Fun
     public static ChartAxis Linear(IEnumerable<double> values, Func<double, string> format)
     {
         var most = values.Where(value => value is > 1e-9 and < 1e9).DefaultIfEmpty(1).Max();
-        var step = RoundFactors.Select(factor => factor * Math.Pow(10, Math.Floor(Math.Log10(most / MostSteps)))).First(round => round >= most / MostSteps);
+        var step = RoundFactors.Select(factor => factor * Math.Pow(10, Math.Floor(Math.Log10(most / MostSteps))))
+            .First(round => round >= most / MostSteps);
         return new([.. Enumerable.Range(0, (int)Math.Ceiling(most / step) + 1).Select(i => i * step)], value => value, format);
     }
 
     public static ChartAxis Logarithmic(IEnumerable<double> values, Func<double, string> format)
     {
         var powers = values.Where(value => value > 0).DefaultIfEmpty(1).Select(value => (int)Math.Floor(Math.Log10(value))).ToList();
-        return new([.. Enumerable.Range(powers.Min(), powers.Max() - powers.Min() + 2).Select(power => Math.Pow(10, power))], Math.Log10, format);
+        var ticks = Enumerable.Range(powers.Min(), powers.Max() - powers.Min() + 2).Select(power => Math.Pow(10, power));
+        return new([.. ticks], Math.Log10, format);
     }
 
     /// <summary>Gets the position of a value, in percent.</summary>

@@ -27,7 +27,10 @@ internal static class RunSeries
            select Combine([.. series]),
     ];
 
-    /// <summary>Returns the values of all named series: those that follow from <see cref="RunInterval.Drones"/>, and <see cref="RunInterval.Series"/>.</summary>
+    /// <summary>
+    /// Returns the values of all named series: those that follow from <see cref="RunInterval.Drones"/>,
+    /// and <see cref="RunInterval.Series"/>.
+    /// </summary>
     public static IEnumerable<SeriesValue> GetAllSeries(this RunInterval interval) =>
         [.. DroneSeries.FromFigures(interval.Drones), .. interval.Series];
 

@@ -38,6 +38,7 @@ internal static class RequestTables
             MostRows = 10,
             Notes =
             [
+                new("These are the times of single requests, so they differ from those of whole iterations.", Outputs.Page),
                 new("Connecting, waiting, and download are means over all requests. Each redirect is a request.", Outputs.Page),
                 new(timings.Count > 0 ? $"The Server-Timing header gave {Phrases.List(timings)}." : null, Outputs.Page),
                 new(report.Totals.Connections is { } opened ? Describe(opened) : null, Outputs.Console),

@@ -5,8 +5,9 @@ namespace Orca.Results.Views;
 /// <summary>The tables of scenarios and their steps.</summary>
 internal static class WorkTables
 {
-    private const string TimesNote = "Response times begin at the intended start, so they include waiting. "
-        + "Service times and the times of steps begin at the actual start. All include failed iterations.";
+    private const string TimesNote = "A scenario's row has the response times of whole iterations. "
+        + "They begin at the intended start, so they include waiting. "
+        + "(service time) and the times of steps begin at the actual start. All include failed iterations.";
 
     public static Table Measured(RunReport report) => Create("Scenarios and steps", report, scenario => scenario.Measured) with
     {

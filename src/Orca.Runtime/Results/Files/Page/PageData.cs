@@ -27,13 +27,13 @@ internal static class PageData
         var intervals = GetRegularIntervals(report);
         yield return ("run", json => PageTimeline.Write(report, intervals, json));
         yield return ("all", json => WriteScope(
-            json, intervals, interval => interval.Total, GetExact(report, report.Totals),
+            json, intervals, interval => interval.Total, report.Totals,
             GetLimits(report, report.Scenarios is [var only] ? only.Name : JudgedWork.SwarmName)));
         yield return ("series", json => PageSeries.Write(report, intervals, json));
         foreach (var (i, scenario) in report.Scenarios.Index())
         {
             yield return ($"s{i}", json => WriteScope(
-                json, intervals, interval => FindFigures(interval, scenario.Name), GetExact(report, scenario.Measured),
+                json, intervals, interval => FindFigures(interval, scenario.Name), scenario.Measured,
                 GetLimits(report, scenario.Name)));
         }
 
@@ -52,9 +52,6 @@ internal static class PageData
         var warmUp = interval.WarmUp.FirstOrDefault(figures => figures.Name == scenario);
         return warmUp is null || warmUp.Started + warmUp.Ok + warmUp.Failed < (measured?.Started + measured?.Ok + measured?.Failed ?? 0) ? measured : warmUp;
     }
-
-    /// <summary>Gets the exact figures of the whole run, unless there was a warm-up, which the charts include.</summary>
-    private static WorkStatistics? GetExact(RunReport report, WorkStatistics work) => report.WarmUp > TimeSpan.Zero ? null : work;
 
     /// <summary>Gets the thresholds that limit the times of a scenario or step.</summary>
     private static IEnumerable<ThresholdResult> GetLimits(RunReport report, string scenario, string? step = null) => report.Thresholds.Where(result =>
@@ -78,7 +75,7 @@ internal static class PageData
     }
 
     private static void WriteScope(
-        Utf8JsonWriter json, List<RunInterval> intervals, Func<RunInterval, IntervalFigures?> of, WorkStatistics? exact,
+        Utf8JsonWriter json, List<RunInterval> intervals, Func<RunInterval, IntervalFigures?> of, WorkStatistics exact,
         IEnumerable<ThresholdResult> limits)
     {
         WriteLimits(json, limits);
@@ -104,8 +101,8 @@ internal static class PageData
             Times("active", figures => figures.Active ?? figures.Response);
         }
 
-        WriteExact(json, "exact", exact?.Response);
-        WriteExact(json, "exactActive", exact?.Active);
+        WriteExact(json, "exact", exact.Response);
+        WriteExact(json, "exactActive", exact.Active);
         WriteKinds(json, "errors", intervals, [.. all.Select(figures => figures?.Errors.Select(error => (error.Kind, error.Count)).ToList())]);
         WriteKinds(json, "statuses", intervals, [.. all.Select(figures => figures is null ? null : CountResponses(figures.Http))]);
         WriteHeat(json, all);
@@ -119,6 +116,7 @@ internal static class PageData
         }
 
         json.WriteStartObject(name);
+        json.WriteNumber("count", times.Count);
         json.WriteNumber("p50", times.P50);
         json.WriteNumber("p95", times.P95);
         json.WriteNumber("p99", times.P99);

@@ -14,6 +14,11 @@ internal static class PlanPart
     public static void Write(RunReport report, Markup page)
     {
         page.Add($"<section id=\"plan\"><h2>Plan and packages</h2>");
+        if (report.Packages is [var test, ..])
+        {
+            page.Add($"<p class=\"note\">{test.Id} {test.Version}</p>");
+        }
+
         if (!report.Attachments.IsEmpty)
         {
             page.Add($"<details class=\"fold\"><summary>Attachments <small>{report.Attachments.Length} from the test</small></summary>");

@@ -40,6 +40,7 @@ internal static class ReportPage
     private static void WriteParts(RunReport report, List<TableSection> sections, Markup page, PageExtras extras)
     {
         VerdictPart.Write(report, page, extras);
+        ThresholdsPart.Write(report, page, extras.IsLive);
         if (report.StartTime is not null)
         {
             ChartsPart.WriteFirst(report, page, extras);

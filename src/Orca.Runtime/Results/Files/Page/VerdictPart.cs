@@ -1,22 +1,24 @@
-using System.Globalization;
 using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Files.Page;
 
-/// <summary>Writes the top of the page: the verdict, what to do about it, and the thresholds.</summary>
+/// <summary>Writes the top of the page: the verdict, what to do about it, and the size of the run.</summary>
 internal static class VerdictPart
 {
     public static void Write(RunReport report, Markup page, PageExtras extras)
     {
         var (verdict, sentence) = (report.Verdict.ToString().ToLowerInvariant(), report.Sentence);
         var target = Uri.TryCreate(report.Plan.Target(), UriKind.Absolute, out var parsed) ? $"on {parsed.Authority}" : "";
+        var name = report.Name.Length > 0 ? report.Name : report.RunId;
+        var advice = extras.IsLive ? sentence.Advice : null;
         page.Add($"<section class=\"lead {new Trusted(verdict)}{Trusted.If(sentence.IsWarning, " warned")}\" id=\"overview\">");
-        page.Add($"<p><span class=\"verdict\"{Trusted.If(extras.IsLive, " role=\"status\"")}>{extras.State ?? verdict}</span> {(report.Name.Length > 0 ? report.Name : report.RunId)} <small>{target}</small></p>{extras.Actions}");
+        page.Add($"<p><span class=\"verdict\"{Trusted.If(extras.IsLive, " role=\"status\"")}>{extras.State ?? verdict}</span>");
+        page.Add($"{name} <small>{target}</small></p>{extras.Actions}");
         page.Add($"<h1>{sentence.Text}</h1>");
-        if ((sentence.Effect ?? sentence.Advice) is not null)
+        if ((sentence.Effect ?? advice) is not null)
         {
-            page.Add($"<p>{sentence.Effect} {sentence.Advice}</p>");
+            page.Add($"<p>{sentence.Effect} {advice}</p>");
         }
 
         if (DiagnosisText.Lead(report) is { } lead)
@@ -39,7 +41,11 @@ internal static class VerdictPart
             page.Add($"<p>{reason.Text} {reason.Advice} {Windows(reason)}</p>");
         }
 
-        if (RequestText.Slowest(report) is { } slowest)
+        if (!extras.IsLive)
+        {
+            OverviewPart.Write(report, page);
+        }
+        else if (RequestText.Slowest(report) is { } slowest)
         {
             page.Add($"<p>{slowest}</p>");
         }
@@ -51,17 +57,14 @@ internal static class VerdictPart
 
         WriteMeta(report, page, extras);
         page.Add($"</section>");
-        if (!report.Thresholds.IsEmpty)
-        {
-            WriteThresholds(report, page, extras.IsLive);
-        }
     }
 
     private static Trusted Windows(VerdictReason reason)
     {
         const int most = 4;
         var more = reason.Windows.Length > most ? $" <small>and {reason.Windows.Length - most} more</small>" : "";
-        return new(string.Join(' ', reason.Windows.Take(most).Select(window => HtmlTable.PeriodButton(window.From, window.To).Markup)) + more);
+        var buttons = reason.Windows.Take(most).Select(window => HtmlTable.PeriodButton(window.From, window.To).Markup);
+        return new(string.Join(' ', buttons) + more);
     }
 
     private static void WriteMeta(RunReport report, Markup page, PageExtras extras)
@@ -71,8 +74,10 @@ internal static class VerdictPart
         {
             var warmUp = report.WarmUp > TimeSpan.Zero ? $", of which {Figures.Clock(report.WarmUp)} warm-up" : "";
             var lost = report.Drones.Count(drone => drone.Lost);
-            page.Add($"<span><b>{Figures.Clock(report.RunTime)}</b> of {(extras.IsLive ? Figures.Clock(extras.Duration) : "load")}{warmUp}</span>");
-            page.Add($"<span><b>{Figures.Count(report.Totals.Finished)}</b> {(report.Totals.Finished == 1 ? "iteration" : "iterations")}, {Figures.Rate(report.Totals.Rate)}</span>");
+            var whole = extras.IsLive ? Figures.Clock(extras.Duration) : "load";
+            var noun = report.Totals.Finished == 1 ? "iteration" : "iterations";
+            page.Add($"<span><b>{Figures.Clock(report.RunTime)}</b> of {whole}{warmUp}</span>");
+            page.Add($"<span><b>{Figures.Count(report.Totals.Finished)}</b> {noun}, {Figures.Rate(report.Totals.Rate)}</span>");
             foreach (var part in WorkText.ListUncounted(report.Totals))
             {
                 page.Add($"<span class=\"is-bad\">{part}</span>");
@@ -91,67 +96,11 @@ internal static class VerdictPart
             page.Add($"<span>the load never began</span>");
         }
 
-        if (report.Packages is [var package, ..])
-        {
-            page.Add($"<span>{package.Id} {package.Version}</span>");
-        }
-
         foreach (var (key, value) in report.Tags)
         {
             page.Add($"<span>{key}: {value}</span>");
         }
 
         page.Add($"</p>");
-    }
-
-    /// <summary>Writes each threshold as a figure, with a bar that shows how much of the limit is used.</summary>
-    private static void WriteThresholds(RunReport report, Markup page, bool isLive)
-    {
-        page.Add($"<section class=\"limits\" aria-label=\"Thresholds\">");
-        foreach (var threshold in report.Thresholds)
-        {
-            var isMinimum = threshold.Text.LastIndexOf('>') >= threshold.Subject.Length;
-            var isMaximum = threshold.Text.LastIndexOf('<') >= threshold.Subject.Length;
-            var used = isLive && threshold.Undecided ? 0 : !threshold.Passed ? 1 : threshold.Margin is not { } margin ? 0 : isMinimum && threshold.Unit != "%" ? 1 / (1 + margin) : 1 - margin;
-            page.Add($"<div class=\"{new Trusted(threshold.Passed ? "passed" : threshold.Undecided ? "invalid" : "failed")}\"><h2 title=\"{threshold.Text}\">{threshold.Subject}{(isLive ? ", so far" : "")}</h2>");
-            page.Add($"<p><b>{(threshold.Value is { } value ? Figures.InUnit(value, threshold.Unit) : "–")}</b> {(isMaximum ? "of" : isMinimum ? "of at least" : "must be")} {Figures.InUnit(threshold.Limit, threshold.Unit)}</p>");
-            page.Add($"<span class=\"room\"><i style=\"width:{Math.Clamp(used * 100, 0, 100):0.#}%\"></i></span>");
-            var notes = string.Join(", ", Notes(threshold, isLive));
-            var failedAt = threshold.Passed || threshold.Undecided ? null : threshold.FirstFailedAt;
-            if (notes.Length > 0 || failedAt is not null)
-            {
-                page.Add($"<small>{(failedAt is { } at ? new Trusted($"first failed at {HtmlTable.PeriodButton(at, at).Markup} ") : Trusted.None)}{notes}</small>");
-            }
-
-            page.Add($"</div>");
-        }
-
-        page.Add($"</section>");
-    }
-
-    private static IEnumerable<string> Notes(ThresholdResult threshold, bool isLive)
-    {
-        if (threshold.Unknown)
-        {
-            yield return "unknown: too much work was dropped, missed, or interrupted";
-        }
-        else if (threshold.Value is null)
-        {
-            yield return isLive ? "not measured yet" : "never occurred";
-        }
-        else if (threshold.Undecided)
-        {
-            yield return "undecided";
-        }
-
-        if (threshold.Few)
-        {
-            yield return "few samples";
-        }
-
-        if (threshold.EndedRun)
-        {
-            yield return "ended the run";
-        }
     }
 }

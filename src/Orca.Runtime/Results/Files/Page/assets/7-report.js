@@ -63,8 +63,11 @@ const showBase = () => {
     button.hidden = button.value === 'active' && !view.scope.active;
     button.setAttribute('aria-pressed', String(button.value === base));
   }
-  const about = base === 'active' ? 'without think time' : 'with think time';
-  byId('latency-title').nextElementSibling.textContent = view.scope.active ? about : '';
+  const about = [view.scope.step ? 'of this step' : 'of whole iterations'];
+  if (base === 'service' && !view.scope.step) about.push('from their actual start');
+  else if (view.scope.active) about.push(base === 'active' ? 'without think time' : 'with think time');
+  byId('latency-title').nextElementSibling.textContent = `${about.join(', ')}, in each interval`;
+  byId('rate-title').nextElementSibling.textContent = view.scope.step ? 'runs of this step per second' : 'iterations per second';
 };
 
 /** @type {() => object[]} The thresholds on the times that the chart shows. */
@@ -131,11 +134,18 @@ const windowFigures = () => {
   text.append(bold(`${clock(view.from)} – ${clock(view.to)}`));
   if (view.scope.heat) {
     const sum = within(view.scope, view.from, view.to);
-    // The exact percentiles are only known for the whole run.
+    // The whole run has the figures of the tables and thresholds. Those of a part are estimated from the heat map.
     const active = whole && shownBase() === 'active' ? view.scope.exactActive : null;
     const exact = active ?? (whole ? view.scope.exact : null), equal = exact ? '' : '≈ ';
-    if (sum.count) text.append(` · ${grouped(sum.count)} iterations`, ...[50, 95, 99].flatMap(p => [` · p${p} ${equal}`, bold(time(exact ? exact['p' + p] : quantile(sum, p / 100)))]));
-    if (sum.count && view.scope.active) text.append(active ? ' without think time' : ' with think time');
+    if (sum.count) {
+      const read = p => time(exact ? exact['p' + p] : quantile(sum, p / 100));
+      text.append(` · response time of ${grouped(exact?.count ?? sum.count)} iterations`);
+      if (view.run.bands.some(band => band.kind === 'warmUp' && band.to > view.from)) {
+        text.append(exact ? ' after the warm-up' : ', warm-up included');
+      }
+      if (view.scope.active) text.append(active ? ', without think time' : ', with think time');
+      text.append(...[50, 95, 99].flatMap((p, i) => [`${i ? ' ·' : ':'} p${p}\u00a0${equal}`, bold(read(p))]));
+    }
     spread(sum);
   } else {
     spread({ count: 0, buckets: [] });

@@ -1,0 +1,116 @@
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results.Text;
+using Orca.Results.Views;
+
+namespace Orca.Results.Files.Page;
+
+/// <summary>Writes each threshold as a figure, with what it is a figure of, and a bar that shows how much of the limit is used.</summary>
+internal static class ThresholdsPart
+{
+    public static void Write(RunReport report, Markup page, bool isLive)
+    {
+        if (report.Thresholds.IsEmpty)
+        {
+            return;
+        }
+
+        // On a live page, they keep their places.
+        page.Add($"<section class=\"limits\" aria-label=\"Thresholds\">");
+        foreach (var threshold in report.Thresholds.OrderBy(threshold => !isLive && threshold.Passed))
+        {
+            Write(threshold, report, page, isLive);
+        }
+
+        page.Add($"</section>");
+    }
+
+    private static void Write(ThresholdResult threshold, RunReport report, Markup page, bool isLive)
+    {
+        var state = threshold switch { { Passed: true } => "passed", { Undecided: true } => "invalid", _ => "failed" };
+        var sign = threshold.Text[threshold.Subject.Length..].TrimStart().FirstOrDefault();
+        var relation = sign switch { '<' => "limit", '>' => "minimum", '!' => "must not be", _ => "must be" };
+        var value = threshold.Value is { } known ? Figures.InUnit(known, threshold.Unit) : "–";
+        var used = threshold switch
+        {
+            { Undecided: true } when isLive => 0,
+            { Passed: false } => 1,
+            { Margin: { } margin } => sign == '>' && threshold.Unit != "%" ? 1 / (1 + margin) : 1 - margin,
+            _ => 0,
+        };
+
+        page.Add($"<div class=\"{state}\"><h2 title=\"{threshold.Text}\">{threshold.Subject}{(isLive ? ", so far" : "")}</h2>");
+        page.Add($"<p><b>{value}</b> <span>{relation} {Figures.InUnit(threshold.Limit, threshold.Unit)}</span></p>");
+        page.Add($"<span class=\"room\"><i style=\"width:{Math.Clamp(used * 100, 0, 100):0.#}%\"></i></span>");
+        if (ThresholdText.Parse(threshold.Text).TryGet(out var planned, out _))
+        {
+            page.Add($"<small>{Describe(planned, report)}</small>");
+        }
+
+        if (threshold is { Passed: false, Undecided: false, FirstFailedAt: { } at })
+        {
+            page.Add($"<small>first failed at {HtmlTable.PeriodButton(at, at)}</small>");
+        }
+
+        page.Add($"<small>{string.Join(", ", Notes(threshold, isLive))}</small></div>");
+    }
+
+    private static string Describe(Threshold threshold, RunReport report)
+    {
+        var work = report.Scenarios.Where(scenario => threshold.IsAbout(scenario.Name)).Select(scenario => scenario.Measured).ToList();
+        var outcome = threshold.Statistic.Ok switch { true => "passed ", false => "failed ", null => "" };
+        var things = outcome + threshold.Step switch
+        {
+            null => "iterations",
+            var name when work.Exists(one => one.Steps.Any(step => step.Name == name)) => "runs of this step",
+            var name when work.Exists(one => one.Endpoints.Any(endpoint => endpoint.Name == name)) => "requests to this endpoint",
+            _ => "runs of this step or endpoint",
+        };
+        var thinking = work.Exists(one => one.Active is not null) ? ", with think time" : "";
+        return threshold.Statistic switch
+        {
+            { Of: StreamFigure.First } => "time to the first message",
+            { Of: StreamFigure.Gap } => "time between messages",
+            { Of: StreamFigure.Errors } => "failed streams",
+            { Of: StreamFigure.Delivery } when StatisticText.IsTime(threshold.Statistic) => "time from sender to receiver",
+            { Of: not null } => "messages",
+            { Kind: StatisticKind.Rate or StatisticKind.Count } => things,
+            { Kind: StatisticKind.Errors } => $"failed {things}",
+            { Kind: StatisticKind.HttpErrors } => "failed requests",
+            { Kind: StatisticKind.Checks } => "passed checks",
+            { Kind: StatisticKind.Metric } => "a metric of the test",
+            { Kind: StatisticKind.Dropped } => "arrivals without a free user",
+            { Kind: StatisticKind.Stuck } => "stuck user time or arrivals",
+            _ when threshold.Step is not null => $"time of {things}",
+            { OfActive: true } => $"time of whole {things}, {WorkText.WithoutThinking}",
+            { OfService: true } => $"time of whole {things}, from their actual start",
+            _ => $"time of whole {things}{thinking}",
+        };
+    }
+
+    private static IEnumerable<string> Notes(ThresholdResult threshold, bool isLive)
+    {
+        if (threshold.Unknown)
+        {
+            yield return "unknown: too much work was dropped, missed, or interrupted";
+        }
+        else if (threshold.Value is null)
+        {
+            yield return isLive ? "not measured yet" : "never occurred";
+        }
+        else if (threshold.Undecided)
+        {
+            yield return "undecided";
+        }
+
+        if (threshold.Few)
+        {
+            yield return "few samples";
+        }
+
+        if (threshold.EndedRun)
+        {
+            yield return "ended the run";
+        }
+    }
+}
