@@ -17,7 +17,7 @@ public abstract class Step
     {
     }
 
-    /// <inheritdoc cref="Expect(int[])"/>
+    /// <summary>Expects error statuses for the requests that follow in this step, so that they don't count as failed.</summary>
     /// <param name="statuses">The statuses, such as <c>404</c>, <c>5xx</c>, or <c>grpc:NotFound</c>.</param>
     public virtual void Expect(params string[] statuses)
     {

@@ -67,7 +67,7 @@ public abstract class VirtualUser
     {
     }
 
-    /// <inheritdoc cref="Expect(int[])"/>
+    /// <summary>Expects error statuses for the requests that follow in this iteration, so that they don't count as failed.</summary>
     /// <param name="statuses">The statuses, such as <c>404</c>, <c>5xx</c>, or <c>grpc:NotFound</c>.</param>
     public virtual void Expect(params string[] statuses)
     {
@@ -177,7 +177,7 @@ public abstract class VirtualUser
     /// <remarks>If the connection is lost, one iteration fails, and the user starts again after a pause.</remarks>
     public Task<UserSocket> ConnectWebSocketAsync(string address, CancellationToken ct) => ConnectWebSocketAsync(address, null, ct);
 
-    /// <inheritdoc cref="ConnectWebSocketAsync(string, CancellationToken)"/>
+    /// <summary>Opens a WebSocket as <see cref="ConnectWebSocketAsync(string, CancellationToken)"/> does, with options.</summary>
     /// <param name="address">The address, which may be relative to the target.</param>
     /// <param name="configure">Sets subprotocols, compression, or further headers.</param>
     /// <param name="ct">The token of the start or the iteration.</param>

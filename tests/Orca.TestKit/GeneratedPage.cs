@@ -39,7 +39,7 @@ public static partial class GeneratedPage
         string.Join('\n', [Row(columns), $"|{string.Concat(columns.Select(_ => "---|"))}", .. rows.Select(Row)]);
 
     /// <summary>Turns plain text into Markdown. Options, addresses, and words that Markdown would misread become code.</summary>
-    public static string FromText(string text) => CodeWord().Replace(text, "`$0`");
+    public static string FromText(string text) => CodeWord().Replace(text, word => $"`{word.Value.Trim('\'')}`");
 
     /// <summary>Splits a description into its meaning, and the default with which it ends.</summary>
     public static string[] SplitDefault(string text) =>
@@ -53,7 +53,7 @@ public static partial class GeneratedPage
     private static partial Regex Part();
 
     [GeneratedRegex("""
-        "[^"]+"|(?<=^|[ (])(--\w|[^ (]*([*@_~\[]|<\w|://))\S*?(?=[.,;:]?( |$))
+        "[^"]+"|'orca [^']+'|(?<=: )orca .*|(?<=^|[ (])(--\w|[^ (]*([*@_~\[]|<\w|://))\S*?(?=[.,;:]?( |$))
         """)]
     private static partial Regex CodeWord();
 }
