@@ -148,8 +148,9 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         if (_state == State.Open)
         {
             _sent = time.GetTimestamp();
-            if (_isUsed && (bytes.StartsWith("POST "u8) || bytes.StartsWith("PATCH "u8))
-                && (_wasLastAnswer || keepAlive.IsAboutToClose(time.GetElapsedTime(_lastRead, _sent))))
+            var meetsTimeout = _isUsed && (bytes.StartsWith("POST "u8) || bytes.StartsWith("PATCH "u8))
+                && keepAlive.IsAboutToClose(time.GetElapsedTime(_lastRead, _sent));
+            if (meetsTimeout || (_wasLastAnswer && BeginsRequest(bytes)))
             {
                 throw new KeepAliveException(wasSent: false);
             }
@@ -159,6 +160,10 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         {
             throw _isUsed ? new KeepAliveException(wasSent: false) : NoAnswer();
         }
+
+        // The rest of a body can follow an early answer.
+        static bool BeginsRequest(ReadOnlySpan<byte> bytes) =>
+            bytes.IndexOfAnyExceptInRange((byte)'A', (byte)'Z') is > 2 and var end && bytes[end] == ' ';
     }
 
     private void Received(ReadOnlySpan<byte> bytes)

@@ -35,14 +35,17 @@ public class SingleSendStreamTests
     [InlineData("HTTP/1.0 200 OK\r\n", true)]
     [InlineData("HTTP/1.0 204 OK\r\nConnection: Keep-Alive\r\n\r\n", false)]
     [InlineData("HTTP/1.1 204 OK\r\n\r\n", false)]
-    public async Task Write_PostAfterAnAnswer_AvoidsAConnectionThatIsNotKept(string answer, bool isAvoided)
+    [InlineData("HTTP/1.0 200 OK\r\n\r\n", true, "MKCOL / HTTP/1.1")]
+    [InlineData("HTTP/1.0 200 OK\r\n\r\n", true, "GET / HTTP/1.1")]
+    [InlineData("HTTP/1.0 413 Too large\r\n\r\n", false, "the rest of a body")]
+    public async Task Write_AfterAnAnswer_AvoidsAConnectionThatIsNotKept(string answer, bool isAvoided, string next = "POST / HTTP/1.1")
     {
         var connection = new Connection(new MemoryStream(Encoding.ASCII.GetBytes(answer)));
         await using var stream = new SingleSendStream(connection, new(), TimeProvider.System);
         await stream.WriteAsync("GET / HTTP/1.1"u8.ToArray(), Ct);
         Assert.Equal(answer.Length, await stream.ReadAsync(new byte[100], Ct));
 
-        var failure = await Record.ExceptionAsync(() => stream.WriteAsync("POST / HTTP/1.1"u8.ToArray(), Ct).AsTask());
+        var failure = await Record.ExceptionAsync(() => stream.WriteAsync(Encoding.ASCII.GetBytes(next), Ct).AsTask());
 
         Assert.True(isAvoided ? failure is KeepAliveException { WasSent: false } : failure is null);
     }
