@@ -141,6 +141,9 @@ const visits = {
     await type('#red-ui-clipboard-dialog-tab-library-name', title);
     await click('#red-ui-clipboard-dialog-export');
     await find('#red-ui-clipboard-dialog').waitFor({ state: 'hidden' });
+
+    // Node-RED writes the file after its response, and no person is back in the menu at once.
+    await page.waitForTimeout(2000);
     await click('#red-ui-header-button-sidemenu');
     await click('#menu-item-import');
     await click('#red-ui-clipboard-dialog-import-tabs >> text=Local');

@@ -5,7 +5,6 @@ using Orca.Plans;
 using Orca.Tool.Output;
 using Orca.Tool.Recordings;
 using Orca.Tool.Recordings.Browser;
-using Orca.Tool.Recordings.Reading;
 
 namespace Orca.Tool.Commands;
 
@@ -75,7 +74,7 @@ internal sealed class RecordCommand : ToolCommand
             new CommandOutput(json: false).Problem(unwritten);
         }
 
-        return RecordedTest.Create(HarReader.Read(har), file, plan);
+        return RecordedTest.Create(har, file, plan);
 
         static void Opened() => Console.WriteLine("A browser is open. Use your application, then close the window.");
     }

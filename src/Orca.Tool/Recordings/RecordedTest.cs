@@ -44,7 +44,7 @@ internal static partial class RecordedTest
                 };
             }
 
-            return ReadPlan(parsed).TryGet(out var plan, out var problems) ? Create(Read(source), file, plan) : problems;
+            return ReadPlan(parsed).TryGet(out var plan, out var problems) ? Create(File.ReadAllBytes(source), file, plan) : problems;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -53,7 +53,7 @@ internal static partial class RecordedTest
     }
 
     /// <summary>Writes the test and its data, and returns what to tell the user.</summary>
-    public static Outcome<string> Create(Outcome<Recording> har, string file, RunPlan plan)
+    public static Outcome<string> Create(byte[] har, string file, RunPlan plan)
     {
         if (!Convert(har, plan.Target).TryGet(out var script, out var problems))
         {
@@ -82,11 +82,11 @@ internal static partial class RecordedTest
             .Select(name => Path.Join(Path.GetDirectoryName(file), "data", $"{name}.{extension}")).First(path => !Path.Exists(path));
     }
 
-    public static Outcome<Script> Convert(Outcome<Recording> har, Uri? target)
+    public static Outcome<Script> Convert(byte[] har, Uri? target)
     {
         try
         {
-            if (!har.TryGet(out var recording, out var problems)
+            if (!HarReader.Read(har).TryGet(out var recording, out var problems)
                 || !Selector.Select(recording, target).TryGet(out var visit, out problems))
             {
                 return problems;
@@ -107,9 +107,6 @@ internal static partial class RecordedTest
             return new Problem($"Can't read a page of the recording: {e.Message}") { Advice = "Record the visit without that page." };
         }
     }
-
-    // In a separate method, the bytes of a large file are free again before its values are traced.
-    private static Outcome<Recording> Read(string source) => HarReader.Read(File.ReadAllBytes(source));
 
     private static List<string> CsvOf(Account? account)
     {

@@ -140,6 +140,12 @@ public sealed class ConversionTests
         """ClickAsync("Save", ct)""",
         new Har().Page("GET /", $"<iframe src=help></iframe>{Form}").Page("GET /help", "Hi").Page("POST /notes title=5", "Hi").Test);
 
+    [Theory]
+    [InlineData("""["Tea"]""", true)]
+    [InlineData("[]", false)]
+    public void Pause_ShortAndBeforeARead_IsKeptOnlyForAProof(string list, bool isKept) =>
+        Assert.Equal(isKept, new Har().Call("""POST /notes {"title":"Tea"}""").Wait(1).Call("GET /notes", list).Test.Contains("Think("));
+
     [Fact]
     public void Pause_BeforeAClick_IsInItsLine() => Assert.Contains(
         """await page.Think(seconds: 2).ClickAsync("Go", ct);""",

@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orca.Tool.Commands;
 using Orca.Tool.Recordings;
-using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Writing;
 
 namespace Orca.Tests.Tool.Recordings;
@@ -30,7 +29,7 @@ internal sealed class Har(string origin = "http://shop.test")
     public static string Convert(byte[] file)
     {
         Assert.True(RecordedTest.ReadPlan(OrcaCommand.Parse(["new"])).TryGet(out var plan, out _));
-        if (!RecordedTest.Convert(HarReader.Read(file), target: null).TryGet(out var script, out var problems))
+        if (!RecordedTest.Convert(file, target: null).TryGet(out var script, out var problems))
         {
             return $"// Refused: {Assert.Single(problems)}";
         }

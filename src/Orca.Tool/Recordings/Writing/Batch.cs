@@ -12,18 +12,17 @@ internal sealed record Batch(List<ScriptStep> Steps, int Pause)
         List<Batch> batches = [];
         foreach (var step in steps)
         {
-            var last = batches.LastOrDefault();
-            if (last is not null && last.Takes(step))
+            if (batches is [.., var last] && last.Takes(step))
             {
                 last.Steps.Add(step);
             }
             else
             {
-                batches.Add(new([step], thinks && last is not null ? last.PauseUntil(step) : 0));
+                batches.Add(new([step], Pause: 0));
             }
         }
 
-        return batches;
+        return [.. batches.Select((batch, at) => thinks && at > 0 ? batch with { Pause = batch.PauseSince(batches[at - 1]) } : batch)];
     }
 
     private bool Takes(ScriptStep step)
@@ -36,11 +35,11 @@ internal sealed record Batch(List<ScriptStep> Steps, int Pause)
             || (other.Recorded.Request.Writes && (!Overlaps(other) || (step.Proof is not null && !step.Recorded.Request.Writes)));
     }
 
-    private int PauseUntil(ScriptStep next)
+    private int PauseSince(Batch last)
     {
-        // The pause before a call that only reads is mostly the browser's own work.
-        var shortest = next.Recorded.IsPage || next.Recorded.Request.Writes ? 1 : 3;
-        var seconds = (next.Recorded.Request.Began - Steps.Max(step => step.Recorded.Response.Ended)).TotalSeconds;
+        // The pause before a call that only reads is mostly the browser's own work. But a change can need it to become visible.
+        var shortest = Steps.Exists(step => step.Recorded.IsPage || step.Recorded.Request.Writes || step.Proof is not null) ? 1 : 3;
+        var seconds = (Steps[0].Recorded.Request.Began - last.Steps.Max(step => step.Recorded.Response.Ended)).TotalSeconds;
         return seconds < shortest ? 0 : (int)Math.Min(Math.Round(seconds), LongestPause);
     }
 }
