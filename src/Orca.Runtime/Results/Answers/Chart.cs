@@ -36,8 +36,7 @@ internal sealed record Chart(string Title, ChartAxis X, ChartAxis Y, IReadOnlyLi
         page.Add($"</svg></div></figure>");
     }
 
-    private double Top(double value) =>
-        Math.Round(100 - Y.Place(value), 2);
+    private double Top(double value) => Math.Round(100 - Y.Place(value), 2);
 
     private void WriteAxes(Markup page)
     {
@@ -105,5 +104,6 @@ internal sealed record ChartAxis(double[] Ticks, Func<double, double> Scale, Fun
     }
 
     /// <summary>Gets the position of a value, in percent.</summary>
-    public double Place(double value) => Math.Round(100 * Math.Clamp((Scale(value) - Scale(Ticks[0])) / (Scale(Ticks[^1]) - Scale(Ticks[0])), 0, 1), 2);
+    public double Place(double value) =>
+        Math.Round(100 * Math.Clamp((Scale(value) - Scale(Ticks[0])) / (Scale(Ticks[^1]) - Scale(Ticks[0])), 0, 1), 2);
 }
