@@ -12,6 +12,9 @@ namespace Orca.Tool.Recordings.Browser;
 /// <remarks>It holds each response until it has the body, because a browser forgets bodies when it leaves a page.</remarks>
 internal sealed partial class Recorder(IBrowser browser, ICDPSession session)
 {
+    // While requests are held, a page that leaves its shared worker can crash the browser.
+    private const string NoSharedWorkers = "--disable-shared-workers";
+
     private readonly HarLog _log = new(TimeProvider.System);
     private readonly HashSet<string> _tabs = [];
     private readonly Lock _lock = new();
@@ -33,7 +36,7 @@ internal sealed partial class Recorder(IBrowser browser, ICDPSession session)
                 NetworkEnabled = false,
 
                 // Chromium doesn't start as root with its sandbox.
-                Args = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess ? ["--no-sandbox"] : [],
+                Args = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess ? [NoSharedWorkers, "--no-sandbox"] : [NoSharedWorkers],
             });
             return await new Recorder(browser, await browser.CreateCDPSessionAsync()).WatchAsync(address, opened, ct);
         }
