@@ -36,7 +36,9 @@ internal sealed partial class Recorder(IBrowser browser, ICDPSession session)
                 NetworkEnabled = false,
 
                 // Chromium doesn't start as root with its sandbox.
-                Args = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess ? [NoSharedWorkers, "--no-sandbox"] : [NoSharedWorkers],
+                Args = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess
+                    ? [NoSharedWorkers, "--no-sandbox"]
+                    : [NoSharedWorkers],
             });
             return await new Recorder(browser, await browser.CreateCDPSessionAsync()).WatchAsync(address, opened, ct);
         }
