@@ -12,12 +12,13 @@ internal static class IdleMachine
 
     public static async Task<OrcaProcess> RunAsync(string folder, (string Name, string Value) variable, params string[] arguments)
     {
-        Assert.SkipUnless(HostProcess.CanHaveHosts(), "This user can't give a process separate mounts.");
+        // A user who can't give a process separate mounts tests with the real file.
+        var prefix = HostProcess.CanHaveHosts() ? WithStat : [];
         var ct = TestContext.Current.CancellationToken;
         using var stat = File.OpenHandle(Path.Combine(folder, "stat"), FileMode.Create, FileAccess.Write, FileShare.ReadWrite);
         var others = string.Join('\n', (await File.ReadAllLinesAsync("/proc/stat", ct)).Skip(1));
         await WriteAsync(0);
-        var run = OrcaProcess.RunCommandAsync([.. WithStat, "dotnet", OrcaProcess.Program, .. arguments], folder, variable);
+        var run = OrcaProcess.RunCommandAsync([.. prefix, "dotnet", OrcaProcess.Program, .. arguments], folder, variable);
         for (var ticks = 1; !run.IsCompleted; ticks++)
         {
             await WriteAsync(ticks);
