@@ -95,8 +95,16 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
     private static HttpIOException NoAnswer() => new(HttpRequestError.ResponseEnded, "The server closed the connection without an answer.");
 
     // RFC 9112, section 9.3. The handler would keep such a connection. Python's wsgiref sends its first line alone.
-    private static bool EndsConnection(ReadOnlySpan<byte> answer) => answer.StartsWith("HTTP/1.0"u8)
-        && !Encoding.Latin1.GetString(answer).Split("\r\n\r\n", 2)[0].Contains("keep-alive", StringComparison.OrdinalIgnoreCase);
+    private static bool EndsConnection(ReadOnlySpan<byte> answer)
+    {
+        if (!answer.StartsWith("HTTP/1.0"u8))
+        {
+            return false;
+        }
+
+        var head = answer.IndexOf("\r\n\r\n"u8) is >= 0 and var end ? answer[..end] : answer;
+        return !Encoding.Latin1.GetString(head).Contains("keep-alive", StringComparison.OrdinalIgnoreCase);
+    }
 
     [SuppressMessage("Usage", "VSTHRD002", Justification = "Called when the task has completed.")]
     private void OnRead()

@@ -103,6 +103,7 @@ internal sealed class RequestHeaders
         }
     }
 
-    private static string? Basic(Uri address) =>
-        Origins.CredentialsOf(address) is { } credentials ? $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{credentials.UserName}:{credentials.Password}"))}" : null;
+    private static string? Basic(Uri address) => Origins.CredentialsOf(address) is { } credentials
+        ? $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{credentials.UserName}:{credentials.Password}"))}"
+        : null;
 }
