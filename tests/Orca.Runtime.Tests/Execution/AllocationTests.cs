@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using Orca.Plans;
 using Orca.Tests.Oracles;
 
@@ -67,15 +68,17 @@ public sealed class AllocationTests
     }
 
     [Theory]
-    [InlineData(false, 256)]
+    [InlineData("short", 256)]
 #if DEBUG // Each call of an async method allocates.
-    [InlineData(true, 1_624)]
+    [InlineData("chunked", 1_088)]
+    [InlineData("compressed", 2_488)]
 #else
-    [InlineData(true, 1_112)]
+    [InlineData("chunked", 576)]
+    [InlineData("compressed", 1_128)]
 #endif
-    public void Request_ShortOrChunkedBody_AllocatesLittleMoreThanAPlainClient(bool isChunked, int mostBytes)
+    public void Request_EachKindOfBody_AllocatesLittleMoreThanAPlainClient(string kind, int mostBytes)
     {
-        var transport = new Answering(isChunked);
+        var transport = new Answering(kind);
         using var plain = new HttpClient(transport);
         var (address, ofOrca, ofPlain) = (new Uri("http://shop.test/page"), long.MaxValue, long.MaxValue);
         var test = new FakeLoadTest
@@ -94,7 +97,7 @@ public sealed class AllocationTests
 
         var work = run.Run().Scenarios[0].Measured;
 
-        Assert.Equal((200, 200 * Answering.Length), (work.Ok, work.Endpoints.Single().Http.BytesReceived));
+        Assert.Equal((200, 200 * transport.Bytes.Length), (work.Ok, work.Endpoints.Single().Http.BytesReceived));
         Assert.InRange(ofOrca - ofPlain, 0, mostBytes);
 
         long Send(HttpClient client, CancellationToken ct)
@@ -137,15 +140,31 @@ public sealed class AllocationTests
         return (wakes - since, GC.GetAllocatedBytesForCurrentThread() - before);
     }
 
-    /// <summary>Answers at once, so that a request stays on its thread. A chunked body has no length.</summary>
-    private sealed class Answering(bool isChunked) : HttpMessageHandler
+    /// <summary>Answers at once, so that a request stays on its thread. Only a short body has a length.</summary>
+    private sealed class Answering(string kind) : HttpMessageHandler
     {
-        public const int Length = 100;
+        public byte[] Bytes { get; } = kind == "compressed" ? Compress(new byte[100]) : new byte[100];
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)
         {
-            var body = new StreamContent(new MemoryStream(new byte[Length])) { Headers = { ContentLength = isChunked ? null : Length } };
+            var body = new StreamContent(new MemoryStream(Bytes)) { Headers = { ContentLength = kind == "short" ? Bytes.Length : null } };
+            if (kind == "compressed")
+            {
+                body.Headers.TryAddWithoutValidation("Content-Encoding", "gzip");
+            }
+
             return Task.FromResult(new HttpResponseMessage { Content = body });
+        }
+
+        private static byte[] Compress(byte[] bytes)
+        {
+            using var packed = new MemoryStream();
+            using (var gzip = new GZipStream(packed, CompressionMode.Compress))
+            {
+                gzip.Write(bytes);
+            }
+
+            return packed.ToArray();
         }
     }
 }

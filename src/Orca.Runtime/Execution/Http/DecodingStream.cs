@@ -35,7 +35,14 @@ internal sealed class DecodingStream : ForwardStream
             return [];
         }
 
-        var encodings = Array.FindAll(values.ToString().ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries), name => name is not ("" or "identity"));
+        var header = values.ToString();
+        if (header is "gzip" or "br")
+        {
+            return [header];
+        }
+
+        var names = header.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries);
+        var encodings = Array.FindAll(names, name => name is not ("" or "identity"));
         Array.Reverse(encodings);
         var unknown = Array.Find(encodings, name => name is not ("gzip" or "x-gzip" or "br" or "deflate"));
         if (encodings.Length > MaxEncodings

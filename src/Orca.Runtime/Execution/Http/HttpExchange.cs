@@ -77,6 +77,16 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         }
     }
 
+    /// <summary>Records the request when the test has read a long body to the end.</summary>
+    public void BodyEnded()
+    {
+        _meter.Ended(isEndlessRedirect: false);
+        if (http.TryTakeBack(_meter))
+        {
+            Reset();
+        }
+    }
+
     private void Send()
     {
         (_response, _hasResent) = (null, false);
@@ -316,7 +326,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         else
         {
             http.AddUnread(_meter);
-            _meter.Body!.HandOver(_meter);
+            _meter.Body!.HandOver(this);
             _meter.HandedOver();
         }
 

@@ -127,7 +127,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     /// <summary>Begins to time that request, or one of its redirects.</summary>
     public void Begin()
     {
-        (_isRecorded, _waited, _connecting, _http2, _wasHttp2Used) = (0, -1, 0, null, false);
+        (_isRecorded, _waited, _connecting, _http2, _wasHttp2Used, _hasWaitedForBody) = (0, -1, 0, null, false, false);
         (_response, Body, ShortLength, ContentType, HasErrorStatus, IsResent) = (null, null, 0, "", false, false);
         _began = _clock.Now;
     }
@@ -176,7 +176,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         }
     }
 
-    /// <summary>Records a response that the exchange has read.</summary>
+    /// <summary>Records a response that has been read to its end.</summary>
     public void Ended(bool isEndlessRedirect) => RecordResponse(Elapsed, isEndlessRedirect);
 
     /// <summary>Called when the test gets the response or the exception.</summary>
@@ -249,9 +249,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     /// <summary>Returns how long a read of the body may wait, or null. A read with the request's own token is the client's, whose timeout still runs.</summary>
     public TimeSpan? MaxSilence(CancellationToken ct) => IsClients(ct) || IsOpenEnded || http.Client.Timeout == Timeout.InfiniteTimeSpan ? null : http.Client.Timeout;
 
-    /// <summary>Records the request when the test has read a long body to the end.</summary>
-    public void BodyEnded() => RecordRead(isComplete: true);
-
     /// <summary>Records the request when the test closes a long body. A gRPC client does that at a call's deadline.</summary>
     public void BodyClosed()
     {
@@ -283,7 +280,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         }
     }
 
-    public void Close() => (_request, _response, Body, Trace, _ct) = (null, null, null, null, default);
+    public void Close() => (_request, _response, Body, Messages, Trace, _ct) = (null, null, null, null, null, default);
 
     private HttpStream? FindStream(HttpResponseMessage response)
     {

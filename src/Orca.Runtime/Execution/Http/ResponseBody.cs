@@ -14,7 +14,9 @@ internal sealed class ResponseBody : HttpContent
 
     private readonly HttpContent _inner;
     private readonly string[] _encodings;
-    private RequestMeter? _meter;
+
+    // Whoever ends or closes the body takes it out, because it can then serve another request.
+    private HttpExchange? _exchange;
     private DecodingStream? _outermost;
     private BodyStream? _stream;
     private bool _isDiscarded;
@@ -44,8 +46,10 @@ internal sealed class ResponseBody : HttpContent
     /// <summary>Gets or sets whether a client that buffers this body reads none of it, so that <see cref="DrainAsync"/> can.</summary>
     public bool IsLeftOpen { get; set; }
 
-    /// <summary>Leaves the reading to the test, and reports its end to a meter.</summary>
-    public void HandOver(RequestMeter meter) => _meter = meter;
+    private RequestMeter? Meter => _exchange?.Meter;
+
+    /// <summary>Leaves the reading to the test, and reports its end to an exchange.</summary>
+    public void HandOver(HttpExchange exchange) => _exchange = exchange;
 
     /// <summary>Lets a client that buffers this body read it to its end, and keep nothing. Whoever reads its stream gets it.</summary>
     public void Discard()
@@ -113,7 +117,7 @@ internal sealed class ResponseBody : HttpContent
     {
         if (disposing)
         {
-            _meter?.BodyClosed();
+            TakeExchange()?.Meter.BodyClosed();
             Messages?.Closed();
             _stream?.Dispose();
             _inner.Dispose();
@@ -122,9 +126,11 @@ internal sealed class ResponseBody : HttpContent
         base.Dispose(disposing);
     }
 
+    private HttpExchange? TakeExchange() => Interlocked.Exchange(ref _exchange, null);
+
     private void Received(ReadOnlySpan<byte> bytes)
     {
-        var now = _meter?.Received();
+        var now = Meter?.Received();
         Messages?.Received(bytes, now);
     }
 
@@ -152,7 +158,7 @@ internal sealed class ResponseBody : HttpContent
         catch (Exception e)
         {
             // The destination can fail too: the client's buffer has a limit.
-            _meter?.BodyBroke(e, ct);
+            Meter?.BodyBroke(e, ct);
             throw;
         }
         finally
@@ -182,15 +188,15 @@ internal sealed class ResponseBody : HttpContent
             RequestMeter? waiting = null;
             try
             {
-                var reading = body._meter?.MaxSilence(ct) is { } limit ? ReadWithinAsync(buffer, limit, ct) : Inner.ReadAsync(buffer, ct);
-                waiting = reading.IsCompleted ? null : body._meter;
+                var reading = body.Meter?.MaxSilence(ct) is { } limit ? ReadWithinAsync(buffer, limit, ct) : Inner.ReadAsync(buffer, ct);
+                waiting = reading.IsCompleted ? null : body.Meter;
                 waiting?.BeginRead();
                 read = await reading;
             }
             catch (Exception e)
             {
                 body.Messages?.Broke(e, ct);
-                body._meter?.BodyBroke(e, ct);
+                body.Meter?.BodyBroke(e, ct);
                 throw;
             }
             finally
@@ -204,7 +210,7 @@ internal sealed class ResponseBody : HttpContent
             if (read == 0 && !buffer.IsEmpty)
             {
                 body.Messages?.Ended();
-                body._meter?.BodyEnded();
+                body.TakeExchange()?.BodyEnded();
             }
 
             return read;
@@ -235,7 +241,7 @@ internal sealed class ResponseBody : HttpContent
         {
             // First, because closing makes a pending read fail.
             body.Messages?.Closed();
-            body._meter?.BodyClosed();
+            body.TakeExchange()?.Meter.BodyClosed();
             base.Dispose(disposing);
         }
 

@@ -210,6 +210,21 @@ internal sealed class UserHttp : IDisposable
         }
     }
 
+    /// <summary>Undoes <see cref="AddUnread"/>. Returns false if the iteration's end has taken the request first.</summary>
+    public bool TryTakeBack(RequestMeter request)
+    {
+        lock (_lock)
+        {
+            if (!_unread.Remove(request))
+            {
+                return false;
+            }
+
+            _meters.Add(request);
+            return true;
+        }
+    }
+
     /// <summary>Ends the user's start. Returns the status that fails it, or null.</summary>
     public StatusFailure? StartEnded()
     {
@@ -357,23 +372,34 @@ internal sealed class UserHttp : IDisposable
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)
         {
-            using var limit = new CancellationTokenSource(http.Client.Timeout, http._user.Context.Clock);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(ct);
-            using var expiry = limit.Token.Register(() =>
-            {
-                // A gRPC client that streams gets its response only after its last message.
-                if (request.Content is not CountingContent { IsSending: true, Headers.ContentType.MediaType: "application/grpc" })
-                {
-                    either.Cancel();
-                }
-            });
+            var timeout = http.Client.Timeout;
+            using var limit = http._user.Context.Clock.CreateTimer(Expire, (request, either), timeout, Timeout.InfiniteTimeSpan);
             try
             {
                 return await http.SendAsync(request, step: null, isDirect: false, either.Token);
             }
             catch (OperationCanceledException) when (either.IsCancellationRequested && !ct.IsCancellationRequested)
             {
-                throw new TaskCanceledException(string.Create(CultureInfo.InvariantCulture, $"The request got no response within {http.Client.Timeout.TotalSeconds} s."), new TimeoutException());
+                var message = string.Create(CultureInfo.InvariantCulture, $"The request got no response within {timeout.TotalSeconds} s.");
+                throw new TaskCanceledException(message, new TimeoutException());
+            }
+        }
+
+        private static void Expire(object? state)
+        {
+            var (request, either) = ((HttpRequestMessage, CancellationTokenSource))state!;
+            try
+            {
+                // A gRPC client that streams gets its response only after its last message.
+                if (request.Content is not CountingContent { IsSending: true, Headers.ContentType.MediaType: "application/grpc" })
+                {
+                    either.Cancel();
+                }
+            }
+            catch (ObjectDisposedException)
+            {
+                // The response has just come.
             }
         }
     }

@@ -14,6 +14,8 @@ namespace Orca.Execution.Streams;
 /// </remarks>
 internal sealed class HttpStream
 {
+    private const string GrpcType = "application/grpc";
+
     private readonly SimulatedUser _user;
     private readonly int _endpoint;
     private readonly long _began;
@@ -40,8 +42,8 @@ internal sealed class HttpStream
 
     public static bool IsGrpcCall(HttpRequestMessage request) =>
         request.Version.Major > 1 && request.Headers.NonValidated.Contains("TE")
-        && request.Content?.Headers.ContentType?.MediaType is { } type
-        && (type == "application/grpc" || type.StartsWith("application/grpc+", StringComparison.Ordinal));
+        && request.Content is { } content && Header(content.Headers, "Content-Type") is { } type
+        && type.StartsWith(GrpcType, StringComparison.Ordinal) && type.AsSpan(GrpcType.Length) is [] or ['+' or ';' or ' ', ..];
 
     public static bool IsWebSocket(HttpRequestMessage request, HttpResponseMessage response) =>
         response.StatusCode == HttpStatusCode.SwitchingProtocols

@@ -58,6 +58,25 @@ public class UserHttpTests
     }
 
     [Fact]
+    public async Task Body_UsedAfterItsEnd_LeavesTheNextRequestAlone()
+    {
+        await using var server = new LoopbackServer(_ => LoopbackServer.Ok(new string('x', 200_000)));
+
+        var measured = await RunAsync(server, 1, async (user, ct) =>
+        {
+            var first = await user.StepAsync("first", ct => user.Http.GetStreamAsync("/", ct));
+            await first.CopyToAsync(Stream.Null, ct);
+            await using var second = await user.StepAsync("second", ct => user.Http.GetStreamAsync("/", ct));
+            Assert.Equal(0, await first.ReadAsync(new byte[1], ct));
+            await first.DisposeAsync();
+            await second.CopyToAsync(Stream.Null, ct);
+        });
+
+        AssertHttp(measured, "first", 1, (200, 1), received: 200_000, sent: 0);
+        AssertHttp(measured, "second", 1, (200, 1), received: 200_000, sent: 0);
+    }
+
+    [Fact]
     public async Task RequestBody_UnknownLength_IsCounted()
     {
         await using var server = new LoopbackServer(_ => LoopbackServer.Ok("ok", "Connection: close\r\n"));
