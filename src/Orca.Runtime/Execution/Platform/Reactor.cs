@@ -25,7 +25,7 @@ internal sealed class Reactor
     // After so many nanoseconds of other work, the responses that have arrived meanwhile go first.
     private const long MaxPollDelay = 1_000_000;
 
-    // These lead from a response to the next request, with no look at the sockets between them. Measured: batches are twice as large, and a request costs 6% less.
+    // These lead from a response to the next request, with no look at the sockets between them, so more responses are read in a row.
     private const int MaxStagesInARow = 2;
 
     private static readonly TimeSpan SpareLifetime = TimeSpan.FromSeconds(20);

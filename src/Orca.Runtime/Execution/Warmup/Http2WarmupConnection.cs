@@ -12,7 +12,7 @@ internal static class Http2WarmupConnection
     private const byte Data = 0, Headers = 1, Settings = 4, WindowUpdate = 8;
     private const byte EndStream = 1, Acknowledged = 1, EndHeaders = 4;
 
-    public static async Task ServeAsync(Stream stream, string json, CancellationToken ct)
+    public static async Task ServeAsync(Stream stream, string json, Action answered, CancellationToken ct)
     {
         // RFC 7541, appendix A: status 200, and the names content-type and content-length.
         byte[] headers = [0x88, .. Field(31, "application/json"), .. Field(28, json.Length.ToString(CultureInfo.InvariantCulture))];
@@ -42,6 +42,7 @@ internal static class Http2WarmupConnection
                     var id = BinaryPrimitives.ReadInt32BigEndian(rest[5..]);
                     Write(output, Headers, EndHeaders, id, headers);
                     Write(output, Data, EndStream, id, body);
+                    answered();
                 }
 
                 rest = rest[length..];

@@ -6,7 +6,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Execution.Engine;
-using Orca.Execution.Platform;
 using Orca.Execution.Scenarios;
 using Orca.Measurement;
 using Orca.Measurement.Wire;
@@ -22,8 +21,11 @@ namespace Orca.Execution.Warmup;
 /// </remarks>
 internal static class JitWarmup
 {
+    // Enough for a snapshot with all kinds of figures.
+    private const int FirstAnswers = 100;
+
+    private static readonly TimeSpan MostQuietCompiling = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Length = TimeSpan.FromMilliseconds(300);
-    private static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(20);
     private static readonly RunClock Clock = new(TimeProvider.System);
     private static readonly Lock _lock = new();
@@ -55,14 +57,12 @@ internal static class JitWarmup
     /// <summary>Warms up until the optimizing compiler is done, for load that would share its processors with it for seconds.</summary>
     public static async Task OptimizeAsync(WarmupWork work, Func<RunPlan, Snapshot, Task>? warmUpResults, ILogger logger)
     {
-        await OnceAsync(logger);
         lock (_lock)
         {
             _longRun ??= LogFailureAsync(Task.Run(() => RunAsync(work.Longest, work, warmUpResults)), logger);
         }
 
-        await _longRun;
-        CompilerPriority.Lower();
+        await Task.WhenAll(OnceAsync(logger), _longRun);
 
         // Otherwise, the first collections of the load would copy all that the start has left.
         GC.Collect(1);
@@ -98,7 +98,7 @@ internal static class JitWarmup
             _ = new SecretMask(["warm-up"]).Hide("> Cookie: a=b\n> http://a:b@host/?token=warm%2Dup <a> bearer …");
 
             await using var server = new JitWarmupServer(work);
-            var recorder = await RunLoadAsync(server.Address, length, work, warmUpResults);
+            var recorder = await RunLoadAsync(server, length, work, warmUpResults);
             ended?.Invoke(Cut(recorder));
             return null;
         }
@@ -109,27 +109,33 @@ internal static class JitWarmup
     }
 
     private static async Task<Recorder> RunLoadAsync(
-        Uri target, TimeSpan length, WarmupWork work, Func<RunPlan, Snapshot, Task>? warmUpResults)
+        JitWarmupServer server, TimeSpan length, WarmupWork work, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
-        // The long warm-up has over 1,000 arrivals within QuietFor, and .NET optimizes a method after that many calls.
         var isLong = length > Length;
         var (pause, rate) = isLong ? (8, 2_500) : (4, 200);
         var http = new HttpSettings { Trust = HttpSettings.TrustAny, Proxy = HttpSettings.ProxyNone };
         http = work.UsesHttp2 ? http with { Version = HttpVersion.Version20 } : http;
+        var users = work.HasOnlyUsers ? 16 : 4;
         var plan = new RunPlan
         {
             Name = "warm-up",
-            Target = target,
+            Target = server.Address,
             Seed = 1,
             Grace = TimeSpan.FromSeconds(1),
             Scenarios =
             [
-                new() { Name = "closed", Test = "warm-up", MaxUsers = 4, Load = [new UsersStage(4, 4, length)], Http = http },
+                new() { Name = "closed", Test = "warm-up", MaxUsers = users, Load = [new UsersStage(users, users, length)], Http = http },
                 new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(rate, rate, length)], Http = http },
             ],
         };
+        plan = work.HasOnlyUsers ? plan with { Scenarios = [plan.Scenarios[0]] } : plan;
         var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);
-        ILoadTest test = work.UsesJson ? new JsonWarmupTest() : new WarmupLoadTest(TimeSpan.FromMilliseconds(pause));
+        ILoadTest test = work switch
+        {
+            { UsesJson: true } => new JsonWarmupTest(),
+            { HasOnlyUsers: true } => new BusyTest(),
+            _ => new WarmupLoadTest(TimeSpan.FromMilliseconds(pause)),
+        };
         var parameters = new ConfigurationBuilder().Build();
         await using var engine = new LoadEngine(new LoadEngineOptions
         {
@@ -146,14 +152,15 @@ internal static class JitWarmup
         if (await engine.SetUpAsync(share, CancellationToken.None) is null)
         {
             var began = Clock.Now;
-            engine.ExtendLease(isLong ? began + Clock.Units(Length) : long.MaxValue);
+            engine.ExtendLease(isLong ? began + Clock.Units(Turn) : long.MaxValue);
             _ = engine.MeasureHealth();
             engine.Start(share, began);
             if (isLong)
             {
-                await Task.Delay(Length, TimeProvider.System);
+                var until = began + Clock.Units(length);
+                await TakeTurnsWithCompilerAsync(engine, server, FirstAnswers, until);
                 await (warmUpResults?.Invoke(plan, Cut(recorder)) ?? Task.CompletedTask);
-                await TakeTurnsWithCompilerAsync(engine, until: began + Clock.Units(length));
+                await TakeTurnsWithCompilerAsync(engine, server, work.QuietAnswers, until);
                 engine.Stop();
             }
 
@@ -165,23 +172,22 @@ internal static class JitWarmup
         return recorder;
     }
 
-    /// <summary>Lets the load run only while the compiler has no work, until the load has stopped giving it more.</summary>
+    /// <summary>Lets the load run only while the compiler has no work, until so many answers have given it little more.</summary>
     /// <remarks>Beside the load, the compiler would get a third of one processor.</remarks>
-    private static async Task TakeTurnsWithCompilerAsync(LoadEngine engine, long until)
+    private static async Task TakeTurnsWithCompilerAsync(LoadEngine engine, JitWarmupServer server, int quietAnswers, long until)
     {
-        var (compiled, quietFrom, loaded) = (JitInfo.GetCompilationTime(), JitInfo.GetCompilationTime(), TimeSpan.Zero);
-        while (loaded < QuietFor && Clock.Now < until)
+        var (compiled, quietFrom, answered) = (JitInfo.GetCompilationTime(), JitInfo.GetCompilationTime(), server.Answers);
+        while (server.Answers - answered < quietAnswers && Clock.Now < until)
         {
             (var before, compiled) = (compiled, JitInfo.GetCompilationTime());
-            if (compiled - quietFrom > QuietFor / 10)
+            if (compiled - quietFrom > MostQuietCompiling)
             {
-                (quietFrom, loaded) = (compiled, TimeSpan.Zero);
+                (quietFrom, answered) = (compiled, server.Answers);
             }
 
             if (compiled - before < Turn / 4)
             {
                 engine.ExtendLease(Clock.Now + Clock.Units(Turn * 1.25));
-                loaded += Turn;
             }
 
             await Task.Delay(Turn, TimeProvider.System);
@@ -214,6 +220,16 @@ internal static class JitWarmup
         // A test isn't optimized at first, so it calls methods that would only be inlined here, and never compiled by themselves.
         [MethodImpl(MethodImplOptions.NoOptimization | MethodImplOptions.NoInlining)]
         private static Task<string> GetAsync(VirtualUser user, CancellationToken ct) => user.Http.GetStringAsync("/", ct);
+    }
+
+    /// <summary>Stands for users without pauses. Each further method that it called would make the compiler take longer.</summary>
+    private sealed class BusyTest : ILoadTest
+    {
+        private readonly OneRequestTest _request = new();
+
+        public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => user.Iteration % 2 == 0
+            ? _request.RunAsync(user, ct)
+            : user.StepAsync("get", user, static (user, _, ct) => WarmupLoadTest.GetAsync(user, ct));
     }
 
     /// <summary>Keeps the requests of the warm-up out of the host's monitoring: a disposed meter publishes no instruments.</summary>
@@ -256,7 +272,7 @@ internal static class JitWarmup
             await user.StepAsync("item", user, static (user, _, ct) => GetAsync(user, ct));
         }
 
-        private static async ValueTask GetAsync(VirtualUser user, CancellationToken ct)
+        public static async ValueTask GetAsync(VirtualUser user, CancellationToken ct)
         {
             using var response = await user.Http.GetAsync("/items/1", ct);
             response.EnsureSuccessStatusCode();

@@ -25,6 +25,7 @@ internal sealed class JitWarmupServer : IAsyncDisposable
     private readonly Task _accepting;
     private readonly SslStreamCertificateContext? _certificate;
     private readonly bool _usesHttp2;
+    private int _answers;
 
     public JitWarmupServer(WarmupWork work)
     {
@@ -35,6 +36,8 @@ internal sealed class JitWarmupServer : IAsyncDisposable
     }
 
     public Uri Address => new($"{(_certificate is null ? "http" : "https")}://{_listener.LocalEndpoint}/");
+
+    public int Answers => Volatile.Read(ref _answers);
 
     public async ValueTask DisposeAsync()
     {
@@ -54,6 +57,8 @@ internal sealed class JitWarmupServer : IAsyncDisposable
         // Windows serves TLS only with a key that was imported.
         return X509CertificateLoader.LoadPkcs12(created.Export(X509ContentType.Pkcs12), password: null);
     }
+
+    private void CountAnswer() => Interlocked.Increment(ref _answers);
 
     private async Task AcceptAsync()
     {
@@ -90,7 +95,7 @@ internal sealed class JitWarmupServer : IAsyncDisposable
 
             if (_usesHttp2)
             {
-                await Http2WarmupConnection.ServeAsync(stream, Items, _stop.Token);
+                await Http2WarmupConnection.ServeAsync(stream, Items, CountAnswer, _stop.Token);
                 return;
             }
 
@@ -98,6 +103,7 @@ internal sealed class JitWarmupServer : IAsyncDisposable
             {
                 if (buffer.AsSpan(0, read).EndsWith("\r\n\r\n"u8))
                 {
+                    CountAnswer();
                     await stream.WriteAsync(buffer.AsSpan().StartsWith(ListRequest) ? List : Answer, _stop.Token);
                 }
             }

@@ -27,10 +27,12 @@ public sealed class JitWarmupTests
     [InlineData(true, false, true)]
     [InlineData(false, true, false)]
     [InlineData(true, true, true)]
+    [InlineData(false, false, false, true)]
     [Trait("Duration", "Slow")]
-    public async Task RunAsync_ForHeavyLoad_FailsNeitherIterationsNorResults(bool usesTls, bool usesHttp2, bool usesJson)
+    public async Task RunAsync_ForHeavyLoad_FailsNeitherIterationsNorResults(
+        bool usesTls, bool usesHttp2, bool usesJson, bool hasOnlyUsers = false)
     {
-        var work = new WarmupWork(usesTls, usesHttp2, usesJson);
+        var work = new WarmupWork(usesTls, usesHttp2, usesJson, hasOnlyUsers);
         Snapshot? measured = null;
         static bool HasSucceeded(ScenarioSnapshot scenario) => scenario.Measured.ResponseOk.Count > 0;
 
@@ -41,6 +43,6 @@ public sealed class JitWarmupTests
             Assert.All(measured!.Scenarios, scenario => Assert.Equal(0, scenario.Measured.ResponseFailed.Count));
         }
 
-        Assert.Equal([true, true], measured!.Scenarios.Select(HasSucceeded));
+        Assert.Equal(hasOnlyUsers ? [true] : [true, true], measured!.Scenarios.Select(HasSucceeded));
     }
 }
