@@ -41,6 +41,7 @@ internal static class VerdictJudge
         RunNotes.OnIsolation,
         RunNotes.OnChangedLoad,
         DelayNotes.OnOwnDelay,
+        ColdDrones.Find,
         FailureRules.ExplainDefaultLimit,
         RunNotes.OfDrones,
         RunNotes.OnScenarios,
