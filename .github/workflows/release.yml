@@ -10,7 +10,7 @@ jobs:
   test:
     uses: ./.github/workflows/long.yml
     with:
-      parts: tests integration stores lint samples end-to-end released laws verdicts streams
+      parts: tests integration stores lint samples site end-to-end released laws verdicts streams cost
 
   release:
     needs: test

@@ -13,9 +13,10 @@ internal sealed class Comparison(Options options)
         Usage: bench/compare/run [--rows cost,rate] [--rounds 5] [--seconds 3] [--json results.jsonl]
           --rows     the rows to run, by their names in docs/reference/performance.md. Default: all
           --rounds   how often to run each subject
-          --seconds  how long to measure the rows without a target, and the soak
+          --seconds  how long to measure the rows without a target, those in turns, and the soak
           --packages a folder with Orca's packages. Default: packs the repository
           --before   a folder with the packages of another version, to compare with
+          --works    for the row change: get, visit, http2 (the default), step, gzip, chunks, length, grpc
           --openssl  a folder with the libraries of another OpenSSL, for the row openssl
           --json     a file to append each figure to, as a line {"name","figure","unit","yardstick","ratio"}
         """;
@@ -30,6 +31,7 @@ internal sealed class Comparison(Options options)
         Console.WriteLine();
         Console.WriteLine("| figure | median | unit | goal | yardstick | ratio |");
         Console.WriteLine("|---|---|---|---|---|---|");
+        var code = 0;
         foreach (var row in Row.All.Where(row => asked.Length == 0 ? !row.IsLong : asked.Contains(row.Name)))
         {
             await Console.Error.WriteLineAsync($"{row.Name}: {row.Work}");
@@ -40,10 +42,16 @@ internal sealed class Comparison(Options options)
                 {
                     await File.AppendAllLinesAsync(file, [JsonSerializer.Serialize(figure, _readable)]);
                 }
+
+                if (figure.Ratio > figure.MostRatio)
+                {
+                    await Console.Error.WriteLineAsync($"{figure.Name} costs too much: its ratio is above {figure.MostRatio}.");
+                    code = 1;
+                }
             }
         }
 
-        return 0;
+        return code;
     }
 
     private static string Short(double value) =>

@@ -12,4 +12,8 @@ internal sealed record Figure(
 {
     [JsonIgnore]
     public string Goal { get; init; } = "";
+
+    /// <summary>Gets the ratio above which the comparison fails.</summary>
+    [JsonIgnore]
+    public double? MostRatio { get; init; }
 }

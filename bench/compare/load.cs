@@ -8,6 +8,8 @@ Func<VirtualUser, CancellationToken, ValueTask> iteration = test.Parameter("work
     "addresses" => async (user, ct) => await user.Http.GetStringAsync($"/wiki/user{user.Id}page{user.Iteration}", ct),
     "step" => async (user, ct) => await user.StepAsync("home", ct => user.Http.GetStringAsync("/", ct)),
     "gzip" => async (user, ct) => await user.Http.GetStringAsync("/zipped", ct),
+    "chunks" => async (user, ct) => await user.Http.GetStringAsync("/chunks", ct),
+    "length" => async (user, ct) => await user.Http.GetStringAsync("/length", ct),
     "faults" => FaultAsync,
 #if STREAMS
     "echo" => EchoAsync,

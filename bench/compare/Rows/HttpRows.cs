@@ -9,11 +9,11 @@ internal static class HttpRows
 {
     private const int Seconds = 10;
     private const int WarmFrom = 20;
-    private const int Turns = 40;
 
     public static async Task<IReadOnlyList<Figure>> CostAsync(RowSettings settings)
     {
         var (orca, before) = (await settings.InstallAsync(), await settings.InstallBeforeAsync());
+        await orca.InstallToolAsync();
         await using var target = await Nginx.StartAsync();
         var load = $"--target {target.Url} --seconds 60";
         Subject[] subjects =
@@ -45,36 +45,6 @@ internal static class HttpRows
         return [Cost(rounds, "tls", "wrk"), WarmCost(rounds, "tls")];
     }
 
-    /// <summary>Lets this version and the one of <c>--before</c> take turns, which shows differences of a few percent.</summary>
-    public static async Task<IReadOnlyList<Figure>> ChangeAsync(RowSettings settings)
-    {
-        if (await settings.InstallBeforeAsync() is not { } before)
-        {
-            return [];
-        }
-
-        var orca = await settings.InstallAsync();
-        await using var target = await Nginx.StartAsync();
-        string[] works = ["get", "step"];
-        var rounds = await Rounds.RunAsync(settings.Rounds, [.. works.Select(work => new Subject(work, () => MeasureBothAsync(work)))]);
-        return
-        [
-            .. works.Select(work => new Figure(
-                $"change.{work}", rounds.Median(work, r => r["own"]), "µs/request", "before",
-                    rounds.Median(work, r => r["own"] / r["before"]))),
-        ];
-
-        async Task<Reading> MeasureBothAsync(string work)
-        {
-            using var awake = Machine.KeepAwake();
-            var (load, counted) = ($"--target {target.Url} --seconds 120 --work {work}", await target.SettleAsync());
-            using var generator = new Observed($"{orca.Program} {load}", folder: orca.Folder);
-            await generator.WaitForLoadAsync(target, counted);
-            var (own, other) = await TakeTurnsAsync(target, generator, $"{before.Program} {load}", before.Folder, warmUpTurns: Turns);
-            return new() { ["own"] = own, ["before"] = other };
-        }
-    }
-
     public static Task<Reading> MeasureWrkAsync(Nginx target, Uri url) => MeasureAsync(target, Yardstick.Wrk.Line(url, 60));
 
     private static Figure Cost(Rounds rounds, string name, string yardstick) =>
@@ -93,52 +63,11 @@ internal static class HttpRows
         if (warmBeside is not null)
         {
             await Task.Delay(TimeSpan.FromSeconds(WarmFrom - Seconds));
-            (reading["warm"], reading["warm wrk"]) = await TakeTurnsAsync(target, generator, Yardstick.Wrk.Line(warmBeside, 60));
+            var wrk = Yardstick.Wrk.Line(warmBeside, 60);
+            (reading["warm"], reading["warm wrk"]) = await Turns.TakeAsync(target, generator, wrk, from: 1, to: 1 + Seconds);
         }
 
         return reading;
-    }
-
-    /// <summary>Returns the cost of a running generator and of another tool, which take short turns until each has had 10 s.</summary>
-    /// <remarks>A shared host changes speed by a third from one 10 s to the next. In turns, both meet the same speeds. Orca also pays for the intervals that pass while it is stopped.</remarks>
-    private static async Task<(double Own, double Other)> TakeTurnsAsync(
-        Nginx target, Observed generator, string line, string? folder = null, int warmUpTurns = 0)
-    {
-        var counted = await StopAsync(generator);
-        using var other = new Observed(line, folder: folder);
-        await other.WaitForLoadAsync(target, counted);
-        await Task.Delay(TimeSpan.FromSeconds(0.5));
-        counted = await StopAsync(other);
-
-        Observed[] tools = [generator, other];
-        await RunTurnsAsync(warmUpTurns);
-        var cpu = Array.ConvertAll(tools, tool => tool.Cpu);
-        var requests = await RunTurnsAsync(Turns);
-        return (CostOf(0), CostOf(1));
-
-        double CostOf(int tool) => (tools[tool].Cpu - cpu[tool]) * 1e6 / requests[tool];
-
-        async Task<long[]> RunTurnsAsync(int turns)
-        {
-            var sent = new long[tools.Length];
-            for (var turn = 0; turn < turns * tools.Length; turn++)
-            {
-                var (tool, before) = (turn % tools.Length, counted);
-                Freeze.End(tools[tool].Id);
-                await Task.Delay(TimeSpan.FromSeconds(Seconds) / Turns);
-                counted = await StopAsync(tools[tool]);
-                sent[tool] += counted - before;
-            }
-
-            return sent;
-        }
-
-        async Task<long> StopAsync(Observed tool)
-        {
-            Freeze.Begin(tool.Id);
-            await Task.Delay(10);
-            return await target.CountRequestsAsync();
-        }
     }
 
     // Redis and the leader share the target's processor.

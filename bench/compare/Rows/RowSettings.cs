@@ -12,6 +12,8 @@ internal sealed class RowSettings(Options options) : IDisposable
 
     public int Seconds { get; } = options.Number("seconds", 3);
 
+    public string[] Works { get; } = options.Text("works", "get,visit,http2").Split(',');
+
     /// <summary>Gets the folder of another OpenSSL's libraries, or an empty text.</summary>
     public string OpenSsl { get; } = options.Text("openssl");
 

@@ -78,7 +78,7 @@ internal static class WorkRows
         var orca = await settings.InstallAsync();
         var program = name is "visit" or "grpc" ? await orca.BuildAsync(name) : $"{orca.Program} --seconds 60";
         await using var target = await Nginx.StartAsync();
-        var lines = describe(program, orca.Tool, target);
+        var lines = describe(program, name is "download" ? await orca.InstallToolAsync() : "", target);
         var peer = lines.Peer.Split(' ')[0];
         Subject[] ofK6 = Yardstick.All.Single(tool => tool.Name == "k6").IsThere ? [("k6", () => MeasureAsync(target, lines.K6))] : [];
         var rounds = await Rounds.RunAsync(

@@ -1,7 +1,7 @@
 namespace Orca.Compare.Tools;
 
 /// <summary>Orca as a user has it: the tool and a <c>load.cs</c>, from packages, in an empty folder with an empty package cache.</summary>
-internal sealed class Installation(string folder, string head) : IDisposable
+internal sealed class Installation(string folder, string head, string version) : IDisposable
 {
     /// <summary>Gets the folder of the benchmarks' sources.</summary>
     public static string Here { get; } = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../.."));
@@ -11,6 +11,17 @@ internal sealed class Installation(string folder, string head) : IDisposable
     public string Tool => $"{folder}/tool/orca";
 
     public string Program => $"{folder}/out/load";
+
+    /// <summary>Installs <see cref="Tool"/>, once, and returns it.</summary>
+    public async Task<string> InstallToolAsync()
+    {
+        if (!File.Exists(Tool))
+        {
+            await Command.RunAsync($"env -C {folder} dotnet tool install Orca.Tool --version {version} --tool-path tool", Machine.All);
+        }
+
+        return Tool;
+    }
 
     /// <summary>Builds another load test of the benchmarks' folder, once, and returns its program.</summary>
     public async Task<string> BuildAsync(string name)
@@ -49,9 +60,8 @@ internal sealed class Installation(string folder, string head) : IDisposable
             </configuration>
             """);
         await Command.RunAsync($"env -C {folder} dotnet build load.cs --output out", Machine.All);
-        await Command.RunAsync($"env -C {folder} dotnet tool install Orca.Tool --version {version} --tool-path tool", Machine.All);
         Directory.CreateDirectory($"{folder}/feed");
-        return new(folder, head);
+        return new(folder, head, version);
     }
 
     public void Dispose() => Directory.Delete(folder, recursive: true);

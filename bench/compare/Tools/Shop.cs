@@ -6,11 +6,17 @@ namespace Orca.Compare.Tools;
 /// <summary>What nginx serves for the rows on real work, and the scripts with which the peers do the same work.</summary>
 internal static class Shop
 {
+    private static readonly string Items =
+        $"[{string.Join(',', Enumerable.Range(0, 40).Select(i => $$"""{"id":{{i}},"name":"Green tea {{i}}","price":{{i}}.95}"""))}]";
+
+    // With ssi, nginx doesn't know a body's length, and sends chunks.
     // nginx refuses a POST to a file, and its page for that error is the answer of the gRPC call.
     public static string Locations(string folder) => $$"""
         root {{folder}}; open_file_cache max=10; sendfile on;
         location = /page { default_type text/html; add_header Set-Cookie session=0123456789abcdef; }
         location = /items { default_type application/json; }
+        location = /length { default_type application/json; return 200 '{{Items}}'; }
+        location = /chunks { default_type application/json; return 200 '{{Items}}'; ssi on; ssi_types *; }
         location = /order { default_type application/json; return 200 '{"id":1}'; }
         location = /download { }
         location = /zipped { default_type text/html; add_header Content-Encoding gzip; }
@@ -24,9 +30,8 @@ internal static class Shop
         var lines = Enumerable.Range(0, 240)
             .Select(i => $"<li><a href=\"/item/{random.Next(100_000, 999_999)}\">Green tea {i:000}</a></li>\n");
         var page = Encoding.ASCII.GetBytes($"<title>Shop</title>{string.Concat(lines)}");
-        var items = Enumerable.Range(0, 40).Select(i => $$"""{"id":{{i}},"name":"Green tea {{i}}","price":{{i}}.95}""");
         await File.WriteAllBytesAsync($"{folder}/page", page);
-        await File.WriteAllTextAsync($"{folder}/items", $"[{string.Join(',', items)}]");
+        await File.WriteAllTextAsync($"{folder}/items", Items);
         await File.WriteAllBytesAsync($"{folder}/download", new byte[200_000]);
         await File.WriteAllBytesAsync($"{folder}/empty", new byte[5]);
         await using (var zipped = new GZipStream(File.Create($"{folder}/zipped"), CompressionLevel.Optimal))
