@@ -5,7 +5,7 @@ namespace Orca.Compare.Rows;
 /// <summary>The rows in which two programs take turns, which shows differences of a few percent.</summary>
 internal static class PairedRows
 {
-    private const int SettlingSeconds = 3;
+    private const int FromSecond = 3, ToSecond = 9;
     private const double MostRatio = 1.1;
 
     public static async Task<IReadOnlyList<Figure>> ChangeAsync(RowSettings settings)
@@ -68,7 +68,7 @@ internal static class PairedRows
             var counted = await target.SettleAsync();
             using var running = new Observed(first, folder: target.Folder);
             await running.WaitForLoadAsync(target, counted);
-            var costs = await Turns.TakeAsync(target, running, second, from: SettlingSeconds, to: SettlingSeconds + settings.Seconds);
+            var costs = await Turns.TakeAsync(target, running, second, FromSecond, ToSecond);
             var (ofOwn, ofOther) = isOwnFirst ? costs : (costs.Started, costs.Running);
             return new() { ["own"] = ofOwn, ["ratio"] = ofOwn / ofOther };
         }

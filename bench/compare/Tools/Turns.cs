@@ -12,7 +12,9 @@ internal static class Turns
     /// <summary>Starts a tool beside a running one. Returns the microseconds of both, between two seconds of each one's turns.</summary>
     public static async Task<(double Running, double Started)> TakeAsync(Nginx target, Observed running, string line, int from, int to)
     {
-        var counted = await StopAsync(running);
+        // A late count of the first tool's requests would pass for the second one's start.
+        Freeze.Begin(running.Id);
+        var counted = await target.SettleAsync();
         using var started = new Observed(line, folder: target.Folder);
         await started.WaitForLoadAsync(target, counted);
         counted = await StopAsync(started);
