@@ -278,6 +278,30 @@ public sealed class ExampleTests
         Assert.Equal(Verdict.Failed, Run(run).Verdict);
     }
 
+    [Fact]
+    public void Stuck_NoRequestEverGotAnAnswer_IsNotPutDownToAnotherScenario()
+    {
+        var other = new Script("other", [new UsersStage(1, 1, Ten / 20)], [new Think(0.1, 0.1)]);
+        var run = Shop(Users(5), new() { FrozenFrom = 0 }, Home) with { Grace = 1, Limits = [new("shop", null, "stuck", "< 60%")] };
+
+        var report = Run(run with { Scripts = [.. run.Scripts, other] });
+
+        Assert.Equal((Verdict.Failed, false), (report.Verdict, report.Thresholds[0].Passed));
+        Assert.DoesNotContain(report.Reasons.Concat(report.Remarks), found => found.Text.Contains("'other'", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void FailedRequests_OfTwoScenarios_NameBothEndpoints()
+    {
+        var pay = new Script("pay", [Twenty], [new Get("/pay", Handling.Ignore)]);
+        var run = Shop(Twenty, new() { FrozenFrom = 5 }, new Get("/home", Handling.Ignore)) with { Grace = 120 };
+
+        var report = Run(run with { Scripts = [.. run.Scripts, pay] });
+
+        var all = Assert.Single(report.Remarks, remark => remark.Code == "requests-failed");
+        Assert.Equal(["GET /home", "GET /pay"], all.Subject!.Split(" and ").Order());
+    }
+
     private static InStep Step(string name) => new(name) { Parts = [new Get($"/{name}", Handling.Ensure)] };
 
     private static UsersStage Users(int users) => new(users, users, Ten);

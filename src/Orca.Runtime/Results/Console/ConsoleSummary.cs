@@ -51,7 +51,8 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         if (report.Sentence.Request is { } request)
         {
             var response = request.Status is { } status ? $"{status} {request.Body}" : request.Body;
-            WriteWrapped(" ", Column.Fit(string.Join(' ', Column.Wrap($"{request.Request} → {response}", int.MaxValue)), MostBodyLines * (width - 10)), ink.Faint);
+            var line = response.Length == 0 ? request.Request : $"{request.Request} → {response}";
+            WriteWrapped(" ", Column.Fit(string.Join(' ', Column.Wrap(line, int.MaxValue)), MostBodyLines * (width - 10)), ink.Faint);
         }
 
         foreach (var reason in report.FurtherReasons)

@@ -132,15 +132,26 @@ internal sealed record FailureCause(string What, Advice Advice)
         && (thrown.Kind == kind || thrown.Kind == HttpMeasurement.StatusPrefix + kind || thrown.Kind == kind.Replace(GrpcStatus.Prefix, GrpcError + ".", StringComparison.Ordinal)
             || (HttpMeasurement.IsOfRequest(thrown.Kind) && facts.Cause == kind));
 
-    /// <summary>Names the endpoints behind the part that several failed addresses share; null if they aren't known.</summary>
-    private static string? NameEndpoints(ScenarioMeasurement? work, string kind, string shared)
+    /// <summary>Names the endpoints behind a count of failures; null if the example's address says it, or if they aren't known.</summary>
+    private static string? NameEndpoints(ScenarioMeasurement? work, ErrorStatistics failed, string example)
     {
-        var names = (from endpoint in work?.Endpoints ?? []
-                     let error = endpoint.Value.Http.Errors.GetValueOrDefault(kind)
-                     where endpoint.Key != NameTable.OtherName && error is { Count: > 0 }
-                     where FactsOf(error).Request?.Contains(shared, StringComparison.Ordinal) == true
-                     select (Name: endpoint.Key, error.Count)).OrderByDescending(found => found.Count).ThenBy(found => found.Name, StringComparer.Ordinal).Select(found => found.Name).ToList();
-        return names.Count == 0 ? null : names.Count <= 2 ? string.Join(" and ", names) : $"{names[0]} and {names.Count - 1} other endpoints";
+        var all = (from endpoint in work?.Endpoints ?? []
+                   let error = endpoint.Value.Http.Errors.GetValueOrDefault(failed.Kind)
+                   where endpoint.Key != NameTable.OtherName && error is { Count: > 0 }
+                   select (Name: endpoint.Key, error.Count, Request: FactsOf(error).Request ?? "")).ToList();
+        var isShared = example.EndsWith('…');
+        var own = all.FindAll(one => isShared ? one.Request.Contains(example[..^1], StringComparison.Ordinal) : one.Request == example);
+
+        // A sum of several scenarios or drones keeps the example of the first.
+        var hasOthers = own.Count > 0 && own.Count < all.Count && own.Sum(one => one.Count) < failed.Count;
+        if (!hasOthers && (!isShared || own.Count == 0))
+        {
+            return null;
+        }
+
+        var names = (hasOthers ? all : own)
+            .OrderByDescending(one => one.Count).ThenBy(one => one.Name, StringComparer.Ordinal).Select(one => one.Name).ToList();
+        return names.Count <= 2 ? string.Join(" and ", names) : $"{names[0]} and {names.Count - 1} other endpoints";
     }
 
     private static ErrorFacts FactsOf(ErrorCount request) =>
@@ -165,7 +176,7 @@ internal sealed record FailureCause(string What, Advice Advice)
 
         // If the failed requests share no path, only their host is known.
         var path = uri is null ? "" : Uri.UnescapeDataString(uri.AbsolutePath);
-        var request = (line.EndsWith('…') ? NameEndpoints(work, error.Kind, line[..^1]) : null) ?? (path is "" or "/…" ? host : $"{method} {path}".TrimStart());
+        var request = NameEndpoints(work, error, line) ?? (path is "" or "/…" ? host : $"{method} {path}".TrimStart());
         int? status = int.TryParse(error.Kind, CultureInfo.InvariantCulture, out var code) ? code : null;
         var (what, advice) = HttpMeasurement.IsStatus(error.Kind)
             ? ($"{request} answered {error.Kind}", Advise(error.Kind))

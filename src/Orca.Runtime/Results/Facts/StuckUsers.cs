@@ -71,6 +71,14 @@ internal sealed record StuckUsers(string Scenario, string Step, TimeSpan Since, 
     // A listener hears nothing once its publisher has ended. If that one was stuck too, the target has stopped both.
     private static string? FindEnded(JudgedWork work, int scenario, StuckMeasurement stuck)
     {
+        // Users whose requests never got an answer weren't listening.
+        var measured = work.Measured[scenario];
+        var sent = measured.Requests.Sum(http => http.Requests);
+        if (measured.ResponseOk.Count == 0 && sent > 0 && measured.Requests.Sum(http => http.Broken) == sent)
+        {
+            return null;
+        }
+
         var since = TimeSpan.FromMilliseconds(stuck.Since.ValueAt(50));
         var margin = TimeSpan.FromSeconds(1) + (2 * Median(stuck.UsualWait)) + (since * Math.Pow(10, -stuck.Since.Precision));
         return work.Planned.Index()
