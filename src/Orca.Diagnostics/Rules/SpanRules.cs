@@ -102,7 +102,10 @@ internal sealed class SpanRules(Excess excess, IReadOnlyList<ServiceView> servic
             var least = ended.First().Request.HasSpans ? "" : "at least ";
             return new(
                 $"A slow {query.Key.Endpoint} runs the same query {least}{Number(typical.Count)} times: \"{query.Key.Name}\".",
-                [$"Each takes {Time(typical.Time / typical.Count)}, and all together {Time(typical.Time)}."]);
+                [
+                    $"Each takes {Time(typical.Time / typical.Count)}, and all together {Time(typical.Time)}, plus the work between them.",
+                    "Try to replace them with one query.",
+                ]);
         });
     }
 
