@@ -15,7 +15,7 @@ public sealed class PlanPageTests
     public void Keys_OfTheSchema_AreOnThePage()
     {
         var objects = Schema["$defs"]!.AsObject().Where(definition => definition.Value!["properties"] is not null)
-            .Select(definition => (definition.Key, List(definition.Value!)));
+            .Select(definition => (definition.Key, List(definition.Value!, FindPath(definition.Key))));
         (string Name, long Most)[] sizes =
         [
             ("Scenarios", PlanLimits.MaxScenarios),
@@ -34,13 +34,24 @@ public sealed class PlanPageTests
         Check("plan", [("plan", List(Schema)), .. objects, (nameof(PlanLimits), limits)]);
     }
 
-    private static string List(JsonNode parent) => Table(
+    // People look for a key as they write it after --set.
+    private static string FindPath(string section)
+    {
+        if (Schema["properties"]![section] is not null)
+        {
+            return $"{section}.";
+        }
+
+        return Schema["$defs"]!["http"]!["properties"]![section] is null ? "" : $"http.{section}.";
+    }
+
+    private static string List(JsonNode parent, string path = "") => Table(
         ["Key", "Meaning", "Default"],
         from key in parent["properties"]!.AsObject()
         where key.Value!["deprecated"] is null
         let cells = SplitDefault(FromText($"{Find(key.Value!, "description")}"))
         let isRequired = parent["required"]?.AsArray().GetValues<string>().Contains(key.Key) == true
-        select new[] { $"`{key.Key}`", cells[0] + DescribeValues(key.Value!), isRequired ? "required" : cells[1] });
+        select new[] { $"`{path}{key.Key}`", cells[0] + DescribeValues(key.Value!), isRequired ? "required" : cells[1] });
 
     private static string DescribeValues(JsonNode key)
     {
