@@ -5,7 +5,7 @@ namespace Orca.Compare.Rows;
 /// <summary>The rows in which two programs take turns, which shows differences of a few percent.</summary>
 internal static class PairedRows
 {
-    private const int FromSecond = 3, ToSecond = 9;
+    public const int FromSecond = 3, ToSecond = 9;
     private const double MostRatio = 1.1;
 
     public static async Task<IReadOnlyList<Figure>> ChangeAsync(RowSettings settings)

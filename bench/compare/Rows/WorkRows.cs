@@ -10,8 +10,8 @@ internal static class WorkRows
     private const string Wrk = "wrk -t1 -c64 -d60s", H2load = "h2load -t1 -c1 -m64 -D 60", Trusting = "--set http.trust=any";
     private const string Reconnecting = "--set http.connections=perIteration";
 
-    // The cost is that of seconds 3 to 9.
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(3), Length = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(PairedRows.FromSecond);
+    private static readonly TimeSpan Length = TimeSpan.FromSeconds(PairedRows.ToSecond) - Settling;
 
     public static Task<IReadOnlyList<Figure>> GetAsync(RowSettings settings) => CompareAsync(settings, "get", "1.6", (orca, _, shop) =>
         new($"{orca} --target {shop.Url}", $"{Wrk} {shop.Url}", K6(shop.Url, "get.js")));
