@@ -17,7 +17,7 @@ internal static class Diagnoser
             Unseen = [.. FindUnseen(seen)],
             Gaps = seen.Gaps,
             Traces = seen.Traces,
-            Endpoints = Split(requests.Where(request => request.Start >= report.WarmUp.TotalSeconds)),
+            Endpoints = Split(requests, report.WarmUp.TotalSeconds),
             Slowest = seen.Slowest,
         };
         if (Trouble.Of(report) is not { } trouble)
@@ -37,7 +37,8 @@ internal static class Diagnoser
             .ToLookup(check => check.IsInnocent, check => check.Kind);
         if (others[false].Any())
         {
-            diagnosis = diagnosis with { Unseen = diagnosis.Unseen.Add($"Orca couldn't rule out {string.Join(", ", others[false])}.") };
+            var open = $"Orca couldn't rule out {string.Join(", ", others[false])}: the figures are missing, or aren't small.";
+            diagnosis = diagnosis with { Unseen = diagnosis.Unseen.Add(open) };
         }
 
         ImmutableArray<string> ruledOut = [.. others[true]];
@@ -63,10 +64,10 @@ internal static class Diagnoser
         static TimeSpan Round(double seconds) => TimeSpan.FromTicks((long)Math.Round(seconds * TimeSpan.TicksPerSecond));
     }
 
-    private static ImmutableArray<EndpointSplit> Split(IEnumerable<RequestPath> requests) =>
+    private static ImmutableArray<EndpointSplit> Split(IEnumerable<RequestPath> requests, double from) =>
     [
-        .. requests.Where(request => request.HasSpans).GroupBy(request => request.Endpoint)
-        .OrderBy(endpoint => endpoint.Key, StringComparer.Ordinal)
+        .. Excess.WithoutCold(requests, from).Where(request => request.HasSpans && request.Start >= from)
+            .GroupBy(request => request.Endpoint).OrderBy(endpoint => endpoint.Key, StringComparer.Ordinal)
             .Select(endpoint => new EndpointSplit(endpoint.Key, SplitAt(endpoint, 0.5), SplitAt(endpoint, 0.99))),
     ];
 

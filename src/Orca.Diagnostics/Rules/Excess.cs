@@ -36,6 +36,10 @@ internal sealed class Excess
 
     public double To { get; }
 
+    /// <summary>Leaves out the requests before a time, and those before their endpoint's first response.</summary>
+    public static IEnumerable<RequestPath> WithoutCold(IEnumerable<RequestPath> all, double from, bool hasColdOnes = false) =>
+        all.GroupBy(request => request.Endpoint).SelectMany(same => SkipCold([.. same], from, hasColdOnes));
+
     /// <summary>Returns null if too few requests are slow enough to explain the trouble.</summary>
     /// <param name="all">The requests, by their start.</param>
     /// <param name="trouble">What is wrong.</param>
@@ -43,8 +47,7 @@ internal sealed class Excess
     public static Excess? Find(IReadOnlyList<RequestPath> all, Trouble trouble, bool hasColdOnes = false)
     {
         // 1. Find what is usual for each endpoint. Until its first response, it was still cold.
-        var requests = all.GroupBy(request => request.Endpoint).SelectMany(same => SkipCold([.. same], trouble.From, hasColdOnes))
-            .OrderBy(request => request.Start).ToList();
+        var requests = WithoutCold(all, trouble.From, hasColdOnes).OrderBy(request => request.Start).ToList();
         var usual = requests.GroupBy(request => request.Endpoint).ToDictionary(endpoint => endpoint.Key, Usual.Of);
         var suspects = requests.FindAll(request => usual[request.Endpoint].Time <= trouble.Measured
             && (trouble.Endpoints.IsEmpty || trouble.Endpoints.Contains(request.Endpoint)));

@@ -18,6 +18,25 @@ public sealed class DiagnoserTests
     }
 
     [Fact]
+    public void Diagnose_FirstRequestsWaitForAColdService_SplitsTheTimeOfLaterOnes()
+    {
+        var run = new ImaginedRun { From = 0 }.Slow(BeforeQuery, number => Math.Max(0, 1.5 - ((double)number / ImaginedRun.Rate)));
+
+        var endpoint = Assert.Single(run.Diagnose().Endpoints);
+
+        Assert.Equal(endpoint.Typical.Time, endpoint.Slow.Time);
+    }
+
+    [Fact]
+    public void Diagnose_RepeatedQuery_GivesItsTimesAndWhatToDo()
+    {
+        var cause = Assert.Single(new ImaginedRun().Slow(Query, 0.996, count: 100).Diagnose().Causes);
+
+        Assert.Contains("Each takes 10 ms, and all together 1 s, plus the work between them.", cause.Evidence);
+        Assert.Contains("Try to replace them with one query.", cause.Evidence);
+    }
+
+    [Fact]
     public void Diagnose_FullProcessors_NamesThemAndNotThePoolThatTheyFill() => AssertOnly(
         "cpu",
         "95% of its 2 processors. Its busiest method is Prices.Find.",
@@ -133,7 +152,8 @@ public sealed class DiagnoserTests
         Assert.Collection(
             run.Diagnose().Unseen,
             first => Assert.Contains("spans and stacks only", first),
-            second => Assert.Equal("Orca couldn't rule out cpu, gc, threads, database-pool.", second));
+            second => Assert.Equal(
+                "Orca couldn't rule out cpu, gc, threads, database-pool: the figures are missing, or aren't small.", second));
     }
 
     [Fact]

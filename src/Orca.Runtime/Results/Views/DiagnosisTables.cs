@@ -20,7 +20,7 @@ internal static class DiagnosisTables
             new("a typical request", endpoint => Bar(endpoint.Typical)),
             new("a slow request", endpoint => Bar(endpoint.Slow)),
         ]);
-        var note = "The traced requests at p50 and at p99, along their critical path. "
+        var note = "The traced requests at p50 and at p99, without a cold start, along their critical path. "
             + "Own code includes waiting for locks and database connections.";
         return table with { KeepsOrder = true, Notes = [new(note)] };
     }
