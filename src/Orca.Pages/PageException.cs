@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Orca;
 
 /// <summary>A page lacks what the test needs, has refused a form, or exceeds a limit. It fails the iteration.</summary>
@@ -7,6 +9,13 @@ public class PageException : Exception
         : base(message)
     {
     }
+
+    /// <summary>Gets the calls of the test that led here. It leaves out those inside Orca, as the message has the cause.</summary>
+    public override string StackTrace =>
+        new StackTrace(new StackTrace(this, fNeedFileInfo: true).GetFrames().Where(IsOfTest)).ToString().TrimEnd();
+
+    private static bool IsOfTest(StackFrame frame) => frame.GetMethod()?.Module.Assembly.GetName().Name
+        is not ("Orca.Pages" or "Orca.Abstractions" or "Orca.Runtime" or "Orca.Hosting" or "System.Private.CoreLib");
 }
 
 // The report counts errors by the names of their types.

@@ -77,7 +77,10 @@ public sealed class CallListTests : IDisposable
 
         await site.RunAsync((user, ct) => sending = Read(line).SendAsync(user, 1, new { }, ct));
 
-        Assert.Contains(expected, (await Assert.ThrowsAsync<PageException>(() => sending!)).Message);
+        var thrown = await Assert.ThrowsAsync<PageException>(async () => await sending!);
+        Assert.Contains(expected, thrown.Message);
+        Assert.Contains("CallListTests.cs", thrown.ToString());
+        Assert.DoesNotContain("CallList.", thrown.ToString());
     }
 
     [Theory]
