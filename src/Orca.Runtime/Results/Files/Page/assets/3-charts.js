@@ -205,7 +205,10 @@ const chart = (id, describe) => {
       series: [{ label: 'at', value: (_, v) => v == null ? '–' : clock(v) }, ...lines.map((l, i) => ({ ...l.series, value: (u, v, _, at) => l.series.value(u, at == null ? it.lines[i]?.latest : v), width: l.series.width * fine(), show: !(hidden.get(l.series.label) ?? l.series.show === false) }))],
       cursor: { sync: { key: 'orca', setSeries: false, scales: ['x', null] }, drag: { x: true, y: false, dist: 4 }, points: { size: 6 }, focus: { prox: 24 } },
       focus: { alpha: 1 },
-      legend: { show: lines.length > 0, mount: (_, legend) => figure.querySelector('header').append(legend) },
+      legend: {
+        markers: { dash: (_, i) => borderOf(lines[i - 1]?.dash) },
+        show: lines.length > 0, mount: (_, legend) => figure.querySelector('header').append(legend),
+      },
       hooks: {
         drawClear: [u => marks(u, Boolean(it.about.paint))],
         drawAxes: it.about.paint ? [it.about.paint] : [],
@@ -226,6 +229,12 @@ const chart = (id, describe) => {
   figure.querySelector('details')?.addEventListener('toggle', () => fill(it, figure));
   view.listeners.push(() => { if (figure.querySelector('details')?.open) fill(it, figure); });
   return it;
+};
+
+/** @type {(dash?: number[]) => string} The style of border that looks like a line's dashes. */
+const borderOf = dash => {
+  if (!dash) return 'solid';
+  return dash[0] > 2 ? 'dashed' : 'dotted';
 };
 
 // Makes the legend's entries usable with the keyboard.

@@ -61,7 +61,11 @@ document.addEventListener('toggle', ({ target }) => { if (target instanceof Elem
 const prepareTables = main => {
   main.querySelectorAll('table').forEach(nameCells);
   main.querySelectorAll('table.sortable').forEach(sortable);
+  main.querySelectorAll('.sortable tbody th').forEach(breakAtSlashes);
 };
+/** @type {(cell: Element) => void} Lets a narrow column break a path between its parts, not within a word. */
+const breakAtSlashes = cell => [...cell.childNodes].filter(node => node instanceof Text).forEach(text =>
+  text.replaceWith(...text.data.split(/(?<=\w)(?=\/)/).flatMap((part, i) => i ? [element('wbr', {}), part] : [part])));
 // A card has the name of each column.
 const nameCells = table => {
   const names = [...table.tHead.rows[0].cells].map(head => head.textContent);
