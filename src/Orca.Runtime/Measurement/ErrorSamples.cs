@@ -55,7 +55,8 @@ internal sealed class ErrorSamples(Func<string, string> mask, int maxCharacters 
 
     public ErrorFacts Find(MeasuredPart part, int step, int kind) => _samples.GetValueOrDefault(Key(part, step, kind));
 
-    private static string Share(string a, string b)
+    /// <summary>Returns what two different requests have in common, and an ellipsis.</summary>
+    public static string Share(string a, string b)
     {
         var (addressA, addressB) = (a.IndexOf(' ', StringComparison.Ordinal) + 1, b.IndexOf(' ', StringComparison.Ordinal) + 1);
         var method = a[..addressA] == b[..addressB] ? a[..addressA] : "";

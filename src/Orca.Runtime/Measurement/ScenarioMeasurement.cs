@@ -289,5 +289,10 @@ internal sealed record ErrorCount(long Count, string? Sample) : IMeasured<ErrorC
         {
             (sum.Sample, sum.Facts) = (later.Sample, later.Facts);
         }
+        else if (later.Count > (earlier?.Count ?? 0) && (sum.Facts.Request, later.Facts.Request) is ({ } own, { } other) && own != other)
+        {
+            sum.Facts.Request = ErrorSamples.Share(own, other);
+            sum.Sample = sum.Facts.Text;
+        }
     }
 }

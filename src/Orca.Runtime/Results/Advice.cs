@@ -8,6 +8,8 @@ internal sealed record Advice(string Code, string Text)
     /// <summary>The code of the advice that a run with <c>--once</c> has already followed.</summary>
     public const string RunOnce = "run-once";
 
+    public const string CheckLogin = "check-login";
+
     /// <summary>Gets the step, endpoint, or status that it names, or null.</summary>
     public string? Subject { get; init; }
 

@@ -135,23 +135,23 @@ internal sealed record FailureCause(string What, Advice Advice)
     /// <summary>Names the endpoints behind a count of failures; null if the example's address says it, or if they aren't known.</summary>
     private static string? NameEndpoints(ScenarioMeasurement? work, ErrorStatistics failed, string example)
     {
-        var all = (from endpoint in work?.Endpoints ?? []
-                   let error = endpoint.Value.Http.Errors.GetValueOrDefault(failed.Kind)
-                   where endpoint.Key != NameTable.OtherName && error is { Count: > 0 }
-                   select (Name: endpoint.Key, error.Count, Request: FactsOf(error).Request ?? "")).ToList();
-        var isShared = example.EndsWith('…');
-        var own = all.FindAll(one => isShared ? one.Request.Contains(example[..^1], StringComparison.Ordinal) : one.Request == example);
-
-        // A sum of several scenarios or drones keeps the example of the first.
-        var hasOthers = own.Count > 0 && own.Count < all.Count && own.Sum(one => one.Count) < failed.Count;
-        if (!hasOthers && (!isShared || own.Count == 0))
+        if (work is null || !example.EndsWith('…'))
         {
             return null;
         }
 
-        var names = (hasOthers ? all : own)
-            .OrderByDescending(one => one.Count).ThenBy(one => one.Name, StringComparer.Ordinal).Select(one => one.Name).ToList();
-        return names.Count <= 2 ? string.Join(" and ", names) : $"{names[0]} and {names.Count - 1} other endpoints";
+        var names = (from endpoint in work.Endpoints.OrderBy(endpoint => endpoint.Key, StringComparer.Ordinal)
+                     let error = endpoint.Value.Http.Errors.GetValueOrDefault(failed.Kind)
+                     where endpoint.Key != NameTable.OtherName && error is { Count: > 0 }
+                     where FactsOf(error).Request?.Contains(example[..^1], StringComparison.Ordinal) == true
+                     orderby error.Count descending
+                     select endpoint.Key).ToList();
+        return names.Count switch
+        {
+            0 => null,
+            <= 2 => string.Join(" and ", names),
+            _ => $"{names[0]} and {names.Count - 1} other endpoints",
+        };
     }
 
     private static ErrorFacts FactsOf(ErrorCount request) =>
@@ -171,7 +171,8 @@ internal sealed record FailureCause(string What, Advice Advice)
         var facts = FactsOf(http.Errors[error.Kind]);
         var (line, detail) = (facts.Request ?? "", facts.Message ?? "");
         var (method, address) = line.Contains(' ', StringComparison.Ordinal) ? Split(line, ' ') : ("", line);
-        var uri = Uri.TryCreate(address, UriKind.Absolute, out var parsed) ? parsed : null;
+        var hasSeveralHosts = address.EndsWith("//…", StringComparison.Ordinal);
+        var uri = !hasSeveralHosts && Uri.TryCreate(address, UriKind.Absolute, out var parsed) ? parsed : null;
         var host = uri?.Authority ?? "The target";
 
         // If the failed requests share no path, only their host is known.
@@ -200,7 +201,7 @@ internal sealed record FailureCause(string What, Advice Advice)
     private static Advice Advise(string status) => status switch
     {
         "401" or "403" or "grpc:Unauthenticated" or "grpc:PermissionDenied" =>
-            new("check-login", "Check the login or the token that the test sends."),
+            new(Advice.CheckLogin, "Check the login or the token that the test sends."),
         "404" or "grpc:Unimplemented" => new("check-path", "Check the target's address and the path in the test."),
         "407" => ProxyAdvice,
         "429" or "grpc:ResourceExhausted" => new("raise-rate-limit", "The target limits requests: raise its limit, or lower the load."),
