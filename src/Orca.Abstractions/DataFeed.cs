@@ -44,10 +44,13 @@ public static class DataFeed
 /// <typeparam name="T">The type of a row.</typeparam>
 public abstract partial class DataFeed<T>
 {
+    private readonly string? _file;
+
     private protected DataFeed(IEnumerable<T> rows)
     {
         ArgumentNullException.ThrowIfNull(rows);
         Rows = [.. rows];
+        _file = (rows as DataRows<T>)?.File;
         if (Rows.Length == 0)
         {
             var cause = rows is DataRows<T> read ? new DataFileException(read.File, null, "The file has no rows. A data feed needs at least one.") : null;
@@ -64,18 +67,24 @@ public abstract partial class DataFeed<T>
     /// <param name="user">The user.</param>
     /// <exception cref="DataFeedExhaustedException">The feed is unique, and this drone has no rows left.</exception>
     public abstract T Next(VirtualUser user);
+
+    private protected T Give(VirtualUser user, int index)
+    {
+        user.NoteRow(index + 1, _file);
+        return Rows[index];
+    }
 }
 
 /// <summary>Rows in the order of the scenario's iterations.</summary>
 internal sealed class CircularFeed<T>(IEnumerable<T> rows) : DataFeed<T>(rows)
 {
-    public override T Next(VirtualUser user) => Rows[(ulong)user.Place % (ulong)Rows.Length];
+    public override T Next(VirtualUser user) => Give(user, (int)((ulong)user.Place % (ulong)Rows.Length));
 }
 
 /// <summary>Rows picked with the user's random numbers.</summary>
 internal sealed class RandomFeed<T>(IEnumerable<T> rows) : DataFeed<T>(rows)
 {
-    public override T Next(VirtualUser user) => Rows[user.Random.Next(Rows.Length)];
+    public override T Next(VirtualUser user) => Give(user, user.Random.Next(Rows.Length));
 }
 
 /// <summary>Rows that are each returned once.</summary>
@@ -89,7 +98,7 @@ internal sealed class UniqueFeed<T> : DataFeed<T>
     public UniqueFeed(IEnumerable<T> rows, DroneInfo? owner = null)
         : base(rows) => (_owner, _take) = (owner, Take);
 
-    public override T Next(VirtualUser user) => Rows[user.TakeRow(this, _take)];
+    public override T Next(VirtualUser user) => Give(user, user.TakeRow(this, _take));
 
     private int Take(VirtualUser user)
     {

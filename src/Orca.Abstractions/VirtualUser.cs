@@ -214,4 +214,11 @@ public abstract class VirtualUser
     /// <param name="feed">The feed.</param>
     /// <param name="takeNew">Takes a row that no user has had.</param>
     protected internal virtual int TakeRow(object feed, Func<VirtualUser, int> takeNew) => takeNew(this);
+
+    /// <summary>Notes the row that a feed has given this user, so that the report can name the account of a refused log-in.</summary>
+    /// <param name="row">The number of the row, from 1.</param>
+    /// <param name="file">The data file, or <see langword="null"/> if the rows didn't come straight from one.</param>
+    protected internal virtual void NoteRow(int row, string? file)
+    {
+    }
 }

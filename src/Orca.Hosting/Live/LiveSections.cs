@@ -16,7 +16,7 @@ internal static class LiveSections
         return title.Add(new string('─', Math.Max(0, width - title.Width - 1)), LiveStyles.Faint);
     }
 
-    /// <summary>A row for each scenario, and below it for as many of its slowest steps as fit.</summary>
+    /// <summary>A row for each scenario, and below it for as many of its failing and slowest steps as fit.</summary>
     public static IEnumerable<LiveLine> Scenarios(LiveView view, int width, int mostSteps)
     {
         const int Figure = 9;
@@ -143,8 +143,9 @@ internal static class LiveSections
             Asked = due > 0 ? Figures.Rate(Math.Round(due / view.Last!.Seconds, 1)) : asked,
             Users = parts.Select(part => part.Users).DefaultIfEmpty().Max(),
         };
-        var slowest = view.Steps.GetValueOrDefault(scenario, []).OrderByDescending(step => step.Service?.P95).Take(mostSteps);
-        foreach (var step in StepStatistics.InVisitOrder(slowest))
+        var worst = view.Steps.GetValueOrDefault(scenario, [])
+            .OrderByDescending(step => (step.Failed > 0, step.Service?.P95)).Take(mostSteps);
+        foreach (var step in StepStatistics.InVisitOrder(worst))
         {
             yield return new(RowKind.Member, step.Name, step.Rate, step.Ok + step.Failed, step.Failed, step.Service);
         }

@@ -50,7 +50,7 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
     }
 
     /// <summary>Records an attempt to start a user that hasn't started yet. Without an error, it has now.</summary>
-    public void StartEnded(bool isFirst, string? errorKind, string? message)
+    public void StartEnded(bool isFirst, string? errorKind, string? message, (int Row, string? File)[]? rows)
     {
         lock (_lock)
         {
@@ -60,6 +60,7 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
             if (isFirst && errorKind is not null)
             {
                 Count(users.Errors, errorKind, message);
+                users.Rows ??= rows is null ? null : string.Join(" and ", rows.Select(one => $"row {one.Row} of {one.File ?? "a feed"}"));
             }
         }
     }

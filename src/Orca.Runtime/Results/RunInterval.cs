@@ -69,6 +69,11 @@ public sealed record RunInterval
     /// <summary>Gets the <see cref="StepStatistics.Order"/> of a step, which a report doesn't repeat in each interval.</summary>
     internal int GetOrder(IntervalFigures scenario, StepStatistics step) => Find(scenario)?.Steps.GetValueOrDefault(step.Name)?.Order ?? 0;
 
+    /// <summary>Counts the failed starts of users, in one scenario or in all. In closed load, they are no iterations.</summary>
+    internal long CountFailedStarts(string? scenario = null) => Scenarios.Concat(WarmUp)
+        .Where(figures => scenario is null || figures.Name == scenario).SelectMany(figures => figures.Steps)
+        .Where(step => step.Name == StepMeasurement.StartUser).Sum(step => step.Failed);
+
     private ScenarioMeasurement? Find(IntervalFigures scenario)
     {
         var index = Scenarios.Select(figures => figures.Name).ToList().IndexOf(scenario.Name);

@@ -34,4 +34,8 @@ public sealed record RunSentence(string Text)
 /// <param name="Request">The method and the address, without the query. If requests to several addresses failed, only the part that these share, followed by <c>…</c>.</param>
 /// <param name="Status">The status code, or <see langword="null"/> if there was no response.</param>
 /// <param name="Body">The beginning of the response's body, or the error if there was no response.</param>
-public sealed record FailedRequest(string Request, int? Status, string Body);
+public sealed record FailedRequest(string Request, int? Status, string Body)
+{
+    /// <summary>Gets the request and its status, with the body or the error below them.</summary>
+    internal string Text => Status is null && Body.Length == 0 ? Request : $"{$"{Request} → {Status}".TrimEnd()}\n{Body.Trim()}".TrimEnd();
+}

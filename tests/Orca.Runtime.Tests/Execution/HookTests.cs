@@ -41,7 +41,7 @@ public sealed class HookTests
 
         var problem = await engine.Engine.SetUpAsync(engine.Share, TestContext.Current.CancellationToken);
 
-        Assert.Contains("StartUserAsync of scenario 'browse'", problem?.What);
+        Assert.Contains("Starting a user of scenario 'browse'", problem?.What);
         Assert.Equal(1000, tries);
         Assert.Null(await engine.Engine.TearDownAsync(TestContext.Current.CancellationToken));
     }
@@ -69,7 +69,7 @@ public sealed class HookTests
 
     [Theory]
     [InlineData("SetUpAsync")]
-    [InlineData("StartUserAsync")]
+    [InlineData("Starting a user")]
     public async Task SetUp_MethodHangs_ReturnsProblemWhenCanceled(string hook)
     {
         var called = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -83,7 +83,7 @@ public sealed class HookTests
         var test = new FakeLoadTest
         {
             SetUp = (_, _) => hook == "SetUpAsync" ? Hang() : default,
-            StartUser = (_, _) => hook == "StartUserAsync" ? Hang() : default,
+            StartUser = (_, _) => hook == "Starting a user" ? Hang() : default,
         };
         await using var engine = new DrivenEngine(test, TwoUsers);
         using var timeOut = new CancellationTokenSource();

@@ -9,6 +9,9 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
 {
     private const int MaxConcurrency = 64;
 
+    // Not the method's name, because a test of lambdas has no such method.
+    private const string Starting = "Starting a user";
+
     private readonly Queue<TaskCompletionSource> _waitingStops = [];
     private readonly CancellationTokenSource _over = new();
     private readonly TaskCompletionSource _dismissedStopped = new();
@@ -27,7 +30,7 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
     /// <summary>Starts users. If only some of them fail, this is no problem: they start again with the load.</summary>
     public async Task<Problem?> StartUsersAsync(IReadOnlyList<SimulatedUser> users, int inSwarm, CancellationToken ct)
     {
-        var problem = await ForEachAsync(nameof(ILoadTest.StartUserAsync), users, StartUserAsync, ct);
+        var problem = await ForEachAsync(Starting, users, StartUserAsync, ct);
         if (problem is null || ct.IsCancellationRequested)
         {
             return problem;
@@ -166,7 +169,7 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
             var kind = ErrorKind.From(e);
             var triesAgain = LimitKind.Contains(kind) || (e is HttpRequestException && HttpMeasurement.IsUnreachable(kind));
             using var secrets = user.HideSecrets();
-            return triesAgain ? null : Failed(nameof(ILoadTest.StartUserAsync), e, ct);
+            return triesAgain ? null : Failed(Starting, e, ct);
         }
     }
 

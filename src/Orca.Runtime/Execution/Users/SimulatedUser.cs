@@ -323,6 +323,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         Extras?.Steps?.Start?.End(failure);
         FailByStatus(_http?.StartEnded(), failure);
         RecordStart(failure);
+        Extras?.NotedRows = null;
         Extras?.Streams?.StartEnded(failure);
         Extras?.Random?.Reset();
 
@@ -345,6 +346,15 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         return _isStarting
             ? LazyInitializer.EnsureInitialized(ref OwnExtras.StartRows, static () => new()).Take(feed, takeNew, this)
             : takeNew(this);
+    }
+
+    protected override void NoteRow(int row, string? file)
+    {
+        const int most = 3;
+        if (_isStarting && (OwnExtras.NotedRows ?? []) is { Length: < most } noted && !noted.Contains((row, file)))
+        {
+            OwnExtras.NotedRows = [.. noted, (row, file)];
+        }
     }
 
     private void BeginStartStep()

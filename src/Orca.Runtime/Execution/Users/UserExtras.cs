@@ -12,6 +12,9 @@ internal sealed class UserExtras
     public UserRandom? Random;
     public StartRows? StartRows;
 
+    /// <summary>The first few rows that the running start has taken from any feed.</summary>
+    public (int Row, string? File)[]? NotedRows;
+
     public UserStreams? Streams;
 
     /// <summary>Whether a start of the user has ever succeeded; null until the first has ended.</summary>

@@ -104,7 +104,7 @@ internal abstract partial class UserLoop
             ? (OwnExtras.FailKind, OwnExtras.FailMessage)
             : (ErrorKind.From(failure), ErrorKind.GetMessage(failure));
         using var secrets = kind is null ? default : HideSecrets();
-        Load.Recorder.Rare.StartEnded(isFirst: OwnExtras.HasEverStarted is null, kind, message);
+        Load.Recorder.Rare.StartEnded(isFirst: OwnExtras.HasEverStarted is null, kind, message, OwnExtras.NotedRows);
         OwnExtras.HasEverStarted = kind is null;
     }
 

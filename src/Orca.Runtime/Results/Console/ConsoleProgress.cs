@@ -23,7 +23,7 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
         yield return "";
         yield return Column.Fit($" {Column.OneLine(plan.Name)}", Column.LineWidth);
         var drones = Figures.Count(started.Drones.Length, "drone");
-        var warmUp = plan.WarmUp > TimeSpan.Zero ? $", of which {Figures.Clock(plan.WarmUp)} warm-up" : "";
+        var warmUp = WorkText.SayWarmUp(plan.WarmUp);
         var bound = plan.Scenarios.All(scenario => scenario.Load is [IterationsStage]) ? "at most " : "";
         yield return Column.Fit($" run {started.RunId} · {drones} · {bound}{Figures.Clock(plan.Duration)} of load{warmUp}", Column.LineWidth);
         yield return "";
@@ -69,6 +69,11 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
             var (sent, received) = (streams["sent"].Sum() / interval.Seconds, streams["received"].Sum() / interval.Seconds);
             yield return ink.Faint($"{"",8} · {Figures.Count((long)streams[StreamSeries.Open].Sum(), "open stream")}, messages: "
                 + $"{Figures.Rate(Math.Round(sent, 1))} sent, {Figures.Rate(Math.Round(received, 1))} received");
+        }
+
+        if (interval.CountFailedStarts() is var starts && starts > total.Failed)
+        {
+            yield return ink.Doubtful($"{"",8} ! Starting a user failed {Figures.Count(starts, "time")}.");
         }
 
         if (total.Http is { } http && http.Failed > total.Failed)

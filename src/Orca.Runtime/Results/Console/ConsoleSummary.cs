@@ -50,8 +50,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         WriteHeadlines();
         if (report.Sentence.Request is { } request)
         {
-            var response = request.Status is { } status ? $"{status} {request.Body}" : request.Body;
-            var line = response.Length == 0 ? request.Request : $"{request.Request} → {response}";
+            var line = request.Text.ReplaceLineEndings(" ");
             WriteWrapped(" ", Column.Fit(string.Join(' ', Column.Wrap(line, int.MaxValue)), MostBodyLines * (width - 10)), ink.Faint);
         }
 
@@ -71,7 +70,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
     {
         var totals = report.Totals;
         var share = totals.Failed == 0 ? "" : $" ({Figures.Percent((double)totals.Failed / totals.Finished)})";
-        var warmUp = report.WarmUp > TimeSpan.Zero ? $", of which {Figures.Clock(report.WarmUp)} warm-up" : "";
+        var warmUp = WorkText.SayWarmUp(report.WarmUp);
         _lines.Add("");
         WriteWrapped(" ", $"{Figures.Count(totals.Finished, "iteration")} · {Figures.Rate(totals.Rate)} · {Figures.Count(totals.Failed)} failed{share} · {Figures.Clock(report.RunTime)} of load{warmUp} on {Figures.Count(report.Drones.Length, "drone")}", Same);
         WriteWrapped(" ", string.Join(" · ", WorkText.ListUncounted(totals)), ink.Doubtful);

@@ -52,7 +52,7 @@ internal static class JUnitFile
             // GitLab shows only the text, not the message.
             await xml.WriteStringAsync(Clean(string.Join('\n', [
                 .. DiagnosisText.Headlines(report),
-                .. request is null ? (string[])[] : [$"{request.Request} → {request.Status}".TrimEnd(), request.Body],
+                .. request is null ? (string[])[] : [request.Text],
                 .. report.FurtherReasons.Select(reason => $"{reason.Text} {reason.Advice}".TrimEnd())])));
             await xml.WriteEndElementAsync();
         }

@@ -28,7 +28,7 @@ internal static partial class SummaryFile
         if (sentence.Request is { } request)
         {
             // The fence is longer than any run of backticks that the target has sent.
-            var shown = PlainText.Lines($"{$"{request.Request} → {request.Status}".TrimEnd()}\n{request.Body.Trim().ReplaceLineEndings("\n")}");
+            var shown = PlainText.Lines(request.Text.ReplaceLineEndings("\n"));
             var fence = new string('`', Backticks().Matches(shown).Select(run => run.Length + 1).Append(3).Max());
             Line($"\n{fence}\n{shown}\n{fence}");
         }
@@ -81,7 +81,10 @@ internal static partial class SummaryFile
 
     private static string Totals(RunReport report) => $"{report.Name}: {report.Verdict.ToString().ToLowerInvariant()}. " + (report.StartTime is null
         ? $"Run {report.RunId} never began."
-        : $"{Figures.Count(report.Totals.Finished, "iteration")} at {Figures.Rate(report.Totals.Rate)}, {Figures.Count(report.Totals.Failed)} failed, in {Figures.Clock(report.RunTime)} on {Figures.Count(report.Drones.Length, "drone")}.");
+        : $"{Figures.Count(report.Totals.Finished, "iteration")} at {Figures.Rate(report.Totals.Rate)}, "
+            + $"{Figures.Count(report.Totals.Failed)} failed, in {Figures.Clock(report.RunTime)} "
+            + $"on {Figures.Count(report.Drones.Length, "drone")}."
+            + (report.WarmUp > TimeSpan.Zero ? $" The figures leave out {Figures.Clock(report.WarmUp)} of warm-up." : ""));
 
     [GeneratedRegex("`+")]
     private static partial Regex Backticks();

@@ -46,12 +46,18 @@ internal static class StartRules
         {
             Severity = isFatal ? Severity.Failed : Severity.Warning,
             Mention = Mention.Aside,
-            Advice = cause.Advice,
+            Advice = Advise(cause, users),
             Requests = (cause.Request, cause.Request is null ? 0 : cause.Count),
             Limit = cause.IsOutOfRows ? LimitOwner.Test : LimitOwner.Target,
             UnansweredIn = isFatal && errors.Keys.All(HttpMeasurement.IsTimeout) ? name : null,
         };
     }
+
+    // If others have started, the data is the likely difference, and --once would try only the first row.
+    private static Advice Advise(FailureCause cause, StartMeasurement users) =>
+        users is { Started: > 0, Rows: { } rows } && cause.Advice.Code is Advice.RunOnce or Advice.CheckLogin
+            ? new("check-row", $"Check {rows}, which a failed start took.")
+            : cause.Advice;
 
     /// <summary>Counts the failures within thresholds on the start's own steps and endpoints.</summary>
     private static long CountAllowed(RunOutcome run, string scenario, ScenarioMeasurement work) => (

@@ -13,6 +13,9 @@ internal static class WorkText
     /// <summary>Returns the words that follow a figure, with a leading space, if it comes from active times.</summary>
     public static string Qualify(TimeStatistics? active) => active is null ? "" : $" {WithoutThinking}";
 
+    /// <summary>Returns the words that follow the time of a load, if it has a warm-up.</summary>
+    public static string SayWarmUp(TimeSpan warmUp) => warmUp > TimeSpan.Zero ? $", of which {Figures.Clock(warmUp)} warm-up" : "";
+
     /// <summary>Lists the planned work that a scenario lacks, such as <c>15 dropped</c>.</summary>
     public static IEnumerable<string> ListMissing(ScenarioCompleteness load)
     {

@@ -74,6 +74,17 @@ internal static class PageData
         json.WriteEndArray();
     }
 
+    private static List<(string Kind, long Count)>? CountErrors(IntervalFigures? figures, RunInterval interval)
+    {
+        var errors = figures?.Errors.Select(error => (error.Kind, error.Count)).ToList();
+        if (interval.CountFailedStarts(ReferenceEquals(figures, interval.Total) ? null : figures?.Name) is > 0 and var starts)
+        {
+            errors?.Add(("failed starts", starts));
+        }
+
+        return errors;
+    }
+
     private static void WriteScope(
         Utf8JsonWriter json, List<RunInterval> intervals, Func<RunInterval, IntervalFigures?> of, WorkStatistics exact,
         IEnumerable<ThresholdResult> limits)
@@ -103,7 +114,7 @@ internal static class PageData
 
         WriteExact(json, "exact", exact.Response);
         WriteExact(json, "exactActive", exact.Active);
-        WriteKinds(json, "errors", intervals, [.. all.Select(figures => figures?.Errors.Select(error => (error.Kind, error.Count)).ToList())]);
+        WriteKinds(json, "errors", intervals, [.. all.Zip(intervals, CountErrors)]);
         WriteKinds(json, "statuses", intervals, [.. all.Select(figures => figures is null ? null : CountResponses(figures.Http))]);
         WriteHeat(json, all);
     }

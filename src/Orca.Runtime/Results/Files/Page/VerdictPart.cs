@@ -33,7 +33,7 @@ internal static class VerdictPart
 
         if (sentence.Request is { } request)
         {
-            page.Add($"<pre>{request.Request} → {$"{request.Status}"}\n{request.Body}</pre>");
+            page.Add($"<pre>{request.Text}</pre>");
         }
 
         foreach (var reason in report.FurtherReasons)
@@ -72,12 +72,13 @@ internal static class VerdictPart
         page.Add($"<p class=\"meta\">");
         if (report.StartTime is { } start)
         {
-            var warmUp = report.WarmUp > TimeSpan.Zero ? $", of which {Figures.Clock(report.WarmUp)} warm-up" : "";
+            var warmUp = WorkText.SayWarmUp(report.WarmUp);
             var lost = report.Drones.Count(drone => drone.Lost);
             var whole = extras.IsLive ? Figures.Clock(extras.Duration) : "load";
+            var failed = report.Totals.Failed > 0 ? $", {Figures.Count(report.Totals.Failed)} failed" : "";
             var noun = report.Totals.Finished == 1 ? "iteration" : "iterations";
             page.Add($"<span><b>{Figures.Clock(report.RunTime)}</b> of {whole}{warmUp}</span>");
-            page.Add($"<span><b>{Figures.Count(report.Totals.Finished)}</b> {noun}, {Figures.Rate(report.Totals.Rate)}</span>");
+            page.Add($"<span><b>{Figures.Count(report.Totals.Finished)}</b> {noun}, {Figures.Rate(report.Totals.Rate)}{failed}</span>");
             foreach (var part in WorkText.ListUncounted(report.Totals))
             {
                 page.Add($"<span class=\"is-bad\">{part}</span>");
