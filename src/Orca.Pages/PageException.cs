@@ -11,8 +11,8 @@ public class PageException : Exception
     }
 
     /// <summary>Gets the calls of the test that led here. It leaves out those inside Orca, as the message has the cause.</summary>
-    public override string StackTrace =>
-        new StackTrace(new StackTrace(this, fNeedFileInfo: true).GetFrames().Where(IsOfTest)).ToString().TrimEnd();
+    public override string StackTrace => string.Join(Environment.NewLine, new StackTrace(this, fNeedFileInfo: true).GetFrames()
+        .Where(IsOfTest).Select(frame => new StackTrace(frame).ToString().Split(Environment.NewLine)[0]));
 
     private static bool IsOfTest(StackFrame frame) => frame.GetMethod()?.Module.Assembly.GetName().Name
         is not ("Orca.Pages" or "Orca.Abstractions" or "Orca.Runtime" or "Orca.Hosting" or "System.Private.CoreLib");
