@@ -38,6 +38,10 @@ public sealed class ReportInBrowserTests(Chromium shared) : IClassFixture<Chromi
         // Every chart has drawn something.
         Assert.Equal(8, await browser.EvaluateAsync<int>("document.querySelectorAll('.plot canvas').length"));
 
+        // A legend's swatch has the dashes of its line.
+        var planned = browser.Locator("figure:has(#chart-rate) .u-series:has-text('planned') .u-marker");
+        await Assertions.Expect(planned).ToHaveCSSAsync("border-top-style", "dotted");
+
         // Dragging across one chart zooms them all, and the figures follow.
         Assert.Equal("0s – 2m 00s", await browser.EvaluateAsync<string>("document.querySelector('#window b').textContent"));
         await browser.DragAsync("#chart-latency .u-over", (0.25f, 0.5f), (0.5f, 0.5f));

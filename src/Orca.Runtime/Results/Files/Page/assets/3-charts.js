@@ -206,7 +206,7 @@ const chart = (id, describe) => {
       cursor: { sync: { key: 'orca', setSeries: false, scales: ['x', null] }, drag: { x: true, y: false, dist: 4 }, points: { size: 6 }, focus: { prox: 24 } },
       focus: { alpha: 1 },
       legend: {
-        markers: { dash: (_, i) => borderOf(lines[i - 1]?.dash) },
+        markers: { dash: (u, i) => borderOf(u.series[i].dash) },
         show: lines.length > 0, mount: (_, legend) => figure.querySelector('header').append(legend),
       },
       hooks: {
