@@ -1,9 +1,11 @@
 using System.IO.Compression;
+using System.Text;
 using System.Text.Json.Nodes;
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Console;
+using Orca.Results.Files;
 using Orca.Results.Files.Page;
 using Orca.Tests.Execution;
 using Orca.Tests.Oracles;
@@ -57,6 +59,20 @@ public sealed class FailureOutputTests
         }
 
         Assert.StartsWith(expected, run.Finish(1).Sentence.Text);
+    }
+
+    [Fact]
+    public async Task Totals_OfThePageAndTheSummary_NameFailedIterationsAndTheWarmUp()
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("shop", 5, 1)));
+        run.Drones[0].Iterate(3).Iterate(2, error: "Refused");
+        var report = run.Finish(1) with { WarmUp = TimeSpan.FromSeconds(3) };
+        using var page = new MemoryStream();
+
+        await ReportPage.WriteAsync(report, page, TestContext.Current.CancellationToken);
+
+        Assert.Contains("<b>5</b> iterations, 5/s, 2 failed</span>", Encoding.UTF8.GetString(page.ToArray()));
+        Assert.Contains("The figures leave out 3s of warm-up.", SummaryFile.Write(report));
     }
 
     private static JsonNode ReadBlock(RunReport report, string scope)

@@ -35,6 +35,18 @@ public class JUnitFileTests
     }
 
     [Fact]
+    public async Task WriteAsync_RunNeverBegan_SkipsItsThresholds()
+    {
+        var limit = Thresholds.That("pay rate > 95/s", new(StatisticKind.Rate), ">", 95);
+        var never = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 1)) with { Thresholds = [limit] })
+            .Complete(0, ending => ending with { Started = false, Aborted = new("Only 1 of 3 drones joined.") });
+        var suite = (await WriteAsync(never)).Root!.Element("testsuite")!;
+
+        Assert.Equal((0, 1, 1), ((int)suite.Attribute("failures")!, (int)suite.Attribute("errors")!, (int)suite.Attribute("skipped")!));
+        Assert.Equal(["error", "skipped"], suite.Elements("testcase").Elements().Select(result => result.Name.LocalName));
+    }
+
+    [Fact]
     public async Task WriteAsync_ReadAsGitLabDoes_HasSentenceAndTimeOfRun()
     {
         var report = SampleReport.Make();

@@ -17,7 +17,8 @@ internal static class JUnitFile
         var seconds = report.RunTime.TotalSeconds.ToString("0.###", Plain);
         var hasFailed = report.Verdict != Verdict.Passed;
         var isError = report.Verdict is Verdict.Invalid or Verdict.Aborted;
-        var failures = report.Thresholds.Count(threshold => !threshold.Passed && !threshold.Undecided) + (hasFailed && !isError ? 1 : 0);
+        var judged = report.StartTime is null ? [] : report.Thresholds;
+        var failures = judged.Count(threshold => !threshold.Passed && !threshold.Undecided) + (hasFailed && !isError ? 1 : 0);
         await using var xml = XmlWriter.Create(target, new() { Indent = true, Async = true, Encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), NewLineChars = "\n" });
         await xml.WriteStartDocumentAsync();
         await StartAsync(xml, "testsuites");
@@ -31,7 +32,8 @@ internal static class JUnitFile
             ("hostname", Token(report.Drones.FirstOrDefault()?.Host ?? "localhost")),
             ("tests", (report.Thresholds.Length + 1).ToString(Plain)),
             ("failures", failures.ToString(Plain)),
-            ("errors", (report.Thresholds.Count(threshold => threshold.Undecided) + (isError ? 1 : 0)).ToString(Plain)),
+            ("errors", (judged.Count(threshold => threshold.Undecided) + (isError ? 1 : 0)).ToString(Plain)),
+            ("skipped", (report.Thresholds.Length - judged.Length).ToString(Plain)),
             ("time", seconds));
         await StartAsync(xml, "properties");
         foreach (var (name, value) in (IEnumerable<(string, string)>)
@@ -62,7 +64,11 @@ internal static class JUnitFile
         {
             // GitLab adds up the times of the cases.
             await StartAsync(xml, "testcase", ("name", Token(threshold.Text)), ("classname", $"{suite}.thresholds"), ("time", "0"));
-            if (!threshold.Passed)
+            if (judged.IsEmpty)
+            {
+                await xml.WriteElementStringAsync(null, "skipped", null, "");
+            }
+            else if (!threshold.Passed)
             {
                 await StartAsync(xml, threshold.Undecided ? "error" : "failure", ("message", Clean(threshold.Reason ?? "The threshold failed.")), ("type", "threshold"));
                 await xml.WriteStringAsync(Clean(Details(threshold)));
