@@ -9,7 +9,17 @@ internal sealed class CaseGenerator(int seed)
     private readonly Random _random = new(seed);
     private int _names;
 
-    public Case Draw()
+    public Case Draw() => seed % 50 == 0 ? DrawTooFewUsers() : DrawAny();
+
+    // Law 7 needs users who run out by thinking, on a healthy target. Chance alone draws that less than once in a thousand seeds.
+    private Case DrawTooFewUsers()
+    {
+        var rate = Any(10, 20);
+        Script shop = new("shop", [new RateStage(rate, rate, TimeSpan.FromSeconds(6))], [DrawGet(), Any(new Think(1, 1), new(1, 5))]);
+        return new([shop with { MaxUsers = 6 }], new() { Latency = Any(0.04, 0.07) }) { Seed = seed, Drones = Any(1, 2, 3) };
+    }
+
+    private Case DrawAny()
     {
         var length = Any(4, 6, 10);
         ImmutableArray<Script> scripts = Chance(0.15) ? [DrawScript("shop", length), DrawScript("admin", Any(2, length, length + 3))]
