@@ -389,6 +389,9 @@ static string WithoutTimes(string text)
     text = Regex.Replace(text, @" +at [\w.]+\(.*", "");
     text = Regex.Replace(text, @"\b\d\d:\d\d:\d\d\.\d+|\b\d+(,\d{3})*(\.\d+)?( ?(ms|µs|s|m)\b|/s)( \d\ds)?", "#");
 
+    // Whether the drones' first second is slow depends on the machine.
+    text = Regex.Replace(text, @"^ +· The p99 was # at first,[^·]*?a\s+few\s+seconds\.\n", "", RegexOptions.Multiline);
+
     // A late start gives this event a time, and moves the break in the line after it.
     text = Regex.Replace(text, @" +(# )?· The load starts", "    # · The load starts");
     text = Regex.Replace(text, @"from\s+that\s+time on", "from that time on");
