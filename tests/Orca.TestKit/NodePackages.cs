@@ -35,7 +35,8 @@ public static class NodePackages
         }
         catch (System.ComponentModel.Win32Exception e)
         {
-            return (-1, $"{program} could not start: {e.Message}");
+            Prerequisite.Missing($"{program} could not start: {e.Message}");
+            throw;
         }
 
         using (process)
