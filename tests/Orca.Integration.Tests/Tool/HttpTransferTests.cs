@@ -64,7 +64,9 @@ public sealed class HttpTransferTests : IDisposable
         Task NoteAsync(HttpContext context)
         {
             _seen.Enqueue($"{context.Request.Method} {context.Request.Protocol} {context.Connection.ClientCertificate?.Subject}");
-            return Task.CompletedTask;
+
+            // If the answer ends before the body arrives, Kestrel resets the stream, which curl 7 takes for an error.
+            return context.Request.Body.CopyToAsync(Stream.Null);
         }
     }
 
