@@ -1,6 +1,4 @@
-using System.IO.Compression;
 using System.Text;
-using System.Text.Json;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;
@@ -46,11 +44,11 @@ public class ActiveTimeOutputTests
     {
         var report = Thinking();
 
-        var block = Block(report with { Intervals = [_plain.Intervals[0], report.Intervals[1]] });
+        var block = ChartData.Read(report with { Intervals = [_plain.Intervals[0], report.Intervals[1]] });
 
         Assert.Equal([2000, 20], block.GetProperty("active").GetProperty("p99").EnumerateArray().Select(time => time.GetDouble()));
         Assert.Equal(_active.P99, block.GetProperty("exactActive").GetProperty("p99").GetDouble());
-        Assert.False(Block(_plain).TryGetProperty("active", out _));
+        Assert.False(ChartData.Read(_plain).TryGetProperty("active", out _));
     }
 
     [Fact]
@@ -123,14 +121,6 @@ public class ActiveTimeOutputTests
         using var stream = new MemoryStream();
         await ReportPage.WriteAsync(report, stream, TestContext.Current.CancellationToken);
         return Encoding.UTF8.GetString(stream.ToArray());
-    }
-
-    private static JsonElement Block(RunReport report)
-    {
-        var packed = Convert.FromBase64String(PageData.Blocks(report, id => id == "all").Single().Text);
-        using var gzip = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
-        using var json = JsonDocument.Parse(gzip);
-        return json.RootElement.Clone();
     }
 
     private EndpointStatistics Endpoint(string name, double rate) =>

@@ -1,6 +1,4 @@
-using System.IO.Compression;
 using System.Text;
-using System.Text.Json.Nodes;
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results;
@@ -26,13 +24,23 @@ public sealed class FailureOutputTests
         Assert.Equal($"Check row {row} of a feed, which a failed start took.", LogIn(row, drones).Sentence.Advice);
 
     [Fact]
+    public void Start_FailsLessOftenThanIterations_StillShowsInTheProgress()
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Closed("shop", 6, 2)));
+        run.Drones[0].Iterate(5, error: "Busy").Step(StepMeasurement.StartUser, 4, failed: 2);
+
+        Assert.Contains("! Starting a user failed 2 times.", new ConsoleProgress(new(false)).Interval(run.Report(1)[0]).Last());
+    }
+
+    [Fact]
     public void Start_IsRefusedAgainAndAgain_ShowsEachTimeInTheProgressAndTheChart()
     {
         var report = LogIn(refused: 2, drones: 1);
 
         Assert.Contains("! Starting a user failed 1 time.", new ConsoleProgress(new(false)).Interval(report.Intervals[2]).Last());
         Assert.Equal(_refusals, report.Intervals.Sum(interval => interval.CountFailedStarts()));
-        Assert.All(["all", "s0"], scope => Assert.Equal("failed starts", $"{ReadBlock(report, scope)["errors"]![0]!["kind"]}"));
+        Assert.All(["all", "s0"], scope =>
+            Assert.Equal("failed starts", ChartData.Read(report, scope).GetProperty("errors")[0].GetProperty("kind").GetString()));
     }
 
     [Theory]
@@ -73,13 +81,6 @@ public sealed class FailureOutputTests
 
         Assert.Contains("<b>5</b> iterations, 5/s, 2 failed</span>", Encoding.UTF8.GetString(page.ToArray()));
         Assert.Contains("The figures leave out 3s of warm-up.", SummaryFile.Write(report));
-    }
-
-    private static JsonNode ReadBlock(RunReport report, string scope)
-    {
-        var packed = Convert.FromBase64String(PageData.Blocks(report, id => id == scope).Single().Text);
-        using var json = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
-        return JsonNode.Parse(json)!;
     }
 
     private RunReport LogIn(int refused, int drones)

@@ -71,7 +71,7 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
                 + $"{Figures.Rate(Math.Round(sent, 1))} sent, {Figures.Rate(Math.Round(received, 1))} received");
         }
 
-        if (interval.CountFailedStarts() is var starts && starts > total.Failed)
+        if (interval.CountFailedStarts() is > 0 and var starts)
         {
             yield return ink.Doubtful($"{"",8} ! Starting a user failed {Figures.Count(starts, "time")}.");
         }
