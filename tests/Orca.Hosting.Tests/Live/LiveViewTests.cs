@@ -71,6 +71,20 @@ public class LiveViewTests
     }
 
     [Fact]
+    public void Lay_MoreStepsThanFit_ShowsTheFailingAndTheSlowest()
+    {
+        var run = RunOf(drones: 1);
+        var state = new LiveState(new FakeTimeProvider(run.Started.StartTime));
+        state.Begin(run.Started);
+        run.Drones[0].Iterate(9).Step("refused", 9, 1, failed: 2).Step("middling", 9, 50).Step("slowest", 9, 90);
+        state.Add(run.Report(1)[0]);
+
+        var text = string.Join('\n', LiveFrame.Layout(state.View()!, 80, 24).Select(line => line.Plain));
+
+        Assert.Equal(["refused", "slowest"], ((string[])["refused", "middling", "slowest"]).Where(text.Contains));
+    }
+
+    [Fact]
     public void Lay_DroneThatDoesNotReport_ShowsItAsSilentAndHowOldTheFiguresAre()
     {
         var view = ViewOf(drones: 3) with { Lost = [] };
