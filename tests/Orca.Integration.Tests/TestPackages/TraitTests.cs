@@ -33,7 +33,8 @@ public sealed class TraitTests : IAsyncDisposable
     [InlineData("AccessViolation", "exit code")]
     public async Task Run_TestThatEndsItsProcess_CostsTheRunAndTheReportTellsHow(string trait, string words)
     {
-        var result = await RunAsync(new Trait(trait));
+        // The crash must come during the load, also on a busy machine. After it, there is nothing left to abort.
+        var result = await RunAsync(new Trait(trait), load: "1m");
 
         Assert.Equal(ExitCode.Aborted, result.ExitCode);
         var lost = result.Report!.Events.Where(happened => happened.Kind == RunEventKind.DroneLost).ToList();
@@ -47,7 +48,7 @@ public sealed class TraitTests : IAsyncDisposable
     [Fact]
     public async Task Run_OutOfMemory_FailsIterationsOrCostsTheRun()
     {
-        var result = await RunAsync(new Trait("OutOfMemory"));
+        var result = await RunAsync(new Trait("OutOfMemory"), load: "1m");
 
         if (result.Report!.Events.Any(happened => happened.Kind == RunEventKind.DroneLost))
         {
@@ -207,10 +208,10 @@ public sealed class TraitTests : IAsyncDisposable
 
     private static string CheckOf(RunResult result) => Assert.Single(result.Report!.Scenarios[0].Measured.Checks).Name;
 
-    private async Task<RunResult> RunAsync(Trait trait, int setUpSeconds = 60)
+    private async Task<RunResult> RunAsync(Trait trait, int setUpSeconds = 60, string load = "500ms")
     {
         await trait.AddToAsync(_shop);
-        return await _swarm.RunAsync(Plan(trait.Id, setUpSeconds));
+        return await _swarm.RunAsync(Plan(trait.Id, setUpSeconds, load));
     }
 
     private async Task RefusedAsync(Trait trait, string words)
@@ -226,11 +227,11 @@ public sealed class TraitTests : IAsyncDisposable
         Assert.Equal(2, result.Report!.Drones.Count(drone => drone.Finished));
     }
 
-    private static string Plan(string package, int setUpSeconds = 60) => $$"""
+    private static string Plan(string package, int setUpSeconds = 60, string load = "500ms") => $$"""
         {
           "package": "{{package}}@1.0.0",
           "quorum": 2, "setUpTimeout": "{{setUpSeconds}}s",
-          "scenarios": { "go": { "test": "sample", "maxUsers": 20, "load": [ { "rate": 20, "for": "500ms" } ] } },
+          "scenarios": { "go": { "test": "sample", "maxUsers": 20, "load": [ { "rate": 20, "for": "{{load}}" } ] } },
           "limits": { "lateness": "30s", "notStarted": 1, "delivered": 0 }, "grace": "1s", "seed": 42
         }
         """;
