@@ -9,6 +9,8 @@ public sealed class SwarmFaultVerdictTests
 {
     private const string NoRow = nameof(DataFeedExhaustedException);
 
+    public static MatrixTheoryData<string, string> ShortRuns => new(["open", "closed", "fixed"], ["never", "warming up", "waiting"]);
+
     [Theory]
     [InlineData(100, InvalidCause.Medium, "Redis was away for drone d2 from 1s to 5s, so 100 of 2,000 arrivals (5%) of 'pay' were not started.")]
     [InlineData(500, InvalidCause.Generator, "The drones didn't keep up")]
@@ -81,6 +83,35 @@ public sealed class SwarmFaultVerdictTests
         var report = run.Finish(20);
 
         Assert.Equal((Verdict.Invalid, "Orca lost drone d2, and the other drones ran out of unique rows: starting a user of 'chat' failed 50 times."), (report.Verdict, report.Sentence.Text));
+    }
+
+    [Theory]
+    [MemberData(nameof(ShortRuns))]
+    public void Judge_DroneIsLostBeforeAnIterationIsMeasured_BlamesTheLoss(string load, string lastSeen)
+    {
+        var scenario = load switch
+        {
+            "open" => FakeRun.Open("pay", 2, 3),
+            "closed" => FakeRun.Closed("pay", 2, 3),
+            _ => FakeRun.Fixed("pay", 4, 3),
+        };
+        var run = new FakeRun(FakeRun.Plan(scenario) with
+        {
+            WarmUp = TimeSpan.FromSeconds(lastSeen == "warming up" ? 1 : 0),
+            Thresholds = [Thresholds.That("pay p95 < 1s", Thresholds.Percentile(95), "<", 1000)],
+        });
+        if (lastSeen != "never")
+        {
+            run.Drones[0].Iterate(lastSeen == "warming up" ? 2 : 0, warmUp: true)[0].Started += lastSeen == "waiting" ? 2 : 0;
+            run.Report(1);
+        }
+
+        run.Ledger.Note(new(RunEventKind.DroneLost, run.Started.StartTime, "d1 is lost.") { Drone = "d1" });
+
+        var report = run.Complete(3);
+
+        Assert.All(report.Reasons, reason => Assert.Equal((Verdict.Invalid, "drone-lost"), (reason.Verdict, reason.Because)));
+        Assert.StartsWith("Orca lost drone d1, ", report.Sentence.Text, StringComparison.Ordinal);
     }
 
     private static RunReport RunOutOfRows(bool isLost, int refused, params Threshold[] thresholds)

@@ -33,7 +33,7 @@ internal sealed class Blame(RunOutcome run)
     private SwarmFault? FindFault(RunFinding finding) => finding switch
     {
         Shortfall or Undelivered when _outages.Explain(run.IndexOf(finding.Scenario!)) => Outage,
-        Shortfall when _delays.LostDrone => Lost,
+        Shortfall or NothingMeasured when _delays.LostDrone => Lost,
         Shortfall when WereLate(run.IndexOf(finding.Scenario!)) => Late,
         Undelivered load => _delays.LostDrone && !load.WasMostlyMissed ? Lost : Late,
         LostRows => Lost,

@@ -41,7 +41,7 @@ internal sealed class LoadRules(RunOutcome run, int scenario)
             : new NothingMeasured(HasWarmUp: false)
             {
                 Advice = new("lengthen-load", "Make the load longer, or use fewer users on each drone."),
-                Cause = run.Judged.Delays.LostDrone ? InvalidCause.DroneLost : InvalidCause.Generator,
+                Cause = InvalidCause.Generator,
             };
     }
 
@@ -280,6 +280,8 @@ internal sealed record NothingMeasured(bool HasWarmUp) : RunFinding("nothing-mea
 {
     public override string Describe() =>
         $"Nothing was measured: {(HasWarmUp ? "all iterations began during the warm-up" : "no iteration was started")}.";
+
+    public override (string Text, string? Effect) Word() => Because?.MayExplain("nothing was measured.") ?? base.Word();
 
     public override bool YieldsTo(RunFinding earlier) => earlier.IsReason;
 }

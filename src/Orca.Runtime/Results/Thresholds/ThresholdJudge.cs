@@ -27,8 +27,9 @@ internal static class ThresholdJudge
         };
         if (reading.Value is not { } value)
         {
-            var nothingStarted = work.FindScenario(threshold.Scenario) is { Started: 0 } && work.Undelivered(threshold.Scenario) > 0;
-            return result with { Reason = reading.Why, Unit = reading.Unit.Length > 0 ? reading.Unit : GetUnit(threshold), Undecided = nothingStarted };
+            var isBySwarm = work.FindScenario(threshold.Scenario) is { Finished: 0 } scenario
+                && (work.Delays.LostDrone || (scenario.Started == 0 && work.Undelivered(threshold.Scenario) > 0));
+            return result with { Reason = reading.Why, Unit = reading.Unit.Length > 0 ? reading.Unit : GetUnit(threshold), Undecided = isBySwarm };
         }
 
         result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
