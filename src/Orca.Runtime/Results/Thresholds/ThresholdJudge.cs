@@ -29,7 +29,8 @@ internal static class ThresholdJudge
         {
             var isBySwarm = work.FindScenario(threshold.Scenario) is { Finished: 0 } scenario
                 && (work.Delays.LostDrone || (scenario.Started == 0 && work.Undelivered(threshold.Scenario) > 0));
-            return result with { Reason = reading.Why, Unit = reading.Unit.Length > 0 ? reading.Unit : GetUnit(threshold), Undecided = isBySwarm };
+            var unit = reading.Unit.Length > 0 ? reading.Unit : GetUnit(threshold);
+            return result with { Reason = reading.Why, Unit = unit, Undecided = isBySwarm };
         }
 
         result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
