@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.3.0
+#:sdk Orca.Sdk@2.4.0
 #:package Humanizer.Core@2.14.1
 #:project Acme.Client
 // For .ci/drones: each request shows the target that the package, the project, and the data have arrived.
