@@ -120,7 +120,7 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
             return $"{Figures.Percent((double)totals.Ok / totals.Finished)} of the iterations pass at {rate}, with a p99 of {p99} so far.";
         }
 
-        var value = Figures.InUnit(closest.Value!.Value, closest.Unit);
+        var value = Figures.Value(closest);
         return Report.Thresholds.Length == 1 ? $"The threshold '{closest.Text}' holds at {rate}, with {value}." : $"No threshold is broken at {rate}. The closest is '{closest.Text}', with {value}.";
     }
 }

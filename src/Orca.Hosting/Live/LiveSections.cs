@@ -49,7 +49,10 @@ internal static class LiveSections
         var table = Table.Of("Thresholds", rows.OrderBy(row => row.Result?.Passed ?? true),
         [
             new(Column.Fit(title, text), row => new(Column.Fit(row.Text, text), GetTone(row.Result) == Tone.Bad ? Tone.Bad : Tone.Plain)),
-            new("now", row => Cell.InUnit(row.Result?.Value, row.Result?.Unit ?? "")) { Width = ValueWidth },
+            new("now", row => row.Result is { } result ? Cell.Figure(Figures.Value(result), result.Value) : Cell.InUnit(null, ""))
+            {
+                Width = ValueWidth,
+            },
             new("to spare", row => width >= 46 ? GetMargin(row.Result) : null, Priority.Low) { Width = MarginWidth },
         ],
         row => new() { Mark = GetTone(row.Result) });

@@ -44,6 +44,41 @@ public class FiguresTests
     public void Rate_AnySize_IsReadable(double rate, string text) => Assert.Equal(text, Figures.Rate(rate));
 
     [Theory]
+    [InlineData(100.0 / 999, 0.1, "%", "0.1001%", "0.1%")]
+    [InlineData(0.1, 0.1, "%", "0.1%", "0.1%")]
+    [InlineData(0.005, 0.001, "%", "0.005%", "0.001%")]
+    [InlineData(2, 0.001, "%", "2%", "0.001%")]
+    [InlineData(99.9951, 99.999, "%", "99.995%", "99.999%")]
+    [InlineData(300.2, 300, "ms", "300.2 ms", "300 ms")]
+    [InlineData(999.7, 1_000, "ms", "999.7 ms", "1 s")]
+    [InlineData(1_234.9, 1_234, "ms", "1.235 s", "1.234 s")]
+    [InlineData(2_000, 1_234, "ms", "2 s", "1.234 s")]
+    [InlineData(120_300, 120_000, "ms", "120.3 s", "2m 00s")]
+    [InlineData(149.97, 150, "/s", "149.97/s", "150/s")]
+    [InlineData(20.000000000000004, 20, "/s", "20/s", "20/s")]
+    [InlineData(1_234_567, 1_234_567, "", "1,234,567", "1,234,567")]
+    [InlineData(0, 0, "%", "0%", "0%")]
+    public void Beside_ValueNearItsLimit_ShowsTheDifference(double value, double limit, string unit, string valueText, string limitText) =>
+        Assert.Equal((valueText, limitText), Figures.Beside(value, limit, unit));
+
+    [Fact]
+    public void Beside_AnyTwoValues_KeepsTheirOrder()
+    {
+        var random = new Random(20);
+        for (var i = 0; i < 5_000; i++)
+        {
+            var limit = random.Next(1, 10_000) * Math.Pow(10, random.Next(-5, 3));
+            var value = limit * (1 + ((random.NextDouble() + 0.01) * Math.Pow(10, -random.Next(1, 9)) * (i % 2 == 0 ? 1 : -1)));
+
+            var shown = Figures.Beside(value, limit, "");
+
+            Assert.True(Read(shown.Value).CompareTo(Read(shown.Limit)) == value.CompareTo(limit), $"{value} and {limit} became {shown}.");
+        }
+
+        static double Read(string text) => double.Parse(text, System.Globalization.CultureInfo.InvariantCulture);
+    }
+
+    [Theory]
     [InlineData(512, "512 B")]
     [InlineData(1536, "1.5 KiB")]
     [InlineData(104_857_600, "100 MiB")]

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 
 namespace Orca.Tests.Results;
 
@@ -21,4 +23,7 @@ internal static class Thresholds
     }
 
     public static Statistic Percentile(double percentile) => new(StatisticKind.Percentile) { Percentile = percentile };
+
+    public static ImmutableArray<Threshold> Parse(params string[] texts) =>
+        [.. texts.Select(text => ThresholdText.Parse(text).TryGet(out var read, out _) ? read : throw new ArgumentException(text))];
 }

@@ -89,9 +89,9 @@ internal static class JUnitFile
 
     private static string Details(ThresholdResult threshold)
     {
-        var value = threshold.Value is { } known ? Figures.InUnit(known, threshold.Unit) : "nothing";
+        var value = threshold.Value is null ? "nothing" : Figures.Value(threshold);
         var first = threshold.FirstFailedAt is { } at ? $" It first failed {Figures.Clock(at)} into the run." : "";
-        return $"{threshold.Text}: measured {value}, limit {Figures.InUnit(threshold.Limit, threshold.Unit)}. {threshold.Reason}{first}";
+        return $"{threshold.Text}: measured {value}, limit {Figures.Limit(threshold)}. {threshold.Reason}{first}";
     }
 
     private static string VerdictText(Verdict verdict) => verdict.ToString().ToLowerInvariant();

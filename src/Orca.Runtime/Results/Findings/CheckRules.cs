@@ -20,8 +20,8 @@ internal static class CheckRules
             .ToList();
         if (failed.MaxBy(check => check.Failed) is { } worst)
         {
-            var advice = new Advice("limit-checks", $"To fail such a run, add the threshold '{worst.Scenario} checks > 99%'.");
-            yield return worst with { Others = failed.Count - 1, Advice = run.Plan.IsOnce ? null : advice };
+            var advice = SuggestedThreshold.ToFail(run, worst.Scenario!, "checks");
+            yield return worst with { Others = failed.Count - 1, Advice = advice is null ? null : new("limit-checks", advice) };
         }
     }
 }

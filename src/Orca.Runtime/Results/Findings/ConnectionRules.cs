@@ -12,17 +12,38 @@ internal static class ConnectionRules
     private const double NotableShare = 0.1;
 
     /// <summary>If many connections were lost, they come first, because the rest follows from them.</summary>
-    public static IEnumerable<RunFinding> ConnectionsShouldLast(RunOutcome run)
-    {
-        var (index, work) = run.Totals.Measured.Index().MaxBy(scenario => scenario.Item.Listening?.LostAt.Count ?? 0);
-        if (work.Listening is not { LostAt.Count: > 0 } users)
-        {
-            yield break;
-        }
+    public static IEnumerable<RunFinding> ConnectionsShouldLast(RunOutcome run) =>
+        from scenario in run.Totals.Measured.Index()
+        let users = scenario.Item.Listening
+        where users is { LostAt.Count: > 0 }
+        orderby users.LostAt.Count descending
+        select Weigh(run, scenario.Index, users);
 
-        var lost = new LostConnections(users) { Scenario = run.Plan.Scenarios[index].Name, Mention = Mention.Aside };
-        var areFew = users.LostAt.Count < NotableShare * StreamMeasurement.Sum(null, work, run.Totals.WarmUp[index])?.Opened;
-        yield return areFew ? lost : lost with
+    /// <summary>As with failed requests, a run that passes still names them.</summary>
+    public static IEnumerable<RunFinding> StreamsShouldSucceed(RunOutcome run) =>
+        from scenario in run.Plan.Scenarios.Index()
+        let name = scenario.Item.Name
+        let work = run.Totals.Measured[scenario.Index]
+        let streams = StreamMeasurement.Sum(null, work)
+        where streams is { Failed: > 0 } && !AreLimited(run, name, work)
+        orderby streams.Failed descending
+        let advice = SuggestedThreshold.ToFail(run, name, "streams.errors")
+        select new FailedStreams(streams.Failed, streams.Duration.Count)
+        {
+            Scenario = name,
+            Subject = ErrorStatistics.Create(streams.Errors)[0].Kind,
+            Advice = advice is null ? null : new("limit-stream-errors", advice),
+
+            // A request with an HTTP error status never became a stream.
+            AreFailedRequests = work.Requests.Sum(http => http.Failed - http.CountErrors(kind => kind is [>= '0' and <= '9', ..]))
+                >= streams.Failed,
+        };
+
+    private static LostConnections Weigh(RunOutcome run, int scenario, ListenerMeasurement users)
+    {
+        var lost = new LostConnections(users) { Scenario = run.Plan.Scenarios[scenario].Name, Mention = Mention.Aside };
+        var opened = StreamMeasurement.Sum(null, run.Totals.Measured[scenario], run.Totals.WarmUp[scenario])?.Opened;
+        return users.LostAt.Count < NotableShare * opened ? lost : lost with
         {
             Severity = Severity.Warning,
             Mention = Mention.Lead,
@@ -32,23 +53,12 @@ internal static class ConnectionRules
         };
     }
 
-    /// <summary>As with failed requests, a run that passes still names them.</summary>
-    public static IEnumerable<RunFinding> StreamsShouldSucceed(RunOutcome run)
+    // A threshold on the streams of one name says nothing about the others.
+    private static bool AreLimited(RunOutcome run, string scenario, ScenarioMeasurement work)
     {
-        var (name, streams) = run.Plan.Scenarios
-            .Select((scenario, i) => (scenario.Name, Streams: StreamMeasurement.Sum(null, run.Totals.Measured[i])))
-            .MaxBy(scenario => scenario.Streams?.Failed ?? 0);
-        var isLimited = run.Plan.Thresholds.Any(threshold => threshold.IsAbout(name) && threshold.Statistic.Of == StreamFigure.Errors);
-        if (streams is { Failed: > 0 } && !isLimited)
-        {
-            var advice = new Advice("limit-stream-errors", $"To fail such a run, add the threshold '{name} streams.errors < 1%'.");
-            yield return new FailedStreams(streams.Failed, streams.Duration.Count)
-            {
-                Scenario = name,
-                Subject = ErrorStatistics.Create(streams.Errors)[0].Kind,
-                Advice = run.Plan.IsOnce ? null : advice,
-            };
-        }
+        var names = run.Plan.Thresholds.Where(threshold => threshold.IsAbout(scenario) && threshold.Statistic.Of == StreamFigure.Errors)
+            .Select(threshold => threshold.Step).ToHashSet();
+        return names.Sum(name => StreamMeasurement.Sum(name, work)?.Failed) >= StreamMeasurement.Sum(null, work)?.Failed;
     }
 }
 
@@ -72,9 +82,17 @@ internal sealed record LostConnections(ListenerMeasurement Users) : RunFinding("
 
 internal sealed record FailedStreams(long Failed, long Ended) : RunFinding("streams-failed", Severity.Warning)
 {
+    /// <summary>Gets whether they can all be among the failed requests of their scenario.</summary>
+    public bool AreFailedRequests { get; init; }
+
     public override (string, double?)[] Values => [("failed", Failed), ("streams", Ended)];
 
     public override string Describe() => $"{Figures.Count(Failed)} of {Figures.Count(Ended, "stream")} of '{Scenario}' failed: {Subject}.";
 
-    public override bool YieldsTo(RunFinding earlier) => earlier is LostConnections or FailedRequests { Severity: Severity.Warning };
+    public override bool YieldsTo(RunFinding earlier) => earlier switch
+    {
+        LostConnections lost => lost.Scenario == Scenario && (lost.Severity == Severity.Warning || lost.Users.LostAt.Count >= Failed),
+        FailedRequests { Severity: Severity.Warning } => AreFailedRequests,
+        _ => false,
+    };
 }

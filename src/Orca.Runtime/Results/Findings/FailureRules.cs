@@ -54,9 +54,8 @@ internal static class FailureRules
             yield break;
         }
 
-        // --once leaves the test's thresholds out, so the test may have this one.
         var unlimited = run.Failed.Find(failed => failed.Work.Requests.Sum(http => http.Failed) > failed.AllowedRequests)?.Name;
-        var add = unlimited is null || run.Plan.IsOnce ? null : $"To fail such a run, add the threshold '{unlimited} http.errors < 1%'.";
+        var add = unlimited is null ? null : SuggestedThreshold.ToFail(run, unlimited, "http.errors");
         yield return finding with
         {
             Severity = unlimited is null ? Severity.Note : Severity.Warning,
@@ -67,10 +66,12 @@ internal static class FailureRules
 
     public static IEnumerable<RunFinding> ExplainDefaultLimit(RunOutcome run)
     {
-        if (run.Failed.Exists(work => IsJustOver(work, run.Judged.Delays.CountWithoutRows(work.Work.Errors))))
+        var examples = run.Failed.Where(work => IsJustOver(work, run.Judged.Delays.CountWithoutRows(work.Work.Errors)))
+            .Select(work => $"'{work.Name} errors < {(work.Iterations.Share < 0.05 ? 5 : 10)}%'").ToList();
+        if (examples.Count > 0)
         {
             var text = $"By default, {Figures.Percent(FailedWork.DefaultLimit)} of the iterations may fail. "
-                + $"To change this, add a threshold such as '{run.Plan.Scenarios[0].Name} errors < 5%'.";
+                + $"To change this, add {(examples.Count == 1 ? "a threshold" : "thresholds")} such as {List(examples)}.";
             yield return new PlainFinding("default-error-limit", Severity.Note, text);
         }
 

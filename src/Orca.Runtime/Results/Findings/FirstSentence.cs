@@ -42,7 +42,7 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
     {
         var (summary, advice) = SummarizeListeners() ?? Summarize();
         var told = findings.Where(one => one.Severity == Severity.Warning || one.Mention == Mention.OtherRequests)
-            .DistinctBy(one => one.Code).ToList();
+            .DistinctBy(one => (one.Code, one is FailedStreams or LostConnections ? one.Scenario : null)).ToList();
         var asides = DescribeAsides(findings.Where(finding => finding.Severity == Severity.Note));
         if (told is not [var first, .. var others])
         {
@@ -113,7 +113,7 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
 
         var channel = run.Judged.Swarm.Deliveries.Where(named => named.Value.Delay.Count > 0).Select(named => named.Key)
             .Min(StringComparer.Ordinal);
-        return (text, SuggestThreshold(channel is null ? "gap.max < 5s" : $"delivery.{channel}.p99 < 100ms"));
+        return (text, channel is null ? SuggestThreshold("gap.max", 5_000) : SuggestThreshold($"delivery.{channel}.p99", 100));
     }
 
     private (string Text, Advice? Advice) Summarize()
@@ -121,7 +121,7 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
         var (work, rate) = (run.Judged.Swarm, Rate(run.Judged.GetRate(JudgedWork.SwarmName)));
         if (_thresholds.Where(result => result is { Margin: not null, Value: not null }).MinBy(result => result.Margin) is { } closest)
         {
-            var value = Figures.InUnit(closest.Value!.Value, closest.Unit);
+            var value = Figures.Value(closest);
             var margin = closest.Margin == 1 ? "" : $" The closest was '{closest.Text}', with {value}.";
             return _thresholds.Length == 1
                 ? ($"The threshold '{closest.Text}' held at {rate}, with {value}.", null)
@@ -131,11 +131,13 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
         var (passed, p99) = (work.ResponseOk.Count, TimeStatistics.Milliseconds(work.Active().ValueAt(99)));
         var (statistic, without) = work.Thinking is null ? ("p99", "") : ("active.p99", " without think time");
         var share = passed == work.Finished ? $"All {Figures.Count(passed)}" : $"{Figures.Count(passed)} of {Figures.Count(work.Finished)}";
+        var measured = run.Plan.Scenarios.Where((_, i) => run.Totals.Measured[i].Finished > 0).FirstOrDefault() ?? run.Plan.Scenarios[0];
         return ($"{share} iterations passed at {rate}, with a p99 of {Figures.Time(p99)}{without}.",
-            SuggestThreshold($"{run.Plan.Scenarios[0].Name} {statistic} < {Math.Ceiling(p99 / 10) * 20:0}ms"));
+            SuggestThreshold($"{measured.Name} {statistic}", 20));
     }
 
-    private Advice? SuggestThreshold(string example) => _thresholds.IsEmpty && !run.Plan.IsOnce
-        ? new("add-time-threshold", $"To fail a run that is too slow, add a threshold such as '{example}'.")
-        : null;
+    private Advice? SuggestThreshold(string subject, int leastMilliseconds) =>
+        _thresholds.IsEmpty && !run.Plan.IsOnce && SuggestedThreshold.WithRoom(run, subject, leastMilliseconds) is { } example
+            ? new("add-time-threshold", $"To fail a run that is too slow, add a threshold such as '{example}'.")
+            : null;
 }

@@ -56,7 +56,7 @@ internal static class ThresholdAdvice
             : (double?)null;
         if (active < result.Limit)
         {
-            var text = $"That includes think time: without it, it was {Figures.Time(active)}.";
+            var text = $"That includes think time: without it, it was {Figures.Value(result with { Value = active })}.";
             return new("use-active-time", $"{text} To judge only the target, write active.{name}.") { Statistic = quoted };
         }
 

@@ -55,7 +55,7 @@ internal sealed record BrokenThreshold(Threshold Planned, ThresholdResult Result
     {
         { Value: null } => Result.Reason!,
         { Unknown: true } => $"{Result.Subject} {Result.Predicate}",
-        _ => $"{Result.Subject} {Result.Predicate} It must be {Name(Planned.Operator)}{Figures.InUnit(Result.Limit, Result.Unit)}.",
+        _ => $"{Result.Subject} {Result.Predicate} It must be {Name(Planned.Operator)}{Figures.Limit(Result)}.",
     };
 
     private static string Name(string comparison) => comparison switch

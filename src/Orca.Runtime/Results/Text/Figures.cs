@@ -5,6 +5,11 @@ namespace Orca.Results.Text;
 /// <summary>Formats values for people: three significant digits, a suitable unit, and no culture.</summary>
 internal static class Figures
 {
+    private const int LimitDigits = 6;
+
+    /// <summary>The number of significant digits from which on a difference is an error of floating-point arithmetic.</summary>
+    private const int MostDigits = 14;
+
     private static readonly CultureInfo Plain = CultureInfo.InvariantCulture;
 
     /// <summary>A time from milliseconds: <c>640 ns</c>, <c>45.2 µs</c>, <c>312 ms</c>, <c>1.25 s</c>, <c>2m 05s</c>.</summary>
@@ -90,12 +95,62 @@ internal static class Figures
         _ => Number(value) + unit,
     };
 
+    /// <summary>A value and its limit, with as many digits as it takes to tell them apart: <c>0.1001%</c> and <c>0.1%</c>.</summary>
+    public static (string Value, string Limit) Beside(double value, double limit, string unit)
+    {
+        var usual = InUnit(value, unit);
+        if (usual != InUnit(limit, unit))
+        {
+            return (usual, Precise(limit, unit, LimitDigits));
+        }
+
+        var digits = 4;
+        while (digits < MostDigits && Round(value, digits) == Round(limit, digits))
+        {
+            digits++;
+        }
+
+        digits = digits == MostDigits ? LimitDigits : digits;
+        return (Precise(value, unit, digits), Precise(limit, unit, Math.Max(digits, LimitDigits)));
+    }
+
+    /// <summary>The value of a threshold, which looks like its limit only if it is the same.</summary>
+    public static string Value(ThresholdResult threshold) =>
+        threshold.Value is { } value ? Beside(value, threshold.Limit, threshold.Unit).Value : "–";
+
+    public static string Limit(ThresholdResult threshold) =>
+        Beside(threshold.Value ?? threshold.Limit, threshold.Limit, threshold.Unit).Limit;
+
     /// <summary>Windows of run time: <c>3s–5s, 8s–9s and 4 more</c>.</summary>
     public static string Windows(IReadOnlyList<RunWindow> windows, int most = 3)
     {
         var shown = string.Join(", ", windows.Take(most).Select(window => $"{Clock(window.From)}–{Clock(window.To)}"));
         return windows.Count > most ? $"{shown} and {windows.Count - most} more" : shown;
     }
+
+    private static string Precise(double value, string unit, int digits)
+    {
+        var size = Math.Abs(Round(value, digits));
+        if (size is < 1e-9 or >= 1e15 || (unit == "ms" && size >= 120_000 && value % 1_000 == 0))
+        {
+            return InUnit(value, unit);
+        }
+
+        var (scale, name) = (unit, size) switch
+        {
+            (not "ms", _) => (1, unit),
+            (_, < 0.001) => (1e6, " ns"),
+            (_, < 1) => (1e3, " µs"),
+            (_, < 1_000) => (1, " ms"),
+            _ => (1e-3, " s"),
+        };
+
+        // The digits before the point are never rounded.
+        var shown = Round(value * scale, Math.Max(digits, (int)Math.Log10(size * scale) + 1));
+        return shown.ToString("#,0.######################", Plain) + name;
+    }
+
+    private static double Round(double value, int digits) => double.Parse(value.ToString($"e{digits - 1}", Plain), Plain);
 
     private static string Digits(double value) => Math.Abs(value) switch
     {

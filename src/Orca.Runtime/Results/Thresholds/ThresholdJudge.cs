@@ -15,7 +15,9 @@ internal static class ThresholdJudge
     public static ThresholdResult Judge(Threshold threshold, JudgedWork work)
     {
         var reading = ThresholdEvaluator.Read(threshold, work);
-        var limit = threshold.InPercent ? threshold.Value * 100 : threshold.Value;
+
+        // As doubles, 0.07 * 100 is more than 7.
+        var limit = threshold.InPercent ? (double)((decimal)threshold.Value * 100) : threshold.Value;
         var result = new ThresholdResult
         {
             Text = threshold.Text,
@@ -36,7 +38,7 @@ internal static class ThresholdJudge
         result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
         if (StreamThresholds.FindDoubt(threshold, value, Holds(threshold.Operator, value, limit), work) is var (doubt, advice))
         {
-            return result.Saying($"was {Figures.InUnit(value, reading.Unit)}, but {doubt}.") with { Undecided = true, Advice = advice };
+            return result.Saying($"was {Figures.Value(result)}, but {doubt}.") with { Undecided = true, Advice = advice };
         }
 
         // A stream that is cut off has recorded its messages and its silence.
@@ -50,8 +52,9 @@ internal static class ThresholdJudge
             var set = work.FindScenario(threshold.Scenario)!;
             var isByThinking = kind == Counted.Iterations && Holds(threshold.Operator, value, limit) && set.InterruptedThinking > 0
                 && !IsUnknown(percentile, unknown - ((double)set.InterruptedThinking / (set.Started + set.Dropped + set.Missed)));
-            var gap = $"{Figures.Percent(unknown)} of the work was dropped, missed, interrupted, or lost";
-            return result.Saying($"is unknown: {gap}, so no percentile above {Figures.Number(100 * (1 - unknown))} is known.") with
+            var gap = $"{Figures.Beside(100 * unknown, 100 - percentile, "%").Value} of the work was dropped, missed, interrupted, or lost";
+            var highest = Figures.Beside(100 * (1 - unknown), percentile, "").Value;
+            return result.Saying($"is unknown: {gap}, so no percentile above {highest} is known.") with
             {
                 Unknown = true,
                 Advice = isByThinking ? RaiseGrace : null,
@@ -64,7 +67,7 @@ internal static class ThresholdJudge
             return result with { Passed = true };
         }
 
-        var was = $"was {Figures.InUnit(value, reading.Unit)}{(reading.Few ? ", based on few samples" : "")}";
+        var was = $"was {Figures.Value(result)}{(reading.Few ? ", based on few samples" : "")}";
         return WhyUndecided(threshold, value, limit, work) is { } why
             ? result.Saying($"{was}, but {why}.") with { Undecided = true }
             : result.Saying($"{was}.");
@@ -96,7 +99,7 @@ internal static class ThresholdJudge
         if (!threshold.InPercent && IsAmount(statistic) && threshold.Operator is ">" or ">=" && work.Undelivered(threshold.Scenario) + work.Delays.CountWithoutRows(set.Errors) is > 0 and var undelivered)
         {
             var whole = value * (1 + (undelivered / Math.Max(1, set.Started)));
-            return Holds(threshold.Operator, whole, limit) ? $"the drones didn't deliver the whole load. Otherwise, it could have been {Figures.InUnit(whole, GetUnit(threshold))}" : null;
+            return Holds(threshold.Operator, whole, limit) ? $"the drones didn't deliver the whole load. Otherwise, it could have been {Figures.Beside(whole, limit, GetUnit(threshold)).Value}" : null;
         }
 
         return null;

@@ -29,7 +29,7 @@ internal static class RunTables
         var table = Table.Of("Thresholds", report.Thresholds.OrderBy(threshold => threshold.Passed),
         [
             new("thresholds", threshold => threshold.Text) { Width = 52 },
-            new("value", threshold => Cell.InUnit(threshold.Value, threshold.Unit)) { Width = 9 },
+            new("value", threshold => Cell.Figure(Figures.Value(threshold), threshold.Value)) { Width = 9 },
             new("to spare", threshold => Cell.Share(threshold.Passed ? threshold.Margin : null), Priority.Low),
             new("note", threshold => Explain(threshold) is [_, ..] note ? new(note, Tone.Faint) : null, Priority.High),
         ],

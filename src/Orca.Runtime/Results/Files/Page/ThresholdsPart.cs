@@ -30,7 +30,6 @@ internal static class ThresholdsPart
         var state = threshold switch { { Passed: true } => "passed", { Undecided: true } => "invalid", _ => "failed" };
         var sign = threshold.Text[threshold.Subject.Length..].TrimStart().FirstOrDefault();
         var relation = sign switch { '<' => "limit", '>' => "minimum", '!' => "must not be", _ => "must be" };
-        var value = threshold.Value is { } known ? Figures.InUnit(known, threshold.Unit) : "–";
         var used = threshold switch
         {
             { Undecided: true } when isLive => 0,
@@ -40,7 +39,7 @@ internal static class ThresholdsPart
         };
 
         page.Add($"<div class=\"{state}\"><h2 title=\"{threshold.Text}\">{threshold.Subject}{(isLive ? ", so far" : "")}</h2>");
-        page.Add($"<p><b>{value}</b> <span>{relation} {Figures.InUnit(threshold.Limit, threshold.Unit)}</span></p>");
+        page.Add($"<p><b>{Figures.Value(threshold)}</b> <span>{relation} {Figures.Limit(threshold)}</span></p>");
         page.Add($"<span class=\"room\"><i style=\"width:{Math.Clamp(used * 100, 0, 100):0.#}%\"></i></span>");
         if (ThresholdText.Parse(threshold.Text).TryGet(out var planned, out _))
         {
