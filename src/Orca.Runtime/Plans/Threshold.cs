@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Orca.Plans;
 
 /// <summary>A condition for a run to pass, such as <c>checkout/pay errors &lt; 0.5%</c>.</summary>
@@ -64,6 +66,11 @@ public sealed record Statistic(StatisticKind Kind)
 
     /// <summary>Gets which figure of streams or stamps the statistic is about, or null. A channel is in <see cref="Name"/>.</summary>
     internal StreamFigure? Of { get; init; }
+
+    /// <summary>Gets the percentile, also that of a metric, or 0 for other statistics.</summary>
+    internal double Rank => MetricStatistic is ['p', .. var digits] && double.TryParse(digits, CultureInfo.InvariantCulture, out var rank)
+        ? rank
+        : Percentile;
 }
 
 /// <summary>The kinds of statistics that a threshold can compare.</summary>

@@ -134,8 +134,8 @@ public class NamedSeriesTests
         var notes = run.Finish(1).Notes;
 
         Assert.Contains(notes, note => note.StartsWith("The metric 'size' ignored 3 values", StringComparison.Ordinal));
-        Assert.Contains(
-            notes, note => note.StartsWith("The metric 'size' got 2 values outside 0 to 3,600,000,", StringComparison.Ordinal));
+        Assert.Contains(notes, note => note.StartsWith("The metric 'size' got 1 value below 0,", StringComparison.Ordinal));
+        Assert.Contains(notes, note => note.StartsWith("The metric 'size' got 1 value above 3,600,000,", StringComparison.Ordinal));
     }
 
     private static void Check(ScenarioMeasurement set, string name, int passed, int failed)

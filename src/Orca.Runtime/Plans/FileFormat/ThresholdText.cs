@@ -16,6 +16,7 @@ internal sealed class ThresholdText
 
     private readonly string _text;
     private int _at;
+    private (string Place, string Statistic, string Limit) _written;
     private Problem? _problem;
 
     private ThresholdText(string text) => _text = text;
@@ -24,6 +25,15 @@ internal sealed class ThresholdText
     {
         var parser = new ThresholdText(text);
         return parser.Read() is { } threshold ? threshold : parser._problem!;
+    }
+
+    /// <summary>Returns what a text means in other tools, such as <c>p95 &lt; 1s</c> for <c>p0.95 &lt; 1s</c>, or null.</summary>
+    public static Threshold? FindLikely(string text)
+    {
+        var parser = new ThresholdText(text);
+        return parser.Read() is { } read && LikelyThreshold.Find(read, parser._written.Statistic, parser._written.Limit) is { } likely
+            ? new ThresholdText(parser._written.Place + likely).Read()
+            : null;
     }
 
     /// <summary>Removes the quotes from a name.</summary>
@@ -75,6 +85,7 @@ internal sealed class ThresholdText
         }
 
         var column = SkipBlanks();
+        var place = _text[..column].TrimStart();
         if (Token("a statistic, such as p99 or errors", endsAtSlash: false) is not { } word)
         {
             return null;
@@ -109,6 +120,7 @@ internal sealed class ThresholdText
             return Fail(column, $"expected {StatisticText.DescribeValue(statistic)}, found {Rest()}");
         }
 
+        _written = (place, word, limit);
         return new Threshold
         {
             Text = _text,

@@ -8,19 +8,22 @@ namespace Orca.Results.Findings;
 internal static class CheckRules
 {
     /// <summary>Warns of the check that failed most often, among those that no threshold decides on.</summary>
+    /// <remarks>A limit on the number of passed checks says nothing about the failed ones.</remarks>
     public static IEnumerable<RunFinding> ChecksShouldPass(RunOutcome run)
     {
         var failed = (
             from scenario in run.Plan.Scenarios.Index()
             let name = scenario.Item.Name
             from check in run.Totals.Measured[scenario.Index].Checks.OrderBy(check => check.Key, StringComparer.Ordinal)
-            where check.Value.Failed > 0 && !run.Plan.Thresholds.Any(limit =>
-                limit.IsAbout(name) && limit.Statistic.Kind == StatisticKind.Checks && (limit.Statistic.Name ?? check.Key) == check.Key)
+            where check.Value.Failed > 0 && !run.Plan.Thresholds.Any(limit => limit.InPercent
+                && limit.IsAbout(name) && limit.Statistic.Kind == StatisticKind.Checks && (limit.Statistic.Name ?? check.Key) == check.Key)
             select new FailedCheck(check.Value.Failed, check.Value.Failed + check.Value.Passed) { Scenario = name, Subject = check.Key })
             .ToList();
         if (failed.MaxBy(check => check.Failed) is { } worst)
         {
-            var advice = SuggestedThreshold.ToFail(run, worst.Scenario!, "checks");
+            var isAdvised = NotationRules.ThresholdsShouldSayWhatIsMeant(run)
+                .Any(finding => finding is MisreadThreshold { Planned.Statistic.Kind: StatisticKind.Checks });
+            var advice = isAdvised ? null : SuggestedThreshold.ToFail(run, worst.Scenario!, "checks");
             yield return worst with { Others = failed.Count - 1, Advice = advice is null ? null : new("limit-checks", advice) };
         }
     }

@@ -67,6 +67,8 @@ internal sealed record LostConnections(ListenerMeasurement Users) : RunFinding("
     public override (string, double?)[] Values =>
         [("lost", Users.LostAt.Count), ("from", Users.LostAt.Min), ("to", Users.LostAt.Max), ("reconnected", Users.Reconnected)];
 
+    public override string? Topic => Severity == Severity.Note ? null : Scenario;
+
     public override string Describe()
     {
         var (first, last) = (TimeSpan.FromMilliseconds(Users.LostAt.Min), TimeSpan.FromMilliseconds(Users.LostAt.Max));
@@ -86,6 +88,8 @@ internal sealed record FailedStreams(long Failed, long Ended) : RunFinding("stre
     public bool AreFailedRequests { get; init; }
 
     public override (string, double?)[] Values => [("failed", Failed), ("streams", Ended)];
+
+    public override string? Topic => Scenario;
 
     public override string Describe() => $"{Figures.Count(Failed)} of {Figures.Count(Ended, "stream")} of '{Scenario}' failed: {Subject}.";
 

@@ -16,7 +16,7 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
     public RunSentence Write() => findings is [{ IsReason: true } first, .. var others] ? WriteReason(first, others) : WritePassed();
 
     private static string? DescribeAsides(IEnumerable<RunFinding> others) =>
-        Join([.. others.Where(finding => finding.Mention == Mention.Aside).DistinctBy(one => one.Code).Select(one => one.Describe())]);
+        Join([.. others.Where(one => one.Mention == Mention.Aside).DistinctBy(one => (one.Code, one.Topic)).Select(one => one.Describe())]);
 
     private static RunSentence Advise(RunSentence sentence, Advice? advice) =>
         sentence with { Advice = advice?.Text, AdviceCode = advice?.Code };
@@ -42,7 +42,7 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
     {
         var (summary, advice) = SummarizeListeners() ?? Summarize();
         var told = findings.Where(one => one.Severity == Severity.Warning || one.Mention == Mention.OtherRequests)
-            .DistinctBy(one => (one.Code, one is FailedStreams or LostConnections ? one.Scenario : null)).ToList();
+            .DistinctBy(one => (one.Code, one.Topic)).ToList();
         var asides = DescribeAsides(findings.Where(finding => finding.Severity == Severity.Note));
         if (told is not [var first, .. var others])
         {

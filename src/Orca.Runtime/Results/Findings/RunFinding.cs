@@ -42,6 +42,9 @@ internal abstract record RunFinding(string Code, Severity Severity)
     /// <summary>Gets the <c>figures</c> in the report. Times are in milliseconds, and shares from 0 to 1.</summary>
     public virtual (string Name, double? Value)[] Values => [];
 
+    /// <summary>Gets what it is about, if the first sentence names each finding of its code and not only the first.</summary>
+    public virtual string? Topic => null;
+
     /// <summary>Says what was found, in whole sentences.</summary>
     public abstract string Describe();
 

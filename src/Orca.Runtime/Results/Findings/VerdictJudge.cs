@@ -30,6 +30,8 @@ internal static class VerdictJudge
         FailureRules.RequestsShouldSucceed,
         ConnectionRules.StreamsShouldSucceed,
         SenderRules.ReceiversShouldHearAll,
+        UnmeasuredRules.EachScenarioShouldBeMeasured,
+        NotationRules.ThresholdsShouldSayWhatIsMeant,
         CheckRules.ChecksShouldPass,
         ThresholdRules.NameFullMachine,
     ];
