@@ -2,7 +2,10 @@ namespace Orca.Plans;
 
 /// <summary>One stage of a scenario's load. Stages run one after the other.</summary>
 /// <param name="Duration">The duration of the stage. The next stage starts after it, even if an iterations stage finishes early.</param>
-public abstract record LoadStage(TimeSpan Duration);
+public abstract record LoadStage(TimeSpan Duration)
+{
+    internal bool HasLoad => this is not (PauseStage or UsersStage { From: 0, To: 0 } or RateStage { From: 0, To: 0 });
+}
 
 /// <summary>A stage with a number of users (closed load). Each user starts its next iteration when the previous one ends.</summary>
 /// <param name="From">The number of users in the swarm at the start.</param>

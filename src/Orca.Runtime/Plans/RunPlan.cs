@@ -82,6 +82,9 @@ public sealed record RunPlan
 
     /// <summary>Gets what the user gave that has no effect, such as a threshold that an environment replaced.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];
+
+    /// <summary>Returns the plan with <see cref="Scenario.HasOldSchedule"/> in all scenarios.</summary>
+    internal RunPlan WithOldSchedule() => this with { Scenarios = [.. Scenarios.Select(one => one with { HasOldSchedule = true })] };
 }
 
 /// <summary>What happens if a drone is lost under load.</summary>

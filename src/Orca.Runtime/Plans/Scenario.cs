@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orca.Plans.Schedule;
 
 namespace Orca.Plans;
 
@@ -32,6 +33,10 @@ public sealed partial record Scenario
     /// <summary>Gets the run time at which the last stage ends.</summary>
     public TimeSpan End => StartAfter + TimeSpan.FromTicks(Load.Sum(stage => stage.Duration.Ticks));
 
+    /// <summary>Gets whether the scenario runs as in Orca 2.3, because a drone or the leader knows no other schedule.</summary>
+    /// <remarks>All drones must count arrivals alike, or they would repeat or skip some, and deal unique rows differently.</remarks>
+    internal bool HasOldSchedule { get; init; }
+
     /// <summary>Gets the last second of the last <c>users</c> stage that has any. Its users are those at the scenario's end.</summary>
     internal (TimeSpan From, TimeSpan To) LastUsers
     {
@@ -44,11 +49,13 @@ public sealed partial record Scenario
     }
 
     /// <summary>
-    /// Returns the first quarter of the measured time, up to 10 s. Its arrivals show how long one takes without a backlog.
+    /// Returns the first quarter of the measured time, up to 10 s or a pause. Its arrivals show how long one takes without a backlog.
     /// </summary>
     internal (TimeSpan From, TimeSpan To) FirstArrivals(TimeSpan warmUp)
     {
-        var from = warmUp > StartAfter ? warmUp : StartAfter;
-        return (from, from + TimeSpan.FromTicks(Math.Clamp((End - from).Ticks / 4, 0, 10 * TimeSpan.TicksPerSecond)));
+        var measured = LoadTimes.Of(this).Within(warmUp, End);
+        var (from, to) = measured.Periods.FirstOrDefault((warmUp, warmUp));
+        var length = Math.Min(measured.Length.Ticks / 4, 10 * TimeSpan.TicksPerSecond);
+        return (from, from + TimeSpan.FromTicks(Math.Min(length, (to - from).Ticks)));
     }
 }

@@ -38,7 +38,7 @@ internal sealed class CaseGenerator(int seed)
 
     private Script DrawScript(string name, int length)
     {
-        var load = DrawLoad(TimeSpan.FromSeconds(length));
+        var load = seed % 7 == 3 ? DrawPauses() : DrawLoad(TimeSpan.FromSeconds(length));
         var iterations = load is [IterationsStage stage] ? (int)stage.Iterations : 15;
         var logsIn = Chance(0.3);
         return new(name, load, DrawIteration())
@@ -74,6 +74,23 @@ internal sealed class CaseGenerator(int seed)
             14 => [new UsersStage(users, users, part), pause, new UsersStage(users, users, part)],
             _ => [new IterationsStage(Any(6, 12, 31), Any(1, 2, 4), 3 * length)],
         };
+    }
+
+    // A plan rounds a rate such as 40/min to six decimals.
+    private ImmutableArray<LoadStage> DrawPauses()
+    {
+        var (users, rate) = (Any(0, 0, 0, 1, 4), decimal.Round(Any(40, 80, 100, 200, 300, 640, 1_200) / 60m, 6));
+        List<LoadStage> load = [];
+        for (var stages = Any(1, 2, 2, 3); stages > 0; stages--)
+        {
+            var length = TimeSpan.FromSeconds(Any(3, 3, 6, 2));
+            load.AddRange(DrawPause());
+            load.Add(users > 0 ? new UsersStage(users, users, length) : new RateStage(Any(rate, rate, rate, 0), rate, length));
+        }
+
+        return [.. load, .. DrawPause()];
+
+        LoadStage[] DrawPause() => Chance(0.5) ? [new PauseStage(TimeSpan.FromSeconds(Any(1, 2, 6)))] : [];
     }
 
     private ImmutableArray<LoadChange> DrawChanges(Script script)

@@ -88,7 +88,8 @@ internal static class CaseProgram
         return stage switch
         {
             RateStage rate =>
-                $"Load.RampRate({rate.From}, {rate.To}).For({time}){(rate.Arrivals == ArrivalPattern.Poisson ? ".Poisson()" : "")}",
+                $"Load.RampRate({Write(rate.From)}m, {Write(rate.To)}m).For({time})"
+                + (rate.Arrivals == ArrivalPattern.Poisson ? ".Poisson()" : ""),
             UsersStage users => $"Load.RampUsers({users.From}, {users.To}).For({time})",
             IterationsStage fixedCount => $"Load.Iterations({fixedCount.Iterations}, users: {fixedCount.Users}).For({time})",
             _ => $"Load.Pause({time})",

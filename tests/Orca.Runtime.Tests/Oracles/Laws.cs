@@ -77,6 +77,7 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
         TargetThatAnswersIsNotUnreachable();
         EveryPartHasAConsequence();
         CookiesStayWithTheirVisitor();
+        ScheduleIsThePlans();
         return _violations;
     }
 

@@ -21,7 +21,12 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     public List<Visit> CarriedOver =>
         field ??= [.. Iterations.Where(visit => !visit.IsCut && !IsMeasured(DueOf(visit)) && IsMeasured(visit.Ended))];
 
-    public double Span => Math.Max(0, script.End - run.WarmUp);
+    public double Span => LoadTime(0, script.End);
+
+    public IEnumerable<(LoadStage Stage, double From, double To)> Stages =>
+        from stage in script.Load.Index()
+        let start = script.Load.Take(stage.Index).Sum(earlier => earlier.Duration.TotalSeconds)
+        select (stage.Item, start, start + stage.Item.Duration.TotalSeconds);
 
     /// <summary>Gets whether no wait was canceled or timed out.</summary>
     public bool AllEnded => !Visits.Exists(visit => visit.IsCut) && !Deeds.Exists(deed => deed.HasTimedOut);
@@ -30,6 +35,20 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     public int? SteadyUsers => run.Changes.IsEmpty && script.Load is [UsersStage stage] && stage.From == stage.To ? stage.To : null;
 
     public bool IsMeasured(double at) => run.WarmUp == 0 || at >= run.WarmUp;
+
+    /// <summary>Returns the measured time between two others, without planned pauses. A load that is set by hand fills those.</summary>
+    public double LoadTime(double from, double to)
+    {
+        var changes = run.Changes.Where(change => change.Scenario == script.Name).ToList();
+        var (byHandFrom, byHandTo) = changes is [{ Load: not "pause" } first, ..]
+            ? (first.From.TotalSeconds, changes.ElementAtOrDefault(1)?.From.TotalSeconds ?? script.End)
+            : (0, 0);
+        return Stages.Sum(stage => stage.Stage is PauseStage
+            ? Inside(Math.Max(stage.From, byHandFrom), Math.Min(stage.To, byHandTo))
+            : Inside(stage.From, stage.To));
+
+        double Inside(double start, double end) => Math.Max(0, Math.Min(end, to) - Math.Max(start, Math.Max(from, run.WarmUp)));
+    }
 
     /// <summary>Returns the intended start. A new user of open load starts inside its first arrival.</summary>
     public double DueOf(Visit iteration) => script.IsOpen && script.LogsIn && StartBefore(iteration) is { Began: >= 0 } start

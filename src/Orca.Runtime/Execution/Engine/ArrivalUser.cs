@@ -47,9 +47,9 @@ internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler 
     protected override void EndForRate(IterationEnd end, long now, long thinkTime)
     {
         var clock = Load.Run.Clock;
-        if (end != IterationEnd.TimedOut && now - thinkTime > Load.EndsAt)
+        if (end != IterationEnd.TimedOut && Load.OverdueAt(now - thinkTime) is > 0 and var overdue)
         {
-            Load.Recorder.Rare.Overdue(clock.Nanoseconds(now - thinkTime - Load.EndsAt), isInterrupted: end == IterationEnd.Interrupted);
+            Load.Recorder.Rare.Overdue(clock.Nanoseconds(overdue), isInterrupted: end == IterationEnd.Interrupted);
         }
 
         if (end is IterationEnd.TimedOut or IterationEnd.Interrupted)
@@ -67,7 +67,7 @@ internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler 
     private void CountBacklog(Counted kind, int number, MeasuredPart part, MeasuredPart ofIteration, long end, long amount)
     {
         var atStart = ofIteration == MeasuredPart.WarmUp && end >= Load.MeasuredFrom;
-        var (atEnd, isCarried) = (end > Load.EndsAt, part != ofIteration);
+        var (atEnd, isCarried) = (Load.OverdueAt(end) > 0, part != ofIteration);
         if (amount > 0 && (atStart || atEnd || isCarried))
         {
             Load.Recorder.Rare.Backlog(kind, number, atStart ? amount : 0, atEnd ? amount : 0, isCarried ? amount : 0);

@@ -85,12 +85,13 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
 
         var (events, from, to) = (_events, Math.Max(Began, Load.MeasuredFrom), Math.Max(Began, DismissedAt));
         _events = 0;
-        if ((Part == MeasuredPart.Measured && now <= to) || now <= from)
+        var paused = Load.PausedBetween(from, Math.Min(now, to));
+        if ((Part == MeasuredPart.Measured && now <= to && paused == 0) || now <= from)
         {
             return;
         }
 
-        var (inside, length) = ((double)Math.Max(0, Math.Min(now, to) - from), now - Began);
+        var (inside, length) = ((double)Math.Max(0, Math.Min(now, to) - from - paused), now - Began);
         var share = end is IterationEnd.TimedOut or IterationEnd.Interrupted ? (double?)null : inside / length;
         Load.Recorder.Rare.Parts(
             carried: Part == MeasuredPart.WarmUp ? share ?? 0 : 0,

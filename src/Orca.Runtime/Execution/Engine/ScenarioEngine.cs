@@ -77,7 +77,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     /// <summary>Takes all changes of the load so far.</summary>
     public void Follow(IEnumerable<LoadChange> changes)
     {
-        _load.Schedule = _load.Schedule.With(changes);
+        _load.Follow(changes);
         _arrivals.Follow(_load.Schedule);
         _users.Follow(_load.Schedule);
     }

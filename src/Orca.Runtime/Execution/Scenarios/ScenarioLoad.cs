@@ -12,6 +12,7 @@ internal sealed class ScenarioLoad : IDisposable
 {
     private readonly ConcurrentDictionary<string, string?> _errorPlaces = new(StringComparer.Ordinal);
     private readonly TimeSpan _warmUp;
+    private long _firstPauseAt = long.MaxValue;
 
     public ScenarioLoad(LoadEngineOptions options, int index, RunState run)
     {
@@ -110,8 +111,8 @@ internal sealed class ScenarioLoad : IDisposable
     /// <summary>Gets the slot of the scenario's first user, and of its first arrival.</summary>
     public int Shift { get; }
 
-    /// <summary>Gets or sets the schedule. The dispatcher replaces it when the load is changed.</summary>
-    public ScenarioSchedule Schedule { get; set; }
+    /// <summary>Gets the schedule. The dispatcher replaces it when the load is changed.</summary>
+    public ScenarioSchedule Schedule { get; private set; }
 
     public ScenarioHttp Http { get; }
 
@@ -150,7 +151,31 @@ internal sealed class ScenarioLoad : IDisposable
         FirstArrivalsTo = Run.Clock.TimestampAt(Scenario.FirstArrivals(_warmUp).To);
         LastUsersFrom = Run.Clock.TimestampAt(Scenario.LastUsers.From);
         Stages = StagePeriod.Of(Scenario, _warmUp) is [_, ..] periods ? new(periods, this) : null;
+        _firstPauseAt = Run.Clock.TimestampAt(Schedule.Times.Periods.FirstOrDefault().To);
         Recorder.LoadBegins();
+    }
+
+    /// <summary>Takes all changes of the load so far.</summary>
+    public void Follow(IEnumerable<LoadChange> changes) => Schedule = Schedule.With(changes);
+
+    /// <summary>Gets how long before a timestamp the load ended, or paused after the warm-up. That is 0 under load.</summary>
+    public long OverdueAt(long end)
+    {
+        var last = Math.Min(end, EndsAt);
+        var canPause = last > _firstPauseAt && last >= MeasuredFrom;
+        return end - last + (canPause ? Run.Clock.Units(Schedule.Times.PausedFor(Run.Clock.At(last))) : 0);
+    }
+
+    /// <summary>Gets the time of planned pauses from one timestamp to another.</summary>
+    public long PausedBetween(long from, long to)
+    {
+        if (to <= _firstPauseAt || to <= from)
+        {
+            return 0;
+        }
+
+        var (start, end) = (Run.Clock.At(from), Run.Clock.At(to));
+        return Run.Clock.Units(end - start - Schedule.Times.Between(start, end));
     }
 
     /// <summary>Called when the run is stopped before its end.</summary>

@@ -67,7 +67,7 @@ internal static class ScenarioReader
             section.Problems.Add(section.PathOf("load"), section.Node.Source, "The scenario takes longer than 7 days", "Shorten its stages or 'startAfter'.");
         }
 
-        if (scenario.Load.Length > 0 && !section.Problems.Any && scenario.Load.All(HasNoLoad))
+        if (scenario.Load.Length > 0 && !section.Problems.Any && !scenario.Load.Any(stage => stage.HasLoad))
         {
             section.Problems.Add(section.PathOf("load"), section.Node.Source, "The scenario has no load", "Set users, a rate, or iterations above 0 in one stage, or remove the scenario.");
         }
@@ -87,9 +87,6 @@ internal static class ScenarioReader
                 "Lower 'users' or raise the scenario's 'maxUsers'.");
         }
     }
-
-    private static bool HasNoLoad(LoadStage stage) =>
-        stage is PauseStage or UsersStage { From: 0, To: 0 } or RateStage { From: 0, To: 0 };
 
     private static ImmutableArray<LoadStage> Load(PlanSection section)
     {

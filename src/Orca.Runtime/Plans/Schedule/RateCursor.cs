@@ -108,8 +108,11 @@ internal sealed class RateCursor
         }
     }
 
-    private void SetDue() =>
-        _due = _segment!.Start + (_perTick > 0 ? _ticks + (_rest > 0 ? 1 : 0) : _segment.TicksTo(_offset));
+    private void SetDue()
+    {
+        var ticks = _perTick > 0 ? _ticks + (_rest > 0 ? 1 : 0) : _segment!.TicksTo(_offset);
+        _due = _segment!.Start + Math.Min(ticks, _timeline.LastTickOf(_segment));
+    }
 
     private void EnterNext()
     {
@@ -119,7 +122,7 @@ internal sealed class RateCursor
             if (_segment.Poisson ? _position < _segment.After : HasUniform(_segment))
             {
                 _offset = (_segment.Poisson ? _position : (Int128)_uniform * RateSegment.UnitsPerArrival) - _segment.Before;
-                _perTick = _segment.IsConstant ? _segment.UnitsPerTick : 0;
+                _perTick = _segment.UnitsPerTick;
                 if (_perTick > 0)
                 {
                     _ticks = (long)(_offset / _perTick);
@@ -137,8 +140,7 @@ internal sealed class RateCursor
 
     private bool HasUniform(RateSegment segment)
     {
-        var reached = (long)(segment.After / RateSegment.UnitsPerArrival) + 1;
-        _uniformEnd = Math.Min(reached, _timeline.UniformTotal);
+        _uniformEnd = _timeline.UniformUpTo(segment);
         return _uniform < _uniformEnd;
     }
 }

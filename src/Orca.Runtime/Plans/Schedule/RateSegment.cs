@@ -13,8 +13,13 @@ internal sealed class RateSegment
     private readonly long _from;
     private readonly long _to;
     private readonly Int128 _slopeAtStart;
+    private readonly Int128 _integral;
 
-    public RateSegment(RateStage stage, long start, Int128 before)
+    /// <param name="stage">The stage.</param>
+    /// <param name="start">The run time of its start, in ticks.</param>
+    /// <param name="before">The integral at its start.</param>
+    /// <param name="units">What it adds to the integral, if that corrects the rounding of its rate.</param>
+    public RateSegment(RateStage stage, long start, Int128 before, Int128? units = null)
     {
         Poisson = stage.Arrivals == ArrivalPattern.Poisson;
         Start = start;
@@ -22,8 +27,12 @@ internal sealed class RateSegment
         Before = before;
         _from = (long)(stage.From * PlanLimits.MicrosPerUnit);
         _to = (long)(stage.To * PlanLimits.MicrosPerUnit);
-        _slopeAtStart = (Int128)(2 * _from) * Duration;
-        After = before + ((Int128)(_from + _to) * Duration);
+        _integral = (Int128)(_from + _to) * Duration;
+        After = before + (units ?? _integral);
+
+        // A constant rate takes the correction, so that 40/min has an arrival at exactly 3 s.
+        _slopeAtStart = IsConstant ? After - Before : (Int128)(2 * _from) * Duration;
+        UnitsPerTick = IsConstant && _slopeAtStart == _integral ? 2 * _from : 0;
     }
 
     public bool Poisson { get; }
@@ -42,10 +51,13 @@ internal sealed class RateSegment
     /// <summary>The integral at the end of this segment.</summary>
     public Int128 After { get; }
 
-    public bool IsConstant => _from == _to;
+    /// <summary>The growth of the integral per tick, if that is a constant whole number, or 0.</summary>
+    public long UnitsPerTick { get; }
 
-    /// <summary>The growth of the integral per tick, if the rate is constant.</summary>
-    public long UnitsPerTick => 2 * _from;
+    /// <summary>The most units by which the integral is off, because rates are rounded to millionths, and times to ticks.</summary>
+    public long Rounding => Duration + _from + _to;
+
+    private bool IsConstant => _from == _to;
 
     public double RateAt(long ticks) =>
         (_from + ((_to - _from) * ((double)ticks / Duration))) / PlanLimits.MicrosPerUnit;
@@ -62,7 +74,7 @@ internal sealed class RateSegment
     {
         if (IsConstant)
         {
-            return (long)((units + UnitsPerTick - 1) / UnitsPerTick);
+            return (long)(((units * Duration) + _slopeAtStart - 1) / _slopeAtStart);
         }
 
         // The floating-point result can be off by a tick or two. Integer arithmetic corrects it.
@@ -90,7 +102,7 @@ internal sealed class RateSegment
         var rising = _to > _from;
         double low = rising ? _from : _to;
         double growth = Math.Abs(_to - _from);
-        var area = (double)(rising ? units : After - Before - units) / Duration;
+        var area = (double)(rising ? units : _integral - units) / Duration;
         var part = area <= 0 ? 0 : area / (low + Math.Sqrt((low * low) + (growth * area)));
         return (rising ? part : 1 - part) * Duration;
     }

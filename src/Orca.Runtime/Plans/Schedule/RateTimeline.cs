@@ -5,24 +5,36 @@ namespace Orca.Plans.Schedule;
 /// <summary>The rate stages of a scenario in run time. They define when each arrival is due.</summary>
 /// <remarks>
 /// Uniform and Poisson stages have separate integrals, which continue across other stages. Arrivals of both kinds share one numbering, in order of time.
-/// Uniform arrival j is due at the first tick at which the uniform integral reaches j. Arrival 0 is due when the first uniform stage with a rate starts.
+/// Uniform arrival j belongs to the stage in which the uniform integral passes j, and is due at its first tick at which that reaches j.
+/// So a stage with a whole number of arrivals gets exactly that number, whatever fraction the stages before it have left.
 /// Stages with a rate of 0 have no arrivals and are left out.
 /// </remarks>
 internal sealed class RateTimeline
 {
     private readonly PoissonIndex? _poisson;
+    private readonly bool _isOld;
+    private readonly long _uniformTotal;
 
     public RateTimeline(Scenario scenario, long seed)
     {
         var segments = ImmutableArray.CreateBuilder<RateSegment>();
         var start = scenario.StartAfter.Ticks;
-        var (uniform, poisson) = (Int128.Zero, Int128.Zero);
+        var (uniform, poisson, rounding) = (Int128.Zero, Int128.Zero, 0L);
+        _isOld = scenario.HasOldSchedule;
         foreach (var stage in scenario.Load)
         {
             if (stage is RateStage { Duration.Ticks: > 0 } rate && (rate.From > 0 || rate.To > 0))
             {
                 var isPoisson = rate.Arrivals == ArrivalPattern.Poisson;
                 var segment = new RateSegment(rate, start, isPoisson ? poisson : uniform);
+                if (!isPoisson && !_isOld)
+                {
+                    // 40/min are 0.666667/s. They must still make two arrivals in 3 s, in one stage or in several.
+                    rounding += segment.Rounding;
+                    var units = FindWhole(segment.After - uniform, segment.Rounding) ?? FindWhole(segment.After, rounding) - uniform;
+                    segment = units > 0 ? new(rate, start, uniform, units) : segment;
+                }
+
                 segments.Add(segment);
                 (uniform, poisson) = isPoisson ? (uniform, segment.After) : (segment.After, poisson);
             }
@@ -32,7 +44,7 @@ internal sealed class RateTimeline
 
         Segments = segments.ToImmutable();
         Stream = new PoissonStream(scenario.Name, seed);
-        UniformTotal = (long)((uniform + RateSegment.UnitsPerArrival - 1) / RateSegment.UnitsPerArrival);
+        _uniformTotal = RoundUp(uniform);
         _poisson = poisson > 0 ? new PoissonIndex(Stream, poisson) : null;
     }
 
@@ -40,8 +52,11 @@ internal sealed class RateTimeline
 
     public PoissonStream Stream { get; }
 
-    /// <summary>The number of arrivals in uniform stages: their integral, rounded up.</summary>
-    public long UniformTotal { get; }
+    /// <summary>Counts the uniform arrivals up to the end of a segment. The old schedule includes one that is due exactly then.</summary>
+    public long UniformUpTo(RateSegment segment) => Math.Min(RoundUp(segment.After + (_isOld ? 1 : 0)), _uniformTotal);
+
+    /// <summary>Gets the last tick of a segment at which an arrival can be due. Rounding must not move one into the next stage.</summary>
+    public long LastTickOf(RateSegment segment) => _isOld ? segment.Duration : segment.Duration - 1;
 
     public long ArrivalsBefore(long at)
     {
@@ -49,20 +64,21 @@ internal sealed class RateTimeline
         foreach (var segment in Segments)
         {
             // Count the arrivals due by the previous tick.
-            var ticks = Math.Min(at - 1 - segment.Start, segment.Duration);
+            var ticks = at - 1 - segment.Start;
             if (ticks < 0)
             {
                 break;
             }
 
+            var isOver = ticks >= LastTickOf(segment);
             if (segment.Poisson)
             {
                 // An arrival exactly at the end belongs to the next segment.
-                poisson = _poisson!.CountUpTo(Int128.Min(segment.UnitsReached(ticks), segment.After - 1));
+                poisson = _poisson!.CountUpTo(isOver ? segment.After - 1 : Int128.Min(segment.UnitsReached(ticks), segment.After - 1));
             }
             else
             {
-                uniform = Math.Min(segment.ArrivalsReached(ticks) + 1, UniformTotal);
+                uniform = isOver ? UniformUpTo(segment) : Math.Min(segment.ArrivalsReached(ticks) + 1, UniformUpTo(segment));
             }
         }
 
@@ -80,5 +96,14 @@ internal sealed class RateTimeline
         }
 
         return 0;
+    }
+
+    private static long RoundUp(Int128 units) => (long)((units + RateSegment.UnitsPerArrival - 1) / RateSegment.UnitsPerArrival);
+
+    // Returns the units of the nearest whole number of arrivals, if rounding explains the difference.
+    private static Int128? FindWhole(Int128 units, long rounding)
+    {
+        var whole = (units + (RateSegment.UnitsPerArrival / 2)) / RateSegment.UnitsPerArrival * RateSegment.UnitsPerArrival;
+        return Int128.Abs(units - whole) <= rounding ? whole : null;
     }
 }

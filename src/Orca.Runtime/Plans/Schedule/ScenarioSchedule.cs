@@ -68,6 +68,12 @@ internal sealed class ScenarioSchedule
     /// <summary>The plan's load, and then one stretch for each change, in order of time.</summary>
     public ImmutableArray<ScheduleStretch> Stretches { get; }
 
+    /// <summary>The times outside planned pauses. A pause by hand isn't planned.</summary>
+    public LoadTimes Times => field ??= new LoadTimes(LoadTimes.Of(_scenario).Periods.Concat(
+        from stretch in Stretches.Index()
+        where stretch.Item.FillsPauses
+        select (new TimeSpan(stretch.Item.From), new TimeSpan(EndOf(stretch.Index))))).Within(_scenario.StartAfter, End);
+
     /// <summary>One block for each iterations stage, in order.</summary>
     public IReadOnlyList<IterationBlock> IterationBlocks { get; }
 

@@ -16,6 +16,9 @@ internal sealed class ScheduleStretch(LoadChange? change, RateTimeline rates, Us
 
     public UserTimeline Users => users;
 
+    /// <summary>Whether the change asks for load, which then also fills the plan's pauses.</summary>
+    public bool FillsPauses => change is { Load: not (ManualLoad.Pause or ManualLoad.Planned) };
+
     /// <inheritdoc cref="Scenario.MaxUsers"/>
     public int MaxUsers => maxUsers;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Measurement;
 using Orca.Plans;
+using Orca.Plans.Schedule;
 using Orca.Results.Merging;
 
 namespace Orca.Results.Facts;
@@ -9,6 +10,7 @@ namespace Orca.Results.Facts;
 internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> planned, MeasuredWork work, IReadOnlyList<TimeSpan> lastFinished, TimeSpan to, DroneDelays delays)
 {
     private readonly WorkRates?[] _rates = new WorkRates?[plan.Scenarios.Length];
+    private readonly Dictionary<string, TimeSpan> _spans = [];
     private ScenarioMeasurement? _swarm;
 
     public const string SwarmName = "swarm";
@@ -39,13 +41,14 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         FindWarmUp(scenario) is var warmUp && warmUp.CountOf(name) is > 0 and var count
             && count <= warmUp.CountOf(StepMeasurement.StartUser) ? warmUp : null;
 
-    /// <summary>Gets how long a scenario was measured: the time of its stages, without the warm-up. A last stage of iterations ends when they are done.</summary>
-    public TimeSpan GetSpan(string scenario) => GetSpan(scenario, to);
+    /// <summary>Gets how long a scenario was measured: its stages, without warm-up, pauses, and the time after iterations.</summary>
+    public TimeSpan GetSpan(string scenario) =>
+        _spans.TryGetValue(scenario, out var span) ? span : _spans[scenario] = GetSpan(scenario, to);
 
     /// <summary>Gets the run time at which a scenario ends, or its iterations were done.</summary>
     public TimeSpan EndOf(int scenario)
     {
-        var planEnd = plan.Scenarios[scenario].End;
+        var planEnd = planned[scenario].Scenario.End;
         if (!IsEndedByIterations(scenario))
         {
             return planEnd;
@@ -58,7 +61,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     }
 
     public WorkRates RatesOf(int scenario) =>
-        _rates[scenario] ??= new(work.Measured[scenario], work.WarmUp[scenario], planned[scenario], WindowOf([scenario], to));
+        _rates[scenario] ??= new(work.Measured[scenario], work.WarmUp[scenario], planned[scenario], WindowOf(scenario, to));
 
     /// <summary>Gets how often the target finished an iteration, a step, a request, or a metric's value in a second.</summary>
     public double GetRate(string scenario, Counted kind = Counted.Iterations, string name = "") =>
@@ -166,16 +169,29 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
 
     private long DroppedByTarget(ScenarioMeasurement set) => delays.LostDrone || !delays.KeptUp(set) ? 0 : set.Dropped;
 
-    private TimeSpan GetSpan(string scenario, TimeSpan until)
+    private TimeSpan GetSpan(string scenario, TimeSpan until) =>
+        new LoadTimes(IndexesOf(scenario).SelectMany(index => GetMeasuredTimes(index, until).Periods)).Length;
+
+    private LoadTimes GetMeasuredTimes(int scenario, TimeSpan until)
     {
-        var window = WindowOf([.. IndexesOf(scenario)], until);
-        return window.To - window.From;
+        var window = WindowOf(scenario, until);
+        var times = planned[scenario].Times.Within(window.From, window.To);
+        foreach (var (index, period) in StagePeriod.Of(planned[scenario].Scenario, plan.WarmUp).Index())
+        {
+            if (period.Stages is [IterationsStage block]
+                && work.Measured[scenario].Stages.GetValueOrDefault(StageMeasurement.KeyOf(index)) is { } stage
+                && stage.Response.Count == block.Iterations)
+            {
+                times = times.Without(new(stage.LastEnd), period.To);
+            }
+        }
+
+        return times;
     }
 
-    private RunWindow WindowOf(int[] scenarios, TimeSpan until)
+    private RunWindow WindowOf(int scenario, TimeSpan until)
     {
-        var from = scenarios.Min(index => plan.Scenarios[index].StartAfter);
-        var end = scenarios.Max(EndOf);
+        var (from, end) = (plan.Scenarios[scenario].StartAfter, EndOf(scenario));
         from = from > plan.WarmUp ? from : plan.WarmUp;
         end = end < until ? end : until;
         return new(from, end > from ? end : from);
@@ -192,7 +208,8 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         : Math.Max(0, GetLoad(IndexOf(scenario)).ArrivalsUnaccounted);
 
     private bool IsEndedByIterations(int scenario) =>
-        plan.Scenarios[scenario].Load[^1] is IterationsStage && GetLoad(scenario).IterationsFinished >= planned[scenario].Iterations;
+        plan.Scenarios[scenario].Load.LastOrDefault(stage => stage.HasLoad) is IterationsStage
+        && GetLoad(scenario).IterationsFinished >= planned[scenario].Iterations;
 
     private int IndexOf(string scenario)
     {

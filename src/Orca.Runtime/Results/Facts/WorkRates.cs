@@ -1,5 +1,6 @@
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
+using Orca.Plans.Schedule;
 using Orca.Results.Merging;
 
 namespace Orca.Results.Facts;
@@ -8,7 +9,7 @@ namespace Orca.Results.Facts;
 /// <remarks>
 /// Under closed load, an iteration across an edge of its user's time counts by the part that lies inside. Under open load, all work of
 /// the measured arrivals counts, however late think time or a slow answer makes it. But if the backlog grew, only what was finished in
-/// time counts. What timed out or was interrupted never counts.
+/// time counts, which is neither in a pause nor after the end. What timed out or was interrupted never counts.
 /// </remarks>
 internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement warmUp, PlannedLoad planned, RunWindow measured)
 {
@@ -23,6 +24,8 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
     public bool HasBacklogGrown => _hasBacklogGrown ??= planned.IsOpen && CountLeftOver() is var left
         && left > NotableShare * work.Started && left > Outliers + (2 * ExpectLeftOver());
 
+    private LoadTimes Times => field ??= planned.Times.Within(measured.From, measured.To);
+
     // Two slow answers make no backlog, unless they are more than a tenth of all.
     private int Outliers => work.Started < 20 ? 1 : 2;
 
@@ -32,7 +35,7 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
         ? before
         : work.FirstArrivals;
 
-    // A load that begins with a pause has no first arrivals.
+    // A load that begins very slowly has no first arrivals.
     private long UsualTime => _usualTime ??= Undisturbed.Count == 0
         ? 2 * work.Active(ok: true).Min
         : (long)(Undisturbed.ValueAt(UsualPercentile) * Margin);
@@ -85,7 +88,9 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
         }
 
         // Closed load goes on at the speed that its users have had.
-        var (done, whole) = planned.HasUsers ? (planned.UserTime(from, now), planned.UserTime(from, end)) : (now - from, end - from);
+        var (done, whole) = planned.HasUsers
+            ? (planned.UserTime(from, now), planned.UserTime(from, end))
+            : (Times.Length, planned.Times.Between(from, end));
         return done > TimeSpan.Zero ? (soFar * (whole / done)) + planned.Arrivals(now, end) : double.PositiveInfinity;
     }
 
@@ -102,7 +107,7 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
             return long.MaxValue;
         }
 
-        return CountArrivalsInLast(2 * work.FirstArrivals.ValueAt(50)) + 1;
+        return CountArrivalsInLast(2 * work.FirstArrivals.ValueAt(50), (measured.From, measured.To)) + 1;
     }
 
     // An arrival isn't in a backlog because the drone started it late, or because its user was new and had to log in.
@@ -117,10 +122,11 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
 
     // Each hundredth of the first arrivals that took longer than usual stands for as many of the last ones.
     private double ExpectLeftOver() => Undisturbed.Count == 0 ? 0 : Enumerable.Range(0, 100 - (int)UsualPercentile)
-        .Sum(i => CountArrivalsInLast(Math.Max(0, Undisturbed.ValueAt(UsualPercentile + i + 0.5) - UsualTime)) / 100.0);
+        .Select(i => Math.Max(0, Undisturbed.ValueAt(UsualPercentile + i + 0.5) - UsualTime))
+        .Sum(longer => Times.Periods.Sum(period => CountArrivalsInLast(longer, period)) / 100.0);
 
-    private long CountArrivalsInLast(long nanoseconds) =>
-        planned.Arrivals(TimeSpan.FromTicks(Math.Max(measured.From.Ticks, measured.To.Ticks - (nanoseconds / 100))), measured.To);
+    private long CountArrivalsInLast(long nanoseconds, (TimeSpan From, TimeSpan To) period) =>
+        planned.Arrivals(TimeSpan.FromTicks(Math.Max(period.From.Ticks, period.To.Ticks - (nanoseconds / 100))), period.To);
 
     // Nothing can finish before the quickest of its kind has had its time.
     private double ShareWithAnswers(Counted kind, string name)
@@ -133,8 +139,8 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
             _ => null,
         };
         var quickest = TimeSpan.FromTicks((times?.Min ?? 0) / 100);
-        var hadWarmUp = measured.From > planned.Scenario.StartAfter;
-        return hadWarmUp || measured.To <= measured.From ? 1 : Math.Max(0.5, 1 - (quickest / (measured.To - measured.From)));
+        var hadWarmUp = planned.Times.Between(TimeSpan.Zero, measured.From) > TimeSpan.Zero;
+        return hadWarmUp || Times.Length == TimeSpan.Zero ? 1 : Math.Max(0.5, 1 - (quickest / Times.Length));
     }
 
     private long CountEvents() => work.Steps.Keys.Sum(step => CountFinished(work, Counted.Step, step))

@@ -31,6 +31,9 @@ internal sealed class PlannedLoad
 
     public int MaxUsers => _schedule.MaxUsers;
 
+    /// <inheritdoc cref="ScenarioSchedule.Times"/>
+    public LoadTimes Times => _schedule.Times;
+
     public static ImmutableArray<PlannedLoad> CreateAll(RunPlan plan) => [.. plan.Scenarios.Select(scenario => new PlannedLoad(scenario, plan.Seed ?? 0))];
 
     public void Follow(IEnumerable<LoadChange> changes) => _schedule = _schedule.With(changes);
@@ -49,6 +52,6 @@ internal sealed class PlannedLoad
     /// <summary>Counts the planned iterations of the <c>iterations</c> stages that ended by a run time.</summary>
     public long IterationsDue(TimeSpan at) => _schedule.IterationBlocks.Where(block => block.To <= at).Sum(block => block.Count);
 
-    // Times are rounded up to ticks, so the last arrival can be due exactly at the end.
+    // In the old schedule, the last arrival can be due exactly at the end.
     private long ArrivalsBefore(TimeSpan at) => _schedule.ArrivalsBefore(at == _schedule.End ? at + TimeSpan.FromTicks(1) : at);
 }

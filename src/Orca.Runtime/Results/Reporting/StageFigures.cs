@@ -47,6 +47,9 @@ internal sealed class StageFigures(RunOutcome run, int scenario)
         var unfinished = Math.Max(stage.Interrupted, _planned.Arrivals(period.From, to) - stage.Response.Count);
         var keptUp = KeptUp(period with { To = to }, stage, unfinished);
         var done = keptUp ? stage.Response.Count - stage.TimedOut : stage.Done / EdgeMeasurement.Whole;
+
+        // A pause shows what the target worked off in it.
+        var time = Array.Exists(period.Stages, one => one.HasLoad) ? _planned.Times.Between(period.From, to) : to - period.From;
         return new()
         {
             Number = period.Number,
@@ -59,7 +62,7 @@ internal sealed class StageFigures(RunOutcome run, int scenario)
             Unfinished = unfinished,
             Requests = stage.Requests,
             FailedRequests = stage.FailedRequests,
-            Rate = to > period.From ? done / (to - period.From).TotalSeconds : 0,
+            Rate = time > TimeSpan.Zero ? done / time.TotalSeconds : 0,
             Response = TimeStatistics.Create(stage.Response),
             Active = stage.WithThinking.Count == 0 ? null : TimeStatistics.Create(stage.Active()),
         };

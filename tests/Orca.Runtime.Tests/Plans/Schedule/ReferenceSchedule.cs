@@ -25,14 +25,16 @@ internal sealed class ReferenceSchedule
             start += stage.Duration.Ticks;
         }
 
-        FirstRate = _stages.Count > 0 ? _stages[0].Start : 0;
         var unit = 20_000_000_000_000 * _scale;
         Ceiling = (long)((Integral(start) + unit - 1) / unit);
     }
 
-    public long FirstRate { get; }
-
     public long Ceiling { get; }
+
+    public bool IsStart(long at) => _stages.Exists(stage => stage.Start == at);
+
+    public bool IsPassedInStageAt(long k, long at) => _stages.Exists(stage => stage.Start <= at
+        && stage.Start + stage.Stage.Duration.Ticks is var end && at < end && Integral(end) > k * 20_000_000_000_000 * _scale);
 
     public bool Reaches(long k, long at) => Integral(at) >= k * 20_000_000_000_000 * _scale;
 

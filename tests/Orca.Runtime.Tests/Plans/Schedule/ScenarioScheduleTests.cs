@@ -46,6 +46,61 @@ public sealed class ScenarioScheduleTests
         Assert.Equal([0, 2, 13.5, 14.5], Walk(schedule).Select(arrival => arrival.Due.TotalSeconds));
     }
 
+    [Theory]
+    [InlineData(false, 93)]
+    [InlineData(true, 3)]
+    public void Arrivals_WholeNumberBeforePause_LeavesThePauseEmptyExceptInTheOldSchedule(bool isOld, double due)
+    {
+        var scenario = RandomLoad.ScenarioWith(Rate("5", 3), new PauseStage(Seconds(90)), Rate("5", 3));
+
+        var arrivals = Walk(ScenarioSchedule.Create(scenario with { HasOldSchedule = isOld }, 1));
+
+        Assert.Equal((30, due), (arrivals.Count, arrivals[15].Due.TotalSeconds));
+    }
+
+    [Theory]
+    [InlineData("40/min", 3, 2)]
+    [InlineData("20/min", 3, 1)]
+    [InlineData("100/min", 60, 100)]
+    [InlineData("1/7s", 70, 10)]
+    [InlineData("1/h", 604_800, 168)]
+    [InlineData("0.666667", 3, 2)]
+    [InlineData("0.666668", 3, 3)]
+    [InlineData("0.000001", 1, 1)]
+    public void Arrivals_RoundedRate_AreTheRateTimesTheTime(string rate, double seconds, int count)
+    {
+        var schedule = ScenarioSchedule.Create(RandomLoad.ScenarioWith(Rate(rate, seconds)), 1);
+
+        Assert.Equal((count, count), (Walk(schedule).Count, schedule.ArrivalsBefore(schedule.End)));
+    }
+
+    [Fact]
+    public void Arrivals_RoundedRate_AreDueAtTheExactTimes()
+    {
+        var whole = ScenarioSchedule.Create(RandomLoad.ScenarioWith(Rate("40/min", 6)), 1);
+        var split = ScenarioSchedule.Create(RandomLoad.ScenarioWith(Rate("40/min", 1), Rate("40/min", 2)), 1);
+
+        Assert.Equal([0, 1.5, 3, 4.5], Walk(whole).Select(arrival => arrival.Due.TotalSeconds));
+        Assert.Equal(2, Walk(split).Count);
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Arrivals_WholeStageAmongRandomOnes_AreItsNumber(int seed)
+    {
+        var random = new Random(seed);
+        var (from, to, minutes) = (2 * random.Next(0, 200), 2 * random.Next(1, 200), random.Next(1, 4));
+        from = seed % 2 == 0 ? to : from;
+        var whole = Rate($"{from}/min", 60 * minutes) with { To = Rate($"{to}/min", 1).To };
+        var before = RandomLoad.Scenario(random, RandomLoad.Rate, RandomLoad.Poisson, RandomLoad.Pause);
+        var schedule = ScenarioSchedule.Create(before with { Load = [.. before.Load, whole, .. before.Load] }, seed);
+        var (start, end, due) = (before.End, before.End + whole.Duration, Walk(schedule).ConvertAll(arrival => arrival.Due));
+
+        Assert.Equal((from + to) / 2 * minutes, due.Count(at => at >= start && at < end));
+        Assert.All(due.Where(at => at >= start && at < end).Append(end), at =>
+            Assert.Equal(due.Count(other => other < at), schedule.ArrivalsBefore(at)));
+    }
+
     [Fact]
     public void Arrivals_MaxRateForSevenDays_AreExact()
     {
@@ -90,7 +145,8 @@ public sealed class ScenarioScheduleTests
             Assert.Equal(k, number);
             Assert.True(due >= last, $"arrival {k} is due before the previous one, at {due}");
             Assert.True(reference.Reaches(k, due.Ticks), $"arrival {k} is early");
-            Assert.True(k == 0 ? due.Ticks == reference.FirstRate : !reference.Reaches(k, due.Ticks - 1), $"arrival {k} is late");
+            Assert.True(reference.IsStart(due.Ticks) || !reference.Reaches(k, due.Ticks - 1), $"arrival {k} is late");
+            Assert.True(reference.IsPassedInStageAt(k, due.Ticks), $"arrival {k} is outside its stage");
             last = due;
         }
     }
@@ -264,6 +320,12 @@ public sealed class ScenarioScheduleTests
     private static readonly long[] KnownGaps = [740_779_146_394, 7_133_488_535_872, 1_498_068_753_915];
 
     private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
+
+    private static RateStage Rate(string text, double seconds)
+    {
+        Assert.True(ValueText.TryParseRate(text, out var rate, out _));
+        return new(rate, rate, Seconds(seconds));
+    }
 
     private static List<Arrival> Walk(ScenarioSchedule schedule)
     {

@@ -1,0 +1,73 @@
+using Orca.Plans;
+using Orca.Results;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>Examples of pauses and stages with their right values, on the real engine in simulated time.</summary>
+public sealed class PlanExampleTests
+{
+    private static readonly TargetKind Healthy = new();
+    private static readonly Act Home = new InStep("home") { Parts = [new Get("/home", Handling.Ensure), new Count("seen")] };
+
+    [Fact]
+    public void Stages_AroundAPause_GetTheirOwnArrivals()
+    {
+        var report = Run(Shop(Healthy, Rate(5, 3), Load.Pause(seconds: 90), Rate(5, 3)) with { Drones = 2 });
+
+        var stages = report.Scenarios[0].Stages!.Value;
+        Assert.Equal([(1, 15L, 5.0), (3, 15, 5)], stages.Select(stage => (stage.Number, stage.Finished, stage.Rate)));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Rate_PauseAnywhere_IsTheRateAsked(int place)
+    {
+        List<LoadStage> load = [Rate(20, 3), Rate(20, 3)];
+        load.Insert(place, place == 1 ? Rate(0, 6) : Load.Pause(seconds: 6));
+
+        var report = Run(Shop(Healthy, [.. load]) with { Limits = [new("shop", null, "rate", "> 18/s", Aborts: true)] });
+
+        var work = report.Scenarios[0].Measured;
+        Assert.Equal([20, 20, 20, 20, 20], [report.Totals.Rate, work.Rate, work.Steps[0].Rate, work.Endpoints[0].Rate, work.Metrics[0].Rate]);
+        Assert.Equal(Verdict.Passed, report.Verdict);
+    }
+
+    [Fact]
+    public void Rate_ScenariosTakeTurns_TotalLeavesOutOnlyTheCommonPause()
+    {
+        var run = Shop(Healthy, Rate(20, 2), Load.Pause(seconds: 6));
+
+        var report = Run(run with { Scripts = [.. run.Scripts, new("admin", [Load.Pause(seconds: 5), Rate(10, 2)], [Home])] });
+
+        Assert.Equal([15, 20, 10], [report.Totals.Rate, .. report.Scenarios.Select(scenario => scenario.Measured.Rate)]);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Rate_TargetCatchesUpInPauses_IsWhatItFinishedUnderLoad(int rounds)
+    {
+        var load = Enumerable.Repeat<LoadStage[]>([Rate(20, 10), Load.Pause(seconds: 20)], rounds).SelectMany(round => round);
+
+        var report = Run(Shop(new() { Latency = 0, Capacity = 9.2 }, [.. load]));
+
+        Assert.Equal(9.2, report.Totals.Rate, 0.21);
+        Assert.Contains(report.Remarks, remark => remark.Code == "backlog");
+    }
+
+    [Fact]
+    public void Rate_ClosedIterationsAcrossAPause_GoesByTheUsersTime()
+    {
+        var users = Load.Users(10).For(seconds: 5);
+
+        Assert.Equal(1.25, Run(Shop(new() { Latency = 8 }, users, Load.Pause(seconds: 2), users)).Totals.Rate, 0.001);
+    }
+
+    private static RateStage Rate(decimal rate, double seconds) => Load.Rate(rate).For(seconds: seconds);
+
+    private static Case Shop(TargetKind target, params LoadStage[] load) => new([new("shop", [.. load], [Home])], target);
+
+    private static RunReport Run(Case run) => new OracleRun(run).Run();
+}
