@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -71,6 +72,22 @@ public sealed class ProgramLifecycleTests : IDisposable
         Assert.Contains(expected, result.Report.Sentence.Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("swarm setup", "swarm teardown a")]
+    [InlineData("setup", "stop a, teardown a, teardown b, swarm teardown a, swarm teardown b")]
+    [InlineData("start", "stop a, teardown a, teardown b, swarm teardown a, swarm teardown b")]
+    public async Task Run_StoppedBeforeTheLoad_TearsDownWhatWasSetUp(string stopsIn, string expected)
+    {
+        var (id, once) = ($"{Guid.NewGuid()}", Load.Users(1).For(minutes: 1));
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Ct);
+        var log = StoppedLoadTest.Runs[id] = new(stopsIn, stop, []);
+
+        var result = await Create().Plan(plan => plan.Parameter("run", id))
+            .Scenario<StoppedLoadTest>("a", once).Scenario<StoppedLoadTest>("b", once).RunAsync(stop.Token);
+
+        Assert.Equal((ExitCode.Aborted, expected), (result.ExitCode, string.Join(", ", log.Ends)));
+    }
+
     [Fact]
     public async Task SetUp_WithoutALimit_GoesOnAndTheConsoleSaysSo()
     {
@@ -136,6 +153,43 @@ public sealed class ProgramLifecycleTests : IDisposable
         private static ValueTask CallAsync(string part, LoadTestContext context, CancellationToken ct) =>
             new(ActAsync(part, context.Parameters["fault"], ct));
     }
+
+    /// <summary>Stops the run in one part of its second scenario, and waits there.</summary>
+    public sealed class StoppedLoadTest : ILoadTest, ISwarmSetup
+    {
+        internal static ConcurrentDictionary<string, StoppedRun> Runs { get; } = [];
+
+        public async ValueTask<string?> SetUpSwarmAsync(LoadTestContext context, CancellationToken ct)
+        {
+            await BeginAsync("swarm setup", context, ct);
+            return null;
+        }
+
+        public ValueTask SetUpAsync(LoadTestContext context, CancellationToken ct) => BeginAsync("setup", context, ct);
+
+        public ValueTask StartUserAsync(VirtualUser user, CancellationToken ct) => BeginAsync("start", user.Context, ct);
+
+        public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => EndAsync("iteration", user.Context);
+
+        public ValueTask StopUserAsync(VirtualUser user, CancellationToken ct) => EndAsync("stop", user.Context);
+
+        public ValueTask TearDownAsync(LoadTestContext context, CancellationToken ct) => EndAsync("teardown", context);
+
+        public ValueTask TearDownSwarmAsync(LoadTestContext context, CancellationToken ct) => EndAsync("swarm teardown", context);
+
+        private static ValueTask BeginAsync(string part, LoadTestContext context, CancellationToken ct) =>
+            Runs[context.Parameters["run"]!] is var run && run.StopsIn == part && context.Scenario == "b"
+                ? new(Task.WhenAll(run.Stop.CancelAsync(), Task.Delay(Timeout.Infinite, ct)))
+                : default;
+
+        private static async ValueTask EndAsync(string part, LoadTestContext context)
+        {
+            await Task.Yield();
+            Runs[context.Parameters["run"]!].Ends.Enqueue($"{part} {context.Scenario}");
+        }
+    }
+
+    internal sealed record StoppedRun(string StopsIn, CancellationTokenSource Stop, ConcurrentQueue<string> Ends);
 
     private sealed class StatusHandler : HttpMessageHandler
     {

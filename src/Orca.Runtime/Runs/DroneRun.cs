@@ -13,6 +13,7 @@ namespace Orca.Runs;
 internal sealed class DroneRun(DroneOptions options, RunMembership membership, Func<CancellationToken, Task<string?>> findOlderRun)
 {
     private bool _hasSetUpSwarm;
+    private Task<Outcome<SwarmSetUpResult>>? _swarmSetUp;
     private Task<Problem?>? _setUp;
     private Share? _expectedShare;
     private bool _hasFailed;
@@ -140,7 +141,13 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
     // Ends a run without a load. The worker has no lease, so it starts nothing before it tears the tests down. A failed setup is torn down as well.
     private async Task TearDownAsync(ITestWorker worker, CancellationToken ct)
     {
-        if (_setUp is not null && await Task.WhenAny(_setUp, Task.Delay(RunTimings.Poll, options.Clock, CancellationToken.None)) == _setUp)
+        // A canceled setup for the swarm tears down the scenarios that it has finished, unless it has just finished all.
+        if (_swarmSetUp is not null && await EndsAsync(_swarmSetUp) && _swarmSetUp.IsCompletedSuccessfully)
+        {
+            _hasSetUpSwarm |= (await _swarmSetUp).Problems.IsEmpty;
+        }
+
+        if (_setUp is not null && await EndsAsync(_setUp))
         {
             worker.Start(ExpectedShare, options.Clock.GetTimestamp());
             worker.Stop();
@@ -162,6 +169,10 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
         }
     }
 
+    // A setup that has failed by its time limit has had its time to end.
+    private async Task<bool> EndsAsync(Task setUp) =>
+        await Task.WhenAny(setUp, Task.Delay(_hasFailed ? RunTimings.Poll : membership.Plan!.CleanUpTime, options.Clock)) == setUp;
+
     private Task<Problem?> TearDownSwarmAsync(ITestWorker worker, CancellationToken ct) =>
         TimeLimit.RunAsync("The teardown for the swarm (grace)", membership.Plan!.CleanUpTime, options.Clock, worker.TearDownSwarmAsync, ct);
 
@@ -181,7 +192,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
                     "The setup for the swarm (setUpTimeout)",
                     membership.Plan!.SetUpTimeout,
                     options.Clock,
-                    token => worker.SetUpSwarmAsync(Place, token),
+                    token => _swarmSetUp = worker.SetUpSwarmAsync(Place, token),
                     ct);
                 if (!outcome.TryGet(out var result, out var problems))
                 {

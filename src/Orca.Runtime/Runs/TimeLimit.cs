@@ -26,5 +26,13 @@ internal static class TimeLimit
                 Advice = "Make it faster, or give it more time.",
             };
         }
+        finally
+        {
+            // The wait can end before the cancellation reaches the linked source, which is disposed next.
+            if (ct.IsCancellationRequested)
+            {
+                linked.Cancel();
+            }
+        }
     }
 }

@@ -29,7 +29,7 @@ public sealed class DoubtfulPassTests
 
         Assert.Equal((Verdict.Passed, true), (report.Verdict, report.Sentence.IsWarning));
         Assert.Contains($"'{threshold}' held, but", $"{report.Sentence}", StringComparison.Ordinal);
-        Assert.Contains($"If you mean that, write '{likely}'.", $"{report.Sentence}", StringComparison.Ordinal);
+        Assert.Contains($", write '{likely}'.", $"{report.Sentence}", StringComparison.Ordinal);
     }
 
     [Theory]

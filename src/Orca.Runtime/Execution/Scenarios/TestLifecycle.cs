@@ -145,7 +145,7 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
     private async Task<Problem?> StartUserAsync(SimulatedUser user, CancellationToken ct)
     {
         Headroom.CheckMemory(load.Run.Clock.Now);
-        if (load.Run.IsStopped)
+        if (load.Run.IsStopped || ct.IsCancellationRequested)
         {
             return null;
         }

@@ -22,11 +22,12 @@ internal static class NotationRules
             var meant = ThresholdJudge.Judge(likely, run.Judged);
             if (meant is { Passed: false, Value: not null } || likely.Statistic.Rank >= 50)
             {
+                var reading = likely.InPercent ? "a share" : $"the p{Figures.Number(likely.Statistic.Rank)}";
                 yield return new MisreadThreshold(planned, result, meant)
                 {
                     Threshold = planned.Text,
                     Mention = Mention.Aside,
-                    Advice = new("rewrite-threshold", $"If you mean that, write '{likely.Text}'."),
+                    Advice = new("rewrite-threshold", $"If you mean {reading}, write '{likely.Text}'."),
                 };
             }
         }
