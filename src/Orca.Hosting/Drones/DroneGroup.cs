@@ -13,7 +13,13 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
 
     public Task RunAsync(OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests, Func<bool>? needsProcess, CancellationToken ct)
     {
-        return Task.WhenAll(DroneIds(options, connector).Select(id => Task.Run(() => RunDroneAsync(id, () => CreateOptions(id, options, connector, tests, needsProcess), ct), CancellationToken.None)));
+        return Task.WhenAll(DroneIds(options, connector).Select(id => Task.Run(() => RunDroneAsync(id, CreateAsync, ct), CancellationToken.None)));
+
+        async Task<DroneOptions> CreateAsync(string id)
+        {
+            var drone = CreateOptions(id, options, connector, tests, needsProcess);
+            return connector.AcceptsOtherProcesses ? drone with { Drone = await DroneNames.ClaimAsync(drone, ct).ConfigureAwait(false) } : drone;
+        }
     }
 
     private static IEnumerable<string> DroneIds(OrcaOptions options, ISwarmConnector connector)
@@ -25,14 +31,18 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
     }
 
     // If a drone's loop fails, the drone restarts.
-    private async Task RunDroneAsync(string id, Func<DroneOptions> create, CancellationToken ct)
+    private async Task RunDroneAsync(string id, Func<string, Task<DroneOptions>> create, CancellationToken ct)
     {
         while (!ct.IsCancellationRequested)
         {
             loops.Start(id);
             try
             {
-                await new Drone(create()).RunAsync(ct).ConfigureAwait(false);
+                await new Drone(await create(id).ConfigureAwait(false)).RunAsync(ct).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (ct.IsCancellationRequested)
+            {
+                // It was stopped before it had a name.
             }
             catch (Exception e) when (!ct.IsCancellationRequested)
             {
