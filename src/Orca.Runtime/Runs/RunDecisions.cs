@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Results.Text;
+using Orca.Runs.Transfer;
 using Orca.Swarm;
 
 namespace Orca.Runs;
@@ -30,8 +31,9 @@ internal static class RunDecisions
         if (joined.Count < quorum.Min)
         {
             return haveAllAnswered ? NoQuorum(", and there are no others")
-                : run.SinceLastStep >= run.Plan.JoinTimeout ? NoQuorum($" within {run.Plan.JoinTimeout.TotalSeconds:0} s")
-                : null;
+                : run.WaitedForQuorum < run.Plan.JoinTimeout ? null
+                : run.Transfer?.Unfinished is { } transfer ? Stalled(transfer)
+                : NoQuorum($" within {run.Plan.JoinTimeout.TotalSeconds:0} s");
         }
 
         var quorumFor = joined.Select(member => member.Known).OrderDescending().ElementAt(quorum.Min - 1);
@@ -46,6 +48,15 @@ internal static class RunDecisions
         {
             Guards = [.. roster.Select(entry => (MemberRecord.MovePrefix + entry.Member, run.Members[entry.Member].MoveVersion))],
         };
+
+        Decision Stalled(string transfer) => Abort(run, new(
+            $"The test didn't reach the drones through Redis. {transfer}, and then nothing moved for "
+            + $"{run.Plan.JoinTimeout.TotalSeconds:0} s (joinTimeout). {joined.Count} of {quorum.Min} drones joined"
+            + string.Concat(declined.Select(member => $"; {member.Record.Drone} declined: {member.Record.Reason?.TrimEnd('.')}")) + ".")
+        {
+            Code = ProblemCode.NoQuorum,
+            Advice = "Check that machine and its link to Redis, raise the plan's joinTimeout, or put the test on a feed with --push FEED.",
+        });
 
         Decision NoQuorum(string when) => Abort(run, new(
             $"{joined.Count} of {quorum.Min} drones joined{when}"
@@ -276,6 +287,12 @@ internal sealed record RunStatus
 
     /// <summary>The time since the run entered its phase, or a step in it such as the setup for the swarm.</summary>
     public required TimeSpan SinceLastStep { get; init; }
+
+    /// <summary>The packages that the leader sends through Redis, or null if none has moved.</summary>
+    public TransferStatus? Transfer { get; init; }
+
+    /// <summary>The time that counts against <c>joinTimeout</c>. It begins again whenever bytes of a package arrive.</summary>
+    public TimeSpan WaitedForQuorum => Transfer?.Quiet is { } quiet && quiet < SinceLastStep ? quiet : SinceLastStep;
 
     /// <summary>How long the leader has been able to read the store without a longer pause.</summary>
     public required TimeSpan InTouchFor { get; init; }

@@ -62,7 +62,7 @@ internal static class RunEvents
         }
 
         var joined = run.Members.Values.Count(member => member.State != MemberState.Declined);
-        if (document.Phase == RunPhase.Announcing && run.LocalDrones is null && joined < run.Plan.Quorum.Min && run.SinceLastStep >= QuietFor)
+        if (document.Phase == RunPhase.Announcing && run.LocalDrones is null && joined < run.Plan.Quorum.Min && run.WaitedForQuorum >= QuietFor)
         {
             yield return Create(RunEventKind.Phase, "waiting-for-quorum",
                 $"{joined} of {run.Plan.Quorum.Min} drones joined, at most {Figures.Clock(GetTimeToJoin(run))} left.");
@@ -70,6 +70,12 @@ internal static class RunEvents
             {
                 yield return Create(RunEventKind.Phase, "waiting-for-run", $"Waiting for the drones of run {other}.");
             }
+        }
+
+        foreach (var (name, count) in document.Roster.CountBy(entry => entry.Drone).Where(name => name.Value > 1))
+        {
+            yield return Create(RunEventKind.Warning, "name-shared",
+                $"{count} drones are named {name}, so figures by drone can mix them up. Give each its own --name.", name);
         }
 
         if (document.StartTime is not null)
@@ -121,7 +127,7 @@ internal static class RunEvents
     private static TimeSpan GetTimeToJoin(RunStatus run)
     {
         var time = TimeSpan.FromSeconds(10);
-        while (time < run.Plan.JoinTimeout - run.SinceLastStep)
+        while (time < run.Plan.JoinTimeout - run.WaitedForQuorum)
         {
             time *= 2;
         }

@@ -103,7 +103,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     /// <summary>Adds everything that has happened in a run.</summary>
     public void Note(RunStatus run)
     {
-        if (options.Sender?.Status is { } transfer)
+        if (options.Sender?.Progress?.News is { } transfer)
         {
             Note(RunEventKind.Phase, "package-transfer", transfer);
         }

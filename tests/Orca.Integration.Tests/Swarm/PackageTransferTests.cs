@@ -1,8 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Hosting;
 using Orca.Results;
 using Orca.Runs.Transfer;
+using Orca.Swarm.Redis;
 using Orca.TestKit;
 using Orca.TestKit.Servers;
 using Orca.Tests.Runs;
@@ -14,6 +16,7 @@ namespace Orca.Tests.Swarm;
 public sealed class PackageTransferTests : IAsyncLifetime
 {
     private const int SendsPackage = 1030;
+    private const int RedisIsLost = 1202;
 
     private readonly Workshop _shop = new();
     private readonly List<IHost> _drones = [];
@@ -100,6 +103,63 @@ public sealed class PackageTransferTests : IAsyncLifetime
         Assert.Equal(ExitCode.Passed, (await leading).ExitCode);
     }
 
+    // A whole chunk would outlast the timeout of Redis, and the package outlasts joinTimeout.
+    [Theory]
+    [InlineData("leader", "The leader has sent")]
+    [InlineData("drone", "Drone one has received")]
+    public async Task Run_NarrowLink_WaitsAndShowsTheProgress(string whose, string progress)
+    {
+        AddPackages(megabytes: 1);
+        await using var narrow = new TcpProxy(_server.Port) { BytesPerSecond = 64_000 };
+        await StartDroneAsync("one", link: whose == "drone" ? narrow : null);
+
+        var result = await LeadAsync(quorum: 1, joinTimeout: "12s", link: whose == "leader" ? narrow : null);
+
+        Assert.Equal(ExitCode.Passed, result.ExitCode);
+        Assert.Contains(result.Report!.Events, happened => happened.Text.StartsWith(progress, StringComparison.Ordinal));
+        Assert.DoesNotContain(_swarm.Log.Lines, line => line.Event.Id == RedisIsLost);
+    }
+
+    [Fact]
+    public async Task Run_DroneIsCutOffWhileReceiving_NamesTheTransfer()
+    {
+        await using var narrow = new TcpProxy(_server.Port) { BytesPerSecond = 64_000 };
+        await StartDroneAsync("one", link: narrow);
+        var leading = LeadAsync(quorum: 1, joinTimeout: "12s");
+        await _swarm.Log.SeenAsync("Drone one has received", Ct);
+
+        narrow.Cut();
+        var result = await leading;
+
+        Assert.Equal(ExitCode.Aborted, result.ExitCode);
+        Assert.Matches(@"Drone one has received .* of at most 3.* \(joinTimeout\).*--push FEED", result.Problems[0].ToString());
+    }
+
+    // Drones before Orca 2.4 read a chunk at once, and take a short one for the last.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Write_ChunkTravelsInPieces_AppearsOnlyWhole(bool onGarnet)
+    {
+        await using var garnet = onGarnet ? await RedisServer.StartGarnetAsync() : null;
+        var endpoint = (garnet ?? _server).Endpoint;
+        await using var connection = new RedisConnection(
+            new() { Endpoints = { endpoint } }, "leader", TimeProvider.System, NullLogger.Instance, new(1));
+        using var eye = await RedisEye.OpenAsync(endpoint);
+        var (chunks, bytes) = (new PackageChunks(connection), Enumerable.Range(0, 768).Select(number => (byte)number).ToArray());
+
+        var withGap = await chunks.WriteAsync("{a}:0", new(256, bytes.AsMemory(256), IsLast: true), Ct);
+        Assert.Null(await chunks.WriteAsync("{a}:0", new(0, bytes.AsMemory(0, 256), IsLast: false), Ct));
+        Assert.Null(await chunks.WriteAsync("{a}:0", new(256, bytes.AsMemory(256, 256), IsLast: false), Ct));
+        var existedEarly = await eye.Database.KeyExistsAsync("{a}:0");
+        Assert.Null(await chunks.WriteAsync("{a}:0", new(512, bytes.AsMemory(512), IsLast: true), Ct));
+
+        Assert.NotNull(withGap);
+        Assert.False(existedEarly);
+        Assert.Equal(bytes, (byte[]?)await eye.Database.StringGetAsync("{a}:0"));
+        Assert.InRange((await eye.Database.KeyTimeToLiveAsync("{a}:0"))!.Value.TotalMinutes, 5, 10);
+    }
+
     [Fact]
     public async Task Run_DroneWithoutTheOptionSharesTheCache_RunsNothing()
     {
@@ -109,7 +169,7 @@ public sealed class PackageTransferTests : IAsyncLifetime
         await StartDroneAsync("two", cache: "one");
         var sent = await leading;
 
-        var fromFeed = await LeadAsync(quorum: 1, sends: false);
+        var fromFeed = await LeadAsync(quorum: 1, sends: false, joinTimeout: "5s");
 
         Assert.Equal((ExitCode.Passed, ExitCode.Aborted), (sent.ExitCode, fromFeed.ExitCode));
         Assert.Contains(fromFeed.Report!.Events, happened => happened is { Kind: RunEventKind.DroneDeclined, Drone: "strict" });
@@ -160,17 +220,28 @@ public sealed class PackageTransferTests : IAsyncLifetime
         return leading;
     }
 
-    private Task StartDroneAsync(string name, string? cache = null, bool accepts = true)
+    private static void ConnectThrough(HostApplicationBuilder builder, TcpProxy? link) =>
+        builder.Services.PostConfigure<RedisOptions>(redis => redis.Endpoints[0] = link?.Endpoint ?? redis.Endpoints[0]);
+
+    private Task StartDroneAsync(string name, string? cache = null, bool accepts = true, TcpProxy? link = null)
     {
-        _drones.Add(_swarm.Drones(1, name, builder => builder.Services.PostConfigure<OrcaOptions>(options =>
+        _drones.Add(_swarm.Drones(1, name, builder =>
         {
-            options.Feeds.Clear();
-            (options.AcceptFromLeader, options.Cache) = (accepts, Path.Combine(_shop.Folder, cache ?? name));
-        })));
+            ConnectThrough(builder, link);
+            builder.Services.PostConfigure<OrcaOptions>(options =>
+            {
+                options.Feeds.Clear();
+                (options.AcceptFromLeader, options.Cache) = (accepts, Path.Combine(_shop.Folder, cache ?? name));
+            });
+        }));
         return _drones[^1].StartAsync(Ct);
     }
 
-    private Task<LoadTestResult> LeadAsync(int quorum, bool sends = true) => _swarm
-        .Leader(PlanText.Of("Acme.Tests", $"{quorum}", sends ? "" : """ "joinTimeout": "5s", """), more: builder => builder.Configuration["Orca:SendPackages"] = $"{sends}")
+    private Task<LoadTestResult> LeadAsync(int quorum, bool sends = true, string joinTimeout = "2m", TcpProxy? link = null) => _swarm
+        .Leader(PlanText.Of("Acme.Tests", $"{quorum}", $""" "joinTimeout": "{joinTimeout}", """), more: builder =>
+        {
+            ConnectThrough(builder, link);
+            builder.Configuration["Orca:SendPackages"] = $"{sends}";
+        })
         .RunOrcaAsync(Ct);
 }

@@ -38,6 +38,32 @@ public sealed class RunDecisionsTests
     }
 
     [Fact]
+    public void Announcing_BytesOfAPackageFlow_WaitsWithoutACountdown()
+    {
+        var run = Announced("a") with { SinceLastStep = Long, Transfer = new(TimeSpan.FromSeconds(1), "The leader has sent 1 MiB") };
+
+        Assert.Null(Decide(run));
+        Assert.DoesNotContain(RunEvents.GetAll(run), happened => happened.Code == "waiting-for-quorum");
+    }
+
+    [Theory]
+    [InlineData("Drone b has received 1 MiB", @"Drone b has received 1 MiB, .* 120 s \(joinTimeout\)\. 1 of 2 drones joined\..*--push FEED")]
+    [InlineData(null, "^1 of 2 drones joined within 120 s.*Start more drones")]
+    public void Announcing_NoByteForJoinTimeout_NamesOnlyAnUnfinishedTransfer(string? unfinished, string pattern) =>
+        Assert.Matches(pattern, Decide(Announced("a") with { SinceLastStep = Long, Transfer = new(Long, unfinished) })!.Problem!.ToString());
+
+    // Drones before Orca 2.4 keep a name that is taken.
+    [Fact]
+    public void Starting_TwoMembersShareAName_Warns()
+    {
+        var run = Starting();
+        var twins = run.Document with { Roster = [run.Document.Roster[0], new("a", "2", "h", 1, RosterState.Active)] };
+
+        Assert.DoesNotContain(RunEvents.GetAll(run), happened => happened.Code == "name-shared");
+        Assert.Equal("a", Assert.Single(RunEvents.GetAll(run with { Document = twins }), happened => happened.Code == "name-shared").Drone);
+    }
+
+    [Fact]
     public void Announcing_QuorumHasJoined_ClosesTheRosterByName()
     {
         var next = Decide(Announced("b", "a"))!.Next;

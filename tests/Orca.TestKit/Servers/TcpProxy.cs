@@ -32,6 +32,9 @@ internal sealed class TcpProxy : IAsyncDisposable
     /// <summary>The delay of each piece of data, in both directions.</summary>
     public TimeSpan Latency { get; set; }
 
+    /// <summary>The speed of each connection in each direction, or 0 for no limit.</summary>
+    public int BytesPerSecond { get; set; }
+
     /// <summary>The share of pieces of data that reset the connection instead.</summary>
     public double Resets { get; set; }
 
@@ -120,6 +123,11 @@ internal sealed class TcpProxy : IAsyncDisposable
                 if (Latency > TimeSpan.Zero)
                 {
                     await Task.Delay(Latency, _stopping.Token);
+                }
+
+                if (BytesPerSecond > 0)
+                {
+                    await Task.Delay(TimeSpan.FromSeconds((double)read / BytesPerSecond), _stopping.Token);
                 }
 
                 await to.SendAsync(buffer.AsMemory(0, read), _stopping.Token);

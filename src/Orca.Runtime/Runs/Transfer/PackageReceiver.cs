@@ -1,3 +1,4 @@
+using System.Text;
 using Orca.Packages;
 using Orca.Swarm;
 using Orca.Swarm.Redis;
@@ -13,21 +14,31 @@ internal sealed class PackageReceiver(DroneOptions drone, PackageChunks chunks, 
     private const int MostRequestsWithoutLeader = 15;
 
     private readonly ChunkNames _names = new(drone.Names, run);
+    private readonly PieceSize _size = new();
     private long _bytes;
+    private long _reportedAt;
+    private int _openFiles;
 
     /// <summary>Writes a package file to a stream, without checking its contents. Thread-safe.</summary>
     public async Task<Problem?> ReceiveAsync(LockedPackage package, Stream file, CancellationToken ct)
     {
+        Interlocked.Increment(ref _openFiles);
+        var problem = await CopyAsync(package, file, ct);
+        if (Interlocked.Decrement(ref _openFiles) == 0 && Interlocked.Exchange(ref _reportedAt, 0) != 0)
+        {
+            await ReportAsync(Interlocked.Read(ref _bytes) + 1, default, ct);
+        }
+
+        return problem;
+    }
+
+    private async Task<Problem?> CopyAsync(LockedPackage package, Stream file, CancellationToken ct)
+    {
         for (var index = 0; ; index++)
         {
-            if (!(await AwaitChunkAsync(package, index, ct)).TryGet(out var chunk, out var problems))
+            if (!(await ReadChunkAsync(package, index, ct)).TryGet(out var chunk, out var problems))
             {
                 return problems[0];
-            }
-
-            if (Interlocked.Add(ref _bytes, chunk.Bytes.Length) > PackageSender.MostBytes)
-            {
-                return new($"The packages from the leader have more than {PackageSender.MostBytes >> 20} MiB.") { Advice = "Put the test on a feed." };
             }
 
             await file.WriteAsync(chunk.Bytes, ct);
@@ -38,15 +49,58 @@ internal sealed class PackageReceiver(DroneOptions drone, PackageChunks chunks, 
         }
     }
 
-    private async Task<Outcome<Chunk>> AwaitChunkAsync(LockedPackage package, int index, CancellationToken ct)
+    private async Task<Outcome<Chunk>> ReadChunkAsync(LockedPackage package, int index, CancellationToken ct)
+    {
+        using var stored = new MemoryStream();
+        while (true)
+        {
+            if (!(await AwaitPieceAsync(package, index, (int)stored.Length, ct)).TryGet(out var piece, out var problems))
+            {
+                return problems;
+            }
+
+            var bytes = Interlocked.Add(ref _bytes, Math.Max(0, piece.Bytes.Length - (piece.Offset == 0 ? sizeof(long) : 0)));
+            if (bytes > PackageSender.MostBytes)
+            {
+                return new Problem($"The packages from the leader have more than {PackageSender.MostBytes >> 20} MiB.")
+                {
+                    Advice = "Put the test on a feed.",
+                };
+            }
+
+            stored.Write(piece.Bytes.Span);
+            if (Interlocked.Read(ref _reportedAt) is var last && (last == 0 || drone.Clock.GetElapsedTime(last) >= RunTimings.Poll))
+            {
+                Interlocked.Exchange(ref _reportedAt, drone.Clock.GetTimestamp());
+                await ReportAsync(bytes, Encoding.UTF8.GetBytes(drone.Drone), ct);
+            }
+
+            if (piece.IsLast)
+            {
+                return Chunk.FromStored(stored.ToArray());
+            }
+        }
+    }
+
+    // The leader waits as long as the bytes grow. An empty value says that nothing is on its way any more.
+    private async Task ReportAsync(long bytes, ReadOnlyMemory<byte> value, CancellationToken ct) =>
+        await drone.Store.PutAsync(_names.Receiving, [new(MemberRecord.NameOf(drone.Drone, drone.Life), bytes, value)], [], null, ct);
+
+    private async Task<Outcome<Piece>> AwaitPieceAsync(LockedPackage package, int index, int offset, CancellationToken ct)
     {
         var key = _names.Key(package, index);
         var (heartbeat, unanswered) = (0L, 0);
         for (var tries = 0; ; tries++)
         {
-            if (await chunks.ReadAsync(key, ct) is { } chunk)
+            var asked = drone.Clock.GetTimestamp();
+            if (!(await chunks.ReadAsync(key, offset, _size.Bytes, ct)).TryGet(out var piece, out _))
             {
-                return chunk;
+                _size.Failed();
+            }
+            else if (!piece.Bytes.IsEmpty)
+            {
+                _size.Carried(piece.Bytes.Length, drone.Clock.GetElapsedTime(asked));
+                return piece;
             }
 
             if (tries % TriesPerRequest == 0)

@@ -1,3 +1,4 @@
+using System.Text;
 using NuGet.Versioning;
 using Orca.Packages;
 using Orca.Results.Text;
@@ -22,10 +23,11 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
     private const long Reserve = 16 << 20;
 
     private readonly HashSet<string> _written = new(StringComparer.Ordinal);
-    private volatile string? _status;
+    private readonly PieceSize _size = new();
+    private volatile TransferProgress? _progress;
 
-    /// <summary>The latest news of the transfer, or null if no drone has requested a package. Thread-safe.</summary>
-    public string? Status => _status;
+    /// <summary>How far the transfer has come, or null if the leader sends nothing. Thread-safe.</summary>
+    public TransferProgress? Progress => _progress;
 
     /// <summary>Returns a problem if the packages of a lock are too large to send.</summary>
     public Problem? Check(PackageLock pinned) => pinned.Packages.Sum(GetLength) is > MostBytes and var bytes
@@ -44,6 +46,8 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
             return;
         }
 
+        var progress = _progress = new(document().Lock.Packages.Sum(GetLength), leader.Clock);
+        await using var following = new OwnedLoop(over => FollowDronesAsync(leader, progress, IsAnnounced, over));
         try
         {
             while (IsAnnounced())
@@ -68,6 +72,20 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
         bool IsAnnounced() => document().Phase == RunPhase.Announcing;
     }
 
+    private static async Task FollowDronesAsync(LeaderOptions leader, TransferProgress progress, Func<bool> isAnnounced, CancellationToken ct)
+    {
+        var names = new ChunkNames(leader.Names, leader.RunId);
+        while (isAnnounced())
+        {
+            if ((await leader.Store.ReadAsync(names.Receiving, null, ct)).TryGet(out var members, out _))
+            {
+                progress.SetReceiving([.. members.Values.Select(member => (Encoding.UTF8.GetString(member.Value.Span), member.Version))]);
+            }
+
+            await Task.Delay(RunTimings.Poll, leader.Clock, ct);
+        }
+    }
+
     private async Task<Problem?> AnswerAsync(LeaderOptions leader, PackageLock pinned, Func<bool> isAnnounced, CancellationToken ct)
     {
         var names = new ChunkNames(leader.Names, leader.RunId);
@@ -81,9 +99,9 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
         {
             if (names.FindIndex(package, key) is { } first && await chunks.LacksAsync(key, ct))
             {
-                _status ??= $"The leader sends packages to the drones through Redis, at most {Figures.Bytes(pinned.Packages.Sum(GetLength))}.";
+                _progress!.Begin();
                 LeaderLog.SendsPackage(leader.Logger, leader.RunId, package.Id, package.Version, first);
-                if (await SendAsync(package, first, names, isAnnounced, ct) is { } problem)
+                if (await SendAsync(package, first, names, leader.Clock, isAnnounced, ct) is { } problem)
                 {
                     return problem;
                 }
@@ -93,8 +111,8 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
         return null;
     }
 
-    // One chunk at a time, because the leader's heartbeats use the same connection.
-    private async Task<Problem?> SendAsync(LockedPackage package, int first, ChunkNames names, Func<bool> isAnnounced, CancellationToken ct)
+    private async Task<Problem?> SendAsync(
+        LockedPackage package, int first, ChunkNames names, TimeProvider clock, Func<bool> isAnnounced, CancellationToken ct)
     {
         try
         {
@@ -111,19 +129,41 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
             {
                 var (key, count) = (names.Key(package, index), await file.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, ct));
                 _written.Add(key);
-                if (await chunks.WriteAsync(key, new(file.Length, buffer.AsMemory(0, count)), ct) is { } failure)
+                if (await WriteAsync(key, new(file.Length, buffer.AsMemory(0, count)), clock, ct) is { } failure)
                 {
-                    _status = failure.What;
-                    break;
+                    _progress!.Fail(failure);
+                    return null;
                 }
             }
 
+            _progress!.End();
             return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return new($"The leader can't send {package.Id} {package.Version} from its cache: {e.Message}") { Advice = FeedAdvice };
         }
+    }
+
+    // One piece at a time, because the leader's heartbeats use the same connection.
+    private async Task<Problem?> WriteAsync(string key, Chunk chunk, TimeProvider clock, CancellationToken ct)
+    {
+        var stored = chunk.ToStored();
+        for (var offset = 0; offset < stored.Length;)
+        {
+            var (count, sent) = (Math.Min(_size.Bytes, stored.Length - offset), clock.GetTimestamp());
+            if (await chunks.WriteAsync(key, new(offset, stored.AsMemory(offset, count), offset + count == stored.Length), ct) is { } failure)
+            {
+                _size.Failed();
+                return failure;
+            }
+
+            offset += count;
+            _size.Carried(count, clock.GetElapsedTime(sent));
+            _progress!.Wrote(key, offset - sizeof(long));
+        }
+
+        return null;
     }
 
     private string GetPath(LockedPackage package) => cache.Paths.GetPackageFilePath(package.Id, NuGetVersion.Parse(package.Version));
