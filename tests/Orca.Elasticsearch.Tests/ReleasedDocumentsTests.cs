@@ -10,6 +10,7 @@ public sealed class ReleasedDocumentsTests
     [InlineData("2.0", 25)]
     [InlineData("2.1", 53)]
     [InlineData("2.2", 370)]
+    [InlineData("2.3", 513)]
     [Trait("Duration", "Slow")]
     public async Task Replay_UnsentDocuments_StoresEachUnchanged(string release, int documents)
     {

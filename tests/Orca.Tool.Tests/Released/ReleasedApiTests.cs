@@ -18,6 +18,7 @@ public sealed class ReleasedApiTests
     [InlineData("2.0", "d3f9cc4b5c2b74565786c2c57130bc156d7c9c804898ade7b482f384d3e858ef")]
     [InlineData("2.1", "4945fc71abe8faf8e4eb2eefffbd5fa9955903240b37082ef0282b92af877ae1")]
     [InlineData("2.2", "207966528f341dc7fe04b6901aae823573c06899946ec69dbacc004a1c5f7498")]
+    [InlineData("2.3", "112b01df1d5b41dee58172f2527abbbfe049bd88acbc818656fafd24fd4ae25e")]
     public void Record_OfARelease_NeverChanges(string release, string hash)
     {
         var files = ReleasedRecord.ListFiles(release).Select(file => ReleasedRecord.PathOf(file, release));
@@ -41,6 +42,13 @@ public sealed class ReleasedApiTests
     [InlineData("2.2", "Orca.Elasticsearch")]
     [InlineData("2.2", "Orca.Dashboard")]
     [InlineData("2.2", "Orca.SignalR")]
+    [InlineData("2.3", "Orca.Abstractions")]
+    [InlineData("2.3", "Orca.Runtime")]
+    [InlineData("2.3", "Orca.Hosting")]
+    [InlineData("2.3", "Orca.Elasticsearch")]
+    [InlineData("2.3", "Orca.Dashboard")]
+    [InlineData("2.3", "Orca.SignalR")]
+    [InlineData("2.3", "Orca.Pages")]
     public void PublicApi_AsBuilt_BreaksNoProgram(string release, string library) =>
         Faults.None(ReleasedRecord.FindBreaks(library, release));
 

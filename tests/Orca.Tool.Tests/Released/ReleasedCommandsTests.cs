@@ -150,3 +150,5 @@ public sealed class ReleasedCommandsOf20Tests() : ReleasedCommandsTests("2.0", "
 public sealed class ReleasedCommandsOf21Tests() : ReleasedCommandsTests("2.1", "1.1.0", "All 4 thresholds held", "9.868833");
 
 public sealed class ReleasedCommandsOf22Tests() : ReleasedCommandsTests("2.2", "1.2.0", "All 6 thresholds held", "959.017757");
+
+public sealed class ReleasedCommandsOf23Tests() : ReleasedCommandsTests("2.3", "1.3.0", "All 7 thresholds held", "63.911949");

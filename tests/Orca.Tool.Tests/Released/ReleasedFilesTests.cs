@@ -18,6 +18,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.0")]
     [InlineData("2.1")]
     [InlineData("2.2")]
+    [InlineData("2.3")]
     public void Report_ReadAndWritten_KeepsEveryFigure(string release)
     {
         var stored = JsonNode.Parse(ReleasedRecord.Read("report.json", release))!.AsObject();
@@ -32,6 +33,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.0")]
     [InlineData("2.1")]
     [InlineData("2.2")]
+    [InlineData("2.3")]
     public void Lock_ReadAndWritten_KeepsEveryHash(string release)
     {
         var pinned = Workshop.Good(PackageLockFile.Read(ReleasedRecord.PathOf("orca.lock.json", release)));
@@ -45,6 +47,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.0")]
     [InlineData("2.1")]
     [InlineData("2.2")]
+    [InlineData("2.3")]
     public void Plan_WithoutNewSettings_IsWrittenAsTheReleaseWroteIt(string release)
     {
         var announced = Workshop.Good(SwarmJson.ReadRun(ReadRegister("run", release))).Plan;
@@ -60,6 +63,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.0")]
     [InlineData("2.1")]
     [InlineData("2.2")]
+    [InlineData("2.3")]
     public void Registers_ReadAndWritten_KeepEveryField(string release) => Faults.None(
     [
         .. FindLosses<RunDocument>("run", release), .. FindLosses<MemberRecord>("member", release),
@@ -104,6 +108,39 @@ public sealed class ReleasedFilesTests
     }
 
     [Fact]
+    public async Task Report_WithCodesAndStages_IsRebuiltWithAllOfThem()
+    {
+        using var folder = ReleasedRecord.Copy("2.3");
+        string[] tables = ["series.csv", "intervals.csv"];
+        Array.ForEach(tables, table => File.Delete(folder.At(table)));
+
+        var ended = await OrcaHere.RunAsync(folder.Path, "report", "report.json", "--rebuild", "--exit-code");
+
+        Assert.Equal(ExitCode.Passed, ended.ExitCode);
+        Assert.All(tables, table => Assert.Equal(File.ReadLines(ReleasedRecord.PathOf(table, "2.3")), File.ReadLines(folder.At(table))));
+        var page = await File.ReadAllTextAsync(folder.At("report.html"), TestContext.Current.CancellationToken);
+        Assert.All(["20 iterations", "10 to 20/s", "327 of 981 requests"], text => Assert.Contains(text, page));
+        var report = Workshop.Good(RunReportJson.Read(ReleasedRecord.Read("report.json", "2.3")));
+        Assert.Equal("requests-failed", report.Sentence?.Code);
+        Assert.Contains(report.Events, happened => happened.Code == "drone-joined");
+    }
+
+    [Fact]
+    public void SnapshotWithStages_ReadAndWritten_KeepsItsVersionAndTheFiguresOfTheReport()
+    {
+        var stored = ReadBytes("swarm/snapshot.bin", "2.3");
+        var reported = Workshop.Good(RunReportJson.Read(ReleasedRecord.Read("report.json", "2.3"))).Scenarios.Single().Measured;
+
+        var written = SnapshotCodec.Encode(Workshop.Good(SnapshotCodec.Decode(stored)));
+
+        Assert.Equal(stored[..5], written[..5]);
+        var scenario = Workshop.Good(SnapshotCodec.Decode(written)).Scenarios.Single();
+        var work = WorkStatistics.Create(scenario.Measured, reported.Span, withSteps: true);
+        Assert.Equal((reported.Response, reported.ResponseOk), (work.Response, work.ResponseOk));
+        Assert.Equal([0, 20, 307], scenario.Measured.Stages.Values.Select(stage => stage.Response.Count).Order());
+    }
+
+    [Fact]
     public void SnapshotWithStreams_ReadAndWritten_KeepsItsVersionAndTheFiguresOfTheReport()
     {
         var stored = ReadBytes("swarm/snapshot.bin", "2.2");
@@ -128,6 +165,7 @@ public sealed class ReleasedFilesTests
     [Theory]
     [InlineData("2.1")]
     [InlineData("2.2")]
+    [InlineData("2.3")]
     public void EventAndInterval_ReadAndWritten_KeepEveryField(string release)
     {
         var (happened, interval) = (ReadBytes("swarm/event.json", release), ReadBytes("swarm/interval.bin", release));
