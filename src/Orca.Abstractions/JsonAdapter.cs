@@ -52,7 +52,10 @@ internal sealed class JsonAdapter(Utf8JsonWriter writer, Lazy<Dictionary<string,
             case JsonValueKind.String when isNullable && value.ValueEquals("") && Readers.ContainsKey(type.Type):
                 writer.WriteNullValue();
                 break;
-            case JsonValueKind.String when Readers.TryGetValue(type.Type, out var read) && !IsIsoTime(value, type.Type):
+            case JsonValueKind.String when IsIsoTime(value, type.Type):
+                WriteIsoTime(value, type.Type);
+                break;
+            case JsonValueKind.String when Readers.TryGetValue(type.Type, out var read):
                 WriteValue(value, read(value.GetString()!, key, notations.Value[key]));
                 break;
             case JsonValueKind.Number when !IsUsualNumber(value, type.Type) && Readers.TryGetValue(type.Type, out var read):
@@ -89,7 +92,7 @@ internal sealed class JsonAdapter(Utf8JsonWriter writer, Lazy<Dictionary<string,
                 property = null;
             }
 
-            writer.WritePropertyName(property?.Name ?? key);
+            writer.WritePropertyName(property?.Name ?? WithoutLocalZone(key, Find(type, type.KeyType)));
             Write(field.Value, Find(type, property is { CustomConverter: null } && CanBeSet(property) ? property.PropertyType : type.ElementType), key);
         }
 
@@ -127,6 +130,29 @@ internal sealed class JsonAdapter(Utf8JsonWriter writer, Lazy<Dictionary<string,
                 break;
         }
     }
+
+    // The serializer would use this machine's zone for a DateTimeOffset without an offset, and for a DateTime with one.
+    private void WriteIsoTime(JsonElement value, Type type)
+    {
+        var time = value.GetDateTime();
+        if (type == typeof(DateTimeOffset) && time.Kind == DateTimeKind.Unspecified)
+        {
+            writer.WriteStringValue(new DateTimeOffset(time, TimeSpan.Zero));
+        }
+        else if (type == typeof(DateTime) && time.Kind == DateTimeKind.Local)
+        {
+            writer.WriteStringValue(value.GetDateTimeOffset().UtcDateTime);
+        }
+        else
+        {
+            Copy(value);
+        }
+    }
+
+    private static string WithoutLocalZone(string key, JsonTypeInfo? type) =>
+        type is not null && HasUsualConverter(type) && (type.Type == typeof(DateTime) || type.Type == typeof(DateTimeOffset))
+            ? ValueText.Format(Readers[type.Type](key, "", default))
+            : key;
 
     private void Copy(JsonElement value) => writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
 

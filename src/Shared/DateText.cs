@@ -27,7 +27,7 @@ internal static partial class DateText
         where T : IParsable<T>
     {
         value = default!;
-        if (IsIso(text) && T.TryParse(text, CultureInfo.InvariantCulture, out value!))
+        if (IsIso(text) && TryParse(text, notation, out value))
         {
             return null;
         }
@@ -54,9 +54,41 @@ internal static partial class DateText
             text = Midnight().Replace(text, "");
         }
 
-        return !WithoutYear().IsMatch(text) && T.TryParse(text, CultureInfo.InvariantCulture, out value!)
+        return !WithoutYear().IsMatch(text) && TryParse(text, notation, out value)
             ? null
             : $"isn't a date. Write it as {(typeof(T) == typeof(DateOnly) ? "2026-03-04" : "2026-03-04 15:30")}.";
+    }
+
+    // .NET takes a missing zone, day, or year from this machine, and converts a DateTime that has a zone to this machine's.
+    private static bool TryParse<T>(string text, Notation notation, out T value)
+        where T : IParsable<T>
+    {
+        var invariant = CultureInfo.InvariantCulture;
+        if (notation.IsLocalTime)
+        {
+            return T.TryParse(text, invariant, out value!);
+        }
+
+        value = default!;
+        if (!DateTimeOffset.TryParse(text, invariant, DateTimeStyles.AssumeUniversal, out var time))
+        {
+            return false;
+        }
+
+        switch (value)
+        {
+            case DateTimeOffset:
+                value = (T)(object)time;
+                return true;
+            case DateTime when DateTime.TryParse(text, invariant, DateTimeStyles.AdjustToUniversal, out var read):
+                value = (T)(object)(read.Kind == DateTimeKind.Utc ? time.UtcDateTime : time.DateTime);
+                return true;
+            case DateOnly when DateOnly.TryParse(text, invariant, out _):
+                value = (T)(object)DateOnly.FromDateTime(time.DateTime);
+                return true;
+            default:
+                return false;
+        }
     }
 
     private static bool IsIso(string text) => text is [_, _, _, _, '-', _, _, '-', ..] && !text.AsSpan(0, 4).ContainsAnyExceptInRange('0', '9');

@@ -10,11 +10,12 @@ internal static class ValueText
 {
     private const int RateDecimals = 6;
 
+    /// <summary>Reads a value that a person wrote on this machine, so a time is in this machine's zone.</summary>
     public static bool TryParse<T>(string text, [MaybeNullWhen(false)] out T value, [NotNullWhen(false)] out string? fault)
         where T : IParsable<T> =>
-        TryParse(text, default, out value, out fault);
+        TryParse(text, new() { IsLocalTime = true }, out value, out fault);
 
-    /// <summary>Reads a value in the notation of its file.</summary>
+    /// <summary>Reads a value in the notation of its file. By default, it is the same on every machine.</summary>
     public static bool TryParse<T>(string text, Notation notation, [MaybeNullWhen(false)] out T value, [NotNullWhen(false)] out string? fault)
         where T : IParsable<T>
     {
@@ -87,6 +88,9 @@ internal static class ValueText
 /// <param name="DottedMonthFirst">Whether dates with dots begin with the month.</param>
 internal readonly record struct Notation(Evidence DecimalComma, Evidence DayFirst = default, Evidence DottedMonthFirst = default)
 {
+    /// <summary>Gets whether times are read in this machine's time zone instead of UTC.</summary>
+    public bool IsLocalTime { get; init; }
+
     public static Notation operator |(Notation a, Notation b) => new(a.DecimalComma | b.DecimalComma, a.DayFirst | b.DayFirst, a.DottedMonthFirst | b.DottedMonthFirst);
 }
 

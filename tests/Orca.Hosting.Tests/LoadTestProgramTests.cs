@@ -30,6 +30,16 @@ public sealed class LoadTestProgramTests
     }
 
     [Fact]
+    public async Task StartAsync_TimesAsParameters_AreInUtcUnlessTheyNameAZone()
+    {
+        Events.Clear();
+
+        await StartAsync(nameof(Times), ("due", "2026-05-01 08:00"), ("utc", "2026-05-01T08:00:00Z"), ("plain", "2026-05-01 08:00"));
+
+        Assert.Equal(["2026-05-01T08:00:00.0000000+00:00", "2026-05-01T08:00:00.0000000Z", "2026-05-01T08:00:00.0000000"], Events);
+    }
+
+    [Fact]
     public async Task StartAsync_ProgramThatThrows_IsAProblem() => Assert.StartsWith(
         "The program Orca.Hosting.Tests didn't get to LoadTest.RunAsync: InvalidOperationException: no shop",
         Workshop.OnlyProblem(await StartAsync(nameof(Broken))).What,
@@ -55,6 +65,14 @@ public sealed class LoadTestProgramTests
             .SetUp(_ => throw new InvalidOperationException("The setup runs only where the run was started."))
             .RunAsync(Ct).GetAwaiter().GetResult();
         Events.Add("after the run");
+    }
+
+    private static void Times(string[] args)
+    {
+        var test = LoadTest.Create(args);
+        Events.Add($"{test.Parameter("due", DateTimeOffset.MinValue):O}");
+        Events.Add($"{test.Parameter("utc", DateTime.MinValue):O}");
+        Events.Add($"{test.Parameter("plain", DateTime.MinValue):O}");
     }
 
     private static void Broken() => throw new InvalidOperationException("no shop");

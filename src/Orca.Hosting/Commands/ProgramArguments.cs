@@ -50,6 +50,9 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
         return value is TimeOnly or DateTime or DateTimeOffset && !(ValueText.TryParse<T>(usual, out var read, out _) && ValueText.Format(read) == exact) ? exact : usual;
     }
 
+    // A drone's zone must not change a time. Only a DateTime that was local on the leader, and so has an offset, stays local.
+    public static Notation NotationOf<T>(string text) => new() { IsLocalTime = typeof(T) == typeof(DateTime) && !text.EndsWith('Z') };
+
     public ParseResult Parse() => new Command(_isSearch ? SeriesOptions.Find : "load-test").AddOptions(Options).Parse(_rest, Syntax);
 
     /// <summary>Declares a parameter of the test, and gets its value: from its option, or from a setting of the plan.</summary>
