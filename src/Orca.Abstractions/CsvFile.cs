@@ -1,22 +1,32 @@
 namespace Orca;
 
 /// <summary>Finds the header and the separator of a CSV file, and reads its rows.</summary>
-internal sealed class CsvFile(string name, Func<TextReader> open, Notation? culture)
+/// <param name="name">The file's name.</param>
+/// <param name="open">Opens the file, each time at its start.</param>
+/// <param name="culture">The culture that the test named.</param>
+/// <param name="columns">The column names that the test gave to a file without a header.</param>
+internal sealed class CsvFile(string name, Func<TextReader> open, Notation? culture, string[]? columns = null)
 {
     private const int MaxTitleLines = 20;
 
-    // The first of these that the header has is the separator.
+    // Of those that the header has and that fit the rows equally well, the first is the separator.
     private const string Separators = ",\t;|";
 
     public DataRows<T> Read<T>(Func<CsvRow, T> map)
     {
         var starts = FindStarts();
+        var rows = new DataRows<T>(name);
         if (starts.Count == 0)
         {
-            throw Empty();
+            return columns is null ? throw Empty() : rows;
         }
 
-        var rows = new DataRows<T>(name);
+        if (columns is not null && !starts.Take(columns.Length == 1 ? 1 : starts.Count).Any(start => IsHeader(start, columns)))
+        {
+            ReadWithoutHeader(starts[0], columns, map, rows);
+            return rows;
+        }
+
         if (starts[0].Names == 1 && starts.Find(start => start.Names > 1) is { Line: > 0 } table && RepeatsTitle(starts[0], table) && TryRead(table, map, rows))
         {
             return rows;
@@ -72,9 +82,93 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
 
     private void Read<T>(Start start, Func<CsvRow, T> map, List<T> rows)
     {
-        var (headerLine, names) = Records(start).FirstOrDefault();
-        var header = new CsvHeader(name, headerLine, names ?? throw Empty(), start.Separator) { Notations = FindNotations(start, names) };
-        foreach (var (line, fields) in Records(start).Skip(1))
+        Start[] splits = start.Separators.Length == 1 ? [start] : [.. start.Splits.OrderBy(split => CountMisfits(split, width: null))];
+        try
+        {
+            var (line, names) = Records(splits[0]).FirstOrDefault();
+            var records = Records(splits[0]).Skip(1);
+            var separator = splits[0].Separator;
+            Map(new(name, line, names ?? throw Empty(), separator) { Notations = FindNotations(records, names, separator) }, records, map, rows);
+        }
+        catch (DataFileException e) when (rows.Count == 0 && !e.IsAboutValue)
+        {
+            // Under 'city;size, km', both separators fit 'Bonn;141,1'. Only one gives the columns that the test asks for.
+            if (!splits.Skip(1).Any(split => TryRead(split, map, rows)))
+            {
+                throw;
+            }
+        }
+    }
+
+    private void ReadWithoutHeader<T>(Start start, string[] names, Func<CsvRow, T> map, List<T> rows)
+    {
+        start = ChooseSeparator(start, names.Length);
+        var records = Records(start).Select(record => (record.Line, Fields: WithoutEmptyEnd(record.Fields, names.Length)));
+
+        // As a padded header would, a space after every separator shows that it isn't part of the values.
+        var isPadded = records.All(record => record.Fields.Skip(1).All(field => field is "" or [' ', ..]));
+        var notations = FindNotations(records, names, start.Separator);
+        Map(new(name, line: null, names, start.Separator) { Notations = notations, IsPadded = isPadded && names.Length > 1 }, records, map, rows);
+    }
+
+    // No names can settle it, so the separator must be the only one that gives each row its fields.
+    private Start ChooseSeparator(Start start, int width)
+    {
+        if (width == 1)
+        {
+            return start.IsDeclared ? start : start with { Separators = "," };
+        }
+
+        var best = start.Splits.GroupBy(split => CountMisfits(split, width)).MinBy(splits => splits.Key)!;
+        var tied = best.Where(split => split.Separator != ',' || culture?.DecimalComma != Evidence.Yes || best.Count() == 1).ToList();
+        if (tied.Find(split => split.Separator == '\t') is { Line: > 0 } tabs)
+        {
+            return tabs;
+        }
+
+        if (best.Key == 0 && tied is [var one, var other, ..])
+        {
+            var what = $"Both '{one.Separator}' and '{other.Separator}' can be the separator.";
+            throw new DataFileException(name, start.Line, $"{what} Name it in a first line, such as 'sep={other.Separator}'.");
+        }
+
+        return tied[0];
+    }
+
+    /// <summary>Counts the records that don't have a number of fields. Default: that of the first one.</summary>
+    private int CountMisfits(Start start, int? width)
+    {
+        try
+        {
+            width ??= Records(start).FirstOrDefault().Fields?.Length ?? 0;
+            return Records(start).Count(record => WithoutEmptyEnd(record.Fields, width.Value).Length != width);
+        }
+        catch (DataFileException)
+        {
+            return int.MaxValue;
+        }
+    }
+
+    // A header that somebody has added to the file would otherwise become a row.
+    private bool IsHeader(Start start, string[] names) => start.Splits.Any(split =>
+    {
+        try
+        {
+            var found = Records(split).FirstOrDefault().Fields ?? [];
+            return !names.Where(column => column.Length > 0).Select(DataText.Fold).Except(found.Select(DataText.Fold)).Any();
+        }
+        catch (DataFileException)
+        {
+            return false;
+        }
+    });
+
+    private static string[] WithoutEmptyEnd(string[] fields, int width) =>
+        fields.Length > width && fields.Skip(width).All(string.IsNullOrWhiteSpace) ? fields[..width] : fields;
+
+    private void Map<T>(CsvHeader header, IEnumerable<(int Line, string[] Fields)> records, Func<CsvRow, T> map, List<T> rows)
+    {
+        foreach (var (line, fields) in records)
         {
             try
             {
@@ -87,10 +181,10 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
         }
     }
 
-    private Notation[] FindNotations(Start start, string[] names)
+    private Notation[] FindNotations(IEnumerable<(int Line, string[] Fields)> records, string[] names, char separator)
     {
-        var notation = new FileNotation(culture, start.Separator);
-        foreach (var (_, fields) in Records(start).Skip(1))
+        var notation = new FileNotation(culture, separator);
+        foreach (var (_, fields) in records)
         {
             for (var i = 0; i < Math.Min(fields.Length, names.Length); i++)
             {
@@ -98,8 +192,8 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
             }
         }
 
-        var columns = notation.ByColumn();
-        return [.. names.Select(column => columns.GetValueOrDefault(column))];
+        var byColumn = notation.ByColumn();
+        return [.. names.Select(column => byColumn.GetValueOrDefault(column))];
     }
 
     private IEnumerable<(int Line, string[] Fields)> Records(Start start)
@@ -138,10 +232,10 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
 
             var first = line;
             var bare = WithoutQuotedText(text, reader, ref line);
-            var separator = declared ?? Separators.FirstOrDefault(bare.Contains, ',');
-            if (bare.Split(separator).Count(field => !string.IsNullOrWhiteSpace(field)) is > 0 and var count)
+            var separators = declared?.ToString() ?? string.Concat(Separators.Where(bare.Contains).DefaultIfEmpty(','));
+            if (bare.Split(separators[0]).Count(field => !string.IsNullOrWhiteSpace(field)) is > 0 and var count)
             {
-                starts.Add(new(first, separator, count));
+                starts.Add(new(first, separators, count, declared is not null));
             }
         }
 
@@ -183,5 +277,19 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
 
     private DataFileException Empty() => new(name, null, "The file is empty. Its first line must name the columns.");
 
-    private readonly record struct Start(int Line, char Separator, int Names);
+    /// <summary>A line that can be the first of the table, and the separators that it can have.</summary>
+    private readonly record struct Start(int Line, string Separators, int Names, bool IsDeclared)
+    {
+        public char Separator => Separators[0];
+
+        /// <summary>Gets this line once for each of its separators.</summary>
+        public Start[] Splits
+        {
+            get
+            {
+                var start = this;
+                return [.. Separators.Select(separator => start with { Separators = separator.ToString() })];
+            }
+        }
+    }
 }

@@ -49,7 +49,7 @@ public sealed class CsvRow
         }
 
         _header.CheckWidth(_fields.Length, Line);
-        return (isPadded ? _fields[index].Trim() : _fields[index], _header.Notations[index]);
+        return (isPadded || _header.IsPadded ? _fields[index].Trim() : _fields[index], _header.Notations[index]);
     }
 }
 
@@ -62,10 +62,12 @@ internal sealed class CsvHeader
     private readonly ConcurrentDictionary<string, (int Index, bool IsPadded)> _columns = new(StringComparer.Ordinal);
     private readonly string[] _names;
     private readonly int[] _named;
+    private readonly bool _isInFile;
 
-    public CsvHeader(string file, int line, string[] names, char separator)
+    /// <summary>Creates the header of a line, or without one, that of the names which the test gave.</summary>
+    public CsvHeader(string file, int? line, string[] names, char separator)
     {
-        (File, _names, Separator) = (file, names, separator);
+        (File, _names, Separator, _isInFile) = (file, names, separator, line is not null);
         _named = [.. Enumerable.Range(0, names.Length).Where(i => !string.IsNullOrWhiteSpace(names[i]))];
         foreach (var i in _named)
         {
@@ -87,6 +89,9 @@ internal sealed class CsvHeader
 
     public required Notation[] Notations { get; init; }
 
+    /// <summary>Gets whether the spaces around all values are only padding.</summary>
+    public bool IsPadded { get; init; }
+
     /// <summary>Finds a column. If its name has spaces around it that the test didn't write, its values have them too.</summary>
     public (int Index, bool IsPadded) Find(string column, int line) => _columns.TryGetValue(column, out var found) ? found : _columns[column] = FindSimilar(column, line);
 
@@ -97,7 +102,9 @@ internal sealed class CsvHeader
             var advice = fields < _names.Length
                 ? "Write the separators of empty fields too, and remove notes and totals."
                 : "Put a field that contains the separator in double quotes, or name another separator in a first line, such as 'sep=;'.";
-            throw new DataFileException(File, line, $"The row has {Count(fields)}, but the header has {Count(_names.Length)}. {advice}");
+            throw new DataFileException(File, line, _isInFile
+                ? $"The row has {Count(fields)}, but the header has {Count(_names.Length)}. {advice}"
+                : $"The row has {Count(fields)}, but the test names {_names.Length}. Name each column of the file. {advice}");
         }
 
         static string Count(int fields) => fields == 1 ? "1 field" : $"{fields} fields";
@@ -106,9 +113,22 @@ internal sealed class CsvHeader
     private (int Index, bool IsPadded) FindSimilar(string column, int line) => Array.FindAll(_named, i => DataText.Fold(_names[i]) == DataText.Fold(column)) switch
     {
         [var i] => (i, _names[i] != _names[i].Trim()),
-        [] => throw new DataFileException(File, line, $"No column '{column}' found. The columns are {List(_named)}. If that is a title, remove the lines above the header."),
+        [] => throw new DataFileException(File, line, $"No column '{column}' found. The columns are {List(_named)}. {AdviseOnNames()}"),
         var several => throw new DataFileException(File, line, $"'{column}' fits the columns {List(several)}. Write the exact name."),
     };
+
+    private string AdviseOnNames()
+    {
+        if (!_isInFile)
+        {
+            return "Use one of these names.";
+        }
+
+        return "If that is a title, remove the lines above the header. "
+            + (";|,".FirstOrDefault(other => other != Separator && Array.Exists(_names, name => name.Contains(other))) is not '\0' and var found
+                ? $"If the separator is '{found}', write 'sep={found}' in a first line."
+                : "If it is a row, add a header, or name the columns with WithColumns.");
+    }
 
     private string List(int[] columns) => DataText.List([.. columns.Select(i => _names[i])]);
 }

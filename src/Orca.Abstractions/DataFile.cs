@@ -13,6 +13,7 @@ namespace Orca;
 public sealed partial class DataFile(string path)
 {
     private Notation? _culture;
+    private string[]? _columns;
 
     /// <summary>Gets the file's name.</summary>
     public string Name { get; private init; } = System.IO.Path.GetFileName(path);
@@ -32,17 +33,32 @@ public sealed partial class DataFile(string path)
         return file;
     }
 
+    /// <summary>Returns this file with names for its columns, for a CSV file without a header. Default: the names in its header.</summary>
+    /// <remarks>If the file does have a header with these names, that header is used, and isn't a row.</remarks>
+    /// <param name="names">A name for each column, from left to right. An empty name skips its column.</param>
+    /// <exception cref="DataFileException">No column has a name, or two have the same.</exception>
+    public DataFile WithColumns(params string[] names)
+    {
+        ArgumentNullException.ThrowIfNull(names);
+        var file = (DataFile)MemberwiseClone();
+        file._columns = [.. names.Select(name => name?.Trim() ?? "")];
+        var named = file._columns.Where(name => name.Length > 0).ToList();
+        return named.Count > 0 && named.Distinct(StringComparer.Ordinal).Count() == named.Count
+            ? file
+            : throw new DataFileException(Name, null, "Give the columns different names, such as WithColumns(\"user\", \"password\").");
+    }
+
     /// <summary>Reads values separated by commas, semicolons, tabs, or bars: a header line with the column names, then one row per record.</summary>
     /// <remarks>
     /// A field in double quotes may contain separators, line breaks, and doubled quotes. Spaces are part of a field. Empty rows are
-    /// skipped. Each record must have a field for each named column.
+    /// skipped. Each record must have a field for each named column. For a file without a header, call <see cref="WithColumns"/> first.
     /// </remarks>
     /// <param name="map">Converts a row to a value, for example <c>row => new Login(row["user"], row["password"])</c>.</param>
     /// <exception cref="DataFileException">The file is missing or malformed, or <paramref name="map"/> threw.</exception>
     public IReadOnlyList<T> ReadCsv<T>(Func<CsvRow, T> map)
     {
         ArgumentNullException.ThrowIfNull(map);
-        return Read(() => new CsvFile(Name, () => DataText.Open(Path), _culture).Read(map));
+        return Read(() => new CsvFile(Name, () => DataText.Open(Path), _culture, _columns).Read(map));
     }
 
     /// <summary>Reads JSON lines: one JSON value per line, or one array of them. Empty lines are skipped.</summary>

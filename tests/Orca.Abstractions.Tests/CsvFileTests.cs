@@ -65,6 +65,73 @@ public sealed class CsvFileTests
     public void Read_UnclearFile_NamesPlaceAndCause(string text, string message) =>
         Assert.StartsWith($"f.csv, {message}", Assert.Throws<DataFileException>(() => Read(text, row => (row.Parse<int>("a"), row.Parse<DateOnly>("b")))).Message);
 
+    [Theory]
+    [InlineData("city;size, km\nBonn;141\nKiel;118,5")]
+    [InlineData("city;size, km\nBonn;141,0\nKiel;118,5")]
+    [InlineData("city;size, km;\nBonn;141;\nKiel;118.5;")]
+    [InlineData("city\tsize, km\nBonn\t141\nKiel\t118.5")]
+    [InlineData("city|size, km|a;b\tc\nBonn|141|\nKiel|118.5|")]
+    [InlineData("\"city\";size, km\n\"Bonn\";141\n\"Kiel\";118,5")]
+    [InlineData("Cities\ncity;size, km\nBonn;141\nKiel;118,5")]
+    public void Read_OtherSeparatorInAName_SplitsWhereRowsAndNamesFit(string text) =>
+        Assert.Equal([("Bonn", 141m), ("Kiel", 118.5m)], Read(text, row => (row["city"], row.Parse<decimal>("size, km"))));
+
+    [Theory]
+    [InlineData("town;size, km\nBonn;141", "line 2: No column 'city' found. The columns are town, size, km.")]
+    [InlineData("town;size, km\nBonn;141,1", "write 'sep=;' in a first line.")]
+    [InlineData("city;size, km\nBonn;141;x\nKiel;118", "line 2: The row has 3 fields, but the header has 2 fields.")]
+    [InlineData("city,a;b\nBonn,1;2\nKiel;3", "line 3: The row has 1 field")]
+    [InlineData("Bonn,141\nKiel,118", "name the columns with WithColumns.")]
+    public void Read_UnclearHeader_NamesTheCause(string text, string message) =>
+        Assert.Contains(message, Assert.Throws<DataFileException>(() => Read(text, row => row["city"])).Message);
+
+    [Theory]
+    [InlineData("Bonn,141\nKiel,118.5", null)]
+    [InlineData("\nBonn, 141,\n\nKiel , 118.5,\n", null)]
+    [InlineData("Bonn;141,0\nKiel;118,5", "de-DE")]
+    [InlineData("sep=;\nBonn;141,0\nKiel;118,5", null)]
+    [InlineData("Bonn;141\nKiel;118,5", null)]
+    [InlineData("Bonn\t141,0\nKiel\t118,5", null)]
+    [InlineData("\"Bonn\"|\"141\"\rKiel|118.5", null)]
+    [InlineData("Size;City\n141;Bonn\n118,5;Kiel", null)]
+    [InlineData("Cities\ncity,size\nBonn,141\nKiel,118.5", null)]
+    public void Read_WithColumns_GivesEveryRowAndNoHeader(string text, string? culture) => Assert.Equal(
+        [("Bonn", 141m), ("Kiel", 118.5m)], Read(text, row => (row["city"], row.Parse<decimal>("size")), culture, ["city", "size"]));
+
+    [Theory]
+    [InlineData("a;b\nterm\n c", "term", "a;b", "term", " c")]
+    [InlineData("1,a,x\n2, b,y", ",term,", "a", " b")]
+    [InlineData("\n", "term")]
+    public void Read_WithColumns_KeepsTextAsWritten(string text, string columns, params string[] expected) =>
+        Assert.Equal(expected, Read(text, row => row["term"], columns: columns.Split(',')));
+
+    [Theory]
+    [InlineData("Bonn;141,0\nKiel;118,5", "city", "line 1: Both ',' and ';' can be the separator. Name it in a first line, such as 'sep=;'.")]
+    [InlineData("Bonn,141,x", "city", "line 1: The row has 3 fields, but the test names 2.")]
+    [InlineData("Bonn;141\nKiel", "city", "line 2: The row has 1 field, but the test names 2.")]
+    [InlineData("Bonn,141", "town", "line 1: No column 'town' found. The columns are city, size. Use one of these names.")]
+    public void Read_WithColumnsThatDoNotFit_NamesPlaceAndCause(string text, string column, string message) => Assert.StartsWith(
+        $"f.csv, {message}", Assert.Throws<DataFileException>(() => Read(text, row => row[column], columns: ["city", "size"])).Message);
+
+    [Fact]
+    public void Fuzz_TableWithoutHeader_IsReadBackOrCalledUnclear() => Fuzz.Run(500, random =>
+    {
+        var (separator, end) = (Fuzz.OneOf(random, ",", ";", "\t", "|"), Fuzz.OneOf(random, "\n", "\r\n", "\r"));
+        List<(string, string)> rows = [.. Enumerable.Range(0, random.Next(1, 5)).Select(_ => (Value(), Value()))];
+        var text = string.Concat(rows.Select(row => Field(row.Item1) + separator + Field(row.Item2) + end));
+
+        if (Record.Exception(() => Assert.Equal(rows, Read(text, row => (row["x"], row["y"]), columns: ["x", "y"]))) is { } error)
+        {
+            Assert.Contains("can be the separator", Assert.IsType<DataFileException>(error).Message);
+        }
+
+        Assert.Equal(rows, Read($"sep={separator}{end}{text}", row => (row["x"], row["y"]), columns: ["x", "y"]));
+
+        string Value() => $"a{random.GetString("b ,;|\"\né", random.Next(4))}b";
+
+        string Field(string field) => field.AsSpan().ContainsAny(separator + "\"\n") ? $"\"{field.Replace("\"", "\"\"")}\"" : field;
+    });
+
     [Fact]
     public void Feed_OfAFileWithoutRows_NamesTheFile() =>
         Assert.StartsWith("f.csv: The file has no rows.", Assert.Throws<ArgumentException>(() => DataFeed.Circular(Read("a\n", row => row["a"]))).InnerException?.Message);
@@ -104,7 +171,7 @@ public sealed class CsvFileTests
     public void Fuzz_MutatedFile_IsReadOrExplainedInOneLine() => Fuzz.Run(2000, random =>
     {
         var text = Fuzz.Mutate(random, "sep=;\nTitle;;\nname;price;day\nA;1,5;04.03.2026\n", "name,\"price\",day,\r\n\"a\"\"\nb\",\"1,000\",3/4/2026,\r\n,,", "name\tprice|day");
-        if (Record.Exception(() => Read(text, Product)) is { } error)
+        if (Record.Exception(() => Read(text, Product, columns: Fuzz.OneOf<string[]?>(random, null, ["name", "price", "day"]))) is { } error)
         {
             Assert.Null(Assert.IsType<DataFileException>(error).InnerException);
             Assert.DoesNotContain('\n', error.Message);
@@ -113,6 +180,6 @@ public sealed class CsvFileTests
 
     private static (string, decimal, DateOnly) Product(CsvRow row) => (row["name"], row.Parse<decimal>("price"), row.Parse<DateOnly>("day"));
 
-    private static List<T> Read<T>(string text, Func<CsvRow, T> map, string? culture = null) =>
-        new CsvFile("f.csv", () => new StringReader(text), culture is null ? null : DataCultures.Find(culture)).Read(map);
+    private static List<T> Read<T>(string text, Func<CsvRow, T> map, string? culture = null, string[]? columns = null) =>
+        new CsvFile("f.csv", () => new StringReader(text), culture is null ? null : DataCultures.Find(culture), columns).Read(map);
 }
