@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using System.Xml.Linq;
-using Orca.Isolation;
 using Orca.Packages;
 
 namespace Orca.Hosting.Sources;
@@ -34,20 +33,6 @@ internal sealed class PackageCompletion(BuildOutput build)
         AddFiles(zip);
         SetDependencies(zip, packages.Where(library => needed.Contains(library.Id)));
         return null;
-    }
-
-    /// <summary>Finds files that the test's code names, but that stay on this machine because they are outside the folder <c>data</c>.</summary>
-    public IReadOnlyList<string> FindUnpackedFiles(string package, string projectFolder)
-    {
-        using var assembly = AssemblyMetadata.Open(build.Assembly);
-        using var zip = ZipFile.OpenRead(package);
-        return
-        [
-            .. from text in assembly?.GetLiterals() ?? []
-               where !Path.IsPathRooted(text) && !DataPaths.IsData(text) && File.Exists(Path.Combine(projectFolder, text))
-               where zip.GetEntry(_folder + text) is null && !Array.Exists(build.Copied, file => file.Target == $"data/{text}")
-               select text,
-        ];
     }
 
     private List<(string User, string Name)> FindOutsideReferences()

@@ -41,9 +41,24 @@ internal sealed partial record PackedProject(string Id, string Version, string F
 
     /// <summary>Packs a project, unless it hasn't changed since it was packed.</summary>
     /// <param name="project">The path of the project, or of a program in one file.</param>
-    /// <param name="isRelease">Whether to pack optimized code. To run it here, the code of the last <c>dotnet build</c> starts sooner.</param>
+    /// <param name="isRelease">Whether to pack for a swarm: optimized, and with a warning for each input that drones don't get. To run it here, the code of the last <c>dotnet build</c> starts sooner.</param>
     /// <param name="ct">Canceled to give up.</param>
     public static async Task<Outcome<PackedProject>> PackAsync(string project, bool isRelease, CancellationToken ct)
+    {
+        var outcome = await FindOrPackAsync(project, isRelease, ct).ConfigureAwait(false);
+        if (isRelease && outcome.TryGet(out var packed, out _))
+        {
+            // Also for a package that was kept: the variables and files of this machine may have changed.
+            foreach (var warning in LocalInputs.Find(packed.Package, Path.GetDirectoryName(project)!))
+            {
+                await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
+            }
+        }
+
+        return outcome;
+    }
+
+    private static async Task<Outcome<PackedProject>> FindOrPackAsync(string project, bool isRelease, CancellationToken ct)
     {
         var feed = GetFeed(Path.GetFileNameWithoutExtension(project), isRelease ? "release" : "debug", project);
         var inputs = ProjectInputs.Find(project);
@@ -71,7 +86,7 @@ internal sealed partial record PackedProject(string Id, string Version, string F
 
             var packed = new PackedProject(Path.GetFileName(package)[..^$".{version}.nupkg".Length], version, feed);
             var builds = Directory.GetFiles(folder, $"{packed.Id}@*.output").Select(BuildOutput.Read).ToList();
-            if (builds.Select(build => Complete(package, project, new(build))).FirstOrDefault(found => found is not null) is { } incomplete)
+            if (builds.Select(build => new PackageCompletion(build).Apply(package)).FirstOrDefault(found => found is not null) is { } incomplete)
             {
                 return incomplete;
             }
@@ -133,16 +148,6 @@ internal sealed partial record PackedProject(string Id, string Version, string F
         var (exitCode, text) = await DotnetAsync(command, ct).ConfigureAwait(false);
         var advice = $"'dotnet pack {(project.Contains(' ', StringComparison.Ordinal) ? $"\"{project}\"" : project)}' shows the same.";
         return exitCode == 0 ? null : new Problem($"Packing {project} failed: {Errors(text)}") { Advice = advice };
-    }
-
-    private static Problem? Complete(string package, string project, PackageCompletion completion)
-    {
-        foreach (var file in completion.FindUnpackedFiles(package, Path.GetDirectoryName(project)!))
-        {
-            Console.Error.WriteLine($"The code names the file {file}, which drones don't get. If they need it, move it into the folder 'data'.");
-        }
-
-        return completion.Apply(package);
     }
 
     private static string GetFeed(string name, string kind, string source) => Path.Combine(

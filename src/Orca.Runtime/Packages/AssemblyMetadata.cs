@@ -29,12 +29,19 @@ internal sealed class AssemblyMetadata : IDisposable
     /// <summary>Whether the assembly has an entry point.</summary>
     public bool IsProgram => _file.PEHeaders.CorHeader is { EntryPointTokenOrRelativeVirtualAddress: not 0 };
 
+    /// <summary>The method that starts a program, or null.</summary>
+    public MethodDefinitionHandle? EntryPoint =>
+        IsProgram ? MetadataTokens.MethodDefinitionHandle(_file.PEHeaders.CorHeader!.EntryPointTokenOrRelativeVirtualAddress) : null;
+
     public IEnumerable<TypeDefinitionHandle> Types => Reader.TypeDefinitions;
 
     /// <summary>Opens a file; null if it isn't a managed assembly. A damaged file throws <see cref="BadImageFormatException"/>.</summary>
-    public static AssemblyMetadata? Open(string file)
+    public static AssemblyMetadata? Open(string file) => Open(File.ReadAllBytes(file));
+
+    /// <summary>Does the same with the contents of a file.</summary>
+    public static AssemblyMetadata? Open(byte[] contents)
     {
-        var image = new PEReader(new MemoryStream(File.ReadAllBytes(file)));
+        var image = new PEReader(new MemoryStream(contents));
         try
         {
             if (image.HasMetadata && image.GetMetadataReader() is { IsAssembly: true } reader)
@@ -106,6 +113,10 @@ internal sealed class AssemblyMetadata : IDisposable
             yield return Reader.GetUserString(handle);
         }
     }
+
+    /// <summary>The instructions of a method. They are empty if it has no body.</summary>
+    public BlobReader GetCode(MethodDefinitionHandle method) =>
+        Reader.GetMethodDefinition(method).RelativeVirtualAddress is not 0 and var at ? _file.GetMethodBody(at).GetILReader() : default;
 
     public void Dispose() => _file.Dispose();
 

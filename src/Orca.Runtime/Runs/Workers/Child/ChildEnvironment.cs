@@ -37,7 +37,7 @@ internal sealed record ChildEnvironment(ImmutableArray<string> Patterns)
     }
 
     // A name with two underscores is configuration of the drone, even if it matches a default pattern: DOTNET_Orca__Redis__Password.
-    private bool Passes(string name) =>
+    public bool Passes(string name) =>
         (!name.Contains("__", StringComparison.Ordinal) && DefaultPatterns.Any(pattern => Matches(pattern, name))) || Patterns.Any(pattern => Matches(pattern, name));
 
     private static bool Matches(string pattern, string name) => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: true);
