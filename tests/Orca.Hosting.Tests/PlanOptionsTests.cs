@@ -33,6 +33,27 @@ public sealed class PlanOptionsTests
     }
 
     [Fact]
+    public void RateAndIterations_ReplaceEachLoadAndTheWarmUp()
+    {
+        var plan = Workshop.Good(Read("--rate 20 -n 50"));
+
+        Assert.All(plan.Scenarios, scenario => Assert.Equal([Load.Rate(20, iterations: 50)], scenario.Load));
+        Assert.Equal((6.5, TimeSpan.Zero), (plan.Duration.TotalSeconds, plan.WarmUp));
+    }
+
+    [Theory]
+    [InlineData("--rate 10")]
+    [InlineData("--set scenarios.redeem.load[0].rate=10")]
+    public void Rate_StageWithIterations_KeepsThem(string arguments)
+    {
+        var overrides = Workshop.Good(new ProgramArguments(arguments.Split(' ')).ReadOverrides());
+
+        var plan = Workshop.Good(new RunPlanBuilder("coupons").Scenario("redeem", Load.Rate(20, iterations: 50)).Build(overrides));
+
+        Assert.Equal([Load.Rate(10, iterations: 50)], plan.Scenarios[0].Load);
+    }
+
+    [Fact]
     public void Scenario_LeavesOutTheOthersWithTheirThresholdsAndTheirTime()
     {
         var plan = Workshop.Good(Read("--scenario buy --for 30s --threshold max<9s"));
@@ -44,7 +65,8 @@ public sealed class PlanOptionsTests
 
     [Theory]
     [InlineData("-n 0", "'--iterations 0' isn't a number of iterations.")]
-    [InlineData("-n 5 --rate 5", "'--rate' and '--iterations' both set the load.")]
+    [InlineData("-n 5 --rate 5 --for 2s", "'--rate' and '--iterations' decide how long the load lasts, and so does '--for'.")]
+    [InlineData("-n 5 --rate 5 --set scenarios.buy.load[0].iterations=6", "'--iterations' and a setting give 'buy' different loads.")]
     [InlineData("-n 5 --set scenarios.buy.load[0].iterations=6", "'--iterations' and a setting give 'buy' different loads.")]
     [InlineData("--scenario byu -n 5", "The plan has no scenario 'byu'. Did you mean 'buy'?")]
     [InlineData("--scenario fill", "'fill' ends within the warm-up")]

@@ -88,8 +88,12 @@ internal sealed class LoadOverride
         1,
         iterations);
 
-    private bool HasIterations(Scenario scenario) =>
-        scenario.Load is [IterationsStage(var count, var users, _)] && count == Iterations && Math.Min(Users ?? users, count) == users;
+    private bool HasIterations(Scenario scenario) => scenario.Load switch
+    {
+        [IterationsStage(var count, var users, _)] => count == Iterations && Math.Min(Users ?? users, count) == users,
+        [RateStage rate] => Rate is not null && rate.Iterations == Iterations,
+        _ => false,
+    };
 
     private CommandOption? FindUndone(Scenario scenario) =>
         ValueText.TryParseRate(Rate ?? "", out var rate, out _) && !scenario.Load.All(stage => stage is RateStage(var first, var last, _) && first == rate && last == rate) ? RunOptions.Rate
@@ -106,18 +110,30 @@ internal sealed class LoadOverride
             return new Problem("'--rate' and '--users' both set the load.") { Advice = "Use only one of them." };
         }
 
-        if (this is { Rate: not null, Iterations: not null })
+        if (this is { Rate: not null, Iterations: not null, For: not null })
         {
-            return new Problem("'--rate' and '--iterations' both set the load.") { Advice = "Use only one of them." };
+            return new Problem("'--rate' and '--iterations' decide how long the load lasts, and so does '--for'.")
+            {
+                Advice = "Use only two of them.",
+            };
         }
 
         Dictionary<string, string> settings = [];
+        if (Iterations is not null)
+        {
+            // They could all end within a warm-up that was meant for another load.
+            settings["warmUp"] = "0s";
+        }
+
         foreach (var scenario in Chosen(plan))
         {
             var (path, time) = ($"scenarios['{scenario.Name}']", DurationText.Format(For ?? scenario.End - scenario.StartAfter));
             if (ValueText.TryParseRate(Rate ?? "", out var rate, out _))
             {
-                settings[$"{path}.load"] = $$"""[{ "rate": {{ValueText.Format(rate)}}, "for": "{{time}}" }]""";
+                // Another rate must not change the number of iterations that the test's data suffices for.
+                var iterations = Iterations ?? (For is null && scenario.Load is [RateStage own] ? own.Iterations : null);
+                var length = iterations is null ? $"\"for\": \"{time}\"" : $"\"iterations\": {iterations}";
+                settings[$"{path}.load"] = $$"""[{ "rate": {{ValueText.Format(rate)}}, {{length}} }]""";
                 settings[$"{path}.pace"] = "0s";
 
                 // A packed plan has the default for its former load written out.
@@ -127,9 +143,6 @@ internal sealed class LoadOverride
             {
                 var (users, limit) = (CountUsers(scenario, count), DurationText.Format(For ?? TimeForIterations));
                 settings[$"{path}.load"] = $$"""[{ "iterations": {{count}}, "users": {{users}}, "for": "{{limit}}" }]""";
-
-                // They could all end within a warm-up that was meant for another load.
-                settings["warmUp"] = "0s";
             }
             else if (Users is not null)
             {

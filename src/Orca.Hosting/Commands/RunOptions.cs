@@ -22,7 +22,7 @@ internal static class RunOptions
     public static readonly CommandOption Iterations = new(
         "--iterations -n",
         "n",
-        "Run exactly this many iterations in each scenario, shared by --users.",
+        "Run exactly this many iterations in each scenario, shared by --users, or at a --rate.",
         (options, text) => options.Load.Iterations = Read<long>(text))
     {
         Check = text => ValueText.TryParse(text, out long count, out _) && count is >= 1 and <= PlanLimits.MaxIterations

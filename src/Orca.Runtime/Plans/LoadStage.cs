@@ -1,7 +1,7 @@
 namespace Orca.Plans;
 
 /// <summary>One stage of a scenario's load. Stages run one after the other.</summary>
-/// <param name="Duration">The duration of the stage. The next stage starts after it, even if an iterations stage finishes early.</param>
+/// <param name="Duration">The duration of the stage. An iterations stage ends earlier if its iterations are done.</param>
 public abstract record LoadStage(TimeSpan Duration)
 {
     internal bool HasLoad => this is not (PauseStage or UsersStage { From: 0, To: 0 } or RateStage { From: 0, To: 0 });
@@ -35,6 +35,9 @@ public sealed record RateStage(decimal From, decimal To, TimeSpan Duration) : Lo
     /// <summary>Gets the number of users that the swarm starts before the run. Default (null): the arrivals of 0.2 s, at least 10.</summary>
     public int? Users { get; init; }
 
+    /// <summary>Gets the number of arrivals from which the duration follows, or null.</summary>
+    internal long? Iterations { get; init; }
+
     internal int UsersAtStart => Users ?? Math.Max(10, (int)decimal.Ceiling(Math.Max(From, To) / 5));
 
     /// <summary>Makes the arrivals random, as a Poisson process with the same rate.</summary>
@@ -43,6 +46,15 @@ public sealed record RateStage(decimal From, decimal To, TimeSpan Duration) : Lo
     /// <summary>Sets the number of users to start before the run.</summary>
     /// <param name="users">The number of users in the swarm.</param>
     public RateStage Starting(int users) => this with { Users = users };
+
+    /// <summary>Lets the stage last for a number of even arrivals. Rounding up could begin one more.</summary>
+    internal RateStage Lasting(long iterations)
+    {
+        var ticks = 2.0 * iterations * TimeSpan.TicksPerSecond / ((double)From + (double)To);
+        var isValid = ticks >= 1 && ticks <= 2 * PlanLimits.MaxScenarioDuration.Ticks;
+        var duration = isValid ? new((long)(2m * iterations * TimeSpan.TicksPerSecond / (From + To))) : TimeSpan.Zero;
+        return this with { Iterations = iterations, Duration = duration };
+    }
 }
 
 /// <summary>The spacing of the arrivals in a rate stage.</summary>

@@ -83,6 +83,18 @@ public sealed record RunPlan
     /// <summary>Gets what the user gave that has no effect, such as a threshold that an environment replaced.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <summary>Returns the plan with a time in place of each rate stage's iterations. All versions can read that.</summary>
+    internal RunPlan WithTimedRates() => this with
+    {
+        Scenarios =
+        [
+            .. Scenarios.Select(scenario => scenario with
+            {
+                Load = [.. scenario.Load.Select(stage => stage is RateStage rate ? rate with { Iterations = null } : stage)],
+            }),
+        ],
+    };
+
     /// <summary>Returns the plan with <see cref="Scenario.HasOldSchedule"/> in all scenarios.</summary>
     internal RunPlan WithOldSchedule() => this with { Scenarios = [.. Scenarios.Select(one => one with { HasOldSchedule = true })] };
 }

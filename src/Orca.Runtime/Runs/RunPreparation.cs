@@ -243,6 +243,9 @@ internal sealed record RunRequest
 /// <param name="Warnings">Warnings for the report.</param>
 internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArray<string> Warnings)
 {
+    /// <summary>The plan as drones and reports get it.</summary>
+    public RunPlan Plan { get; init => field = value.WithTimedRates(); } = Plan.WithTimedRates();
+
     /// <summary>Whether the package needs a framework or library that this process wasn't started with.</summary>
     public bool NeedsProcess { get; init; }
 

@@ -101,15 +101,17 @@ internal sealed class ProgramWriter(IReadOnlyList<RequestTemplate> requests, Run
 
     public static string WriteLoad(RunPlan plan)
     {
-        var load = plan.Scenarios[0].Load[0] switch
+        var time = $".For(seconds: {ValueText.Format(plan.Duration.TotalSeconds)})";
+        return plan.Scenarios[0].Load[0] switch
         {
-            RateStage(var rate, _, _) =>
-                $"Rate({rate.ToString("0.######", CultureInfo.InvariantCulture)}{(decimal.IsInteger(rate) ? "" : "m")})",
-            UsersStage(var users, _, _) => $"Users({users})",
-            IterationsStage(var iterations, var users, _) => $"Iterations({iterations}, users: {users})",
+            RateStage { Iterations: { } iterations } stage => $"Load.Rate({Write(stage.From)}, iterations: {iterations})",
+            RateStage(var rate, _, _) => $"Load.Rate({Write(rate)}){time}",
+            UsersStage(var users, _, _) => $"Load.Users({users}){time}",
+            IterationsStage(var iterations, var users, _) => $"Load.Iterations({iterations}, users: {users}){time}",
             var other => throw new InvalidOperationException($"No option creates {other}."),
         };
-        return $"Load.{load}.For(seconds: {ValueText.Format(plan.Duration.TotalSeconds)})";
+
+        static string Write(decimal rate) => rate.ToString("0.######", CultureInfo.InvariantCulture) + (decimal.IsInteger(rate) ? "" : "m");
     }
 
     private IEnumerable<string> WriteScenario()

@@ -18,7 +18,7 @@ internal static class PlanKeys
 
     public static ImmutableArray<string> UsersStage { get; } = ["users", "to", "for"];
 
-    public static ImmutableArray<string> RateStage { get; } = ["rate", "to", "for", "arrivals", "users"];
+    public static ImmutableArray<string> RateStage { get; } = ["rate", "to", "for", "iterations", "arrivals", "users"];
 
     public static ImmutableArray<string> IterationsStage { get; } = ["iterations", "users", "for"];
 

@@ -196,6 +196,12 @@ internal static class PlanWriter
                 break;
         }
 
+        if (stage is RateStage { Iterations: { } count })
+        {
+            json["iterations"] = count;
+            return json;
+        }
+
         json[stage is PauseStage ? "pause" : "for"] = Time(stage.Duration);
         return json;
     }

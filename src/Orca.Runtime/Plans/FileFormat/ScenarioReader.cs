@@ -109,6 +109,11 @@ internal static class ScenarioReader
     private static LoadStage? Stage(PlanSection stage)
     {
         var kinds = new[] { "rate", "iterations", "pause" }.Where(stage.Has).ToList();
+        if (kinds.Contains("rate"))
+        {
+            kinds.Remove("iterations");
+        }
+
         if (kinds.Count > 1)
         {
             stage.Problems.Add(stage.Path, stage.Node.Source, $"The stage has both '{kinds[0]}' and '{kinds[1]}'", "A stage has only one of users, rate, iterations, and pause. Write two stages.");
@@ -149,9 +154,36 @@ internal static class ScenarioReader
         var to = stage.Rate("to") ?? from;
         var users = stage.Int("users", 0, PlanLimits.MaxRateUsers);
         var arrivals = stage.Word("arrivals", PlanKeys.Arrivals) ?? ArrivalPattern.Uniform;
-        return For(stage) is { } time && from is not null && to is not null
-            ? new RateStage(from.Value, to.Value, time) { Arrivals = arrivals, Users = users }
-            : null;
+        var rate = from is null || to is null ? null : new RateStage(from.Value, to.Value, default) { Arrivals = arrivals, Users = users };
+        if (stage.Has("iterations"))
+        {
+            return stage.Long("iterations", 1, PlanLimits.MaxIterations) is { } iterations && rate is not null
+                ? CheckIterations(rate.Lasting(iterations), stage)
+                : null;
+        }
+
+        return For(stage) is { } time && rate is not null ? rate with { Duration = time } : null;
+    }
+
+    private static RateStage? CheckIterations(RateStage rate, PlanSection stage)
+    {
+        var (fault, advice) = rate switch
+        {
+            _ when stage.Has("for") => (
+                "The stage has both 'for' and 'iterations'", "Remove one of them: the rate and the iterations decide how long it lasts."),
+            { Arrivals: ArrivalPattern.Poisson } => (
+                "Poisson arrivals can't have a fixed number of iterations", "Use even arrivals, or give the stage a time instead."),
+            _ when rate.Duration == TimeSpan.Zero || rate.Duration > PlanLimits.MaxScenarioDuration => (
+                "The iterations take longer than 7 days at this rate", "Raise the rate, or lower the iterations."),
+            _ => (null, null),
+        };
+        if (fault is null)
+        {
+            return rate;
+        }
+
+        stage.Problems.Add(stage.Path, stage.Node.Source, fault, advice);
+        return null;
     }
 
     private static IterationsStage? Iterations(PlanSection stage)

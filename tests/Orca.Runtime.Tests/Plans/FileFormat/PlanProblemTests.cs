@@ -73,7 +73,7 @@ public sealed class PlanProblemTests
         { "{ \"users\": \"five\", \"for\": \"1m\" }", ".users", "Expected a whole number, found the text 'five'" },
         { "{ \"users\": 5, \"to\": 1000001, \"for\": \"1m\" }", ".to", "out of range" },
         { "{ \"users\": 5, \"for\": \"1m\", \"arrivals\": \"poisson\" }", ".arrivals", "isn't a key of users stages" },
-        { "{ \"rate\": 5, \"iterations\": 3, \"for\": \"1m\" }", "", "both 'rate' and 'iterations'" },
+        { "{ \"rate\": 5, \"iterations\": 3, \"for\": \"1m\" }", "", "both 'for' and 'iterations'" },
         { "{ \"rate\": -1, \"for\": \"1m\" }", ".rate", "isn't a valid rate" },
         { "{ \"rate\": 0.0000001, \"for\": \"1m\" }", ".rate", "at most six decimals" },
         { "{ \"rate\": 1000000.5, \"for\": \"1m\" }", ".rate", "from 0 to 1000000" },
