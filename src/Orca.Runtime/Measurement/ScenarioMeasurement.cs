@@ -6,6 +6,9 @@ namespace Orca.Measurement;
 /// <summary>The measurements of one scenario, either during the warm-up or after it. Cumulative.</summary>
 internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasurement>
 {
+    /// <summary>The topic of the note that requests went to the proxy of the drone's machine.</summary>
+    public const string ProxyNote = "proxy";
+
     /// <summary>Iterations started.</summary>
     public long Started;
 
@@ -268,6 +271,9 @@ internal sealed record ErrorCount(long Count, string? Sample) : IMeasured<ErrorC
     /// <summary>The parts of <see cref="Sample"/>. Drones before 2.3 send none.</summary>
     public ErrorFacts Facts;
 
+    /// <summary>The drone that <see cref="Sample"/> is from. The leader of several drones sets it.</summary>
+    public string? Drone;
+
     public static FigureList<ErrorCount> Figures { get; } = new FigureList<ErrorCount>()
         .Count(2, static error => ref error.Count)
         .Text(3, static error => ref error.Sample)
@@ -287,7 +293,7 @@ internal sealed record ErrorCount(long Count, string? Sample) : IMeasured<ErrorC
         // A sample and its facts must be those of one error.
         if (sum.Sample is null)
         {
-            (sum.Sample, sum.Facts) = (later.Sample, later.Facts);
+            (sum.Sample, sum.Facts, sum.Drone) = (later.Sample, later.Facts, later.Drone);
         }
         else if (later.Count > (earlier?.Count ?? 0) && (sum.Facts.Request, later.Facts.Request) is ({ } own, { } other) && own != other)
         {

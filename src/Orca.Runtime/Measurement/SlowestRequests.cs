@@ -100,6 +100,9 @@ internal sealed record SlowMeasurement : IMeasured<SlowMeasurement>
 
     public string? TraceId;
 
+    /// <summary>The drone that sent it. The leader of several drones sets it.</summary>
+    public string? Drone;
+
     public static FigureList<SlowMeasurement> Figures { get; } = new FigureList<SlowMeasurement>()
         .Count(2, static request => ref request.Nanoseconds, long.MaxValue)
         .Count(3, static request => ref request.StartTicks, Wire.SnapshotReader.MostTicks)

@@ -10,6 +10,8 @@ internal sealed record Advice(string Code, string Text)
 
     public const string CheckLogin = "check-login";
 
+    public const string StartTarget = "start-target";
+
     /// <summary>Gets the step, endpoint, or status that it names, or null.</summary>
     public string? Subject { get; init; }
 

@@ -51,6 +51,24 @@ public sealed partial record DroneReport
     /// <summary>Gets the number of interrupted iterations, including the warm-up.</summary>
     public long Interrupted { get; init; }
 
+    /// <summary>Gets the response times of its iterations, excluding the warm-up; <see langword="null"/> without any, and before 2.4.</summary>
+    public TimeStatistics? Response { get; init; }
+
+    /// <summary>Gets the same times without think time; <see langword="null"/> if no user thought.</summary>
+    public TimeStatistics? Active { get; init; }
+
+    /// <summary>Gets the number of its HTTP requests, including the warm-up.</summary>
+    public long Requests { get; init; }
+
+    /// <summary>Gets the number of its failed HTTP requests, including the warm-up.</summary>
+    public long FailedRequests { get; init; }
+
+    /// <summary>Gets its distance: its quickest TCP handshake, in milliseconds; <see langword="null"/> if it measured none.</summary>
+    public double? ConnectTime { get; init; }
+
+    /// <summary>Gets how many bytes of bodies it sent and received per second, up to <see cref="MeasuredTo"/>.</summary>
+    public double BytesPerSecond { get; init; }
+
     /// <summary>Gets the number of processors available to the drone's process.</summary>
     public int Processors { get; init; }
 

@@ -98,6 +98,9 @@ public sealed record SlowRequest
     /// <summary>Gets the address of the trace, or <see langword="null"/> without a trace ID or the plan's <c>traces.link</c>.</summary>
     public string? TraceLink { get; init; }
 
+    /// <summary>Gets the drone that sent it; <see langword="null"/> with a single drone, and before 2.4.</summary>
+    public string? Drone { get; init; }
+
     internal static SlowRequest Create(SlowMeasurement request) => new()
     {
         Time = TimeStatistics.Milliseconds(request.Nanoseconds),
@@ -106,6 +109,7 @@ public sealed record SlowRequest
         Status = request.Status == 0 ? null : (int)request.Status,
         Error = request.Error,
         TraceId = request.TraceId,
+        Drone = request.Drone,
     };
 }
 

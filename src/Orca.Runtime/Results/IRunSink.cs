@@ -74,6 +74,9 @@ public sealed record RunStarted
     /// <summary>Gets whether the leader and all drones share this process, without Redis.</summary>
     internal bool IsLocal { get; init; }
 
+    /// <summary>Gets the drones that were left out because they couldn't connect to the target.</summary>
+    internal ImmutableArray<ReportedDrone> Unreachable { get; init; } = [];
+
     /// <summary>Gets the length of an interval: the plan's, but at least one second for every 100 drones.</summary>
     public TimeSpan Interval =>
         TimeSpan.FromTicks(Math.Max(Plan.Interval.Ticks, Drones.Length * TimeSpan.TicksPerSecond / 100));
@@ -84,7 +87,11 @@ public sealed record RunStarted
 /// <param name="Life">The ID of the drone's life, which changes with each restart.</param>
 /// <param name="Rank">The drone's rank, from 0.</param>
 /// <param name="Host">The name of the drone's machine.</param>
-public sealed partial record ReportedDrone(string Id, string Life, int Rank, string Host);
+public sealed partial record ReportedDrone(string Id, string Life, int Rank, string Host)
+{
+    /// <summary>Gets what it found when it connected to the target before the load; null if it didn't try.</summary>
+    internal ConnectionCheck? Check { get; init; }
+}
 
 /// <summary>A package that every drone of a run loaded.</summary>
 /// <param name="Id">The package ID.</param>

@@ -116,6 +116,9 @@ public sealed record RunReport
     /// <summary>Gets the plan's target, or null.</summary>
     internal Uri? Target => Uri.TryCreate(Plan.Target(), UriKind.Absolute, out var address) ? address : null;
 
+    /// <summary>Gets whether some drones were far slower than the others, so that the merged times say little about the target.</summary>
+    internal bool HasSlowDrones => Remarks.Any(remark => remark.Code == "drone-slow");
+
     /// <summary>Gets the reasons that neither the sentence nor the list of thresholds shows.</summary>
     internal IEnumerable<VerdictReason> FurtherReasons => Reasons.Skip(1).Where(reason => reason.Threshold is null);
 }

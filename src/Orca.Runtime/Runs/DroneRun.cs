@@ -238,7 +238,8 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
             return false;
         }
 
-        await membership.ShowAsync(own => own with { State = MemberState.Armed, Reason = problem?.ToString() }, ct);
+        var check = Document.ChecksConnections ? await worker.CheckConnectionAsync(ct) : null;
+        await membership.ShowAsync(own => own with { State = MemberState.Armed, Reason = problem?.ToString(), Check = check }, ct);
         DroneLog.Armed(options.Logger, options.Drone, Document.Run, membership.Clock.Error.TotalMilliseconds);
         return true;
     }

@@ -29,7 +29,8 @@ internal static class PartFailures
     {
         if (entry.State == RosterState.Dropped)
         {
-            return member.State == MemberState.Failed ? [new(ProblemCode.FailedSetUp, $"{entry.Drone} is left out: {entry.Reason}")] : [];
+            // A drone that couldn't connect has a separate finding.
+            return entry.Check?.Failure is null ? [new(ProblemCode.FailedSetUp, $"{entry.Drone} is left out: {entry.Reason}")] : [];
         }
 
         return member.Record.Failures ?? ReadReleased(plan, member.FinishedWith);

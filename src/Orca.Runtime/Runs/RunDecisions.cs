@@ -44,7 +44,15 @@ internal static class RunDecisions
 
         var roster = joined.OrderBy(member => member.Record.Drone, StringComparer.Ordinal).Take(quorum.Max)
             .Select((member, index) => new RosterEntry(member.Record.Drone, member.Record.Life, member.Record.Host, index, RosterState.Active)).ToImmutableArray();
-        return new(run.Document with { Phase = RunPhase.Starting, Roster = roster, SwarmSetUpBy = roster[0].Member, WeighsFailedStarts = true })
+        var next = run.Document with
+        {
+            Phase = RunPhase.Starting,
+            Roster = roster,
+            SwarmSetUpBy = roster[0].Member,
+            WeighsFailedStarts = true,
+            ChecksConnections = run.LocalDrones is null && roster.Length > 1,
+        };
+        return new(next)
         {
             Guards = [.. roster.Select(entry => (MemberRecord.MovePrefix + entry.Member, run.Members[entry.Member].MoveVersion))],
         };
@@ -96,30 +104,48 @@ internal static class RunDecisions
     // All members set up. Those that are ready in time start the load together.
     private static Decision? StartLoad(RunStatus run)
     {
-        var isOverdue = run.SinceLastStep >= run.Plan.SetUpTimeout + RunTimings.LostAfter;
+        var checking = run.Document.ChecksConnections ? ConnectionCheck.TimeLimit : TimeSpan.Zero;
+        var isOverdue = run.SinceLastStep >= run.Plan.SetUpTimeout + checking + RunTimings.LostAfter;
         if (DropMembers(run, member => isOverdue && member.State != MemberState.Armed) is { } dropped)
         {
             return dropped;
         }
 
-        // A member whose users couldn't start may be broken, or just have the wrong accounts. It stays if others can't run without it.
         var active = run.Document.Active.ToList();
-        var armed = active.Select(entry => run.Find(entry.Member)).Where(member => member?.State == MemberState.Armed).ToList();
-        var withUsers = armed.Count(member => member!.Record.Reason is null);
-        if (armed.Count == active.Count && withUsers < armed.Count && (withUsers == 0 || withUsers >= run.Plan.Quorum.Min))
+        var armed = active.Select(entry => run.Find(entry.Member)?.Record).Where(record => record?.State == MemberState.Armed).ToList();
+        if (armed.Count < active.Count)
+        {
+            return null;
+        }
+
+        // If no member can connect, the target is down, and the load will show that.
+        var unreachable = armed.Count(record => record!.Check?.Failure is not null);
+        if (unreachable > 0 && armed.Exists(record => record!.Check is { Failure: null }) && armed.Count - unreachable >= run.Plan.Quorum.Min)
+        {
+            var roster = run.Document.Roster.Select(entry => WithCheck(run, entry) is { Check.Failure: { } failure } cut
+                ? cut with { State = RosterState.Dropped, Reason = $"it can't connect to the target: {failure}." }
+                : entry);
+            return new(run.Document with { Roster = [.. roster] });
+        }
+
+        // A member whose users couldn't start may be broken, or just have the wrong accounts. It stays if others can't run without it.
+        var withUsers = armed.Count(record => record!.Reason is null);
+        if (withUsers < armed.Count && (withUsers == 0 || withUsers >= run.Plan.Quorum.Min))
         {
             return DropMembers(run, member => member.Record.Reason is not null);
         }
 
-        return armed.Count == active.Count
-            ? new(run.Document with
-            {
-                Phase = RunPhase.Running,
-                StartTime = run.Time + (run.LocalDrones is null ? RunTimings.StartAhead : RunTimings.StartAheadInProcess),
-                Shares = [.. active.Select((entry, rank) => new ShareEntry(entry.Member, 0, 0, SlotSet.ForRank(rank, active.Count)))],
-            })
-            : null;
+        return new(run.Document with
+        {
+            Phase = RunPhase.Running,
+            Roster = [.. run.Document.Roster.Select(entry => WithCheck(run, entry))],
+            StartTime = run.Time + (run.LocalDrones is null ? RunTimings.StartAhead : RunTimings.StartAheadInProcess),
+            Shares = [.. active.Select((entry, rank) => new ShareEntry(entry.Member, 0, 0, SlotSet.ForRank(rank, active.Count)))],
+        });
     }
+
+    private static RosterEntry WithCheck(RunStatus run, RosterEntry entry) =>
+        entry.State == RosterState.Active ? entry with { Check = run.Find(entry.Member)!.Record.Check } : entry;
 
     private static Decision? DropMembers(RunStatus run, Func<MemberView, bool> isUnfit)
     {

@@ -51,6 +51,14 @@ internal static class RunEvents
             }
         }
 
+        var checks = run.Members.Values.Select(member => member.Record).Where(record => record.Check is not null)
+            .ToLookup(record => record.Check!.Failure is null);
+        foreach (var record in checks.Contains(true) ? checks[false] : [])
+        {
+            var text = $"{record.Drone} can't connect to the target, but other drones can: {record.Check!.Failure}.";
+            yield return Create(RunEventKind.Warning, "drone-unreachable", text, record.Drone, record.Check.Failure);
+        }
+
         foreach (var drone in run.Mismatched)
         {
             yield return Create(RunEventKind.Warning, "version-mismatch", drone.Mismatch!, drone.Drone);
@@ -105,7 +113,11 @@ internal static class RunEvents
             yield return Create(RunEventKind.Phase, "load-changed", $"{change} Change {index + 1}, by {change.By.TrimEnd('.')}.");
         }
 
-        if (document.Ended is { IsDone: true } done)
+        if (document.Active.Any(entry => run.Find(entry.Member) is { Record.GaveUpAtMs: not null }))
+        {
+            yield return Create(RunEventKind.Warning, "drones-gave-up", "Drones have ended their load, because they had no leader.");
+        }
+        else if (document.Ended is { IsDone: true } done)
         {
             yield return Create(RunEventKind.Phase, "iterations-done", done.Reason);
         }

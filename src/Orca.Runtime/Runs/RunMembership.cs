@@ -114,7 +114,7 @@ internal sealed class RunMembership
 
             if (LeaderIsGone)
             {
-                StopLoading();
+                GiveUp();
                 _over.Cancel();
                 Changed.Set();
             }
@@ -241,6 +241,21 @@ internal sealed class RunMembership
 
         await BeatAsync(_options.Names.LeaderChannel(Document.Run), ct);
         await Task.Delay(RunTimings.HandoverDelay + RunTimings.HeartbeatPeriod, _options.Clock, ct);
+        StopLoading();
+    }
+
+    private void GiveUp()
+    {
+        lock (_lock)
+        {
+            if (_isLoading && !Leaves && !_worker!.Heartbeat.IsDone
+                && GetRunTimeMs(_options.Clock.GetTimestamp()) is var at && at < Plan!.Duration.TotalMilliseconds)
+            {
+                _own = _own with { GaveUpAtMs = Math.Max(0, Math.Round(at)) };
+                _version++;
+            }
+        }
+
         StopLoading();
     }
 

@@ -14,7 +14,8 @@ internal static class RunOutline
         Swarm = options.Names.Swarm,
         Plan = document.Warnings is { } warnings ? plan with { Warnings = warnings } : plan,
         Packages = [.. document.Lock.Packages.Select(package => new ReportedPackage(package.Id, package.Version, package.Sha512))],
-        Drones = [.. document.Roster.Where(entry => entry.State != RosterState.Dropped).Select((entry, rank) => new ReportedDrone(entry.Drone, entry.Life, rank, entry.Host))],
+        Drones = [.. document.Roster.Where(entry => entry.State != RosterState.Dropped).Select(Describe)],
+        Unreachable = [.. document.Roster.Where(entry => entry is { State: RosterState.Dropped, Check.Failure: not null }).Select(Describe)],
         StartTime = startTime,
         IsLocal = options.LocalDrones is not null,
     };
@@ -33,8 +34,17 @@ internal static class RunOutline
             Interrupted = last.Ended is { Interrupted: true },
             AbortedByThreshold = last.Ended is { ByThreshold: true },
             Unfinished = [.. last.Active.Where(entry => !members[entry.Member].IsFinal).Select(entry => new MemberKey(entry.Drone, entry.Life))],
+            GaveUp =
+            [
+                .. from entry in last.Active
+                   let at = members[entry.Member].Record.GaveUpAtMs
+                   where at is not null
+                   select (entry.Drone, TimeSpan.FromMilliseconds(Math.Clamp(at.Value, 0, uint.MaxValue))),
+            ],
             Failures = [.. PartFailures.GetAll(plan, last, members)],
             Outages = options.LocalDrones is null ? [.. view.GetOutages(elapsed)] : [],
         };
     }
+
+    private static ReportedDrone Describe(RosterEntry entry, int rank) => new(entry.Drone, entry.Life, rank, entry.Host) { Check = entry.Check };
 }

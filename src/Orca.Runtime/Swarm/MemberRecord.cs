@@ -19,6 +19,12 @@ internal sealed record MemberRecord
     /// <summary>The run time at which it ends its load because it was asked to stop, or null. The others take over its slots from then on.</summary>
     public double? LeavesAtMs { get; init; }
 
+    /// <summary>The run time at which it ended its load because it had no leader, or null. A leader before Orca 2.4 skips it.</summary>
+    public double? GaveUpAtMs { get; init; }
+
+    /// <summary>What it found when it connected to the target before the load, or null if it didn't try.</summary>
+    public ConnectionCheck? Check { get; init; }
+
     /// <summary>Why it declined or failed, or is armed although its users couldn't start.</summary>
     public string? Reason { get; init; }
 

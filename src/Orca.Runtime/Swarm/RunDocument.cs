@@ -45,6 +45,10 @@ internal sealed record RunDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WeighsFailedStarts { get; init; }
 
+    /// <summary>Whether each member opens a connection to the target after its setup. Leaders before Orca 2.4 don't ask for that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ChecksConnections { get; init; }
+
     /// <summary>The member that runs the setup and the teardown for the swarm.</summary>
     public string? SwarmSetUpBy { get; init; }
 
@@ -110,6 +114,9 @@ internal sealed record RosterEntry(string Drone, string Life, string Host, int I
     /// <summary>The name of the register in which it describes itself.</summary>
     [JsonIgnore]
     public string Member { get; } = MemberRecord.NameOf(Drone, Life);
+
+    /// <inheritdoc cref="MemberRecord.Check"/>
+    public ConnectionCheck? Check { get; init; }
 }
 
 internal enum RosterState

@@ -15,6 +15,12 @@ internal sealed record Case(ImmutableArray<Script> Scripts, TargetKind Target)
 
     public int Drones { get; init; } = 1;
 
+    /// <summary>Gets the network of each drone. Empty if they are all alike.</summary>
+    public ImmutableArray<Link> Links { get; init; } = [];
+
+    /// <summary>Gets when the drones end their load because the leader sleeps, or null.</summary>
+    public double? DronesGiveUpAt { get; init; }
+
     public double WarmUp { get; init; }
 
     public double Grace { get; init; } = 30;

@@ -13,6 +13,8 @@ internal static class CaseProgram
             "#:project src/Orca.Hosting\nusing System.Net;\nusing System.Security.Cryptography;\nusing System.Text;\n\n");
         text.AppendLine($"// dotnet run load.cs {string.Join(' ', Options(run))}");
         text.AppendJoin("", run.Changes.Select(change => $"// By hand: {change}\n"));
+        text.AppendJoin("", run.Links.Select((link, drone) => $"// Only in the oracle, drone {drone} has this network: {link}\n"));
+        text.Append(run.DronesGiveUpAt is { } at ? $"// The leader sleeps, and the drones give up after {Write(at)} s.\n" : "");
         text.AppendLine("await LoadTest.Create(args).Target(\"http://shop.test/\").HttpTransport(() => Shop.Target)");
         text.AppendJoin("", run.Scripts.Select(WriteScenario));
         text.AppendJoin("", run.Limits.Select(limit => $"    .Plan(plan => plan.Threshold(\"{limit}\", abort: {Write(limit.Aborts)}))\n"));

@@ -48,6 +48,11 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
 
     private List<Violation> Check()
     {
+        if (!_case.Links.IsEmpty)
+        {
+            return CheckHosts();
+        }
+
         OnlyAFailedSetUpPreventsTheLoad();
         if (report.StartTime is null)
         {

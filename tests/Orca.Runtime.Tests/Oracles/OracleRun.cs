@@ -59,6 +59,9 @@ internal sealed class OracleRun
     /// <summary>Gets the intervals that closed during the last run, as sinks get them.</summary>
     public List<RunInterval> Closed { get; } = [];
 
+    /// <summary>Gets the network of each drone of the last run, if they differ.</summary>
+    public List<SimulatedLink> Networks { get; } = [];
+
     public bool WasEndedByRule { get; private set; }
 
     public RunPlan Plan => new()
@@ -106,6 +109,8 @@ internal sealed class OracleRun
         Visits.Clear();
         Scripted.Clear();
         Closed.Clear();
+        Networks.Clear();
+        Networks.AddRange(Case.Links.Select(link => new SimulatedLink(link, Target, _time)));
         var drones = Enumerable.Range(0, Case.Drones).Select(rank => StartDrone(plan, rank, start)).ToList();
         var ledger = new RunLedger(new()
         {
@@ -113,7 +118,7 @@ internal sealed class OracleRun
             Swarm = "default",
             Plan = plan,
             Packages = [new("Oracle", "1.0.0", "abc=")],
-            Drones = [.. drones.Select((drone, rank) => new ReportedDrone(drone.Key.Drone, drone.Key.Life, rank, "host"))],
+            Drones = [.. drones.Select((drone, rank) => Describe(drone.Key, rank))],
             StartTime = _time.GetUtcNow(),
         });
         ledger.Follow(Case.Changes);
@@ -131,10 +136,11 @@ internal sealed class OracleRun
             {
             }
 
-            drones.Where(drone => !drone.IsOver).ToList().ForEach(drone => ledger.Add(drone.Cut(at)));
-            Closed.AddRange(ledger.CloseIntervals([.. drones.Select(drone => drone.Key)], _time.Now - start));
+            Disturb(drones, ledger, at.TotalSeconds);
+            drones.Where(drone => !drone.IsOver && at >= drone.SilentTo).ToList().ForEach(drone => ledger.Add(drone.Cut(at)));
+            Closed.AddRange(ledger.CloseIntervals([.. drones.Where(drone => !drone.IsLost).Select(drone => drone.Key)], _time.Now - start));
             var isBroken = ledger.IsTargetUnreachable() || ledger.BrokenAbortingThresholds().Count > 0;
-            var isDone = drones.TrueForAll(drone => drone.Engine.IsDone);
+            var isDone = drones.TrueForAll(drone => drone.IsOver || drone.Engine.IsDone);
             if (at < ending.RunTime && (isBroken || isDone))
             {
                 ending = ending with { RunTime = at, AbortedByThreshold = isBroken, IsDone = !isBroken };
@@ -144,6 +150,53 @@ internal sealed class OracleRun
 
         WasEndedByRule = ending.AbortedByThreshold;
         return ledger.Complete(ending with { Failures = [.. drones.Select(drone => drone.Failure).OfType<PartFailure>()] });
+    }
+
+    private ReportedDrone Describe(MemberKey key, int rank) => Case.Links.ElementAtOrDefault(rank) is { } link
+        ? new(key.Drone, key.Life, rank, $"host{rank}")
+        {
+            Check = link.Connects ? new() { ConnectMs = 1000 * link.RoundTrip } : new() { Kind = "ConnectionError", Failure = "no connection" },
+        }
+        : new(key.Drone, key.Life, rank, "host");
+
+    // What the protocol does about each trouble, with its times rounded to seconds.
+    private void Disturb(List<SimulatedDrone> drones, RunLedger ledger, double at)
+    {
+        if (at == Case.DronesGiveUpAt)
+        {
+            drones.ForEach(drone => drone.Engine.Stop());
+        }
+
+        foreach (var (link, drone) in Case.Links.Zip(drones))
+        {
+            switch (link.Trouble, at - link.At)
+            {
+                case (Trouble.Late, 0):
+                    drone.Engine.ExtendLease(long.MaxValue);
+                    break;
+                case (Trouble.CutOff, 0):
+                    drone.SilentTo = TimeSpan.FromSeconds(at + SimulatedLink.CutFor);
+                    break;
+                case (Trouble.CutOff, 4):
+                case (Trouble.Stopped, 0):
+                    Replace(drone, link.Trouble == Trouble.CutOff);
+                    break;
+            }
+        }
+
+        void Replace(SimulatedDrone gone, bool isLost)
+        {
+            var (from, others) = (TimeSpan.FromSeconds(at + 1), drones.FindAll(drone => drone != gone));
+            var slots = SlotSet.ForRank(drones.IndexOf(gone), drones.Count);
+            foreach (var (drone, part) in others.Zip(slots.Split(others.Count)))
+            {
+                drone.Engine.Update(new(1, from, SlotSet.ForRank(drones.IndexOf(drone), drones.Count).Union(part)));
+            }
+
+            gone.Engine.Update(new(1, from, SlotSet.Create(slots.Total, [])));
+            gone.IsLost = isLost;
+            ledger.Note(new(RunEventKind.DroneLost, _time.GetUtcNow(), $"{gone.Key.Drone} is gone.") { Drone = gone.Key.Drone, RunTime = from });
+        }
     }
 
     private SimulatedDrone StartDrone(RunPlan plan, int rank, TimeSpan start)
@@ -170,7 +223,7 @@ internal sealed class OracleRun
         Assert.True(setUp.IsCompletedSuccessfully, "The setup didn't end.");
         Problem? problem = null;
         _ = KeepProblemAsync();
-        engine.ExtendLease(long.MaxValue);
+        engine.ExtendLease(Case.Links.ElementAtOrDefault(rank) is { Trouble: Trouble.Late } ? 0 : long.MaxValue);
         engine.Start(share, start.Ticks);
         engine.Synchronize(start.Ticks, ClockError);
         engine.Follow(Case.Changes);
@@ -188,7 +241,7 @@ internal sealed class OracleRun
         return new(scenario, test, NoParameters, NullLogger.Instance)
         {
             StartsUsers = script.LogsIn,
-            HttpSetUp = new HttpSetUp { Transport = () => Transport ?? Target },
+            HttpSetUp = new HttpSetUp { Transport = () => Transport ?? Networks.ElementAtOrDefault(rank) ?? (HttpMessageHandler)Target },
         };
     }
 
@@ -216,6 +269,11 @@ internal sealed class OracleRun
         public PartFailure? Failure { get; private set; }
 
         public bool IsOver { get; private set; }
+
+        /// <summary>Gets or sets the run time until which its snapshots don't reach the leader.</summary>
+        public TimeSpan SilentTo { get; set; }
+
+        public bool IsLost { get; set; }
 
         public Snapshot Cut(TimeSpan at)
         {

@@ -17,7 +17,7 @@ public sealed class OracleTests
         ConcurrentBag<(int Seed, Violation Violation)> found = [];
         Parallel.For(first, last + 1, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
         {
-            foreach (var violation in Check(new CaseGenerator(seed).Draw(), seed).DistinctBy(violation => violation.Fault))
+            foreach (var violation in Check(Draw(seed), seed).DistinctBy(violation => violation.Fault))
             {
                 found.Add((seed, violation));
             }
@@ -37,9 +37,11 @@ public sealed class OracleTests
         var file = Repository.PathOf("tests", "Orca.Runtime.Tests", "Oracles", "switches.tsv");
         var switches = File.ReadLines(file).Select(line => line.Split('\t')).ToList();
 
-        Assert.Equal(Enumerable.Range(0, 16).Append(18).Select(law => $"{law}"), switches.Select(fields => fields[0]).Distinct());
+        Assert.Equal(Enumerable.Range(0, 19).Select(law => $"{law}"), switches.Select(fields => fields[0]).Distinct());
         Assert.All(switches, fields => Assert.Equal(2, File.ReadAllText(Repository.PathOf(fields[1])).Split(fields[2]).Length));
     }
+
+    private static Case Draw(int seed) => seed % 7 == 3 ? new HostsGenerator(seed).Draw() : new CaseGenerator(seed).Draw();
 
     private static List<Violation> Check(Case drawn, int seed)
     {
@@ -58,14 +60,14 @@ public sealed class OracleTests
         var run = new OracleRun(drawn);
         var report = run.Run();
         var violations = Laws.Check(run, report);
-        var relation = report.StartTime is null ? null : Relations.All[seed % Relations.All.Length](drawn, report);
+        var relation = report.StartTime is null || !drawn.Links.IsEmpty ? null : Relations.All[seed % Relations.All.Length](drawn, report);
         return relation is null ? violations : [.. violations, relation];
     }
 
     private static string Explain(int seed, string fault)
     {
         var small = Shrinker.Shrink(
-            new CaseGenerator(seed).Draw(), smaller => Check(smaller, seed).Exists(violation => violation.Fault == fault));
+            Draw(seed), smaller => Check(smaller, seed).Exists(violation => violation.Fault == fault));
         return $"\nSeed {seed}, made smaller: {Check(small, seed).Find(violation => violation.Fault == fault)}\n\n{CaseProgram.Write(small)}";
     }
 }

@@ -69,6 +69,8 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
         return swarm.FailsToSetUp(_assignment.Drone);
     }
 
+    public Task<ConnectionCheck?> CheckConnectionAsync(CancellationToken ct) => Task.FromResult(swarm.Connects(_assignment!.Drone));
+
     public void Start(Share share, long start)
     {
         (_shares, _start) = (new(share), start);

@@ -38,6 +38,8 @@ internal sealed class SimulatedWorkers(SimulatedTime clock) : ITestWorkerFactory
 
     public Func<string, Problem?> FailsToSetUp { get; set; } = _ => null;
 
+    public Func<string, ConnectionCheck?> Connects { get; set; } = _ => null;
+
     public Func<CancellationToken, Task> WhileTearingDownSwarm { get; set; } = _ => Task.CompletedTask;
 
     public Func<string, Task> WhileTearingDown { get; set; } = _ => Task.CompletedTask;

@@ -56,6 +56,33 @@ internal sealed class HttpConnections : IDisposable
         return await alone.SendAsync(request, ct);
     }
 
+    /// <summary>Opens a connection as a request would, and closes it without sending one.</summary>
+    public async Task<Opening> OpenAndCloseAsync(Uri address, CancellationToken ct)
+    {
+        Opening? opening = null;
+        var (handler, isOpen) = (CreateHandler(credentials: null), false);
+        handler.PlaintextStreamFilter = (context, _) =>
+        {
+            // A proxy's tunnel comes here first.
+            opening ??= ConnectionOpener.OpenedFor(context.InitialRequestMessage);
+            isOpen = context.InitialRequestMessage.Method != HttpMethod.Connect;
+            return isOpen ? throw new IOException("The connection is only a check.") : new(context.PlaintextStream);
+        };
+        using var invoker = new HttpMessageInvoker(handler);
+        using var request = new HttpRequestMessage(HttpMethod.Get, address);
+        (request.Version, request.VersionPolicy) = (_settings.Version, HttpVersionPolicy.RequestVersionExact);
+        try
+        {
+            // Only a proxy can answer, if it refuses the tunnel.
+            using var response = await invoker.SendAsync(request, ct);
+            throw new HttpRequestException(HttpRequestError.ProxyTunnelError, $"The proxy answered {(int)response.StatusCode}.");
+        }
+        catch (HttpRequestException) when (isOpen)
+        {
+            return opening!;
+        }
+    }
+
     /// <summary>Gets the invoker that sends a user's requests. Give it back with <see cref="Return"/>.</summary>
     public HttpMessageInvoker Take(ICredentials? credentials = null) => AreShared ? _shared.Value : Open(credentials);
 
@@ -91,7 +118,9 @@ internal sealed class HttpConnections : IDisposable
     /// <summary>Returns why the files with certificates can't be used, or null.</summary>
     public Problem? CheckCertificates() => _ssl.Value.TryGet(out _, out var problems) ? null : problems[0];
 
-    private HttpMessageInvoker Open(ICredentials? credentials) => new(new ConnectionOpener(_time, _hosts, this).Observe(new()
+    private HttpMessageInvoker Open(ICredentials? credentials) => new(CreateHandler(credentials));
+
+    private SocketsHttpHandler CreateHandler(ICredentials? credentials) => new ConnectionOpener(_time, _hosts, this).Observe(new()
     {
         SslOptions = _ssl.Value.TryGet(out var ssl, out var problems) ? ssl : throw new InvalidOperationException(problems[0].ToString()),
         MeterFactory = Meters,
@@ -112,5 +141,5 @@ internal sealed class HttpConnections : IDisposable
 
         // With one connection, requests beyond the server's stream limit would wait until others end.
         EnableMultipleHttp2Connections = true,
-    }));
+    });
 }

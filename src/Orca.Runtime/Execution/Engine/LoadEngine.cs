@@ -80,6 +80,18 @@ internal sealed class LoadEngine : IAsyncDisposable
         return failedStarts;
     }
 
+    /// <summary>Opens one connection to the target, after the setup. Returns null if no scenario would.</summary>
+    public async Task<ConnectionCheck?> CheckConnectionAsync(CancellationToken ct)
+    {
+        ConnectionCheck? check = null;
+        foreach (var scenario in _scenarios)
+        {
+            check ??= await scenario.CheckConnectionAsync(ct);
+        }
+
+        return check;
+    }
+
     /// <summary>Starts the load. Run time 0 is at <paramref name="start"/>, a timestamp of the engine's clock, usually in the future.</summary>
     /// <remarks>No work starts before the first call of <see cref="ExtendLease"/>.</remarks>
     public void Start(Share share, long start)

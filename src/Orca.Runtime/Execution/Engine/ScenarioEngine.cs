@@ -52,6 +52,8 @@ internal sealed class ScenarioEngine : IAsyncDisposable
             ct);
     }
 
+    public Task<ConnectionCheck?> CheckConnectionAsync(CancellationToken ct) => _load.Http.CheckConnectionAsync(ct);
+
     public void Begin(Share share)
     {
         _timeline = new(Shift(share));

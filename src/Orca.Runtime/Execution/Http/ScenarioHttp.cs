@@ -4,6 +4,7 @@ using Orca.Execution.Connections;
 using Orca.Execution.Logins;
 using Orca.Execution.Scenarios;
 using Orca.Execution.Users;
+using Orca.Measurement;
 using Orca.Plans;
 
 namespace Orca.Execution.Http;
@@ -14,13 +15,15 @@ internal sealed class ScenarioHttp : IDisposable
     private readonly ScenarioLoad _load;
     private readonly LoadEngineOptions _options;
     private readonly Func<HttpMessageHandler>? _createTransport;
+    private readonly string? _certificatePassword;
     private string? _targetPath;
     private volatile bool _isInUse;
 
     public ScenarioHttp(ScenarioLoad load, LoadEngineOptions options, ScenarioTest test)
     {
         (_load, _options, Settings, Target) = (load, options, test.Scenario.Http, options.Plan.Target ?? Origins.NoTarget);
-        Connections = new(Settings, options.DataFolder, options.Clock, test.Parameters[TlsFiles.PasswordParameter], options.Plan.Target)
+        _certificatePassword = test.Parameters[TlsFiles.PasswordParameter];
+        Connections = new(Settings, options.DataFolder, options.Clock, _certificatePassword, options.Plan.Target)
         {
             Record = RecordConnection,
             UsingProxy = NoteProxy,
@@ -77,6 +80,19 @@ internal sealed class ScenarioHttp : IDisposable
         return Connections.Proxy is { } proxy && !_load.Targets.Allows(proxy)
             ? new($"AllowedTargets of this drone ({_load.Targets}) does not allow the proxy {proxy.Host}:{proxy.Port}.") { Advice = "Add the proxy to AllowedTargets." }
             : Connections.CheckCertificates() ?? CheckTarget() ?? CheckSources() ?? ReadAccounts();
+    }
+
+    /// <summary>Opens one connection to the target, which counts in no figure. Returns null if the users open none to it.</summary>
+    public async Task<ConnectionCheck?> CheckConnectionAsync(CancellationToken ct)
+    {
+        if (Transport is not null || _options.Plan.Target is not { Scheme: "http" or "https" } target || !_load.Targets.Allows(target))
+        {
+            return null;
+        }
+
+        using var connections = new HttpConnections(
+            Settings with { Reactor = false }, _options.DataFolder, _options.Clock, _certificatePassword, target);
+        return await TargetProbe.CheckAsync(connections, target, _options.Clock, ct);
     }
 
     public void AddHandler(Func<VirtualUser, DelegatingHandler> create)
@@ -216,7 +232,7 @@ internal sealed class ScenarioHttp : IDisposable
         if (Connections.Proxy is null)
         {
             _load.Recorder.Note(
-                "proxy",
+                ScenarioMeasurement.ProxyNote,
                 $"Requests went to the machine's proxy {proxy}, whose times and errors count as the target's. "
                 + "To send them directly, set http.proxy to none.");
         }

@@ -183,6 +183,11 @@ internal sealed partial class Histogram
         return _max;
     }
 
+    /// <summary>Counts the values in the buckets above that of a value.</summary>
+    public long CountAbove(long value) => value >= Max
+        ? 0
+        : _packed?.CountAfter(_layout.IndexOf(value)) ?? Buckets.Where(bucket => bucket.Lowest > value).Sum(bucket => bucket.Count);
+
     /// <summary>Returns the first index from <paramref name="index"/> on that has values, or -1.</summary>
     public int NextIndex(int index)
     {

@@ -126,6 +126,18 @@ internal sealed class PackedCounts(uint[] entries)
         return index;
     }
 
+    /// <summary>Counts the values whose index is higher than a given one.</summary>
+    public long CountAfter(int index)
+    {
+        var sum = 0L;
+        for (var at = Find(index, entries, 0).After; at < entries.Length;)
+        {
+            sum += CountOf(entries[at++], entries, ref at);
+        }
+
+        return sum;
+    }
+
     private ReadOnlySpan<uint> Entries => entries;
 
     /// <summary>Returns the count of an index, or 0, and where the entries after that index begin.</summary>

@@ -101,7 +101,12 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         return trial with
         {
             Verdict = reason?.Verdict ?? Verdict.Passed,
-            Reason = reason?.Verdict == Verdict.Invalid ? $"{reason.Text} {reason.Advice}".TrimEnd() : reason?.Text,
+            Reason = reason switch
+            {
+                { Verdict: Verdict.Invalid } => $"{reason.Text} {reason.Advice}".TrimEnd(),
+                { Drones.IsEmpty: false } => Phrases.Join(report.Remarks.FirstOrDefault(one => one.Drones == reason.Drones)?.Text, reason.Text),
+                _ => reason?.Text,
+            },
         };
     }
 

@@ -32,6 +32,13 @@ internal sealed class Course
     /// <summary>Gets the times of iterations, without think time.</summary>
     public Track Iterations { get; }
 
+    /// <summary>Gets the round trip of the farthest drone.</summary>
+    public double Farthest => Report.Drones.Max(drone => drone.ConnectTime) ?? 0;
+
+    /// <summary>Gets by how much an iteration's time can depend on the distance of the drone that runs it.</summary>
+    public double DistanceSpread => (Farthest - (Report.Drones.Min(drone => drone.ConnectTime) ?? 0))
+        * Math.Max(1, Scenario.Measured.Endpoints.Sum(endpoint => endpoint.Http.Requests) / Math.Max(1.0, Scenario.Measured.Started));
+
     /// <summary>Gets the times of the most frequent steps.</summary>
     public List<Track> Steps => field ??= FindSteps();
 

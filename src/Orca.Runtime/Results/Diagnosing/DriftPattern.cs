@@ -102,7 +102,7 @@ internal static class DriftPattern
 
         // Long work hasn't ended yet in the first quarter, which makes that look fast.
         var longest = track.Step is null ? course.Scenario.Measured.Response?.P95 : last.Max(point => point.Times.P50);
-        var isDrift = levels[^1] >= LeastFactor * levels[0] && rise >= LeastRise
+        var isDrift = levels[^1] >= LeastFactor * levels[0] && rise >= LeastRise + course.DistanceSpread
             && levels.Zip(levels.Skip(1)).All(pair => pair.Second >= 0.9 * pair.First)
             && Level(last, 0.25) >= 1.25 * Level(first, 0.75)
             && Mean(last) >= 1.3 * Mean(first)

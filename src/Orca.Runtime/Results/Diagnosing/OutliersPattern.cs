@@ -16,13 +16,13 @@ internal static class OutliersPattern
     private const double LeastTime = 100;
 
     /// <summary>Returns a finding for each such endpoint or, without HTTP, each such step, the costliest first.</summary>
-    public static IEnumerable<DiagnosisFinding> Find(Course course, DiagnosisFinding? stall)
+    public static IEnumerable<DiagnosisFinding> Find(Course course, DiagnosisFinding? stall, Func<int, string, double, bool> areOfSomeDrones)
     {
         var stalled = (stall?.To - stall?.From)?.TotalMilliseconds ?? double.MaxValue;
         return
             from subject in Subjects(course)
             let split = Split(subject.Times)
-            where split is not null && split.Slow < stalled / 2
+            where split is not null && split.Slow < stalled / 2 && !areOfSomeDrones(course.Index, subject.Key, split.Slow / 2)
             let moments = FindMoments(course, subject.Endpoint, split)
             where moments.Count > 0
             orderby split.Count * split.Slow descending
@@ -41,13 +41,14 @@ internal static class OutliersPattern
             return
                 from endpoint in course.Scenario.Measured.Endpoints
                 where endpoint.Name != NameTable.OtherName
-                select new Subject(endpoint.Name + course.Of(course.Iterations, "in"), work.Endpoints[endpoint.Name].Times, endpoint);
+                let name = endpoint.Name + course.Of(course.Iterations, "in")
+                select new Subject(endpoint.Name, name, work.Endpoints[endpoint.Name].Times, endpoint);
         }
 
         // A step can contain think time.
         return work.Thinking is not null
             ? []
-            : course.Steps.Select(step => new Subject(course.Of(step)[" of ".Length..], work.Steps[step.Step!].Service, null));
+            : course.Steps.Select(step => new Subject(step.Step!, course.Of(step)[" of ".Length..], work.Steps[step.Step!].Service, null));
     }
 
     /// <summary>Looks for a slow group with an almost empty range below it. A long tail has no such range.</summary>
@@ -129,7 +130,7 @@ internal static class OutliersPattern
             : $"The slowest went to {Phrases.List(addresses.Take(3))}.";
     }
 
-    private sealed record Subject(string Name, Histogram Times, EndpointStatistics? Endpoint);
+    private sealed record Subject(string Key, string Name, Histogram Times, EndpointStatistics? Endpoint);
 
     /// <summary>The number and share of the slow group, and the medians of both groups in milliseconds.</summary>
     private sealed record Groups(long Count, double Share, double Slow, double Fast);

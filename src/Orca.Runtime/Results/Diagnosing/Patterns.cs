@@ -9,10 +9,13 @@ internal static class Patterns
     private const int MostOfKind = 3;
 
     /// <summary>Returns the patterns, the most important first.</summary>
-    public static ImmutableArray<DiagnosisFinding> Find(RunReport report, RunPlan plan)
+    /// <param name="report">The report.</param>
+    /// <param name="plan">Its plan.</param>
+    /// <param name="areOfSomeDrones">Whether only some drones have the times above a bound, in an endpoint or step of a scenario.</param>
+    public static ImmutableArray<DiagnosisFinding> Find(RunReport report, RunPlan plan, Func<int, string, double, bool> areOfSomeDrones)
     {
         // If the drones didn't deliver the load, the figures show their trouble, not the target's.
-        if (report.Intervals.Length < 4 || plan.IsOnce || report.Reasons.Any(reason =>
+        if (report.Intervals.Length < 4 || plan.IsOnce || report.HasSlowDrones || report.Reasons.Any(reason =>
             reason.Cause is InvalidCause.Generator or InvalidCause.Medium || reason.Limit == LimitOwner.Generator))
         {
             return [];
@@ -30,7 +33,7 @@ internal static class Patterns
             if (queue is null)
             {
                 Add(drifts, DriftPattern.Find(course, plan));
-                outliers.AddRange(OutliersPattern.Find(course, stall));
+                outliers.AddRange(OutliersPattern.Find(course, stall, areOfSomeDrones));
                 Add(coldStarts, stall is null ? ColdStartPattern.Find(course) : null);
             }
         }

@@ -213,11 +213,11 @@ internal sealed record FailureCause(string What, Advice Advice)
     private static (string What, Advice Advice) Explain(string kind, string? cause, string detail, string request, string host, string hostName, bool isDown) => kind switch
     {
         "HttpRequestException.ConnectionError" when cause == nameof(SocketError.ConnectionRefused) =>
-            ($"{host} refused connections", isDown ? new("start-target", "Start the target, or correct its address.") : CheckForCrash),
+            ($"{host} refused connections", isDown ? new(Advice.StartTarget, "Start the target, or correct its address.") : CheckForCrash),
         "HttpRequestException.ConnectionError" => ($"{host} can't be reached ({detail})",
             new("check-network", "Check the target's address, the network, and firewalls.")),
         HttpMeasurement.UnreachableProxy => ($"The proxy for {host} can't be reached ({detail})", ProxyAdvice),
-        "HttpRequestException.ProxyTunnelError" => ($"The proxy opened no connection to {host} ({detail})", ProxyAdvice),
+        HttpMeasurement.NoTunnel => ($"The proxy opened no connection to {host} ({detail})", ProxyAdvice),
         "HttpRequestException.NameResolutionError" => ($"The host name '{hostName}' is unknown",
             new("check-dns", "Correct the target's address, or check DNS.")),
         "HttpRequestException.SecureConnectionError" => (ExplainCertificate(detail, host),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results.Merging;
 
@@ -33,6 +34,15 @@ internal sealed class RunOutcome(
     /// <summary>The members by rank. Those without a rank are last.</summary>
     public IReadOnlyList<LedgerMember> Members => members;
 
+    /// <summary>Gets the members that have sent measurements.</summary>
+    public List<DroneWork> Drones => field ??=
+    [
+        .. from member in members
+           where member.Newest is not null
+           join entry in started.Drones on member.Key equals new MemberKey(entry.Id, entry.Life) into roster
+           select new DroneWork(this, member, roster.FirstOrDefault()),
+    ];
+
     public IReadOnlyList<RunEvent> Events => events;
 
     public bool EndedEarly =>
@@ -55,7 +65,24 @@ internal sealed class RunOutcome(
     /// <summary>Gets what failed in each scenario.</summary>
     public List<FailedWork> Failed => field ??= [.. Plan.Scenarios.Select((_, scenario) => new FailedWork(this, Thresholds, scenario))];
 
-    public JudgedWork Judged => _judged ??= new(Plan, planned, totals, series.LastFinished, ending.RunTime, new(started, members, !Lost.IsEmpty || !Unfinished.IsEmpty)) { IsDone = ending.IsDone };
+    public JudgedWork Judged => _judged ??= new(Plan, planned, totals, series.LastFinished, ending.RunTime, new(started, members, LacksDrones)) { IsDone = ending.IsDone };
+
+    private bool IsPart { get; init; }
+
+    private bool LacksDrones => IsPart || !Lost.IsEmpty || !Unfinished.IsEmpty || ending.GaveUp.Count > 0;
+
+    /// <summary>Returns the run as if some members had been lost after these snapshots, or, for null, at once.</summary>
+    public RunOutcome With(IReadOnlyDictionary<LedgerMember, Snapshot?> snapshots)
+    {
+        var work = new MeasuredWork(Plan);
+        foreach (var snapshot in members.Select(member => snapshots.GetValueOrDefault(member, member.Newest)).OfType<Snapshot>())
+        {
+            work.Add(snapshot);
+        }
+
+        var rest = members.Where(member => !snapshots.ContainsKey(member)).ToList();
+        return new(started, ending, work, planned, series, rest, events) { Changes = Changes, IsPart = true };
+    }
 
     public int IndexOf(string scenario) => Plan.Scenarios.Index().First(each => each.Item.Name == scenario).Index;
 }

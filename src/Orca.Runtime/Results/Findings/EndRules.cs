@@ -3,7 +3,7 @@ using Orca.Results.Text;
 
 namespace Orca.Results.Findings;
 
-/// <summary>The rule about a run that ended early.</summary>
+/// <summary>The rules about a run that ended early.</summary>
 internal static class EndRules
 {
     public static IEnumerable<RunFinding> RunMustNotBeAborted(RunOutcome run)
@@ -22,7 +22,7 @@ internal static class EndRules
             where happened is { Drone: not null, Reason: not null } && happened.Kind == refusal && problem.Code == ProblemCode.NoQuorum
             group happened.Drone! by happened.Reason! into drones
             orderby drones.Count() descending
-            select new RefusingDrones(drones.Key) { Drones = [.. drones] };
+            select new RefusingDrones(drones.Key, AreOthersReady: !run.Started.IsLocal && !run.Started.Drones.IsEmpty) { Drones = [.. drones] };
         var what = problem.Where is null ? problem.What : $"{problem.Where}: {problem.What}";
         var code = ending switch
         {
@@ -36,11 +36,41 @@ internal static class EndRules
             Advice = problem.Advice is { } advice ? new("after-abort", advice) : null,
         });
     }
+
+    public static IEnumerable<RunFinding> DronesMustNotGiveUp(RunOutcome run)
+    {
+        if (run.Ending.GaveUp is not { Count: > 0 } drones)
+        {
+            yield break;
+        }
+
+        yield return new DronesGaveUp(drones.Min(one => one.At), run.Plan.LeaderTimeout, AreAll: drones.Count >= run.Started.Drones.Length)
+        {
+            Drones = [.. drones.Select(one => one.Drone).Order(StringComparer.Ordinal)],
+            Cause = InvalidCause.Generator,
+            Advice = NoLeader.KeepLeader,
+            Mention = Mention.Aside,
+        };
+    }
 }
 
-internal sealed record RefusingDrones(string Reason) : RunFinding("drones-not-ready", Severity.Aborted)
+internal sealed record DronesGaveUp(TimeSpan At, TimeSpan Timeout, bool AreAll) : RunFinding("drones-gave-up", Severity.Invalid)
+{
+    public override (string, double?)[] Values => [("at", At.TotalMilliseconds), ("leaderTimeout", Timeout.TotalMilliseconds)];
+
+    public override string Describe() =>
+        $"{(AreAll && Drones.Length > 1 ? "The drones" : Phrases.Capitalize(Phrases.Names(Drones)))} stopped the load after {Figures.Clock(At)}, "
+        + $"because the leader had been silent for {Figures.Clock(Timeout)} (leaderTimeout).";
+}
+
+internal sealed record RefusingDrones(string Reason, bool AreOthersReady) : RunFinding("drones-not-ready", Severity.Aborted)
 {
     public override (string, double?)[] Values => [("drones", Drones.Length)];
 
-    public override string Describe() => Drones.Length == 1 ? Reason : $"{Reason} This kept {Drones.Length} drones from taking part.";
+    public override string Describe() => (AreOthersReady, Drones.Length) switch
+    {
+        (true, _) => $"{Reason} This kept only {Phrases.Names(Drones)} from taking part.",
+        (false, 1) => Reason,
+        _ => $"{Reason} This kept {Drones.Length} drones from taking part.",
+    };
 }

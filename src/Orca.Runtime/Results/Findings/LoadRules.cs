@@ -209,7 +209,8 @@ internal abstract record Shortfall(string Code) : RunFinding(Code, Severity.Fail
 
     protected virtual string FaultOfTarget => "The target was too slow";
 
-    public override string Describe() => $"{(Limit == LimitOwner.Test ? FaultOfTest : FaultOfTarget)}: {What}.";
+    public override string Describe() =>
+        IsOfDrones ? $"{Capitalize(What)}." : $"{(Limit == LimitOwner.Test ? FaultOfTest : FaultOfTarget)}: {What}.";
 
     public override (string Text, string? Effect) Word() => Because?.MayExplain($"{What}.") ?? base.Word();
 }
@@ -264,7 +265,7 @@ internal sealed record MissingArrivals(long Missed, long Lost, long Planned) : U
     public override (string, double?)[] Values => [("missed", Missed), ("unknown", Lost), ("planned", Planned)];
 
     public override string Describe() =>
-        $"{Part(Missed + Lost, Planned, "arrivals")} of '{Scenario}' {(Lost > 0 ? AreUnknown : "were not started")}.";
+        $"{Part(Missed + Lost, Planned, "arrivals")} of '{Scenario}' {(Lost > 0 && Because is not NoLeader ? AreUnknown : "were not started")}.";
 }
 
 internal sealed record MissingUserTime(TimeSpan Missing, TimeSpan Planned, bool IsUnknown)

@@ -17,6 +17,9 @@ internal abstract record RunFinding(string Code, Severity Severity)
 
     public ImmutableArray<string> Drones { get; init; } = [];
 
+    /// <summary>Gets whether the run wouldn't have it without the trouble of its <see cref="Drones"/>.</summary>
+    public bool IsOfDrones { get; init; }
+
     public ImmutableArray<RunWindow> Windows { get; init; } = [];
 
     public InvalidCause? Cause { get; init; }

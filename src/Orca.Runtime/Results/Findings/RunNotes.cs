@@ -25,7 +25,13 @@ internal static class RunNotes
     public static IEnumerable<RunFinding> OfDrones(RunOutcome run) =>
         from note in run.Judged.Swarm.Notes.OrderBy(note => note.Key, StringComparer.Ordinal)
         where note.Value.Sample is not null
-        select new PlainFinding("drone-note", Severity.Note, note.Value.Sample!) { Subject = note.Key };
+        let drones = DroneWork.NamesOf(run.Drones.Where(drone => drone.HasNote(note.Key)))
+        let isOfSome = !run.Started.IsLocal && drones.Length > 0 && drones.Length < run.Drones.Count
+        select new PlainFinding("drone-note", Severity.Note, isOfSome ? $"On {Phrases.Names(drones)}: {note.Value.Sample}" : note.Value.Sample!)
+        {
+            Subject = note.Key,
+            Drones = isOfSome ? drones : [],
+        };
 
     public static IEnumerable<RunFinding> OnScenarios(RunOutcome run) => run.Plan.Scenarios.SelectMany(
         (scenario, index) => OnScenario(run, index).Select(note => note with { Scenario = scenario.Name }));

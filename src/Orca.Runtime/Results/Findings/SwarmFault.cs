@@ -35,6 +35,15 @@ internal sealed record LostDrones(ImmutableArray<string> Drones, Advice Advice)
     public override string Describe() => $"Orca lost {Names(Drones)}";
 }
 
+/// <summary>The drones gave up. That is a finding too, which says when and why.</summary>
+internal sealed record NoLeader() : SwarmFault("drones-gave-up", InvalidCause.Generator, KeepLeader, [])
+{
+    public static readonly Advice KeepLeader = new(
+        "keep-leader", "Keep the leader awake and connected, start a standby leader, or raise 'leaderTimeout'.");
+
+    public override string Describe() => "The drones stopped early";
+}
+
 internal sealed record LateDrones(string Why, Advice Advice) : SwarmFault("drones-late", InvalidCause.Generator, Advice, [])
 {
     /// <summary>Gets whether an earlier finding of the report says why.</summary>

@@ -6,14 +6,16 @@ namespace Orca.Results.Findings;
 
 /// <summary>Applies the rules of docs/reference/how-it-measures.md to a run.</summary>
 /// <remarks>
-/// 1. Find: each rule turns facts into findings. 2. <see cref="Blame"/>: what the swarm can have caused is invalid, not failed.
-/// 3. <see cref="Ranking"/>: the decisive finding comes first, and nothing is said twice. 4. <see cref="FirstSentence"/> words them.
+/// 1. Find: each rule turns facts into findings. 2. <see cref="DroneBlame"/>: what only some drones had is named as theirs.
+/// 3. <see cref="Blame"/>: what the swarm can have caused is invalid, not failed. 4. <see cref="Ranking"/>: the decisive finding comes
+/// first, and nothing is said twice. 5. <see cref="FirstSentence"/> words them.
 /// </remarks>
 internal static class VerdictJudge
 {
     /// <summary>The rules for a run whose load began. Of equally severe findings, that of the earlier rule comes first.</summary>
     private static readonly Func<RunOutcome, IEnumerable<RunFinding>>[] Rules =
     [
+        EndRules.DronesMustNotGiveUp,
         ConnectionRules.ConnectionsShouldLast,
         StuckRules.FewUsersMayBeStuck,
         FailureRules.FewIterationsMayFail,
@@ -25,6 +27,8 @@ internal static class VerdictJudge
         ThresholdRules.ThresholdsMustHold,
         PartRules.OnceAllRequestsMustSucceed,
         PartRules.PartsMustSucceed,
+        DroneRules.AllDronesShouldConnect,
+        DroneRules.DronesShouldTakeOneWay,
         PageRules.UsersShouldLogIn,
         BacklogRules.TargetShouldKeepUp,
         FailureRules.RequestsShouldSucceed,
@@ -56,9 +60,8 @@ internal static class VerdictJudge
     /// <summary>Returns the findings, the decisive ones first.</summary>
     public static List<RunFinding> Judge(RunOutcome run)
     {
-        var rules = run.Ending.Started ? Rules.Concat(NoteRules) : NoteRules;
-        var found = rules.Prepend(EndRules.RunMustNotBeAborted).SelectMany(rule => rule(run));
-        return Ranking.Rank(run, Blame.Assign(run, found));
+        var found = run.Ending.Started ? new DroneBlame(run, part => Rules.SelectMany(rule => rule(part))).Assign() : [];
+        return Ranking.Rank(run, Blame.Assign(run, [.. EndRules.RunMustNotBeAborted(run), .. found, .. NoteRules.SelectMany(rule => rule(run))]));
     }
 
     public static Verdict Decide(ImmutableArray<VerdictReason> reasons) => reasons.IsEmpty ? Verdict.Passed : reasons.Max(reason => reason.Verdict);

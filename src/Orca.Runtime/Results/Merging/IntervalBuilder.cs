@@ -100,7 +100,7 @@ internal sealed class IntervalBuilder(RunStarted started)
             Spread = TimeSpread.Create(response),
             LatenessP99 = P99(set.Lateness),
             Http = BuildHttp(http),
-            Errors = [.. ErrorStatistics.Create(set.Errors).Select(error => error with { Sample = null })],
+            Errors = [.. ErrorStatistics.Create(set.Errors).Select(error => error with { Sample = null, Drone = null })],
             Steps =
             [
                 .. set.Steps.Where(step => step.Value.Ok + step.Value.Failed > 0).OrderBy(step => step.Key, StringComparer.Ordinal).Select(step => new StepStatistics

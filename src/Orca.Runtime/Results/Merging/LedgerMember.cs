@@ -17,6 +17,9 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
 
     public Snapshot? Newest { get; private set; }
 
+    /// <summary>The newest snapshot at the moment when the drone was declared lost, or null.</summary>
+    public Snapshot? BeforeLoss { get; set; }
+
     /// <summary>How long work waited for a thread until the end of the warm-up.</summary>
     public Histogram? DelayAtWarmUp { get; set; }
 

@@ -64,7 +64,7 @@ internal static class ReportBuilder
             },
             Detail = ending.Started ? new(run.Totals.Measured, run.Totals.WarmUp) : null,
         };
-        return Patterns.Find(report, plan) is [_, ..] patterns
+        return Patterns.Find(report, plan, new DroneComparison(run).AreOfSomeDrones) is [_, ..] patterns
             ? Ranking.YieldToDiagnosis(report with { Diagnosis = new() { Patterns = patterns } })
             : report;
     }
@@ -161,7 +161,10 @@ internal static class ReportBuilder
 
         var all = run.Totals.Measured.Sum(set => set.Started) + run.Totals.WarmUp.Sum(set => set.Started);
         var started = Sum(set => set.Started);
-        var health = newest.Health;
+        var (health, work) = (newest.Health, new DroneWork(run, member, roster));
+        TimeStatistics? Times(Func<ScenarioMeasurement, Histogram> read) => TimeStatistics.CreateForInterval(
+            newest.Scenarios.Select(scenario => read(scenario.Measured)).DefaultIfEmpty(new(run.Plan.Precision))
+                .Aggregate((sum, more) => sum.Plus(more)));
         return report with
         {
             Epoch = newest.Header.Epoch,
@@ -174,6 +177,12 @@ internal static class ReportBuilder
             Dropped = Sum(set => set.Dropped),
             Missed = Sum(set => set.Missed),
             Interrupted = Sum(set => set.Interrupted),
+            Response = Times(set => set.ResponseOk.Plus(set.ResponseFailed)),
+            Active = newest.Scenarios.Any(scenario => scenario.Measured.Thinking is not null) ? Times(set => set.Active()) : null,
+            Requests = work.Requests.Sum(http => http.Requests),
+            FailedRequests = work.Requests.Sum(http => http.Failed),
+            ConnectTime = work.ConnectTime,
+            BytesPerSecond = work.BytesPerSecond,
             Processors = health.Processors,
             Cpu = health.ProcessorShare,
             MachineCpu = health.MachineShare,

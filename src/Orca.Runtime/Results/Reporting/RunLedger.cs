@@ -100,7 +100,15 @@ internal sealed class RunLedger
     }
 
     /// <summary>Adds a snapshot. Returns false if the same or a newer one of that life exists.</summary>
-    public bool Add(Snapshot snapshot) => GetMember(new(snapshot.Header.Drone, snapshot.Header.Life)).Add(snapshot);
+    public bool Add(Snapshot snapshot)
+    {
+        if (_started.Drones.Length > 1)
+        {
+            DroneTags.AddTo(snapshot);
+        }
+
+        return GetMember(new(snapshot.Header.Drone, snapshot.Header.Life)).Add(snapshot);
+    }
 
     /// <summary>Adds what the leader's sources have measured.</summary>
     public void Add(SeriesSample sample) => _series.Samples.Add(sample);
@@ -146,6 +154,11 @@ internal sealed class RunLedger
             GetMember(key).IsLive = true;
         }
 
+        foreach (var member in _members.Values.Where(member => !member.IsLive))
+        {
+            member.BeforeLoss ??= member.Newest;
+        }
+
         List<RunInterval> closed = [];
         while (_series.CloseNext(runTime) is { } interval)
         {
@@ -173,6 +186,7 @@ internal sealed class RunLedger
             ending = ending with { Started = false };
         }
 
+        ending = GivingUp.AddTo(ending, _members.Values, _planned, _events);
         var totals = new MeasuredWork(_started.Plan);
         var end = FindEnd(ending);
         foreach (var member in _members.Values.Where(member => member.Newest is not null))
@@ -262,17 +276,23 @@ internal sealed class RunLedger
             return false;
         }
 
-        var work = _series.ClosedWork;
-        var parts = work.Measured.Concat(work.WarmUp).ToList();
-        if (parts.Exists(set => set.Connections?.Connect.Count > 0 || set.Streams.Values.Any(HasConnected)))
+        return _series.ClosedWork.Measured.SelectMany(set => set.Requests).Any(http => http.Broken > 0)
+            && _members.Values.All(HasFoundNoTarget);
+    }
+
+    // A drone without a result may still be connecting, unless it has no load.
+    private bool HasFoundNoTarget(LedgerMember member)
+    {
+        var parts = member.Newest?.Scenarios.SelectMany(one => (ScenarioMeasurement[])[one.Measured, one.WarmUp]).ToList();
+        if (parts is null || parts.Exists(set => set.Connections?.Connect.Count > 0 || set.Streams.Values.Any(HasConnected)))
         {
             return false;
         }
 
-        var steps = parts.SelectMany(set => set.Requests).ToList();
-        return work.Measured.SelectMany(set => set.Requests).Any(http => http.Broken > 0)
-            && steps.TrueForAll(
-            http => http.Broken == http.Requests && http.CountErrors(kind => !HttpMeasurement.IsUnreachable(kind)) == 0);
+        var steps = parts.SelectMany(set => set.Requests).Where(http => http.Requests > 0).ToList();
+        return steps.Count > 0
+            ? steps.TrueForAll(http => http.Broken == http.Requests && http.CountErrors(kind => !HttpMeasurement.IsUnreachable(kind)) == 0)
+            : parts.TrueForAll(set => set.Started == 0 && set.UserTicks == 0) && !_planned.Any(load => load.IsOpen);
 
         static bool HasConnected(StreamMeasurement stream) =>
             stream is { Level: StreamMeasurement.Connection, Opened: > 0 } or { Received: > 0 };

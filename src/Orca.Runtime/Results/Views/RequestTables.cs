@@ -70,6 +70,7 @@ internal static class RequestTables
             new("sent at", row => SentAt(row.Request), Priority.High) { Width = 9 },
             new("status", row => $"{row.Request.Status}" + RequestText.ShortKind(row.Request.Error ?? ""), Priority.Low),
             new("endpoint", row => row.Endpoint, Priority.PageOnly),
+            new("drone", row => row.Request.Drone is { } drone ? new(drone) : null, Priority.High),
             new("trace", row => Trace(row.Request), Priority.High),
         ],
         row => new() { For = row.IsBrief ? Outputs.All : Outputs.Page });

@@ -20,7 +20,8 @@ internal static class RunTables
         ]),
         new("messages", "Streams", [StreamTables.Messages(report), StreamTables.Ends(report), StreamTables.Delivery(report)]),
         new("findings", "Errors and checks", [FailedRequests(report), Errors(report), Outcomes(report), Checks(report), Metrics(report)]),
-        new(DronesSection, "Load and drones", [SwarmTables.Load(report), SwarmTables.Drones(report, isLive), SwarmTables.Events(report)]),
+        new(DronesSection, "Load and drones",
+            [SwarmTables.Load(report), DroneTables.Times(report), DroneTables.Health(report, isLive), SwarmTables.Events(report)]),
     ];
 
     /// <summary>The thresholds, the failed ones first. The console ends with them, and <c>summary.md</c> begins with them.</summary>
@@ -72,6 +73,7 @@ internal static class RunTables
             new("kind", row => row.Error.Kind),
             new("count", row => Cell.Count(row.Error.Count)),
             new("share", row => Cell.Share(row.Error.Count, row.Of), Priority.PageOnly),
+            new("example from", row => row.Error.Drone is { } drone ? new(drone) : null, Priority.PageOnly),
             new("example", row => Example(row.Error), Priority.High),
         ],
         row => new() { For = row.For });

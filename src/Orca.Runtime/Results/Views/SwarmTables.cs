@@ -3,7 +3,7 @@ using Orca.Results.Text;
 
 namespace Orca.Results.Views;
 
-/// <summary>The page's tables of the planned and the delivered load, of the drones with their health, and of the events.</summary>
+/// <summary>The page's tables of the planned and the delivered load, and of the events.</summary>
 internal static class SwarmTables
 {
     public static Table Load(RunReport report)
@@ -20,43 +20,6 @@ internal static class SwarmTables
         var gaps = $"{Figures.Count(missing, "interval")} {(missing == 1 ? "was" : "were")} closed without the measurements "
             + "of all drones, or merged into a wider one. The totals are still exact.";
         return table with { For = Outputs.Page, Notes = [new(missing > 0 ? gaps : null)] };
-    }
-
-    public static Table Drones(RunReport report, bool isLive)
-    {
-        var table = Table.Of("Drones", report.Drones,
-        [
-            new("drone", Name),
-            new("host", drone => drone.Host ?? "–", Priority.Low),
-            new("state", drone => drone switch
-            {
-                { Lost: true } => new("lost", Tone.Bad),
-                { Finished: true } => "finished",
-                _ => isLive ? "working" : new Cell("unfinished", Tone.Doubtful),
-            }),
-            new("measured until", drone => Cell.Duration(drone.MeasuredTo), Priority.PageOnly),
-            new("share", drone => Cell.Share(drone.Share), Priority.Low),
-            new("started", drone => Cell.Count(drone.Started), Priority.Low),
-            new("failed", drone => Cell.Count(drone.Failed), Priority.Low),
-            new("dropped", drone => Cell.Count(drone.Dropped), Priority.PageOnly),
-            new("missed", drone => Cell.Count(drone.Missed), Priority.PageOnly),
-            new("interrupted", drone => Cell.Count(drone.Interrupted), Priority.PageOnly),
-            new("processors", drone => Cell.Figure($"{Figures.Percent(drone.Cpu)} of {Figures.Count(drone.Processors)}", drone.Cpu)),
-            new("GC pauses", drone => Cell.Time(drone.GcPause.TotalMilliseconds), Priority.PageOnly),
-            new("memory", drone => Cell.Bytes(drone.WorkingSet), Priority.Low),
-            new("lateness p99", drone => Cell.Time(drone.Lateness?.P99), Priority.High),
-            new("scheduling p99", drone => Cell.Time(drone.SchedulingDelay?.P99), Priority.PageOnly),
-        ]);
-        var unfinished = report.Completeness.DronesUnfinished;
-        var lack = $"The final measurements of {string.Join(", ", unfinished)} didn't arrive, "
-            + $"so the report lacks the work after {(unfinished.Length == 1 ? "its" : "their")} last interval.";
-        return table with { For = Outputs.Page, Notes = [new(unfinished.IsEmpty ? null : lack)] };
-
-        static Cell Name(DroneReport drone)
-        {
-            var about = string.Create(CultureInfo.InvariantCulture, $"life {drone.Life}, slots {drone.Slots}, epoch {drone.Epoch}");
-            return new(drone.Id) { Html = new($"<span title=\"{Markup.Escape(about)}\">{Markup.Escape(drone.Id)}</span>") };
-        }
     }
 
     public static Table Events(RunReport report)

@@ -26,6 +26,9 @@ internal interface ITestWorker : IAsyncDisposable
     /// <summary>Runs the setup of the tests, and starts the users that the share needs at run time zero.</summary>
     Task<Problem?> SetUpAsync(WorkerPlace place, CancellationToken ct);
 
+    /// <summary>Opens one connection to the target, and sends no request. Returns null if the tests would open none.</summary>
+    Task<ConnectionCheck?> CheckConnectionAsync(CancellationToken ct) => Task.FromResult<ConnectionCheck?>(null);
+
     /// <summary>Starts the load at run time zero, whose timestamp is <paramref name="start"/>.</summary>
     void Start(Share share, long start);
 

@@ -106,6 +106,9 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         },
         ct)).ProblemWithCode;
 
+    public async Task<ConnectionCheck?> CheckConnectionAsync(CancellationToken ct) =>
+        (await RequestAsync(FrameKind.CheckConnection, request => new RequestBody(request), ct)).Check;
+
     public void Start(Share share, long start)
     {
         LimitEnd(start, Plan.Duration);

@@ -136,7 +136,7 @@ public sealed class PatternsTests
         Assert.Empty(Changed(interval => interval with { Wide = true }));
 
         ImmutableArray<DiagnosisFinding> Changed(Func<RunInterval, RunInterval> change) =>
-            Patterns.Find(report with { Intervals = [.. report.Intervals.Select(change)] }, run.Plan);
+            Patterns.Find(report with { Intervals = [.. report.Intervals.Select(change)] }, run.Plan, (_, _, _) => false);
     }
 
     private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);

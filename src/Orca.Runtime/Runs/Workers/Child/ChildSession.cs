@@ -69,6 +69,9 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
             case FrameKind.SetUp when FrameCodec.Body<PlaceBody>(frame) is var body:
                 Respond(body.Request, async token => new ResponseBody(body.Request, await _worker!.SetUpAsync(ToPlace(body), token)));
                 break;
+            case FrameKind.CheckConnection when FrameCodec.Body<RequestBody>(frame) is var body:
+                Respond(body.Request, async token => new ResponseBody(body.Request, null) { Check = await _worker!.CheckConnectionAsync(token) });
+                break;
             case FrameKind.TearDownSwarm when FrameCodec.Body<RequestBody>(frame) is var body:
                 Respond(body.Request, async token => new ResponseBody(body.Request, await _worker!.TearDownSwarmAsync(token)));
                 break;

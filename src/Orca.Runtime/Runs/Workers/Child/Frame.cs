@@ -29,6 +29,7 @@ internal enum FrameKind : byte
     End,
     Follow,
     Synchronize,
+    CheckConnection,
 
     // From the child.
     Response = 65,
@@ -55,6 +56,8 @@ internal sealed record ResponseBody(int Request, Problem? Problem)
     public Problem? ProblemWithCode => Problem is null ? null : Problem with { Code = Code };
 
     public bool WaitsForCompiler { get; init; }
+
+    public ConnectionCheck? Check { get; init; }
 
     /// <summary>Whether any test has a setup for the swarm.</summary>
     public bool AnySwarmSetUp { get; init; }

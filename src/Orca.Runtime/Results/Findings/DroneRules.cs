@@ -1,0 +1,144 @@
+using System.Collections.Immutable;
+using Orca.Measurement;
+using Orca.Results.Facts;
+using Orca.Results.Text;
+using static Orca.Results.Text.Phrases;
+
+namespace Orca.Results.Findings;
+
+/// <summary>The rules about drones that differ from the others. <see cref="DroneBlame"/> decides what their trouble explains.</summary>
+internal static class DroneRules
+{
+    private static readonly Advice CheckDrone = new(
+        "check-drone", "Check what differs there: the drone's secrets, its network, or the replica that a balancer sends it to.");
+
+    private static readonly Advice CheckLink = new(
+        "check-drone-link", "Check the drone's network and machine, or the replica that a balancer sends it to.");
+
+    /// <summary>Returns each trouble once, the most specific first.</summary>
+    public static IEnumerable<DroneTrouble> FindTroubles(RunOutcome run)
+    {
+        // Drones in one process share their machine, their secrets, and their network.
+        if (run.Started.IsLocal || run.Drones.Count < 2)
+        {
+            yield break;
+        }
+
+        var comparison = new DroneComparison(run);
+        var failures = comparison.FindFailures().ToLookup(found => found.IsWaiting);
+
+        // Failures are often quick, and so is a proxy that answers by itself. Beside them, healthy drones would look slow.
+        var mayDiffer = run.Drones.Exists(drone => !drone.HasNote(ScenarioMeasurement.ProxyNote));
+        var alike = run.Drones.Except(failures[false].SelectMany(found => found.Drones))
+            .Where(drone => !drone.NeverConnected && !(mayDiffer && drone.HasNote(ScenarioMeasurement.ProxyNote))).ToList();
+        IEnumerable<DroneTrouble?> troubles =
+        [
+            FindUnreachable(run),
+            FindLost(run),
+            .. failures[false].Select(found => new FailingDrones(found, "drone-failures", Severity.Note) { Advice = CheckDrone }),
+            .. comparison.FindSlowTimes(alike).Select(found => new SlowDrones(found) { Advice = CheckLink }),
+            .. failures[true].Select(found => new FailingDrones(found, "drone-slow", Severity.Note) { Advice = CheckLink }),
+            FindFar(run, comparison),
+        ];
+        HashSet<DroneWork> named = [];
+        foreach (var trouble in troubles.OfType<DroneTrouble>().Where(one => !named.IsSupersetOf(one.Work)))
+        {
+            // What a lost drone did before its loss can be a trouble too.
+            named.UnionWith(trouble is CutOffDrones ? [] : trouble.Work);
+            yield return trouble with { Drones = DroneWork.NamesOf(trouble.Work) };
+        }
+    }
+
+    /// <summary>Names the drones that the leader left out because they couldn't connect.</summary>
+    public static IEnumerable<RunFinding> AllDronesShouldConnect(RunOutcome run)
+    {
+        if (run.Started.Unreachable is not [var first, ..] drones)
+        {
+            yield break;
+        }
+
+        ImmutableArray<string> names = [.. drones.Select(drone => drone.Id)];
+        var (was, it) = names.Length == 1 ? ("was", "it") : ("were", "they");
+        var text = $"{Capitalize(Names(names))} {was} left out, because {it} couldn't connect to the target: {first.Check!.Failure}.";
+        yield return new PlainFinding("drone-unreachable", Severity.Warning, text)
+        {
+            Drones = names,
+            Mention = Mention.Aside,
+            Advice = AdviseOnLocalhost(run, drones) ?? AdviseOnConnection(first.Check.Kind),
+        };
+    }
+
+    /// <summary>A proxy can answer in place of the target, for example with a page that says that it is blocked.</summary>
+    public static IEnumerable<RunFinding> DronesShouldTakeOneWay(RunOutcome run)
+    {
+        var sides = run.Drones.Where(drone => drone.Requests.Any()).ToLookup(drone => drone.HasNote(ScenarioMeasurement.ProxyNote));
+        if (sides.Count < 2)
+        {
+            yield break;
+        }
+
+        var (names, requests) = (DroneWork.NamesOf(sides[true]), sides[true].Sum(drone => drone.Requests.Sum(http => http.Requests)));
+        var text = $"Only {Names(names)} used a proxy, so {Figures.Count(requests, "request")} may never have reached the target.";
+        yield return new PlainFinding("drone-proxy", Severity.Warning, text)
+        {
+            Drones = names,
+            Mention = Mention.Aside,
+            Advice = new("check-drone-proxy", "Check HTTP_PROXY and HTTPS_PROXY there, or set http.proxy to none."),
+        };
+    }
+
+    /// <summary>Returns advice if the target is localhost and some of these drones run on another machine; otherwise null.</summary>
+    public static Advice? AdviseOnLocalhost(RunOutcome run, IEnumerable<ReportedDrone> drones)
+    {
+        if (run.Started.IsLocal || run.Plan.Target is not { IsLoopback: true } target
+            || drones.FirstOrDefault(drone => drone.Host != Environment.MachineName) is not { } remote)
+        {
+            return null;
+        }
+
+        return new("name-reachable-target", $"On each drone, {target.Host} is its own machine, and drone {remote.Id} runs on "
+            + $"'{remote.Host}'. Use --target with an address that the drones can reach.");
+    }
+
+    private static UnreachableDrones? FindUnreachable(RunOutcome run)
+    {
+        var (cut, others) = (run.Drones.FindAll(drone => drone.NeverConnected), run.Drones.FindAll(drone => drone.HasGotThrough));
+        if (cut is not [var first, ..] || others.Count == 0)
+        {
+            return null;
+        }
+
+        var cause = FailureCause.FindAmong([.. first.Requests], first.Measured(0)!);
+        var why = first.Check?.Failure ?? cause?.Request?.Body.TrimEnd('.') ?? "no connection";
+        var roster = run.Started.Drones.Where(drone => cut.Exists(one => one.Name == drone.Id));
+        return new(cut, Column.OneLine(why), others.Count, others.Sum(drone => drone.Requests.Sum(http => http.Failed)))
+        {
+            Cause = InvalidCause.Generator,
+            Advice = AdviseOnLocalhost(run, roster) ?? AdviseOnConnection(first.Check?.Kind ?? cause?.Kind),
+            Requests = (cause?.Request, cut.Sum(drone => drone.Failures)),
+        };
+    }
+
+    // If all drones are lost, the reason of the abort says so.
+    private static CutOffDrones? FindLost(RunOutcome run) =>
+        run.Drones.FindAll(drone => drone.IsLost) is [_, ..] lost && lost.Count < run.Drones.Count
+            ? new(lost) { Cause = InvalidCause.DroneLost, Advice = LostDrones.Of(run).Advice }
+            : null;
+
+    private static FarDrones? FindFar(RunOutcome run, DroneComparison comparison) => comparison.FindFar() is [_, ..] far
+        ? new(far, run.Drones.Where(drone => drone.Distance > 0).Min(drone => drone.Distance))
+        {
+            Advice = new("allow-for-distance", "Allow for the distance in the threshold, or run the drones nearer to the target."),
+        }
+        : null;
+
+    private static Advice AdviseOnConnection(string? kind) => kind switch
+    {
+        "HttpRequestException.NameResolutionError" => new("check-drone-dns", "Check DNS on that machine."),
+        "HttpRequestException.SecureConnectionError" =>
+            new("check-drone-trust", "Check which certificate authorities that machine trusts, or name the target's in http.trust."),
+        HttpMeasurement.UnreachableProxy or HttpMeasurement.NoTunnel =>
+            new("check-drone-proxy", "Check the proxy of that machine, or set http.proxy to none."),
+        _ => new("check-drone-network", "Check the firewalls and routes between that machine and the target."),
+    };
+}

@@ -1,0 +1,130 @@
+using Orca.Measurement;
+using Orca.Results.Facts;
+using Orca.Results.Text;
+using static Orca.Results.Text.Phrases;
+
+namespace Orca.Results.Findings;
+
+/// <summary>A finding about some drones, which may explain other findings. Its severity is the one that it has if it explains none.</summary>
+internal abstract record DroneTrouble(List<DroneWork> Work, string Code, Severity Severity) : RunFinding(Code, Severity)
+{
+    /// <summary>Gets whether what it explains says nothing about the target, so that the run is invalid instead of failed.</summary>
+    public virtual bool Excuses => false;
+
+    /// <summary>Gets whether it is worth a remark if it explains nothing.</summary>
+    public virtual bool IsNotable => true;
+
+    protected string It => Drones.Length == 1 ? "it" : "they";
+
+    /// <summary>Returns the part of a drone's work that isn't troubled, or null for none.</summary>
+    public virtual Snapshot? Keep(DroneWork drone) => null;
+
+    /// <summary>Returns whether it can be the cause of a finding that the run doesn't have without these drones.</summary>
+    public virtual bool CanCause(RunFinding finding, RunOutcome run) => true;
+
+    protected static string TheOthers(int count) => count == 1 ? "the other drone" : $"the other {Figures.Count(count)} drones";
+
+    /// <summary>Such as <c>All 40 failures were on drone eu</c>.</summary>
+    protected string WereOn(long count, long ofOthers, string one, string after = "")
+    {
+        var some = ofOthers == 0 ? All(count, one) : $"{Figures.Count(count)} of {Figures.Count(count + ofOthers, one)}";
+        return $"{Capitalize(some)}{after} {(count == 1 ? "was" : "were")} on {Names(Drones)}";
+    }
+}
+
+internal sealed record UnreachableDrones(List<DroneWork> Work, string Why, int Others, long OfOthers)
+    : DroneTrouble(Work, "drone-unreachable", Severity.Warning)
+{
+    public override bool Excuses => true;
+
+    public override (string, double?)[] Values => [("failed", Requests.Count), ("failedOnOthers", OfOthers)];
+
+    public override string Describe() => $"{WereOn(Requests.Count, OfOthers, "failure")}, which never connected: {Why}. "
+        + $"{Capitalize(TheOthers(Others))} {(OfOthers == 0 ? "had none" : "got through")}.";
+}
+
+/// <summary>Drones that were lost. Whatever cut them off from Redis may have cut them off from the target too.</summary>
+internal sealed record CutOffDrones(List<DroneWork> Work) : DroneTrouble(Work, "drone-lost", Severity.Warning)
+{
+    public override bool Excuses => true;
+
+    public override (string, double?)[] Values => [("since", Since.TotalMilliseconds)];
+
+    private TimeSpan Since => Work.Min(drone => (drone.Member.BeforeLoss ?? drone.Member.Newest!).Header.RunTime);
+
+    // What the target answered counts as ever.
+    public override Snapshot? Keep(DroneWork drone) =>
+        drone.Member is { BeforeLoss: { } before, Newest: { } newest } && CountErrorStatuses(before) == CountErrorStatuses(newest)
+            ? before
+            : drone.Member.Newest;
+
+    public override bool CanCause(RunFinding finding, RunOutcome run) => finding is not Shortfall;
+
+    public override string Describe() => $"Orca lost {Names(Drones)} after {Figures.Clock(Since)}"
+        + (IsReason ? $", and only what {It} measured from then on would fail the run." : ".");
+
+    public override bool YieldsTo(RunFinding earlier) => !IsReason && earlier.Because is LostDrones;
+
+    private static long CountErrorStatuses(Snapshot snapshot) =>
+        snapshot.Scenarios.SelectMany(one => one.Measured.Requests).Sum(http => http.CountErrors(HttpMeasurement.IsStatus));
+}
+
+internal sealed record FailingDrones(Concentration Found, string Code, Severity Severity) : DroneTrouble(Found.Drones, Code, Severity)
+{
+    public override (string, double?)[] Values => [("failed", Found.Count), ("of", Found.Of), ("failedOnOthers", Found.Others.Count)];
+
+    public override string Describe()
+    {
+        var (one, after) = (Found.IsWaiting, Found.Subject) switch
+        {
+            (true, null) => ("stuck iteration", ""),
+            (true, var endpoint) => ("unanswered request", $" to {endpoint}"),
+            _ => ("failure", $" of '{Found.Subject}'"),
+        };
+        var others = Found.Others.Count == 0 ? $" {Capitalize(TheOthers(Found.OtherDrones))} had none." : "";
+        return $"{WereOn(Found.Count, Found.Others.Count, one, after)}.{others}";
+    }
+}
+
+internal sealed record SlowDrones(Concentration Found) : DroneTrouble(Found.Drones, "drone-slow", Severity.Note)
+{
+    // A few lost packets are usual on a long way.
+    public override bool IsNotable => 2 * Found.Count > Found.Of;
+
+    public override (string, double?)[] Values =>
+        [("slow", Found.Count), ("of", Found.Of), ("time", Times.Slow), ("usual", Times.Usual), ("bytesPerSecond", BytesPerSecond)];
+
+    private (double Slow, double Usual) Times => Found.Times!.Value;
+
+    private double BytesPerSecond => Work.Average(drone => drone.BytesPerSecond);
+
+    public override string Describe() =>
+        $"{WereOn(Found.Count, Found.Others.Count, "slow request", $" to {Found.Subject}")}, which transferred "
+        + $"{Figures.Bytes((long)BytesPerSecond)}/s{(Drones.Length == 1 ? "" : " each")}. They took about {Figures.Time(Times.Slow)}, "
+        + $"and those of {TheOthers(Found.OtherDrones)} {Figures.Time(Times.Usual)}.";
+}
+
+internal sealed record FarDrones(List<DroneWork> Work, double Nearest) : DroneTrouble(Work, "drone-far", Severity.Note)
+{
+    /// <summary>The round trips of a request on a new connection with TLS.</summary>
+    private const int MostRoundTrips = 4;
+
+    public override (string, double?)[] Values => [("distance", Farthest), ("nearest", Nearest)];
+
+    private double Farthest => Work.Max(drone => drone.Distance);
+
+    // Without these drones, a rare slow response can be missing by chance.
+    public override bool CanCause(RunFinding finding, RunOutcome run) =>
+        finding is BrokenThreshold { Result: { Unit: "ms", Value: { } value } result }
+        && value - result.Limit <= MostRoundTrips * Farthest * Math.Max(1, RequestsPerIteration(run.Judged.Swarm));
+
+    public override string Describe()
+    {
+        var (least, most) = (Figures.Time(Work.Min(drone => drone.Distance)), Figures.Time(Farthest));
+        return $"{Capitalize(Names(Drones))} {(Drones.Length == 1 ? "is" : "are")} {(least == most ? most : $"{least} to {most}")} "
+            + $"from the target, and the nearest one {Figures.Time(Nearest)}. Each request of a drone takes at least that long.";
+    }
+
+    private static double RequestsPerIteration(ScenarioMeasurement work) =>
+        (double)work.Requests.Sum(http => http.Requests) / Math.Max(1, work.Started);
+}

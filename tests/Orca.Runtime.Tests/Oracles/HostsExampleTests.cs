@@ -1,0 +1,117 @@
+using Orca.Plans;
+using Orca.Results;
+using Orca.Results.Views;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>Examples of laws 16 and 17 with their sentences, on the real engine in simulated time.</summary>
+public sealed class HostsExampleTests
+{
+    private static readonly Link Near = new(0.001);
+    private static readonly Limit Errors = new("shop", null, "errors", "< 1%");
+    private static readonly Limit Time = new("shop", null, "p95", "< 200ms");
+
+    [Theory]
+    [InlineData(nameof(Trouble.Refused), Verdict.Invalid, "check-drone-network", "All 40 failures were on drone d2, which never connected")]
+    [InlineData(nameof(Trouble.Firewall), Verdict.Invalid, "check-drone-network", "All 40 failures were on drone d2, which never connected")]
+    [InlineData(nameof(Trouble.FailingReplica), Verdict.Failed, "check-drone",
+        "All 40 failures of 'GET /home' were on drone d2. The other 2 drones had none. GET /home answered 500")]
+    [InlineData(nameof(Trouble.HangingReplica), Verdict.Failed, "check-drone-link", "All 40 slow requests to GET /home were on drone d2")]
+    [InlineData(nameof(Trouble.Narrow), Verdict.Failed, "check-drone-link", "All 40 slow requests to GET /home were on drone d2")]
+    [InlineData(nameof(Trouble.CutOff), Verdict.Invalid, "check-drone-log",
+        "Orca lost drone d2 after 2s, and only what it measured from then on would fail the run. So the threshold is undecided.")]
+    [InlineData(nameof(Trouble.Stopped), Verdict.Passed, null, "The threshold 'shop errors < 1%' held at 12/s")]
+    public void Sentence_OneOfThreeDronesHasTrouble_NamesIt(string trouble, Verdict verdict, string? advice, string start)
+    {
+        var report = Run(Shop(Near, Near, new(0.001, Enum.Parse<Trouble>(trouble)) { At = 3 }) with { Limits = [Errors] });
+
+        Assert.StartsWith(start, $"{report.Sentence}", StringComparison.Ordinal);
+        Assert.Equal((verdict, advice), (report.Verdict, report.Sentence.AdviceCode));
+    }
+
+    [Fact]
+    public void Threshold_OnlyAFarDroneBreaksIt_FailsAndNamesTheDistance()
+    {
+        var report = Run(Shop(Near, Near, Near, Near, new(0.25)) with { Limits = [Time] });
+
+        Assert.Equal((Verdict.Failed, "drone-far", "allow-for-distance"), (report.Verdict, report.Sentence.Code, report.Sentence.AdviceCode));
+        Assert.Equal("Drone d4 is 250 ms from the target, and the nearest one 1 ms. Each request of a drone takes at least that long.",
+            report.Sentence.Text);
+        Assert.Null(report.Diagnosis);
+    }
+
+    [Fact]
+    public void Outliers_OfTheTargetBesideAFarDrone_AreStillFound()
+    {
+        var report = Run(Shop(Near, Near, new(0.08)) with { Target = new() { OutlierEvery = 11, Outlier = 2.5 } });
+
+        Assert.Equal("outliers", report.Diagnosis?.First?.Kind);
+    }
+
+    [Fact]
+    public void Failures_OfTheTargetBesideADroneThatNeverConnected_StillFailTheRun()
+    {
+        var report = Run(Shop(Near, Near, new(0.001, Trouble.Refused)) with { Target = new() { Failing = "*", FailsEvery = 7 } });
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+        Assert.Contains("on drone d2, which never connected", $"{report.Sentence}");
+    }
+
+    [Fact]
+    public void Failures_WhileOnlyOneDroneHasUsers_AreNotItsTrouble()
+    {
+        Script ramp = new("shop", [Load.Users(1).For(seconds: 5), Load.Users(2).For(seconds: 5)], [new Get("/home", Handling.Ignore)]);
+
+        var report = Run(Shop(Near, Near) with { Scripts = [ramp], Target = new() { Failing = "*", FailsTo = 3 } });
+
+        Assert.Equal((Verdict.Failed, "iterations-failed"), (report.Verdict, report.Sentence.Code));
+        Assert.DoesNotContain(report.Remarks, remark => !remark.Drones.IsEmpty);
+    }
+
+    [Fact]
+    public void Target_IsLocalhostOfOtherMachines_SaysWhoseItIs()
+    {
+        var run = new OracleRun(Shop(new(0, Trouble.Refused), Near));
+
+        var report = run.Run(run.Plan with { Target = new("http://localhost:5000/") });
+
+        Assert.Equal("On each drone, localhost is its own machine, and drone d0 runs on 'host0'. "
+            + "Use --target with an address that the drones can reach.", report.Sentence.Advice);
+    }
+
+    [Fact]
+    public void Figures_OfEachDrone_ShowItsDistanceAndItsErrors()
+    {
+        var report = Run(Shop(Near, new(0.08), new(0.25, Trouble.FailingReplica)));
+
+        Assert.Equal([21, 100, 270], report.Drones.Select(drone => Math.Round(drone.Response!.Mean)));
+        Assert.Equal([(40, 0, 1), (40, 0, 80), (40, 40, 250)], report.Drones.Select(one => (one.Requests, one.FailedRequests, one.ConnectTime)));
+        Assert.Equal("d2", Assert.Single(report.Scenarios[0].Measured.Errors).Drone);
+        Assert.Equal(3, DroneTables.Times(report).Select(Outputs.Console).Rows.Length);
+    }
+
+    [Fact]
+    public void Tables_OfAThousandDrones_ShowTheMostUnusual()
+    {
+        var report = Run(Shop(Near, Near));
+        var drones = Enumerable.Range(0, 1_000).Select(i => report.Drones[0] with { Id = $"d{i}" }).ToArray();
+        drones[500] = drones[500] with { Response = drones[500].Response! with { P95 = 900 } };
+        drones[700] = drones[700] with { Lost = true };
+
+        var table = DroneTables.Times(report with { Drones = [.. drones] }).Select(Outputs.Page);
+
+        Assert.Equal(["d700", "d500"], table.Rows.Take(2).Select(row => row.Cells[0]!.Text));
+        Assert.Equal(30, table.Rows.Length);
+        Assert.Contains(table.Notes, note => note.Text!.StartsWith("These are the most unusual of 1,000 drones.", StringComparison.Ordinal));
+    }
+
+    private static Case Shop(params Link[] links) =>
+        new([new("shop", [Load.Rate(4 * links.Length).For(seconds: 10)], [new Get("/home", Handling.Ensure)])], new())
+        {
+            Drones = links.Length,
+            Links = [.. links],
+            Timeout = 5,
+        };
+
+    private static RunReport Run(Case run) => new OracleRun(run).Run();
+}

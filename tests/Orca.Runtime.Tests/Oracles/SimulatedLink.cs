@@ -1,0 +1,106 @@
+namespace Orca.Tests.Oracles;
+
+/// <summary>How one drone reaches the target and Redis. Times are in seconds.</summary>
+internal sealed record Link(double RoundTrip = 0, Trouble Trouble = Trouble.None)
+{
+    /// <summary>Gets when the drone is cut off or stopped, or learns of the start.</summary>
+    public double At { get; init; }
+
+    /// <summary>Gets the run time before which its first connection isn't open.</summary>
+    public double ConnectsAt { get; init; } = -1e6;
+
+    public bool Connects => Trouble is not (Trouble.Refused or Trouble.Firewall);
+}
+
+internal enum Trouble
+{
+    None,
+
+    /// <summary>Its link carries two answers in a second.</summary>
+    Narrow,
+
+    Refused,
+
+    /// <summary>Its packets vanish.</summary>
+    Firewall,
+
+    /// <summary>A balancer sends it to a replica that answers 500.</summary>
+    FailingReplica,
+
+    HangingReplica,
+
+    /// <summary>It reaches neither the target nor Redis for ten seconds, and is declared lost.</summary>
+    CutOff,
+
+    /// <summary>It is asked to stop, and hands its load over.</summary>
+    Stopped,
+
+    Late,
+}
+
+/// <summary>A request as its drone's network saw it. Without a response, the status is 0.</summary>
+internal sealed record Trip(double Sent)
+{
+    public int Status { get; set; }
+
+    public double Ended { get; set; }
+}
+
+/// <summary>The network between one drone and the target. It keeps a log.</summary>
+internal sealed class SimulatedLink(Link link, SimulatedTarget target, TimeProvider clock) : HttpMessageHandler
+{
+    public const double CutFor = 10;
+
+    private const double Forever = 1e6;
+
+    private readonly HttpMessageInvoker _server = new(link.Trouble switch
+    {
+        Trouble.FailingReplica => new SimulatedTarget(new() { Failing = "*" }, clock) { Start = 0 },
+        Trouble.HangingReplica => new SimulatedTarget(new() { FrozenFrom = 0 }, clock) { Start = 0 },
+        _ => target,
+    });
+
+    private double _busyUntil = double.MinValue;
+
+    public Link Link => link;
+
+    public List<Trip> Log { get; } = [];
+
+    private double Now => clock.GetElapsedTime(target.Start!.Value).TotalSeconds;
+
+    private bool IsDown => link.Trouble == Trouble.Firewall || (link.Trouble == Trouble.CutOff && Now >= link.At);
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)
+    {
+        var trip = new Trip(Now);
+        Log.Add(trip);
+        try
+        {
+            await WaitAsync(IsDown ? Forever : Math.Max(0, Now < 0 ? 0 : link.ConnectsAt - Now) + (link.RoundTrip / 2), ct);
+            if (link.Trouble == Trouble.Refused)
+            {
+                await WaitAsync(0.05, ct);
+                throw new HttpRequestException(HttpRequestError.ConnectionError, "Connection refused");
+            }
+
+            var response = await _server.SendAsync(request, ct);
+            _busyUntil = Math.Max(_busyUntil, Now) + (link.Trouble == Trouble.Narrow ? 0.5 : 0);
+            await WaitAsync(IsDown ? Forever : _busyUntil - Now + (link.RoundTrip / 2), ct);
+            trip.Status = (int)response.StatusCode;
+            return response;
+        }
+        finally
+        {
+            trip.Ended = Now;
+        }
+    }
+
+    // A canceled delay would continue on the thread pool.
+    private async Task WaitAsync(double seconds, CancellationToken ct)
+    {
+        var due = new TaskCompletionSource();
+        using var timer = clock.CreateTimer(_ => due.TrySetResult(), null, TimeSpan.FromSeconds(seconds), Timeout.InfiniteTimeSpan);
+        using var canceling = ct.Register(() => due.TrySetCanceled(ct));
+        await due.Task;
+    }
+}
