@@ -9,6 +9,7 @@ internal sealed partial class Laws
 
     private void ScheduleIsThePlans()
     {
+        UnmeasuredScenarioIsNamed();
         StagesGetTheirArrivals();
         if (HasPauses && RanToItsEnd && AllStarted && HasRowsLeft && _reference.Finished.Count > 0 && _reference.Span > 0)
         {
