@@ -91,6 +91,23 @@ public sealed class PlanOptionsTests
     public void Read_SettingWithoutEffect_IsNamed(string arguments, string? expected) =>
         Assert.Equal(expected, Workshop.Good(Read(arguments)).Warnings.SingleOrDefault());
 
+    [Theory]
+    [InlineData("--rate 5", 1, "This run doesn't check 'p95 < 1s during stage 2': the thresholds from command line replaced it.")]
+    [InlineData("--threshold max<9s", 3, null)]
+    public void Read_OptionReplacesTheStages_LeavesOutTheirThresholds(string arguments, int thresholds, string? warning)
+    {
+        const string Staged = """
+            { "thresholds": [ "p95 < 1s during stage 2", { "expect": "errors < 5%", "abort": true } ],
+              "scenarios": { "buy": { "load": [ { "rate": 1, "for": "5s" }, { "rate": 2, "for": "5s" } ] } } }
+            """;
+        var options = Workshop.Good(new ProgramArguments(arguments.Split(' ')).ReadOverrides());
+
+        var plan = Workshop.Good(PlanFile.Read([new("plan", Staged), .. options], new()));
+
+        Assert.Equal((thresholds, warning), (plan.Thresholds.Length, plan.Warnings.SingleOrDefault()));
+        Assert.Equal("errors < 5%", Assert.Single(plan.Thresholds, threshold => threshold.Abort).Text);
+    }
+
     private static Outcome<RunPlan> Read(string arguments)
     {
         using var folder = new TempFolder();

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 
@@ -160,6 +161,15 @@ internal sealed class LoadOverride
             {
                 settings[$"{path}.load[0].for"] = time;
             }
+        }
+
+        // A new load has other stages. The run names the thresholds that it leaves out.
+        var replaced = plan.Scenarios.Select(one => one.Name).Where(name => settings.ContainsKey($"scenarios['{name}'].load"));
+        var kept = plan.Thresholds.RemoveAll(threshold => threshold.Stage is not null && replaced.Any(threshold.IsAbout));
+        if (kept.Length < plan.Thresholds.Length)
+        {
+            JsonArray written = [.. kept.Select(threshold => PlanWriter.Threshold(threshold.Text, threshold.After, threshold.Abort))];
+            settings["thresholds"] = written.ToJsonString();
         }
 
         return PlanLayer.FromSettings("command line", settings);

@@ -14,6 +14,9 @@ public sealed record Threshold
     /// <summary>Gets the name of the step or endpoint, or <see langword="null"/> for whole iterations.</summary>
     public string? Step { get; init; }
 
+    /// <summary>Gets the number of the one stage that it is about, from 1, or <see langword="null"/> for the whole load.</summary>
+    public int? Stage { get; init; }
+
     /// <summary>Gets the statistic to compare.</summary>
     public required Statistic Statistic { get; init; }
 

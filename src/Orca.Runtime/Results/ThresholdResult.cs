@@ -51,8 +51,17 @@ public sealed record ThresholdResult
     /// <summary>Gets the reason of a threshold with a value without its subject, such as <c>was 3 s.</c> Not stored.</summary>
     internal string? Predicate { get; init; }
 
-    /// <summary>Gets what the threshold is about: its text up to the operator.</summary>
-    internal string Subject => Text[..Math.Max(0, Text.LastIndexOfAny(['<', '>', '=', '!']))].TrimEnd('<', '>', '=', '!', ' ');
+    /// <summary>Gets what the threshold is about: its text without the operator and the limit.</summary>
+    internal string Subject
+    {
+        get
+        {
+            var during = Text.IndexOf("during", OperatorEnd, StringComparison.OrdinalIgnoreCase);
+            return Text[..OperatorEnd].TrimEnd('<', '>', '=', '!', ' ') + (during < 0 ? "" : $" {Text[during..].TrimEnd()}");
+        }
+    }
+
+    private int OperatorEnd => Math.Max(0, Text.LastIndexOfAny(['<', '>', '=', '!']));
 
     internal ThresholdResult Saying(string predicate) => this with { Predicate = predicate, Reason = $"It {predicate}" };
 

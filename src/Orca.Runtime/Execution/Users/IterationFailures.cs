@@ -155,7 +155,7 @@ internal sealed class FailureCover
 
     public FailureCover(RunPlan plan, string scenario)
     {
-        var own = plan.Thresholds.Where(threshold => threshold.IsAbout(scenario)).ToList();
+        var own = plan.Thresholds.Where(threshold => threshold.IsAbout(scenario) && threshold.Stage is null).ToList();
         _failures = [.. own.Where(threshold => threshold is { CountsFailures: true, Step: not null }).Select(threshold => threshold.Step)];
         _requests = [.. own.Where(threshold => threshold.Statistic.Kind == StatisticKind.HttpErrors).Select(threshold => threshold.Step)];
         _streams = [.. own.Where(threshold => threshold.Statistic.Of == StreamFigure.Errors).Select(threshold => threshold.Step)];

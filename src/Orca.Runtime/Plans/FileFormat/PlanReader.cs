@@ -11,6 +11,7 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
     private static readonly TimeSpan MaxDuration = PlanLimits.MaxScenarioDuration;
 
     private readonly PlanProblems _problems = root.Problems;
+    private readonly List<(Threshold Threshold, string Path, PlanSource? Source)> _thresholds = [];
 
     public Outcome<RunPlan> Read()
     {
@@ -50,6 +51,14 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
         if (!_problems.Any && warmUp > TimeSpan.Zero && warmUp >= plan.Duration)
         {
             _problems.Add("warmUp", root.Node.Find("warmUp")?.Source, $"The warm-up of {DurationText.Format(warmUp)} covers the whole load of {DurationText.Format(plan.Duration)}, so nothing would be measured", "Shorten the warm-up, or lengthen the load.");
+        }
+
+        foreach (var (threshold, path, source) in _problems.Any ? [] : _thresholds)
+        {
+            if (ThresholdStages.FindFault(threshold, plan) is var (what, advice))
+            {
+                _problems.Add(path, source, what, advice);
+            }
         }
 
         return _problems.Any ? _problems.ToImmutable() : plan;
@@ -155,7 +164,6 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
     {
         // Take the names as written, so that thresholds also know scenarios with mistakes.
         var names = root.Node.Find("scenarios")?.Members.Take(PlanLimits.MaxScenarios).Select(member => member.Key).ToList() ?? [];
-        var thresholds = ImmutableArray.CreateBuilder<Threshold>();
         foreach (var (node, path) in root.Items("thresholds", PlanLimits.MaxThresholds))
         {
             if (node.Kind == JsonValueKind.String)
@@ -183,7 +191,7 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
             }
         }
 
-        return thresholds.ToImmutable();
+        return [.. _thresholds.Select(read => read.Threshold)];
 
         void Add(string? text, PlanNode? node, string path, TimeSpan after, bool abort)
         {
@@ -205,7 +213,7 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
             }
             else
             {
-                thresholds.Add(threshold with { After = after, Abort = abort });
+                _thresholds.Add((threshold with { After = after, Abort = abort }, path, node?.Source));
             }
         }
     }

@@ -32,6 +32,11 @@ internal static partial class StatisticText
     public static bool IsRate(Statistic statistic) =>
         statistic is { Kind: StatisticKind.Rate } or { Kind: StatisticKind.Metric, MetricStatistic: "rate" };
 
+    /// <summary>Returns whether drones measure the statistic for each stage.</summary>
+    public static bool IsOfStages(Statistic statistic) => statistic is { Of: null, Ok: null, OfService: false }
+        && (IsTime(statistic)
+            || statistic.Kind is StatisticKind.Rate or StatisticKind.Count or StatisticKind.Errors or StatisticKind.HttpErrors);
+
     /// <summary>Describes the values that the statistic can be compared with.</summary>
     public static string DescribeValue(Statistic statistic) =>
         IsTime(statistic) ? "a time with its unit, such as 250ms or 1.5s"

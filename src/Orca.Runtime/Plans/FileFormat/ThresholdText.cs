@@ -1,22 +1,25 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Orca.Plans.FileFormat;
 
-/// <summary>Reads thresholds: <c>&lt;scenario&gt;[/&lt;step&gt;] &lt;statistic&gt; &lt;op&gt; &lt;value&gt;</c>.</summary>
+/// <summary>Reads thresholds: <c>&lt;scenario&gt;[/&lt;step&gt;] &lt;statistic&gt; &lt;op&gt; &lt;value&gt; [during stage &lt;n&gt;]</c>.</summary>
 /// <remarks>
 /// Put the name of a step, check, or metric in single quotes if it contains spaces or comparison operators. Double a quote inside the name:
 /// <c>checkout/'add to cart' p99 &lt; 1s</c>, <c>checkout checks.'has title' &gt; 99%</c>.
 /// </remarks>
-internal sealed class ThresholdText
+internal sealed partial class ThresholdText
 {
     private const string Advice = "Write <scenario>[/<step>] <statistic> <op> <value>, such as: checkout p99 < 250ms.";
+
+    private const string StageExample = "checkout p95 < 300ms during stage 2";
 
     private static readonly string[] Operators = ["<=", ">=", "==", "!=", "<", ">"];
 
     private readonly string _text;
     private int _at;
-    private (string Place, string Statistic, string Limit) _written;
+    private (string Place, string Statistic, string Limit, string Stage) _written;
     private Problem? _problem;
 
     private ThresholdText(string text) => _text = text;
@@ -32,7 +35,7 @@ internal sealed class ThresholdText
     {
         var parser = new ThresholdText(text);
         return parser.Read() is { } read && LikelyThreshold.Find(read, parser._written.Statistic, parser._written.Limit) is { } likely
-            ? new ThresholdText(parser._written.Place + likely).Read()
+            ? new ThresholdText(parser._written.Place + likely + parser._written.Stage).Read()
             : null;
     }
 
@@ -106,7 +109,8 @@ internal sealed class ThresholdText
 
         _at += comparison.Length;
         column = SkipBlanks();
-        var limit = _text[_at..].TrimEnd();
+        var during = StageWords().Match(_text, _at);
+        var limit = _text[_at..(during.Success ? during.Index : _text.Length)].TrimEnd();
         var isNumber = ValueText.TryParse(limit, out decimal _, out _);
         if (isNumber && statistic.Kind == StatisticKind.Percentile && word.EndsWith(')'))
         {
@@ -120,18 +124,45 @@ internal sealed class ThresholdText
             return Fail(column, $"expected {StatisticText.DescribeValue(statistic)}, found {Rest()}");
         }
 
-        _written = (place, word, limit);
+        var stage = during.Success ? ReadStage(during, step, statistic) : null;
+        if (_problem is not null)
+        {
+            return null;
+        }
+
+        _written = (place, word, limit, during.Value.TrimEnd());
         return new Threshold
         {
             Text = _text,
             Scenario = scenario,
             Step = step,
+            Stage = stage,
             Statistic = statistic,
             Operator = comparison,
             Value = value.Amount,
             InPercent = value.InPercent,
             IsMetricTime = isMetricTime,
         };
+    }
+
+    private int? ReadStage(Match during, string? step, Statistic statistic)
+    {
+        if (!int.TryParse(during.Groups["number"].ValueSpan, CultureInfo.InvariantCulture, out var number) || number < 1)
+        {
+            _at = during.Index;
+            Fail(SkipBlanks(), $"expected 'during stage' and a number from 1, found {Rest()}", $"Write it like this: {StageExample}.");
+        }
+        else if (step is not null)
+        {
+            Fail(during.Index + 1, "a stage has figures for whole iterations, not for steps or endpoints", "Remove the step, or the stage.");
+        }
+        else if (!StatisticText.IsOfStages(statistic))
+        {
+            Fail(during.Index + 1, "Orca doesn't measure this statistic for each stage",
+                "Use a percentile, mean, min, or max, also after 'active.', or rate, count, errors, or http.errors.");
+        }
+
+        return number;
     }
 
     private bool StartsWithStatistic()
@@ -238,4 +269,10 @@ internal sealed class ThresholdText
         };
         return null;
     }
+
+    // The second form is any other try to name a stage, which has no number, and so gets the right advice.
+    [GeneratedRegex(
+        @"\s(during\s+stage\s+(?<number>[0-9]+)\s*\z|(during|((in|at|on|of|for)\s+)?stage).*)",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex StageWords();
 }

@@ -8,7 +8,7 @@ namespace Orca.Plans.Schedule;
 internal sealed record StagePeriod(int Number, LoadStage[] Stages, TimeSpan From, TimeSpan To)
 {
     // Each period has histograms on every thread and in every snapshot.
-    private const int MaxPeriods = 40;
+    public const int MaxPeriods = 40;
 
     public bool IsPause => Array.TrueForAll(Stages, stage => stage is PauseStage);
 

@@ -12,16 +12,28 @@ internal sealed class FailedWork
 
     private readonly List<(Threshold Planned, ThresholdResult Result)> _limits;
 
+    // The failures within thresholds on stages that held.
+    private readonly long _iterationsInStages;
+    private readonly long _requestsInStages;
+
     public FailedWork(RunOutcome run, ImmutableArray<ThresholdResult> results, int scenario, ImmutableArray<Threshold>? thresholds = null)
     {
         var (measured, warmUp) = (run.Totals.Measured[scenario], run.Totals.WarmUp[scenario]);
         var isOnlyWarmUp = Tally.OfIterations(measured).Of == 0 && !warmUp.IsEmpty && (run.EndedEarly || warmUp.Finished > 0);
         (Index, Name, Work) = (scenario, run.Plan.Scenarios[scenario].Name, isOnlyWarmUp ? warmUp : measured);
-        _limits =
-        [
-            .. (thresholds ?? run.Plan.Thresholds).Zip(results).Where(limit => limit.First.IsAbout(Name))
-                .Where(limit => limit.First.CountsFailures || limit.First.Statistic.Kind == StatisticKind.HttpErrors),
-        ];
+        var limits = (thresholds ?? run.Plan.Thresholds).Zip(results).Where(limit => limit.First.IsAbout(Name))
+            .Where(limit => limit.First.CountsFailures || limit.First.Statistic.Kind == StatisticKind.HttpErrors).ToList();
+        _limits = [.. limits.Where(limit => limit.First.Stage is null)];
+        foreach (var held in limits.Where(limit => limit is { First.Stage: not null, Second.Passed: true }).GroupBy(one => one.First.Stage))
+        {
+            // Drones don't say why the iterations of a stage failed, so all other causes can have been in it.
+            var stage = run.Judged.FindStage(held.First().First)!.Measured;
+            var others = Work.Errors.Where(error => !HttpMeasurement.IsOfRequest(error.Key)).Sum(error => error.Value.Count);
+            _iterationsInStages += held.Any(limit => limit.First.CountsFailures)
+                ? stage.Failed
+                : Math.Clamp(stage.Failed - others, 0, stage.FailedRequests);
+            _requestsInStages += held.Any(limit => !limit.First.CountsFailures) ? stage.FailedRequests : 0;
+        }
     }
 
     public int Index { get; }
@@ -33,7 +45,7 @@ internal sealed class FailedWork
 
     public Tally Iterations => Tally.OfIterations(Work);
 
-    /// <summary>Gets the iterations with a failure that no threshold on a step or on requests counts.</summary>
+    /// <summary>Gets the iterations with a failure that no threshold on a step, on a stage, or on requests counts.</summary>
     public Tally Uncovered
     {
         get
@@ -41,7 +53,9 @@ internal sealed class FailedWork
             // Drones before 2.2 don't say which of their failed iterations are covered.
             var told = Work.Uncovered.Values.Sum(error => error.Count) - Work.InterruptedUncovered;
             var untold = Math.Max(0, Work.ResponseFailed.Count + Work.CarriedFailed - Work.Covered - told);
-            return Tally.Among(Work, told + Math.Max(0, untold - EstimateCovered()), Work.InterruptedUncovered);
+            var ended = told + Math.Max(0, untold - EstimateCovered());
+            var inOtherStages = _iterationsInStages == 0 ? ended : Work.ResponseFailed.Count + Work.CarriedFailed - _iterationsInStages;
+            return Tally.Among(Work, Math.Min(ended, inOtherStages), Work.InterruptedUncovered);
         }
     }
 
@@ -69,7 +83,8 @@ internal sealed class FailedWork
         get
         {
             var rejected = RequestsBeforeStop.Sum(Rejected);
-            var uncovered = rejected - CountCovered(RequestLimits, Rejected);
+            var inStages = _requestsInStages - Work.Requests.Sum(http => http.Failed - Rejected(http));
+            var uncovered = rejected - Math.Max(CountCovered(RequestLimits, Rejected), inStages);
             return uncovered * 2 > Math.Max(0, RequestsOfLoad - Redirected(rejected)) && Work.CheckedRejections * 2 <= rejected
                 && !HasOnlyStarts;
 
@@ -78,7 +93,8 @@ internal sealed class FailedWork
     }
 
     /// <summary>Gets how many failed requests are within thresholds that held.</summary>
-    public long AllowedRequests => CountCovered(RequestLimits.Where(limit => limit.Result.Passed), http => http.Failed);
+    public long AllowedRequests =>
+        Math.Max(_requestsInStages, CountCovered(RequestLimits.Where(limit => limit.Result.Passed), http => http.Failed));
 
     // The errors of an endpoint are its failed requests.
     private IEnumerable<(Threshold Planned, ThresholdResult Result)> RequestLimits => _limits.Where(limit =>
@@ -125,7 +141,8 @@ internal sealed class FailedWork
         var elsewhere = Work.Requests.Sum(Fatal) - CountCovered(held, Fatal);
         var inSteps = _limits.Where(limit => limit.Planned.CountsFailures).Select(limit => limit.Planned.Step).Distinct()
             .Sum(step => Work.Steps.GetValueOrDefault(step ?? "")?.Failed ?? 0);
-        return Math.Max(inSteps, Math.Clamp(ofRequests.Sum(error => error.Value.Count) - elsewhere, 0, AllowedRequests));
+        var allowed = CountCovered(held, http => http.Failed);
+        return Math.Max(inSteps, Math.Clamp(ofRequests.Sum(error => error.Value.Count) - elsewhere, 0, allowed));
 
         static long Fatal(HttpMeasurement http) => http.Failed - http.CountErrors(HttpMeasurement.IsRejection);
     }

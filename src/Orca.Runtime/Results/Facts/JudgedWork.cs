@@ -11,6 +11,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
 {
     private readonly WorkRates?[] _rates = new WorkRates?[plan.Scenarios.Length];
     private readonly Dictionary<string, TimeSpan> _spans = [];
+    private readonly List<StageWork>?[] _stages = new List<StageWork>?[plan.Scenarios.Length];
     private ScenarioMeasurement? _swarm;
 
     public const string SwarmName = "swarm";
@@ -58,6 +59,32 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         var last = work.Measured[scenario].Edges?.LastEnds.Max ?? 0;
         var done = last > 0 ? TimeSpan.FromMicroseconds(last) : lastFinished[scenario];
         return done < planEnd ? done : planEnd;
+    }
+
+    /// <summary>The run time up to which the work is measured.</summary>
+    public TimeSpan Until => to;
+
+    /// <inheritdoc cref="StageWork.List"/>
+    public List<StageWork> StagesOf(int scenario) =>
+        _stages[scenario] ??= StageWork.List(planned[scenario], work.Measured[scenario], plan.WarmUp, to);
+
+    /// <summary>Finds the stage of a threshold. Returns null if it names none, or if a drone doesn't measure stages.</summary>
+    public StageWork? FindStage(Threshold threshold)
+    {
+        if (threshold.Stage is not { } number)
+        {
+            return null;
+        }
+
+        var index = IndexesOf(threshold.Scenario).First();
+        var (scenario, stages) = (plan.Scenarios[index], StagesOf(index));
+        if (stages.Count > 0)
+        {
+            return delays.LacksStages(scenario.Name) ? null : stages.Find(stage => stage.Period.Number == number);
+        }
+
+        var window = WindowOf(index, to);
+        return StageWork.OfWhole(new(number, [.. scenario.Load], window.From, window.To), work.Measured[index], GetRate(scenario.Name));
     }
 
     public WorkRates RatesOf(int scenario) =>

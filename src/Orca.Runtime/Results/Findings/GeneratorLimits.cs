@@ -87,7 +87,7 @@ internal static class GeneratorLimits
     private static bool FailsWithoutLimits(Threshold planned, ThresholdResult result, JudgedWork work)
     {
         if (result is not { Value: { } value, Undecided: false } || planned.Operator is not ("<" or "<=" or "==")
-            || work.FindScenario(planned.Scenario) is not { } set)
+            || planned.Stage is not null || work.FindScenario(planned.Scenario) is not { } set)
         {
             return false;
         }

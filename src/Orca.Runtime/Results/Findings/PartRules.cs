@@ -26,7 +26,8 @@ internal static class PartRules
     public static IEnumerable<RunFinding> OnceAllRequestsMustSucceed(RunOutcome run)
     {
         // That rule says more about the same requests.
-        if (run.Plan.ThresholdsBeforeOnce is not { } thresholds || FailureRules.FewIterationsMayFail(run).Any())
+        if (run.Plan.ThresholdsBeforeOnce?.RemoveAll(threshold => threshold.Stage is not null) is not { } thresholds
+            || FailureRules.FewIterationsMayFail(run).Any())
         {
             return [];
         }

@@ -27,6 +27,12 @@ internal static class ThresholdAdvice
                 : Charts;
         }
 
+        var stage = judged.FindStage(planned);
+        if (result.Value is null && stage is not null)
+        {
+            return new("check-stage", "Check the number of the stage, and the target's log. The stage may be too short for an iteration.");
+        }
+
         if (result.Value is null)
         {
             var zero = statistic.MetricStatistic is "count" or "sum" or "rate"
@@ -52,12 +58,18 @@ internal static class ThresholdAdvice
             : $"{statistic.Kind}".ToLowerInvariant();
         var quoted = $"{planned.Scenario} {name}";
         var active = work.Thinking is not null && planned is { Step: null, Statistic.OfActive: false, Operator: "<" or "<=" }
-            ? Read(work.Active())
+            ? Read(stage?.Measured.Active() ?? work.Active())
             : (double?)null;
         if (active < result.Limit)
         {
             var text = $"That includes think time: without it, it was {Figures.Value(result with { Value = active })}.";
             return new("use-active-time", $"{text} To judge only the target, write active.{name}.") { Statistic = quoted };
+        }
+
+        // Steps and endpoints have figures only for the whole load.
+        if (stage is not null)
+        {
+            return Charts;
         }
 
         if (FindSlowest(work, planned.Step, statistic) is { } slowest)

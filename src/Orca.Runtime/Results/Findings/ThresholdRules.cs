@@ -41,9 +41,10 @@ internal static class ThresholdRules
         }
     }
 
-    /// <summary>Whether the run ended before the threshold's scenario was measured, or goes on and can still reach it.</summary>
+    /// <summary>Whether the run ended before the threshold's scenario or stage was measured, or goes on and can still reach it.</summary>
     private static bool IsOpen(RunOutcome run, Threshold planned, ThresholdResult result) => result.Value is null
-        ? run.EndedEarly && run.Judged.GetSpan(planned.Scenario) == TimeSpan.Zero
+        ? (run.EndedEarly && run.Judged.GetSpan(planned.Scenario) == TimeSpan.Zero)
+            || ((run.EndedEarly || run.Ending.IsProvisional) && !StageThresholds.HasBegun(planned, run.Judged))
         : run.Ending.IsProvisional && ThresholdJudge.CanStillBeReached(planned, result, run.Judged);
 }
 

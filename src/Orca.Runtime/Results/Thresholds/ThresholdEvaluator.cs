@@ -18,6 +18,11 @@ internal static class ThresholdEvaluator
             return ThresholdReading.Missing($"The plan has no scenario '{threshold.Scenario}'.");
         }
 
+        if (threshold.Stage is not null)
+        {
+            return StageThresholds.Read(threshold, work);
+        }
+
         if (statistic.Of is not null)
         {
             return StreamThresholds.Read(threshold, work);

@@ -29,10 +29,14 @@ internal static class ThresholdJudge
         };
         if (reading.Value is not { } value)
         {
-            var isBySwarm = work.FindScenario(threshold.Scenario) is { Finished: 0 } scenario
+            var isBySwarm = work.FindScenario(threshold.Scenario) is { } scenario
+                && (work.FindStage(threshold)?.Measured.Response.Count ?? scenario.Finished) == 0
                 && (work.Delays.LostDrone || (scenario.Started == 0 && work.Undelivered(threshold.Scenario) > 0));
             var unit = reading.Unit.Length > 0 ? reading.Unit : GetUnit(threshold);
-            return result with { Reason = reading.Why, Unit = unit, Undecided = isBySwarm };
+            result = result with { Reason = reading.Why, Unit = unit, Undecided = isBySwarm };
+            return threshold.Stage is not null && work.FindStage(threshold) is null
+                ? result with { Undecided = true, Advice = StageThresholds.UpdateDrones }
+                : result;
         }
 
         result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
@@ -45,20 +49,22 @@ internal static class ThresholdJudge
         var (kind, name) = threshold.Statistic.Of is null
             ? ThresholdEvaluator.SubjectOf(threshold, work.FindScenario(threshold.Scenario)!)
             : (Counted.Step, "");
-        if (reading.Percentile is { } percentile && work.UnknownShare(threshold.Scenario, kind, name) is var unknown
+        var weight = StageThresholds.WeighUnknown(threshold, work);
+        if (reading.Percentile is { } percentile && weight * work.UnknownShare(threshold.Scenario, kind, name) is var unknown
             && IsUnknown(percentile, unknown))
         {
             // A user that only thought didn't wait for the target.
             var set = work.FindScenario(threshold.Scenario)!;
             var isByThinking = kind == Counted.Iterations && Holds(threshold.Operator, value, limit) && set.InterruptedThinking > 0
-                && !IsUnknown(percentile, unknown - ((double)set.InterruptedThinking / (set.Started + set.Dropped + set.Missed)));
+                && !IsUnknown(percentile, unknown - (weight * set.InterruptedThinking / (set.Started + set.Dropped + set.Missed)));
             var gap = $"{Figures.Beside(100 * unknown, 100 - percentile, "%").Value} of the work was dropped, missed, interrupted, or lost";
             var highest = Figures.Beside(100 * (1 - unknown), percentile, "").Value;
             return result.Saying($"is unknown: {gap}, so no percentile above {highest} is known.") with
             {
                 Unknown = true,
                 Advice = isByThinking ? RaiseGrace : null,
-                Undecided = isByThinking || !IsUnknown(percentile, work.UnknownShare(threshold.Scenario, kind, name, ofTarget: true)),
+                Undecided = isByThinking
+                    || !IsUnknown(percentile, weight * work.UnknownShare(threshold.Scenario, kind, name, ofTarget: true)),
             };
         }
 
@@ -77,10 +83,14 @@ internal static class ThresholdJudge
     private static string? WhyUndecided(Threshold threshold, double value, double limit, JudgedWork work)
     {
         var (statistic, set) = (threshold.Statistic, work.FindScenario(threshold.Scenario)!);
+
+        // Drones measure their delays and missing load for the whole scenario, and all of that can have been in one stage.
+        var share = StageThresholds.GetShare(threshold, work);
         if (StatisticText.IsTime(statistic) && threshold.Operator is "<" or "<=")
         {
             var isResponse = threshold.Step is null && statistic is { OfService: false, Of: null };
-            var delay = work.Delays.EstimateDelay(statistic, isResponse, set);
+            var tail = share < 1 ? statistic with { Percentile = 100 - (share * (100 - statistic.Percentile)) } : statistic;
+            var delay = work.Delays.EstimateDelay(tail, isResponse, set) / (statistic.Kind == StatisticKind.Mean ? share : 1);
             return Holds(threshold.Operator, value - delay, limit) ? $"up to {Figures.Time(delay)} of that was the drones' own delay" : null;
         }
 
@@ -98,7 +108,7 @@ internal static class ThresholdJudge
 
         if (!threshold.InPercent && IsAmount(statistic) && threshold.Operator is ">" or ">=" && work.Undelivered(threshold.Scenario) + work.Delays.CountWithoutRows(set.Errors) is > 0 and var undelivered)
         {
-            var whole = value * (1 + (undelivered / Math.Max(1, set.Started)));
+            var whole = value * (1 + (undelivered / Math.Max(1, share * set.Started)));
             return Holds(threshold.Operator, whole, limit) ? $"the drones didn't deliver the whole load. Otherwise, it could have been {Figures.Beside(whole, limit, GetUnit(threshold)).Value}" : null;
         }
 
@@ -130,10 +140,24 @@ internal static class ThresholdJudge
         };
     }
 
-    /// <summary>Whether a threshold is a lower limit on a rate that the rest of the plan could reach.</summary>
-    public static bool CanStillBeReached(Threshold threshold, ThresholdResult result, JudgedWork work) =>
-        StatisticText.IsRate(threshold.Statistic) && threshold.Operator is ">" or ">=" && result.Value is { } rate
-        && Holds(threshold.Operator, work.GetReachableRate(threshold.Scenario, rate), result.Limit);
+    /// <summary>Whether a threshold is a lower limit on a rate that the rest of the plan could reach, or waits for its stage.</summary>
+    public static bool CanStillBeReached(Threshold threshold, ThresholdResult result, JudgedWork work)
+    {
+        if (result.Value is not { } value)
+        {
+            return false;
+        }
+
+        var isRate = StatisticText.IsRate(threshold.Statistic);
+        if (work.FindStage(threshold) is { } stage)
+        {
+            return (isRate || (result.Unknown && Holds(threshold.Operator, value, result.Limit)))
+                && StageThresholds.IsUnsettled(threshold, stage, work);
+        }
+
+        return isRate && threshold.Operator is ">" or ">="
+            && Holds(threshold.Operator, work.GetReachableRate(threshold.Scenario, value), result.Limit);
+    }
 
     // Counts and maximums only grow, and minimums only shrink.
     private static (bool Grows, bool Shrinks) GetTrend(Threshold threshold) => threshold.Statistic switch

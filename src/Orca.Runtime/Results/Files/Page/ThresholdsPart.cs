@@ -28,7 +28,8 @@ internal static class ThresholdsPart
     private static void Write(ThresholdResult threshold, RunReport report, Markup page, bool isLive)
     {
         var state = threshold switch { { Passed: true } => "passed", { Undecided: true } => "invalid", _ => "failed" };
-        var sign = threshold.Text[threshold.Subject.Length..].TrimStart().FirstOrDefault();
+        var planned = ThresholdText.Parse(threshold.Text).TryGet(out var parsed, out _) ? parsed : null;
+        var sign = planned?.Operator[0];
         var relation = sign switch { '<' => "limit", '>' => "minimum", '!' => "must not be", _ => "must be" };
         var used = threshold switch
         {
@@ -41,7 +42,7 @@ internal static class ThresholdsPart
         page.Add($"<div class=\"{state}\"><h2 title=\"{threshold.Text}\">{threshold.Subject}{(isLive ? ", so far" : "")}</h2>");
         page.Add($"<p><b>{Figures.Value(threshold)}</b> <span>{relation} {Figures.Limit(threshold)}</span></p>");
         page.Add($"<span class=\"room\"><i style=\"width:{Math.Clamp(used * 100, 0, 100):0.#}%\"></i></span>");
-        if (ThresholdText.Parse(threshold.Text).TryGet(out var planned, out _))
+        if (planned is not null)
         {
             page.Add($"<small>{Describe(planned, report)}</small>");
         }

@@ -1,0 +1,64 @@
+using Orca.Measurement;
+using Orca.Measurement.Histograms;
+using Orca.Plans;
+using Orca.Plans.Schedule;
+using Orca.Results.Merging;
+
+namespace Orca.Results.Facts;
+
+/// <summary>What one stage of a scenario did up to a run time.</summary>
+/// <param name="Period">The stage. Its time ends earlier than planned if the load was stopped, or its iterations were done.</param>
+/// <param name="Measured">What all drones measured for it.</param>
+/// <param name="Unfinished">The iterations without a time. During the run, some of them still run.</param>
+/// <param name="Rate">How many iterations the target finished in a second.</param>
+internal sealed record StageWork(StagePeriod Period, StageMeasurement Measured, long Unfinished, double Rate)
+{
+    private const double NotableShare = 0.01;
+
+    /// <summary>Lists the stages of a scenario; none if its own figures say the same.</summary>
+    public static List<StageWork> List(PlannedLoad planned, ScenarioMeasurement work, TimeSpan warmUp, TimeSpan until)
+    {
+        // Even the first stage can overload the target, so only its quickest arrivals are sure to have met no backlog.
+        var usual = work.Stages.Values.Where(one => one.Response.Count > 0).Min(one => (long?)one.Active().ValueAt(5)) ?? 0;
+        return
+        [
+            .. StagePeriod.Of(planned.Scenario, warmUp).Select((period, index) =>
+                Create(planned, period, work.Stages.GetValueOrDefault(StageMeasurement.KeyOf(index)) ?? new(work.Precision), usual, until)),
+        ];
+    }
+
+    /// <summary>Describes the only measured stage of a scenario, for which drones keep no separate figures.</summary>
+    public static StageWork OfWhole(StagePeriod period, ScenarioMeasurement work, double rate)
+    {
+        var response = work.ResponseOk.Plus(work.ResponseFailed);
+        var whole = new StageMeasurement(work.Precision)
+        {
+            Response = response,
+            WithThinking = response,
+            WithoutThinking = work.Active(),
+            Failed = work.ResponseFailed.Count,
+            Requests = work.Requests.Sum(http => http.Requests),
+            FailedRequests = work.Requests.Sum(http => http.Failed),
+        };
+        return new(period, whole, work.Dropped + work.Missed + work.Interrupted, rate);
+    }
+
+    public Histogram GetTimes(Statistic statistic) => statistic.OfActive ? Measured.Active() : Measured.Response;
+
+    private static StageWork Create(PlannedLoad planned, StagePeriod period, StageMeasurement stage, long usual, TimeSpan until)
+    {
+        var isDone = period.Stages is [IterationsStage block] && stage.Response.Count == block.Iterations;
+        var to = TimeSpan.FromTicks(Math.Clamp(isDone ? stage.LastEnd : until.Ticks, period.From.Ticks, period.To.Ticks));
+        var unfinished = Math.Max(stage.Interrupted, planned.Arrivals(period.From, to) - stage.Response.Count);
+
+        // All arrivals count, unless more were left at the end of their stage than the times without a backlog explain.
+        var explained = planned.Arrivals(TimeSpan.FromTicks(Math.Max(period.From.Ticks, to.Ticks - (2 * usual / 100))), to);
+        var keptUp = !period.IsPause && Array.TrueForAll(period.Stages, one => one is RateStage or PauseStage)
+            && stage.Overdue + unfinished <= Math.Max(2 + explained, NotableShare * stage.Response.Count);
+        var done = keptUp ? stage.Response.Count - stage.TimedOut : stage.Done / EdgeMeasurement.Whole;
+
+        // A pause shows what the target worked off in it.
+        var time = Array.Exists(period.Stages, one => one.HasLoad) ? planned.Times.Between(period.From, to) : to - period.From;
+        return new(period with { To = to }, stage, unfinished, time > TimeSpan.Zero ? done / time.TotalSeconds : 0);
+    }
+}
