@@ -22,7 +22,8 @@ internal sealed record LoadShape(bool IsRate, double[][] Planned, double[][] Ask
         }
 
         var isRate = stages.Exists(stage => stage is RateStage);
-        var corners = scenarios.SelectMany(GetCorners).Concat(changes.Select(change => change.From)).Where(at => at > TimeSpan.Zero).Distinct().Order().ToList();
+        var corners = scenarios.Concat(scenarios.Select(scenario => scenario.After(changes))).SelectMany(GetCorners)
+            .Concat(changes.Select(change => change.From)).Where(at => at > TimeSpan.Zero).Distinct().Order().ToList();
 
         // The load can jump at a corner, so it gets a point on both sides.
         List<TimeSpan> times = [TimeSpan.Zero, .. corners.Chunk((corners.Count / MostCorners) + 1).SelectMany(some => (TimeSpan[])[some[^1] - TimeSpan.FromTicks(1), some[^1]]).SkipLast(1)];

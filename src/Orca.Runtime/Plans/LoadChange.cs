@@ -12,6 +12,11 @@ public sealed record LoadChange(string Id, string Scenario, string Load, TimeSpa
 {
     internal const string AllScenarios = "swarm";
 
+    /// <summary>The load with which the leader ends an iterations stage that is done. No one can ask for it by hand.</summary>
+    internal const string NextStage = "next stage";
+
+    internal bool IsByHand => Load != NextStage;
+
     internal bool AppliesTo(string scenario) => Scenario == scenario || Scenario == AllScenarios;
 
     /// <summary>Returns the change as a sentence.</summary>

@@ -83,6 +83,10 @@ public sealed record RunPlan
     /// <summary>Gets what the user gave that has no effect, such as a threshold that an environment replaced.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <summary>Returns the plan with the times that its iterations stages took.</summary>
+    internal RunPlan After(ImmutableArray<LoadChange> changes) =>
+        changes.IsEmpty ? this : this with { Scenarios = [.. Scenarios.Select(scenario => scenario.After(changes))] };
+
     /// <summary>Returns the plan with a time in place of each rate stage's iterations. All versions can read that.</summary>
     internal RunPlan WithTimedRates() => this with
     {

@@ -48,6 +48,27 @@ public sealed partial record Scenario
         }
     }
 
+    /// <summary>Returns the scenario with the times that its iterations stages took. The stages after them move up.</summary>
+    internal Scenario After(IEnumerable<LoadChange> changes)
+    {
+        var ends = changes.Where(change => !change.IsByHand && change.Scenario == Name).Select(change => change.From).Order().ToList();
+        if (ends.Count == 0)
+        {
+            return this;
+        }
+
+        var (stages, from) = (Load.ToBuilder(), StartAfter);
+        for (var i = 0; i < stages.Count; from += stages[i++].Duration)
+        {
+            if (stages[i] is IterationsStage stage && ends.Find(end => end > from) - from is { Ticks: > 0 } took && took < stage.Duration)
+            {
+                stages[i] = stage with { Duration = took };
+            }
+        }
+
+        return this with { Load = stages.ToImmutable() };
+    }
+
     /// <summary>
     /// Returns the first quarter of the measured time, up to 10 s or a pause. Its arrivals show how long one takes without a backlog.
     /// </summary>

@@ -65,6 +65,26 @@ public sealed class PlanExampleTests
         Assert.Equal(1.25, Run(Shop(new() { Latency = 8 }, users, Load.Pause(seconds: 2), users)).Totals.Rate, 0.001);
     }
 
+    [Fact]
+    public void Threshold_OnTheRoundedRateThatWasAsked_Holds()
+    {
+        var report = Run(Shop(Healthy, Rate(0.666667m, 6)) with { WarmUp = 3, Limits = [new("shop", null, "rate", ">= 40/min")] });
+
+        Assert.Equal((2, Verdict.Passed), (report.Totals.Finished, report.Verdict));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void RateWithIterations_AsManyUniqueRows_UsesEachOnce(int drones)
+    {
+        var shop = Shop(Healthy, Load.Rate(0.666667m, iterations: 50)) with { Drones = drones };
+        var run = new OracleRun(shop.With(script => script with { Feed = new(IsUnique: true, Rows: 50) }));
+
+        Assert.Equal(Verdict.Passed, run.Run().Verdict);
+        Assert.Equal(Enumerable.Range(0, 50), run.Visits.Select(visit => visit.Row).OfType<int>().Order());
+    }
+
     private static RateStage Rate(decimal rate, double seconds) => Load.Rate(rate).For(seconds: seconds);
 
     private static Case Shop(TargetKind target, params LoadStage[] load) => new([new("shop", [.. load], [Home])], target);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orca.Execution.Scenarios;
 using Orca.Plans.Schedule;
 
@@ -11,6 +12,7 @@ internal sealed class BlockParts(ClosedLoadScheduler scheduler, ScenarioLoad loa
         [.. load.Schedule.IterationBlocks.Select(block => new BlockPart(scheduler, block))];
 
     private int _begun;
+    private bool _isClosed;
     private volatile int _takenEpoch = -1;
 
     private BlockPart? Running => _begun > 0 ? _parts[_begun - 1] : null;
@@ -26,11 +28,44 @@ internal sealed class BlockParts(ClosedLoadScheduler scheduler, ScenarioLoad loa
     /// <summary>Returns the portions of the stage that ends at a run time.</summary>
     public IEnumerable<FixedIterationSource> EndingAt(TimeSpan at) => Running is { } running && running.Block.To == at ? running.Portions : [];
 
+    /// <summary>Takes the times of a schedule in which stages have ended early.</summary>
+    public void Follow(ScenarioSchedule changed)
+    {
+        foreach (var (part, block) in _parts.Zip(changed.IterationBlocks))
+        {
+            part.Block = block;
+        }
+    }
+
+    /// <summary>Notes what stopped drones have left. The iterations begin when the share with their slots does.</summary>
+    public void Inherit(ImmutableArray<Leftover> leftovers)
+    {
+        foreach (var leftover in leftovers.Where(leftover => leftover.Scenario == load.Index))
+        {
+            if (leftover.Next is { } next && SlotSet.TryParse(leftover.Slots, out var slots))
+            {
+                _parts.ElementAtOrDefault(leftover.Block)?.Inherited.Add((slots.Shift(load.Shift), next));
+            }
+        }
+    }
+
+    /// <summary>Begins no more iterations, and returns those that are left for other drones.</summary>
+    public List<Leftover> Close()
+    {
+        _isClosed = true;
+        return
+        [
+            .. from part in _parts.Index()
+               from portion in part.Item.Portions
+               select new Leftover(load.Index, part.Index, portion.Slots.ShiftBack(load.Shift).ToString(), portion.Close()),
+        ];
+    }
+
     /// <summary>Adds the slots of a share that are new, and returns the portions that begin at once.</summary>
     public IReadOnlyList<FixedIterationSource> Take(Share share, TimeSpan at)
     {
         List<FixedIterationSource> gained = [];
-        foreach (var part in _parts.Where(part => at < part.Block.To))
+        foreach (var part in _parts.Where(part => at < part.Block.To && !_isClosed))
         {
             var portions = part.Take(share);
             if (part.HasBegun)
@@ -60,6 +95,9 @@ internal sealed class BlockParts(ClosedLoadScheduler scheduler, ScenarioLoad loa
 
     /// <summary>Returns whether no iteration is left to start at a run time, up to the share of an epoch. Thread-safe.</summary>
     public bool AreGivenOut(TimeSpan at, int epoch) => _takenEpoch >= epoch && _parts.All(part => part.IsGivenOut(at));
+
+    /// <summary>Counts the stages whose iterations have all ended, up to the share of an epoch. Thread-safe.</summary>
+    public int CountDone(TimeSpan at, int epoch) => _takenEpoch < epoch ? 0 : _parts.TakeWhile(part => part.IsDone(at)).Count();
 }
 
 /// <summary>This drone's part of an iterations stage: one portion for its first slots, and one for each group of slots that it got later.</summary>
@@ -69,7 +107,10 @@ internal sealed class BlockPart(ClosedLoadScheduler scheduler, IterationBlock bl
     private FixedIterationSource[] _portions = [];
     private SlotSet? _owned;
 
-    public IterationBlock Block => block;
+    public IterationBlock Block { get; set; } = block;
+
+    /// <summary>Gets slots of stopped drones, each with the number of their first iteration that is left.</summary>
+    public List<(SlotSet Slots, long Next)> Inherited { get; } = [];
 
     public IReadOnlyList<FixedIterationSource> Portions => Volatile.Read(ref _portions);
 
@@ -77,7 +118,9 @@ internal sealed class BlockPart(ClosedLoadScheduler scheduler, IterationBlock bl
     public bool HasBegun { get; private set; }
 
     /// <summary>Returns whether no iteration of the stage is left to start at a run time.</summary>
-    public bool IsGivenOut(TimeSpan at) => at >= block.To || (HasBegun && Portions.All(portion => portion.Given >= portion.Count));
+    public bool IsGivenOut(TimeSpan at) => at >= Block.To || (HasBegun && Portions.All(portion => portion.Given >= portion.Count));
+
+    public bool IsDone(TimeSpan at) => at >= Block.To || (HasBegun && Portions.All(portion => portion.IsDone));
 
     public void Begin() => HasBegun = true;
 
@@ -90,21 +133,21 @@ internal sealed class BlockPart(ClosedLoadScheduler scheduler, IterationBlock bl
             (_owned, _portions) = (null, []);
         }
 
-        // After the stage has begun, no one knows what a lost drone has run of it. So what's left of its part is a gap, which the report shows.
         var gained = _owned is null ? share.Slots : share.Slots.Except(_owned);
-        if (gained.Count == 0 || block.From < share.From)
-        {
-            return [];
-        }
-
         _owned = _owned is null ? gained : _owned.Union(gained);
-        var portion = new FixedIterationSource(scheduler, block, gained);
-        if (portion.Count == 0)
-        {
-            return [];
-        }
 
-        Volatile.Write(ref _portions, [.. _portions, portion]);
-        return [portion];
+        // After the stage has begun, only a stopped drone says what it has run. The rest of a lost one is a gap, which the report shows.
+        var sources = Block.From >= share.From ? [(gained, Block.First)] : Inherited;
+        FixedIterationSource[] portions =
+        [
+            .. from source in sources
+               let next = Math.Clamp(source.Next, Block.First, Block.End)
+               let left = Block with { First = next, Count = Block.End - next }
+               let portion = new FixedIterationSource(scheduler, left, gained.Except(gained.Except(source.Slots)))
+               where portion.Count > 0
+               select portion,
+        ];
+        Volatile.Write(ref _portions, [.. _portions, .. portions]);
+        return portions;
     }
 }

@@ -84,6 +84,8 @@ internal sealed class ClosedLoadScheduler
     public void Follow(ScenarioSchedule changed)
     {
         _schedule = changed;
+        _endsAt = _run.Clock.TimestampAt(changed.End);
+        Blocks.Follow(changed);
         _nextChange = _share is null || changed.UsersAt(_account.UpTo) != _wanted ? _account.UpTo : changed.NextUserChange(_account.UpTo);
     }
 

@@ -80,12 +80,14 @@ internal sealed class FixedIterationSource : IterationSource
     public FixedIterationSource(ClosedLoadScheduler scheduler, IterationBlock block, SlotSet slots)
         : base(scheduler)
     {
-        _block = block;
+        (_block, Slots) = (block, slots);
         _users = [.. Enumerable.Range(0, block.Users).Where(user => slots.Owns(user))];
         _firstRow = block.First / block.Users;
         _skipped = UsersBefore(block.UserOf(block.First));
         Count = _users.Sum(user => block.CountOf(user, block.End));
     }
+
+    public SlotSet Slots { get; }
 
     /// <summary>Gets the numbers of the users.</summary>
     public IReadOnlyList<int> Users => _users;
@@ -97,6 +99,12 @@ internal sealed class FixedIterationSource : IterationSource
 
     /// <summary>Gets how many iterations users have begun.</summary>
     public long Given => Volatile.Read(ref _given);
+
+    /// <summary>Gets whether all iterations have ended. The order matters: a user is busy before it gets one. Thread-safe.</summary>
+    public bool IsDone => !HasWork && Array.TrueForAll(_users, user => Scheduler.Users[user] is not { IsIdle: false });
+
+    /// <summary>Gives out no more iterations. Returns the number of the first one that is left, or null.</summary>
+    public long? Close() => NumberOf(Interlocked.Exchange(ref _given, Count)) is >= 0 and var number ? number : null;
 
     /// <summary>Returns the number of the portion's n-th iteration, or −1 after the last.</summary>
     public long NumberOf(long n)

@@ -20,8 +20,8 @@ internal sealed class Dismissals
         ArePossible = EndsEarly || scenario.Load.Any(stage => stage is UsersStage) || scenario.Load.SkipLast(1).Any(stage => stage is IterationsStage);
     }
 
-    /// <summary>Gets whether the scenario ends before the run.</summary>
-    public bool EndsEarly { get; }
+    /// <summary>Gets or sets whether the scenario ends before the run's planned end.</summary>
+    public bool EndsEarly { get; set; }
 
     /// <summary>Gets whether a user can leave before the run ends, as planned or by a change of the load. Only then does each user need a separate token.</summary>
     public bool ArePossible { get; }

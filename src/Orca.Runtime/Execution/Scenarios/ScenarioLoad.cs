@@ -17,7 +17,7 @@ internal sealed class ScenarioLoad : IDisposable
     public ScenarioLoad(LoadEngineOptions options, int index, RunState run)
     {
         var test = options.Tests[index];
-        Run = run;
+        (Run, Index) = (run, index);
         Dismissals = new Dismissals(options.Plan, test.Scenario, run.Clock);
         Scenario = test.Scenario;
         Test = test.Test;
@@ -81,7 +81,11 @@ internal sealed class ScenarioLoad : IDisposable
 
     public Dismissals Dismissals { get; }
 
-    public Scenario Scenario { get; }
+    /// <inheritdoc cref="ScenarioSchedule.Scenario"/>
+    public Scenario Scenario { get; private set; }
+
+    /// <summary>Gets the scenario's index in the plan.</summary>
+    public int Index { get; }
 
     public ILoadTest Test { get; set; }
 
@@ -147,16 +151,24 @@ internal sealed class ScenarioLoad : IDisposable
     {
         MeasuredFrom = Run.Clock.TimestampAt(_warmUp);
         StartsAt = Run.Clock.TimestampAt(TimeSpan.Zero);
-        EndsAt = Run.Clock.TimestampAt(Scenario.End);
-        FirstArrivalsTo = Run.Clock.TimestampAt(Scenario.FirstArrivals(_warmUp).To);
-        LastUsersFrom = Run.Clock.TimestampAt(Scenario.LastUsers.From);
-        Stages = StagePeriod.Of(Scenario, _warmUp) is [_, ..] periods ? new(periods, this) : null;
-        _firstPauseAt = Run.Clock.TimestampAt(Schedule.Times.Periods.FirstOrDefault().To);
+        SetTimesOfStages();
         Recorder.LoadBegins();
     }
 
-    /// <summary>Takes all changes of the load so far.</summary>
-    public void Follow(IEnumerable<LoadChange> changes) => Schedule = Schedule.With(changes);
+    /// <summary>Takes all changes of the load so far. Returns whether they move stages up.</summary>
+    public bool Follow(IEnumerable<LoadChange> changes)
+    {
+        Schedule = Schedule.With(changes);
+        if (Schedule.Scenario.Load.SequenceEqual(Scenario.Load))
+        {
+            return false;
+        }
+
+        Scenario = Schedule.Scenario;
+        Dismissals.EndsEarly = true;
+        SetTimesOfStages();
+        return true;
+    }
 
     /// <summary>Gets how long before a timestamp the load ended, or paused after the warm-up. That is 0 under load.</summary>
     public long OverdueAt(long end)
@@ -214,4 +226,13 @@ internal sealed class ScenarioLoad : IDisposable
     }
 
     public void Dispose() => Http.Dispose();
+
+    private void SetTimesOfStages()
+    {
+        EndsAt = Math.Min(EndsAt, Run.Clock.TimestampAt(Scenario.End));
+        FirstArrivalsTo = Run.Clock.TimestampAt(Scenario.FirstArrivals(_warmUp).To);
+        LastUsersFrom = Run.Clock.TimestampAt(Scenario.LastUsers.From);
+        Stages = StagePeriod.Of(Scenario, _warmUp) is [_, ..] periods ? new(periods, this) : null;
+        _firstPauseAt = Run.Clock.TimestampAt(Schedule.Times.Periods.FirstOrDefault().To);
+    }
 }

@@ -6,12 +6,12 @@ namespace Orca.Plans.Schedule;
 /// <remarks>Uses exact integer arithmetic, so every drone computes the same times. Immutable and thread-safe.</remarks>
 internal sealed class ScenarioSchedule
 {
-    private readonly Scenario _scenario;
+    private readonly Scenario _planned;
     private readonly long _seed;
 
-    private ScenarioSchedule(Scenario scenario, long seed, ImmutableArray<ScheduleStretch> stretches)
+    private ScenarioSchedule(Scenario planned, Scenario scenario, long seed, ImmutableArray<ScheduleStretch> stretches)
     {
-        (_scenario, _seed, Stretches) = (scenario, seed, stretches);
+        (_planned, Scenario, _seed, Stretches) = (planned, scenario, seed, stretches);
         End = scenario.End;
         TimedEnd = TimedEndOf(scenario);
         MaxUsers = stretches.Max(stretch => stretch.MaxUsers);
@@ -27,7 +27,7 @@ internal sealed class ScenarioSchedule
 
     /// <summary>Creates the schedule for a scenario of a valid plan.</summary>
     public static ScenarioSchedule Create(Scenario scenario, long seed) => scenario.End <= PlanLimits.MaxScenarioDuration
-        ? new ScenarioSchedule(scenario, seed, [new(null, new(scenario, seed), new(scenario), scenario.MaxUsers)])
+        ? new ScenarioSchedule(scenario, scenario, seed, [ScheduleStretch.Create(scenario, seed)])
         : throw new ArgumentException($"Scenario '{scenario.Name}' takes longer than {PlanLimits.MaxScenarioDuration}. Validate its plan first.", nameof(scenario));
 
     /// <summary>Gets one block for each iterations stage of a scenario, in order.</summary>
@@ -50,6 +50,9 @@ internal sealed class ScenarioSchedule
         return blocks.ToImmutable();
     }
 
+    /// <summary>The scenario, with the times that its iterations stages took so far.</summary>
+    public Scenario Scenario { get; }
+
     /// <summary>The run time at which the last stage ends.</summary>
     public TimeSpan End { get; }
 
@@ -69,21 +72,28 @@ internal sealed class ScenarioSchedule
     public ImmutableArray<ScheduleStretch> Stretches { get; }
 
     /// <summary>The times outside planned pauses. A pause by hand isn't planned.</summary>
-    public LoadTimes Times => field ??= new LoadTimes(LoadTimes.Of(_scenario).Periods.Concat(
+    public LoadTimes Times => field ??= new LoadTimes(LoadTimes.Of(Scenario).Periods.Concat(
         from stretch in Stretches.Index()
         where stretch.Item.FillsPauses
-        select (new TimeSpan(stretch.Item.From), new TimeSpan(EndOf(stretch.Index))))).Within(_scenario.StartAfter, End);
+        select (new TimeSpan(stretch.Item.From), new TimeSpan(EndOf(stretch.Index))))).Within(Scenario.StartAfter, End);
 
     /// <summary>One block for each iterations stage, in order.</summary>
     public IReadOnlyList<IterationBlock> IterationBlocks { get; }
 
     /// <summary>Returns the schedule that follows from the plan and all changes of a run. Of two changes for the same time, the later one holds.</summary>
-    public ScenarioSchedule With(IEnumerable<LoadChange> changes) => new(_scenario, _seed,
-    [
-        Stretches[0],
-        .. changes.Where(change => change.AppliesTo(_scenario.Name) && change.From >= TimeSpan.Zero && change.From < End).OrderBy(change => change.From)
-            .Select((change, i) => i + 1 < Stretches.Length && Stretches[i + 1].Change == change ? Stretches[i + 1] : ScheduleStretch.Create(_scenario, _seed, change)),
-    ]);
+    public ScenarioSchedule With(IEnumerable<LoadChange> changes)
+    {
+        var scenario = _planned.After(changes);
+        var known = scenario.Load.SequenceEqual(Scenario.Load) ? Stretches : [ScheduleStretch.Create(scenario, _seed)];
+        var byHand = changes.Where(change => change.IsByHand && change.AppliesTo(scenario.Name))
+            .Where(change => change.From >= TimeSpan.Zero && change.From < scenario.End).OrderBy(change => change.From);
+        return new(_planned, scenario, _seed,
+        [
+            known[0],
+            .. byHand.Select((change, i) =>
+                i + 1 < known.Length && known[i + 1].Change == change ? known[i + 1] : ScheduleStretch.Create(scenario, _seed, change)),
+        ]);
+    }
 
     /// <summary>Gets the run time in ticks at which the next stretch replaces a stretch.</summary>
     public long EndOf(int stretch) => stretch + 1 < Stretches.Length ? Stretches[stretch + 1].From : long.MaxValue;

@@ -22,6 +22,8 @@ internal sealed class ScheduleStretch(LoadChange? change, RateTimeline rates, Us
     /// <inheritdoc cref="Scenario.MaxUsers"/>
     public int MaxUsers => maxUsers;
 
+    public static ScheduleStretch Create(Scenario scenario, long seed) => new(null, new(scenario, seed), new(scenario), scenario.MaxUsers);
+
     public static ScheduleStretch Create(Scenario scenario, long seed, LoadChange change)
     {
         var from = change.From > scenario.StartAfter ? change.From : scenario.StartAfter;

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Orca.Plans.Schedule;
 
 /// <summary>All shares that one drone has had in a run. One thread can write while others read.</summary>
@@ -44,4 +46,8 @@ internal sealed class ShareTimeline(Share first)
 /// <param name="Epoch">The number of the assignment, from 0. It goes up each time slots are reassigned, and a higher one replaces a lower one.</param>
 /// <param name="From">The run time from which the share applies.</param>
 /// <param name="Slots">The slots that the drone owns.</param>
-internal sealed record Share(int Epoch, TimeSpan From, SlotSet Slots);
+internal sealed record Share(int Epoch, TimeSpan From, SlotSet Slots)
+{
+    /// <summary>The iterations that stopped drones have left of the slots that this share adds, or null.</summary>
+    public ImmutableArray<Leftover>? Leftovers { get; init; }
+}

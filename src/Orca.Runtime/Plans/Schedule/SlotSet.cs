@@ -84,6 +84,9 @@ internal sealed class SlotSet : IEquatable<SlotSet>
     /// <summary>Gets the set that owns a number if this one owns that number plus <paramref name="by"/>.</summary>
     public SlotSet Shift(int by) => by == 0 ? this : Create(Total, _slots.Select(slot => (slot + Total - (by % Total)) % Total));
 
+    /// <summary>Undoes <see cref="Shift"/>.</summary>
+    public SlotSet ShiftBack(int by) => Shift((Total - (by % Total)) % Total);
+
     /// <summary>Splits this set evenly. The parts take its slots alternately.</summary>
     public IReadOnlyList<SlotSet> Split(int parts)
     {

@@ -11,14 +11,14 @@ internal sealed class PlannedLoad
 
     private PlannedLoad(Scenario scenario, long seed)
     {
-        Scenario = scenario;
         _schedule = ScenarioSchedule.Create(scenario, seed);
         IsOpenOnly = scenario.Load.All(stage => stage is RateStage or PauseStage);
         IsOpen = scenario.Load.Any(stage => stage is RateStage);
         HasUsers = scenario.Load.Any(stage => stage is UsersStage);
     }
 
-    public Scenario Scenario { get; }
+    /// <inheritdoc cref="ScenarioSchedule.Scenario"/>
+    public Scenario Scenario => _schedule.Scenario;
 
     /// <summary>Whether all iterations are arrivals.</summary>
     public bool IsOpenOnly { get; }

@@ -39,6 +39,8 @@ internal static class ThresholdJudge
                 : result;
         }
 
+        // A limit such as 40/min is rounded to millionths per second.
+        value = reading.Unit == "/s" && Math.Abs(value - limit) <= 0.5 / PlanLimits.MicrosPerUnit ? limit : value;
         result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
         if (StreamThresholds.FindDoubt(threshold, value, Holds(threshold.Operator, value, limit), work) is var (doubt, advice))
         {

@@ -32,7 +32,7 @@ internal static class PageTimeline
 
         json.WriteEndArray();
         json.WriteStartArray("stages");
-        WriteStages(report.Plan, report.LoadChanges, json);
+        WriteStages(report, json);
         json.WriteEndArray();
 
         void Column(string name, Func<RunInterval, TimeSpan> value)
@@ -91,8 +91,9 @@ internal static class PageTimeline
     }
 
     /// <summary>Writes the stages of the plan in the report with the changes below them, and ignores what it can't read.</summary>
-    private static void WriteStages(JsonElement plan, IReadOnlyList<LoadChange> changes, Utf8JsonWriter json)
+    private static void WriteStages(RunReport report, Utf8JsonWriter json)
     {
+        var (plan, changes) = (report.Plan, report.LoadChanges);
         if (plan.ValueKind != JsonValueKind.Object || !plan.TryGetProperty("scenarios", out var scenarios) || scenarios.ValueKind != JsonValueKind.Object)
         {
             return;
@@ -115,12 +116,28 @@ internal static class PageTimeline
                 at += length;
             }
 
+            MoveUp(stages, report.Scenarios.FirstOrDefault(one => one.Name == scenario.Name)?.Stages ?? []);
+            at = stages is [.., var last] ? last.To : at;
             WriteLane(scenario.Name, stages, json);
             if (stages is [var first, ..] && changes.Where(change => change.AppliesTo(scenario.Name) && change.From < at).ToList() is [_, ..] own)
             {
                 var held = own.Select((change, i) => new LaneItem(
                     change.Load == ManualLoad.Pause ? "pause" : "changed", change.Load, change.From > first.From ? change.From : first.From, i + 1 < own.Count ? own[i + 1].From : at));
                 WriteLane("by hand", held.Where(item => item.From < item.To), json);
+            }
+        }
+    }
+
+    // A stage that began before its planned time shows that the iterations before it were done early.
+    private static void MoveUp(List<LaneItem> stages, IEnumerable<StageStatistics> measured)
+    {
+        foreach (var stage in measured.Where(stage => stage.Number > 1 && stage.Number <= stages.Count))
+        {
+            var early = stages[stage.Number - 1].From - stage.From;
+            var ended = stages.FindLastIndex(stage.Number - 2, item => item.Kind == "iterations");
+            for (var i = ended; ended >= 0 && early > TimeSpan.Zero && i < stages.Count; i++)
+            {
+                stages[i] = stages[i] with { From = stages[i].From - (i > ended ? early : TimeSpan.Zero), To = stages[i].To - early };
             }
         }
     }
