@@ -121,7 +121,8 @@ internal sealed class Leader
             Announced = _clock.Now,
             Leader = _options.Leader,
             Phase = RunPhase.Announcing,
-            Plan = PlanFile.Write(prepared.Plan),
+            Plan = PlanFile.Write(AnnouncedPlan.ForDrones(prepared.Plan)),
+            Thresholds = AnnouncedPlan.ListThresholds(prepared.Plan),
             NamesCookies = true,
             Lock = prepared.Lock,
             LeaderSendsPackages = prepared.LeaderSendsPackages,
@@ -177,7 +178,7 @@ internal sealed class Leader
 
             if (_view.Document is { } document && (Leads || (hasAnswered && _view.LeaderSilence > RunTimings.LeaderLostAfter)))
             {
-                if (!PlanFile.ReadAnnounced(document.Plan).TryGet(out _plan, out var problems))
+                if (!AnnouncedPlan.Read(document).TryGet(out _plan, out var problems))
                 {
                     return new(ExitCode.BadInput, null, problems);
                 }

@@ -104,7 +104,7 @@ internal sealed class RunFollower : IAsyncDisposable
         }
 
         _clock.Add(sent, reply.Time);
-        if (PlanFile.ReadAnnounced(document.Plan).TryGet(out _plan, out _))
+        if (AnnouncedPlan.Read(document).TryGet(out _plan, out _))
         {
             _storedEvents = await _results.ReadEarlierAsync(ct);
         }

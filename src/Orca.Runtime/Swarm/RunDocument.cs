@@ -25,6 +25,9 @@ internal sealed record RunDocument
     /// <summary>The plan as a plan file, with its seed.</summary>
     public required string Plan { get; init; }
 
+    /// <summary>All thresholds, if some name a stage, or else null. <see cref="Plan"/> has only the others.</summary>
+    public ImmutableArray<AnnouncedThreshold>? Thresholds { get; init; }
+
     /// <summary>Whether the plan keeps an explicit <c>perUser</c> for cookies. A leader before Orca 2.3 leaves it out, and means it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NamesCookies { get; init; }
@@ -90,6 +93,9 @@ internal sealed record RunDocument
 
     public RosterEntry? Find(string member) => Roster.FirstOrDefault(entry => entry.Member == member);
 }
+
+/// <summary>A threshold with the keys that it has in a plan file.</summary>
+internal sealed record AnnouncedThreshold(string Expect, TimeSpan After, bool Abort);
 
 /// <summary>The phases of a run, in order.</summary>
 internal enum RunPhase

@@ -9,7 +9,20 @@ internal sealed class CaseGenerator(int seed)
     private readonly Random _random = new(seed);
     private int _names;
 
-    public Case Draw() => seed % 50 == 0 ? DrawTooFewUsers() : DrawAny();
+    public Case Draw() => (seed % 50) switch
+    {
+        0 => DrawTooFewUsers(),
+        25 => DrawInsideWarmUp(),
+        _ => DrawAny(),
+    };
+
+    // Law 18 needs a run that passes although one scenario ends inside the warm-up. Chance alone rarely draws that.
+    private Case DrawInsideWarmUp()
+    {
+        Script shop = new("shop", DrawLoad(TimeSpan.FromSeconds(10)), [DrawGet()]);
+        Script import = new("import", DrawLoad(TimeSpan.FromSeconds(1)), [DrawGet()]);
+        return new([shop, import], new() { Latency = Any(0.04, 0.4) }) { Seed = seed, Drones = Any(1, 2, 3), WarmUp = Any(1, 4) };
+    }
 
     // Law 7 needs users who run out by thinking, on a healthy target. Chance alone draws that less than once in a thousand seeds.
     private Case DrawTooFewUsers()

@@ -112,6 +112,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
 
     private static string? FindFault(Threshold condition, Scenario scenario) =>
         condition.Scenario != scenario.Name && condition.Scenario != JudgedWork.SwarmName ? $"isn't about the scenario '{scenario.Name}'"
+        : condition.Stage is not null ? "names a stage, but a search replaces the stages"
         : condition is { Statistic: { Kind: StatisticKind.Rate or StatisticKind.Count, Ok: not false } } || (condition is { InPercent: false, Operator: ">" or ">=" } && ThresholdJudge.IsAmount(condition.Statistic))
             ? "depends on the rate, which the search changes"
         : condition.Operator is ">" or ">=" && (StatisticText.IsTime(condition.Statistic)
@@ -126,7 +127,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
 
         // A search closes in on the limit, where any delay of the drones leaves a threshold undecided.
         { Undecided: true, Unknown: false, Unit: "ms", Margin: > -SmallDelay } close when report.Totals.Lateness?.P99 < SmallDelay * close.Limit =>
-            new() { Verdict = Verdict.Failed, Text = $"{close.Subject} was {Figures.Time(close.Value)}." },
+            new() { Verdict = Verdict.Failed, Text = $"{close.Subject} was {Figures.Value(close)}." },
         _ => reason,
     };
 

@@ -1,0 +1,33 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Swarm;
+
+namespace Orca.Runs;
+
+/// <summary>Keeps thresholds on stages out of the plan that drones get. They don't need them, and those before 2.4 reject them.</summary>
+internal static class AnnouncedPlan
+{
+    public static RunPlan ForDrones(RunPlan plan) => plan with { Thresholds = plan.Thresholds.RemoveAll(one => one.Stage is not null) };
+
+    /// <inheritdoc cref="RunDocument.Thresholds"/>
+    public static ImmutableArray<AnnouncedThreshold>? ListThresholds(RunPlan plan) => plan.Thresholds.Any(one => one.Stage is not null)
+        ? [.. plan.Thresholds.Select(threshold => new AnnouncedThreshold(threshold.Text, threshold.After, threshold.Abort))]
+        : null;
+
+    /// <summary>Reads the whole plan, for a leader that takes over or a follower.</summary>
+    public static Outcome<RunPlan> Read(RunDocument document)
+    {
+        if (document.Thresholds is not { } thresholds)
+        {
+            return PlanFile.ReadAnnounced(document.Plan);
+        }
+
+        JsonObject layer = new() { ["thresholds"] = new JsonArray([.. thresholds.Select(Write)]) };
+        PlanLayer[] layers = [new("run document", document.Plan), new("run document", layer.ToJsonString())];
+        return PlanFile.Read(layers, new() { PackageRequired = true });
+
+        static JsonNode Write(AnnouncedThreshold threshold) => PlanWriter.Threshold(threshold.Expect, threshold.After, threshold.Abort);
+    }
+}
