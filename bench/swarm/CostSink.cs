@@ -46,7 +46,7 @@ internal sealed class CostSink : IRunSink, IAsyncDisposable
         using var self = Process.GetCurrentProcess();
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{_late.Count} | {(_last.Cpu - _first.Cpu).TotalSeconds / seconds:P0} | {(_last.Redis.Cpu - _first.Redis.Cpu) / seconds:P0} | {(_last.Redis.Read - _first.Redis.Read) / seconds / 1e6:0.00} | {(_last.Redis.Written - _first.Redis.Written) / seconds / 1e6:0.00} | {(_last.Redis.Commands - _first.Redis.Commands) / seconds:N0} | {self.PeakWorkingSet64 / 1e6:N0} MB | {_last.Redis.Memory / 1e6:N0} MB | {_late[_late.Count / 2]:0.00} / {_late[^1]:0.00} s");
+            $"{_late.Count} | {(_last.Cpu - _first.Cpu).TotalSeconds / seconds:P0} | {(_last.Redis.Cpu - _first.Redis.Cpu) / seconds:P0} | {(_last.Redis.Read - _first.Redis.Read) / seconds / 1e6:0.00} | {(_last.Redis.Written - _first.Redis.Written) / seconds / 1e6:0.00} | {(_last.Redis.Commands - _first.Redis.Commands) / seconds:N0} | {self.TotalProcessorTime.TotalSeconds:0.0} s | {self.PeakWorkingSet64 / 1e6:N0} MB | {_last.Redis.Memory / 1e6:N0} MB | {_late[_late.Count / 2]:0.00} / {_late[^1]:0.00} s");
     }
 
     public async ValueTask DisposeAsync() => await _redis.CloseAsync();

@@ -12,8 +12,8 @@ switch (args)
     case ["leader", var endpoint, var drones, var seconds]:
         return await LeaderSide.RunAsync(endpoint, int.Parse(drones, CultureInfo.InvariantCulture), int.Parse(seconds, CultureInfo.InvariantCulture));
     case [var sizes, var seconds]:
-        Console.WriteLine("| Drones | Intervals | Leader CPU | Redis CPU | To Redis, MB/s | From Redis, MB/s | Commands/s | Leader's peak memory | Redis memory | Interval delay, median / maximum | Time to join and set up | Time to finish and report | Totals |");
-        Console.WriteLine("|---|---|---|---|---|---|---|---|---|---|---|---|---|");
+        Console.WriteLine("| Drones | Intervals | Leader CPU | Redis CPU | To Redis, MB/s | From Redis, MB/s | Commands/s | Leader's CPU time in all | Leader's peak memory | Redis memory | Interval delay, median / maximum | Time to join and set up | Time to finish and report | Totals |");
+        Console.WriteLine("|---|---|---|---|---|---|---|---|---|---|---|---|---|---|");
         foreach (var size in sizes.Split(','))
         {
             await MeasureAsync(size, seconds);

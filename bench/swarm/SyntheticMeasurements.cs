@@ -3,10 +3,11 @@ using Orca.Measurement.Wire;
 
 namespace Orca.SwarmBench;
 
-/// <summary>Creates the measurements of the simulated drones: 20 steps, log-normal times, and 100 iterations per second.</summary>
+/// <summary>Creates the measurements of the simulated drones: 20 steps, 5 of them with a request, log-normal times, and 100 iterations per second.</summary>
 internal sealed class SyntheticMeasurements
 {
     public const int Steps = 20;
+    public const int Endpoints = 5;
     public const int PerSecond = 100;
 
     private static readonly long[] Values = Sampled();
@@ -47,6 +48,12 @@ internal sealed class SyntheticMeasurements
                 var value = Values[_next++ % Values.Length];
                 _recorder[0].Step(MeasuredPart.Measured, step, value);
                 sum += value;
+            }
+
+            foreach (var step in _steps.Take(Endpoints))
+            {
+                var (time, endpoint) = (Values[_next++ % Values.Length], _recorder[0].Endpoints.NumberOf($"GET /page{step}"));
+                _recorder[0].Request(MeasuredPart.Measured, new(step, endpoint) { Status = 200, FirstByte = time, Total = time });
             }
 
             _recorder[0].Iteration(MeasuredPart.Measured, sum, sum);
