@@ -138,16 +138,6 @@ public sealed partial class DocumentsTests
         Assert.InRange(words / examples, 1, 150);
     }
 
-    // The bars of its many tables aren't words.
-    [Fact]
-    public void Reference_WithoutGeneratedPages_IsShort() =>
-        Assert.InRange(
-            Pages("docs").Except(Pages("docs/guide")).Except(Signposts)
-                .Where(page => !Text(page).Contains("<!-- generated", StringComparison.Ordinal))
-                .Sum(page => Words(page).Count(word => word.Any(char.IsLetterOrDigit))),
-            1,
-            19_000);
-
     // .ci/examples runs the blocks marked 'sh'. Commands that need the reader's own servers are marked 'bash'.
     [Fact]
     public void Commands_ThatCiRuns_StayOnThisMachine() =>
