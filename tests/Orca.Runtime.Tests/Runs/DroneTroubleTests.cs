@@ -53,6 +53,21 @@ public sealed class DroneTroubleTests
         Assert.All(report.Drones, drone => Assert.Null(drone.ConnectTime));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(6)]
+    public async Task Run_DroneIsKilledAndLittleLoadIsMissing_PassesAndNamesIt(int starts)
+    {
+        _swarm.AddDrones(2);
+        var (_, result, _) = _swarm.Lead(DrivenSwarm.Plan(2, rate: 2, seconds: 30));
+        Assert.True(_swarm.World.Run(() => _swarm.Workers.Starts.Count >= starts, TimeSpan.FromMinutes(1)));
+        _swarm.Drones["drone-2"].Kill();
+
+        var report = (await _swarm.World.RunAsync(result, TimeSpan.FromMinutes(2))).Report!;
+
+        Assert.Equal((Verdict.Passed, true, "Orca lost drone drone-2."), (report.Verdict, report.Sentence.IsWarning, report.Sentence.Text));
+    }
+
     // Drones before 2.4 don't say that they gave up.
     [Theory]
     [InlineData(11, false)]

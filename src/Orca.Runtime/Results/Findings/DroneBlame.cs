@@ -13,6 +13,9 @@ namespace Orca.Results.Findings;
 /// </remarks>
 internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<RunFinding>> applyRules)
 {
+    // Each costs a merge of all snapshots.
+    private const int MostTroubles = 8;
+
     private readonly Dictionary<LedgerMember, Snapshot?> _kept = [];
     private readonly List<RunFinding> _findings = [.. applyRules(run)];
 
@@ -21,7 +24,7 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
 
     public List<RunFinding> Assign()
     {
-        var troubles = DroneRules.FindTroubles(run).Select(trouble => (Trouble: trouble, Explained: Explain(trouble))).ToList();
+        var troubles = DroneRules.FindTroubles(run).Take(MostTroubles).Select(one => (Trouble: one, Explained: Explain(one))).ToList();
 
         // The advice of the lead replaces all other advice, so it must be about all that failed.
         var lead = Unexplained.Any(finding => finding.IsReason) ? null
@@ -56,7 +59,7 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
         {
             var index = _findings.IndexOf(finding);
             _findings.RemoveAt(index);
-            _findings.InsertRange(index, trouble.Excuses ? Excuse(finding, trouble) : [Attribute(finding, trouble)]);
+            _findings.InsertRange(index, trouble.Excuses && finding.IsReason ? Excuse(finding, trouble) : [Attribute(finding, trouble)]);
         }
 
         // It would fail the run in place of the threshold.

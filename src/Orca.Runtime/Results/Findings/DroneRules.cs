@@ -68,6 +68,15 @@ internal static class DroneRules
         };
     }
 
+    /// <summary>Names lost drones, also if little load is missing. If all are lost, the reason of the abort says so.</summary>
+    public static IEnumerable<RunFinding> NameLostDrones(RunOutcome run)
+    {
+        ImmutableArray<string> lost = [.. run.Lost.Except(run.Drones.Where(drone => !drone.IsLost).Select(drone => drone.Name))];
+        return lost.IsEmpty || lost.Length >= run.Started.Drones.Length
+            ? []
+            : [new DroneLoss { Drones = lost, Mention = Mention.Aside, Advice = LostDrones.Of(run).Advice }];
+    }
+
     /// <summary>A proxy can answer in place of the target, for example with a page that says that it is blocked.</summary>
     public static IEnumerable<RunFinding> DronesShouldTakeOneWay(RunOutcome run)
     {
@@ -119,7 +128,6 @@ internal static class DroneRules
         };
     }
 
-    // If all drones are lost, the reason of the abort says so.
     private static CutOffDrones? FindLost(RunOutcome run) =>
         run.Drones.FindAll(drone => drone.IsLost) is [_, ..] lost && lost.Count < run.Drones.Count
             ? new(lost) { Cause = InvalidCause.DroneLost, Advice = LostDrones.Of(run).Advice }

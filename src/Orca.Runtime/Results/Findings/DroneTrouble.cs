@@ -14,8 +14,6 @@ internal abstract record DroneTrouble(List<DroneWork> Work, string Code, Severit
     /// <summary>Gets whether it is worth a remark if it explains nothing.</summary>
     public virtual bool IsNotable => true;
 
-    protected string It => Drones.Length == 1 ? "it" : "they";
-
     /// <summary>Returns the part of a drone's work that isn't troubled, or null for none.</summary>
     public virtual Snapshot? Keep(DroneWork drone) => null;
 
@@ -48,6 +46,9 @@ internal sealed record CutOffDrones(List<DroneWork> Work) : DroneTrouble(Work, "
 {
     public override bool Excuses => true;
 
+    /// <remarks><see cref="DroneRules.NameLostDrones"/> names them in any case.</remarks>
+    public override bool IsNotable => false;
+
     public override (string, double?)[] Values => [("since", Since.TotalMilliseconds)];
 
     private TimeSpan Since => Work.Min(drone => (drone.Member.BeforeLoss ?? drone.Member.Newest!).Header.RunTime);
@@ -61,9 +62,7 @@ internal sealed record CutOffDrones(List<DroneWork> Work) : DroneTrouble(Work, "
     public override bool CanCause(RunFinding finding, RunOutcome run) => finding is not Shortfall;
 
     public override string Describe() => $"Orca lost {Names(Drones)} after {Figures.Clock(Since)}"
-        + (IsReason ? $", and only what {It} measured from then on would fail the run." : ".");
-
-    public override bool YieldsTo(RunFinding earlier) => !IsReason && earlier.Because is LostDrones;
+        + (IsReason ? $", and only what {(Drones.Length == 1 ? "it" : "they")} measured from then on would fail the run." : ".");
 
     private static long CountErrorStatuses(Snapshot snapshot) =>
         snapshot.Scenarios.SelectMany(one => one.Measured.Requests).Sum(http => http.CountErrors(HttpMeasurement.IsStatus));
@@ -127,4 +126,11 @@ internal sealed record FarDrones(List<DroneWork> Work, double Nearest) : DroneTr
 
     private static double RequestsPerIteration(ScenarioMeasurement work) =>
         (double)work.Requests.Sum(http => http.Requests) / Math.Max(1, work.Started);
+}
+
+internal sealed record DroneLoss() : RunFinding("drone-lost", Severity.Warning)
+{
+    public override string Describe() => $"Orca lost {Names(Drones)}.";
+
+    public override bool YieldsTo(RunFinding earlier) => earlier is CutOffDrones or { Because: LostDrones };
 }

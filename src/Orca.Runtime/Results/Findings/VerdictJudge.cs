@@ -29,6 +29,7 @@ internal static class VerdictJudge
         PartRules.PartsMustSucceed,
         DroneRules.AllDronesShouldConnect,
         DroneRules.DronesShouldTakeOneWay,
+        DroneRules.NameLostDrones,
         PageRules.UsersShouldLogIn,
         BacklogRules.TargetShouldKeepUp,
         FailureRules.RequestsShouldSucceed,
