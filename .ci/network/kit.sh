@@ -210,10 +210,10 @@ counted() { report --arg host "$1" "[.drones[] | select(.host == \$host) | .$2] 
 
 # agrees [HOST…]: the server has logged the requests of each host, and a last page for each iteration that passed. Default: all hosts.
 agrees() {
-  local host
+  local host last_page=' /(admin/auth/group/|export.bin|health) 200$'
   [ $# -gt 0 ] || set -- "${drones[@]}"
   for host in "$@"; do
     same "the number of requests of $host" "$(counted "$host" requests)" "$(logged "$host")"
-    same "the number of passed iterations of $host" "$(counted "$host" ok)" "$(logged "$host" ' /(admin/auth/group/|export.bin|health) 200$')"
+    same "the number of passed iterations of $host" "$(counted "$host" ok)" "$(logged "$host" "$last_page")"
   done
 }

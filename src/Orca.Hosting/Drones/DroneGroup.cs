@@ -13,12 +13,14 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
 
     public Task RunAsync(OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests, Func<bool>? needsProcess, CancellationToken ct)
     {
-        return Task.WhenAll(DroneIds(options, connector).Select(id => Task.Run(() => RunDroneAsync(id, CreateAsync, ct), CancellationToken.None)));
+        var ids = DroneIds(options, connector);
+        return Task.WhenAll(ids.Select(id => Task.Run(() => RunDroneAsync(id, CreateAsync, ct), CancellationToken.None)));
 
         async Task<DroneOptions> CreateAsync(string id)
         {
             var drone = CreateOptions(id, options, connector, tests, needsProcess);
-            return connector.AcceptsOtherProcesses ? drone with { Drone = await DroneNames.ClaimAsync(drone, ct).ConfigureAwait(false) } : drone;
+            var name = connector.AcceptsOtherProcesses ? await DroneNames.ClaimAsync(drone, ct).ConfigureAwait(false) : id;
+            return drone with { Drone = name };
         }
     }
 

@@ -6,7 +6,7 @@ namespace Orca.Runs;
 /// <remarks>Two containers can have the same host name and process ID, and replicas often share one configured name.</remarks>
 internal static class DroneNames
 {
-    /// <summary>Returns the drone's name if it's free or belonged to a drone that is gone, and else that name with the drone's life.</summary>
+    /// <summary>Returns the drone's name if no running drone has it, and else that name with the drone's life.</summary>
     /// <remarks>After a crash, this takes until the earlier life counts as lost. It also waits while the store is away.</remarks>
     public static async Task<string> ClaimAsync(DroneOptions drone, CancellationToken ct)
     {

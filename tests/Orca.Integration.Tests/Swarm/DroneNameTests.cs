@@ -81,7 +81,8 @@ public sealed class DroneNameTests : IAsyncLifetime
         var time = TimeProvider.System.GetUtcNow().AddSeconds(seconds).ToUnixTimeMilliseconds();
         var presence = System.Text.Encoding.UTF8.GetString(SwarmJson.Write(new Presence("worker", "dead", time, "vm", "2.3.0")));
         using var eye = await Redis.RedisEye.OpenAsync(_server.Endpoint);
-        await eye.Database.HashSetAsync(Workshop.Good(SwarmNames.Of("", "default")).Drones, [new("worker", presence), new("worker#", time)]);
+        var names = Workshop.Good(SwarmNames.Of("", "default"));
+        await eye.Database.HashSetAsync(names.Drones, [new("worker", presence), new("worker#", time)]);
 
         await StartAsync("worker");
 

@@ -47,10 +47,14 @@ public sealed class RunDecisionsTests
     }
 
     [Theory]
-    [InlineData("Drone b has received 1 MiB", @"Drone b has received 1 MiB, .* 120 s \(joinTimeout\)\. 1 of 2 drones joined\..*--push FEED")]
+    [InlineData("Drone b has 1 MiB", @"Drone b has 1 MiB, .* 120 s \(joinTimeout\)\. 1 of 2 drones joined\..*--push FEED")]
     [InlineData(null, "^1 of 2 drones joined within 120 s.*Start more drones")]
-    public void Announcing_NoByteForJoinTimeout_NamesOnlyAnUnfinishedTransfer(string? unfinished, string pattern) =>
-        Assert.Matches(pattern, Decide(Announced("a") with { SinceLastStep = Long, Transfer = new(Long, unfinished) })!.Problem!.ToString());
+    public void Announcing_NoByteForJoinTimeout_NamesOnlyAnUnfinishedTransfer(string? unfinished, string pattern)
+    {
+        var decision = Decide(Announced("a") with { SinceLastStep = Long, Transfer = new(Long, unfinished) });
+
+        Assert.Matches(pattern, decision!.Problem!.ToString());
+    }
 
     // Drones before Orca 2.4 keep a name that is taken.
     [Fact]

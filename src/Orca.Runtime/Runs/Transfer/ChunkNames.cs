@@ -10,7 +10,7 @@ internal sealed class ChunkNames(SwarmNames swarm, string run)
     /// <summary>The hash with a register for each chunk that a drone has missed.</summary>
     public string Requests { get; } = swarm.Run(run) + ":wanted";
 
-    /// <summary>The hash with a register for each member that is receiving. Its version is the bytes so far, and its value the drone's name.</summary>
+    /// <summary>The hash of the members that are receiving. A version is the bytes so far, and a value the drone's name.</summary>
     public string Receiving { get; } = swarm.Run(run) + ":receiving";
 
     /// <summary>Returns the key of a chunk, which is also the name of its request.</summary>

@@ -72,7 +72,8 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
         bool IsAnnounced() => document().Phase == RunPhase.Announcing;
     }
 
-    private static async Task FollowDronesAsync(LeaderOptions leader, TransferProgress progress, Func<bool> isAnnounced, CancellationToken ct)
+    private static async Task FollowDronesAsync(
+        LeaderOptions leader, TransferProgress progress, Func<bool> isAnnounced, CancellationToken ct)
     {
         var names = new ChunkNames(leader.Names, leader.RunId);
         while (isAnnounced())
@@ -152,7 +153,8 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
         for (var offset = 0; offset < stored.Length;)
         {
             var (count, sent) = (Math.Min(_size.Bytes, stored.Length - offset), clock.GetTimestamp());
-            if (await chunks.WriteAsync(key, new(offset, stored.AsMemory(offset, count), offset + count == stored.Length), ct) is { } failure)
+            var piece = new Piece(offset, stored.AsMemory(offset, count), IsLast: offset + count == stored.Length);
+            if (await chunks.WriteAsync(key, piece, ct) is { } failure)
             {
                 _size.Failed();
                 return failure;
