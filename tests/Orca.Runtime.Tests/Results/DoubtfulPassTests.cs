@@ -1,6 +1,9 @@
 using Orca.Measurement;
 using Orca.Plans.FileFormat;
 using Orca.Results;
+using Orca.Results.Capacity;
+using Orca.TestKit;
+using Orca.Tests.Oracles;
 
 namespace Orca.Tests.Results;
 
@@ -62,6 +65,20 @@ public sealed class DoubtfulPassTests
     [InlineData("checks > 40%", false)]
     public void Finish_LimitOnTheCountOfChecks_KeepsTheWarningOnFailedOnes(string threshold, bool warns) =>
         Assert.Equal(warns, $"{FinishShop(threshold).Sentence}".Contains("failed 200 of 400 times", StringComparison.Ordinal));
+
+    [Fact]
+    public void Conclude_SearchWithAQuantile_WarnsInItsAnswer()
+    {
+        var run = new OracleRun(new([new("shop", [Load.Rate(1).For(seconds: 1)], [new Get("/home", Handling.Ignore)])], new()));
+        var rules = Workshop.Good(TrialRules.Create(run.Plan, null, "p0.95 < 1s"));
+        var trials = new SearchTrials(run.Plan, rules, new(From: 10, Max: 10, TimeSpan.FromSeconds(1)));
+        while (trials.Search.Next is { } trial)
+        {
+            trials.Add(trial, run.Run(trials.CreatePlan(trial)));
+        }
+
+        Assert.EndsWith("If you mean the p95, write 'p95 < 1s'.", trials.Conclude().Sentence, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void FindLikely_AnyNumbers_GivesAShareOrAHigherPercentileOfTheSamePlace()

@@ -4,7 +4,9 @@ using System.Text.RegularExpressions;
 
 namespace Orca.Plans.FileFormat;
 
-/// <summary>Reads thresholds: <c>&lt;scenario&gt;[/&lt;step&gt;] &lt;statistic&gt; &lt;op&gt; &lt;value&gt; [during stage &lt;n&gt;]</c>.</summary>
+/// <summary>
+/// Reads thresholds: <c>&lt;scenario&gt;[/&lt;step&gt;] &lt;statistic&gt; &lt;op&gt; &lt;value&gt; [during stage &lt;n&gt;]</c>.
+/// </summary>
 /// <remarks>
 /// Put the name of a step, check, or metric in single quotes if it contains spaces or comparison operators. Double a quote inside the name:
 /// <c>checkout/'add to cart' p99 &lt; 1s</c>, <c>checkout checks.'has title' &gt; 99%</c>.
@@ -154,7 +156,8 @@ internal sealed partial class ThresholdText
         }
         else if (step is not null)
         {
-            Fail(during.Index + 1, "a stage has figures for whole iterations, not for steps or endpoints", "Remove the step, or the stage.");
+            Fail(during.Index + 1, "a stage has figures for whole iterations, not for steps or endpoints",
+                "Remove the step, or the stage.");
         }
         else if (!StatisticText.IsOfStages(statistic))
         {

@@ -1,4 +1,5 @@
 using Orca.Plans;
+using Orca.Results.Text;
 
 namespace Orca.Results.Capacity;
 
@@ -6,6 +7,7 @@ namespace Orca.Results.Capacity;
 internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch search)
 {
     private readonly SeriesRows _rows = new();
+    private VerdictReason? _ambiguous;
 
     public TrialRules Rules { get; private set; } = rules;
 
@@ -28,10 +30,24 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
             }
         }
 
+        if (judged.Verdict == Verdict.Passed)
+        {
+            _ambiguous = report.Remarks.FirstOrDefault(remark => remark.Code == "threshold-ambiguous");
+        }
+
         Search = Search.After(judged);
         return judged;
     }
 
-    public CapacityReport Conclude() =>
-        Search.Conclude() with { Scenario = Rules.Scenario.Name, Conditions = [.. Rules.Conditions.Select(condition => condition.Text)] };
+    /// <summary>Answers the search, and warns if its last passed trial may have kept a condition only as it is written.</summary>
+    public CapacityReport Conclude()
+    {
+        var found = Search.Conclude();
+        return found with
+        {
+            Sentence = Phrases.Join(found.Sentence, _ambiguous?.Text, _ambiguous?.Advice)!,
+            Scenario = Rules.Scenario.Name,
+            Conditions = [.. Rules.Conditions.Select(condition => condition.Text)],
+        };
+    }
 }

@@ -111,7 +111,10 @@ internal static class ThresholdJudge
         if (!threshold.InPercent && IsAmount(statistic) && threshold.Operator is ">" or ">=" && work.Undelivered(threshold.Scenario) + work.Delays.CountWithoutRows(set.Errors) is > 0 and var undelivered)
         {
             var whole = value * (1 + (undelivered / Math.Max(1, share * set.Started)));
-            return Holds(threshold.Operator, whole, limit) ? $"the drones didn't deliver the whole load. Otherwise, it could have been {Figures.Beside(whole, limit, GetUnit(threshold)).Value}" : null;
+            var shown = Figures.Beside(whole, limit, GetUnit(threshold)).Value;
+            return Holds(threshold.Operator, whole, limit)
+                ? $"the drones didn't deliver the whole load. Otherwise, it could have been {shown}"
+                : null;
         }
 
         return null;
