@@ -21,7 +21,7 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
 
     public string Word => State ?? Report.Verdict.ToString().ToLowerInvariant();
 
-    public ImmutableArray<LoadChange> Changes => Progress?.Document.Changes ?? [];
+    public ImmutableArray<LoadChange> Changes => Progress?.Document.AllChanges ?? [];
 
     /// <summary>Gets the scenarios whose load can be changed now.</summary>
     public IEnumerable<Scenario> Changeable => Progress is { Report: not null, Document: { Phase: RunPhase.Running, Changes: not null } }

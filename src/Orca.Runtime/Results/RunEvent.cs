@@ -22,6 +22,11 @@ public sealed record RunEvent(RunEventKind Kind, DateTimeOffset Time, string Tex
 
     /// <summary>Gets the reason that the drone gave, which the text quotes, or <see langword="null"/>.</summary>
     public string? Reason { get; init; }
+
+    /// <summary>The reason of a drone that isn't lost, but was asked to stop.</summary>
+    internal const string AskedToStop = "it was asked to stop";
+
+    internal bool IsStopOf(string drone) => Kind == RunEventKind.DroneLost && Drone == drone && Reason == AskedToStop;
 }
 
 /// <summary>The kinds of events of a run.</summary>

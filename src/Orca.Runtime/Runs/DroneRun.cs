@@ -229,7 +229,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
 
     private async Task<bool> SetUpAsync(ITestWorker worker, CancellationToken ct)
     {
-        var place = new WorkerPlace(Place, ExpectedShare, Document.SwarmState);
+        var place = new WorkerPlace(Place, ExpectedShare, Document.SwarmState) { HasOldSchedule = !Document.HasExactSchedule };
         var problem = await TimeLimit.RunAsync(
             "The setup (setUpTimeout)", membership.Plan!.SetUpTimeout, options.Clock, token => _setUp = worker.SetUpAsync(place, token), ct);
         if (problem is not null && !(problem.Code == ProblemCode.FailedStarts && Document.WeighsFailedStarts))

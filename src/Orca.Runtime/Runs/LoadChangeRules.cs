@@ -48,7 +48,9 @@ internal static class LoadChangeRules
         }
 
         var change = new LoadChange(request.Id, request.Scenario, load.Text, from, PlainText.OneLine(request.By));
-        return (CheckRun(document, findMember) ?? CheckScenarios(plan, change, load)) is { } problem ? problem : change;
+        return (CheckRun(document, findMember) ?? CheckScenarios(plan.After(document.StageEnds ?? []), change, load)) is { } problem
+            ? problem
+            : change;
     }
 
     private static Problem? CheckRun(RunDocument document, Func<string, MemberRecord?> findMember) => document switch

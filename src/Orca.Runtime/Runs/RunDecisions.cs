@@ -17,7 +17,8 @@ internal static class RunDecisions
         RunPhase.Announcing => CloseRoster(run),
         RunPhase.Starting when !run.Document.SwarmIsSetUp => SetUpSwarm(run),
         RunPhase.Starting => StartLoad(run),
-        RunPhase.Running or RunPhase.Draining => ReassignSlots(run) ?? EndLoad(run) ?? LoadChangeRules.Decide(run) ?? Complete(run),
+        RunPhase.Running or RunPhase.Draining =>
+            ReassignSlots(run) ?? EndLoad(run) ?? IterationRules.EndStage(run) ?? LoadChangeRules.Decide(run) ?? Complete(run),
         _ => null,
     };
 
@@ -50,6 +51,7 @@ internal static class RunDecisions
             Roster = roster,
             SwarmSetUpBy = roster[0].Member,
             WeighsFailedStarts = true,
+            HasExactSchedule = roster.All(entry => run.Members[entry.Member].Record.FollowsExactSchedule),
             ChecksConnections = run.LocalDrones is null && roster.Length > 1,
         };
         return new(next)
@@ -200,7 +202,7 @@ internal static class RunDecisions
         else if (isLoading && run.Plan.OnDroneLost == LostDronePolicy.Redistribute)
         {
             var from = Math.Max((run.RunTime + RunTimings.ReassignDelay).TotalMilliseconds, lost.Values.First().Record.LeavesAtMs ?? 0);
-            next = next with { Shares = Reassign(next, lost.Keys, from) };
+            next = next with { Shares = IterationRules.HandOver(Reassign(next, lost.Keys, from), lost.Values) };
         }
 
         return new(next) { Guards = [.. lost.Values.Where(member => member.IsSilent).Select(member => (member.Name, member.Version))] };

@@ -97,7 +97,8 @@ internal static class RunEvents
             yield return entry.State == RosterState.Dropped
                 ? Create(RunEventKind.DroneDropped, "drone-dropped",
                     $"{entry.Drone} is left out: {entry.Reason}", entry.Drone, entry.Reason)
-                : Create(RunEventKind.DroneLost, "drone-lost", $"{entry.Drone} {entry.Reason}.", entry.Drone);
+                : Create(RunEventKind.DroneLost, "drone-lost", $"{entry.Drone} {entry.Reason}.", entry.Drone,
+                    run.Find(entry.Member) is { Leaves: true } ? RunEvent.AskedToStop : null);
         }
 
         foreach (var shares in document.Shares.Where(share => share.Epoch > 0).GroupBy(share => share.Epoch))
@@ -105,6 +106,12 @@ internal static class RunEvents
             var (drones, from) = (Figures.Count(shares.Count(), "drone"), shares.First().FromMs / 1000);
             yield return Create(RunEventKind.EpochChanged, "slots-reassigned",
                 $"The lost slots go to {drones} from run time {from:0.0} s on (epoch {shares.Key}).");
+        }
+
+        foreach (var end in document.StageEnds ?? [])
+        {
+            yield return Create(RunEventKind.Phase, "stage-ended",
+                $"The iterations of '{end.Scenario}' are done; its next stage begins at run time {end.From.TotalSeconds:0.0#} s.");
         }
 
         // Orca 2.0 couldn't read a report with another kind of event.

@@ -45,7 +45,7 @@ internal sealed class RunFollower : IAsyncDisposable
         if (document.StartTime is { } startTime && _results.RunTime is null)
         {
             var start = _view.CorrectStart(_clock.GetTimestamp(startTime));
-            _results.Begin(RunOutline.Start(_options, _plan!, document, _options.Clock.GetUtcNow() - _options.Clock.GetElapsedTime(start)), start, document.Changes);
+            _results.Begin(RunOutline.Start(_options, _plan!, document, _options.Clock.GetUtcNow() - _options.Clock.GetElapsedTime(start)), start, document.AllChanges);
         }
 
         var members = _view.GetMembers();

@@ -24,7 +24,9 @@ internal sealed class RunMembership
     private Register[] _stopRequest = [];
     private ITestWorker? _worker;
     private ImmutableArray<LoadChange> _changes = [];
+    private ImmutableArray<LoadChange> _stageEnds = [];
     private bool _isLoading;
+    private bool _leaves;
     private long _aliveAt;
     private long? _inTouch;
     private bool _wasUnanswered;
@@ -52,6 +54,7 @@ internal sealed class RunMembership
             State = MemberState.Joined,
             FollowsChanges = true,
             FollowsShifts = true,
+            FollowsExactSchedule = true,
             NotIsolated = options.Workers.NotIsolated?.ToString(),
         };
         Name = MemberRecord.NameOf(options.Drone, options.Life);
@@ -93,11 +96,10 @@ internal sealed class RunMembership
 
     private bool MayLoad => Document is { Phase: RunPhase.Running or RunPhase.Draining, Ended: null } && Entry is { State: RosterState.Active };
 
-    private bool Leaves => _own.LeavesAtMs is not null;
-
     /// <summary>Returns the shares assigned to this drone, by epoch.</summary>
     public IEnumerable<Share> GetShares() =>
-        Document.Shares.Where(share => share.Member == Name).Select(share => new Share(share.Epoch, TimeSpan.FromMilliseconds(share.FromMs), share.Slots));
+        Document.Shares.Where(share => share.Member == Name)
+            .Select(share => new Share(share.Epoch, TimeSpan.FromMilliseconds(share.FromMs), share.Slots) { Leftovers = share.Leftovers });
 
     /// <summary>Sends heartbeats until disposed.</summary>
     public IAsyncDisposable BeginBeating() => new OwnedLoop(async ct =>
@@ -229,13 +231,23 @@ internal sealed class RunMembership
     /// <summary>Hands the slots over: this drone loads up to a run time that it tells the leader, and the others from then on.</summary>
     public async Task LeaveAsync(CancellationToken ct)
     {
+        var at = GetRunTimeMs(_options.Clock.GetTimestamp()) + RunTimings.HandoverDelay.TotalMilliseconds;
         lock (_lock)
         {
             // This is the drone's last share, even if it never hears from the leader again.
-            var at = GetRunTimeMs(_options.Clock.GetTimestamp()) + RunTimings.HandoverDelay.TotalMilliseconds;
             var last = GetShares().Last();
             _worker!.Update(new(last.Epoch + 1, TimeSpan.FromMilliseconds(at), SlotSet.Create(last.Slots.Total, [])));
-            _own = _own with { LeavesAtMs = at };
+            _leaves = true;
+        }
+
+        while (_worker.Heartbeat.Progress is { Leftovers: null } && !_worker.Completion.IsCompleted)
+        {
+            await Task.Delay(RunTimings.LeftoversPoll, _options.Clock, ct);
+        }
+
+        lock (_lock)
+        {
+            _own = _own with { LeavesAtMs = at, Leftovers = _worker.Heartbeat.Progress?.Leftovers };
             _version++;
         }
 
@@ -248,7 +260,7 @@ internal sealed class RunMembership
     {
         lock (_lock)
         {
-            if (_isLoading && !Leaves && !_worker!.Heartbeat.IsDone
+            if (_isLoading && !_leaves && !_worker!.Heartbeat.IsDone
                 && GetRunTimeMs(_options.Clock.GetTimestamp()) is var at && at < Plan!.Duration.TotalMilliseconds)
             {
                 _own = _own with { GaveUpAtMs = Math.Max(0, Math.Round(at)) };
@@ -276,10 +288,15 @@ internal sealed class RunMembership
             }
 
             NoteOutageLocked(sent);
+
+            // A drone that leaves has given its iterations away, not done them.
+            var blocksDone = _leaves ? null : heartbeat.Progress?.BlocksDone;
             _own = _own with
             {
                 RunTimeMs = _start is null ? null : GetRunTimeMs(sent),
-                DoneAt = heartbeat.IsDone ? _run.Version : 0,
+                DoneAt = heartbeat.IsDone && !_leaves ? _run.Version : 0,
+                BlocksDone = blocksDone,
+                BlocksDoneAt = blocksDone is null ? null : _run.Version,
             };
             (own, alive) = (new(Name, _version, SwarmJson.Write(_own)), _aliveAt);
             move = _own.MovesTo is null ? [] : [own with { Name = MemberRecord.MovePrefix + Name }];
@@ -392,13 +409,15 @@ internal sealed class RunMembership
 
     private void ObeyLocked()
     {
-        // A leader of Orca 2.0 drops the changes. They still hold, so that a paused load doesn't return.
-        if (_isLoading && Document.Changes is { } changes && !changes.SequenceEqual(_changes))
+        // A leader of Orca 2.0 drops the changes, and one before 2.4 the ends of stages. They still hold, so that no load returns.
+        var (changes, stageEnds) = (Document.Changes ?? _changes, Document.StageEnds ?? _stageEnds);
+        if (_isLoading && !(changes.SequenceEqual(_changes) && stageEnds.SequenceEqual(_stageEnds)))
         {
-            _worker!.Follow(_changes = changes);
+            (_changes, _stageEnds) = (changes, stageEnds);
+            _worker!.Follow([.. stageEnds, .. changes]);
         }
 
-        if (!_isLoading || (Leaves && Document.Ended is null))
+        if (!_isLoading || (_leaves && Document.Ended is null))
         {
             return;
         }

@@ -12,7 +12,7 @@ internal static class RunOutline
     {
         RunId = options.RunId,
         Swarm = options.Names.Swarm,
-        Plan = document.Warnings is { } warnings ? plan with { Warnings = warnings } : plan,
+        Plan = (document.HasExactSchedule ? plan : plan.WithOldSchedule()) with { Warnings = document.Warnings ?? plan.Warnings },
         Packages = [.. document.Lock.Packages.Select(package => new ReportedPackage(package.Id, package.Version, package.Sha512))],
         Drones = [.. document.Roster.Where(entry => entry.State != RosterState.Dropped).Select(Describe)],
         Unreachable = [.. document.Roster.Where(entry => entry is { State: RosterState.Dropped, Check.Failure: not null }).Select(Describe)],

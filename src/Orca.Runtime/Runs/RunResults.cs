@@ -108,7 +108,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             Note(RunEventKind.Phase, "package-transfer", transfer);
         }
 
-        _ledger?.Follow(run.Document.Changes ?? []);
+        _ledger?.Follow(run.Document.AllChanges);
         foreach (var happened in RunEvents.GetAll(run))
         {
             Note(happened);

@@ -56,6 +56,12 @@ internal static class RunTimings
     /// <summary>The same if all members are in the leader's process, which read it at once.</summary>
     public static readonly TimeSpan ChangeAheadInProcess = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long after an iterations stage is done the next one begins. By then, all members have read that.</summary>
+    public static readonly TimeSpan NextStageAhead = TimeSpan.FromSeconds(1);
+
+    /// <summary>How often a drone that leaves looks whether its worker has listed the iterations that are left.</summary>
+    public static readonly TimeSpan LeftoversPoll = TimeSpan.FromMilliseconds(20);
+
     /// <summary>How long a request to change the load is valid. Long enough for another leader to take over.</summary>
     public static readonly TimeSpan ChangeExpiresAfter = TimeSpan.FromSeconds(10);
 

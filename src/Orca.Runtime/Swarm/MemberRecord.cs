@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orca.Plans.Schedule;
 
 namespace Orca.Swarm;
 
@@ -25,6 +26,9 @@ internal sealed record MemberRecord
     /// <summary>What it found when it connected to the target before the load, or null if it didn't try.</summary>
     public ConnectionCheck? Check { get; init; }
 
+    /// <summary>The iterations that it leaves to the others when it was asked to stop, or null.</summary>
+    public ImmutableArray<Leftover>? Leftovers { get; init; }
+
     /// <summary>Why it declined or failed, or is armed although its users couldn't start.</summary>
     public string? Reason { get; init; }
 
@@ -43,8 +47,11 @@ internal sealed record MemberRecord
     /// <summary>Whether it obeys changes of the load. Drones of Orca 2.0 don't.</summary>
     public bool FollowsChanges { get; init; }
 
-    /// <summary>Whether it obeys <see cref="Plans.Schedule.ScenarioShifts"/>. Drones before Orca 2.3 don't.</summary>
+    /// <summary>Whether it obeys <see cref="ScenarioShifts"/>. Drones before Orca 2.3 don't.</summary>
     public bool FollowsShifts { get; init; }
+
+    /// <summary>Whether it can obey <see cref="RunDocument.HasExactSchedule"/>. Drones before Orca 2.4 can't.</summary>
+    public bool FollowsExactSchedule { get; init; }
 
     /// <summary>Why its host can't give the test a separate process, or null. A leader before Orca 2.2 skips it.</summary>
     public string? NotIsolated { get; init; }
@@ -60,6 +67,12 @@ internal sealed record MemberRecord
 
     /// <summary>The version of the run document for which it has nothing left to do, or 0.</summary>
     public long DoneAt { get; init; }
+
+    /// <summary>For each scenario, how many of its iterations stages it has finished, or null.</summary>
+    public ImmutableArray<int>? BlocksDone { get; init; }
+
+    /// <summary>The version of the run document for which <see cref="BlocksDone"/> holds, or null.</summary>
+    public long? BlocksDoneAt { get; init; }
 
     /// <summary>When it couldn't reach the store for longer than its lease lasts, or null.</summary>
     public ImmutableArray<AwayTime>? Away { get; init; }

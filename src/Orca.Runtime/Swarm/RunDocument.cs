@@ -52,6 +52,10 @@ internal sealed record RunDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ChecksConnections { get; init; }
 
+    /// <summary>Whether the leader and all members have the schedule of Orca 2.4. If not, see <see cref="Scenario.HasOldSchedule"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasExactSchedule { get; init; }
+
     /// <summary>The member that runs the setup and the teardown for the swarm.</summary>
     public string? SwarmSetUpBy { get; init; }
 
@@ -69,6 +73,9 @@ internal sealed record RunDocument
 
     /// <summary>All changes of the load so far, in order. Null if Orca 2.0 has led the run, which doesn't write them.</summary>
     public ImmutableArray<LoadChange>? Changes { get; init; }
+
+    /// <summary>The ends of the iterations stages that were done early, or null. A leader before Orca 2.4 drops them.</summary>
+    public ImmutableArray<LoadChange>? StageEnds { get; init; }
 
     /// <summary>When the load starts, on the store's clock.</summary>
     public DateTimeOffset? StartTime { get; init; }
@@ -90,6 +97,10 @@ internal sealed record RunDocument
 
     [JsonIgnore]
     public IEnumerable<RosterEntry> Active => Roster.Where(entry => entry.State == RosterState.Active);
+
+    /// <summary>Everything in which the load differs from the plan.</summary>
+    [JsonIgnore]
+    public ImmutableArray<LoadChange> AllChanges => [.. StageEnds ?? [], .. Changes ?? []];
 
     public RosterEntry? Find(string member) => Roster.FirstOrDefault(entry => entry.Member == member);
 }
@@ -142,7 +153,11 @@ internal enum RosterState
 /// <param name="Epoch">The number of the assignment. A later one replaces an earlier one.</param>
 /// <param name="FromMs">The run time from which the assignment applies.</param>
 /// <param name="Slots">The slots.</param>
-internal sealed record ShareEntry(string Member, int Epoch, double FromMs, [property: JsonConverter(typeof(SlotSetConverter))] SlotSet Slots);
+internal sealed record ShareEntry(string Member, int Epoch, double FromMs, [property: JsonConverter(typeof(SlotSetConverter))] SlotSet Slots)
+{
+    /// <inheritdoc cref="Share.Leftovers"/>
+    public ImmutableArray<Leftover>? Leftovers { get; init; }
+}
 
 /// <summary>How the load of a run ended early.</summary>
 /// <param name="AtMs">The run time.</param>

@@ -33,6 +33,7 @@ internal sealed class LoadEngine : IAsyncDisposable
     private bool _hasStopped;
     private bool _hasReportedLimit;
     private volatile string? _limit;
+    private volatile Leftover[]? _leftovers;
     private volatile bool _isStopAsked;
 
     public LoadEngine(LoadEngineOptions options)
@@ -149,6 +150,16 @@ internal sealed class LoadEngine : IAsyncDisposable
             return _scenarios.All(scenario => scenario.HasGivenAll(at, _newestEpoch)) && _run.Busy == 0;
         }
     }
+
+    /// <summary>Gets how far the iterations stages have come under the newest share, or null if no other drone needs to know.</summary>
+    public IterationProgress? Progress => HasMovableIterations
+        ? new(
+            [.. _scenarios.Select(scenario => scenario.Blocks.CountDone(RunTime, _newestEpoch))],
+            _leftovers is { } leftovers ? [.. leftovers] : null)
+        : null;
+
+    private bool HasMovableIterations =>
+        _options.Plan.Scenarios.Any(scenario => !scenario.HasOldSchedule && scenario.Load.Any(stage => stage is IterationsStage));
 
     /// <summary>Allows work to start until a timestamp of the engine's clock. An earlier timestamp than before changes nothing.</summary>
     public void ExtendLease(long until)
@@ -340,6 +351,13 @@ internal sealed class LoadEngine : IAsyncDisposable
             foreach (var scenario in _scenarios)
             {
                 scenario.Apply(share, now);
+            }
+
+            // A drone that leaves must know now which iterations it won't run, because it tells the leader with the time of its leaving.
+            if (share.Slots.Count == 0 && HasMovableIterations)
+            {
+                var handsOver = _options.Plan.OnDroneLost == LostDronePolicy.Redistribute;
+                _leftovers = handsOver ? [.. _scenarios.SelectMany(scenario => scenario.Blocks.Close())] : [];
             }
 
             _share = share;

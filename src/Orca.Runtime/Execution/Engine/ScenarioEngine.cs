@@ -39,6 +39,9 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     /// <summary>Gets whether nothing more is started.</summary>
     public bool IsOver => _arrivals.IsOver && _users.IsOver;
 
+    /// <inheritdoc cref="ClosedLoadScheduler.Blocks"/>
+    public BlockParts Blocks => _users.Blocks;
+
     public async Task<Problem?> SetUpAsync(Share provisional, CancellationToken ct)
     {
         // Set first, so that a failed setup is torn down as well.
@@ -79,7 +82,11 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     /// <summary>Takes all changes of the load so far.</summary>
     public void Follow(IEnumerable<LoadChange> changes)
     {
-        _load.Follow(changes);
+        if (_load.Follow(changes))
+        {
+            _dismissAt = _load.EndsAt;
+        }
+
         _arrivals.Follow(_load.Schedule);
         _users.Follow(_load.Schedule);
     }
@@ -98,6 +105,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         share = Shift(share);
         var missed = _arrivals.CountMissed(share, _timeline!, now);
         _timeline!.Apply(share);
+        Blocks.Inherit(share.Leftovers ?? []);
         if (missed > 0)
         {
             ExecutionLog.ArrivalsCameLate(_logger, missed, _load.Scenario.Name);

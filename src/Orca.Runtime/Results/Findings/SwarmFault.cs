@@ -24,15 +24,22 @@ internal sealed record RedisAway(RedisOutages Outages)
 internal sealed record LostDrones(ImmutableArray<string> Drones, Advice Advice)
     : SwarmFault("drone-lost", InvalidCause.DroneLost, Advice, Drones)
 {
+    private bool WereStopped { get; init; }
+
     public static LostDrones Of(RunOutcome run)
     {
         var drones = run.Lost.IsEmpty ? run.Unfinished : run.Lost;
+        if (run.Unfinished.IsEmpty && !drones.IsEmpty && drones.All(drone => run.Events.Any(happened => happened.IsStopOf(drone))))
+        {
+            return new(drones, new("keep-drones", "Run again, and let all drones run until the end.")) { WereStopped = true };
+        }
+
         return new(drones, run.Ending.Outages.Any(outage => drones.Contains(outage.Drone))
             ? new Advice("check-drone-connection", "Check its connection to Redis, which was interrupted.")
             : new Advice("check-drone-log", "Check the log of the drone."));
     }
 
-    public override string Describe() => $"Orca lost {Names(Drones)}";
+    public override string Describe() => $"{(WereStopped ? "Someone stopped" : "Orca lost")} {Names(Drones)}";
 }
 
 /// <summary>The drones gave up. That is a finding too, which says when and why.</summary>

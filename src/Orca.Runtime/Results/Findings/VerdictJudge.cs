@@ -32,6 +32,7 @@ internal static class VerdictJudge
         DroneRules.NameLostDrones,
         PageRules.UsersShouldLogIn,
         BacklogRules.TargetShouldKeepUp,
+        ScheduleRules.StagesShouldRunAsPlanned,
         FailureRules.RequestsShouldSucceed,
         ConnectionRules.StreamsShouldSucceed,
         SenderRules.ReceiversShouldHearAll,

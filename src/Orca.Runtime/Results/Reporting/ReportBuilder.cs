@@ -64,7 +64,8 @@ internal static class ReportBuilder
             },
             Detail = ending.Started ? new(run.Totals.Measured, run.Totals.WarmUp) : null,
         };
-        return Patterns.Find(report, plan, new DroneComparison(run).AreOfSomeDrones) is [_, ..] patterns
+        var asRun = plan with { Scenarios = [.. run.Planned.Select(load => load.Scenario)] };
+        return Patterns.Find(report, asRun, new DroneComparison(run).AreOfSomeDrones) is [_, ..] patterns
             ? Ranking.YieldToDiagnosis(report with { Diagnosis = new() { Patterns = patterns } })
             : report;
     }
@@ -77,7 +78,7 @@ internal static class ReportBuilder
         Test = scenario.Test,
         Measured = WithTraceLinks(BuildMeasured(run.Judged, scenario.Name), run.Plan),
         WarmUp = run.Plan.WarmUp > TimeSpan.Zero
-            ? WorkStatistics.Create(run.Totals.WarmUp[index], GetWarmUpSpan(run, scenario), withSteps: true)
+            ? WorkStatistics.Create(run.Totals.WarmUp[index], GetWarmUpSpan(run, index), withSteps: true)
             : null,
         Stages = new StageFigures(run, index).Build(),
         NamesOverCap = run.Members.Where(member => member.Newest is not null).Sum(member => run.Totals.FindScenario(member.Newest!, index)?.NamesOverCap ?? 0),
@@ -130,11 +131,8 @@ internal static class ReportBuilder
         SlowRequest Link(SlowRequest request) => request.TraceId is { } id ? request with { TraceLink = shown.LinkTo(id) } : request;
     }
 
-    private static TimeSpan GetWarmUpSpan(RunOutcome run, Scenario scenario)
-    {
-        var end = new[] { run.Plan.WarmUp, scenario.End, run.Ending.RunTime }.Min();
-        return end > scenario.StartAfter ? end - scenario.StartAfter : TimeSpan.Zero;
-    }
+    private static TimeSpan GetWarmUpSpan(RunOutcome run, int scenario) =>
+        run.Planned[scenario].Times.Between(TimeSpan.Zero, new[] { run.Plan.WarmUp, run.Ending.RunTime }.Min());
 
     private static DroneReport BuildDrone(RunOutcome run, LedgerMember member, ReportedDrone? roster)
     {

@@ -258,7 +258,7 @@ internal sealed class RunLedger
             .ThenBy(member => member.Key.Life, StringComparer.Ordinal).ToList();
         var outcome = new RunOutcome(_started, ending, totals, _planned, _series, members, _events)
         {
-            Changes = [.. _changes.Where(change => ending.IsProvisional || change.From < ending.RunTime)],
+            Changes = [.. _changes.Where(change => change.IsByHand && (ending.IsProvisional || change.From < ending.RunTime))],
         };
         return ReportBuilder.Build(outcome, CheckThresholdsAtEnd(outcome), last);
     }

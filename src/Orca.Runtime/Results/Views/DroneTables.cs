@@ -51,6 +51,7 @@ internal static class DroneTables
             new("host", drone => drone.Host ?? "–", Priority.Low),
             new("state", drone => drone switch
             {
+                { Lost: true, Finished: true } when report.Events.Any(happened => happened.IsStopOf(drone.Id)) => "stopped",
                 { Lost: true } => new("lost", Tone.Bad),
                 { Finished: true } => "finished",
                 _ => isLive ? "working" : new Cell("unfinished", Tone.Doubtful),

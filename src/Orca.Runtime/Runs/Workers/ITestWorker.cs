@@ -79,7 +79,8 @@ internal sealed record SwarmSetUpResult(bool Any, ImmutableSortedDictionary<stri
 /// <summary>A heartbeat of the process that runs the tests.</summary>
 /// <param name="Timestamp">When it was sent.</param>
 /// <param name="IsDone">Whether the worker has finished its shares.</param>
-internal sealed record WorkerHeartbeat(long Timestamp, bool IsDone);
+/// <param name="Progress">How far its iterations stages have come, or null.</param>
+internal sealed record WorkerHeartbeat(long Timestamp, bool IsDone, IterationProgress? Progress = null);
 
 /// <summary>The run, plan, and package for a worker.</summary>
 internal sealed record WorkerAssignment(string RunId, string Drone, string Life, RunPlan Plan, PackageLock Lock)
@@ -101,7 +102,11 @@ internal sealed record WorkerAssignment(string RunId, string Drone, string Life,
 /// <param name="Drone">Its index, and the number of drones.</param>
 /// <param name="Provisional">Its share if all drones start.</param>
 /// <param name="SwarmState">The states that the setup for the swarm returned, by scenario.</param>
-internal sealed record WorkerPlace(DroneInfo Drone, Share Provisional, ImmutableSortedDictionary<string, string> SwarmState);
+internal sealed record WorkerPlace(DroneInfo Drone, Share Provisional, ImmutableSortedDictionary<string, string> SwarmState)
+{
+    /// <inheritdoc cref="Scenario.HasOldSchedule"/>
+    public bool HasOldSchedule { get; init; }
+}
 
 /// <summary>An encoded snapshot.</summary>
 internal sealed record EncodedSnapshot(long Sequence, TimeSpan RunTime, bool Final, ReadOnlyMemory<byte> Bytes);

@@ -102,6 +102,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             Index = place.Drone.Index,
             Count = place.Drone.Count,
             Provisional = ShareBody.Create(place.Provisional),
+            HasOldSchedule = place.HasOldSchedule,
             SwarmState = new(place.SwarmState.ToDictionary(), StringComparer.Ordinal),
         },
         ct)).ProblemWithCode;
@@ -131,7 +132,9 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         get
         {
             var heartbeat = _heartbeat;
-            return new(heartbeat.Timestamp, heartbeat.IsDone && heartbeat.Epoch >= Volatile.Read(ref _epoch));
+            return heartbeat.Epoch >= Volatile.Read(ref _epoch)
+                ? new(heartbeat.Timestamp, heartbeat.IsDone, heartbeat.Progress)
+                : new(heartbeat.Timestamp, IsDone: false, heartbeat.Progress is { } progress ? progress with { BlocksDone = [] } : null);
         }
     }
 

@@ -166,7 +166,10 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
     private static WorkerPlace ToPlace(PlaceBody body) => new(
         new DroneInfo(body.Index, body.Count),
         body.Provisional!.ToShare(),
-        body.SwarmState.ToImmutableSortedDictionary(StringComparer.Ordinal));
+        body.SwarmState.ToImmutableSortedDictionary(StringComparer.Ordinal))
+    {
+        HasOldSchedule = body.HasOldSchedule,
+    };
 
     private async Task PumpAsync()
     {
@@ -189,7 +192,8 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
         while (!_pumping.IsCompleted)
         {
             var epoch = Volatile.Read(ref _epoch);
-            Send(FrameCodec.EncodeJson(FrameKind.Heartbeat, new HeartbeatBody(TimeProvider.System.GetTimestamp(), _worker!.Heartbeat.IsDone, epoch)));
+            var (_, isDone, progress) = _worker!.Heartbeat;
+            Send(FrameCodec.EncodeJson(FrameKind.Heartbeat, new HeartbeatBody(TimeProvider.System.GetTimestamp(), isDone, epoch, progress)));
             _ended.WaitOne(HeartbeatPeriod);
         }
     }

@@ -44,7 +44,8 @@ internal enum FrameKind : byte
 /// <param name="Timestamp">When it was sent.</param>
 /// <param name="IsDone">Whether the child has finished its shares up to this epoch.</param>
 /// <param name="Epoch">The epoch of its latest share.</param>
-internal sealed record HeartbeatBody(long Timestamp, bool IsDone, int Epoch);
+/// <param name="Progress">How far its iterations stages have come, or null.</param>
+internal sealed record HeartbeatBody(long Timestamp, bool IsDone, int Epoch, IterationProgress? Progress = null);
 
 /// <summary>The response to a request. Number 0 reports the end of the load.</summary>
 internal sealed record ResponseBody(int Request, Problem? Problem)
@@ -81,6 +82,8 @@ internal sealed record PlaceBody
     public required int Count { get; init; }
 
     public ShareBody? Provisional { get; init; }
+
+    public bool HasOldSchedule { get; init; }
 
     public SortedDictionary<string, string> SwarmState { get; init; } = [];
 }
@@ -136,6 +139,8 @@ internal sealed record ShareBody
 
     public required string Slots { get; init; }
 
+    public ImmutableArray<Leftover>? Leftovers { get; init; }
+
     /// <summary>The timestamp of run time zero, in the first share. All processes of a machine have the same clock.</summary>
     public long Start { get; init; }
 
@@ -144,10 +149,11 @@ internal sealed record ShareBody
         Epoch = share.Epoch,
         From = share.From.Ticks,
         Slots = share.Slots.ToString(),
+        Leftovers = share.Leftovers,
         Start = start,
     };
 
-    public Share ToShare() => new(Epoch, TimeSpan.FromTicks(From), SlotSet.Parse(Slots));
+    public Share ToShare() => new(Epoch, TimeSpan.FromTicks(From), SlotSet.Parse(Slots)) { Leftovers = Leftovers };
 }
 
 /// <summary>Writes and reads frames: four bytes for the length, one for the kind, then the body. It's JSON, except for snapshots.</summary>
