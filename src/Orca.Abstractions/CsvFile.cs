@@ -88,7 +88,11 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
             var (line, names) = Records(splits[0]).FirstOrDefault();
             var records = Records(splits[0]).Skip(1);
             var separator = splits[0].Separator;
-            Map(new(name, line, names ?? throw Empty(), separator) { Notations = FindNotations(records, names, separator) }, records, map, rows);
+            var header = new CsvHeader(name, line, names ?? throw Empty(), separator)
+            {
+                Notations = FindNotations(records, names, separator),
+            };
+            Map(header, records, map, rows);
         }
         catch (DataFileException e) when (rows.Count == 0 && !e.IsAboutValue)
         {
@@ -105,10 +109,17 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
         start = ChooseSeparator(start, names.Length);
         var records = Records(start).Select(record => (record.Line, Fields: WithoutEmptyEnd(record.Fields, names.Length)));
 
+        // Without a header, nothing shows where the table begins, and a spreadsheet pads a title with separators.
+        var isBare = records.Select(record => HasOnlyFirstField(record.Fields)).ToList();
+        if (isBare is [true, .., false] && isBare.LastIndexOf(true) < isBare.IndexOf(false))
+        {
+            throw new DataFileException(name, start.Line, "The row looks like a title. Remove it. If it is data, add a header above it.");
+        }
+
         // As a padded header would, a space after every separator shows that it isn't part of the values.
-        var isPadded = records.All(record => record.Fields.Skip(1).All(field => field is "" or [' ', ..]));
+        var isPadded = names.Length > 1 && records.All(record => record.Fields.Skip(1).All(field => field is "" or [' ', ..]));
         var notations = FindNotations(records, names, start.Separator);
-        Map(new(name, line: null, names, start.Separator) { Notations = notations, IsPadded = isPadded && names.Length > 1 }, records, map, rows);
+        Map(new(name, line: null, names, start.Separator) { Notations = notations, IsPadded = isPadded }, records, map, rows);
     }
 
     // No names can settle it, so the separator must be the only one that gives each row its fields.
@@ -162,6 +173,8 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
             return false;
         }
     });
+
+    private static bool HasOnlyFirstField(string[] fields) => fields.Skip(1).All(string.IsNullOrWhiteSpace);
 
     private static string[] WithoutEmptyEnd(string[] fields, int width) =>
         fields.Length > width && fields.Skip(width).All(string.IsNullOrWhiteSpace) ? fields[..width] : fields;

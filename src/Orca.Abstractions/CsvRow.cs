@@ -124,10 +124,10 @@ internal sealed class CsvHeader
             return "Use one of these names.";
         }
 
-        return "If that is a title, remove the lines above the header. "
-            + (";|,".FirstOrDefault(other => other != Separator && Array.Exists(_names, name => name.Contains(other))) is not '\0' and var found
-                ? $"If the separator is '{found}', write 'sep={found}' in a first line."
-                : "If it is a row, add a header, or name the columns with WithColumns.");
+        var other = ";|,".FirstOrDefault(mark => mark != Separator && Array.Exists(_names, name => name.Contains(mark)));
+        return "If that is a title, remove the lines above the header. " + (other == default
+            ? "If it is a row, add a header, or name the columns with WithColumns."
+            : $"If the separator is '{other}', write 'sep={other}' in a first line.");
     }
 
     private string List(int[] columns) => DataText.List([.. columns.Select(i => _names[i])]);

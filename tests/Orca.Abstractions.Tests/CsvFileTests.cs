@@ -101,12 +101,15 @@ public sealed class CsvFileTests
     [Theory]
     [InlineData("a;b\nterm\n c", "term", "a;b", "term", " c")]
     [InlineData("1,a,x\n2, b,y", ",term,", "a", " b")]
+    [InlineData("a,\nb,1\nc,\nd,2", "term,note", "a", "b", "c", "d")]
     [InlineData("\n", "term")]
     public void Read_WithColumns_KeepsTextAsWritten(string text, string columns, params string[] expected) =>
         Assert.Equal(expected, Read(text, row => row["term"], columns: columns.Split(',')));
 
     [Theory]
-    [InlineData("Bonn;141,0\nKiel;118,5", "city", "line 1: Both ',' and ';' can be the separator. Name it in a first line, such as 'sep=;'.")]
+    [InlineData("Bonn;141,0\nKiel;118,5", "city", "line 1: Both ',' and ';' can be the separator. Name it in a first line")]
+    [InlineData("Cities,\nMarch,\n\nBonn,141", "city", "line 1: The row looks like a title.")]
+    [InlineData("Cities\nBonn,141", "city", "line 1: The row looks like a title.")]
     [InlineData("Bonn,141,x", "city", "line 1: The row has 3 fields, but the test names 2.")]
     [InlineData("Bonn;141\nKiel", "city", "line 2: The row has 1 field, but the test names 2.")]
     [InlineData("Bonn,141", "town", "line 1: No column 'town' found. The columns are city, size. Use one of these names.")]
@@ -171,7 +174,8 @@ public sealed class CsvFileTests
     public void Fuzz_MutatedFile_IsReadOrExplainedInOneLine() => Fuzz.Run(2000, random =>
     {
         var text = Fuzz.Mutate(random, "sep=;\nTitle;;\nname;price;day\nA;1,5;04.03.2026\n", "name,\"price\",day,\r\n\"a\"\"\nb\",\"1,000\",3/4/2026,\r\n,,", "name\tprice|day");
-        if (Record.Exception(() => Read(text, Product, columns: Fuzz.OneOf<string[]?>(random, null, ["name", "price", "day"]))) is { } error)
+        var columns = Fuzz.OneOf<string[]?>(random, null, ["name", "price", "day"]);
+        if (Record.Exception(() => Read(text, Product, columns: columns)) is { } error)
         {
             Assert.Null(Assert.IsType<DataFileException>(error).InnerException);
             Assert.DoesNotContain('\n', error.Message);

@@ -46,9 +46,9 @@ public sealed class DataTimeTests : IDisposable
     {
         var before = TimeProvider.System.GetUtcNow().Date.AddHours(8);
 
-        DateTime[] times = [.. ReadInEachForm<DateTime>("08:00"), .. ReadInEachForm<DateTimeOffset>("08:00").Select(time => time.UtcDateTime)];
+        var times = ReadInEachForm<DateTimeOffset>("08:00").Select(time => time.UtcDateTime).Concat(ReadInEachForm<DateTime>("08:00"));
 
-        Assert.All(times, time => Assert.Contains(time, (DateTime[])[before, TimeProvider.System.GetUtcNow().Date.AddHours(8)]));
+        Assert.All(times.ToList(), time => Assert.Contains(time, (DateTime[])[before, TimeProvider.System.GetUtcNow().Date.AddHours(8)]));
     });
 
     [Fact]

@@ -49,7 +49,7 @@ public sealed class LocalInputsTests : IDisposable
     [InlineData("""Environment.GetEnvironmentVariable("NOT_SET_HERE")""")]
     [InlineData("""new[] { "REGION", "payloads", "home", "/", "" }""")]
     [InlineData("""(test.Data("users.csv"), File.ReadAllText("data/users.csv"), ".", "/", "")""")]
-    [InlineData("""(test.Parameter("region", "test"), DateTime.UtcNow, Environment.ProcessId switch { 1 => 2L, 2 => 3.5, 3 => 4, _ => 5 })""")]
+    [InlineData("""(test.Parameter("n", 1), DateTime.UtcNow, Console.BufferWidth switch { 1 => 2L, 2 => 3.5, 3 => 4, _ => 5 })""")]
     public void List_ProgramInAnyForm_NamesWhatDronesDoNotGet(string input, params string[] expected)
     {
         var start = $"var test = LoadTest.Create(args); GC.KeepAlive({input});";
@@ -57,7 +57,7 @@ public sealed class LocalInputsTests : IDisposable
         [
             $"{start} await test.RunAsync();",
             $"{start} test.RunAsync().Wait();",
-            $"class Load {{ static async Task<int> Main(string[] args) {{ {start} await test.RunAsync(); return 0; }} }}".Replace("args", "argv"),
+            $"class Load {{ static async Task Main(string[] args) {{ {start} await test.RunAsync(); }} }}".Replace("args", "argv"),
         ];
 
         Assert.All(programs, program => Assert.All([OptimizationLevel.Debug, OptimizationLevel.Release], level =>
@@ -88,7 +88,7 @@ public sealed class LocalInputsTests : IDisposable
         Assert.Collection(
             LocalInputs.Find(_folder.At("load.nupkg"), _folder.Path),
             warning => Assert.StartsWith($"The code names the file {_folder.At("body.json")}, which drones don't get.", warning),
-            warning => Assert.StartsWith("The code reads the environment variable PATH, which", warning, StringComparison.OrdinalIgnoreCase));
+            warning => Assert.StartsWith("The code reads the environment variable PATH,", warning, StringComparison.OrdinalIgnoreCase));
 
         static void Add(ZipArchive zip, string name, byte[] bytes)
         {
@@ -101,7 +101,8 @@ public sealed class LocalInputsTests : IDisposable
     {
         using var image = new MemoryStream();
         var result = TestCompiler.Parse("load", Usings + program)
-            .AddReferences(((Type[])[typeof(LoadTest), typeof(Problem)]).Select(type => MetadataReference.CreateFromFile(type.Assembly.Location)))
+            .AddReferences(MetadataReference.CreateFromFile(typeof(LoadTest).Assembly.Location))
+            .AddReferences(MetadataReference.CreateFromFile(typeof(Problem).Assembly.Location))
             .WithOptions(new CSharpCompilationOptions(OutputKind.ConsoleApplication, optimizationLevel: level))
             .Emit(image);
         Assert.True(result.Success, string.Join('\n', result.Diagnostics));

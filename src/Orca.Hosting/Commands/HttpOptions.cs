@@ -27,6 +27,12 @@ internal static class HttpOptions
         IsPrivate = true,
     };
 
+    public static readonly CommandOption AccountColumns = new(
+        "--account-columns",
+        "names",
+        "The columns of that CSV file if it has no header, such as user,password.",
+        (options, text) => options.Set["http.auth.columns"] = RunOptions.Quote(text));
+
     public static readonly CommandOption Resolve = new(
         "--resolve",
         "entry",
@@ -45,7 +51,7 @@ internal static class HttpOptions
         Check = text => string.IsNullOrWhiteSpace(text) || text.Contains('\0') ? "names no socket. Write its path." : null,
     };
 
-    public static readonly CommandOption[] All = [Auth, Account, Resolve, UnixSocket];
+    public static readonly CommandOption[] All = [Auth, Account, AccountColumns, Resolve, UnixSocket];
 
     private static void SetAccount(OrcaOptions options, string text)
     {

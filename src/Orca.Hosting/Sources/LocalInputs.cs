@@ -6,7 +6,7 @@ using Orca.Runs.Workers.Child;
 
 namespace Orca.Hosting.Sources;
 
-/// <summary>Finds what a test's code reads on this machine, but doesn't get on drones, where it would silently do something else.</summary>
+/// <summary>Finds what a test's code reads on this machine, but doesn't get on drones.</summary>
 /// <param name="code">The code of the test and of the projects that it references.</param>
 /// <param name="packed">The paths of the package's files, from the folder of its assemblies.</param>
 /// <param name="folders">The folders in which the code finds files here.</param>
@@ -110,11 +110,12 @@ internal sealed class LocalInputs(CodeUses code, IReadOnlySet<string> packed, st
                 continue;
             }
 
-            if (folders.Any(folder => File.Exists(Path.Combine(folder, path))))
+            var places = Array.ConvertAll(folders, folder => Path.Combine(folder, path));
+            if (places.Any(File.Exists))
             {
                 yield return $"file {path}";
             }
-            else if (usesFiles && !isRooted && path.Any(char.IsLetter) && folders.Any(folder => Directory.Exists(Path.Combine(folder, path))))
+            else if (usesFiles && !isRooted && path.Any(char.IsLetter) && places.Any(Directory.Exists))
             {
                 yield return $"folder {path}";
             }
@@ -130,7 +131,7 @@ internal sealed class LocalInputs(CodeUses code, IReadOnlySet<string> packed, st
             $"{GetVariable}s", "System.Environment.ExpandEnvironmentVariables", $"{Configuration}.EnvironmentVariablesExtensions.*");
 
         // Other code gets the name from elsewhere. A literal such as "user" or "home" rarely means the machine's variable.
-        var indirect = variables.Where(name => (readsAny || BuildsHost) && !ChildEnvironment.Default.Passes(name) && IsNamed(name)).ToList();
+        var indirect = variables.Where(name => (readsAny || BuildsHost) && !ChildEnvironment.Default.Passes(name) && IsNamed(name));
         List<string> found = [.. variables.Intersect(direct, comparer).Union(indirect).Order(StringComparer.Ordinal)
             .Select(name => $"the environment variable {name}")];
         return readsAny && found.Count == 0 ? ["environment variables"] : found;

@@ -41,7 +41,10 @@ internal sealed partial record PackedProject(string Id, string Version, string F
 
     /// <summary>Packs a project, unless it hasn't changed since it was packed.</summary>
     /// <param name="project">The path of the project, or of a program in one file.</param>
-    /// <param name="isRelease">Whether to pack for a swarm: optimized, and with a warning for each input that drones don't get. To run it here, the code of the last <c>dotnet build</c> starts sooner.</param>
+    /// <param name="isRelease">
+    /// Whether to pack for a swarm: optimized, and with a warning for each input that drones don't get. To run it here, the code of the
+    /// last <c>dotnet build</c> starts sooner.
+    /// </param>
     /// <param name="ct">Canceled to give up.</param>
     public static async Task<Outcome<PackedProject>> PackAsync(string project, bool isRelease, CancellationToken ct)
     {
@@ -86,7 +89,8 @@ internal sealed partial record PackedProject(string Id, string Version, string F
 
             var packed = new PackedProject(Path.GetFileName(package)[..^$".{version}.nupkg".Length], version, feed);
             var builds = Directory.GetFiles(folder, $"{packed.Id}@*.output").Select(BuildOutput.Read).ToList();
-            if (builds.Select(build => new PackageCompletion(build).Apply(package)).FirstOrDefault(found => found is not null) is { } incomplete)
+            var problems = builds.Select(build => new PackageCompletion(build).Apply(package));
+            if (problems.FirstOrDefault(found => found is not null) is { } incomplete)
             {
                 return incomplete;
             }

@@ -24,6 +24,11 @@ public sealed record HttpAuth(AuthScheme Scheme)
     /// </summary>
     public string? Accounts { get; init; }
 
+    /// <summary>
+    /// Gets the column names of <see cref="Accounts"/> if that file has no header, such as <c>user,password</c>. Default: its header.
+    /// </summary>
+    public string? Columns { get; init; }
+
     /// <summary>Gets whether the scheme logs in a connection, which only HTTP/1.1 allows, instead of a request.</summary>
     internal bool IsForConnections => Scheme is AuthScheme.Ntlm or AuthScheme.Negotiate;
 

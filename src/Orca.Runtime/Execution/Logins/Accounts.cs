@@ -31,7 +31,7 @@ internal sealed class Accounts
             { User: { } user, PasswordSecret: { } secret } => new Accounts([new(user, secrets[secret])]),
             { User: { } user } => new Accounts([new(user, auth.Password ?? "")]),
             { Accounts: HttpAuth.ProcessAccount } => new Accounts([Account.OfProcess]),
-            { Accounts: { } file } => ReadFile(dataFolder, file),
+            { Accounts: { } file } => ReadFile(dataFolder, file, auth.Columns),
             _ when Origins.CredentialsOf(target!) is { } given && NameRules.IsAccount(given.UserName) =>
                 new Accounts([new(given.UserName, given.Password)]),
             _ => None,
@@ -41,14 +41,23 @@ internal sealed class Accounts
     /// <summary>Returns the account of a user, or null. After the last one, they repeat.</summary>
     public Account? Of(long user) => _all.Count == 0 ? null : _all[(int)(user % _all.Count)];
 
-    private static Outcome<Accounts> ReadFile(string folder, string file)
+    private static Outcome<Accounts> ReadFile(string folder, string file, string? columns)
     {
         try
         {
-            var rows = DataFolder.Open(folder, file).ReadCsv(row => (row.Line, Account: new Account(row["user"], row["password"])));
+            var data = DataFolder.Open(folder, file);
+            if (columns is null && LacksHeader(data))
+            {
+                return new Problem($"{file} has no header with the columns user and password.")
+                {
+                    Advice = "Add one, or name the columns with --account-columns user,password, or in http.auth.columns.",
+                };
+            }
+
+            var rows = (columns is null ? data : data.WithColumns(columns.Split(','))).ReadCsv(ReadRow);
             if (rows.Count == 0)
             {
-                return new Problem($"{file} has no accounts.") { Advice = "Write the columns user and password, and a row for each." };
+                return new Problem($"{file} has no accounts.") { Advice = "Write the header user,password, and a row for each." };
             }
 
             return rows.FirstOrDefault(row => !NameRules.IsAccount(row.Account.Name)) is { Account: not null } wrong
@@ -58,6 +67,25 @@ internal sealed class Accounts
         catch (Exception e) when (e is DataFileException or DataPathException or IOException or UnauthorizedAccessException)
         {
             return new Problem($"The accounts can't be read: {e.Message}");
+        }
+    }
+
+    private static (int Line, Account Account) ReadRow(CsvRow row) => (row.Line, new(row["user"], row["password"]));
+
+    // The reader's own message would list the first row as the columns, and so show a password. With a header, names change nothing.
+    private static bool LacksHeader(DataFile data) => FindFault(data) is { Line: not null } fault
+        && FindFault(data.WithColumns("user", "password"))?.Message != fault.Message;
+
+    private static DataFileException? FindFault(DataFile data)
+    {
+        try
+        {
+            data.ReadCsv(ReadRow);
+            return null;
+        }
+        catch (DataFileException e)
+        {
+            return e;
         }
     }
 }

@@ -42,6 +42,12 @@ internal static class AuthReader
             return null;
         }
 
+        if (accounts is null && node.Find("columns") is { } columns)
+        {
+            const string Advice = "Name the file in 'accounts', or with --account users.csv.";
+            section.Problems.Add(section.PathOf("columns"), columns.Source, "The columns belong to no file of accounts", Advice);
+        }
+
         return accounts is not null && (user is null || accounts.Source.Order > user.Source.Order)
             ? ReadAccounts(section, accounts, new(scheme))
             : ReadUser(section, user, new(scheme));
@@ -57,7 +63,23 @@ internal static class AuthReader
             section.Problems.Add(section.PathOf("accounts"), node.Source, What, "Name a user and a password.");
         }
 
-        return auth with { Accounts = isProcess ? HttpAuth.ProcessAccount : text };
+        return auth with { Accounts = isProcess ? HttpAuth.ProcessAccount : text, Columns = isProcess ? null : ReadColumns(section) };
+    }
+
+    private static string? ReadColumns(PlanSection section)
+    {
+        var text = section.Text("columns", PlanLimits.MaxTextLength);
+        var names = text?.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (names is not null && !(names.Contains("user") && names.Contains("password") && names.Distinct().Count() == names.Length))
+        {
+            section.Problems.Add(
+                section.PathOf("columns"),
+                section.Node.Find("columns")!.Source,
+                "The columns need different names, among them user and password",
+                "Name each column of the file from left to right, such as id,user,password.");
+        }
+
+        return text;
     }
 
     private static HttpAuth ReadUser(PlanSection section, PlanNode? user, HttpAuth auth)

@@ -36,7 +36,7 @@ internal static class PlanKeys
         "certificate", "certificateKey", "auth", "unixSocket", "resolve", "sourceAddresses", "connectionLifetime", "discardBodies", "assets",
     ];
 
-    public static ImmutableArray<string> Auth { get; } = ["scheme", "user", "password", "accounts"];
+    public static ImmutableArray<string> Auth { get; } = ["scheme", "user", "password", "accounts", "columns"];
 
     public static ImmutableArray<(string Word, AuthScheme Value)> AuthSchemes { get; } =
     [

@@ -136,6 +136,7 @@ internal static class PlanWriter
         Set(json, "user", auth.User);
         Set(json, "password", (auth.Password ?? auth.PasswordSecret) is null ? null : Parameter(new(auth.Password, auth.PasswordSecret)));
         Set(json, "accounts", auth.Accounts);
+        Set(json, "columns", auth.Columns);
         return json;
     }
 

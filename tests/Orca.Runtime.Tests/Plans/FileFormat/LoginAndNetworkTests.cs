@@ -12,6 +12,7 @@ public sealed class LoginAndNetworkTests
         """{ "auth": { "scheme": "ntlm", "user": "CORP\\ada", "password": { "secret": "ada" } } }""",
         """{ "auth": { "scheme": "digest", "user": 7, "password": "" } }""",
         """{ "auth": { "scheme": "Negotiate", "accounts": "Process" } }""",
+        """{ "auth": { "scheme": "basic", "accounts": "a.csv", "columns": ",Password, user" } }""",
         """{ "auth": { "scheme": "none" } }""",
         """{ "headers": { "X-Key": { "secret": "key" }, "X-A": "b" } }""",
         """{ "headers": { "x-key": "plain" } }""",
@@ -60,6 +61,9 @@ public sealed class LoginAndNetworkTests
     [InlineData("""{ "auth": { "scheme": "ntlm", "user": "ada", "password": ["S3cret"] } }""", "isn't a password")]
     [InlineData("""{ "auth": { "scheme": "ntlm", "user": "ada", "accounts": "a.csv" } }""", "both name the account")]
     [InlineData("""{ "auth": { "scheme": "digest", "accounts": "process" } }""", "Only ntlm and negotiate")]
+    [InlineData("""{ "auth": { "scheme": "basic", "columns": "user,password" } }""", "belong to no file")]
+    [InlineData("""{ "auth": { "scheme": "basic", "accounts": "a.csv", "columns": "name,password" } }""", "among them user and password")]
+    [InlineData("""{ "auth": { "scheme": "basic", "accounts": "a.csv", "columns": "user,User,password" } }""", "different names")]
     [InlineData("""{ "auth": { "scheme": "ntlm" }, "version": "2" }""", "don't work over HTTP/2")]
     [InlineData("""{ "unixSocket": "/run/a.sock", "version": "3" }""", "don't work over HTTP/3")]
     [InlineData("""{ "unixSocket": "shop.sock" }""", "can't be the path of a socket")]
