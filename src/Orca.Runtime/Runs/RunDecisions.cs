@@ -261,7 +261,10 @@ internal static class RunDecisions
     private static RunDocument End(RunDocument document, RunStatus run, EarlyEnd end) => document with
     {
         Phase = RunPhase.Draining,
-        Ended = end with { AtMs = Math.Clamp(run.RunTime.TotalMilliseconds, 0, run.Plan.Duration.TotalMilliseconds) },
+        Ended = end with
+        {
+            AtMs = Math.Clamp(run.RunTime.TotalMilliseconds, 0, run.Plan.After(document.StageEnds ?? []).Duration.TotalMilliseconds),
+        },
     };
 
     // Running iterations have their grace period, and so has the teardown of the tests. Time in which the leader was disconnected doesn't count.

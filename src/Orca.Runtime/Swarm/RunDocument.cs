@@ -52,7 +52,7 @@ internal sealed record RunDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ChecksConnections { get; init; }
 
-    /// <summary>Whether the leader and all members have the schedule of Orca 2.4. If not, see <see cref="Scenario.HasOldSchedule"/>.</summary>
+    /// <summary>Whether leader and members all run Orca 2.4 or later. If not, see <see cref="Scenario.HasOldSchedule"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasExactSchedule { get; init; }
 

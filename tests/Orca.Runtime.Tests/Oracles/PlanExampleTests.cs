@@ -30,7 +30,8 @@ public sealed class PlanExampleTests
         var report = Run(Shop(Healthy, [.. load]) with { Limits = [new("shop", null, "rate", "> 18/s", Aborts: true)] });
 
         var work = report.Scenarios[0].Measured;
-        Assert.Equal([20, 20, 20, 20, 20], [report.Totals.Rate, work.Rate, work.Steps[0].Rate, work.Endpoints[0].Rate, work.Metrics[0].Rate]);
+        Assert.Equal(
+            [20, 20, 20, 20, 20], [report.Totals.Rate, work.Rate, work.Steps[0].Rate, work.Endpoints[0].Rate, work.Metrics[0].Rate]);
         Assert.Equal(Verdict.Passed, report.Verdict);
     }
 

@@ -15,6 +15,7 @@ namespace Orca.Tests.Runs;
 public sealed class IterationRulesTests
 {
     private const double Step = 0.1;
+    private const string Key = "followsExactSchedule";
 
     private readonly List<(long Number, double At)> _started = [];
     private readonly List<DrivenEngine> _drones = [];
@@ -33,7 +34,7 @@ public sealed class IterationRulesTests
         await RunAsync();
 
         Assert.Equal(Enumerable.Range(0, 20).Select(i => Math.Round(next + (i / 10.0), 1)), _started.Skip(5).Select(one => one.At));
-        Assert.InRange(_document.Ended!.AtMs / 1000, next + 2, next + 2.4);
+        Assert.Equal(next + 2, _document.Ended!.AtMs / 1000, 0.001);
     }
 
     [Fact]
@@ -74,14 +75,14 @@ public sealed class IterationRulesTests
     }
 
     [Theory]
-    [InlineData("followsExactSchedule", false)]
+    [InlineData(Key, false)]
     [InlineData("unknown", true)]
     public async Task Leader_OneDroneIsOlder_AllKeepItsScheduleAndTheRunWarns(string sentAs, bool isOld)
     {
         var swarm = new DrivenSwarm
         {
             Rewrite = sent => sent.Name.StartsWith(MemberRecord.Prefix + "drone-2", StringComparison.Ordinal)
-                ? sent with { Value = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(sent.Value.Span).Replace("followsExactSchedule", sentAs)) }
+                ? sent with { Value = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(sent.Value.Span).Replace(Key, sentAs)) }
                 : sent,
         };
         swarm.AddDrones(2);

@@ -7,7 +7,7 @@ namespace Orca.Plans.Schedule;
 /// <param name="Leftovers">What the drone won't run because it leaves, or null while it stays.</param>
 internal sealed record IterationProgress(ImmutableArray<int> BlocksDone, ImmutableArray<Leftover>? Leftovers);
 
-/// <summary>The iterations of some slots that a stopped drone hasn't begun. It runs them in order, so one number says which they are.</summary>
+/// <summary>The iterations of some slots that a stopped drone hasn't begun. It runs them in order, so one number suffices.</summary>
 /// <param name="Scenario">The scenario's index in the plan.</param>
 /// <param name="Block">The index of the stage among the scenario's iterations stages.</param>
 /// <param name="Slots">The slots, as text and without the scenario's shift.</param>

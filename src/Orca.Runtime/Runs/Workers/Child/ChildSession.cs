@@ -193,7 +193,8 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
         {
             var epoch = Volatile.Read(ref _epoch);
             var (_, isDone, progress) = _worker!.Heartbeat;
-            Send(FrameCodec.EncodeJson(FrameKind.Heartbeat, new HeartbeatBody(TimeProvider.System.GetTimestamp(), isDone, epoch, progress)));
+            var heartbeat = new HeartbeatBody(TimeProvider.System.GetTimestamp(), isDone, epoch, progress);
+            Send(FrameCodec.EncodeJson(FrameKind.Heartbeat, heartbeat));
             _ended.WaitOne(HeartbeatPeriod);
         }
     }
