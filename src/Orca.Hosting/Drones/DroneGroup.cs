@@ -19,8 +19,7 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
         async Task<DroneOptions> CreateAsync(string id)
         {
             var drone = CreateOptions(id, options, connector, tests, needsProcess);
-            var name = connector.AcceptsOtherProcesses ? await DroneNames.ClaimAsync(drone, ct).ConfigureAwait(false) : id;
-            return drone with { Drone = name };
+            return connector.AcceptsOtherProcesses ? await DroneNames.ClaimAsync(drone, ct).ConfigureAwait(false) : drone;
         }
     }
 

@@ -153,7 +153,7 @@ internal sealed class Drone(DroneOptions options)
     // The version is the store's time, so that a restarted drone replaces its earlier life, and anyone can see who is alive.
     private async Task ShowPresenceAsync(CancellationToken ct)
     {
-        var version = 0L;
+        var version = options.ClaimVersion;
         try
         {
             while (true)
@@ -196,6 +196,9 @@ internal sealed record DroneOptions
     public required string Life { get; init; }
 
     public required string Host { get; init; }
+
+    /// <summary>The version of the presence with which it has claimed its name, or 0.</summary>
+    public long ClaimVersion { get; init; }
 
     public required SwarmNames Names { get; init; }
 

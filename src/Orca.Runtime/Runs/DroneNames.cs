@@ -6,61 +6,62 @@ namespace Orca.Runs;
 /// <remarks>Two containers can have the same host name and process ID, and replicas often share one configured name.</remarks>
 internal static class DroneNames
 {
-    /// <summary>Returns the drone's name if no running drone has it, and else that name with the drone's life.</summary>
+    /// <summary>Returns the drone with its name if no running drone has that, and else with its life appended to the name.</summary>
     /// <remarks>After a crash, this takes until the earlier life counts as lost. It also waits while the store is away.</remarks>
-    public static async Task<string> ClaimAsync(DroneOptions drone, CancellationToken ct)
+    public static async Task<DroneOptions> ClaimAsync(DroneOptions drone, CancellationToken ct)
     {
         var (store, hash, name) = (drone.Store, drone.Names.Drones, drone.Drone);
         (long Version, long At)? watched = null;
         var hasClaimed = false;
-        while (true)
+        try
         {
-            if (!(await store.PutAsync(hash, [], [], null, ct)).TryGet(out var reply, out _)
-                || !(await store.ReadAsync(hash, [name], ct)).TryGet(out var registers, out _))
+            while (true)
             {
-                watched = null;
-                await Task.Delay(RunTimings.HeartbeatPeriod, drone.Clock, ct);
-                continue;
-            }
+                if (!(await store.PutAsync(hash, [], [], null, ct)).TryGet(out var reply, out _)
+                    || !(await store.ReadAsync(hash, [name], ct)).TryGet(out var registers, out _))
+                {
+                    watched = null;
+                    await Task.Delay(RunTimings.HeartbeatPeriod, drone.Clock, ct);
+                    continue;
+                }
 
-            var entry = registers.GetValueOrDefault(name);
-            var holder = entry.Value.IsEmpty ? null : SwarmJson.Read<Presence>(entry);
-            if (holder?.Life == drone.Life)
-            {
-                return name;
-            }
+                // A drone that is alive writes the store's time every second.
+                var entry = registers.GetValueOrDefault(name);
+                var holder = entry.Value.IsEmpty ? null : SwarmJson.Read<Presence>(entry);
+                watched ??= (entry.Version, drone.Clock.GetTimestamp());
+                if (holder is not null && holder.Life != drone.Life && entry.Version != watched.Value.Version)
+                {
+                    var unique = $"{name}-{drone.Life}";
+                    DroneLog.NameTaken(drone.Logger, name, holder.Host, unique);
+                    return drone with { Drone = unique, ClaimVersion = 0 };
+                }
 
-            // A drone that is alive writes the store's time every second.
-            watched ??= (entry.Version, drone.Clock.GetTimestamp());
-            if (holder is not null && entry.Version != watched.Value.Version)
-            {
-                var unique = $"{name}-{drone.Life}";
-                DroneLog.NameTaken(drone.Logger, name, holder.Host, unique);
-                return unique;
-            }
+                // An entry with a damaged version would fail the guard forever, so one claim is enough.
+                if (hasClaimed || holder?.Life == drone.Life)
+                {
+                    return drone;
+                }
 
-            // An entry with a damaged version fails the guard forever.
-            if (hasClaimed)
-            {
-                return name;
-            }
+                var now = reply.Time.ToUnixTimeMilliseconds();
+                var mayBeAlive = holder is not null && now - entry.Version <= RunTimings.LostAfter.TotalMilliseconds
+                    && drone.Clock.GetElapsedTime(watched.Value.At) <= RunTimings.LostAfter;
+                if (!mayBeAlive)
+                {
+                    // Of several drones that start together, the guard lets one through. The next read shows which.
+                    drone = drone with { ClaimVersion = Math.Max(now, entry.Version + 1) };
+                    var presence = SwarmJson.Write(new Presence(name, drone.Life, now, drone.Host, OrcaVersion.Number));
+                    var written = await store.PutAsync(hash, [new(name, drone.ClaimVersion, presence)], [(name, entry.Version)], null, ct);
+                    hasClaimed = written.TryGet(out _, out _);
+                }
 
-            var now = reply.Time.ToUnixTimeMilliseconds();
-            var isRecent = now - entry.Version <= RunTimings.LostAfter.TotalMilliseconds;
-            if (holder is not null && isRecent && drone.Clock.GetElapsedTime(watched.Value.At) <= RunTimings.LostAfter)
-            {
-                await Task.Delay(RunTimings.HeartbeatPeriod, drone.Clock, ct);
-                continue;
+                await Task.Delay(hasClaimed ? TimeSpan.Zero : RunTimings.HeartbeatPeriod, drone.Clock, ct);
             }
-
-            // Of several drones that start together, the guard lets one through. The next read shows which.
-            var presence = SwarmJson.Write(new Presence(name, drone.Life, now, drone.Host, OrcaVersion.Number));
-            var claim = new Register(name, Math.Max(now, entry.Version + 1), presence);
-            hasClaimed = (await store.PutAsync(hash, [claim], [(name, entry.Version)], null, ct)).TryGet(out _, out _);
-            if (!hasClaimed)
-            {
-                await Task.Delay(RunTimings.HeartbeatPeriod, drone.Clock, ct);
-            }
+        }
+        catch (OperationCanceledException) when (drone.ClaimVersion > 0)
+        {
+            var removal = new Register(name, drone.ClaimVersion + 1, default);
+            await store.PutAsync(hash, [removal], [(name, drone.ClaimVersion)], null, CancellationToken.None);
+            throw;
         }
     }
 }
