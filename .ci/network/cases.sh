@@ -11,6 +11,8 @@ case_healthy() {
   blames_nobody
   has '[.drones[].ok] | join(" ")' '20 20 20'
   has '.drones | sort_by(.response.p50) | map(.id) | join(" ")' 'near eu asia'
+  has '.drones | sort_by(.id) | map(.connectTime) | .[0] >= 250 and .[1] >= 80 and .[1] < 250 and .[2] < 80' true
+  has '.drones | all(.bytesPerSecond > 0 and .failedRequests == 0)' true
 }
 
 case_healthy_visitors() {
@@ -119,6 +121,7 @@ case_slow_connections() {
 
 case_left_out() {
   firewall shop ip saddr "${address[eu]}" drop
+  quorum=''
   run passed --set 'quorum={"min":2,"max":3,"wait":"2m"}'
   agrees
   has .totals.ok 60
@@ -143,7 +146,8 @@ case_localhost() {
   await "the laptop's server" listens laptop 8000
   run failed "${visitors[@]}" --target http://localhost:8000/
   has .totals.ok 0
-  shows "localhost.* own machine"
+  has .sentence.adviceCode name-reachable-target
+  finds iterations-failed 'localhost.* own machine'
   never 'Start the target'
 }
 
