@@ -15,11 +15,11 @@ public sealed class HostsExampleTests
     [InlineData(nameof(Trouble.Refused), Verdict.Invalid, "check-drone-network", "All 40 failures were on drone d2, which never connected")]
     [InlineData(nameof(Trouble.Firewall), Verdict.Invalid, "check-drone-network", "All 40 failures were on drone d2, which never connected")]
     [InlineData(nameof(Trouble.FailingReplica), Verdict.Failed, "check-drone",
-        "All 40 failures of 'GET /home' were on drone d2. The other 2 drones had none. GET /home answered 500")]
+        "All 40 failures of GET /home were on drone d2. The other 2 drones had none. GET /home answered 500")]
     [InlineData(nameof(Trouble.HangingReplica), Verdict.Failed, "check-drone-link", "All 40 slow requests to GET /home were on drone d2")]
     [InlineData(nameof(Trouble.Narrow), Verdict.Failed, "check-drone-link", "All 40 slow requests to GET /home were on drone d2")]
-    [InlineData(nameof(Trouble.CutOff), Verdict.Invalid, "check-drone-log",
-        "Orca lost drone d2 after 2s, and only what it measured from then on would fail the run. So the threshold is undecided.")]
+    [InlineData(nameof(Trouble.CutOff), Verdict.Invalid, "check-lost-drone",
+        "Orca lost drone d2 after 2s. The failures there from then on may be those of its network, so they don't count against the target.")]
     [InlineData(nameof(Trouble.Stopped), Verdict.Passed, null, "The threshold 'shop errors < 1%' held at 12/s")]
     public void Sentence_OneOfThreeDronesHasTrouble_NamesIt(string trouble, Verdict verdict, string? advice, string start)
     {

@@ -32,7 +32,7 @@ internal sealed class DroneComparison(RunOutcome run)
                let found = Concentrate(shares, MostChance / places.Count)
                where found is not null
                orderby found.Count descending
-               select found with { Subject = place.Name, IsWaiting = place.IsWaiting },
+               select found with { Where = place.Where, IsWaiting = place.IsWaiting },
         ];
     }
 
@@ -100,7 +100,7 @@ internal sealed class DroneComparison(RunOutcome run)
         var sides = drones.ToLookup(one => found.Drones.Contains(one.Drone), one => one.Times);
         return found with
         {
-            Subject = name,
+            Where = $" to {name}",
             Times = (ValueAt(sides[true], 100 - (50.0 * found.Count / found.Of)), ValueAt(sides[false], 50)),
         };
 
@@ -119,37 +119,38 @@ internal sealed class DroneComparison(RunOutcome run)
         {
             foreach (var kind in endpoint.Http.Errors.Keys.Where(kind => !IsWait(kind) && !LimitKind.Contains(kind)))
             {
-                yield return new(scenario, name, work => CountRequests(work, name, other => other == kind));
+                yield return new(scenario, $" of {name}", work => CountRequests(work, name, other => other == kind));
             }
 
             // The end of the load interrupts more requests of a far drone, but they aren't stuck.
             if (endpoint.Http.Errors.Keys.Any(IsWait))
             {
-                yield return new(
-                    scenario, name, work => CountRequests(work, name, Stuck(work) > 0 ? IsWait : HttpMeasurement.IsTimeout), IsWaiting: true);
+                yield return new(scenario, $" to {name}",
+                    work => CountRequests(work, name, Stuck(work) > 0 ? IsWait : HttpMeasurement.IsTimeout), IsWaiting: true);
             }
         }
 
         foreach (var name in all.Checks.Where(check => check.Value.Failed > 0).Select(check => check.Key))
         {
-            yield return new(scenario, name,
+            yield return new(scenario, $" of the check '{name}'",
                 work => work.Checks.GetValueOrDefault(name) is { } check ? new(check.Failed, check.Passed + check.Failed) : default);
         }
 
         foreach (var kind in all.Errors.Keys.Where(IsOfTest))
         {
-            yield return new(scenario, kind, work => new(work.Errors.GetValueOrDefault(kind)?.Count ?? 0, work.Started));
+            yield return new(scenario, $" with {kind}", work => new(work.Errors.GetValueOrDefault(kind)?.Count ?? 0, work.Started));
         }
 
         if (all.Steps.GetValueOrDefault(StepMeasurement.StartUser)?.Errors.Keys.Any(IsOfTest) == true)
         {
-            yield return new(scenario, StepMeasurement.StartUser,
-                work => work.Steps.GetValueOrDefault(StepMeasurement.StartUser) is { } start ? new(start.Failed, start.Ok + start.Failed) : default);
+            yield return new(scenario, " to start a user", work => work.Steps.GetValueOrDefault(StepMeasurement.StartUser) is { } start
+                ? new(start.Failed, start.Ok + start.Failed)
+                : default);
         }
 
         if (all.Endpoints.Count == 0 && Stuck(all) > 0)
         {
-            yield return new(scenario, null, work => new(Stuck(work), work.Started), IsWaiting: true);
+            yield return new(scenario, "", work => new(Stuck(work), work.Started), IsWaiting: true);
         }
 
         bool IsOfTest(string kind) => kind != DroneDelays.NoRowLeft && !LimitKind.Contains(kind)
@@ -210,7 +211,7 @@ internal sealed class DroneComparison(RunOutcome run)
 
     private sealed record Share(DroneWork Drone, Tally Bad);
 
-    private sealed record Place(int Scenario, string? Name, Func<ScenarioMeasurement, Tally> Count, bool IsWaiting = false);
+    private sealed record Place(int Scenario, string Where, Func<ScenarioMeasurement, Tally> Count, bool IsWaiting = false);
 }
 
 /// <summary>Bad events of one kind, nearly all of which belong to some drones.</summary>
@@ -221,8 +222,8 @@ internal sealed class DroneComparison(RunOutcome run)
 /// <param name="OtherDrones">The number of the other drones.</param>
 internal sealed record Concentration(List<DroneWork> Drones, long Count, long Of, Tally Others, int OtherDrones)
 {
-    /// <summary>Gets the endpoint, check, or kind of error, or null.</summary>
-    public string? Subject { get; init; }
+    /// <summary>Gets the words that follow their name, such as <c> of GET /home</c>.</summary>
+    public string Where { get; init; } = "";
 
     /// <summary>Gets whether the events are timeouts or stuck users.</summary>
     public bool IsWaiting { get; init; }

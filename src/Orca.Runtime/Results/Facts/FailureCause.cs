@@ -52,6 +52,20 @@ internal sealed record FailureCause(string What, Advice Advice)
         .OrderByDescending(found => found.Error.Count).ThenBy(found => found.Error.Sample, StringComparer.Ordinal)
         .Select(found => FromRequest(found.Http, found.Error, isDown: requests.TrueForAll(http => http.Failed == http.Requests), work)).FirstOrDefault();
 
+    /// <summary>Says, for the middle of a sentence, why a drone got no connection.</summary>
+    public static string WhyNoConnection(string? kind, string detail, Uri? target)
+    {
+        var host = target?.Authority ?? "the target";
+        var why = kind switch
+        {
+            "HttpRequestException.NameResolutionError" when target is not null => $"the host name '{target.Host}' is unknown there",
+            "HttpRequestException.SecureConnectionError" => ExplainCertificate(Sentence(detail), host),
+            nameof(TimeoutException) => $"{host} didn't respond",
+            _ => Sentence(detail) is [_, ..] text ? text : $"{host} can't be reached",
+        };
+        return why.StartsWith("The ", StringComparison.Ordinal) ? $"t{why[1..]}" : why;
+    }
+
     /// <summary>Finds when iterations began to fail, unless they could have passed by chance before.</summary>
     public static (TimeSpan? From, TimeSpan? To) Since(RunOutcome run, List<int> scenarios)
     {

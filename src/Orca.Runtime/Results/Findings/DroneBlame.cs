@@ -29,14 +29,15 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
         // The advice of the lead replaces all other advice, so it must be about all that failed.
         var lead = Unexplained.Any(finding => finding.IsReason) ? null
             : troubles.Find(one => one is { Trouble.Excuses: false, Explained: Severity.Failed }).Trouble;
-        var sides = troubles.Where(one => one.Explained is not null || one.Trouble.IsNotable)
+        var named = troubles.Where(one => one.Explained is not null).SelectMany(one => one.Trouble.Drones).ToHashSet();
+        var sides = troubles.Where(one => one.Explained is not null || (one.Trouble.IsNotable && !named.IsSupersetOf(one.Trouble.Drones)))
             .ToLookup(one => one.Explained is not null, one => Weigh(one.Trouble, one.Explained, one.Trouble == lead));
         return [.. sides[true], .. _findings.Select(AdviseOnLocalhost), .. sides[false]];
     }
 
     private static RunFinding Weigh(DroneTrouble trouble, Severity? explained, bool leads) => (explained, trouble.Excuses) switch
     {
-        (null, false) => trouble with { Mention = trouble is FailingDrones ? Mention.Aside : Mention.None },
+        (null, false) => trouble is FailingDrones ? trouble with { Mention = Mention.Aside } : trouble with { Advice = null },
         (Severity.Failed, true) => trouble with { Severity = Severity.Invalid, Mention = Mention.Aside },
         _ => trouble with { Severity = Severity.Warning, Cause = null, Mention = leads ? Mention.Lead : Mention.Aside },
     };

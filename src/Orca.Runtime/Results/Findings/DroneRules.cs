@@ -59,7 +59,8 @@ internal static class DroneRules
 
         ImmutableArray<string> names = [.. drones.Select(drone => drone.Id)];
         var (was, it) = names.Length == 1 ? ("was", "it") : ("were", "they");
-        var text = $"{Capitalize(Names(names))} {was} left out, because {it} couldn't connect to the target: {first.Check!.Failure}.";
+        var why = FailureCause.WhyNoConnection(first.Check!.Kind, first.Check.Failure!, run.Plan.Target);
+        var text = $"{Capitalize(Names(names))} {was} left out, because {it} couldn't connect to the target: {why}.";
         yield return new PlainFinding("drone-unreachable", Severity.Warning, text)
         {
             Drones = names,
@@ -118,19 +119,20 @@ internal static class DroneRules
         }
 
         var cause = FailureCause.FindAmong([.. first.Requests], first.Measured(0)!);
-        var why = first.Check?.Failure ?? cause?.Request?.Body.TrimEnd('.') ?? "no connection";
+        var kind = first.Check?.Kind ?? cause?.Kind;
+        var why = FailureCause.WhyNoConnection(kind, first.Check?.Failure ?? cause?.Request?.Body ?? "", run.Plan.Target);
         var roster = run.Started.Drones.Where(drone => cut.Exists(one => one.Name == drone.Id));
-        return new(cut, Column.OneLine(why), others.Count, others.Sum(drone => drone.Requests.Sum(http => http.Failed)))
+        return new(cut, why, others.Count, others.Sum(drone => drone.Requests.Sum(http => http.Failed)))
         {
             Cause = InvalidCause.Generator,
-            Advice = AdviseOnLocalhost(run, roster) ?? AdviseOnConnection(first.Check?.Kind ?? cause?.Kind),
+            Advice = AdviseOnLocalhost(run, roster) ?? AdviseOnConnection(kind),
             Requests = (cause?.Request, cut.Sum(drone => drone.Failures)),
         };
     }
 
     private static CutOffDrones? FindLost(RunOutcome run) =>
         run.Drones.FindAll(drone => drone.IsLost) is [_, ..] lost && lost.Count < run.Drones.Count
-            ? new(lost) { Cause = InvalidCause.DroneLost, Advice = LostDrones.Of(run).Advice }
+            ? new(lost) { Cause = InvalidCause.DroneLost, Advice = new("check-lost-drone", "Check the drone's network and its log.") }
             : null;
 
     private static FarDrones? FindFar(RunOutcome run, DroneComparison comparison) => comparison.FindFar() is [_, ..] far

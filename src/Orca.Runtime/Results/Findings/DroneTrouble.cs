@@ -61,8 +61,8 @@ internal sealed record CutOffDrones(List<DroneWork> Work) : DroneTrouble(Work, "
 
     public override bool CanCause(RunFinding finding, RunOutcome run) => finding is not Shortfall;
 
-    public override string Describe() => $"Orca lost {Names(Drones)} after {Figures.Clock(Since)}"
-        + (IsReason ? $", and only what {(Drones.Length == 1 ? "it" : "they")} measured from then on would fail the run." : ".");
+    public override string Describe() => $"Orca lost {Names(Drones)} after {Figures.Clock(Since)}."
+        + (IsReason ? " The failures there from then on may be those of its network, so they don't count against the target." : "");
 
     private static long CountErrorStatuses(Snapshot snapshot) =>
         snapshot.Scenarios.SelectMany(one => one.Measured.Requests).Sum(http => http.CountErrors(HttpMeasurement.IsStatus));
@@ -74,14 +74,8 @@ internal sealed record FailingDrones(Concentration Found, string Code, Severity 
 
     public override string Describe()
     {
-        var (one, after) = (Found.IsWaiting, Found.Subject) switch
-        {
-            (true, null) => ("stuck iteration", ""),
-            (true, var endpoint) => ("unanswered request", $" to {endpoint}"),
-            _ => ("failure", $" of '{Found.Subject}'"),
-        };
         var others = Found.Others.Count == 0 ? $" {Capitalize(TheOthers(Found.OtherDrones))} had none." : "";
-        return $"{WereOn(Found.Count, Found.Others.Count, one, after)}.{others}";
+        return $"{WereOn(Found.Count, Found.Others.Count, Found.IsWaiting ? "unanswered request" : "failure", Found.Where)}.{others}";
     }
 }
 
@@ -98,7 +92,7 @@ internal sealed record SlowDrones(Concentration Found) : DroneTrouble(Found.Dron
     private double BytesPerSecond => Work.Average(drone => drone.BytesPerSecond);
 
     public override string Describe() =>
-        $"{WereOn(Found.Count, Found.Others.Count, "slow request", $" to {Found.Subject}")}, which transferred "
+        $"{WereOn(Found.Count, Found.Others.Count, "slow request", Found.Where)}, which transferred "
         + $"{Figures.Bytes((long)BytesPerSecond)}/s{(Drones.Length == 1 ? "" : " each")}. They took about {Figures.Time(Times.Slow)}, "
         + $"and those of {TheOthers(Found.OtherDrones)} {Figures.Time(Times.Usual)}.";
 }
