@@ -17,6 +17,9 @@ public sealed record RunPlan
     /// <summary>Gets how many drones the run needs. Default: 1.</summary>
     public Quorum Quorum { get; init; } = Quorum.One;
 
+    /// <summary>Gets where the load comes from. The run needs a drone in each location. Default: none, so any drone can join.</summary>
+    public ImmutableArray<LocationShare> Locations { get; init; } = [];
+
     /// <summary>Gets the scenarios, at least one. They run in parallel.</summary>
     public required ImmutableArray<Scenario> Scenarios { get; init; }
 
@@ -129,6 +132,11 @@ public sealed partial record Quorum(int Min, int Max, TimeSpan Wait)
     /// <param name="drones">The number of drones, at least 1.</param>
     public static Quorum Exactly(int drones) => new(drones, drones, TimeSpan.Zero);
 }
+
+/// <summary>A location of drones, and its share of the load.</summary>
+/// <param name="Name">The name that its drones get with <c>--location</c>.</param>
+/// <param name="Share">Its share of the load, above 0 and up to 1.</param>
+public sealed record LocationShare(string Name, double Share);
 
 /// <summary>The limits for the difference between planned and actual load. Beyond them, the verdict of a run is <c>invalid</c>.</summary>
 public sealed record ValidityLimits

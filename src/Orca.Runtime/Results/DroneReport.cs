@@ -15,6 +15,9 @@ public sealed partial record DroneReport
     /// <summary>Gets the name of the drone's machine, or <see langword="null"/> if it isn't known.</summary>
     public string? Host { get; init; }
 
+    /// <summary>Gets the drone's location, or <see langword="null"/> if it has none.</summary>
+    public string? Location { get; init; }
+
     /// <summary>Gets the drone's slots at the start, or <see langword="null"/> if it wasn't part of the run then.</summary>
     public string? Slots { get; init; }
 

@@ -89,6 +89,9 @@ public sealed record RunStarted
 /// <param name="Host">The name of the drone's machine.</param>
 public sealed partial record ReportedDrone(string Id, string Life, int Rank, string Host)
 {
+    /// <summary>Gets the drone's location, or <see langword="null"/> if it has none.</summary>
+    public string? Location { get; init; }
+
     /// <summary>Gets what it found when it connected to the target before the load; null if it didn't try.</summary>
     internal ConnectionCheck? Check { get; init; }
 }

@@ -200,6 +200,9 @@ internal sealed record DroneOptions
     /// <summary>The version of the presence with which it has claimed its name, or 0.</summary>
     public long ClaimVersion { get; init; }
 
+    /// <summary>The name of the drone's location, or null.</summary>
+    public string? Location { get; init; }
+
     public required SwarmNames Names { get; init; }
 
     public required ISwarmStore Store { get; init; }
