@@ -11,8 +11,8 @@ using Orca.Results;
 namespace Orca.Elasticsearch;
 
 /// <summary>
-/// Creates the documents of a run. An interval has about as many as it has scenarios, steps, series, and drones together, never their
-/// product.
+/// Creates the documents of a run. An interval has about as many as it has scenarios, steps, series, drones, and locations together,
+/// never their product.
 /// </summary>
 /// <remarks>IDs follow from what a document is about, so a leader that takes over creates the same ones, and storing a document twice changes nothing.</remarks>
 internal sealed class RunDocuments
@@ -102,6 +102,22 @@ internal sealed class RunDocuments
                     Iterations = new { drone.Started, Total = drone.Finished, drone.Failed },
                 },
                 new { Host = Host(drone.Drone) });
+        }
+
+        // Their figures have separate fields, so that no sum over the other fields counts the same work once more.
+        foreach (var location in interval.GetLocations())
+        {
+            var figures = new
+            {
+                location.Name,
+                Iterations = location.Finished,
+                location.Failed,
+                location.Requests,
+                location.FailedRequests,
+                Latency = Times(location.Response),
+            };
+            var phase = location.IsWarmUp ? "warm-up" : "measured";
+            yield return Create(about with { Scope = "location", Phase = phase, Key = location.Name }, new { Location = figures });
         }
 
         foreach (var value in interval.Series)

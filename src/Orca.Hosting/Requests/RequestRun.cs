@@ -202,7 +202,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
     [GeneratedRegex(@"^[\w.%\[\]-]+=")]
     private static partial Regex Form();
 
-    // Such a threshold replaces the default.
-    [GeneratedRegex($@"^\s*((swarm|{Scenario})\s+)?http\.errors\s*[<>=]", RegexOptions.IgnoreCase)]
+    // Such a threshold replaces the default, unless it is about one location.
+    [GeneratedRegex($@"^\s*((swarm|{Scenario})\s+)?http\.errors\s*[<>=](?!.*\sin\s)", RegexOptions.IgnoreCase)]
     private static partial Regex AllHttpErrors();
 }

@@ -39,6 +39,7 @@ internal sealed class SeriesInstruments
         {
             new("run", run.Key), new("group", value.Group), new("name", value.Name),
             new("owner", value.Owner), new("figure", value.Figure), new("unit", value.Unit),
+            new("location", value.Group == RunSeries.Locations ? value.Owner : null),
         }
         select new Measurement<double>(value.Value, tags.Where(tag => tag.Value is string { Length: > 0 }));
 }

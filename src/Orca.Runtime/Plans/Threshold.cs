@@ -17,6 +17,9 @@ public sealed record Threshold
     /// <summary>Gets the number of the one stage that it is about, from 1, or <see langword="null"/> for the whole load.</summary>
     public int? Stage { get; init; }
 
+    /// <summary>Gets the one location whose drones it is about, or <see langword="null"/> for all drones.</summary>
+    public string? Location { get; init; }
+
     /// <summary>Gets the statistic to compare.</summary>
     public required Statistic Statistic { get; init; }
 

@@ -80,6 +80,10 @@ public sealed record RunStarted
     /// <summary>Gets the length of an interval: the plan's, but at least one second for every 100 drones.</summary>
     public TimeSpan Interval =>
         TimeSpan.FromTicks(Math.Max(Plan.Interval.Ticks, Drones.Length * TimeSpan.TicksPerSecond / 100));
+
+    /// <summary>Gets the share of the load that a location has at the start.</summary>
+    internal double ShareOf(string location) => Plan.Locations.FirstOrDefault(one => one.Name == location)?.Share
+        ?? (double)Drones.Count(drone => drone.Location == location) / Math.Max(1, Drones.Length);
 }
 
 /// <summary>A drone that took part in a run.</summary>

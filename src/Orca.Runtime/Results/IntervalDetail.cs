@@ -10,6 +10,9 @@ internal sealed record IntervalDetail(ImmutableArray<ScenarioMeasurement> Measur
     /// <summary>How long each drone's work waited for a thread during the warm-up. Only set in the interval in which the warm-up ends.</summary>
     public ImmutableArray<MemberDelay> DelaysAtWarmUp { get; init; } = [];
 
+    /// <summary>The work of each location.</summary>
+    public ImmutableArray<LocationWork> Locations { get; init; } = [];
+
     /// <summary>The traced requests of all drones that ended in this interval, or were reported late. Each comes once.</summary>
     public ImmutableArray<TracedRequest> Traces { get; init; } = [];
 

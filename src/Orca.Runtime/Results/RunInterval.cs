@@ -66,6 +66,18 @@ public sealed record RunInterval
         return Find(scenario) is { } measured ? WorkStatistics.Create(measured, To - From, withSteps: true, withBuckets: true) : null;
     }
 
+    /// <summary>Computes the figures of each location. Empty if the interval is part of a report: only sinks get them.</summary>
+    public IEnumerable<LocationFigures> GetLocations() => (Detail?.Locations ?? []).Select(work => new LocationFigures
+    {
+        Name = work.Name,
+        IsWarmUp = work.IsWarmUp,
+        Finished = work.Response.Count,
+        Failed = work.Failed,
+        Requests = work.Requests,
+        FailedRequests = work.FailedRequests,
+        Response = TimeStatistics.Create(work.Response, withBuckets: true),
+    });
+
     /// <summary>Gets the <see cref="StepStatistics.Order"/> of a step, which a report doesn't repeat in each interval.</summary>
     internal int GetOrder(IntervalFigures scenario, StepStatistics step) => Find(scenario)?.Steps.GetValueOrDefault(step.Name)?.Order ?? 0;
 

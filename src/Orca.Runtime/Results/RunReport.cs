@@ -93,6 +93,9 @@ public sealed record RunReport
     /// <summary>Gets the drones, by rank.</summary>
     public ImmutableArray<DroneReport> Drones { get; init; } = [];
 
+    /// <summary>Gets the figures of each location; <see langword="null"/> if no drone has one.</summary>
+    public ImmutableArray<LocationReport>? Locations { get; init; }
+
     /// <summary>Gets the events, in order.</summary>
     public ImmutableArray<RunEvent> Events { get; init; } = [];
 

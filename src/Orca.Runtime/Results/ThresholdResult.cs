@@ -1,3 +1,5 @@
+using Orca.Plans.FileFormat;
+
 namespace Orca.Results;
 
 /// <summary>The result of a threshold.</summary>
@@ -52,14 +54,7 @@ public sealed record ThresholdResult
     internal string? Predicate { get; init; }
 
     /// <summary>Gets what the threshold is about: its text without the operator and the limit.</summary>
-    internal string Subject
-    {
-        get
-        {
-            var during = Text.IndexOf("during", OperatorEnd, StringComparison.OrdinalIgnoreCase);
-            return Text[..OperatorEnd].TrimEnd('<', '>', '=', '!', ' ') + (during < 0 ? "" : $" {Text[during..].TrimEnd()}");
-        }
-    }
+    internal string Subject => ThresholdText.FindSubject(Text) ?? Text[..OperatorEnd].TrimEnd('<', '>', '=', '!', ' ');
 
     private int OperatorEnd => Math.Max(0, Text.LastIndexOfAny(['<', '>', '=', '!']));
 

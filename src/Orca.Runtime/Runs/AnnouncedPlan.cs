@@ -6,15 +6,19 @@ using Orca.Swarm;
 
 namespace Orca.Runs;
 
-/// <summary>Keeps thresholds on stages out of the plan that drones get. They don't need them, and those before 2.4 reject them.</summary>
+/// <summary>Keeps thresholds on stages and locations out of the announced plan, because drones before 2.4 reject them.</summary>
 internal static class AnnouncedPlan
 {
-    public static RunPlan ForDrones(RunPlan plan) => plan with { Thresholds = plan.Thresholds.RemoveAll(one => one.Stage is not null) };
+    public static RunPlan ForDrones(RunPlan plan) => plan with { Thresholds = plan.Thresholds.RemoveAll(IsNew) };
 
     /// <inheritdoc cref="RunDocument.Thresholds"/>
-    public static ImmutableArray<AnnouncedThreshold>? ListThresholds(RunPlan plan) => plan.Thresholds.Any(one => one.Stage is not null)
+    public static ImmutableArray<AnnouncedThreshold>? ListThresholds(RunPlan plan) => plan.Thresholds.Any(IsNew)
         ? [.. plan.Thresholds.Select(threshold => new AnnouncedThreshold(threshold.Text, threshold.After, threshold.Abort))]
         : null;
+
+    /// <summary>Keeps the thresholds from which a drone learns which of its failures are counted.</summary>
+    public static RunPlan ForDroneIn(string? location, RunPlan plan) =>
+        plan with { Thresholds = plan.Thresholds.RemoveAll(one => one.Stage is not null || (one.Location ?? location) != location) };
 
     /// <summary>Reads the whole plan, for a leader that takes over or a follower.</summary>
     public static Outcome<RunPlan> Read(RunDocument document)
@@ -30,4 +34,6 @@ internal static class AnnouncedPlan
 
         static JsonNode Write(AnnouncedThreshold threshold) => PlanWriter.Threshold(threshold.Expect, threshold.After, threshold.Abort);
     }
+
+    private static bool IsNew(Threshold threshold) => threshold.Stage is not null || threshold.Location is not null;
 }

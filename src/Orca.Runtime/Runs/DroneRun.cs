@@ -86,11 +86,12 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
             return refusal;
         }
 
-        if (!PlanFile.ReadAnnounced(Document.Plan).TryGet(out var plan, out var problems))
+        if (!AnnouncedPlan.Read(Document).TryGet(out var plan, out var problems))
         {
             return problems[0];
         }
 
+        plan = AnnouncedPlan.ForDroneIn(options.Location, plan);
         if (!Document.NamesCookies)
         {
             var named = plan.Scenarios.Select(one => one with { Http = one.Http with { NamedCookies = one.Http.Cookies } });

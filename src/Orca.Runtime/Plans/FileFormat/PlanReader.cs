@@ -55,7 +55,7 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
 
         foreach (var (threshold, path, source) in _problems.Any ? [] : _thresholds)
         {
-            if (ThresholdStages.FindFault(threshold, plan) is var (what, advice))
+            if ((ThresholdStages.FindFault(threshold, plan) ?? ThresholdLocations.FindFault(threshold, plan)) is var (what, advice))
             {
                 _problems.Add(path, source, what, advice);
             }

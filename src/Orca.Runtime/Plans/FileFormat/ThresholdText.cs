@@ -8,7 +8,8 @@ namespace Orca.Plans.FileFormat;
 /// Reads thresholds: <c>&lt;scenario&gt;[/&lt;step&gt;] &lt;statistic&gt; &lt;op&gt; &lt;value&gt; [during stage &lt;n&gt;]</c>.
 /// </summary>
 /// <remarks>
-/// Put the name of a step, check, or metric in single quotes if it contains spaces or comparison operators. Double a quote inside the name:
+/// <c>in &lt;location&gt;</c> can stand before or after the stage.
+/// Put a name in single quotes if it contains spaces or comparison operators. Double a quote inside the name:
 /// <c>checkout/'add to cart' p99 &lt; 1s</c>, <c>checkout checks.'has title' &gt; 99%</c>.
 /// </remarks>
 internal sealed partial class ThresholdText
@@ -21,7 +22,7 @@ internal sealed partial class ThresholdText
 
     private readonly string _text;
     private int _at;
-    private (string Place, string Statistic, string Limit, string Stage) _written;
+    private (string Place, string Statistic, string Limit, string Scope) _written;
     private Problem? _problem;
 
     private ThresholdText(string text) => _text = text;
@@ -37,8 +38,15 @@ internal sealed partial class ThresholdText
     {
         var parser = new ThresholdText(text);
         return parser.Read() is { } read && LikelyThreshold.Find(read, parser._written.Statistic, parser._written.Limit) is { } likely
-            ? new ThresholdText(parser._written.Place + likely + parser._written.Stage).Read()
+            ? new ThresholdText(parser._written.Place + likely + parser._written.Scope).Read()
             : null;
+    }
+
+    /// <summary>Returns a threshold without its operator and its limit, or null if the text isn't a threshold.</summary>
+    public static string? FindSubject(string text)
+    {
+        var parser = new ThresholdText(text);
+        return parser.Read() is null ? null : parser._written.Place + parser._written.Statistic + parser._written.Scope;
     }
 
     /// <summary>Removes the quotes from a name.</summary>
@@ -111,8 +119,22 @@ internal sealed partial class ThresholdText
 
         _at += comparison.Length;
         column = SkipBlanks();
-        var during = StageWords().Match(_text, _at);
-        var limit = _text[_at..(during.Success ? during.Index : _text.Length)].TrimEnd();
+
+        // Blanks in place of the location keep the columns, and keep its name from being read as anything else.
+        var within = LocationWords().Match(_text, _at);
+        var rest = _text.Remove(within.Index, within.Length).Insert(within.Index, new(' ', within.Length));
+        var during = StageWords().Match(rest, _at);
+        var limit = rest[_at..(during.Success ? during.Index : rest.Length)].TrimEnd();
+        var location = within.Success ? Unquote(within.Groups["name"].Value) : null;
+        var stray = StrayIn().Match(limit);
+        if (stray.Success || location is "")
+        {
+            _at = stray.Success ? _at + stray.Index : within.Index;
+            return Fail(SkipBlanks(), $"expected 'in' and one location, found {Rest()}",
+                "Write it like this: p95 < 300ms in eu. Put a name that contains spaces in single quotes.");
+        }
+
+        var scope = _text[(_at + limit.Length)..].TrimEnd();
         var isNumber = ValueText.TryParse(limit, out decimal _, out _);
         if (isNumber && statistic.Kind == StatisticKind.Percentile && word.EndsWith(')'))
         {
@@ -132,13 +154,14 @@ internal sealed partial class ThresholdText
             return null;
         }
 
-        _written = (place, word, limit, during.Value.TrimEnd());
+        _written = (place, word, limit, scope);
         return new Threshold
         {
             Text = _text,
             Scenario = scenario,
             Step = step,
             Stage = stage,
+            Location = location,
             Statistic = statistic,
             Operator = comparison,
             Value = value.Amount,
@@ -272,6 +295,14 @@ internal sealed partial class ThresholdText
         };
         return null;
     }
+
+    [GeneratedRegex(
+        @"\sin\s+(?<name>('[^']*'|[^\s'])+)(?=\s*\z|\s+during(\s|\z))",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex LocationWords();
+
+    [GeneratedRegex(@"\sin(\s|\z)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex StrayIn();
 
     // The second form is any other try to name a stage, which has no number, and so gets the right advice.
     [GeneratedRegex(

@@ -16,23 +16,39 @@ internal sealed class FailedWork
     private readonly long _iterationsInStages;
     private readonly long _requestsInStages;
 
+    // Each location with limits of its own: its failures under the limits of the whole run, and under all that apply to it.
+    private readonly List<(FailedWork Plain, FailedWork Limited)> _locations = [];
+    private readonly Func<FailedWork>? _withoutExcusedLocations;
+
     public FailedWork(RunOutcome run, ImmutableArray<ThresholdResult> results, int scenario, ImmutableArray<Threshold>? thresholds = null)
+        : this(run, scenario, FindLimits(run, scenario, (thresholds ?? run.Plan.Thresholds).Zip(results))[""])
+    {
+        var limits = FindLimits(run, scenario, (thresholds ?? run.Plan.Thresholds).Zip(results));
+        foreach (var own in limits.Where(own => own.Key.Length > 0))
+        {
+            var part = run.In(own.Key);
+            _locations.Add((new(part, scenario, limits[""]), new(part, scenario, [.. limits[""], .. own.Where(one => one.Result.Passed)])));
+        }
+
+        _withoutExcusedLocations = _locations.Count == 0 || thresholds is not null ? null : () => new(
+            run.Outside(limit => limit is { CountsFailures: true, Step: null, Stage: null } && limit.IsAbout(Name)), scenario, limits[""]);
+    }
+
+    private FailedWork(RunOutcome run, int scenario, IEnumerable<(Threshold Planned, ThresholdResult Result)> limits)
     {
         var (measured, warmUp) = (run.Totals.Measured[scenario], run.Totals.WarmUp[scenario]);
         var isOnlyWarmUp = Tally.OfIterations(measured).Of == 0 && !warmUp.IsEmpty && (run.EndedEarly || warmUp.Finished > 0);
         (Index, Name, Work) = (scenario, run.Plan.Scenarios[scenario].Name, isOnlyWarmUp ? warmUp : measured);
-        var limits = (thresholds ?? run.Plan.Thresholds).Zip(results).Where(limit => limit.First.IsAbout(Name))
-            .Where(limit => limit.First.CountsFailures || limit.First.Statistic.Kind == StatisticKind.HttpErrors).ToList();
-        _limits = [.. limits.Where(limit => limit.First.Stage is null)];
-        foreach (var held in limits.Where(limit => limit is { First.Stage: not null, Second.Passed: true }).GroupBy(one => one.First.Stage))
+        _limits = [.. limits.Where(limit => limit.Planned.Stage is null)];
+        foreach (var held in limits.Where(one => one is { Planned.Stage: not null, Result.Passed: true }).GroupBy(one => one.Planned.Stage))
         {
             // Drones don't say why the iterations of a stage failed, so all other causes can have been in it.
-            var stage = run.Judged.FindStage(held.First().First)!.Measured;
+            var stage = run.Judged.FindStage(held.First().Planned)!.Measured;
             var others = Work.Errors.Where(error => !HttpMeasurement.IsOfRequest(error.Key)).Sum(error => error.Value.Count);
-            _iterationsInStages += held.Any(limit => limit.First.CountsFailures)
+            _iterationsInStages += held.Any(limit => limit.Planned.CountsFailures)
                 ? stage.Failed
                 : Math.Clamp(stage.Failed - others, 0, stage.FailedRequests);
-            _requestsInStages += held.Any(limit => !limit.First.CountsFailures) ? stage.FailedRequests : 0;
+            _requestsInStages += held.Any(limit => !limit.Planned.CountsFailures) ? stage.FailedRequests : 0;
         }
     }
 
@@ -45,8 +61,13 @@ internal sealed class FailedWork
 
     public Tally Iterations => Tally.OfIterations(Work);
 
-    /// <summary>Gets the iterations with a failure that no threshold on a step, on a stage, or on requests counts.</summary>
-    public Tally Uncovered
+    /// <summary>Gets the iterations with a failure that no threshold on a step, a stage, a location, or requests counts.</summary>
+    public Tally Uncovered => Tally.Among(
+        Work,
+        Math.Max(0, WithLocations(work => work.EndedUncovered, IsExcused)),
+        Math.Max(0, WithLocations(work => work.Work.InterruptedUncovered, IsExcused)));
+
+    private long EndedUncovered
     {
         get
         {
@@ -55,7 +76,7 @@ internal sealed class FailedWork
             var untold = Math.Max(0, Work.ResponseFailed.Count + Work.CarriedFailed - Work.Covered - told);
             var ended = told + Math.Max(0, untold - EstimateCovered());
             var inOtherStages = _iterationsInStages == 0 ? ended : Work.ResponseFailed.Count + Work.CarriedFailed - _iterationsInStages;
-            return Tally.Among(Work, Math.Min(ended, inOtherStages), Work.InterruptedUncovered);
+            return Math.Min(ended, inOtherStages);
         }
     }
 
@@ -83,18 +104,21 @@ internal sealed class FailedWork
         get
         {
             var rejected = RequestsBeforeStop.Sum(Rejected);
-            var inStages = _requestsInStages - Work.Requests.Sum(http => http.Failed - Rejected(http));
-            var uncovered = rejected - Math.Max(CountCovered(RequestLimits, Rejected), inStages);
+            var uncovered = rejected - WithLocations(Covered);
             return uncovered * 2 > Math.Max(0, RequestsOfLoad - Redirected(rejected)) && Work.CheckedRejections * 2 <= rejected
                 && !HasOnlyStarts;
+
+            static long Covered(FailedWork work) => Math.Max(
+                work.CountCovered(work.RequestLimits, Rejected),
+                work._requestsInStages - work.Work.Requests.Sum(http => http.Failed - Rejected(http)));
 
             static long Rejected(HttpMeasurement http) => http.CountErrors(HttpMeasurement.IsRejection);
         }
     }
 
     /// <summary>Gets how many failed requests are within thresholds that held.</summary>
-    public long AllowedRequests =>
-        Math.Max(_requestsInStages, CountCovered(RequestLimits.Where(limit => limit.Result.Passed), http => http.Failed));
+    public long AllowedRequests => WithLocations(work =>
+        Math.Max(work._requestsInStages, work.CountCovered(work.RequestLimits.Where(limit => limit.Result.Passed), http => http.Failed)));
 
     // The errors of an endpoint are its failed requests.
     private IEnumerable<(Threshold Planned, ThresholdResult Result)> RequestLimits => _limits.Where(limit =>
@@ -121,6 +145,11 @@ internal sealed class FailedWork
     /// </summary>
     public FailureCause Explain(string? excused)
     {
+        if (!HasBrokenLimit && _withoutExcusedLocations?.Invoke() is { Iterations.Count: > 0 } rest)
+        {
+            return rest.Explain(excused);
+        }
+
         var isPart = Work.Uncovered.Count > 0 && Work.Covered > 0 && !HasBrokenLimit;
         var errors = (isPart ? Work.Uncovered : Work.Errors.Concat(Work.ErrorsWithoutTime)).Where(error => error.Key != excused)
             .GroupBy(error => error.Key, error => error.Value)
@@ -132,6 +161,19 @@ internal sealed class FailedWork
         var steps = places.Where(place => !covered.Contains(place.Key)).Select(place => place.Value);
         return FailureCause.Find(errors, steps, errors.Values.Sum(error => error.Count), isDown: Iterations.Count == Iterations.Of, Work);
     }
+
+    /// <summary>Returns the limits on a scenario's failures by their location, which is empty for those of the whole run.</summary>
+    private static ILookup<string, (Threshold Planned, ThresholdResult Result)> FindLimits(
+        RunOutcome run, int scenario, IEnumerable<(Threshold Planned, ThresholdResult Result)> all) => all
+        .Where(limit => limit.Planned.IsAbout(run.Plan.Scenarios[scenario].Name))
+        .Where(limit => limit.Planned.CountsFailures || limit.Planned.Statistic.Kind == StatisticKind.HttpErrors)
+        .ToLookup(limit => limit.Planned.Location ?? "");
+
+    private static bool IsExcused(FailedWork location) => location.HasOwnLimit;
+
+    /// <summary>Counts in all the work, but in each location with limits of its own under those.</summary>
+    private long WithLocations(Func<FailedWork, long> count, Func<FailedWork, bool>? isLeftOut = null) =>
+        count(this) + _locations.Sum(one => (isLeftOut?.Invoke(one.Limited) == true ? 0 : count(one.Limited)) - count(one.Plain));
 
     private long EstimateCovered()
     {

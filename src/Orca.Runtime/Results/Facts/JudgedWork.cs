@@ -29,8 +29,17 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     /// <summary>Whether all work was done before the plan's end. The iterations of all stages are then expected.</summary>
     public bool IsDone { get; init; }
 
+    /// <summary>Gets what finds the work of a location, or null.</summary>
+    public Func<string, JudgedWork>? Locate { get; init; }
+
+    /// <summary>Gets which part of the run this is, or null for all locations.</summary>
+    public LocationPart? Part { get; init; }
+
     /// <summary>All scenarios together.</summary>
     public ScenarioMeasurement Swarm => _swarm ??= Merge(work.Measured);
+
+    /// <summary>Returns the work that a threshold is about: that of its location, or this.</summary>
+    public JudgedWork For(Threshold threshold) => threshold.Location is { } name && Locate is not null ? Locate(name) : this;
 
     public ScenarioMeasurement? FindScenario(string scenario) =>
         scenario == SwarmName ? Swarm : IndexOf(scenario) is >= 0 and var index ? work.Measured[index] : null;
@@ -49,6 +58,11 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     /// <summary>Gets the run time at which a scenario ends, or its iterations were done.</summary>
     public TimeSpan EndOf(int scenario)
     {
+        if (Part is not null)
+        {
+            return Part.Whole.EndOf(scenario);
+        }
+
         var planEnd = planned[scenario].Scenario.End;
         if (!IsEndedByIterations(scenario))
         {
@@ -66,7 +80,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
 
     /// <inheritdoc cref="StageWork.List"/>
     public List<StageWork> StagesOf(int scenario) =>
-        _stages[scenario] ??= StageWork.List(planned[scenario], work.Measured[scenario], plan.WarmUp, to);
+        _stages[scenario] ??= StageWork.List(planned[scenario], work.Measured[scenario], plan.WarmUp, to, Part?.Whole.StagesOf(scenario));
 
     /// <summary>Finds the stage of a threshold. Returns null if it names none, or if a drone doesn't measure stages.</summary>
     public StageWork? FindStage(Threshold threshold)
@@ -128,6 +142,13 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
             : load.IsOpen ? set.Started + warmUp.Started - set.Lateness.Count - warmUp.Lateness.Count - set.Interrupted - warmUp.Interrupted
             : set.Finished + warmUp.Finished;
         var startedArrivals = load.ArrivalsStarted(set);
+        if (Part?.Whole.GetLoad(scenario) is { } whole)
+        {
+            arrivals = Part.Expect(startedArrivals + set.Dropped + set.Missed, whole.ArrivalsPlanned, whole.ArrivalsUnaccounted);
+            users = new(Part.Expect(set.UserTime.Ticks, whole.UserTimePlanned.Ticks, (whole.UserTimePlanned - whole.UserTime).Ticks));
+            iterations = Part.Expect(iterated ?? 0, whole.IterationsPlanned, whole.IterationsPlanned - whole.IterationsFinished ?? 0);
+        }
+
         return new()
         {
             Name = load.Scenario.Name,
@@ -196,8 +217,8 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
 
     private long DroppedByTarget(ScenarioMeasurement set) => delays.LostDrone || !delays.KeptUp(set) ? 0 : set.Dropped;
 
-    private TimeSpan GetSpan(string scenario, TimeSpan until) =>
-        new LoadTimes(IndexesOf(scenario).SelectMany(index => GetMeasuredTimes(index, until).Periods)).Length;
+    private TimeSpan GetSpan(string scenario, TimeSpan until) => Part?.Whole.GetSpan(scenario, until)
+        ?? new LoadTimes(IndexesOf(scenario).SelectMany(index => GetMeasuredTimes(index, until).Periods)).Length;
 
     private LoadTimes GetMeasuredTimes(int scenario, TimeSpan until)
     {

@@ -15,6 +15,7 @@ internal sealed class RunOutcome(
     IReadOnlyList<LedgerMember> members,
     IReadOnlyList<RunEvent> events)
 {
+    private readonly Dictionary<string, RunOutcome> _locations = [];
     private JudgedWork? _judged;
 
     public RunStarted Started => started;
@@ -65,24 +66,85 @@ internal sealed class RunOutcome(
     /// <summary>Gets what failed in each scenario.</summary>
     public List<FailedWork> Failed => field ??= [.. Plan.Scenarios.Select((_, scenario) => new FailedWork(this, Thresholds, scenario))];
 
-    public JudgedWork Judged => _judged ??= new(Plan, planned, totals, series.LastFinished, ending.RunTime, new(started, members, LacksDrones)) { IsDone = ending.IsDone };
+    public JudgedWork Judged => _judged ??= new(Plan, planned, totals, series.LastFinished, ending.RunTime, new(started, members, LacksDrones))
+    {
+        IsDone = ending.IsDone,
+        Locate = Whole is null ? location => In(location).Judged : null,
+        Part = Whole is null ? null : new(Whole.Judged, Share, LacksDrones, Whole.Locations),
+    };
 
-    private bool IsPart { get; init; }
+    /// <summary>Gets the locations of the drones: in the order of the plan, or else by name.</summary>
+    public List<string> Locations => field ??=
+    [
+        .. Plan.Locations.Select(location => location.Name).Intersect(AllMembers.Select(member => member.Location))
+            .Union(AllMembers.Select(member => member.Location).Order(StringComparer.Ordinal)).OfType<string>(),
+    ];
 
-    private bool LacksDrones => IsPart || !Lost.IsEmpty || !Unfinished.IsEmpty || ending.GaveUp.Count > 0;
+    /// <summary>Gets the share of the load that was planned for these members.</summary>
+    public double Share { get; private init; } = 1;
+
+    /// <summary>Gets the run of which this is one location, or null.</summary>
+    private RunOutcome? Whole { get; init; }
+
+    /// <summary>Gets the members that count as lost, each with its last snapshot that counts.</summary>
+    private Dictionary<LedgerMember, Snapshot?> Cut { get; init; } = [];
+
+    private IEnumerable<LedgerMember> AllMembers => members.Concat(Cut.Keys);
+
+    private bool LacksDrones => Cut.Count > 0 || !Lost.IsEmpty || !Unfinished.IsEmpty || ending.GaveUp.Count > 0;
 
     /// <summary>Returns the run as if some members had been lost after these snapshots, or, for null, at once.</summary>
     public RunOutcome With(IReadOnlyDictionary<LedgerMember, Snapshot?> snapshots)
     {
-        var work = new MeasuredWork(Plan);
-        foreach (var snapshot in members.Select(member => snapshots.GetValueOrDefault(member, member.Newest)).OfType<Snapshot>())
+        var cut = Cut.Concat(snapshots).ToDictionary();
+        var rest = members.Where(member => !cut.ContainsKey(member)).ToList();
+        return new(started, ending, Add(rest, cut), planned, series, rest, events) { Changes = Changes, Cut = cut };
+    }
+
+    /// <summary>Returns what the drones of one location did. It is empty if the run has none there.</summary>
+    public RunOutcome In(string location) =>
+        _locations.TryGetValue(location, out var part) ? part : _locations[location] = Narrow(location);
+
+    /// <summary>Returns the run without the locations in which some of its thresholds decide, and hold.</summary>
+    public RunOutcome Outside(Func<Threshold, bool> decides)
+    {
+        var held = Plan.Thresholds.Where((limit, i) => limit.Location is not null && Thresholds[i].Passed && decides(limit)).ToList();
+        var inside = members.Where(member => held.Exists(limit => limit.Location == member.Location));
+        return held.Count == 0 ? this : With(inside.ToDictionary(member => member, _ => (Snapshot?)null));
+    }
+
+    public int IndexOf(string scenario) => Plan.Scenarios.Index().First(each => each.Item.Name == scenario).Index;
+
+    private RunOutcome Narrow(string location)
+    {
+        var own = members.Where(member => member.Location == location).ToList();
+        var cut = Cut.Where(one => one.Key.Location == location).ToDictionary();
+        var names = own.Concat(cut.Keys).Select(member => member.Key.Drone).ToHashSet();
+        var ownEnding = ending with
+        {
+            Unfinished = [.. ending.Unfinished.Where(member => names.Contains(member.Drone))],
+            GaveUp = [.. ending.GaveUp.Where(one => names.Contains(one.Drone))],
+        };
+        var ownEvents = events.Where(happened => happened.Drone is null || names.Contains(happened.Drone)).ToList();
+        var share = started.ShareOf(location);
+        return new(started, ownEnding, Add(own, cut), [.. planned.Select(load => load.WithArrivals(share))], series, own, ownEvents)
+        {
+            Changes = Changes,
+            Cut = cut,
+            Whole = this,
+            Share = share,
+        };
+    }
+
+    // During the run, the totals can be those of the closed intervals. A part of them must end at the same time.
+    private MeasuredWork Add(List<LedgerMember> some, Dictionary<LedgerMember, Snapshot?> cut)
+    {
+        var (work, isClosed) = (new MeasuredWork(Plan), totals == series.ClosedWork);
+        foreach (var snapshot in some.Select(member => isClosed ? member.LastClosed : member.Newest).Concat(cut.Values).OfType<Snapshot>())
         {
             work.Add(snapshot);
         }
 
-        var rest = members.Where(member => !snapshots.ContainsKey(member)).ToList();
-        return new(started, ending, work, planned, series, rest, events) { Changes = Changes, IsPart = true };
+        return work;
     }
-
-    public int IndexOf(string scenario) => Plan.Scenarios.Index().First(each => each.Item.Name == scenario).Index;
 }

@@ -16,15 +16,17 @@ internal sealed record StageWork(StagePeriod Period, StageMeasurement Measured, 
     private const double NotableShare = 0.01;
 
     /// <summary>Lists the stages of a scenario; none if its own figures say the same.</summary>
-    public static List<StageWork> List(PlannedLoad planned, ScenarioMeasurement work, TimeSpan warmUp, TimeSpan until)
+    /// <remarks>The stages of a location end with those of the <c>whole</c> run, and lack no more than these.</remarks>
+    public static List<StageWork> List(PlannedLoad planned, ScenarioMeasurement work, TimeSpan warmUp, TimeSpan until, List<StageWork>? whole)
     {
         // Even the first stage can overload the target, so only its quickest arrivals are sure to have met no backlog.
         var usual = work.Stages.Values.Where(one => one.Response.Count > 0).Min(one => (long?)one.Active().ValueAt(5)) ?? 0;
         return
         [
-            .. StagePeriod.Of(planned.Scenario, warmUp).Select((period, index) =>
-                Create(planned, period, work.Stages.GetValueOrDefault(StageMeasurement.KeyOf(index)) ?? new(work.Precision), usual, until)),
+            .. StagePeriod.Of(planned.Scenario, warmUp).Select((period, index) => Create(planned, period, Find(index), usual, until, whole?[index])),
         ];
+
+        StageMeasurement Find(int index) => work.Stages.GetValueOrDefault(StageMeasurement.KeyOf(index)) ?? new(work.Precision);
     }
 
     /// <summary>Describes the only measured stage of a scenario, for which drones keep no separate figures.</summary>
@@ -45,11 +47,13 @@ internal sealed record StageWork(StagePeriod Period, StageMeasurement Measured, 
 
     public Histogram GetTimes(Statistic statistic) => statistic.OfActive ? Measured.Active() : Measured.Response;
 
-    private static StageWork Create(PlannedLoad planned, StagePeriod period, StageMeasurement stage, long usual, TimeSpan until)
+    private static StageWork Create(
+        PlannedLoad planned, StagePeriod period, StageMeasurement stage, long usual, TimeSpan until, StageWork? whole)
     {
         var isDone = period.Stages is [IterationsStage block] && stage.Response.Count == block.Iterations;
-        var to = TimeSpan.FromTicks(Math.Clamp(isDone ? stage.LastEnd : until.Ticks, period.From.Ticks, period.To.Ticks));
-        var unfinished = Math.Max(stage.Interrupted, planned.Arrivals(period.From, to) - stage.Response.Count);
+        var to = whole?.Period.To ?? TimeSpan.FromTicks(Math.Clamp(isDone ? stage.LastEnd : until.Ticks, period.From.Ticks, period.To.Ticks));
+        var lacking = Math.Min(planned.Arrivals(period.From, to) - stage.Response.Count, whole?.Unfinished ?? long.MaxValue);
+        var unfinished = Math.Max(stage.Interrupted, lacking);
 
         // All arrivals count, unless more were left at the end of their stage than the times without a backlog explain.
         var explained = planned.Arrivals(TimeSpan.FromTicks(Math.Max(period.From.Ticks, to.Ticks - (2 * usual / 100))), to);

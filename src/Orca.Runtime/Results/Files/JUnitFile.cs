@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Xml;
 using Orca.Results.Text;
+using Orca.Results.Views;
 
 namespace Orca.Results.Files;
 
@@ -80,6 +81,7 @@ internal static class JUnitFile
 
         await xml.WriteElementStringAsync(null, "system-out", null, Clean(string.Join('\n', [
             .. DiagnosisText.Headlines(report),
+            .. LocationTables.Lines(report),
             .. RequestText.Failures(report).Select(failure => $"{Figures.Count(failure.Error.Count)} × {failure.Error.Kind}: {failure.Where}")])));
         await xml.WriteElementStringAsync(null, "system-err", null, "");
         await xml.WriteEndElementAsync();

@@ -39,7 +39,7 @@ internal sealed class Blame(RunOutcome run)
         Undelivered load => _delays.LostDrone && !load.WasMostlyMissed ? Lost : Late,
         LostRows => Lost,
         UndecidedThreshold { Advice: null } threshold when IsByOutage(threshold) => Outage,
-        UndecidedThreshold { Advice: null } => _delays.LostDrone ? Lost : Late,
+        UndecidedThreshold { Advice: null } threshold => run.Judged.For(threshold.Planned).Delays.LostDrone ? Lost : Late,
         { UnansweredIn: { } scenario } when _delays.WereSwamped(run.Totals.Measured[run.IndexOf(scenario)]) => Late,
         _ => null,
     };

@@ -15,8 +15,7 @@ internal static class CheckRules
             from scenario in run.Plan.Scenarios.Index()
             let name = scenario.Item.Name
             from check in run.Totals.Measured[scenario.Index].Checks.OrderBy(check => check.Key, StringComparer.Ordinal)
-            where check.Value.Failed > 0 && !run.Plan.Thresholds.Any(limit => limit.InPercent
-                && limit.IsAbout(name) && limit.Statistic.Kind == StatisticKind.Checks && (limit.Statistic.Name ?? check.Key) == check.Key)
+            where check.Value.Failed > CountDecided(run, name, check.Key)
             select new FailedCheck(check.Value.Failed, check.Value.Failed + check.Value.Passed) { Scenario = name, Subject = check.Key })
             .ToList();
         if (failed.MaxBy(check => check.Failed) is { } worst)
@@ -26,6 +25,14 @@ internal static class CheckRules
             var advice = isAdvised ? null : SuggestedThreshold.ToFail(run, worst.Scenario!, "checks");
             yield return worst with { Others = failed.Count - 1, Advice = advice is null ? null : new("limit-checks", advice) };
         }
+    }
+
+    private static long CountDecided(RunOutcome run, string scenario, string check)
+    {
+        var limits = run.Plan.Thresholds.Where(limit => limit.InPercent
+            && limit.IsAbout(scenario) && limit.Statistic.Kind == StatisticKind.Checks && (limit.Statistic.Name ?? check) == check);
+        return limits.DistinctBy(limit => limit.Location)
+            .Sum(limit => run.Judged.For(limit).FindScenario(scenario)!.Checks.GetValueOrDefault(check)?.Failed ?? 0);
     }
 }
 

@@ -25,7 +25,7 @@ internal static class ConnectionRules
         let name = scenario.Item.Name
         let work = run.Totals.Measured[scenario.Index]
         let streams = StreamMeasurement.Sum(null, work)
-        where streams is { Failed: > 0 } && !AreLimited(run, name, work)
+        where streams is { Failed: > 0 } && !AreLimited(run, name)
         orderby streams.Failed descending
         let advice = SuggestedThreshold.ToFail(run, name, "streams.errors")
         select new FailedStreams(streams.Failed, streams.Duration.Count)
@@ -54,11 +54,16 @@ internal static class ConnectionRules
     }
 
     // A threshold on the streams of one name says nothing about the others.
-    private static bool AreLimited(RunOutcome run, string scenario, ScenarioMeasurement work)
+    private static bool AreLimited(RunOutcome run, string scenario)
     {
-        var names = run.Plan.Thresholds.Where(threshold => threshold.IsAbout(scenario) && threshold.Statistic.Of == StreamFigure.Errors)
-            .Select(threshold => threshold.Step).ToHashSet();
-        return names.Sum(name => StreamMeasurement.Sum(name, work)?.Failed) >= StreamMeasurement.Sum(null, work)?.Failed;
+        var limits = run.Plan.Thresholds.Where(threshold => threshold.IsAbout(scenario) && threshold.Statistic.Of == StreamFigure.Errors)
+            .DistinctBy(threshold => (threshold.Step, threshold.Location)).ToList();
+        var counted = limits.Where(limit => limit.Location is null || !limits.Exists(wider => Contains(wider, limit)))
+            .Sum(limit => StreamMeasurement.Sum(limit.Step, run.Judged.For(limit).FindScenario(scenario)!)?.Failed);
+        return counted >= StreamMeasurement.Sum(null, run.Judged.FindScenario(scenario)!)?.Failed;
+
+        static bool Contains(Threshold wider, Threshold limit) => wider != limit
+            && (wider.Location ?? limit.Location) == limit.Location && (wider.Step ?? limit.Step) == limit.Step;
     }
 }
 

@@ -1,4 +1,5 @@
 using Orca.Measurement;
+using Orca.Plans;
 using Orca.Results.Facts;
 using Orca.Results.Merging;
 using Orca.Results.Text;
@@ -46,14 +47,15 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
     private Severity? Explain(DroneTrouble trouble)
     {
         trouble.Work.ForEach(drone => _kept[drone.Member] = trouble.Keep(drone));
-        var suspects = Unexplained.Where(finding => MayBeOfDrones(finding) && trouble.CanCause(finding, run)).ToList();
+        var suspects = Unexplained.Where(finding => MayBeOfDrones(finding) && trouble.WorkBehind(finding).Any())
+            .Where(finding => trouble.CanCause(finding, run)).ToList();
         if (suspects.Count == 0 || _kept.Values.Count(kept => kept is null) == run.Drones.Count)
         {
             return null;
         }
 
         var rest = run.With(_kept);
-        rest.Thresholds = [.. run.Plan.Thresholds.Select(threshold => ThresholdJudge.Judge(threshold, rest.Judged))];
+        rest.Thresholds = [.. run.Plan.Thresholds.Select(threshold => JudgeRest(threshold, rest))];
         var remaining = applyRules(rest).ToList();
         var explained = suspects.FindAll(finding => !remaining.Exists(other => Repeats(other, finding)));
         foreach (var finding in explained)
@@ -68,6 +70,13 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
 
         return explained.Max(finding => (Severity?)finding.Severity);
     }
+
+    // If a location has no healthy drone left, those of the others show whether its threshold would have held.
+    private static ThresholdResult JudgeRest(Threshold threshold, RunOutcome rest) => ThresholdJudge.Judge(
+        threshold.Location is { } name && rest.Locations.Contains(name) && rest.In(name).Totals.IsEmpty
+            ? threshold with { Location = null }
+            : threshold,
+        rest.Judged);
 
     // A threshold that ended the run may hold over the whole run, with or without these drones.
     private bool MayBeOfDrones(RunFinding finding) => finding.Limit == LimitOwner.Target

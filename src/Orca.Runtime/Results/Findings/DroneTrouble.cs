@@ -20,6 +20,10 @@ internal abstract record DroneTrouble(List<DroneWork> Work, string Code, Severit
     /// <summary>Returns whether it can be the cause of a finding that the run doesn't have without these drones.</summary>
     public virtual bool CanCause(RunFinding finding, RunOutcome run) => true;
 
+    /// <summary>Returns those of the drones whose work a finding is about. A threshold can be about one location.</summary>
+    public IEnumerable<DroneWork> WorkBehind(RunFinding finding) =>
+        finding is BrokenThreshold { Planned.Location: { } name } ? Work.Where(drone => drone.Member.Location == name) : Work;
+
     protected static string TheOthers(int count) => count == 1 ? "the other drone" : $"the other {Figures.Count(count)} drones";
 
     /// <summary>Such as <c>All 40 failures were on drone eu</c>.</summary>
@@ -109,7 +113,8 @@ internal sealed record FarDrones(List<DroneWork> Work, double Nearest) : DroneTr
     // Without these drones, a rare slow response can be missing by chance.
     public override bool CanCause(RunFinding finding, RunOutcome run) =>
         finding is BrokenThreshold { Result: { Unit: "ms", Value: { } value } result }
-        && value - result.Limit <= MostRoundTrips * Farthest * Math.Max(1, RequestsPerIteration(run.Judged.Swarm));
+        && value - result.Limit <= MostRoundTrips * WorkBehind(finding).Max(drone => drone.Distance)
+            * Math.Max(1, RequestsPerIteration(run.Judged.Swarm));
 
     public override string Describe()
     {

@@ -24,7 +24,7 @@ internal static class GeneratorLimits
     /// <summary>Marks the failed thresholds as undecided that a limit can have failed.</summary>
     public static ImmutableArray<ThresholdResult> Weigh(RunOutcome run, ImmutableArray<ThresholdResult> results) =>
         Find(run) is [var limit, ..]
-            ? [.. run.Plan.Thresholds.Zip(results, (planned, result) => Weigh(planned, result, limit, run.Judged))]
+            ? [.. run.Plan.Thresholds.Zip(results, (planned, result) => Weigh(planned, result, limit, run.Judged.For(planned)))]
             : results;
 
     /// <summary>Adds the limits to the findings, and leaves out the reasons that a limit can have caused.</summary>
@@ -75,7 +75,8 @@ internal static class GeneratorLimits
 
     private static ThresholdResult Weigh(Threshold planned, ThresholdResult result, MetLimit limit, JudgedWork work)
     {
-        if (result.Passed || (!limit.EndedLoad && FailsWithoutLimits(planned, result, work)))
+        var isElsewhere = planned.Location is not null && Find(work.Measured, ended: null).Count == 0;
+        if (result.Passed || (!limit.EndedLoad && (isElsewhere || FailsWithoutLimits(planned, result, work))))
         {
             return result;
         }

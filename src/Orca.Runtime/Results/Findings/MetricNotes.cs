@@ -32,7 +32,7 @@ internal static class MetricNotes
         var (text, advice) = Word(name, metric, flaw, Figures.Count(count, "value"));
         var held = run.Plan.Thresholds.Zip(run.Thresholds).FirstOrDefault(limit =>
             limit.Second.Passed && limit.First.Statistic.Kind == StatisticKind.Metric && limit.First.Statistic.Name == name
-            && run.Judged.FindScenario(limit.First.Scenario)!.Metrics[name] is var own && Count(own, flaw) > 0
+            && run.Judged.For(limit.First).FindScenario(limit.First.Scenario)!.Metrics[name] is var own && Count(own, flaw) > 0
             && CouldBreak(limit.First, limit.Second, own, flaw)).First;
         return held is null
             ? new(count, $"{text} {advice}") { Subject = name }

@@ -64,8 +64,15 @@ internal static class StartRules
         from limit in run.Plan.Thresholds.Where((limit, i) => run.Thresholds[i].Passed && limit.IsAbout(scenario))
         where limit.Step is not null && IsOfStart(work, limit.Step)
         where limit.CountsFailures || limit.Statistic.Kind == StatisticKind.HttpErrors
-        group limit.CountsFailures ? CountFailed(work, limit.Step!) : work.RequestsWithin(limit.Step).Sum(http => http.Failed)
-            by limit.Step).Sum(counts => counts.Max());
+        let totals = limit.Location is null ? run.Totals : run.In(limit.Location).Totals
+        let own = (run.Totals.Measured.Contains(work) ? totals.Measured : totals.WarmUp)[run.IndexOf(scenario)]
+        let count = limit.CountsFailures ? CountFailed(own, limit.Step!) : own.RequestsWithin(limit.Step).Sum(http => http.Failed)
+        group (limit.Location, Count: count) by limit.Step).Sum(CountOnce);
+
+    // A limit on all locations contains those on single ones.
+    private static long CountOnce(IEnumerable<(string? Location, long Count)> limits) => limits
+        .GroupBy(limit => limit.Location, limit => limit.Count).GroupBy(counts => counts.Key is null, counts => counts.Max())
+        .Max(counts => counts.Sum());
 
     // Requests aren't counted by step and endpoint together, so an endpoint goes by how rare it is.
     private static bool IsOfStart(ScenarioMeasurement work, string name) => work.Steps.ContainsKey(name)

@@ -18,8 +18,11 @@ internal static class StreamRules
     {
         foreach (var scenario in run.Plan.Scenarios.Where(_ => !run.Plan.IsOnce))
         {
-            var isAllowed = run.Plan.Thresholds.Any(threshold => threshold.IsAbout(scenario.Name)
-                && threshold is { Statistic: { Of: StreamFigure.Gap, Kind: StatisticKind.Max }, Operator: "<" or "<=" });
+            bool Allows(Threshold threshold) => threshold.IsAbout(scenario.Name)
+                && threshold is { Statistic: { Of: StreamFigure.Gap, Kind: StatisticKind.Max }, Operator: "<" or "<=" };
+
+            var isAllowed = run.Plan.Thresholds.Any(threshold => threshold.Location is null && Allows(threshold))
+                || SilentListeners.Find(run.Outside(Allows).Judged, scenario.Name) is not { AreTooMany: true };
             var users = SilentListeners.Find(run.Judged, scenario.Name);
             if (users is { AreTooMany: true } && (users.GotNothing || !isAllowed))
             {

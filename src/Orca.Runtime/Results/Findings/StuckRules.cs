@@ -18,8 +18,10 @@ internal static class StuckRules
         var most = run.Judged.Stuck.MaxBy(stuck => stuck.Share);
         foreach (var stuck in run.Judged.Stuck)
         {
-            var limits = run.Plan.Thresholds.Zip(run.Thresholds)
-                .Where(limit => limit.First.Statistic.Kind == StatisticKind.Stuck && limit.First.IsAbout(stuck.Scenario)).ToList();
+            bool Decides(Threshold limit) => limit.Statistic.Kind == StatisticKind.Stuck && limit.IsAbout(stuck.Scenario);
+
+            var limits = run.Plan.Thresholds.Zip(run.Thresholds).Where(one => Decides(one.First) && one.First.Location is null).ToList();
+            var areTooMany = run.Outside(Decides).Judged.Stuck.Exists(rest => rest.Scenario == stuck.Scenario && rest.AreTooMany);
             var finding = new StuckWork(stuck)
             {
                 ShortGrace = WasCutBeforeTimeout(run, stuck) ? run.Plan.Grace : null,
@@ -27,7 +29,7 @@ internal static class StuckRules
                 Subject = stuck.Step,
                 Mention = stuck == most ? Mention.Context : Mention.None,
             };
-            if (limits.Count == 0 ? stuck.AreTooMany : limits.Exists(limit => !limit.Second.Passed && stuck.Share >= limit.First.Value))
+            if (limits.Count == 0 ? areTooMany : limits.Exists(limit => !limit.Second.Passed && stuck.Share >= limit.First.Value))
             {
                 yield return finding with { Severity = Severity.Failed, UnansweredIn = stuck.Scenario, Advice = CheckLog };
             }

@@ -19,6 +19,14 @@ internal static class ThresholdAdvice
 
     public static Advice For(Threshold planned, ThresholdResult result, JudgedWork judged)
     {
+        judged = judged.For(planned);
+        if (ThresholdEvaluator.FindUnknownLocation(planned, judged) is { } unknown)
+        {
+            return new("check-location", judged.Part?.Known is { Count: > 0 } known
+                ? NearestName.Advice(unknown, known)
+                : "Start drones with --location, or remove the location from the threshold.");
+        }
+
         var (work, statistic) = (judged.FindScenario(planned.Scenario)!, planned.Statistic);
         if (statistic.Of is not null)
         {

@@ -30,7 +30,8 @@ internal sealed class IntervalBuilder(RunStarted started)
             }
         }
 
-        var series = Plan.Scenarios.SelectMany((scenario, i) => WorkSeries.Of(scenario.Name, work.WarmUp[i], work.Measured[i]));
+        var series = Plan.Scenarios.SelectMany((scenario, i) => WorkSeries.Of(scenario.Name, work.WarmUp[i], work.Measured[i]))
+            .Concat(LocationSeries.Of(work.Locations));
         return bounds with
         {
             Series = [.. series.Concat(bounds.Series.Where(value => !WorkSeries.Has(value))).Where(Limit.Admits)],
@@ -40,7 +41,7 @@ internal sealed class IntervalBuilder(RunStarted started)
             },
             Scenarios = scenarios.MoveToImmutable(),
             WarmUp = warmUp.ToImmutable(),
-            Detail = new(work.Measured, work.WarmUp),
+            Detail = new(work.Measured, work.WarmUp) { Locations = work.Locations },
         };
     }
 

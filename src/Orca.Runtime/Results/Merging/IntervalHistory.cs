@@ -37,6 +37,7 @@ internal sealed class IntervalHistory(RunStarted started, IntervalBuilder builde
         {
             _group.Add(_kept[^1]);
             (_groupWork ??= new(started.Plan)).Add(work);
+            _groupWork.Locations = LocationWork.Sum([.. _groupWork.Locations, .. work.Locations]);
         }
 
         if (_group.Count == _groupSize || interval.Correction || (interval.From < started.Plan.WarmUp && interval.To >= started.Plan.WarmUp))

@@ -55,17 +55,21 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     private TimeSpan WorkFrom => _resuming ? TimeSpan.Zero : ClosedTo;
 
     /// <summary>Adds the next interval that an earlier leader closed, and returns it with its figures. Returns null if it isn't the next one, or doesn't match the plan.</summary>
-    public RunInterval? Restore(RunInterval interval, Snapshot measured)
+    public RunInterval? Restore(RunInterval interval, Snapshot measured, ImmutableArray<LocationWork>? ofLocations = null)
     {
+        var locations = ofLocations ?? [];
         if (interval.Number != History.NextNumber
             || (!interval.Correction && (interval.From != ClosedTo || interval.To <= interval.From))
             || !measured.Scenarios.Select(scenario => scenario.Name).SequenceEqual(started.Plan.Scenarios.Select(scenario => scenario.Name), StringComparer.Ordinal)
-            || measured.Scenarios.Any(scenario => scenario.Measured.Precision != started.Plan.Precision || scenario.WarmUp.Precision != started.Plan.Precision))
+            || measured.Scenarios.Any(scenario => scenario.Measured.Precision != started.Plan.Precision || scenario.WarmUp.Precision != started.Plan.Precision)
+            || locations.Any(one => one?.Response.Precision != started.Plan.Precision)
+            || locations.Any(one => (one.Active ?? one.Response).Precision != started.Plan.Precision))
         {
             return null;
         }
 
         var work = new MeasuredWork(started.Plan, [.. measured.Scenarios.Select(scenario => scenario.Measured)], [.. measured.Scenarios.Select(scenario => scenario.WarmUp)]);
+        work.Locations = locations;
         RunInterval restored;
         try
         {
@@ -220,7 +224,10 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
             member.TakePending(WorkFrom, to, _deltas);
         }
 
-        var work = new MeasuredWork(started.Plan);
+        var work = new MeasuredWork(started.Plan)
+        {
+            Locations = LocationWork.Sum(_deltas.Where(delta => !delta.Late).SelectMany(delta => delta.OfLocation)),
+        };
         foreach (var delta in _deltas)
         {
             if (delta.Late)
@@ -283,6 +290,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     {
         _correction ??= new(started.Plan);
         _correction.Add(delta.Earlier, delta.Later);
+        _correction.Locations = LocationWork.Sum([.. _correction.Locations, .. delta.OfLocation]);
         _correctionFrom = delta.From < _correctionFrom ? delta.From : _correctionFrom;
         _correctionTo = delta.To > _correctionTo ? delta.To : _correctionTo;
     }

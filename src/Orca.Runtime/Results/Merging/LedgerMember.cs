@@ -12,6 +12,8 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
 
     public MemberKey Key => key;
 
+    public string? Location { get; set; }
+
     /// <summary>Whether the drone will send more snapshots.</summary>
     public bool IsLive { get; set; }
 
@@ -147,6 +149,20 @@ internal readonly record struct SnapshotDelta(LedgerMember Member, Snapshot? Ear
         {
             var before = Earlier?.Scenarios ?? [];
             return Later.Scenarios.SelectMany(now => now.Traces.Since(before.FirstOrDefault(then => then.Name == now.Name)?.Traces));
+        }
+    }
+
+    /// <summary>Gets what the member added to its location between the snapshots; nothing if it has none.</summary>
+    public IEnumerable<LocationWork> OfLocation
+    {
+        get
+        {
+            foreach (var now in Member.Location is null ? [] : Later.Scenarios)
+            {
+                var before = Earlier?.Scenarios.FirstOrDefault(then => then.Name == now.Name);
+                yield return LocationWork.Of(Member.Location!, isWarmUp: true, now.WarmUp, before?.WarmUp);
+                yield return LocationWork.Of(Member.Location!, isWarmUp: false, now.Measured, before?.Measured);
+            }
         }
     }
 

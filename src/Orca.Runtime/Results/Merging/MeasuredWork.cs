@@ -24,6 +24,9 @@ internal sealed class MeasuredWork
 
     public ImmutableArray<ScenarioMeasurement> WarmUp { get; }
 
+    /// <summary>Gets or sets each location's part of an interval's work. Adding work doesn't change it.</summary>
+    public ImmutableArray<LocationWork> Locations { get; set; } = [];
+
     public bool IsEmpty { get; private set; } = true;
 
     /// <summary>Adds all work of a snapshot.</summary>

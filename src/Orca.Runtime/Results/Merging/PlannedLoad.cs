@@ -8,6 +8,7 @@ namespace Orca.Results.Merging;
 internal sealed class PlannedLoad
 {
     private ScenarioSchedule _schedule;
+    private double _share = 1;
 
     private PlannedLoad(Scenario scenario, long seed)
     {
@@ -38,8 +39,16 @@ internal sealed class PlannedLoad
 
     public void Follow(IEnumerable<LoadChange> changes) => _schedule = _schedule.With(changes);
 
+    /// <summary>Returns the same load with about a share of its arrivals, as one location has.</summary>
+    public PlannedLoad WithArrivals(double share)
+    {
+        var part = (PlannedLoad)MemberwiseClone();
+        part._share = share;
+        return part;
+    }
+
     /// <summary>Counts the planned arrivals between two run times.</summary>
-    public long Arrivals(TimeSpan from, TimeSpan to) => IsOpen ? ArrivalsBefore(to) - ArrivalsBefore(from) : 0;
+    public long Arrivals(TimeSpan from, TimeSpan to) => IsOpen ? Part(ArrivalsBefore(to) - ArrivalsBefore(from)) : 0;
 
     public TimeSpan UserTime(TimeSpan from, TimeSpan to) =>
         HasUsers ? _schedule.UserTimeBefore(to) - _schedule.UserTimeBefore(from) : TimeSpan.Zero;
@@ -51,6 +60,8 @@ internal sealed class PlannedLoad
 
     /// <summary>Counts the planned iterations of the <c>iterations</c> stages that ended by a run time.</summary>
     public long IterationsDue(TimeSpan at) => _schedule.IterationBlocks.Where(block => block.To <= at).Sum(block => block.Count);
+
+    private long Part(long arrivals) => _share == 1 ? arrivals : (long)Math.Round(_share * arrivals);
 
     // In the old schedule, the last arrival can be due exactly at the end.
     private long ArrivalsBefore(TimeSpan at) => _schedule.ArrivalsBefore(at == _schedule.End ? at + TimeSpan.FromTicks(1) : at);

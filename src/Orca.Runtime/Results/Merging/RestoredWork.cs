@@ -16,7 +16,11 @@ internal sealed class RestoredWork(RunPlan plan)
     /// <summary>The restored work that hasn't been found in any snapshot yet.</summary>
     public MeasuredWork Unmatched => _unmatched;
 
-    public void Add(MeasuredWork work) => _unmatched.Add(work);
+    public void Add(MeasuredWork work)
+    {
+        _unmatched.Add(work);
+        _unmatched.Locations = LocationWork.Sum([.. _unmatched.Locations, .. work.Locations]);
+    }
 
     /// <summary>Subtracts the restored work. What belongs to drones that haven't reported yet is kept, and subtracted later.</summary>
     public MeasuredWork SubtractFrom(MeasuredWork work)
@@ -32,8 +36,12 @@ internal sealed class RestoredWork(RunPlan plan)
             unmatched.WarmUp.Add(SubtractMatched(_unmatched.WarmUp[i], work.WarmUp[i]));
         }
 
-        _unmatched = new(plan, unmatched.Measured.MoveToImmutable(), unmatched.WarmUp.MoveToImmutable());
-        return new(plan, measured.MoveToImmutable(), warmUp.MoveToImmutable());
+        var locations = LocationWork.Except(work.Locations, _unmatched.Locations);
+        _unmatched = new(plan, unmatched.Measured.MoveToImmutable(), unmatched.WarmUp.MoveToImmutable())
+        {
+            Locations = LocationWork.Except(_unmatched.Locations, work.Locations),
+        };
+        return new(plan, measured.MoveToImmutable(), warmUp.MoveToImmutable()) { Locations = locations };
     }
 
     private static ScenarioMeasurement SubtractMatched(ScenarioMeasurement unmatched, ScenarioMeasurement work)

@@ -35,6 +35,7 @@ internal static class StoredResults
             Interval = interval with { Total = IntervalFigures.None, Scenarios = [], WarmUp = [], Series = series },
             FirstFailed = [.. interval.Thresholds.Index().Where(threshold => threshold.Item.FirstFailedAt == interval.To).Select(threshold => new FailedThreshold(threshold.Index, threshold.Item, threshold.Item.Predicate))],
             DelaysAtWarmUp = detail.DelaysAtWarmUp,
+            Locations = detail.Locations.IsEmpty ? null : detail.Locations,
             Work = SnapshotCodec.Encode(CreateSnapshot(interval, detail), lean: true),
         });
     }
@@ -91,6 +92,8 @@ internal sealed record StoredInterval
     public ImmutableArray<FailedThreshold> FirstFailed { get; init; } = [];
 
     public ImmutableArray<MemberDelay> DelaysAtWarmUp { get; init; } = [];
+
+    public ImmutableArray<LocationWork>? Locations { get; init; }
 
     /// <summary>The measurements, encoded like a drone's snapshot.</summary>
     public required byte[] Work { get; init; }

@@ -54,6 +54,7 @@ internal static class ReportBuilder
             Scenarios = [.. plan.Scenarios.Select((scenario, i) => BuildScenario(run, scenario, i))],
             Intervals = [.. run.Series.Closed.SkipLast(last.Count), .. last],
             Drones = [.. run.Members.Select(member => BuildDrone(run, member, roster.GetValueOrDefault(member.Key)))],
+            Locations = ending.Started && run.Locations.Count > 0 ? [.. run.Locations.Select(name => BuildLocation(run, name))] : null,
             Events = [.. run.Events],
             Attachments = [.. run.Members.Where(member => member.Newest is not null).SelectMany(BuildAttachments)],
             Completeness = new()
@@ -84,6 +85,33 @@ internal static class ReportBuilder
         NamesOverCap = run.Members.Where(member => member.Newest is not null).Sum(member => run.Totals.FindScenario(member.Newest!, index)?.NamesOverCap ?? 0),
         Transcript = [.. run.Members.Where(member => member.Newest is not null).SelectMany(member => run.Totals.FindScenario(member.Newest!, index)?.Transcript ?? [])],
     };
+
+    private static LocationReport BuildLocation(RunOutcome run, string name)
+    {
+        var part = run.In(name);
+        var work = part.Judged.Swarm;
+        return new()
+        {
+            Name = name,
+            Drones = [.. part.Members.Select(member => member.Key.Drone).Distinct()],
+            PlannedShare = part.Share,
+            Share = (double)work.Started / Math.Max(1, run.Judged.Swarm.Started),
+            Requests = work.Requests.Sum(http => http.Requests),
+            FailedRequests = work.Requests.Sum(http => http.Failed),
+            ConnectTime = part.Drones.Min(drone => drone.ConnectTime),
+            Totals = BuildMeasured(part.Judged, JudgedWork.SwarmName),
+            Scenarios =
+            [
+                .. run.Plan.Scenarios.Select((scenario, i) => new ScenarioReport
+                {
+                    Name = scenario.Name,
+                    Test = scenario.Test,
+                    Measured = WithTraceLinks(BuildMeasured(part.Judged, scenario.Name), run.Plan),
+                    Stages = new StageFigures(part, i).Build(),
+                }),
+            ],
+        };
+    }
 
     /// <summary>Gives the figures the rates and the known percentiles that thresholds get.</summary>
     private static WorkStatistics BuildMeasured(JudgedWork judged, string scenario)

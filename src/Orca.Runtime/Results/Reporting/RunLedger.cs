@@ -38,7 +38,7 @@ internal sealed class RunLedger
         _planned = _series.Planned;
         foreach (var drone in started.Drones)
         {
-            GetMember(new(drone.Id, drone.Life));
+            GetMember(new(drone.Id, drone.Life)).Location = drone.Location;
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class RunLedger
                 return problems[0];
             }
 
-            if (_series.Restore(stored.Interval, measured) is not { } interval)
+            if (_series.Restore(stored.Interval, measured, stored.Locations) is not { } interval)
             {
                 return new($"Interval {stored.Interval.Number} of an earlier leader doesn't match the plan or the intervals before it.");
             }
@@ -317,14 +317,15 @@ internal sealed class RunLedger
             return [];
         }
 
-        var delays = new DroneDelays(_started, _members.Values, _events.Exists(happened => happened.Kind == RunEventKind.DroneLost));
-        var work = new JudgedWork(_started.Plan, _planned, _series.ClosedWork, _series.LastFinished, at, delays);
+        var soFar = new RunEnding { EndTime = _started.StartTime + at, RunTime = at, IsProvisional = true };
+        var work = new RunOutcome(_started, soFar, _series.ClosedWork, _planned, _series, [.. _members.Values], _events).Judged;
         var results = ImmutableArray.CreateBuilder<ThresholdResult>(_started.Plan.Thresholds.Length);
         foreach (var threshold in _started.Plan.Thresholds)
         {
             var result = ThresholdJudge.Judge(threshold, work);
             // A percentile of few samples is often too high at first.
             var isBroken = ThresholdJudge.IsBrokenEarly(threshold, result) && !ThresholdJudge.CanStillBeReached(threshold, result, work);
+            isBroken |= ThresholdEvaluator.FindUnknownLocation(threshold, work) is not null;
             if (at >= threshold.After && isBroken && (threshold.Abort || !result.Few))
             {
                 AddFailure(threshold, result, at);

@@ -10,6 +10,8 @@ internal static class RunSeries
     public const string Streams = "streams";
     public const string Delivery = "delivery";
     public const string Drones = "drones";
+    public const string Locations = "locations";
+
     public const string Target = "target";
 
     public const string Milliseconds = "ms";

@@ -10,7 +10,7 @@ internal sealed class SeriesLimit
 
     /// <summary>Gets a note for each group that has series left out.</summary>
     public IEnumerable<string> Notes =>
-        _full.Select(group => $"Charts and series.csv have only the first {MaxInGroup} series of {group}.");
+        _full.Select(group => $"Charts and series.csv have only the first {MaxIn(group)} series of {group}.");
 
     /// <summary>Returns whether an interval keeps a value. JSON has no way to write one that isn't finite.</summary>
     public bool Admits(SeriesValue value)
@@ -31,7 +31,7 @@ internal sealed class SeriesLimit
             _groups.Add(value.Group, admitted = []);
         }
 
-        if (admitted.Count < MaxInGroup)
+        if (admitted.Count < MaxIn(value.Group))
         {
             admitted.Add(value.Key);
         }
@@ -44,4 +44,6 @@ internal sealed class SeriesLimit
 
         return true;
     }
+
+    private static int MaxIn(string group) => group == RunSeries.Locations ? MaxInGroup * LocationSeries.Count : MaxInGroup;
 }

@@ -3,12 +3,12 @@ using Orca.Measurement;
 namespace Orca.Results.Series;
 
 /// <summary>
-/// The series that follow from a scenario's merged measurements. They are exact for any period, so they are never merged.
+/// The series that follow from merged measurements. They are exact for any period, so they are never merged.
 /// </summary>
 internal static class WorkSeries
 {
     public static bool Has(SeriesValue value) =>
-        value is { Group: RunSeries.Checks or RunSeries.Metrics or RunSeries.Delivery }
+        value is { Group: RunSeries.Checks or RunSeries.Metrics or RunSeries.Delivery or RunSeries.Locations }
             or { Group: RunSeries.Streams, Name: not StreamSeries.Open };
 
     /// <summary>Returns the series of a scenario. Like all charts, they include the warm-up.</summary>

@@ -18,6 +18,11 @@ internal static class ThresholdEvaluator
             return ThresholdReading.Missing($"The plan has no scenario '{threshold.Scenario}'.");
         }
 
+        if (FindUnknownLocation(threshold, work) is { } unknown)
+        {
+            return ThresholdReading.Missing($"No drone of this run has the location '{Redaction.ForDisplay(unknown)}'.");
+        }
+
         if (threshold.Stage is not null)
         {
             return StageThresholds.Read(threshold, work);
@@ -81,6 +86,10 @@ internal static class ThresholdEvaluator
         };
     }
 
+    /// <summary>Returns the location of a threshold if no drone has it; otherwise null.</summary>
+    public static string? FindUnknownLocation(Threshold threshold, JudgedWork work) =>
+        threshold.Location is { } name && work.For(threshold).Part?.Known.Contains(name) != true ? name : null;
+
     /// <summary>Gets what a threshold's statistic is about: iterations, a step, an endpoint, or a metric.</summary>
     public static (Counted Kind, string Name) SubjectOf(Threshold threshold, ScenarioMeasurement set) => threshold switch
     {
@@ -107,9 +116,10 @@ internal static class ThresholdEvaluator
         };
     }
 
-    /// <summary>Gets the threshold's scenario and step as written in plans.</summary>
+    /// <summary>Gets the threshold's scenario and step as written in plans, and its location.</summary>
     public static string Name(Threshold threshold) =>
-        threshold.Step is null ? $"'{threshold.Scenario}'" : $"'{threshold.Scenario}/{threshold.Step}'";
+        (threshold.Step is null ? $"'{threshold.Scenario}'" : $"'{threshold.Scenario}/{threshold.Step}'")
+        + (threshold.Location is null ? "" : $" in {threshold.Location}");
 
     private static string Overflow(bool hasOther) =>
         hasOther ? $" The test used more than {Figures.Count(NameTable.Cap)} names, and the rest is counted as '{NameTable.OtherName}'." : "";

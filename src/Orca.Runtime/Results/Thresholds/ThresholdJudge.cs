@@ -14,6 +14,7 @@ internal static class ThresholdJudge
 
     public static ThresholdResult Judge(Threshold threshold, JudgedWork work)
     {
+        work = work.For(threshold);
         var reading = ThresholdEvaluator.Read(threshold, work);
 
         // As doubles, 0.07 * 100 is more than 7.
@@ -153,6 +154,7 @@ internal static class ThresholdJudge
             return false;
         }
 
+        work = work.For(threshold);
         var isRate = StatisticText.IsRate(threshold.Statistic);
         if (work.FindStage(threshold) is { } stage)
         {

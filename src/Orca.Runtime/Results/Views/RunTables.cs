@@ -12,7 +12,8 @@ internal static class RunTables
     /// <summary>Lists the tables by the sections of the page; none if the load never began.</summary>
     public static TableSection[] List(RunReport report, bool isLive = false) => report.StartTime is null ? [] :
     [
-        new("statistics", "Statistics", [WorkTables.Measured(report), .. StageTables.List(report), WorkTables.WarmUp(report)]),
+        new("statistics", "Statistics",
+            [WorkTables.Measured(report), .. StageTables.List(report), LocationTables.Times(report), WorkTables.WarmUp(report)]),
         new("requests", "Requests",
         [
             RequestTables.Endpoints(report), DiagnosisTables.SlowParts(report), RequestTables.Slowest(report),

@@ -39,6 +39,11 @@ internal static class ChartsPart
         Figure(page, "rate", "Load");
         page.AppendMarkup(extras.Steering.Markup);
         Figure(page, "latency", "Response times");
+        if (report.Locations is not null)
+        {
+            SeriesFigure(page, RunSeries.Locations, "Locations");
+        }
+
         for (var i = 0; i < Math.Min(PageSeries.CountNames(report).GetValueOrDefault(RunSeries.Target), MaxTargetCharts); i++)
         {
             SeriesFigure(page, RunSeries.Target, "Target", place: i);
@@ -60,7 +65,7 @@ internal static class ChartsPart
         Figure(page, "heat", "Heat map of response times", "number of iterations by response time", isFull: true, new("<span class=\"scale\">few <canvas id=\"heat-scale\" aria-hidden=\"true\"></canvas> many</span>"));
         page.Add($"<div class=\"card spread\"><header><h3>Spread</h3><p>response times of the visible period, with heights on a square root scale</p></header><div id=\"spread\"></div></div>");
         Figure(page, "users", "Virtual users", "at the end of each interval");
-        foreach (var group in PageSeries.CountNames(report).Keys.Except([RunSeries.Target, RunSeries.Drones]))
+        foreach (var group in PageSeries.CountNames(report).Keys.Except([RunSeries.Target, RunSeries.Drones, RunSeries.Locations]))
         {
             SeriesFigure(page, group, char.ToUpperInvariant(group.FirstOrDefault(' ')) + string.Concat(group.Skip(1)), "of all scenarios");
         }
