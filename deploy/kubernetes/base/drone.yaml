@@ -4,13 +4,17 @@ kind: Deployment
 metadata:
   name: drone
 spec:
+  # In a rollout, a new drone connects before an old one stops, so that it can take that one's place in a run.
+  minReadySeconds: 15
+  strategy:
+    rollingUpdate: { maxSurge: 25%, maxUnavailable: 0 }
   selector:
     matchLabels: { app: drone }
   template:
     metadata:
       labels: { app: drone }
     spec:
-      # Time to finish running iterations, the plan's grace, and the teardown of the tests.
+      # Time to wait for a replacement, and to finish running iterations, the plan's grace, and the teardown of the tests.
       terminationGracePeriodSeconds: 360
       automountServiceAccountToken: false
       topologySpreadConstraints:

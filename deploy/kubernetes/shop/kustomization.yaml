@@ -20,3 +20,7 @@ configMapGenerator:
       - Orca__Set__target=http://shop:8080/
       - Orca__Set__parameters.echo=shop:7007
       - Orca__Set__quorum=3
+patches:
+  # So that the example fits on one node with two processors. Don't copy this for real tests, because their drones need their processors.
+  - target: { kind: Deployment|Job }
+    patch: '[{ op: replace, path: /spec/template/spec/containers/0/resources/requests/cpu, value: 100m }]'
