@@ -23,4 +23,4 @@ configMapGenerator:
 patches:
   # So that the example fits on one node with two processors. Don't copy this for real tests, because their drones need their processors.
   - target: { kind: Deployment|Job }
-    patch: '[{ op: replace, path: /spec/template/spec/containers/0/resources/requests/cpu, value: 100m }]'
+    patch: '- { op: replace, path: /spec/template/spec/containers/0/resources/requests/cpu, value: 100m }'
