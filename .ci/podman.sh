@@ -16,7 +16,7 @@ cgroup_manager = "cgroupfs"
 [engine.runtimes]
 runc = ["$(command -v runc)"]
 CONF
-export DISABLE_HC_SYSTEMD=true # for the health check of Kibana
+export DISABLE_HC_SYSTEMD=true # for the health checks of deploy/compose
 
 # The base image also stands in for the image of Redis.
 base="localhost/orca-base:$(dotnet --list-runtimes | sed -nE 's/^Microsoft.NETCore.App (\S+).*/\1/p' | tail -1)"

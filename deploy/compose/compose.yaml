@@ -1,4 +1,4 @@
-# A shop, a swarm that puts it under load, and a place to store and chart the runs. See README.md.
+# A shop, a swarm that puts it under load, and a place to store the runs. See README.md.
 name: orca
 
 x-orca: &orca
@@ -30,13 +30,12 @@ services:
     <<: *orca
     command: [leader, --package, Orca.Samples.EchoTest, --target, "http://shop:8080/", --param, "echo=shop:7007",
               --set, 'quorum={ "min": 3, "max": 100, "wait": "5s" }', --out, /reports,
-              --elastic, "http://elasticsearch:9200", --kibana, "http://localhost:5601"]
+              --elastic, "http://elasticsearch:9200"]
     volumes: [./packages:/packages:ro, ./reports:/reports]
-    network_mode: service:kibana # so that Kibana has the same address here as in your browser, for the link to the run
     depends_on:
       redis: { condition: service_started }
       shop: { condition: service_started }
-      kibana: { condition: service_healthy }
+      elasticsearch: { condition: service_healthy }
 
   # Shows, starts, and steers runs. 'build' creates its token, and prints its address.
   dashboard:
@@ -58,9 +57,12 @@ services:
       xpack.security.enabled: "false"
       cluster.routing.allocation.disk.threshold_enabled: "false" # otherwise it doesn't start on a disk that is nearly full
       ES_JAVA_OPTS: -Xms512m -Xmx512m
+    healthcheck: { test: "curl --silent --fail http://localhost:9200/_cluster/health", interval: 5s, retries: 60 }
     attach: false # keeps its log out of the output
 
+  # Charts the stored runs. It starts only with '--profile kibana'.
   kibana:
+    profiles: [kibana]
     image: docker.elastic.co/kibana/kibana:8.19.5
     environment:
       ELASTICSEARCH_HOSTS: http://elasticsearch:9200
@@ -68,3 +70,11 @@ services:
     depends_on: [elasticsearch]
     healthcheck: { test: "curl --silent --fail http://localhost:5601/api/status", interval: 5s, retries: 60 }
     attach: false
+
+  # Imports Orca's dashboards into Kibana, and ends.
+  kibana-setup:
+    profiles: [kibana]
+    image: orca
+    command: [elastic, setup, --elastic, "http://elasticsearch:9200", --kibana, "http://kibana:5601"]
+    depends_on:
+      kibana: { condition: service_healthy }
