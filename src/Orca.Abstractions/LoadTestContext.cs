@@ -22,6 +22,9 @@ public abstract class LoadTestContext
     /// <summary>Gets this drone's index in the swarm.</summary>
     public abstract DroneInfo Drone { get; }
 
+    /// <summary>Gets this drone's location, as given with <c>--location</c>, or <see langword="null"/> if it has none.</summary>
+    public virtual string? Location => null;
+
     /// <summary>Gets the result of <see cref="ISwarmSetup.SetUpSwarmAsync"/>, the same on every drone, or <see langword="null"/>.</summary>
     public abstract string? SwarmState { get; }
 

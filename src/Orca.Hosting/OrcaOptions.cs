@@ -83,6 +83,9 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the drone's name, unique in its swarm, 1 to 60 letters, digits, <c>.</c>, <c>_</c> and <c>-</c>. Several drones in one host get a number appended. Default: machine and process.</summary>
     public string? Name { get; set; }
 
+    /// <summary>Gets or sets the location of this host's drones, such as <c>eu</c>, for shares and figures. Default: none.</summary>
+    public string? Location { get; set; }
+
     /// <summary>Gets the IDs of packages that drones may load, as patterns with <c>*</c> and <c>?</c>. Required on Redis, except with <see cref="AcceptFromLeader"/>. Default: none; an in-memory swarm then loads any package.</summary>
     public IList<string> AllowedPackages { get; } = [];
 

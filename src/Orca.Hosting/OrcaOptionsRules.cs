@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
 using Orca.Hosting.Connectors;
+using Orca.Plans;
 using Orca.Runs.Workers.Child;
 using Orca.Swarm;
 
@@ -71,6 +72,9 @@ internal sealed partial class DroneOptionsRules(IEnumerable<ISwarmConnector> con
         checks.Require(
             string.IsNullOrWhiteSpace(options.Name) || DroneName().IsMatch(options.Name),
             $"Orca:Name is '{options.Name}'; use 1 to 60 letters, digits, '.', '_' and '-'.");
+        checks.Require(
+            string.IsNullOrWhiteSpace(options.Location) || NameRules.IsLocation(options.Location.Trim()),
+            $"Orca:Location is '{Redaction.ForDisplay(options.Location ?? "")}', which isn't a valid name. {NameRules.LocationAdvice}");
         checks.Require(
             options.AcceptFromLeader || options.AllowedPackages.Any(pattern => !string.IsNullOrWhiteSpace(pattern)) || !connectors.Any(connector => connector.AcceptsOtherProcesses),
             $"Orca:AllowedPackages is empty: name the packages that this drone may load, such as Acme.*. Without it, anyone who reaches the Redis server could make it load any package. * allows all. To run tests without a feed, set Orca:AcceptFromLeader (--accept-from-leader).");

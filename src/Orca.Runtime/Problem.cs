@@ -46,6 +46,9 @@ internal enum ProblemCode
     /// <summary>Too few drones joined, or got ready.</summary>
     NoQuorum,
 
+    /// <summary>No drone joined, or got ready, in a location of the plan.</summary>
+    MissingLocation,
+
     /// <summary>A length was given without a load, for a scenario with several stages.</summary>
     SeveralStages,
 

@@ -67,7 +67,8 @@ internal sealed class HomePage(
         foreach (var drone in drones.Take(MostRows))
         {
             var report = going.FirstOrDefault(view => view.Report.RunId == drone.Run)?.Report;
-            page.Add($"<li title=\"{drone.Mismatch ?? $"Orca {drone.Version} on {drone.Host}"}\"><b>{drone.Drone}</b><span>{(drone.Mismatch is null ? report?.Name ?? drone.Run ?? "free" : "can't join")}</span>");
+            var name = drone.Location is { } location ? $"{drone.Drone} · {location}" : drone.Drone;
+            page.Add($"<li title=\"{drone.Mismatch ?? $"Orca {drone.Version} on {drone.Host}"}\"><b>{name}</b><span>{(drone.Mismatch is null ? report?.Name ?? drone.Run ?? "free" : "can't join")}</span>");
             if (report?.Intervals.LastOrDefault()?.Drones.FirstOrDefault(figures => figures.Drone == drone.Drone) is { } latest)
             {
                 page.Add($"<span class=\"room\"><i style=\"width:{100 * latest.Cpu:0}%\"></i></span><small title=\"Processors used\">{100 * latest.Cpu:0}%</small>");

@@ -61,8 +61,10 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
     {
         var (document, needed) = (run.Document, run.Plan.Quorum.Min);
         var joined = run.Members.Count(member => member.State is not (MemberState.Declined or MemberState.Failed));
+        var missing = LocationRules.FindMissing(run.Plan, run.Members.Where(one => one.State != MemberState.Declined).Select(one => one.Location));
         var text = document.StartTime is not null ? $"The load starts on {Figures.Count(document.Active.Count(), "drone")}."
             : document.Phase != RunPhase.Announcing ? "The drones are setting up the test."
+            : !missing.IsEmpty ? $"Waiting for a drone in {LocationRules.Name(missing)}."
             : joined < needed ? $"Waiting for {needed - joined} of {Figures.Count(needed, "drone")}."
             : $"{Figures.Count(joined, "drone")} joined. Waiting for more.";
         var doings = run.Members.OrderBy(member => member.Reason is null).ThenBy(member => member.Drone, StringComparer.Ordinal).Take(MostDronesNamed).Select(member => member.State switch

@@ -24,7 +24,7 @@ internal static class CommandHelp
         ("Diagnose", Diagnosis),
         ("Compare", SeriesOptions.Comparison),
         ("Log-in and network", HttpOptions.All),
-        ("Swarm", [RunOptions.Drones, Redis, Quorum, RunOptions.Swarm, Tenant]),
+        ("Swarm", [RunOptions.Drones, Redis, Quorum, Location, RunOptions.Swarm, Tenant]),
         ("Packages", [Push, NoPush, Feed, Cache]),
         ("Export", [Otlp, Elastic, Kibana]),
     ];

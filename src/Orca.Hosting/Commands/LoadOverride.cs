@@ -22,6 +22,9 @@ internal sealed class LoadOverride
 
     public List<string> Thresholds { get; } = [];
 
+    /// <summary>Gets the locations that replace those of the plan, such as <c>eu=70%</c>. Default: none.</summary>
+    public List<string> Locations { get; } = [];
+
     /// <summary>Gets or sets whether the plan already has these options, so that they only have to outlast further settings.</summary>
     public bool IsApplied { get; set; }
 
@@ -40,6 +43,7 @@ internal sealed class LoadOverride
 
         PlanLayer?[] layers =
         [
+            Locations.Count > 0 ? new("command line", $$"""{ "locations": [{{string.Join(',', Locations.Select(RunOptions.Quote))}}] }""") : null,
             isEarly.Contains(true) ? early : null,
             derives ? new("command line", "{}") { Derive = Derive } : null,
             isEarly.Contains(false) ? late : null,

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Orca.Hosting.Connectors;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 using static Orca.Hosting.Commands.CommandOption;
 
 namespace Orca.Hosting.Commands;
@@ -58,6 +59,15 @@ internal static class RunOptions
     public static readonly CommandOption Quorum = new("--quorum -q", "n", "How many drones the run needs.", (options, text) => options.Set["quorum"] = $"{Read<int>(text)}")
     {
         Check = Between(1, int.MaxValue, "isn't a number of drones. Write a whole number, 1 or more."),
+    };
+
+    public static readonly CommandOption Location = new(
+        "--location",
+        "name[=share]",
+        "Send a share of the load from the drones of this location, such as eu=70%. Can be repeated. Default: equal shares.",
+        (options, text) => options.Load.Locations.Add(text))
+    {
+        Check = LocationReader.Check,
     };
 
     public static readonly CommandOption Drones = new("--drones -d", "n", "How many drones to start in this process, 1 to 100. Default: 1.", (options, text) => options.Drones = Read<int>(text))
@@ -123,7 +133,7 @@ internal static class RunOptions
     public static readonly CommandOption Kibana = new("--kibana", "url", "The address of Kibana, for dashboards and a link to the run. To use a space, add /s/ and its name.");
 
     public static readonly CommandOption[] Load = [Rate, Users, Iterations, For, Threshold];
-    public static readonly CommandOption[] Plan = [.. Load, Scenario, Set, Target, Quorum, Param, Environment, .. HttpOptions.All];
+    public static readonly CommandOption[] Plan = [.. Load, Scenario, Set, Target, Quorum, Location, Param, Environment, .. HttpOptions.All];
     public static readonly CommandOption[] Connection = [Redis, Swarm, Tenant];
     public static readonly CommandOption[] Packages = [Feed, Cache];
     public static readonly CommandOption[] Diagnosis = [Diagnose, DiagnoseProcess, DiagnoseOtlp];

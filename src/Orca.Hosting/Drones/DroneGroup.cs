@@ -11,24 +11,34 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
 {
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);
 
-    public Task RunAsync(OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests, Func<bool>? needsProcess, CancellationToken ct)
+    /// <summary>Gets the location of each drone that options ask for.</summary>
+    public static string?[] GetLocations(OrcaOptions options) =>
+        [.. Enumerable.Repeat(ConfiguredRun.NullIfBlank(options.Location)?.Trim(), options.Drones)];
+
+    public Task RunAsync(
+        OrcaOptions options,
+        IReadOnlyList<string?> locations,
+        ISwarmConnector connector,
+        IReadOnlyDictionary<string, TestRegistration>? tests,
+        Func<bool>? needsProcess,
+        CancellationToken ct)
     {
-        var ids = DroneIds(options, connector);
-        return Task.WhenAll(ids.Select(id => Task.Run(() => RunDroneAsync(id, CreateAsync, ct), CancellationToken.None)));
+        var drones = DroneIds(options, locations.Count, connector).Zip(locations).ToDictionary();
+        return Task.WhenAll(drones.Keys.Select(id => Task.Run(() => RunDroneAsync(id, CreateAsync, ct), CancellationToken.None)));
 
         async Task<DroneOptions> CreateAsync(string id)
         {
-            var drone = CreateOptions(id, options, connector, tests, needsProcess);
+            var drone = CreateOptions(id, options, connector, tests, needsProcess) with { Location = drones[id] };
             return connector.AcceptsOtherProcesses ? await DroneNames.ClaimAsync(drone, ct).ConfigureAwait(false) : drone;
         }
     }
 
-    private static IEnumerable<string> DroneIds(OrcaOptions options, ISwarmConnector connector)
+    private static IEnumerable<string> DroneIds(OrcaOptions options, int count, ISwarmConnector connector)
     {
         var name = ConfiguredRun.NullIfBlank(options.Name);
-        return name is not null && options.Drones == 1 && connector.AcceptsOtherProcesses
+        return name is not null && count == 1 && connector.AcceptsOtherProcesses
             ? [name]
-            : Enumerable.Range(1, options.Drones).Select(number => $"{name ?? (connector.AcceptsOtherProcesses ? $"{Environment.MachineName}-{Environment.ProcessId}" : "drone")}-{number}");
+            : Enumerable.Range(1, count).Select(number => $"{name ?? (connector.AcceptsOtherProcesses ? $"{Environment.MachineName}-{Environment.ProcessId}" : "drone")}-{number}");
     }
 
     // If a drone's loop fails, the drone restarts.

@@ -28,6 +28,9 @@ internal sealed class RunLauncher(
     TimeProvider clock,
     IRunWatcher? watcher = null)
 {
+    private const string LocalLocations =
+        "This run has no swarm, so the drones of all its locations run on this machine. Add --redis to send the load from there.";
+
     private static readonly TimeSpan DronesTimeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(5);
 
@@ -51,6 +54,7 @@ internal sealed class RunLauncher(
     public Task<LoadTestResult> RunAsync(OrcaRun run, OrcaOptions options, ITestSource? tests, IEnumerable<IRunSink> sinks) => GuardAsync(run, async () =>
     {
         using var ended = new CancellationTokenSource();
+        using var replaced = CancellationTokenSource.CreateLinkedTokenSource(ended.Token);
         var working = Task.CompletedTask;
         IRunSink? diagnosis = null;
         try
@@ -65,7 +69,7 @@ internal sealed class RunLauncher(
             var connector = shared.AcceptsOtherProcesses ? shared : new InMemoryConnector(clock);
             var leading = CreateOptions(options, connector, diagnosis is null ? sinks : sinks.Append(diagnosis));
             PreparedRun? prepared = null;
-            working = connector == shared ? working : drones.RunAsync(options, connector, tests?.Tests, () => prepared is { NeedsProcess: true }, ended.Token);
+            working = StartDrones(DroneGroup.GetLocations(options), replaced.Token);
             if (options.Mode != LeaderMode.Start)
             {
                 HostingLog.Waiting(loggers.CreateLogger<LeaderService>(), leading.Leader, leading.RunId);
@@ -83,9 +87,27 @@ internal sealed class RunLauncher(
                 Plan = options.Once ? TakeOnce(plan) : plan,
                 LeaderSendsPackages = options.SendPackages && leading.Sender is not null,
             };
+            if (connector != shared && !plan.Locations.IsEmpty)
+            {
+                // The drones started before the plan was known, so that they could warm up.
+                await replaced.CancelAsync().ConfigureAwait(false);
+                await working.ConfigureAwait(false);
+                var locations = LocationRules.PlaceLocally(prepared.Plan, options.Drones);
+                (working, leading) = (StartDrones(locations, ended.Token), leading with { LocalDrones = locations.Length });
+                prepared = prepared with
+                {
+                    Plan = prepared.Plan with { Quorum = Quorum.Exactly(locations.Length) },
+                    Warnings = options.Once ? prepared.Warnings : [.. prepared.Warnings, LocalLocations],
+                };
+            }
+
             return prepared.LeaderSendsPackages && leading.Sender!.Check(prepared.Lock) is { } tooLarge
                 ? new(ExitCode.BadInput, null, [tooLarge])
                 : await LeadAsync(run, leading, prepared).ConfigureAwait(false);
+
+            Task StartDrones(IReadOnlyList<string?> locations, CancellationToken ct) => connector == shared
+                ? Task.CompletedTask
+                : drones.RunAsync(options, locations, connector, tests?.Tests, () => prepared is { NeedsProcess: true }, ct);
         }
         finally
         {
@@ -142,6 +164,7 @@ internal sealed class RunLauncher(
     {
         Thresholds = [],
         ThresholdsBeforeOnce = plan.Thresholds,
+        Locations = [.. plan.Locations.Take(1).Select(location => location with { Share = 1 })],
         WarmUp = TimeSpan.Zero,
         Scenarios = [.. plan.Scenarios.Select(scenario => scenario with { Load = [new IterationsStage(1, 1, TimeSpan.FromHours(1))], StartAfter = TimeSpan.Zero })],
     };

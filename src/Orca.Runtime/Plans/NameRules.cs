@@ -7,6 +7,8 @@ internal static class NameRules
 
     public const string ScenarioAdvice = "Start with a letter or digit. Use only letters, digits, '-', '_', and '.', and at most 100 characters.";
 
+    public const string LocationAdvice = "Use 1 to 100 characters, without '=', '%', '[', or control characters.";
+
     public const string AccountAdvice = @"Write a name such as ada, CORP\ada, or ada@CORP.EXAMPLE.";
 
     /// <summary>Checks the name of an account. For an empty one, also after a domain, the system would log in as the process.</summary>
@@ -14,6 +16,9 @@ internal static class NameRules
 
     public static bool IsName(string text) =>
         text.Length <= PlanLimits.MaxNameLength && !string.IsNullOrWhiteSpace(text) && !text.Any(char.IsControl);
+
+    /// <summary>Checks the name of a location. It can't have the signs of a share, or look like an index in a plan.</summary>
+    public static bool IsLocation(string text) => IsName(text) && text.AsSpan().IndexOfAny("=%[") < 0;
 
     /// <summary>Checks a scenario name. Thresholds, paths, and keys contain it, so it can't have spaces, slashes, or quotes.</summary>
     public static bool IsScenario(string text) =>

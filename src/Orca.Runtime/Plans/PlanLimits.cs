@@ -32,6 +32,8 @@ internal static class PlanLimits
 
     public const int MaxDrones = 10_000;
 
+    public const int MaxLocations = 100;
+
     public const int MaxStages = 1_000;
 
     public const int MaxScenarios = 100;

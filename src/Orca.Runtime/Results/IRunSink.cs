@@ -77,12 +77,15 @@ public sealed record RunStarted
     /// <summary>Gets the drones that were left out because they couldn't connect to the target.</summary>
     internal ImmutableArray<ReportedDrone> Unreachable { get; init; } = [];
 
+    /// <summary>Gets the shares of the plan's locations as they were rounded, or null.</summary>
+    internal ImmutableArray<LocationShare>? Shares { get; init; }
+
     /// <summary>Gets the length of an interval: the plan's, but at least one second for every 100 drones.</summary>
     public TimeSpan Interval =>
         TimeSpan.FromTicks(Math.Max(Plan.Interval.Ticks, Drones.Length * TimeSpan.TicksPerSecond / 100));
 
     /// <summary>Gets the share of the load that a location has at the start.</summary>
-    internal double ShareOf(string location) => Plan.Locations.FirstOrDefault(one => one.Name == location)?.Share
+    internal double ShareOf(string location) => (Shares ?? Plan.Locations).FirstOrDefault(one => one.Name == location)?.Share
         ?? (double)Drones.Count(drone => drone.Location == location) / Math.Max(1, Drones.Length);
 }
 
@@ -95,6 +98,9 @@ public sealed partial record ReportedDrone(string Id, string Life, int Rank, str
 {
     /// <summary>Gets the drone's location, or <see langword="null"/> if it has none.</summary>
     public string? Location { get; init; }
+
+    /// <summary>Gets its slots at the start if the plan has locations. Otherwise null, because its rank says which they are.</summary>
+    internal string? Slots { get; init; }
 
     /// <summary>Gets what it found when it connected to the target before the load; null if it didn't try.</summary>
     internal ConnectionCheck? Check { get; init; }

@@ -44,6 +44,7 @@ internal static class PlanFingerprint
         // The plan of a URL is named after its target.
         Add("name", plan.Member("package").ToString().StartsWith($"{BuiltInPackage.Id}@", StringComparison.Ordinal) ? default : plan.Member("name"));
         Add("warmUp", plan.Member("warmUp"));
+        Add("locations", plan.Member("locations"));
         Add("parameters", plan.Member("parameters"));
         foreach (var (name, scenario) in Members(plan.Member("scenarios")))
         {

@@ -100,7 +100,7 @@ internal sealed class Drone(DroneOptions options)
                 && SwarmJson.ReadRun(register).TryGet(out var document, out _) && document.Phase == RunPhase.Announcing
                 && PlanFile.ReadAnnounced(document.Plan).TryGet(out var plan, out _)
                 && (await new SwarmOverview(options.Store, options.Names).GetDronesAsync(options.Clock, ct)).TryGet(out var drones, out _)
-                && drones.Count(drone => drone.Run == run.Run) < plan.Quorum.Min)
+                && LocationRules.Needs(plan, [.. drones.Where(drone => drone.Run == run.Run).Select(drone => drone.Location)], options.Location))
             {
                 return run.Run;
             }
@@ -163,7 +163,8 @@ internal sealed class Drone(DroneOptions options)
                 if (_since > 0)
                 {
                     version = Math.Max(version + 1, _clock.Now.ToUnixTimeMilliseconds());
-                    own = [new(options.Drone, version, SwarmJson.Write(new Presence(options.Drone, options.Life, _since, options.Host, OrcaVersion.Number, _run)))];
+                    Presence presence = new(options.Drone, options.Life, _since, options.Host, OrcaVersion.Number, _run);
+                    own = [new(options.Drone, version, SwarmJson.Write(presence with { Location = options.Location }))];
                 }
 
                 if ((await options.Store.PutAsync(options.Names.Drones, own, [], null, ct)).TryGet(out var reply, out _))

@@ -49,7 +49,8 @@ internal static class DroneNames
                 {
                     // Of several drones that start together, the guard lets one through. The next read shows which.
                     drone = drone with { ClaimVersion = Math.Max(now, entry.Version + 1) };
-                    var presence = SwarmJson.Write(new Presence(name, drone.Life, now, drone.Host, OrcaVersion.Number));
+                    var presence = SwarmJson.Write(
+                        new Presence(name, drone.Life, now, drone.Host, OrcaVersion.Number) { Location = drone.Location });
                     var written = await store.PutAsync(hash, [new(name, drone.ClaimVersion, presence)], [(name, entry.Version)], null, ct);
                     hasClaimed = written.TryGet(out _, out _);
                 }

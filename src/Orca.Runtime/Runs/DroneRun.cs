@@ -28,8 +28,10 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
 
     private DroneInfo Place => new(membership.Entry!.Index, Document.Roster.Length);
 
+    private string?[] Locations => [.. Document.Roster.DistinctBy(entry => entry.Index).Select(entry => entry.Location)];
+
     // Kept from the setup: after Redis has lost data, the roster may no longer have this drone when it tears down.
-    private Share ExpectedShare => _expectedShare ??= new(0, TimeSpan.Zero, SlotSet.ForRank(Place.Index, Place.Count));
+    private Share ExpectedShare => _expectedShare ??= new(0, TimeSpan.Zero, SlotDeal.GetSlots(membership.Plan!, Locations, Place.Index));
 
     public async Task RunAsync(CancellationToken ct)
     {
@@ -99,7 +101,8 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
         }
 
         membership.Plan = plan;
-        return options.Policy.Refuse(plan)
+        return LocationRules.Refuse(plan, options.Location)
+            ?? options.Policy.Refuse(plan)
             ?? await worker.PrepareAsync(CreateAssignment(plan), ct);
     }
 
@@ -107,6 +110,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
     {
         Targets = options.Policy.AllowedTargets,
         Culture = Document.Culture,
+        Location = options.Location,
         RequestStop = membership.RequestStop,
         Receive = Document.LeaderSendsPackages && options is { Policy.AcceptsFromLeader: true, Chunks: { } chunks } ? new PackageReceiver(options, chunks, Document.Run).ReceiveAsync : null,
     };
@@ -230,7 +234,11 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
 
     private async Task<bool> SetUpAsync(ITestWorker worker, CancellationToken ct)
     {
-        var place = new WorkerPlace(Place, ExpectedShare, Document.SwarmState) { HasOldSchedule = !Document.HasExactSchedule };
+        var place = new WorkerPlace(Place, ExpectedShare, Document.SwarmState)
+        {
+            HasOldSchedule = !Document.HasExactSchedule,
+            Locations = membership.Plan!.Locations.IsEmpty ? null : Locations,
+        };
         var problem = await TimeLimit.RunAsync(
             "The setup (setUpTimeout)", membership.Plan!.SetUpTimeout, options.Clock, token => _setUp = worker.SetUpAsync(place, token), ct);
         if (problem is not null && !(problem.Code == ProblemCode.FailedStarts && Document.WeighsFailedStarts))

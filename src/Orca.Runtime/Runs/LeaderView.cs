@@ -180,7 +180,8 @@ internal sealed class LeaderView(LeaderOptions options)
             {
                 // Like any other, a member that this leader never hears from is lost after a while.
                 _registers[entry.Member] = (new(entry.Member, 0, default), now);
-                _members[entry.Member] = new(new() { Drone = entry.Drone, Life = entry.Life, Since = 0, Host = entry.Host, State = MemberState.Joined }, now);
+                MemberRecord unheard = new() { Drone = entry.Drone, Life = entry.Life, Since = 0, Host = entry.Host, State = MemberState.Joined };
+                _members[entry.Member] = new(unheard with { Location = entry.Location }, now);
             }
         }
         else if (register.Name.StartsWith(MemberRecord.Prefix, StringComparison.Ordinal))

@@ -29,7 +29,9 @@ internal static class RunDecisions
         var joined = run.Members.Values.Where(member => member.State == MemberState.Joined && member.Silence <= RunTimings.SeenWithin).ToList();
         var declined = run.Members.Values.Where(member => member.Record is { State: MemberState.Declined, MovesTo: null }).ToList();
         var haveAllAnswered = joined.Count + declined.Count >= run.LocalDrones;
-        if (joined.Count < quorum.Min)
+        joined.RemoveAll(member => !LocationRules.Accepts(run.Plan, member.Record.Location));
+        declined.RemoveAll(member => !LocationRules.Accepts(run.Plan, member.Record.Location));
+        if (!LocationRules.HasQuorum(run.Plan, joined.Select(member => member.Record.Location)))
         {
             return haveAllAnswered ? NoQuorum(", and there are no others")
                 : run.WaitedForQuorum < run.Plan.JoinTimeout ? null
@@ -37,14 +39,14 @@ internal static class RunDecisions
                 : NoQuorum($" within {run.Plan.JoinTimeout.TotalSeconds:0} s");
         }
 
-        var quorumFor = joined.Select(member => member.Known).OrderDescending().ElementAt(quorum.Min - 1);
-        if (joined.Count < quorum.Max && !haveAllAnswered && quorumFor < quorum.Wait)
+        if (joined.Count < quorum.Max && !haveAllAnswered && LocationRules.GetQuorumTime(run.Plan, joined) < quorum.Wait)
         {
             return null;
         }
 
-        var roster = joined.OrderBy(member => member.Record.Drone, StringComparer.Ordinal).Take(quorum.Max)
-            .Select((member, index) => new RosterEntry(member.Record.Drone, member.Record.Life, member.Record.Host, index, RosterState.Active)).ToImmutableArray();
+        var roster = LocationRules.Choose(run.Plan, joined).Select(member => member.Record)
+            .Select((own, index) => new RosterEntry(own.Drone, own.Life, own.Host, index, RosterState.Active) { Location = own.Location })
+            .ToImmutableArray();
         var next = run.Document with
         {
             Phase = RunPhase.Starting,
@@ -68,7 +70,7 @@ internal static class RunDecisions
             Advice = "Check that machine and its link to Redis, raise the plan's joinTimeout, or put the test on a feed with --push FEED.",
         });
 
-        Decision NoQuorum(string when) => Abort(run, new(
+        Decision NoQuorum(string when) => Abort(run, LocationRules.FindNotJoined(run, joined) ?? new(
             $"{joined.Count} of {quorum.Min} drones joined{when}"
             + (joined.Count > 0 ? $" ({string.Join(", ", joined.Select(member => member.Record.Drone).Order(StringComparer.Ordinal))})" : "")
             + (declined.Count == 0 ? "; none declined." : "; declined: " + string.Join("; ", declined.Select(member => $"{member.Record.Drone}: {member.Record.Reason}")))
@@ -93,7 +95,8 @@ internal static class RunDecisions
             var state = record.SwarmState ?? document.SwarmState;
             if (document.Active.All(entry => run.Find(entry.Member) is { Record.FollowsShifts: true }))
             {
-                state = ScenarioShifts.AddTo(state, run.Plan, document.Active.Count());
+                var drones = document.Active.Count();
+                state = ScenarioShifts.AddTo(state, run.Plan, run.Plan.Locations.IsEmpty ? drones : SlotDeal.CountSlots(drones));
             }
 
             return new(document with { SwarmIsSetUp = true, SwarmState = state });
@@ -121,8 +124,8 @@ internal static class RunDecisions
         }
 
         // If no member can connect, the target is down, and the load will show that.
-        var unreachable = armed.Count(record => record!.Check?.Failure is not null);
-        if (unreachable > 0 && armed.Exists(record => record!.Check is { Failure: null }) && armed.Count - unreachable >= run.Plan.Quorum.Min)
+        var reachable = armed.FindAll(record => record!.Check?.Failure is null);
+        if (reachable.Count < armed.Count && reachable.Exists(record => record!.Check is not null) && IsQuorum(reachable))
         {
             var roster = run.Document.Roster.Select(entry => WithCheck(run, entry) is { Check.Failure: { } failure } cut
                 ? cut with { State = RosterState.Dropped, Reason = $"it can't connect to the target: {failure}." }
@@ -131,19 +134,22 @@ internal static class RunDecisions
         }
 
         // A member whose users couldn't start may be broken, or just have the wrong accounts. It stays if others can't run without it.
-        var withUsers = armed.Count(record => record!.Reason is null);
-        if (withUsers < armed.Count && (withUsers == 0 || withUsers >= run.Plan.Quorum.Min))
+        var withUsers = armed.FindAll(record => record!.Reason is null);
+        if (withUsers.Count < armed.Count && (withUsers.Count == 0 || IsQuorum(withUsers)))
         {
             return DropMembers(run, member => member.Record.Reason is not null);
         }
 
-        return new(run.Document with
+        var slots = SlotDeal.GetSlots(run.Plan, [.. active.Select(entry => entry.Location)]);
+        return new(LocationRules.AddShares(run.Plan, run.Document, slots[0].Total) with
         {
             Phase = RunPhase.Running,
             Roster = [.. run.Document.Roster.Select(entry => WithCheck(run, entry))],
             StartTime = run.Time + (run.LocalDrones is null ? RunTimings.StartAhead : RunTimings.StartAheadInProcess),
-            Shares = [.. active.Select((entry, rank) => new ShareEntry(entry.Member, 0, 0, SlotSet.ForRank(rank, active.Count)))],
+            Shares = [.. active.Select((entry, rank) => new ShareEntry(entry.Member, 0, 0, slots[rank]))],
         });
+
+        bool IsQuorum(List<MemberRecord?> records) => LocationRules.HasQuorum(run.Plan, records.Select(record => record!.Location));
     }
 
     private static RosterEntry WithCheck(RunStatus run, RosterEntry entry) =>
@@ -162,6 +168,11 @@ internal static class RunDecisions
         }
 
         var left = roster.Where(entry => entry.State == RosterState.Active).ToList();
+        if (left.Count > 0 && LocationRules.FindEmptied(run.Plan, roster) is { } emptied)
+        {
+            return Abort(run, emptied, roster);
+        }
+
         if (left.Count < run.Plan.Quorum.Min)
         {
             var dropped = roster.Where(entry => entry.State == RosterState.Dropped).Select(entry => $"{entry.Drone}: {entry.Reason}");
@@ -202,7 +213,8 @@ internal static class RunDecisions
         else if (isLoading && run.Plan.OnDroneLost == LostDronePolicy.Redistribute)
         {
             var from = Math.Max((run.RunTime + RunTimings.ReassignDelay).TotalMilliseconds, lost.Values.First().Record.LeavesAtMs ?? 0);
-            next = next with { Shares = IterationRules.HandOver(Reassign(next, lost.Keys, from), lost.Values) };
+            var shares = Reassign(run.Plan, next, lost.Keys, from);
+            next = shares.IsEmpty ? next : next with { Shares = IterationRules.HandOver([.. next.Shares, .. shares], lost.Values) };
         }
 
         return new(next) { Guards = [.. lost.Values.Where(member => member.IsSilent).Select(member => (member.Name, member.Version))] };
@@ -215,13 +227,12 @@ internal static class RunDecisions
 
     // Only the slots of lost members move, so all other users stay where they are. The new shares include those of the last assignment, so they
     // can't apply earlier.
-    private static ImmutableArray<ShareEntry> Reassign(RunDocument document, IReadOnlyCollection<string> lost, double fromMs)
+    private static ImmutableArray<ShareEntry> Reassign(RunPlan plan, RunDocument document, IReadOnlyCollection<string> lost, double fromMs)
     {
         var newest = document.Shares.GroupBy(share => share.Member).ToDictionary(shares => shares.Key, shares => shares.Last().Slots);
-        var left = document.Active.ToList();
-        var parts = lost.Select(member => newest[member]).Aggregate((all, more) => all.Union(more)).Split(left.Count);
-        var last = document.Shares[^1];
-        return [.. document.Shares, .. left.Select((entry, i) => new ShareEntry(entry.Member, last.Epoch + 1, Math.Max(last.FromMs, fromMs), newest[entry.Member].Union(parts[i])))];
+        var gains = LocationRules.Split(plan, lost.Select(member => (document.Find(member)!, newest[member])), [.. document.Active]);
+        var (epoch, from) = (document.Shares[^1].Epoch + 1, Math.Max(document.Shares[^1].FromMs, fromMs));
+        return [.. gains.Select(gain => new ShareEntry(gain.Member, epoch, from, newest[gain.Member].Union(gain.Slots)))];
     }
 
     private static Decision? EndLoad(RunStatus run)

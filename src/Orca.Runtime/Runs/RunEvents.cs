@@ -30,6 +30,11 @@ internal static class RunEvents
             {
                 yield return Create(RunEventKind.Phase, "drone-moved", $"{drone} takes part in the older run {older} first.", drone);
             }
+            else if (member.State == MemberState.Declined && !LocationRules.Accepts(run.Plan, member.Record.Location))
+            {
+                var text = $"{drone} takes no part, because it {LocationRules.Describe(member.Record.Location)}.";
+                yield return Create(RunEventKind.Phase, "drone-elsewhere", text, drone);
+            }
             else if (member.State == MemberState.Declined)
             {
                 yield return Create(RunEventKind.DroneDeclined, "drone-declined",
@@ -69,11 +74,14 @@ internal static class RunEvents
             yield return Create(RunEventKind.Phase, "waiting-for-compiler", CompilerWait);
         }
 
-        var joined = run.Members.Values.Count(member => member.State != MemberState.Declined);
-        if (document.Phase == RunPhase.Announcing && run.LocalDrones is null && joined < run.Plan.Quorum.Min && run.WaitedForQuorum >= QuietFor)
+        var joined = run.Members.Values.Where(member => member.State != MemberState.Declined).Select(one => one.Record.Location).ToList();
+        if (document.Phase == RunPhase.Announcing && run.LocalDrones is null && run.WaitedForQuorum >= QuietFor
+            && !LocationRules.HasQuorum(run.Plan, joined))
         {
-            yield return Create(RunEventKind.Phase, "waiting-for-quorum",
-                $"{joined} of {run.Plan.Quorum.Min} drones joined, at most {Figures.Clock(GetTimeToJoin(run))} left.");
+            var waiting = LocationRules.FindMissing(run.Plan, joined) is [_, ..] missing
+                ? $"Waiting for a drone in {LocationRules.Name(missing)}"
+                : $"{joined.Count} of {run.Plan.Quorum.Min} drones joined";
+            yield return Create(RunEventKind.Phase, "waiting-for-quorum", $"{waiting}, at most {Figures.Clock(GetTimeToJoin(run))} left.");
             foreach (var other in run.Busy.Select(drone => drone.Run).Distinct())
             {
                 yield return Create(RunEventKind.Phase, "waiting-for-run", $"Waiting for the drones of run {other}.");
@@ -99,6 +107,11 @@ internal static class RunEvents
                     $"{entry.Drone} is left out: {entry.Reason}", entry.Drone, entry.Reason)
                 : Create(RunEventKind.DroneLost, "drone-lost", $"{entry.Drone} {entry.Reason}.", entry.Drone,
                     run.Find(entry.Member) is { Leaves: true } ? RunEvent.AskedToStop : null);
+        }
+
+        foreach (var happened in LocationRules.GetEvents(run.Plan, document))
+        {
+            yield return happened;
         }
 
         foreach (var shares in document.Shares.Where(share => share.Epoch > 0).GroupBy(share => share.Epoch))

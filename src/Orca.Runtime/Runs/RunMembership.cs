@@ -51,6 +51,7 @@ internal sealed class RunMembership
             Life = options.Life,
             Since = since,
             Host = options.Host,
+            Location = options.Location,
             State = MemberState.Joined,
             FollowsChanges = true,
             FollowsShifts = true,

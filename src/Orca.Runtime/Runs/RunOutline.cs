@@ -14,8 +14,10 @@ internal static class RunOutline
         Swarm = options.Names.Swarm,
         Plan = (document.HasExactSchedule ? plan : plan.WithOldSchedule()) with { Warnings = document.Warnings ?? plan.Warnings },
         Packages = [.. document.Lock.Packages.Select(package => new ReportedPackage(package.Id, package.Version, package.Sha512))],
-        Drones = [.. document.Roster.Where(entry => entry.State != RosterState.Dropped).Select(Describe)],
+        Drones = [.. document.Roster.Where(entry => entry.State != RosterState.Dropped)
+            .Select((entry, rank) => Describe(entry, rank) with { Slots = FindSlots(document, entry) })],
         Unreachable = [.. document.Roster.Where(entry => entry is { State: RosterState.Dropped, Check.Failure: not null }).Select(Describe)],
+        Shares = document.Locations,
         StartTime = startTime,
         IsLocal = options.LocalDrones is not null,
     };
@@ -46,5 +48,9 @@ internal static class RunOutline
         };
     }
 
-    private static ReportedDrone Describe(RosterEntry entry, int rank) => new(entry.Drone, entry.Life, rank, entry.Host) { Check = entry.Check };
+    private static string? FindSlots(RunDocument document, RosterEntry entry) =>
+        document.Locations is null ? null : document.Shares.FirstOrDefault(share => share.Member == entry.Member)?.Slots.ToString();
+
+    private static ReportedDrone Describe(RosterEntry entry, int rank) =>
+        new(entry.Drone, entry.Life, rank, entry.Host) { Location = entry.Location, Check = entry.Check };
 }

@@ -202,7 +202,7 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
         ImmutableArray<string> warnings = skipped.IsEmpty ? []
             : [$"This run skips {string.Join(" and ", skipped)} of {pinned.Root.Id}, because it was started from the package. "
                 + "Start the program with 'orca run' instead."];
-        if (drones is { } all && plan.Quorum.Max > all)
+        if (drones is not null && Math.Max(drones.Value, plan.Locations.Length) is var all && plan.Quorum.Max > all)
         {
             warnings = plan.Quorum.Min > all ? [.. warnings, $"The plan needs {plan.Quorum.Min} drones, but only {all} can join: the run needs {all}."] : warnings;
             plan = plan with { Quorum = plan.Quorum with { Min = Math.Min(plan.Quorum.Min, all), Max = all } };

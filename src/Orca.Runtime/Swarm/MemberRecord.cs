@@ -15,6 +15,9 @@ internal sealed record MemberRecord
 
     public required string Host { get; init; }
 
+    /// <summary>The name of its location, or null. Drones before Orca 2.4 have none.</summary>
+    public string? Location { get; init; }
+
     public required MemberState State { get; init; }
 
     /// <summary>The run time at which it ends its load because it was asked to stop, or null. The others take over its slots from then on.</summary>
@@ -108,7 +111,11 @@ internal enum MemberState
 /// <param name="Host">The name of its machine.</param>
 /// <param name="Version">The version of Orca that it runs.</param>
 /// <param name="Run">The run that it works on, or null.</param>
-internal sealed record Presence(string Drone, string Life, long Since, string Host, string Version, string? Run = null);
+internal sealed record Presence(string Drone, string Life, long Since, string Host, string Version, string? Run = null)
+{
+    /// <inheritdoc cref="MemberRecord.Location"/>
+    public string? Location { get; init; }
+}
 
 /// <summary>The part of a <see cref="Presence"/> that all versions of the protocol share. A later version must keep it, so that this one can name its drones.</summary>
 /// <param name="Drone">The drone's name.</param>
@@ -118,6 +125,9 @@ internal sealed record Presence(string Drone, string Life, long Since, string Ho
 /// <param name="V">The version of its protocol. Drones of version 2 don't write it.</param>
 internal sealed record ListedDrone(string Drone, string Host, string Version, string? Run = null, int V = 2)
 {
+    /// <inheritdoc cref="MemberRecord.Location"/>
+    public string? Location { get; init; }
+
     /// <summary>Why it can't take part in the runs of this Orca, or null if it can.</summary>
     public string? Mismatch => V == RunDocument.ProtocolVersion
         ? null

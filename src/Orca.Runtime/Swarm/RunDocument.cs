@@ -71,6 +71,12 @@ internal sealed record RunDocument
     /// <summary>All assignments of slots so far, by epoch.</summary>
     public ImmutableArray<ShareEntry> Shares { get; init; } = [];
 
+    /// <summary>The shares of the plan's locations as they were rounded at the start, or null.</summary>
+    public ImmutableArray<LocationShare>? Locations { get; init; }
+
+    /// <summary>A sentence for each scenario that has too few users for the shares of the plan, or null.</summary>
+    public ImmutableArray<string>? ShareWarnings { get; init; }
+
     /// <summary>All changes of the load so far, in order. Null if Orca 2.0 has led the run, which doesn't write them.</summary>
     public ImmutableArray<LoadChange>? Changes { get; init; }
 
@@ -131,6 +137,9 @@ internal sealed record RosterEntry(string Drone, string Life, string Host, int I
     /// <summary>The name of the register in which it describes itself.</summary>
     [JsonIgnore]
     public string Member { get; } = MemberRecord.NameOf(Drone, Life);
+
+    /// <inheritdoc cref="MemberRecord.Location"/>
+    public string? Location { get; init; }
 
     /// <inheritdoc cref="MemberRecord.Check"/>
     public ConnectionCheck? Check { get; init; }

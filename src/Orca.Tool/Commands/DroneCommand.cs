@@ -2,6 +2,7 @@ using System.CommandLine;
 using Microsoft.Extensions.Logging;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
+using Orca.Plans;
 
 namespace Orca.Tool.Commands;
 
@@ -28,6 +29,15 @@ internal sealed class DroneCommand : ToolCommand
         "Let plans log in to their target with the account of this process.",
         (options, _) => options.LendAccount = true);
 
+    private static readonly CommandOption Location = new(
+        "--location",
+        "name",
+        "Where the drone is, such as eu. Plans can give each location a share of the load. Default: none.",
+        (options, text) => options.Location = text)
+    {
+        Check = text => NameRules.IsLocation(text.Trim()) ? null : $"isn't a valid name. {NameRules.LocationAdvice}",
+    };
+
     private static readonly CommandOption Isolation = new("--isolation", "where", "Where tests run: each in a separate process (Process, the default) or in the drone's process (InProcess).", (options, text) => options.Isolation = Enum.Parse<TestIsolation>(text, ignoreCase: true))
     {
         Check = text => Enum.TryParse<TestIsolation>(text, ignoreCase: true, out _) ? null : "isn't valid. Use Process or InProcess.",
@@ -50,7 +60,7 @@ internal sealed class DroneCommand : ToolCommand
             "orca drone --redis redis.internal:6379 --allow \"Acme.*\" --allow-target \"*.staging.example\" --memory-limit 2048")
     {
         this.AddOptions([.. RunOptions.Connection, AcceptFromLeader, Allow, AllowFrom, AllowTarget, LendAccount, Isolation, Memory,
-            DroneName, RunOptions.Drones, .. RunOptions.Packages, Quiet]);
+            DroneName, Location, RunOptions.Drones, .. RunOptions.Packages, Quiet]);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)

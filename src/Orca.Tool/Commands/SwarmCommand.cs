@@ -74,7 +74,7 @@ internal sealed class DronesCommand() : SwarmCommand(
 
         if (output.Json)
         {
-            output.Value([.. drones.Select(drone => new DroneDocument(drone.Drone, drone.Host, drone.Version, drone.Run, drone.V))], ToolJsonContext.Default.IReadOnlyListDroneDocument);
+            output.Value([.. drones.Select(drone => new DroneDocument(drone.Drone, drone.Host, drone.Version, drone.Run, drone.V, drone.Location))], ToolJsonContext.Default.IReadOnlyListDroneDocument);
         }
         else if (drones.Length == 0)
         {
@@ -86,6 +86,7 @@ internal sealed class DronesCommand() : SwarmCommand(
             [
                 new("drone", drone => drone.Drone),
                 new("host", drone => drone.Host),
+                new("location", drone => drone.Location is { } location ? new Cell(location) : null),
                 new("version", drone => drone.Version),
                 new("run", drone => drone.Run ?? "idle"),
             ]));

@@ -16,7 +16,7 @@ internal sealed partial class ToolJsonContext : JsonSerializerContext;
 internal sealed record ChangeDocument(string Scenario, string Load, double FromMs);
 
 /// <summary>A drone of a swarm, in JSON.</summary>
-internal sealed record DroneDocument(string Drone, string Host, string Version, string? Run, int Protocol);
+internal sealed record DroneDocument(string Drone, string Host, string Version, string? Run, int Protocol, string? Location);
 
 /// <summary>A lock that was written, in JSON.</summary>
 internal sealed record LockDocument(string File);

@@ -21,6 +21,12 @@ internal sealed record LoadEngineOptions
 
     public required DroneInfo Drone { get; init; }
 
+    /// <summary>This drone's location, or null.</summary>
+    public string? Location { get; init; }
+
+    /// <summary>The location of each drone by its index, or null if the plan has no locations.</summary>
+    public IReadOnlyList<string?>? DroneLocations { get; init; }
+
     /// <summary>The folder with the data files of the tests. Default: the one beside this program.</summary>
     public string DataFolder { get; init; } = Execution.DataFolder.OfThisProgram;
 

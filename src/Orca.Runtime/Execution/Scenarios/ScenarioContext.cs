@@ -25,6 +25,8 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
 
     public override DroneInfo Drone => options.Drone;
 
+    public override string? Location => options.Location;
+
     public override string? SwarmState => options.SwarmState.GetValueOrDefault(Scenario);
 
     public override ILogger Logger => test.Logger;
@@ -70,5 +72,5 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
     }
 
     protected override (int[] Counts, long Used) DealRows(int rows) =>
-        (RowDeal.Deal(options.Plan, Drone.Count, rows), FeedPositions.Of(options.Plan)?.Unique ?? 0);
+        (RowDeal.Deal(options.Plan, Drone.Count, rows, options.DroneLocations), FeedPositions.Of(options.Plan)?.Unique ?? 0);
 }

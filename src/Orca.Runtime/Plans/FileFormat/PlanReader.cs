@@ -25,12 +25,14 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
         var package = Package();
         var scenarios = Scenarios();
         var warmUp = root.Time("warmUp", TimeSpan.Zero, MaxDuration) ?? TimeSpan.Zero;
+        var (name, target, quorum, locations) = (root.Text("name"), Target(), Quorum(), LocationReader.Read(root));
         var plan = new RunPlan
         {
-            Name = root.Text("name") ?? package?.Id ?? options.DefaultName,
+            Name = name ?? package?.Id ?? options.DefaultName,
             Package = package,
-            Target = Target(),
-            Quorum = Quorum(),
+            Target = target,
+            Quorum = quorum with { Min = Math.Max(quorum.Min, locations.Length), Max = Math.Max(quorum.Max, locations.Length) },
+            Locations = locations,
             Scenarios = scenarios,
             Thresholds = Thresholds(),
             Parameters = ParameterReader.Read(root),

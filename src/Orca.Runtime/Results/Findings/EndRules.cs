@@ -28,7 +28,7 @@ internal static class EndRules
         {
             { Interrupted: true } => "interrupted",
             { IsProvisional: true } => "unfinished",
-            { Aborted.Code: ProblemCode.NoQuorum } => "no-quorum",
+            { Aborted.Code: ProblemCode.NoQuorum or ProblemCode.MissingLocation } => "no-quorum",
             _ => "aborted",
         };
         return refusals.DefaultIfEmpty(new PlainFinding(code, Severity.Aborted, what.EndsWith('.') ? what : $"{what}.")

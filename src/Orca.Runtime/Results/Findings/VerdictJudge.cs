@@ -30,6 +30,7 @@ internal static class VerdictJudge
         DroneRules.AllDronesShouldConnect,
         DroneRules.DronesShouldTakeOneWay,
         DroneRules.NameLostDrones,
+        ShareRules.LocationsShouldKeepTheirShares,
         PageRules.UsersShouldLogIn,
         BacklogRules.TargetShouldKeepUp,
         ScheduleRules.StagesShouldRunAsPlanned,

@@ -170,7 +170,8 @@ internal static class ReportBuilder
             Life = member.Key.Life,
             Rank = roster?.Rank,
             Host = roster?.Host,
-            Slots = roster is null ? null : SlotSet.ForRank(roster.Rank, run.Started.Drones.Length).ToString(),
+            Location = roster?.Location,
+            Slots = roster is null ? null : roster.Slots ?? SlotSet.ForRank(roster.Rank, run.Started.Drones.Length).ToString(),
             Lost = roster is not null && run.Lost.Contains(member.Key.Drone),
         };
         if (member.Newest is not { } newest)

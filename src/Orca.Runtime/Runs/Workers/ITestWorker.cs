@@ -85,6 +85,9 @@ internal sealed record WorkerHeartbeat(long Timestamp, bool IsDone, IterationPro
 /// <summary>The run, plan, and package for a worker.</summary>
 internal sealed record WorkerAssignment(string RunId, string Drone, string Life, RunPlan Plan, PackageLock Lock)
 {
+    /// <summary>The drone's location. Default: none.</summary>
+    public string? Location { get; init; }
+
     /// <summary>The hosts that tests may send requests to. Default: all.</summary>
     public TargetRules Targets { get; init; } = TargetRules.Any;
 
@@ -106,6 +109,9 @@ internal sealed record WorkerPlace(DroneInfo Drone, Share Provisional, Immutable
 {
     /// <inheritdoc cref="Scenario.HasOldSchedule"/>
     public bool HasOldSchedule { get; init; }
+
+    /// <summary>The location of each drone by its index, or null if the plan has no locations.</summary>
+    public string?[]? Locations { get; init; }
 }
 
 /// <summary>An encoded snapshot.</summary>

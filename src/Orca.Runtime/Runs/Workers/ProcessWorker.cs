@@ -103,6 +103,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             Count = place.Drone.Count,
             Provisional = ShareBody.Create(place.Provisional),
             HasOldSchedule = place.HasOldSchedule,
+            Locations = place.Locations,
             SwarmState = new(place.SwarmState.ToDictionary(), StringComparer.Ordinal),
         },
         ct)).ProblemWithCode;
@@ -200,6 +201,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         RunId = _assignment!.RunId,
         Drone = _assignment.Drone,
         Life = _assignment.Life,
+        Location = _assignment.Location,
         Plan = PlanFile.Write(Plan),
         Lock = PackageLockJson.Write(_assignment.Lock),
         CacheFolder = Path.GetFullPath(Packages.CacheFolder),

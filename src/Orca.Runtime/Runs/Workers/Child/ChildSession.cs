@@ -152,6 +152,7 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
         });
         var assignment = new WorkerAssignment(body.RunId, body.Drone, body.Life, plan, pinned)
         {
+            Location = body.Location,
             Targets = new([.. body.Targets]),
             RequestStop = request => Send(FrameCodec.EncodeJson(FrameKind.RequestStop, request)),
         };
@@ -169,6 +170,7 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
         body.SwarmState.ToImmutableSortedDictionary(StringComparer.Ordinal))
     {
         HasOldSchedule = body.HasOldSchedule,
+        Locations = body.Locations,
     };
 
     private async Task PumpAsync()

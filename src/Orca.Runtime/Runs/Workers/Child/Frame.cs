@@ -85,6 +85,8 @@ internal sealed record PlaceBody
 
     public bool HasOldSchedule { get; init; }
 
+    public string?[]? Locations { get; init; }
+
     public SortedDictionary<string, string> SwarmState { get; init; } = [];
 }
 
@@ -98,6 +100,8 @@ internal sealed record PrepareBody
     public required string Drone { get; init; }
 
     public required string Life { get; init; }
+
+    public string? Location { get; init; }
 
     /// <summary>The plan, as a plan file.</summary>
     public required string Plan { get; init; }

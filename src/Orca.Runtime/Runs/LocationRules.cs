@@ -1,0 +1,174 @@
+using System.Collections.Immutable;
+using Orca.Plans;
+using Orca.Plans.Schedule;
+using Orca.Results;
+using Orca.Results.Text;
+using Orca.Swarm;
+
+namespace Orca.Runs;
+
+/// <summary>Decides which drones a run needs, and which get the load of a lost one. Without locations in the plan, all drones are alike.</summary>
+internal static class LocationRules
+{
+    // A share that is further from the plan's gets a warning.
+    private const double OnePoint = 0.010001;
+
+    /// <summary>Returns whether a drone in a location can take part.</summary>
+    public static bool Accepts(RunPlan plan, string? location) => plan.Locations.IsEmpty || plan.Locations.Any(one => one.Name == location);
+
+    /// <summary>Returns whether a drone in one location can run load that was meant for another.</summary>
+    public static bool IsSamePlace(RunPlan plan, string? one, string? other) => plan.Locations.IsEmpty || one == other;
+
+    /// <summary>Returns why a drone in a location declines a plan, or null.</summary>
+    public static Problem? Refuse(RunPlan plan, string? location) => Accepts(plan, location)
+        ? null
+        : new($"The plan needs drones in {List(plan.Locations.Select(one => one.Name))}, and this one {Describe(location)}.");
+
+    /// <summary>Lists the locations of the plan that have none of these drones.</summary>
+    public static ImmutableArray<string> FindMissing(RunPlan plan, IEnumerable<string?> drones) =>
+        plan.Locations.IsEmpty ? [] : [.. plan.Locations.Select(one => one.Name).Except(drones).OfType<string>()];
+
+    /// <summary>Returns whether drones in these locations suffice to start.</summary>
+    public static bool HasQuorum(RunPlan plan, IEnumerable<string?> drones)
+    {
+        var counted = drones.Where(location => Accepts(plan, location)).ToList();
+        return counted.Count >= plan.Quorum.Min && FindMissing(plan, counted).IsEmpty;
+    }
+
+    /// <summary>Returns whether a run that has some drones needs one more in a location.</summary>
+    public static bool Needs(RunPlan plan, IReadOnlyList<string?> drones, string? location) => Accepts(plan, location)
+        && (drones.Count(other => Accepts(plan, other)) < plan.Quorum.Min || FindMissing(plan, drones).Contains(location!));
+
+    /// <summary>Returns for how long the members that joined have been a quorum.</summary>
+    public static TimeSpan GetQuorumTime(RunPlan plan, List<MemberView> joined) => plan.Locations
+        .Select(location => joined.Where(member => member.Record.Location == location.Name).Max(member => member.Known))
+        .Append(joined.Select(member => member.Known).OrderDescending().ElementAt(plan.Quorum.Min - 1))
+        .Min();
+
+    /// <summary>Chooses as many members as the quorum allows, so that no location is left out and no drone has more load than it must.</summary>
+    public static IEnumerable<MemberView> Choose(RunPlan plan, List<MemberView> joined)
+    {
+        var byName = joined.OrderBy(member => member.Record.Drone, StringComparer.Ordinal).ToList();
+        var byTurn = plan.Locations.IsEmpty
+            ? byName
+            : from location in plan.Locations
+              from member in byName.Where(member => member.Record.Location == location.Name).Index()
+              orderby SlotDeal.GetTurn(location, member.Index)
+              select member.Item;
+        return byTurn.Take(plan.Quorum.Max).OrderBy(member => member.Record.Drone, StringComparer.Ordinal);
+    }
+
+    /// <summary>Gets the locations for a number of drones in the leader's process, at least one in each.</summary>
+    public static ImmutableArray<string> PlaceLocally(RunPlan plan, int drones) =>
+    [
+        .. (from location in plan.Locations
+            from before in Enumerable.Range(0, drones)
+            orderby SlotDeal.GetTurn(location, before)
+            select location.Name).Take(Math.Max(drones, plan.Locations.Length)),
+    ];
+
+    /// <summary>Adds the rounded shares to a run that starts, and a warning for each scenario whose users can't keep the plan's.</summary>
+    public static RunDocument AddShares(RunPlan plan, RunDocument document, int slots)
+    {
+        if (plan.Locations.IsEmpty)
+        {
+            return document;
+        }
+
+        var rounded = new RoundedShares(plan, slots, document.SwarmState);
+        var warnings =
+            from scenario in plan.Scenarios
+            let users = RoundedShares.CountUsers(scenario)
+            where users > 0
+            let shares = rounded.OfUsers(scenario)
+            where shares.Zip(plan.Locations).Any(one => Math.Abs(one.First.Share - one.Second.Share) > OnePoint)
+            select $"With {Figures.Count(users, "user")}, '{scenario.Name}' runs {Describe(shares)}. "
+                + "More users come closer to the shares of the plan.";
+        return document with { Locations = rounded.OfRun(), ShareWarnings = [.. warnings] };
+    }
+
+    /// <summary>Says how the load is split, and names the locations that have lost all their drones during it.</summary>
+    public static IEnumerable<RunEvent> GetEvents(RunPlan plan, RunDocument document)
+    {
+        if (document.Locations is not { } shares)
+        {
+            yield break;
+        }
+
+        yield return RunEvents.Create(RunEventKind.Phase, "load-split", $"The load is split into {Describe(shares)}.");
+        foreach (var warning in document.ShareWarnings ?? [])
+        {
+            yield return RunEvents.Create(RunEventKind.Warning, "shares-rounded", warning);
+        }
+
+        var isLoading = document is { Phase: RunPhase.Running, Ended: null };
+        foreach (var location in isLoading ? FindMissing(plan, document.Active.Select(entry => entry.Location)) : [])
+        {
+            var text = $"Location '{location}' has no drone left. Its load is missing, because no other location takes it over.";
+            yield return RunEvents.Create(RunEventKind.Warning, "location-lost", text);
+        }
+    }
+
+    /// <summary>Splits the slots of lost members among the active ones of their location. Those of a location without any are left out.</summary>
+    /// <returns>The slots that each member gains.</returns>
+    public static IEnumerable<(string Member, SlotSet Slots)> Split(
+        RunPlan plan, IEnumerable<(RosterEntry Entry, SlotSet Slots)> lost, List<RosterEntry> left) =>
+        from place in lost.GroupBy(one => plan.Locations.IsEmpty ? null : one.Entry.Location, one => one.Slots)
+        let heirs = left.FindAll(entry => IsSamePlace(plan, entry.Location, place.Key))
+        where heirs.Count > 0
+        from gain in heirs.Select(heir => heir.Member).Zip(place.Aggregate((all, more) => all.Union(more)).Split(heirs.Count))
+        select gain;
+
+    /// <summary>Returns why a run can't start if no drone has joined in some location, or null.</summary>
+    public static Problem? FindNotJoined(RunStatus run, List<MemberView> joined)
+    {
+        if (FindMissing(run.Plan, joined.Select(member => member.Record.Location)) is not [var first, ..] missing)
+        {
+            return null;
+        }
+
+        var records = run.Members.Values.Select(member => member.Record).OrderBy(record => record.Drone, StringComparer.Ordinal).ToList();
+        var what = $"No drone joined in {Name(missing)}" + (run.LocalDrones is null ? $" within {run.Plan.JoinTimeout.TotalSeconds:0} s" : "");
+        if (records.Find(record => record.State == MemberState.Declined && missing.Contains(record.Location!)) is { } declined)
+        {
+            return new($"{what}; {declined.Drone} declined: {declined.Reason}") { Code = ProblemCode.MissingLocation };
+        }
+
+        if (run.Busy.FirstOrDefault(drone => missing.Contains(drone.Location!)) is { } busy)
+        {
+            return new($"{what}, because run {busy.Run} holds {busy.Drone}.")
+            {
+                Code = ProblemCode.MissingLocation,
+                Advice = "Wait until the drones are idle, raise the plan's joinTimeout, or start more drones.",
+            };
+        }
+
+        var others = records.Select(record => record.Location).OfType<string>().Except(missing).Order(StringComparer.Ordinal).ToList();
+        return new(others.Count == 0 ? $"{what}." : $"{what}; the swarm has drones in {List(others)}.")
+        {
+            Code = ProblemCode.MissingLocation,
+            Advice = $"Start one with 'orca drone --location {(first.Contains(' ') ? $"\"{first}\"" : first)}', or change the locations.",
+        };
+    }
+
+    /// <summary>Returns why a run can't start if all drones of some location were left out, or null.</summary>
+    public static Problem? FindEmptied(RunPlan plan, ImmutableArray<RosterEntry> roster)
+    {
+        var missing = FindMissing(plan, roster.Where(entry => entry.State == RosterState.Active).Select(entry => entry.Location));
+        var dropped = roster.Where(entry => missing.Contains(entry.Location!)).Select(entry => $"{entry.Drone}: {entry.Reason}");
+        return missing.IsEmpty
+            ? null
+            : new($"No drone is ready in {Name(missing)}; left out: {string.Join("; ", dropped)}") { Code = ProblemCode.MissingLocation };
+    }
+
+    /// <summary>Such as <c>location 'eu'</c>, or <c>locations 'eu' and 'asia'</c>.</summary>
+    public static string Name(ImmutableArray<string> locations) => $"location{(locations.Length == 1 ? "" : "s")} {List(locations)}";
+
+    /// <summary>Says where a drone is, as the end of a sentence that begins with it.</summary>
+    public static string Describe(string? location) => location is null ? "has no location" : $"is in '{location}'";
+
+    private static string Describe(ImmutableArray<LocationShare> shares) =>
+        Phrases.List(shares.Select(location => $"{Figures.Percent(location.Share)} in '{location.Name}'"));
+
+    private static string List(IEnumerable<string> locations) => Phrases.List(locations.Select(location => $"'{location}'"));
+}
