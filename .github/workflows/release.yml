@@ -1,5 +1,6 @@
 # Releases Orca's packages and its image when you push a tag such as v2.4.0.
 # Set these in the repository: the variables NUGET_FEED, IMAGE_REGISTRY, IMAGE_NAME, and IMAGE_USER, and the secrets NUGET_KEY and IMAGE_PASSWORD.
+# If a release fails halfway, run its failed jobs again. The feed keeps the packages that it has, so changed code needs a new version.
 name: Release
 on:
   push:
@@ -10,7 +11,7 @@ jobs:
   test:
     uses: ./.github/workflows/long.yml
     with:
-      parts: tests integration stores lint samples site end-to-end released laws verdicts streams cost
+      parts: tests integration stores lint samples site end-to-end released laws verdicts streams cost network pages recordings causes
 
   release:
     needs: test
@@ -29,7 +30,7 @@ jobs:
         env:
           NUGET_FEED: ${{ vars.NUGET_FEED }}
           NUGET_KEY: ${{ secrets.NUGET_KEY }}
-        run: dotnet nuget push "artifacts/release/*.nupkg" --source "$NUGET_FEED" --api-key "$NUGET_KEY"
+        run: dotnet nuget push "artifacts/release/*.nupkg" --source "$NUGET_FEED" --api-key "$NUGET_KEY" --skip-duplicate
       - name: Check that the feed serves the packages
         env:
           NUGET_FEED: ${{ vars.NUGET_FEED }}
