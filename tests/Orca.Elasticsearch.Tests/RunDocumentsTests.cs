@@ -30,6 +30,29 @@ public sealed class RunDocumentsTests
     }
 
     [Fact]
+    public void Create_DronesWithLocations_AddsMappedFieldsThatNoOtherSumCounts()
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("shop", 60, 1)), drones: 3, locations: ["eu", "a\"sia", "eu"]);
+        run.Drones[0].Iterate(10, 10);
+        run.Drones[1].Iterate(20, 250, error: "Refused");
+        run.Drones[2].Iterate(30, 20);
+
+        var documents = new RunDocuments(run.Started).Create(run.Report(1)[0])
+            .Select(lines => JsonElement.Parse(lines.AsSpan(Array.IndexOf(lines, (byte)'\n'))))
+            .Where(document => Text(document, "orca.scope") == "location").ToList();
+
+        Assert.Equal(
+            [("a\"sia", 20, 20), ("eu", 40, 0)],
+            documents.Select(one => (Text(one, "orca.location.name"), Number(one, "orca.location.iterations"), Number(one, "orca.location.failed"))));
+        Assert.Equal([10, 30], Find(documents[1], "orca.location.latency.histogram.counts")!.Value.EnumerateArray().Select(n => n.GetInt32()));
+        Assert.All(documents, one => Assert.Null(Find(one, "orca.iterations") ?? Find(one, "orca.latency") ?? Find(one, "orca.http")));
+        using var templates = JsonDocument.Parse(StoreFiles.Read(StoreFiles.Templates));
+        Assert.All(
+            Find(documents[0], "orca.location")!.Value.EnumerateObject(),
+            field => Assert.Contains($"\"orca.location.{field.Name}", templates.RootElement.GetRawText(), StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Create_Report_ContainsItsFigures()
     {
         var (documents, report) = CreateSample();

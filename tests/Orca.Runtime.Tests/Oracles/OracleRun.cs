@@ -155,6 +155,7 @@ internal sealed class OracleRun
     private ReportedDrone Describe(MemberKey key, int rank) => Case.Links.ElementAtOrDefault(rank) is { } link
         ? new(key.Drone, key.Life, rank, $"host{rank}")
         {
+            Location = link.Location,
             Check = link.Connects ? new() { ConnectMs = 1000 * link.RoundTrip } : new() { Kind = "ConnectionError", Failure = "no connection" },
         }
         : new(key.Drone, key.Life, rank, "host");
@@ -205,7 +206,7 @@ internal sealed class OracleRun
         var engine = new LoadEngine(new()
         {
             RunId = "run-1",
-            Plan = plan,
+            Plan = Orca.Runs.AnnouncedPlan.ForDroneIn(Case.Links.ElementAtOrDefault(rank)?.Location, plan),
             Tests = [.. plan.Scenarios.Select(scenario => CreateTest(scenario, rank))],
             Drone = new(rank, Case.Drones),
             Recorder = recorder,

@@ -9,6 +9,8 @@ internal sealed record Link(double RoundTrip = 0, Trouble Trouble = Trouble.None
     /// <summary>Gets the run time before which its first connection isn't open.</summary>
     public double ConnectsAt { get; init; } = -1e6;
 
+    public string? Location { get; init; }
+
     public bool Connects => Trouble is not (Trouble.Refused or Trouble.Firewall);
 }
 

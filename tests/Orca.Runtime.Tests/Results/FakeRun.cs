@@ -9,7 +9,8 @@ namespace Orca.Tests.Results;
 /// <summary>A run with fake drones and a real ledger.</summary>
 internal sealed class FakeRun
 {
-    public FakeRun(RunPlan plan, int drones = 1, bool isLocal = false, string package = "Acme.Tests", string? host = null)
+    public FakeRun(
+        RunPlan plan, int drones = 1, bool isLocal = false, string package = "Acme.Tests", string? host = null, string?[]? locations = null)
     {
         Drones = [.. Enumerable.Range(0, drones).Select(rank => new FakeDrone(plan, $"d{rank + 1}"))];
         Started = new()
@@ -18,7 +19,10 @@ internal sealed class FakeRun
             Swarm = "default",
             Plan = plan,
             Packages = [new(package, "1.4.2", "abc=")],
-            Drones = [.. Drones.Select((drone, rank) => new ReportedDrone(drone.Id, drone.Life, rank, host ?? $"host{rank + 1}"))],
+            Drones = [.. Drones.Select((drone, rank) => new ReportedDrone(drone.Id, drone.Life, rank, host ?? $"host{rank + 1}")
+            {
+                Location = locations?[rank],
+            })],
             StartTime = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero),
             IsLocal = isLocal,
         };

@@ -172,7 +172,7 @@ public sealed class StageThresholdTests
     public void Parse_AnyWordsAfterTheLimit_NeverDropsThem()
     {
         var random = new Random(4);
-        string[] words = ["during", "stage", "during stage", "2", "12", "0", "-1", "in", "eu", "'", "<", "\n", "٢"];
+        string[] words = ["during", "stage", "during stage", "2", "12", "0", "-1", "eu", "'", "<", "\n", "٢"];
         for (var i = 0; i < 5_000; i++)
         {
             var tail = string.Join(' ', Enumerable.Range(0, random.Next(1, 4)).Select(_ => words[random.Next(words.Length)]));
