@@ -43,8 +43,10 @@ public sealed class RunDocumentsTests
 
         Assert.Equal(
             [("a\"sia", 20, 20), ("eu", 40, 0)],
-            documents.Select(one => (Text(one, "orca.location.name"), Number(one, "orca.location.iterations"), Number(one, "orca.location.failed"))));
-        Assert.Equal([10, 30], Find(documents[1], "orca.location.latency.histogram.counts")!.Value.EnumerateArray().Select(n => n.GetInt32()));
+            documents.Select(one =>
+                (Text(one, "orca.location.name"), Number(one, "orca.location.iterations"), Number(one, "orca.location.failed"))));
+        var counts = Find(documents[1], "orca.location.latency.histogram.counts")!.Value;
+        Assert.Equal([10, 30], counts.EnumerateArray().Select(n => n.GetInt32()));
         Assert.All(documents, one => Assert.Null(Find(one, "orca.iterations") ?? Find(one, "orca.latency") ?? Find(one, "orca.http")));
         using var templates = JsonDocument.Parse(StoreFiles.Read(StoreFiles.Templates));
         Assert.All(

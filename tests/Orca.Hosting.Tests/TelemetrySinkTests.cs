@@ -70,6 +70,40 @@ public sealed class TelemetrySinkTests
     }
 
     [Fact]
+    public void Scrape_DronesWithLocations_HasTheFiguresOfEachLocation()
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("shop", 30, 2)), drones: 2, locations: ["eu", "asia"]);
+        using var meter = new Meter("locations");
+        using var listener = new MeterListener();
+        Dictionary<string, double> values = [];
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == meter)
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<double>((_, value, tags, _) =>
+        {
+            var named = tags.ToArray().ToDictionary();
+            values[$"{named["name"]} in {named.GetValueOrDefault("location")}"] = Math.Round(value);
+        });
+        listener.Start();
+        var series = new SeriesInstruments(meter);
+
+        for (var second = 1; second <= 2; second++)
+        {
+            run.Drones[0].Iterate(20, 10);
+            run.Drones[1].Iterate(10, 250);
+            series.Add("run-1", run.Report(second)[0]);
+        }
+
+        listener.RecordObservableInstruments();
+        Assert.Equal((40, 20), (values["iterations in eu"], values["iterations in asia"]));
+        Assert.Equal((10, 250), (values["response time p95 in eu"], values["response time p95 in asia"]));
+    }
+
+    [Fact]
     public async Task Scrape_AfterEachInterval_SeesZeroBeforeTheCount()
     {
         using var monitor = new Monitoring(exports: false);

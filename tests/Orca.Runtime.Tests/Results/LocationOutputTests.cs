@@ -24,7 +24,8 @@ public sealed class LocationOutputTests
         Assert.Equal(("asia", 100, 10, 0.25), (asia.Name, asia.Totals.Finished, asia.Totals.Failed, asia.PlannedShare));
         Assert.Equal(("eu", 200, 0.5, 100), (eu.Name, eu.Totals.Finished, eu.Share, eu.Scenarios[0].Measured.Rate));
         Assert.Equal(["d1", "d3"], eu.Drones);
-        Assert.Equal([10, 100, 250], new[] { eu.Totals.Response!.P50, eu.Totals.Response.P95, asia.Totals.Response!.P95 }.Select(ms => Math.Round(ms)));
+        double[] times = [eu.Totals.Response!.P50, eu.Totals.Response.P95, asia.Totals.Response!.P95];
+        Assert.Equal([10, 100, 250], times.Select(ms => Math.Round(ms)));
         Assert.All(report.Intervals, interval => Assert.Equal(
             [100, 10, 100, 100, 0], interval.Series.Where(value => value.Owner == "eu").Select(value => Math.Round(value.Value))));
     }

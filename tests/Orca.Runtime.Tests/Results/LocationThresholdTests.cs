@@ -40,7 +40,8 @@ public sealed class LocationThresholdTests
     [InlineData("max < 100ms in eu during stage 2")]
     public void Judge_StageOfALocation_ReadsOnlyThat(string threshold)
     {
-        var stages = With(Near, Far).With(script => script with { Load = [Load.Rate(20).For(seconds: 10), Load.Rate(40).For(seconds: 10)] });
+        var stages = With(Near, Far)
+            .With(script => script with { Load = [Load.Rate(20).For(seconds: 10), Load.Rate(40).For(seconds: 10)] });
 
         Assert.Equal(Verdict.Passed, Run(stages, threshold).Verdict);
     }
@@ -81,7 +82,9 @@ public sealed class LocationThresholdTests
     [InlineData("errors < 1% in asia", "d3")]
     public void Judge_DroneThatNeverConnects_LeavesOnlyItsLocationUndecided(string threshold, string drone)
     {
-        var refused = drone == "d0" ? With(Near with { Trouble = Trouble.Refused }, Far) : With(Near, Far with { Trouble = Trouble.Refused });
+        var refused = drone == "d0"
+            ? With(Near with { Trouble = Trouble.Refused }, Far)
+            : With(Near, Far with { Trouble = Trouble.Refused });
 
         var report = Run(refused, threshold, $"errors < 1% in {(drone == "d0" ? "asia" : "eu")}");
 
@@ -142,7 +145,8 @@ public sealed class LocationThresholdTests
 
         var report = run.Run(run.Plan with { Thresholds = [Thresholds.Parse(threshold)[0] with { Abort = true }] });
 
-        Assert.Equal((ends, ends, ends), (report.RunTime.TotalSeconds < 10, report.Thresholds[0].EndedRun, report.Verdict == Verdict.Failed));
+        Assert.Equal(
+            (ends, ends, ends), (report.RunTime.TotalSeconds < 10, report.Thresholds[0].EndedRun, report.Verdict == Verdict.Failed));
     }
 
     [Fact]
@@ -236,7 +240,8 @@ public sealed class LocationThresholdTests
         }
     }
 
-    private static Case With(Link first, Link last) => new([Shop], new() { Latency = 0.01 }) { Drones = 4, Links = [first, Near, Near, last] };
+    private static Case With(Link first, Link last) =>
+        new([Shop], new() { Latency = 0.01 }) { Drones = 4, Links = [first, Near, Near, last] };
 
     private static RunReport Run(Case drawn, params string[] thresholds)
     {

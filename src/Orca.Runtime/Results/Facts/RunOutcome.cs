@@ -66,7 +66,8 @@ internal sealed class RunOutcome(
     /// <summary>Gets what failed in each scenario.</summary>
     public List<FailedWork> Failed => field ??= [.. Plan.Scenarios.Select((_, scenario) => new FailedWork(this, Thresholds, scenario))];
 
-    public JudgedWork Judged => _judged ??= new(Plan, planned, totals, series.LastFinished, ending.RunTime, new(started, members, LacksDrones))
+    public JudgedWork Judged => _judged ??= new(
+        Plan, planned, totals, series.LastFinished, ending.RunTime, new(started, members, LacksDrones))
     {
         IsDone = ending.IsDone,
         Locate = Whole is null ? location => In(location).Judged : null,

@@ -17,13 +17,15 @@ internal sealed record StageWork(StagePeriod Period, StageMeasurement Measured, 
 
     /// <summary>Lists the stages of a scenario; none if its own figures say the same.</summary>
     /// <remarks>The stages of a location end with those of the <c>whole</c> run, and lack no more than these.</remarks>
-    public static List<StageWork> List(PlannedLoad planned, ScenarioMeasurement work, TimeSpan warmUp, TimeSpan until, List<StageWork>? whole)
+    public static List<StageWork> List(
+        PlannedLoad planned, ScenarioMeasurement work, TimeSpan warmUp, TimeSpan until, List<StageWork>? whole)
     {
         // Even the first stage can overload the target, so only its quickest arrivals are sure to have met no backlog.
         var usual = work.Stages.Values.Where(one => one.Response.Count > 0).Min(one => (long?)one.Active().ValueAt(5)) ?? 0;
         return
         [
-            .. StagePeriod.Of(planned.Scenario, warmUp).Select((period, index) => Create(planned, period, Find(index), usual, until, whole?[index])),
+            .. StagePeriod.Of(planned.Scenario, warmUp).Select((period, index) =>
+                Create(planned, period, Find(index), usual, until, whole?[index])),
         ];
 
         StageMeasurement Find(int index) => work.Stages.GetValueOrDefault(StageMeasurement.KeyOf(index)) ?? new(work.Precision);
@@ -51,7 +53,8 @@ internal sealed record StageWork(StagePeriod Period, StageMeasurement Measured, 
         PlannedLoad planned, StagePeriod period, StageMeasurement stage, long usual, TimeSpan until, StageWork? whole)
     {
         var isDone = period.Stages is [IterationsStage block] && stage.Response.Count == block.Iterations;
-        var to = whole?.Period.To ?? TimeSpan.FromTicks(Math.Clamp(isDone ? stage.LastEnd : until.Ticks, period.From.Ticks, period.To.Ticks));
+        var to = whole?.Period.To
+            ?? TimeSpan.FromTicks(Math.Clamp(isDone ? stage.LastEnd : until.Ticks, period.From.Ticks, period.To.Ticks));
         var lacking = Math.Min(planned.Arrivals(period.From, to) - stage.Response.Count, whole?.Unfinished ?? long.MaxValue);
         var unfinished = Math.Max(stage.Interrupted, lacking);
 
