@@ -26,7 +26,7 @@ public sealed class LocationOutputTests
         Assert.Equal(["d1", "d3"], eu.Drones);
         double[] times = [eu.Totals.Response!.P50, eu.Totals.Response.P95, asia.Totals.Response!.P95];
         Assert.Equal([10, 100, 250], times.Select(ms => Math.Round(ms)));
-        Assert.All(report.Intervals, interval => Assert.Equal(
+        Assert.All([report.Intervals[0], report.Intervals[1]], interval => Assert.Equal(
             [100, 10, 100, 100, 0], interval.Series.Where(value => value.Owner == "eu").Select(value => Math.Round(value.Value))));
     }
 

@@ -59,8 +59,10 @@ public sealed class LocationThresholdTests
     [Fact]
     public void Judge_FarLocationBreaksItsLimit_NamesTheLocationAndItsDistance()
     {
-        var reason = Assert.Single(Run(With(Near, Far), "p95 < 200ms in asia").Reasons);
+        var report = Run(With(Far with { Location = "us" }, Far), "p95 < 200ms in asia");
 
+        var reason = Assert.Single(report.Reasons);
+        Assert.Equal(reason.Text, report.Sentence.Text);
         Assert.Matches(@"^p95 in asia was 2\d\d ms\. It must be less than 200 ms\.$", reason.Text);
         Assert.Equal(("allow-for-distance", "d3"), (reason.AdviceCode, Assert.Single(reason.Drones)));
     }
@@ -170,13 +172,17 @@ public sealed class LocationThresholdTests
     }
 
     [Fact]
-    public void FindFault_LocationThatThePlanLacks_NamesTheNearest()
+    public void Read_LocationThatThePlanLacks_NamesTheNearest()
     {
-        var plan = FakeRun.Plan() with { Locations = [new("eu", 0.7), new("asia", 0.3)] };
+        const string Plan = """
+            { "locations": { "eu": "70%", "asia": "30%" }, "thresholds": [ "p95 < 1s in asia", "p95 < 1s in Asia" ],
+              "scenarios": { "shop": { "load": [ { "rate": 10, "for": "5s" } ] } } }
+            """;
 
-        var faults = Thresholds.Parse("p95 < 1s in Asia", "p95 < 1s in asia").Select(one => ThresholdLocations.FindFault(one, plan));
+        var problem = Assert.Single(PlanFile.Read([new("orca.json", Plan)], new()).Problems);
 
-        Assert.Equal([("'p95 < 1s in Asia' names the location 'Asia', which the plan doesn't have", "Did you mean 'asia'?"), null], faults);
+        Assert.Contains("names the location 'Asia', which the plan doesn't have", problem.What, StringComparison.Ordinal);
+        Assert.Equal("Did you mean 'asia'?", problem.Advice);
     }
 
     [Fact]
