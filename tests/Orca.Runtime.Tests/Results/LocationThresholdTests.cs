@@ -158,7 +158,7 @@ public sealed class LocationThresholdTests
 
         var reason = Assert.Single(report.Reasons);
         Assert.Equal(Verdict.Failed, report.Verdict);
-        Assert.Equal("No drone of this run has the location 'aisa'. Did you mean 'asia'?", $"{reason.Text} {reason.Advice}");
+        Assert.Equal("No drone of this run has the location 'aisa'. Did you mean 'asia'?", reason.Text);
         Assert.Equal(TimeSpan.FromSeconds(1), report.Thresholds[0].FirstFailedAt);
     }
 

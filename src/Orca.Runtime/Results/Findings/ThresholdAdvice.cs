@@ -20,11 +20,9 @@ internal static class ThresholdAdvice
     public static Advice For(Threshold planned, ThresholdResult result, JudgedWork judged)
     {
         judged = judged.For(planned);
-        if (ThresholdEvaluator.FindUnknownLocation(planned, judged) is { } unknown)
+        if (ThresholdEvaluator.FindUnknownLocation(planned, judged) is not null)
         {
-            return new("check-location", judged.Part?.Known is { Count: > 0 } known
-                ? NearestName.Advice(unknown, known)
-                : "Start drones with --location, or remove the location from the threshold.");
+            return new("check-location", "Correct the threshold, or start a drone with that --location.");
         }
 
         var (work, statistic) = (judged.FindScenario(planned.Scenario)!, planned.Statistic);

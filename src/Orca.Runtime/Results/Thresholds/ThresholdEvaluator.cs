@@ -20,7 +20,8 @@ internal static class ThresholdEvaluator
 
         if (FindUnknownLocation(threshold, work) is { } unknown)
         {
-            return ThresholdReading.Missing($"No drone of this run has the location '{Redaction.ForDisplay(unknown)}'.");
+            var hint = work.Part?.Known is { Count: > 0 } known ? $" {NearestName.Advice(unknown, known)}" : "";
+            return ThresholdReading.Missing($"No drone of this run has the location '{Redaction.ForDisplay(unknown)}'.{hint}");
         }
 
         if (threshold.Stage is not null)
