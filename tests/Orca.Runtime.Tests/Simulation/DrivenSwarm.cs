@@ -59,6 +59,9 @@ internal sealed class DrivenSwarm
     /// <summary>Rewrites each register on its way to the store.</summary>
     public Func<Register, Register> Rewrite { get; set; } = register => register;
 
+    /// <summary>Gives a drone its location, by its name.</summary>
+    public Func<string, string?> Locates { get; set; } = _ => null;
+
     /// <summary>Called when a run document was sent to the store.</summary>
     public Action? DocumentPut { get; set; }
 
@@ -99,6 +102,7 @@ internal sealed class DrivenSwarm
             Drone = id,
             Life = $"life-{++_lives}",
             Host = "host-" + id,
+            Location = Locates(id),
             Names = Names,
             Store = Connect(process),
             Workers = _mutation == Mutation.None ? Workers : new MutatedWorkers(Workers, _mutation),

@@ -31,7 +31,7 @@ internal sealed class SimulatedRun
         _swarm = new(weather, _trace, mutation);
         _trace.Time = _swarm.World.Time;
         var drones = _dice.Next(10) == 0 ? _dice.Next(8, 21) : _dice.Next(1, 7);
-        _plan = DrawPlan(drones);
+        _plan = SimulatedLocations.AddTo(DrawPlan(drones), _swarm, seed);
         _trace.Note($"seed {seed}: {drones} drones, {weather}");
         _trace.Note(PlanFile.Write(_plan).ReplaceLineEndings(""));
         DrawSetups();
@@ -149,6 +149,7 @@ internal sealed class SimulatedRun
         CheckUsers();
         CheckTotals();
         _violations.AddRange(_operator.Check(_report));
+        _violations.AddRange(SimulatedLocations.Check(_plan, _swarm, _report));
         CheckVerdict();
     }
 

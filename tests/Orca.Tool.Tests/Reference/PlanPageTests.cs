@@ -23,6 +23,7 @@ public sealed class PlanPageTests
             ("Days from the start of the run to the end of a scenario", PlanLimits.MaxScenarioDuration.Days),
             ("Thresholds", PlanLimits.MaxThresholds),
             ("Parameters", PlanLimits.MaxParameters),
+            ("Locations", PlanLimits.MaxLocations),
             ("Tags", PlanLimits.MaxTags),
             ("Characters in a name", PlanLimits.MaxNameLength),
             ("Characters in a parameter, a tag, a threshold, or the target", PlanLimits.MaxTextLength),

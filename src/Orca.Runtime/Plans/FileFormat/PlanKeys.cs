@@ -9,7 +9,7 @@ internal static class PlanKeys
     public static ImmutableArray<string> Root { get; } =
     [
         "$schema", "format", "name", "package", "target", "quorum", "scenarios", "thresholds", "parameters", "tags", "seed", "interval", "precision",
-        "warmUp", "grace", "setUpTimeout", "joinTimeout", "leaderTimeout", "onDroneLost", "limits", "http", "traces",
+        "warmUp", "grace", "setUpTimeout", "joinTimeout", "leaderTimeout", "onDroneLost", "limits", "http", "traces", "locations",
     ];
 
     public static ImmutableArray<string> Quorum { get; } = ["min", "max", "wait"];

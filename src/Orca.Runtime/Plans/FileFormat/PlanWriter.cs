@@ -23,6 +23,10 @@ internal static class PlanWriter
         Set(json, "target", plan.Target?.OriginalString);
         json["quorum"] = Quorum(plan.Quorum);
 
+        // Versions before 2.4 reject this key. So their drones and standby leaders take no part in a run that has it.
+        var shares = plan.Locations.Select(location => KeyValuePair.Create(location.Name, (JsonNode?)Share(location.Share)));
+        Set(json, "locations", plan.Locations.IsEmpty ? null : new JsonObject(shares));
+
         // Written once for the plan, so that an override of the plan's settings applies to its scenarios.
         var http = plan.Scenarios.IsEmpty ? new() : plan.Scenarios.Select(scenario => scenario.Http).Aggregate(Common);
         json["http"] = Http(http);
