@@ -61,7 +61,8 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
     {
         var (document, needed) = (run.Document, run.Plan.Quorum.Min);
         var joined = run.Members.Count(member => member.State is not (MemberState.Declined or MemberState.Failed));
-        var missing = LocationRules.FindMissing(run.Plan, run.Members.Where(one => one.State != MemberState.Declined).Select(one => one.Location));
+        var present = run.Members.Where(member => member.State != MemberState.Declined).Select(member => member.Location);
+        var missing = LocationRules.FindMissing(run.Plan, present);
         var text = document.StartTime is not null ? $"The load starts on {Figures.Count(document.Active.Count(), "drone")}."
             : document.Phase != RunPhase.Announcing ? "The drones are setting up the test."
             : !missing.IsEmpty ? $"Waiting for a drone in {LocationRules.Name(missing)}."

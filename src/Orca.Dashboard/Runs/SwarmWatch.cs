@@ -23,7 +23,8 @@ internal sealed class SwarmWatch(IOptions<OrcaOptions> options, ISwarmConnector 
 
     public IReadOnlyList<ListedDrone> Drones => IsSwarm
         ? _drones
-        : [.. board.Going.SelectMany(run => (run.View.Progress?.Members ?? []).Select(member => new ListedDrone(member.Drone, member.Host, OrcaVersion.Number, run.Id) { Location = member.Location }))];
+        : [.. board.Going.SelectMany(run => (run.View.Progress?.Members ?? []).Select(member =>
+            new ListedDrone(member.Drone, member.Host, OrcaVersion.Number, run.Id) { Location = member.Location }))];
 
     /// <summary>Gets why Redis doesn't answer, or null.</summary>
     public Problem? Outage => _outage;

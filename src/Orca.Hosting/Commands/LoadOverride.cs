@@ -41,9 +41,10 @@ internal sealed class LoadOverride
             return problems;
         }
 
+        var locations = string.Join(',', Locations.Select(RunOptions.Quote));
         PlanLayer?[] layers =
         [
-            Locations.Count > 0 ? new("command line", $$"""{ "locations": [{{string.Join(',', Locations.Select(RunOptions.Quote))}}] }""") : null,
+            Locations.Count > 0 ? new("command line", $$"""{ "locations": [{{locations}}] }""") : null,
             isEarly.Contains(true) ? early : null,
             derives ? new("command line", "{}") { Derive = Derive } : null,
             isEarly.Contains(false) ? late : null,

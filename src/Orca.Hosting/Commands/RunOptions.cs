@@ -133,7 +133,8 @@ internal static class RunOptions
     public static readonly CommandOption Kibana = new("--kibana", "url", "The address of Kibana, for dashboards and a link to the run. To use a space, add /s/ and its name.");
 
     public static readonly CommandOption[] Load = [Rate, Users, Iterations, For, Threshold];
-    public static readonly CommandOption[] Plan = [.. Load, Scenario, Set, Target, Quorum, Location, Param, Environment, .. HttpOptions.All];
+    public static readonly CommandOption[] Plan =
+        [.. Load, Scenario, Set, Target, Quorum, Location, Param, Environment, .. HttpOptions.All];
     public static readonly CommandOption[] Connection = [Redis, Swarm, Tenant];
     public static readonly CommandOption[] Packages = [Feed, Cache];
     public static readonly CommandOption[] Diagnosis = [Diagnose, DiagnoseProcess, DiagnoseOtlp];

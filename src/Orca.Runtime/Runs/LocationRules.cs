@@ -7,7 +7,8 @@ using Orca.Swarm;
 
 namespace Orca.Runs;
 
-/// <summary>Decides which drones a run needs, and which get the load of a lost one. Without locations in the plan, all drones are alike.</summary>
+/// <summary>Decides which drones a run needs, and which get the load of a lost one.</summary>
+/// <remarks>Without locations in the plan, all drones are alike.</remarks>
 internal static class LocationRules
 {
     // A share that is further from the plan's gets a warning.
@@ -45,7 +46,7 @@ internal static class LocationRules
         .Append(joined.Select(member => member.Known).OrderDescending().ElementAt(plan.Quorum.Min - 1))
         .Min();
 
-    /// <summary>Chooses as many members as the quorum allows, so that no location is left out and no drone has more load than it must.</summary>
+    /// <summary>Chooses as many members as the quorum allows, by name: one in each location, and the rest by the shares.</summary>
     public static IEnumerable<MemberView> Choose(RunPlan plan, List<MemberView> joined)
     {
         var byName = joined.OrderBy(member => member.Record.Drone, StringComparer.Ordinal).ToList();
@@ -109,7 +110,7 @@ internal static class LocationRules
         }
     }
 
-    /// <summary>Splits the slots of lost members among the active ones of their location. Those of a location without any are left out.</summary>
+    /// <summary>Splits the slots of lost members among the active ones of their location. If it has none, no one gets them.</summary>
     /// <returns>The slots that each member gains.</returns>
     public static IEnumerable<(string Member, SlotSet Slots)> Split(
         RunPlan plan, IEnumerable<(RosterEntry Entry, SlotSet Slots)> lost, List<RosterEntry> left) =>
@@ -128,7 +129,8 @@ internal static class LocationRules
         }
 
         var records = run.Members.Values.Select(member => member.Record).OrderBy(record => record.Drone, StringComparer.Ordinal).ToList();
-        var what = $"No drone joined in {Name(missing)}" + (run.LocalDrones is null ? $" within {run.Plan.JoinTimeout.TotalSeconds:0} s" : "");
+        var when = run.LocalDrones is null ? $" within {run.Plan.JoinTimeout.TotalSeconds:0} s" : "";
+        var what = $"No drone joined in {Name(missing)}{when}";
         if (records.Find(record => record.State == MemberState.Declined && missing.Contains(record.Location!)) is { } declined)
         {
             return new($"{what}; {declined.Drone} declined: {declined.Reason}") { Code = ProblemCode.MissingLocation };

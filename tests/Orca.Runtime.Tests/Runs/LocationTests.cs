@@ -65,7 +65,7 @@ public sealed class LocationTests
     {
         var report = await RunAsync(Plan(2) with { JoinTimeout = Time }, "eu-1 eu-2 Asia-1");
 
-        Assert.Contains(report.Events, happened => happened.Text.StartsWith("Waiting for a drone in location 'asia',", StringComparison.Ordinal));
+        Assert.Contains(report.Events, one => one.Text.StartsWith("Waiting for a drone in location 'asia',", StringComparison.Ordinal));
         Assert.Equal((Verdict.Aborted, "no-quorum"), (report.Verdict, report.Sentence.Code));
         Assert.Equal("No drone joined in location 'asia' within 10 s; the swarm has drones in 'Asia' and 'eu'.", report.Sentence.Text);
         Assert.Empty(_swarm.Workers.Starts);
@@ -98,7 +98,8 @@ public sealed class LocationTests
         var report = await RunAsync(Plan(3, seconds: 20), "eu-1 eu-2 asia-1");
 
         Assert.Equal((Verdict.Invalid, 1_400), (report.Verdict, CountStarts("eu")));
-        Assert.Contains("Location 'asia' has no drone left.", Assert.Single(report.Remarks, one => one.Code == "location-lost").Text, StringComparison.Ordinal);
+        var remark = Assert.Single(report.Remarks, one => one.Code == "location-lost");
+        Assert.StartsWith("Location 'asia' has no drone left.", remark.Text, StringComparison.Ordinal);
         Assert.DoesNotContain(report.Events, happened => happened.Code == "slots-reassigned");
     }
 
@@ -121,7 +122,8 @@ public sealed class LocationTests
 
         var report = await RunAsync(Plan(3) with { Quorum = new(2, 3, Time) }, "eu-1 eu-2 asia-1");
 
-        Assert.Equal((Verdict.Aborted, "No drone is ready in location 'asia'; left out: asia-1: It failed."), (report.Verdict, report.Sentence.Text));
+        Assert.Equal(Verdict.Aborted, report.Verdict);
+        Assert.Equal("No drone is ready in location 'asia'; left out: asia-1: It failed.", report.Sentence.Text);
         Assert.Empty(_swarm.Workers.Starts);
     }
 

@@ -17,7 +17,8 @@ internal static class SimulatedLocations
         // Separate dice leave the rest of the seed's run as it is.
         var (dice, drones) = (new Random(seed * 31), plan.Quorum.Max);
         var weights = Enumerable.Range(0, Math.Min(drones, dice.Next(2, 4))).Select(_ => dice.Next(1, 10)).ToList();
-        var known = Enumerable.Range(0, drones).ToDictionary(i => $"drone-{i + 1}", i => $"l{(i < weights.Count ? i : dice.Next(weights.Count))}");
+        var known = Enumerable.Range(0, drones)
+            .ToDictionary(i => $"drone-{i + 1}", i => $"l{(i < weights.Count ? i : dice.Next(weights.Count))}");
 
         // A drone that comes later can be in none of the plan's locations.
         swarm.Locates = drone => known.TryGetValue(drone, out var location) ? location : known[drone] = $"l{dice.Next(weights.Count + 1)}";
@@ -44,7 +45,7 @@ internal static class SimulatedLocations
         var blocks = plan.Scenarios.ToDictionary(scenario => scenario.Name, ScenarioSchedule.GetIterationBlocks);
         foreach (var start in swarm.Workers.Starts.Where(start => swarm.Locates(start.Drone) != GetLocation(start)).Take(3))
         {
-            yield return $"{start.Kind} {start.Number} of {GetLocation(start)} was started by {start.Drone} in {swarm.Locates(start.Drone)}";
+            yield return $"{start.Kind} {start.Number} of {GetLocation(start)} ran on {start.Drone} in {swarm.Locates(start.Drone)}";
         }
 
         string GetLocation(SimulatedWorkers.Start start)

@@ -83,7 +83,7 @@ internal static class LocationReader
         var (name, share) = key is null ? Split(value.Text) : (key.Trim(), value.Text);
         if (!NameRules.IsLocation(name))
         {
-            root.Problems.Add(path, value.Source, $"'{Redaction.ForDisplay(name)}' isn't a valid name for a location", NameRules.LocationAdvice);
+            root.Problems.Add(path, value.Source, $"'{Redaction.ForDisplay(name)}' isn't a valid name", NameRules.LocationAdvice);
             return null;
         }
 
@@ -124,7 +124,8 @@ internal static class LocationReader
     }
 
     // A cast can miss the nearest double.
-    private static double ToDouble(decimal share) => double.Parse(share.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
+    private static double ToDouble(decimal share) =>
+        double.Parse(share.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
 
     private sealed record Entry(string Name, decimal? Share);
 }

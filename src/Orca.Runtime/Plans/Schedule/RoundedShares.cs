@@ -13,7 +13,8 @@ internal sealed class RoundedShares(RunPlan plan, int slots, IReadOnlyDictionary
     /// <summary>Gets the shares of the whole run: those of the slots if it has arrivals, and else those of its users.</summary>
     public ImmutableArray<LocationShare> OfRun()
     {
-        if (plan.Scenarios.Any(scenario => scenario.Load.Any(stage => stage is RateStage)) || plan.Scenarios.All(one => CountUsers(one) == 0))
+        if (plan.Scenarios.Any(scenario => scenario.Load.Any(stage => stage is RateStage))
+            || plan.Scenarios.All(one => CountUsers(one) == 0))
         {
             return ToShares(Count(slots, 0, static _ => 1));
         }

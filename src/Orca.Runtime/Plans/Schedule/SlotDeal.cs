@@ -29,7 +29,8 @@ internal static class SlotDeal
         var present = drones.Index().ToLookup(drone => drone.Item, drone => drone.Index);
         int[][] byLocation = [.. plan.Locations.Select(location => present[location.Name].ToArray())];
         var turns = new int[byLocation.Length];
-        return [.. DealLocations(plan.Locations, CountSlots(drones.Count)).Select(at => byLocation[at][turns[at]++ % byLocation[at].Length])];
+        var slots = DealLocations(plan.Locations, CountSlots(drones.Count));
+        return [.. slots.Select(at => byLocation[at][turns[at]++ % byLocation[at].Length])];
     }
 
     /// <summary>Gets the slots of each drone.</summary>
@@ -51,7 +52,8 @@ internal static class SlotDeal
         plan.Locations.IsEmpty ? SlotSet.ForRank(rank, drones.Count) : GetSlots(plan, drones)[rank];
 
     /// <summary>Counts the slots of a run with locations: at least 64 for each drone.</summary>
-    public static int CountSlots(int drones) => ((drones * SlotSet.SlotsPerDrone) + SlotsForPercents - 1) / SlotsForPercents * SlotsForPercents;
+    public static int CountSlots(int drones) =>
+        ((drones * SlotSet.SlotsPerDrone) + SlotsForPercents - 1) / SlotsForPercents * SlotsForPercents;
 
     /// <summary>Gets the index of each slot's location, by the method of Sainte-Laguë. It doesn't depend on the drones.</summary>
     public static int[] DealLocations(ImmutableArray<LocationShare> locations, int slots)
@@ -69,7 +71,7 @@ internal static class SlotDeal
         return dealt;
     }
 
-    /// <summary>Returns when a location gets its next drone: each gets one first, and then the one whose drones have the most load.</summary>
+    /// <summary>Returns when a location gets its next drone: after each has one, the most loaded goes first.</summary>
     /// <param name="location">The location.</param>
     /// <param name="drones">How many drones it has so far.</param>
     public static double GetTurn(LocationShare location, int drones) => drones / location.Share;

@@ -35,7 +35,7 @@ public sealed class LocationReaderTests
     [InlineData("""["eu=0%", "asia"]""", "'0%' isn't a valid share")]
     [InlineData("""["eu=-5%", "asia"]""", "'-5%' isn't a valid share")]
     [InlineData("""["eu=", "asia"]""", "'' isn't a valid share")]
-    [InlineData("""["eu:70%", "asia"]""", "'eu:70%' isn't a valid name for a location")]
+    [InlineData("""["eu:70%", "asia"]""", "'eu:70%' isn't a valid name")]
     [InlineData("""["eu", "eu "]""", "The location 'eu' is named twice")]
     [InlineData("""{ "eu": null }""", "Expected a share, found null")]
     [InlineData("\"eu\"", "Expected locations, found the text 'eu'")]

@@ -17,7 +17,8 @@ public sealed class SlotDealTests
     {
         var dice = new Random(seed);
         var weights = Enumerable.Range(0, dice.Next(1, 6)).Select(_ => dice.Next(1, 100)).ToList();
-        var plan = DrivenSwarm.Plan(1) with { Locations = [.. weights.Select((one, i) => new LocationShare($"l{i}", 1.0 * one / weights.Sum()))] };
+        var shares = weights.Select((weight, i) => new LocationShare($"l{i}", 1.0 * weight / weights.Sum()));
+        var plan = DrivenSwarm.Plan(1) with { Locations = [.. shares] };
         string[] drones = [.. plan.Locations.SelectMany(location => Enumerable.Repeat(location.Name, dice.Next(1, 12)))];
         dice.Shuffle(drones);
 
