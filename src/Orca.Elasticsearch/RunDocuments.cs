@@ -132,6 +132,11 @@ internal sealed class RunDocuments
 
     public byte[] Create(RunEvent happened)
     {
+        if (happened is { Drone: { } late, Host: { } host })
+        {
+            _hosts[late] = host;
+        }
+
         var (action, type, failed) = happened.Kind switch
         {
             RunEventKind.Phase => ("phase", "change", false),

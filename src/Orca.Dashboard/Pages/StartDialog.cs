@@ -63,7 +63,7 @@ internal static class StartDialog
         var package = file is null ? FindPackage(report) : null;
         if (file is not null || package is not null)
         {
-            var quorum = report.Drones.IsEmpty ? "" : $"{report.Drones.Length}";
+            var quorum = report.Drones.IsEmpty ? "" : $"{report.Places}";
             var fields = new { File = file?.Name, Package = package?.Id, package?.Version, Target = $"{report.Target}", Quorum = quorum };
             page.Add($"<button type=\"button\" data-opens=\"start\" value=\"{JsonSerializer.Serialize(fields, Visit.JsonOptions)}\">{label}</button>");
         }

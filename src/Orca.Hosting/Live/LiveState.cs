@@ -17,6 +17,7 @@ internal sealed class LiveState(TimeProvider clock)
     private readonly Dictionary<string, TimeStatistics> _times = new(StringComparer.Ordinal);
     private readonly Dictionary<string, StepStatistics[]> _steps = new(StringComparer.Ordinal);
     private readonly HashSet<string> _lost = new(StringComparer.Ordinal);
+    private readonly List<(string Old, string New)> _replaced = [];
     private RunStarted? _started;
     private RunInterval? _last;
     private long _begun;
@@ -81,10 +82,21 @@ internal sealed class LiveState(TimeProvider clock)
                 _lost.Add(drone);
             }
 
+            if (happened is { Replaces: { } old, Drone: { } late })
+            {
+                _lost.Remove(old);
+                _replaced.Add((old, late));
+            }
+
             _stopped |= happened.Kind == RunEventKind.StopRequested;
             Note(new(happened.RunTime is { } at && at >= TimeSpan.Zero ? at : null, happened.Text, ConsoleProgress.IsGrave(happened)));
         }
     }
+
+    private static RunStarted Replace(RunStarted run, (string Old, string New) names) =>
+        run.Drones.FirstOrDefault(drone => drone.Id == names.Old) is { } old
+            ? run with { Drones = run.Drones.Replace(old, old with { Id = names.New }) }
+            : run;
 
     /// <summary>Adds a line that was written to the console.</summary>
     public void Add(string line)
@@ -111,7 +123,7 @@ internal sealed class LiveState(TimeProvider clock)
             var elapsed = Elapsed();
             return new()
             {
-                Started = started,
+                Started = _replaced.Aggregate(started, Replace),
                 Elapsed = elapsed,
                 Draining = _stopped || elapsed >= started.Plan.Duration,
                 Last = _last,

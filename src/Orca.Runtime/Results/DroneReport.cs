@@ -21,6 +21,15 @@ public sealed partial record DroneReport
     /// <summary>Gets the drone's slots at the start, or <see langword="null"/> if it wasn't part of the run then.</summary>
     public string? Slots { get; init; }
 
+    /// <summary>Gets the ID of the drone that it replaced during the load, or <see langword="null"/>.</summary>
+    public string? Replaces { get; init; }
+
+    /// <summary>Gets the run time at which its load began; <see langword="null"/> if it was part of the run at the start.</summary>
+    public TimeSpan? JoinedAt { get; init; }
+
+    /// <summary>Gets whether the drone was stopped, and another one continued its load without a gap.</summary>
+    public bool HandedOver { get; init; }
+
     /// <summary>Gets the epoch of the drone's last share of the load.</summary>
     public int Epoch { get; init; }
 

@@ -23,6 +23,15 @@ public sealed record RunEvent(RunEventKind Kind, DateTimeOffset Time, string Tex
     /// <summary>Gets the reason that the drone gave, which the text quotes, or <see langword="null"/>.</summary>
     public string? Reason { get; init; }
 
+    /// <summary>Gets the drone whose load <see cref="Drone"/> takes over during the run, or <see langword="null"/>.</summary>
+    public string? Replaces { get; init; }
+
+    /// <summary>Gets the machine of a drone that joins during the run, or <see langword="null"/>.</summary>
+    public string? Host { get; init; }
+
+    /// <summary>The code of the event that says why no drone replaces a lost one.</summary>
+    internal const string NoSpares = "no-spares";
+
     /// <summary>The reason of a drone that isn't lost, but was asked to stop.</summary>
     internal const string AskedToStop = "it was asked to stop";
 

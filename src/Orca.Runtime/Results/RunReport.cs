@@ -120,6 +120,9 @@ public sealed record RunReport
     internal Uri? Target => Uri.TryCreate(Plan.Target(), UriKind.Absolute, out var address) ? address : null;
 
     /// <summary>Gets whether some drones were far slower than the others, so that the merged times say little about the target.</summary>
+    /// <summary>Gets how many drones shared the load, without those that replaced others.</summary>
+    internal int Places => Drones.Count(drone => drone.Replaces is null);
+
     internal bool HasSlowDrones => Remarks.Any(remark => remark.Code == "drone-slow");
 
     /// <summary>Gets the reasons that neither the sentence nor the list of thresholds shows.</summary>

@@ -10,7 +10,9 @@ namespace Orca.Runs;
 internal sealed class Drone(DroneOptions options)
 {
     private readonly HashSet<string> _considered = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, (long At, long Version)> _postponed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _postponed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _versions = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _triedAsSpare = new(StringComparer.Ordinal);
     private readonly SwarmClock _clock = new(options.Clock);
     private readonly AsyncSignal _changed = new(options.Clock);
     private readonly AsyncSignal _runChanged = new(options.Clock);
@@ -28,21 +30,27 @@ internal sealed class Drone(DroneOptions options)
         {
             while (true)
             {
-                if (Interlocked.Read(ref _since) is > 0 and var since && await FindRunAsync(since, ct) is { } membership)
+                if (Interlocked.Read(ref _since) is > 0 and var since && await FindWorkAsync(since, ct) is { } membership)
                 {
                     _run = membership.Document.Run;
                     _runChanged.Set();
                     var run = new DroneRun(options, membership, token => FindOlderRunAsync(membership.Document, token));
                     await run.RunAsync(ct);
+                    _versions[_run] = membership.Version;
                     if (run.WaitsForFeed || run.HasMoved)
                     {
                         // Meanwhile, the drone is free for other runs.
-                        _postponed[_run] = (options.Clock.GetTimestamp(), membership.Version);
+                        _postponed[_run] = options.Clock.GetTimestamp();
                     }
 
                     if (run.HasMoved)
                     {
                         _considered.Remove(_run);
+                    }
+
+                    if (run.WasNotChosen)
+                    {
+                        _triedAsSpare.Remove(_run);
                     }
 
                     _run = null;
@@ -65,10 +73,17 @@ internal sealed class Drone(DroneOptions options)
         }
     }
 
-    // A drone considers each run once, even if the store returns to an older state, unless it waits for a feed or has moved.
-    private async Task<RunMembership?> FindRunAsync(long since, CancellationToken ct)
+    // Runs that wait for their quorum come first.
+    private async Task<RunMembership?> FindWorkAsync(long since, CancellationToken ct)
     {
-        foreach (var run in await ListAnnouncedAsync(run => !_considered.Contains(run) || IsDueAgain(run), ct))
+        var runs = await ListRunsAsync(ct);
+        return await FindRunAsync(runs, since, ct) ?? await FindVacancyAsync(runs, since, ct);
+    }
+
+    // A drone considers each run once, even if the store returns to an older state, unless it waits for a feed or has moved.
+    private async Task<RunMembership?> FindRunAsync(Register[] runs, long since, CancellationToken ct)
+    {
+        foreach (var run in ListAnnounced(runs, run => !_considered.Contains(run) || IsDueAgain(run)))
         {
             if (await ReadIfLedAsync(run.Run, ct) is not { } register)
             {
@@ -76,14 +91,39 @@ internal sealed class Drone(DroneOptions options)
             }
 
             _considered.Add(run.Run);
-            _postponed.Remove(run.Run, out var earlier);
+            _postponed.Remove(run.Run);
             if (!SwarmJson.ReadRun(register).TryGet(out var document, out var problems))
             {
                 DroneLog.DocumentRefused(options.Logger, options.Drone, run.Run, problems[0]);
             }
             else if (document.Phase == RunPhase.Announcing)
             {
-                return new(options, since, register, document) { Version = earlier.Version };
+                return new(options, since, register, document) { Version = _versions.GetValueOrDefault(run.Run) };
+            }
+        }
+
+        return null;
+    }
+
+    // A life that was on a run's roster never returns to it, because its measurements would begin again.
+    private async Task<RunMembership?> FindVacancyAsync(Register[] runs, long since, CancellationToken ct)
+    {
+        var open = runs.Where(run => !_triedAsSpare.Contains(run.Name) || IsDueAgain(run.Name))
+            .Select(run => SwarmJson.Read<RunEntry>(run)).OfType<RunEntry>()
+            .Where(run => run.Vacancies?.Contains(options.Location) == true);
+        foreach (var run in open.OrderBy(run => run.Announced))
+        {
+            if (await ReadIfLedAsync(run.Run, ct) is not { } register || !SwarmJson.ReadRun(register).TryGet(out var document, out _)
+                || !document.Vacancies.Any(vacancy => vacancy.Location == options.Location))
+            {
+                continue;
+            }
+
+            _triedAsSpare.Add(run.Run);
+            _postponed.Remove(run.Run);
+            if (document.Find(MemberRecord.NameOf(options.Drone, options.Life)) is null)
+            {
+                return new(options, since, register, document) { Version = _versions.GetValueOrDefault(run.Run) };
             }
         }
 
@@ -93,7 +133,7 @@ internal sealed class Drone(DroneOptions options)
     // All drones agree on the order of runs, so the oldest one gets its quorum. Drones that still prepare for it count.
     private async Task<string?> FindOlderRunAsync(RunDocument current, CancellationToken ct)
     {
-        var announced = await ListAnnouncedAsync(run => !_considered.Contains(run), ct);
+        var announced = ListAnnounced(await ListRunsAsync(ct), run => !_considered.Contains(run));
         foreach (var run in announced.TakeWhile(run => OldestFirst(run.Announced, run.Run, current) < 0))
         {
             if (await ReadIfLedAsync(run.Run, ct) is { } register
@@ -112,18 +152,15 @@ internal sealed class Drone(DroneOptions options)
             announced == other.Announced ? string.CompareOrdinal(run, other.Run) : announced.CompareTo(other.Announced);
     }
 
-    // The oldest comes first.
-    private async Task<RunEntry[]> ListAnnouncedAsync(Func<string, bool> isWanted, CancellationToken ct)
-    {
-        if (!(await options.Store.ReadAsync(options.Names.Runs, null, ct)).TryGet(out var runs, out _))
-        {
-            return [];
-        }
+    private async Task<Register[]> ListRunsAsync(CancellationToken ct) =>
+        (await options.Store.ReadAsync(options.Names.Runs, null, ct)).TryGet(out var runs, out _) ? [.. runs.Values] : [];
 
-        return [.. runs.Values.Where(run => isWanted(run.Name))
-            .Select(ReadEntry).OfType<RunEntry>().Where(run => run.Phase == RunPhase.Announcing)
-            .OrderBy(run => run.Announced).ThenBy(run => run.Run, StringComparer.Ordinal)];
-    }
+    // The oldest comes first.
+    private RunEntry[] ListAnnounced(Register[] runs, Func<string, bool> isWanted) =>
+    [
+        .. runs.Where(run => isWanted(run.Name)).Select(ReadEntry).OfType<RunEntry>().Where(run => run.Phase == RunPhase.Announcing)
+            .OrderBy(run => run.Announced).ThenBy(run => run.Run, StringComparer.Ordinal),
+    ];
 
     // A run's leader may be gone. If another one takes over, this drone finds the run again.
     private async Task<Register?> ReadIfLedAsync(string run, CancellationToken ct) =>
@@ -132,7 +169,8 @@ internal sealed class Drone(DroneOptions options)
             ? await ReadAsync(run, "run", ct)
             : null;
 
-    private bool IsDueAgain(string run) => _postponed.TryGetValue(run, out var earlier) && options.Clock.GetElapsedTime(earlier.At) >= RunTimings.FeedRetry;
+    private bool IsDueAgain(string run) =>
+        _postponed.TryGetValue(run, out var earlier) && options.Clock.GetElapsedTime(earlier) >= RunTimings.FeedRetry;
 
     private RunEntry? ReadEntry(Register run)
     {

@@ -47,6 +47,9 @@ internal static partial class DroneLog
     [LoggerMessage(1140, LogLevel.Information, "Drone {Drone} leaves run {Run} for now, because the older run {Older} lacks drones")]
     public static partial void Moved(ILogger logger, string drone, string run, string older);
 
+    [LoggerMessage(1150, LogLevel.Information, "Drone {Drone} sets up to replace {Other} in run {Run}")]
+    public static partial void Replaces(ILogger logger, string drone, string other, string run);
+
     [LoggerMessage(1141, LogLevel.Warning, "A running drone on {Host} is named {Name} already, so this one is named {Drone}")]
     public static partial void NameTaken(ILogger logger, string name, string host, string drone);
 }

@@ -12,10 +12,12 @@ namespace Orca.Runs;
 /// <param name="findOlderRun">Returns the ID of an older run that needs this drone, or null.</param>
 internal sealed class DroneRun(DroneOptions options, RunMembership membership, Func<CancellationToken, Task<string?>> findOlderRun)
 {
+    private readonly bool _isSpare = membership.Document.Phase != RunPhase.Announcing;
     private bool _hasSetUpSwarm;
     private Task<Outcome<SwarmSetUpResult>>? _swarmSetUp;
     private Task<Problem?>? _setUp;
     private Share? _expectedShare;
+    private RosterEntry? _predecessor;
     private bool _hasFailed;
 
     /// <summary>Whether the drone declined only because a feed doesn't serve a package yet.</summary>
@@ -24,9 +26,12 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
     /// <summary>Whether the drone has left for an older run before this one had its quorum.</summary>
     public bool HasMoved { get; private set; }
 
+    /// <summary>Whether the drone came as a spare, but the run had no place for it this time.</summary>
+    public bool WasNotChosen { get; private set; }
+
     private RunDocument Document => membership.Document;
 
-    private DroneInfo Place => new(membership.Entry!.Index, Document.Roster.Length);
+    private DroneInfo Place => field ??= new((_predecessor ?? membership.Entry!).Index, Document.Places);
 
     private string?[] Locations => [.. Document.Roster.DistinctBy(entry => entry.Index).Select(entry => entry.Location)];
 
@@ -41,6 +46,12 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
         // 1. Prepare: is this drone allowed to run it, and able to?
         if (await PrepareAsync(worker, ct) is { } refusal)
         {
+            // The leader sends no packages once another spare has got the place.
+            if (_isSpare && await WithdrawIfNotNeededAsync(ct))
+            {
+                return;
+            }
+
             WaitsForFeed = refusal.IsTemporary;
             refusal = WaitsForFeed ? refusal with { Advice = $"{refusal.Advice} The drone waits for the feed, up to the plan's joinTimeout.".TrimStart() } : refusal;
             DroneLog.Declined(options.Logger, options.Drone, Document.Run, refusal);
@@ -49,11 +60,11 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
         }
 
         // 2. Join. From here on, the drone sends heartbeats and follows the run document.
-        await membership.JoinAsync(worker.WaitsForCompiler, ct);
+        await membership.JoinAsync(worker.WaitsForCompiler, _isSpare, ct);
         DroneLog.Joined(options.Logger, options.Drone, options.Life, Document.Run);
         await using var beating = membership.BeginBeating();
 
-        // 3. Set up, and wait for the common start.
+        // 3. Set up, and wait for the common start or, as a spare, for slots.
         if (await GetReadyAsync(worker, ct) is not { } share)
         {
             await TearDownAsync(worker, ct);
@@ -63,7 +74,13 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
 
         // 4. Load, and send snapshots until the final one. If the drone is asked to stop, it leaves the run in order.
         var start = membership.Clock.GetTimestamp(Document.StartTime!.Value);
-        worker.Start(share, start);
+        if (_isSpare)
+        {
+            // It has had no slots so far, and must count the arrivals as the others have.
+            worker.Follow(Document.AllChanges);
+        }
+
+        worker.Start(_isSpare ? new(0, TimeSpan.Zero, SlotSet.Create(share.Slots.Total, [])) : share, start);
         membership.BeginLoading(worker, start, Document.StartTime.Value);
         DroneLog.Started(options.Logger, options.Drone, Document.Run, share.Slots.Count, share.Slots.Total);
         using var timeout = new CancellationTokenSource();
@@ -120,6 +137,12 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, membership.Over);
         try
         {
+            if (_isSpare)
+            {
+                var isReady = await AwaitPlaceAsync(either.Token) && await SetUpAsync(worker, either.Token);
+                return isReady ? await AwaitSlotsAsync(either.Token) : null;
+            }
+
             return await AwaitSwarmSetUpAsync(worker, either.Token) && await SetUpAsync(worker, either.Token) ? await AwaitStartAsync(either.Token) : null;
         }
         catch (OperationCanceledException) when (ct.IsCancellationRequested)
@@ -219,6 +242,53 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
         return false;
     }
 
+    // Returns true when the leader has chosen this spare, and false if it has no place for it.
+    private async Task<bool> AwaitPlaceAsync(CancellationToken ct)
+    {
+        while (true)
+        {
+            var document = Document;
+            if (document.WantsSpares && document.FindSpare(membership.Name) is { } spare)
+            {
+                (_predecessor, _expectedShare) = (document.PredecessorOf(spare), new(0, TimeSpan.Zero, document.SlotsOfPlace(spare.Index)));
+                DroneLog.Replaces(options.Logger, options.Drone, _predecessor.Drone, document.Run);
+                return true;
+            }
+
+            if (!HasVacancy(document))
+            {
+                WasNotChosen = true;
+                DroneLog.NotNeeded(options.Logger, options.Drone, document.Run, "it needs no more spare drones");
+                await membership.ShowAsync(static own => own with { IsSpare = false }, ct);
+                return false;
+            }
+
+            await membership.Changed.WaitAsync(RunTimings.Poll, ct);
+        }
+    }
+
+    private async Task<bool> WithdrawIfNotNeededAsync(CancellationToken ct)
+    {
+        await membership.ShowAsync(static own => own with { IsSpare = false }, ct);
+        WasNotChosen = !HasVacancy(Document);
+        return WasNotChosen;
+    }
+
+    private bool HasVacancy(RunDocument document) => document.Vacancies.Any(vacancy => vacancy.Location == options.Location);
+
+    private async Task<Share?> AwaitSlotsAsync(CancellationToken ct)
+    {
+        while (Document is { WantsSpares: true } document && document.FindSpare(membership.Name) is not null)
+        {
+            await membership.Changed.WaitAsync(RunTimings.Poll, ct);
+        }
+
+        return TakesNoPart(true, "it has no slots for this drone") ? null : membership.GetShares().First();
+    }
+
+    private LateStart DescribeLateStart() => new(
+        Document.Roster.Count(entry => entry.Index == Place.Index), membership.Clock.Now - Document.StartTime!.Value, Document.AllChanges);
+
     // Otherwise, two runs could each hold some of the drones that both need.
     private async Task<bool> MoveToOlderRunAsync(CancellationToken ct)
     {
@@ -239,16 +309,24 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
             HasOldSchedule = !Document.HasExactSchedule,
             Locations = membership.Plan!.Locations.IsEmpty ? null : Locations,
         };
+        place = _isSpare ? place with { Late = DescribeLateStart() } : place;
         var problem = await TimeLimit.RunAsync(
             "The setup (setUpTimeout)", membership.Plan!.SetUpTimeout, options.Clock, token => _setUp = worker.SetUpAsync(place, token), ct);
-        if (problem is not null && !(problem.Code == ProblemCode.FailedStarts && Document.WeighsFailedStarts))
+        if (problem is not null && !(problem.Code == ProblemCode.FailedStarts && Document.WeighsFailedStarts && !_isSpare))
         {
             await FailAsync(problem, ct);
             return false;
         }
 
         var check = Document.ChecksConnections ? await worker.CheckConnectionAsync(ct) : null;
-        await membership.ShowAsync(own => own with { State = MemberState.Armed, Reason = problem?.ToString(), Check = check }, ct);
+        if (_isSpare && check?.Failure is { } failure && Document.Roster.Any(entry => entry.Check is { Failure: null }))
+        {
+            await FailAsync(new($"It can't connect to the target: {failure}."), ct);
+            return false;
+        }
+
+        var (reason, replaces) = (problem?.ToString(), _predecessor?.Member);
+        await membership.ShowAsync(own => own with { State = MemberState.Armed, Reason = reason, Check = check, Replaces = replaces }, ct);
         DroneLog.Armed(options.Logger, options.Drone, Document.Run, membership.Clock.Error.TotalMilliseconds);
         return true;
     }
@@ -275,6 +353,7 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
         using var onAsked = asked.UnsafeRegister(static wait => ((TaskCompletionSource)wait!).TrySetResult(), wait);
         using var onOver = over.UnsafeRegister(static (wait, ct) => ((TaskCompletionSource)wait!).TrySetCanceled(ct), wait);
         await wait.Task;
+        await membership.AwaitSpareAsync(over);
         DroneLog.Leaving(options.Logger, options.Drone, Document.Run);
         await membership.LeaveAsync(over);
 
@@ -322,6 +401,12 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
             Reason = problem?.ToString() ?? membership.UnknownChanges,
             Failures = problem is null ? [] : [PartFailure.From(problem)],
         };
+
+        if (membership.Leaves)
+        {
+            // The leader must read the last interval's snapshot before the final one replaces it, or it merges two intervals.
+            await Task.Delay(RunTimings.HeartbeatPeriod, options.Clock, ct);
+        }
 
         while (!await membership.SendAsync(newest, Finish, ct))
         {

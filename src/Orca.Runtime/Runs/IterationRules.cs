@@ -12,7 +12,7 @@ internal static class IterationRules
     public static Decision? EndStage(RunStatus run)
     {
         var document = run.Document;
-        if (document is not { HasExactSchedule: true, Phase: RunPhase.Running, Ended: null })
+        if (document is not { HasExactSchedule: true, Phase: RunPhase.Running, Ended: null, EmptyFromMs: null })
         {
             return null;
         }

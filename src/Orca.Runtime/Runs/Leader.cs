@@ -237,7 +237,12 @@ internal sealed class Leader
             _results.Note(RunEventKind.Warning, "redis-away", $"The leader had no answer from the swarm from run time {(now - pause.Value).TotalSeconds:0.0} s to {now.TotalSeconds:0.0} s.");
         }
 
-        ListRun();
+        if (ListRun() && Document.Vacancies.Any())
+        {
+            // Load may be missing until a spare drone has heard of this.
+            await _options.Store.PutAsync(_options.Names.Runs, _entry, [], _options.Names.DronesChannel, ct);
+        }
+
         _results.Note(GetStatus());
         if (_results.RunTime is not null)
         {
@@ -256,7 +261,7 @@ internal sealed class Leader
             return null;
         }
 
-        if (RunDecisions.Decide(GetStatus()) is not { } decision)
+        if (RunDecisions.Decide(await AddDronesAsync(GetStatus(), ct)) is not { } decision)
         {
             return null;
         }
@@ -303,6 +308,12 @@ internal sealed class Leader
             IsTargetUnreachable = _results.Ledger?.IsTargetUnreachable() == true,
         };
     }
+
+    // The list must be newer than the news that a member stops, because a rolling restart begins its spare just before.
+    private async Task<RunStatus> AddDronesAsync(RunStatus status, CancellationToken ct) => ReplacementRules.NeedsIdleDrones(status)
+        && (await new SwarmOverview(_options.Store, _options.Names).GetDronesAsync(clock: null, ct)).TryGet(out var drones, out _)
+            ? status with { Drones = drones, RunTime = _results.RunTime ?? TimeSpan.Zero }
+            : status;
 
     // A version is never used twice, even if the write seems to have failed: it may still arrive.
     private async Task<bool> WriteAsync(RunDocument next, IEnumerable<(string Name, long Version)> guards, CancellationToken ct)
@@ -440,13 +451,19 @@ internal sealed class Leader
         Ended = Document.Ended ?? (_results.RunTime < _plan!.Duration ? new(_results.RunTime!.Value.TotalMilliseconds, $"Redis was away for {_view.AwayFor.TotalSeconds:0} s, so the leader gave up: {_view.Problem!.What}") : null),
     };
 
-    private void ListRun()
+    // Returns whether the entry has changed.
+    private bool ListRun()
     {
-        if (_entry is not [var listed] || listed.Version != _view.Version)
+        if (_entry is [var listed] && listed.Version == _view.Version)
         {
-            var entry = new RunEntry(_options.RunId, _plan!.Name, _options.Leader, Document.Phase, Document.Announced, _clock.Now, Document.IsOver ? _verdict : null);
-            _entry = [new(_options.RunId, _view.Version, SwarmJson.Write(entry))];
+            return false;
         }
+
+        var verdict = Document.IsOver ? _verdict : null;
+        var entry = new RunEntry(_options.RunId, _plan!.Name, _options.Leader, Document.Phase, Document.Announced, _clock.Now, verdict);
+        string?[] vacancies = [.. Document.Vacancies.Select(vacancy => vacancy.Location).Distinct()];
+        _entry = [new(_options.RunId, _view.Version, SwarmJson.Write(entry with { Vacancies = vacancies is [] ? null : vacancies }))];
+        return true;
     }
 
     // These hashes are in use all the time, so they never expire.

@@ -18,7 +18,8 @@ internal static class RunDecisions
         RunPhase.Starting when !run.Document.SwarmIsSetUp => SetUpSwarm(run),
         RunPhase.Starting => StartLoad(run),
         RunPhase.Running or RunPhase.Draining =>
-            ReassignSlots(run) ?? EndLoad(run) ?? IterationRules.EndStage(run) ?? LoadChangeRules.Decide(run) ?? Complete(run),
+            ReassignSlots(run) ?? EndLoad(run) ?? ReplacementRules.Decide(run) ?? IterationRules.EndStage(run)
+            ?? LoadChangeRules.Decide(run) ?? Complete(run),
         _ => null,
     };
 
@@ -141,7 +142,7 @@ internal static class RunDecisions
         }
 
         var slots = SlotDeal.GetSlots(run.Plan, [.. active.Select(entry => entry.Location)]);
-        return new(LocationRules.AddShares(run.Plan, run.Document, slots[0].Total) with
+        return new(LocationRules.AddShares(run.Plan, ReplacementRules.Open(run.Document, run), slots[0].Total) with
         {
             Phase = RunPhase.Running,
             Roster = [.. run.Document.Roster.Select(entry => WithCheck(run, entry))],
@@ -202,7 +203,13 @@ internal static class RunDecisions
         {
             Roster = [.. document.Roster.Select(entry => lost.TryGetValue(entry.Member, out var member) ? entry with { State = RosterState.Lost, Reason = ReasonFor(member) } : entry)],
         };
-        if (isLoading && !next.Active.Any())
+        var from = Math.Max((run.RunTime + RunTimings.ReassignDelay).TotalMilliseconds, lost.Values.First().Record.LeavesAtMs ?? 0);
+        next = isLoading ? ReplacementRules.HandOver(next, run, lost.Values, from) : next;
+        if (isLoading && !next.Active.Any() && ReplacementRules.WaitsForSpare(next, run))
+        {
+            next = next with { EmptyFromMs = Math.Max(0, run.RunTime.TotalMilliseconds) };
+        }
+        else if (isLoading && !next.Active.Any())
         {
             next = End(next, run, new(0, $"Every drone is lost: {next.Find(lost.Keys.First())!.Drone} {ReasonFor(lost.Values.First())}."));
         }
@@ -212,8 +219,8 @@ internal static class RunDecisions
         }
         else if (isLoading && run.Plan.OnDroneLost == LostDronePolicy.Redistribute)
         {
-            var from = Math.Max((run.RunTime + RunTimings.ReassignDelay).TotalMilliseconds, lost.Values.First().Record.LeavesAtMs ?? 0);
-            var shares = Reassign(run.Plan, next, lost.Keys, from);
+            var replaced = next.LateEntries.Skip(document.LateEntries.Count()).Select(entry => next.PredecessorOf(entry).Member);
+            var shares = Reassign(run.Plan, next, [.. lost.Keys.Except(replaced)], from);
             next = shares.IsEmpty ? next : next with { Shares = IterationRules.HandOver([.. next.Shares, .. shares], lost.Values) };
         }
 
@@ -262,6 +269,13 @@ internal static class RunDecisions
         if (run.RunTime >= run.Plan.Duration)
         {
             return new(document with { Phase = RunPhase.Draining });
+        }
+
+        if (!document.Active.Any())
+        {
+            return ReplacementRules.WaitsForSpare(document, run)
+                ? null
+                : new(End(document, run, new(0, "Every drone is lost, and no spare one got ready to replace them.")));
         }
 
         // Iterations can be done early. All members must have said so about the latest shares.
@@ -350,6 +364,9 @@ internal sealed record RunStatus
 
     /// <summary>The drones of the swarm that work on other runs.</summary>
     public IReadOnlyList<ListedDrone> Busy { get; init; } = [];
+
+    /// <summary>The drones of the swarm, if a replacement may depend on them and the store has listed them; else null.</summary>
+    public IReadOnlyList<ListedDrone>? Drones { get; init; }
 
     public StopRequest? Stop { get; init; }
 

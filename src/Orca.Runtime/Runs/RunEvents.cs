@@ -88,7 +88,7 @@ internal static class RunEvents
             }
         }
 
-        foreach (var (name, count) in document.Roster.CountBy(entry => entry.Drone).Where(name => name.Value > 1))
+        foreach (var (name, count) in document.FirstEntries.CountBy(entry => entry.Drone).Where(name => name.Value > 1))
         {
             yield return Create(RunEventKind.Warning, "name-shared",
                 $"{count} drones are named {name}, so figures by drone can mix them up. Give each its own --name.", name);
@@ -97,24 +97,24 @@ internal static class RunEvents
         if (document.StartTime is not null)
         {
             yield return Create(RunEventKind.Phase, "load-started",
-                $"The load starts on {Figures.Count(document.Roster.Count(entry => entry.State != RosterState.Dropped), "drone")}.");
+                $"The load starts on {Figures.Count(document.FirstEntries.Count(entry => entry.State != RosterState.Dropped), "drone")}.");
         }
 
-        foreach (var entry in document.Roster.Where(entry => entry.State != RosterState.Active))
+        foreach (var entry in document.Roster.Where(entry => entry is { State: not RosterState.Active, HasHandedOver: false }))
         {
             yield return entry.State == RosterState.Dropped
                 ? Create(RunEventKind.DroneDropped, "drone-dropped",
                     $"{entry.Drone} is left out: {entry.Reason}", entry.Drone, entry.Reason)
-                : Create(RunEventKind.DroneLost, "drone-lost", $"{entry.Drone} {entry.Reason}.", entry.Drone,
+                : Create(RunEventKind.DroneLost, "drone-lost", $"{ReplacementEvents.NameOf(document, entry)} {entry.Reason}.", entry.Drone,
                     run.Find(entry.Member) is { Leaves: true } ? RunEvent.AskedToStop : null);
         }
 
-        foreach (var happened in LocationRules.GetEvents(run.Plan, document))
+        foreach (var happened in LocationRules.GetEvents(run.Plan, document).Concat(ReplacementEvents.GetAll(run)))
         {
             yield return happened;
         }
 
-        foreach (var shares in document.Shares.Where(share => share.Epoch > 0).GroupBy(share => share.Epoch))
+        foreach (var shares in document.Shares.Where(share => share is { Epoch: > 0, IsForSpare: false }).GroupBy(share => share.Epoch))
         {
             var (drones, from) = (Figures.Count(shares.Count(), "drone"), shares.First().FromMs / 1000);
             yield return Create(RunEventKind.EpochChanged, "slots-reassigned",

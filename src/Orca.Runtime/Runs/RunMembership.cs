@@ -56,6 +56,7 @@ internal sealed class RunMembership
             FollowsChanges = true,
             FollowsShifts = true,
             FollowsExactSchedule = true,
+            WorksWithSpares = true,
             NotIsolated = options.Workers.NotIsolated?.ToString(),
         };
         Name = MemberRecord.NameOf(options.Drone, options.Life);
@@ -95,6 +96,9 @@ internal sealed class RunMembership
         ? "It ran a load that was changed by hand, but this leader runs Orca 2.0 and compares it with the plan's load."
         : null;
 
+    /// <summary>Whether this drone hands its slots over, because it was asked to stop.</summary>
+    public bool Leaves => _leaves;
+
     private bool MayLoad => Document is { Phase: RunPhase.Running or RunPhase.Draining, Ended: null } && Entry is { State: RosterState.Active };
 
     /// <summary>Returns the shares assigned to this drone, by epoch.</summary>
@@ -127,8 +131,8 @@ internal sealed class RunMembership
     });
 
     /// <summary>Joins the run: the leader sees the drone from now on.</summary>
-    public Task JoinAsync(bool waitsForCompiler, CancellationToken ct) =>
-        ShowAsync(own => own with { WaitsForCompiler = waitsForCompiler ? true : null }, ct);
+    public Task JoinAsync(bool waitsForCompiler, bool isSpare, CancellationToken ct) =>
+        ShowAsync(own => own with { WaitsForCompiler = waitsForCompiler ? true : null, IsSpare = isSpare ? true : null }, ct);
 
     /// <summary>Changes what the drone says about itself, and returns when the store has it.</summary>
     public async Task ShowAsync(Func<MemberRecord, MemberRecord> change, CancellationToken ct)
@@ -229,6 +233,35 @@ internal sealed class RunMembership
         }
     }
 
+    /// <summary>Tells the leader that this drone was asked to stop, and continues the load for as long as that waits for a spare.</summary>
+    public async Task AwaitSpareAsync(CancellationToken ct)
+    {
+        if (!Document.WantsSpares)
+        {
+            return;
+        }
+
+        var asked = _options.Clock.GetTimestamp();
+        lock (_lock)
+        {
+            _own = _own with { IsStopping = true };
+            _version++;
+        }
+
+        await BeatAsync(_options.Names.LeaderChannel(Document.Run), ct);
+        while (Document.WantsSpares && Entry is { State: RosterState.Active, Departure: not Departure.Allowed } entry)
+        {
+            // Without an answer, nothing says that a spare exists. But another leader has the time to take over.
+            var left = (entry.Departure is null ? RunTimings.LostAfter : RunTimings.SpareWait) - _options.Clock.GetElapsedTime(asked);
+            if (left < TimeSpan.FromMilliseconds(1))
+            {
+                return;
+            }
+
+            await Changed.WaitAsync(left, ct);
+        }
+    }
+
     /// <summary>Hands the slots over: this drone loads up to a run time that it tells the leader, and the others from then on.</summary>
     public async Task LeaveAsync(CancellationToken ct)
     {
@@ -236,8 +269,8 @@ internal sealed class RunMembership
         lock (_lock)
         {
             // This is the drone's last share, even if it never hears from the leader again.
-            var last = GetShares().Last();
-            _worker!.Update(new(last.Epoch + 1, TimeSpan.FromMilliseconds(at), SlotSet.Create(last.Slots.Total, [])));
+            var epoch = GetShares().Select(share => share.Epoch).DefaultIfEmpty().Max() + 1;
+            _worker!.Update(new(epoch, TimeSpan.FromMilliseconds(at), SlotSet.Create(Document.Shares[0].Slots.Total, [])));
             _leaves = true;
         }
 
@@ -289,6 +322,10 @@ internal sealed class RunMembership
             }
 
             NoteOutageLocked(sent);
+            if (!_leaves && heartbeat.Epoch > (_own.Taken?.Epoch ?? 0))
+            {
+                _own = _own with { Taken = new(heartbeat.Epoch, GetRunTimeMs(heartbeat.Timestamp)) };
+            }
 
             // A drone that leaves has given its iterations away, not done them.
             var blocksDone = _leaves ? null : heartbeat.Progress?.BlocksDone;

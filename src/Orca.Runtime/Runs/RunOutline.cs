@@ -14,13 +14,28 @@ internal static class RunOutline
         Swarm = options.Names.Swarm,
         Plan = (document.HasExactSchedule ? plan : plan.WithOldSchedule()) with { Warnings = document.Warnings ?? plan.Warnings },
         Packages = [.. document.Lock.Packages.Select(package => new ReportedPackage(package.Id, package.Version, package.Sha512))],
-        Drones = [.. document.Roster.Where(entry => entry.State != RosterState.Dropped)
+        Drones = [.. document.FirstEntries.Where(entry => entry.State != RosterState.Dropped)
             .Select((entry, rank) => Describe(entry, rank) with { Slots = FindSlots(document, entry) })],
         Unreachable = [.. document.Roster.Where(entry => entry is { State: RosterState.Dropped, Check.Failure: not null }).Select(Describe)],
         Shares = document.Locations,
         StartTime = startTime,
         IsLocal = options.LocalDrones is not null,
     };
+
+    /// <summary>Describes the members of a run in which a spare has replaced one.</summary>
+    public static IEnumerable<MemberStanding> ListStandings(RunDocument document)
+    {
+        var late = document.LateEntries.ToHashSet();
+        return
+            from entry in document.Roster
+            where late.Count > 0 && entry.State != RosterState.Dropped
+            select new MemberStanding(Describe(entry, entry.Index), entry is { State: RosterState.Lost, HasHandedOver: false })
+            {
+                HasHandedOver = entry.HasHandedOver,
+                Replaces = late.Contains(entry) ? document.PredecessorOf(entry).Drone : null,
+                From = late.Contains(entry) ? TimeSpan.FromMilliseconds(document.FirstShareOf(entry).FromMs) : TimeSpan.Zero,
+            };
+    }
 
     /// <summary>Describes the end of a run whose load began <paramref name="elapsed"/> ago.</summary>
     public static RunEnding End(LeaderOptions options, RunPlan plan, RunDocument last, LeaderView view, TimeSpan elapsed)

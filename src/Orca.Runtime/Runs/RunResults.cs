@@ -109,6 +109,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         }
 
         _ledger?.Follow(run.Document.AllChanges);
+        _ledger?.FollowRoster(RunOutline.ListStandings(run.Document));
         foreach (var happened in RunEvents.GetAll(run))
         {
             Note(happened);

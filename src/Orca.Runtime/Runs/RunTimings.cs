@@ -41,6 +41,12 @@ internal static class RunTimings
     /// <summary>How long a drone that is asked to stop continues its load. By then, the others know that they take over.</summary>
     public static readonly TimeSpan HandoverDelay = TimeSpan.FromSeconds(1.5);
 
+    /// <summary>How long a drone that is asked to stop continues its load at most, while a spare one prepares.</summary>
+    public static readonly TimeSpan SpareWait = TimeSpan.FromSeconds(20);
+
+    /// <summary>How far ahead members release slots to a spare. By then, they have confirmed it, and the spare knows.</summary>
+    public static readonly TimeSpan ReleaseAhead = TimeSpan.FromSeconds(4);
+
     /// <summary>A member counts for the quorum while it was seen so recently.</summary>
     public static readonly TimeSpan SeenWithin = TimeSpan.FromSeconds(2);
 

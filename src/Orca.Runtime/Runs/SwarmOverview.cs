@@ -12,7 +12,8 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
         (await store.PutAsync(names.Runs, [], [], null, ct)).TryGet(out _, out var problems) ? null : problems[0];
 
     /// <summary>Returns the drones that are alive, by name, whatever their protocol version.</summary>
-    public async Task<Outcome<ListedDrone[]>> GetDronesAsync(TimeProvider clock, CancellationToken ct)
+    /// <remarks>Without a clock, it doesn't wait for drones of another protocol to show that they are alive.</remarks>
+    public async Task<Outcome<ListedDrone[]>> GetDronesAsync(TimeProvider? clock, CancellationToken ct)
     {
         if (!(await store.PutAsync(names.Drones, [], [], null, ct)).TryGet(out var reply, out var problems)
             || !(await store.ReadAsync(names.Drones, null, ct)).TryGet(out var drones, out problems))
@@ -26,7 +27,7 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
 
         // A drone of another protocol may not write the time. It's alive if its entry changes.
         string[] unsure = [.. drones.Values.Where(drone => drone.Version < since && SwarmJson.Read<ListedDrone>(drone)?.Mismatch is not null).Select(drone => drone.Name)];
-        if (unsure.Length > 0)
+        if (unsure.Length > 0 && clock is not null)
         {
             await Task.Delay(RunTimings.SeenWithin, clock, ct);
             if (!(await store.ReadAsync(names.Drones, unsure, ct)).TryGet(out var later, out problems))

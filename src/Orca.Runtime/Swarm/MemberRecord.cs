@@ -56,6 +56,21 @@ internal sealed record MemberRecord
     /// <summary>Whether it can obey <see cref="RunDocument.HasExactSchedule"/>. Drones before Orca 2.4 can't.</summary>
     public bool FollowsExactSchedule { get; init; }
 
+    /// <summary>Whether it can release slots to a spare, and wait for one. Drones before Orca 2.4 can't.</summary>
+    public bool WorksWithSpares { get; init; }
+
+    /// <summary>True if it came during the load and offers to replace a member, false if it no longer does, and else null.</summary>
+    public bool? IsSpare { get; init; }
+
+    /// <summary>The member for whose place it has set up as a spare, or null.</summary>
+    public string? Replaces { get; init; }
+
+    /// <summary>True if it was asked to stop, and asks the leader whether to wait for a spare; else null.</summary>
+    public bool? IsStopping { get; init; }
+
+    /// <summary>The newest share that the test's process has taken, or null if it has only its first.</summary>
+    public TakenShare? Taken { get; init; }
+
     /// <summary>Why its host can't give the test a separate process, or null. A leader before Orca 2.2 skips it.</summary>
     public string? NotIsolated { get; init; }
 
@@ -89,6 +104,9 @@ internal sealed record MemberRecord
     public const string MovePrefix = "moved/";
 }
 
+/// <summary>Confirms that a member starts nothing against the share of an epoch after a run time.</summary>
+internal sealed record TakenShare(int Epoch, double AtMs);
+
 /// <summary>The run times between which the store took none of a member's heartbeats.</summary>
 internal readonly record struct AwayTime(double FromMs, double ToMs);
 
@@ -113,6 +131,9 @@ internal enum MemberState
 /// <param name="Run">The run that it works on, or null.</param>
 internal sealed record Presence(string Drone, string Life, long Since, string Host, string Version, string? Run = null)
 {
+    /// <inheritdoc cref="MemberRecord.WorksWithSpares"/>
+    public bool WorksWithSpares => true;
+
     /// <inheritdoc cref="MemberRecord.Location"/>
     public string? Location { get; init; }
 }
@@ -125,6 +146,12 @@ internal sealed record Presence(string Drone, string Life, long Since, string Ho
 /// <param name="V">The version of its protocol. Drones of version 2 don't write it.</param>
 internal sealed record ListedDrone(string Drone, string Host, string Version, string? Run = null, int V = 2)
 {
+    /// <inheritdoc cref="Presence.Life"/>
+    public string? Life { get; init; }
+
+    /// <inheritdoc cref="MemberRecord.WorksWithSpares"/>
+    public bool WorksWithSpares { get; init; }
+
     /// <inheritdoc cref="MemberRecord.Location"/>
     public string? Location { get; init; }
 
@@ -147,7 +174,11 @@ internal sealed record RunHeader(int V = 2, string? Phase = null);
 /// <param name="Announced">When the run was announced. Drones take part in the oldest announced run first.</param>
 /// <param name="Changed">When the run entered its phase.</param>
 /// <param name="Verdict">The verdict, once the run is over.</param>
-internal sealed record RunEntry(string Run, string Name, string Leader, RunPhase Phase, DateTimeOffset Announced, DateTimeOffset Changed, string? Verdict = null);
+internal sealed record RunEntry(string Run, string Name, string Leader, RunPhase Phase, DateTimeOffset Announced, DateTimeOffset Changed, string? Verdict = null)
+{
+    /// <summary>The locations in which the run wants a spare drone, with null for none; or null if it wants no drone.</summary>
+    public string?[]? Vacancies { get; init; }
+}
 
 /// <summary>Asks a run's leader to end the load. From another process, it's a register <c>request/{random ID}</c>.</summary>
 /// <param name="Reason">Who asks, and why.</param>

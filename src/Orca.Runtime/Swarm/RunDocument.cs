@@ -56,6 +56,19 @@ internal sealed record RunDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasExactSchedule { get; init; }
 
+    /// <summary>Whether idle drones replace lost or stopped members. A leader before Orca 2.4 drops it, and so ends that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TakesSpares { get; init; }
+
+    /// <summary>Why they don't although the plan allows it, or null.</summary>
+    public string? NoSpares { get; init; }
+
+    /// <summary>The drones that set up to replace the member with their index, or null. They have no slots yet.</summary>
+    public ImmutableArray<RosterEntry>? Spares { get; init; }
+
+    /// <summary>The run time since which no member is active and the run waits for a spare, or null.</summary>
+    public double? EmptyFromMs { get; init; }
+
     /// <summary>The member that runs the setup and the teardown for the swarm.</summary>
     public string? SwarmSetUpBy { get; init; }
 
@@ -143,6 +156,22 @@ internal sealed record RosterEntry(string Drone, string Life, string Host, int I
 
     /// <inheritdoc cref="MemberRecord.Check"/>
     public ConnectionCheck? Check { get; init; }
+
+    /// <summary>The leader's answer if it was asked to stop in a run that takes spares, or null.</summary>
+    public Departure? Departure { get; init; }
+
+    /// <summary>Whether it was stopped, and a spare continued its load without a gap.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasHandedOver { get; init; }
+}
+
+internal enum Departure
+{
+    /// <summary>It continues its load while a spare prepares.</summary>
+    Asked,
+
+    /// <summary>A spare is ready, or none is in sight.</summary>
+    Allowed,
 }
 
 internal enum RosterState
@@ -166,6 +195,10 @@ internal sealed record ShareEntry(string Member, int Epoch, double FromMs, [prop
 {
     /// <inheritdoc cref="Share.Leftovers"/>
     public ImmutableArray<Leftover>? Leftovers { get; init; }
+
+    /// <summary>Whether it's a step of a replacement, and not the reassignment of lost slots.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsForSpare { get; init; }
 }
 
 /// <summary>How the load of a run ended early.</summary>

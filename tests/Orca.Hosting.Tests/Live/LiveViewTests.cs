@@ -154,6 +154,20 @@ public class LiveViewTests
         Assert.Equal("before\nwarn: half a line\nanother\nand a rest after\n", inner.ToString());
     }
 
+    [Fact]
+    public void View_LostDroneIsReplaced_ShowsTheNewOneInItsPlace()
+    {
+        var started = RunOf(drones: 2).Started;
+        var (state, old) = (new LiveState(new FakeTimeProvider(started.StartTime)), started.Drones[0].Id);
+        state.Begin(started);
+
+        state.Add(new RunEvent(RunEventKind.DroneLost, started.StartTime, "It is lost.") { Drone = old });
+        state.Add(new RunEvent(RunEventKind.DroneJoined, started.StartTime, "It is replaced.") { Drone = "spare", Replaces = old });
+
+        Assert.Equal(["spare", started.Drones[1].Id], state.View()!.Started.Drones.Select(drone => drone.Id));
+        Assert.Empty(state.View()!.Lost);
+    }
+
     private static FakeRun RunOf(int drones) => new(
         FakeRun.Plan(FakeRun.Open("pay", 100, 60), FakeRun.Closed("browse", 4, 60)) with
         {

@@ -210,7 +210,7 @@ public sealed class FailureTableTests
     }
 
     [Fact]
-    public async Task ADroneIsRestarted_ItIsANewLifeThatTakesNoPartInThisRun()
+    public async Task ADroneIsRestarted_ItIsANewLifeThatReplacesTheOldOne()
     {
         var result = await LoseADroneAsync(LostDronePolicy.Redistribute, drone =>
         {
@@ -218,8 +218,10 @@ public sealed class FailureTableTests
             _swarm.World.Time.After(TimeSpan.FromSeconds(1), () => _swarm.AddDrone("drone-2"));
         });
 
-        Assert.Single(_swarm.Workers.Starts.Where(start => start.Drone == "drone-2").Select(start => start.Life).Distinct());
-        AssertMarked(result, Starts("drone-2"));
+        var lives = result.Report!.Drones.Where(drone => drone.Id == "drone-2").ToList();
+        Assert.Equal([(true, ""), (false, "drone-2")], lives.Select(life => (life.Lost, life.Replaces ?? "")));
+        Assert.Equal(_swarm.Workers.Starts.Count(start => start.Life == lives[1].Life), lives[1].Started);
+        Assert.Equal(_swarm.Workers.Starts.Count, _swarm.Workers.Starts.DistinctBy(start => start.Number).Count());
     }
 
     [Fact]

@@ -100,6 +100,22 @@ public sealed class SpreadTests
         Assert.Equal(isFound, UniqueFeedSearch.FindsAny(context.LoadFromStream(new MemoryStream(test))));
     }
 
+    [Theory]
+    [InlineData("context.Drone.Index", true)]
+    [InlineData("context.Drone is (0, _)", true)]
+    [InlineData("context.Drone.Count", false)]
+    [InlineData("new Names().Index + Names.Unique()", false)]
+    public void UniqueFeedSearch_DroneIndex_IsFoundOnlyInOrcasType(string code, bool isFound)
+    {
+        var library = TestCompiler.Compile("Names", "public class Names { public int Index => 1; public static int Unique() => 2; }");
+        var test = TestCompiler.Compile("Shop", $"class Shop {{ object Of(Orca.LoadTestContext context) => {code}; }}", library);
+        var context = new AssemblyLoadContext("shop");
+        context.Resolving += (_, _) => context.LoadFromStream(new MemoryStream(library));
+        var loaded = context.LoadFromStream(new MemoryStream(test));
+
+        Assert.Equal((isFound, false), (UniqueFeedSearch.FindsDroneIndex(loaded), UniqueFeedSearch.FindsAny(loaded)));
+    }
+
     private static LoadStage Stage(string kind, int size) => kind switch
     {
         "users" => Load.Users(size).For(seconds: 1),

@@ -11,6 +11,7 @@ internal sealed class Adversary
     private readonly List<SimulatedProcess> _leaders = [];
     private readonly Action[] _deeds;
     private int _standBys;
+    private int _spares;
 
     public Adversary(DrivenSwarm swarm, Random dice, Trace trace)
     {
@@ -68,6 +69,22 @@ internal sealed class Adversary
         }
     }
 
+    /// <summary>Plans replacements of drones until a time. Every second one comes together with a failure of Redis or the leader.</summary>
+    public void PlanReplacements(int count, TimeSpan to)
+    {
+        Action[] failures =
+            [KillLeader, KillLeader, Wipe, TakeStoreAway, SetStoreBack, FillStore, () => Freeze(_leaders[^1], 6), LetTwoTakeOver];
+        for (var i = 0; i < count; i++)
+        {
+            var at = _dice.NextDouble() * to;
+            _swarm.World.Time.After(at, Replace);
+            if (_dice.Next(2) == 0)
+            {
+                _swarm.World.Time.After(at + Seconds(8), failures[_dice.Next(failures.Length)]);
+            }
+        }
+    }
+
     /// <summary>Starts a leader that takes over when the run has lost its own.</summary>
     public void StandBy()
     {
@@ -101,6 +118,28 @@ internal sealed class Adversary
         Note($"stops {drone.Name}");
         drone.Stop();
         MayRestart(drone);
+    }
+
+    // The new drone comes before or after the end of the old one, and may not last either.
+    private void Replace()
+    {
+        var (old, spare) = (_swarm.Drones.Values.Where(drone => !drone.IsDead).ToList(), $"spare-{++_spares}");
+        if (old.Count > 0)
+        {
+            var (drone, kills) = (old[_dice.Next(old.Count)], _dice.Next(3) == 0);
+            var locate = _swarm.Locates;
+            _swarm.Locates = name => locate(name == spare ? drone.Name : name);
+            After(3, $"{(kills ? "kills" : "stops")} {drone.Name} for {spare}", kills ? drone.Kill : drone.Stop);
+        }
+
+        After(_dice.Next(2) == 0 ? 1 : 6, $"starts {spare}", () =>
+        {
+            var process = _swarm.AddDrone(spare);
+            if (_dice.Next(6) == 0)
+            {
+                After(8, $"kills {spare}", process.Kill);
+            }
+        });
     }
 
     private void MayRestart(SimulatedProcess drone)

@@ -15,6 +15,8 @@ internal sealed class MutatedWorkers(ITestWorkerFactory inner, Mutation mutation
     private sealed class Worker(ITestWorker inner, Mutation mutation) : ITestWorker
     {
         private DroneInfo _place = new(0, 1);
+        private SlotSet? _held;
+        private bool _isLate;
 
         public ChannelReader<EncodedSnapshot> Snapshots => inner.Snapshots;
 
@@ -26,11 +28,15 @@ internal sealed class MutatedWorkers(ITestWorkerFactory inner, Mutation mutation
 
         public Task<Problem?> SetUpAsync(WorkerPlace place, CancellationToken ct)
         {
-            _place = place.Drone;
+            (_place, _isLate) = (place.Drone, place.Late is not null);
             return inner.SetUpAsync(place, ct);
         }
 
-        public void Start(Share share, long start) => inner.Start(share, start);
+        public void Start(Share share, long start)
+        {
+            _held = share.Slots;
+            inner.Start(share, start);
+        }
 
         public void Follow(ImmutableArray<LoadChange> changes) =>
             inner.Follow(mutation == Mutation.ChangesTakenAtOnce ? [.. changes.Select(change => change with { From = change.From - RunTimings.ChangeAhead })] : changes);
@@ -39,6 +45,8 @@ internal sealed class MutatedWorkers(ITestWorkerFactory inner, Mutation mutation
         {
             Mutation.SlotsByCount when _place.Count > 1 => share with { Slots = ByCount(share) },
             Mutation.SharesTakenAtOnce => share with { From = TimeSpan.Zero },
+            Mutation.SlotsNotReleased when share.Slots.Count > 0 => share with { Slots = _held = _held!.Union(share.Slots) },
+            Mutation.SpareStartsEarly when _isLate && share.Slots.Count > 0 => share with { From = TimeSpan.Zero },
             _ => share,
         });
 

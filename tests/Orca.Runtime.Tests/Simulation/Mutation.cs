@@ -31,4 +31,10 @@ public enum Mutation
 
     /// <summary>A roster counts although one of its drones has moved to an older run.</summary>
     MovesNotCompared,
+
+    /// <summary>A drone confirms that it has released slots to a spare, but keeps them.</summary>
+    SlotsNotReleased,
+
+    /// <summary>A spare drone has its slots from the start of the run, instead of from the announced run time.</summary>
+    SpareStartsEarly,
 }

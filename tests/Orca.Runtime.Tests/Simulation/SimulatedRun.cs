@@ -14,12 +14,14 @@ internal sealed class SimulatedRun
     private readonly DrivenSwarm _swarm;
     private readonly RunPlan _plan;
     private readonly SimulatedOperator _operator;
+    private readonly bool _replaces;
     private readonly List<string> _violations = [];
     private RunReport? _report;
 
     public SimulatedRun(int seed, Mutation mutation = Mutation.None)
     {
         _dice = new(seed);
+        _replaces = seed % 4 >= 2;
         var calm = _dice.Next(5) == 0;
         var weather = new Weather(
             _dice,
@@ -50,6 +52,9 @@ internal sealed class SimulatedRun
     /// <summary>The verdict, or null if no leader could write a report.</summary>
     public Verdict? Verdict => _report?.Verdict;
 
+    /// <summary>How many drones joined during the load, as the report says.</summary>
+    public int Replacements => _report?.Drones.Count(drone => drone.Replaces is not null) ?? 0;
+
     /// <summary>Runs it; the answer is what was broken, and the trace.</summary>
     public (IReadOnlyList<string> Violations, string Trace) Run()
     {
@@ -62,6 +67,7 @@ internal sealed class SimulatedRun
         }
 
         adversary.Plan(_dice.Next(_dice.Next(4) == 0 ? 9 : 5), TimeSpan.FromSeconds(0.5), _plan.Duration + TimeSpan.FromSeconds(8));
+        adversary.PlanReplacements(_replaces ? _dice.Next(1, 6) : 0, _plan.Duration);
         if (_dice.Next(15) == 0)
         {
             _swarm.World.Time.After(_dice.NextDouble() * _plan.Duration, () =>
@@ -93,7 +99,7 @@ internal sealed class SimulatedRun
     // Setups that take up to two seconds, and in some runs fail on one drone.
     private void DrawSetups()
     {
-        if (_dice.Next(3) != 0)
+        if (_dice.Next(3) != 0 && !(_replaces && _dice.Next(2) == 0))
         {
             return;
         }
@@ -108,9 +114,12 @@ internal sealed class SimulatedRun
 
     private RunPlan DrawPlan(int drones)
     {
-        var seconds = _dice.Next(6, 20);
+        var seconds = _dice.Next(6, 20) + (_replaces ? 15 : 0);
         var rate = _dice.Next(5, 60);
         var least = _dice.Next(3) == 0 ? drones : Math.Max(1, drones - 2);
+
+        // Drones release slots to a spare only after the last iterations stage.
+        var iterating = _replaces && _dice.Next(3) > 0 ? 3 : seconds;
         return DrivenSwarm.Plan(drones) with
         {
             Quorum = new Quorum(least, drones, TimeSpan.FromSeconds(3)),
@@ -120,7 +129,7 @@ internal sealed class SimulatedRun
             [
                 new Scenario { Name = "open", Test = "t", MaxUsers = 1_000, Load = [new RateStage(rate, _dice.Next(5, 60), TimeSpan.FromSeconds(seconds))] },
                 new Scenario { Name = "closed", Test = "t", MaxUsers = 1_000, Load = [new UsersStage(0, _dice.Next(1, 6), TimeSpan.FromSeconds(seconds))] },
-                new Scenario { Name = "fixed", Test = "t", MaxUsers = 1_000, Load = DrawIterations(seconds) },
+                new Scenario { Name = "fixed", Test = "t", MaxUsers = 1_000, Load = DrawIterations(iterating) },
             ],
         };
     }
@@ -147,6 +156,7 @@ internal sealed class SimulatedRun
 
         CheckArrivals();
         CheckUsers();
+        CheckUserIds();
         CheckTotals();
         _violations.AddRange(_operator.Check(_report));
         _violations.AddRange(SimulatedLocations.Check(_plan, _swarm, _report));
@@ -182,24 +192,36 @@ internal sealed class SimulatedRun
         }
     }
 
-    // A user that another drone has taken over is not run by the one before any more: never more users than planned.
+    // A user works at every tick. So if two drones run it at once, it changes between them faster than any slot can.
     private void CheckUsers()
     {
         foreach (var starts in _swarm.Workers.Starts.Where(start => start.Kind == StartKind.User).GroupBy(start => (start.Scenario, start.Number)))
         {
-            var owners = new List<string>();
-            foreach (var owner in starts.OrderBy(start => start.At).Select(start => start.Drone + "/" + start.Life))
+            var (lastStarts, owner) = (new Dictionary<string, TimeSpan>(), "");
+            foreach (var start in starts.OrderBy(start => start.At))
             {
-                if (owners.Count == 0 || owners[^1] != owner)
+                var member = MemberRecord.NameOf(start.Drone, start.Life);
+                if (member != owner && lastStarts.TryGetValue(member, out var last) && !MayReturn(member, start.At - last))
                 {
-                    owners.Add(owner);
+                    _violations.Add($"user {starts.Key} was run by {member}, then {owner}, and again at {start.At.TotalSeconds:0.000} s");
+                    break;
                 }
-            }
 
-            if (owners.Count != owners.Distinct().Count())
-            {
-                _violations.Add($"user {starts.Key} was run by {string.Join(", then ", owners)}");
+                (lastStarts[member], owner) = (start.At, member);
             }
+        }
+
+        // Only a drone that has released slots to a spare can get them back.
+        bool MayReturn(string member, TimeSpan pause) => pause > TimeSpan.FromSeconds(0.5)
+            && _swarm.Workers.UserIds.Any(other => other.Key != member && other.Value.Predecessors > 0);
+    }
+
+    private void CheckUserIds()
+    {
+        var working = _swarm.Workers.Starts.Select(start => MemberRecord.NameOf(start.Drone, start.Life)).Distinct();
+        foreach (var members in working.GroupBy(member => _swarm.Workers.UserIds[member]).Where(members => members.Count() > 1))
+        {
+            _violations.Add($"{string.Join(" and ", members)} have the same user IDs");
         }
     }
 

@@ -26,12 +26,14 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
     private ShareTimeline? _shares;
     private Task _running = Task.CompletedTask;
     private Share? _taken;
+    private ImmutableArray<LoadChange> _changes = [];
     private long _start;
     private long _right;
     private long _sequence;
     private long _started;
     private long _missed;
     private WorkerHeartbeat _heartbeat = new(0, IsDone: false);
+    private bool _isLate;
     private bool _stopped;
     private bool _wasPaused;
 
@@ -59,12 +61,14 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
         await swarm.WhileSettingUpSwarm(drone, ct);
         return swarm.FailsToSetUpSwarm(drone) is { } problem
             ? problem
-            : new SwarmSetUpResult(true, ImmutableSortedDictionary<string, string>.Empty.Add("open", $"state of {drone}"));
+            : new SwarmSetUpResult(true, swarm.SwarmState.Add("open", $"state of {drone}"));
     }
 
     public async Task<Problem?> SetUpAsync(WorkerPlace place, CancellationToken ct)
     {
         swarm.Places.Add((_assignment!.Drone, place));
+        swarm.UserIds[Orca.Swarm.MemberRecord.NameOf(_assignment.Drone, _assignment.Life)] = (place.Drone, place.Late?.Predecessors ?? 0);
+        _isLate = place.Late is not null;
         await swarm.WhileSettingUp(_assignment.Drone, ct);
         return swarm.FailsToSetUp(_assignment.Drone);
     }
@@ -76,7 +80,7 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
         (_shares, _start) = (new(share), start);
         foreach (var scenario in Plan.Scenarios)
         {
-            var schedule = ScenarioSchedule.Create(scenario, Plan.Seed!.Value);
+            var schedule = ScenarioSchedule.Create(scenario, Plan.Seed!.Value).With(_changes);
             _schedules.Add((schedule, schedule.Arrivals(), new(schedule)));
         }
 
@@ -86,6 +90,7 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
 
     public void Follow(ImmutableArray<LoadChange> changes)
     {
+        _changes = changes;
         for (var i = 0; i < _schedules.Count; i++)
         {
             _schedules[i] = _schedules[i] with { Schedule = _schedules[i].Schedule.With(changes) };
@@ -95,7 +100,9 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
 
     public void Update(Share share) => _shares!.Apply(share);
 
-    public WorkerHeartbeat Heartbeat => swarm.IsStandingStill(_assignment!.Drone) ? _heartbeat : _heartbeat = new(swarm.Clock.GetTimestamp(), IsDone);
+    public WorkerHeartbeat Heartbeat => swarm.IsStandingStill(_assignment!.Drone)
+        ? _heartbeat
+        : _heartbeat = new(swarm.Clock.GetTimestamp(), IsDone) { Epoch = _shares!.Current.Epoch };
 
     public void ExtendLease(long until) => _right = Math.Max(_right, until);
 
@@ -123,7 +130,7 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
     {
         try
         {
-            var boundary = Plan.Interval;
+            var boundary = Plan.Interval * (1 + (_isLate ? Math.Max(0, Math.Floor(RunTime / Plan.Interval)) : 0));
             while (!_stopped && (RunTime < Plan.Duration || IsBehind))
             {
                 await Task.Delay(Tick, swarm.Clock, ct);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orca.Runs.Workers;
 
 namespace Orca.Tests.Simulation;
@@ -12,6 +13,12 @@ internal sealed class SimulatedWorkers(SimulatedTime clock) : ITestWorkerFactory
     public List<string> SwarmTearDowns { get; } = [];
 
     public List<(string Drone, WorkerPlace Place)> Places { get; } = [];
+
+    /// <summary>What each member derives the IDs of its users from.</summary>
+    public Dictionary<string, (DroneInfo Place, int Predecessors)> UserIds { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>What the setup for the swarm finds, besides the state of the scenario.</summary>
+    public ImmutableSortedDictionary<string, string> SwarmState { get; set; } = ImmutableSortedDictionary<string, string>.Empty;
 
     public List<WorkerAssignment> Assignments { get; } = [];
 

@@ -12,6 +12,7 @@ public sealed class SimulationTests
     public static TheoryData<Mutation> Mutations =>
     [
         Mutation.SlotsByCount, Mutation.SharesTakenAtOnce, Mutation.NoLease, Mutation.ChangesTakenAtOnce,
+        Mutation.SlotsNotReleased, Mutation.SpareStartsEarly,
         .. Seeds.AreMany ? (Mutation[])[Mutation.LeaseTooLong, Mutation.SilenceNotCompared, Mutation.VersionsNotCompared, Mutation.LeadersNotCompared] : [],
     ];
 
@@ -41,11 +42,13 @@ public sealed class SimulationTests
         var isTraced = Environment.GetEnvironmentVariable("ORCA_TRACE") == "1";
         var failures = new SortedDictionary<int, string>();
         var verdicts = new ConcurrentBag<string>();
+        var replacements = 0;
         Parallel.For(first, first + count, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
         {
             var run = new SimulatedRun(seed, mutation);
             var (violations, trace) = run.Run();
             verdicts.Add($"{run.Verdict}");
+            Interlocked.Add(ref replacements, run.Replacements);
             if (isTraced)
             {
                 TestContext.Current.TestOutputHelper?.WriteLine(trace);
@@ -59,8 +62,10 @@ public sealed class SimulationTests
                 }
             }
         });
-        TestContext.Current.TestOutputHelper?.WriteLine(string.Join(", ", verdicts.CountBy(verdict => verdict)));
+        var counts = string.Join(", ", verdicts.CountBy(verdict => verdict));
+        TestContext.Current.TestOutputHelper?.WriteLine($"{counts}; {replacements} replacements");
         Assert.True(failures.Count == 0, $"{failures.Count} seeds failed: {string.Join(", ", failures.Keys)}\n{string.Join("\n", failures.Values.Take(20))}");
         Assert.True(count < 30 || verdicts.Count(verdict => verdict == "Passed") >= count / 5, "Less than a fifth of the runs passed.");
+        Assert.True(count < 30 || replacements >= count / 5, $"Only {replacements} drones were replaced.");
     }
 }

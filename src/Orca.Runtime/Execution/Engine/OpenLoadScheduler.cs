@@ -12,6 +12,9 @@ namespace Orca.Execution.Engine;
 /// </remarks>
 internal sealed class OpenLoadScheduler
 {
+    // The user IDs of a drone and of each one that replaces it come from alternating blocks of this size.
+    private const long IdBlock = 1_000_000, Generations = 10_000;
+
     private static readonly TimeSpan MaxLateness = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(1);
 
@@ -56,6 +59,21 @@ internal sealed class OpenLoadScheduler
 
     public int CountWantedAtZero() => _load.Scenario.Load.OfType<RateStage>()
         .Select(stage => Math.Min(stage.UsersAtStart, _load.Scenario.MaxUsers)).DefaultIfEmpty().Max();
+
+    /// <summary>Counts the arrivals before a late start now, because after hours of load that would hold up the dispatcher.</summary>
+    public void SkipPast()
+    {
+        if (_load.Late is not { } late)
+        {
+            return;
+        }
+
+        _arrivals.Follow(_load.Schedule.With(late.Changes));
+        while (_arrivals.TryPeek(out var arrival) && arrival.Due < late.At)
+        {
+            _arrivals.Advance();
+        }
+    }
 
     public void Begin(ShareTimeline timeline) => _timeline = timeline;
 
@@ -251,7 +269,9 @@ internal sealed class OpenLoadScheduler
     private ArrivalUser CreateUser()
     {
         // The numbers follow those of closed load, and differ between drones.
-        var id = _load.Schedule.PeakUsers + _load.Drone.Index + (_nextId++ * _load.Drone.Count);
+        var (block, rest) = Math.DivRem(_nextId++, IdBlock);
+        var round = (((block * Generations) + (_load.Late?.Predecessors ?? 0)) * IdBlock) + rest;
+        var id = _load.Schedule.PeakUsers + _load.Drone.Index + (round * _load.Drone.Count);
         var user = new ArrivalUser(_load, id, this);
         Interlocked.Increment(ref _users);
         Users.Add(user);

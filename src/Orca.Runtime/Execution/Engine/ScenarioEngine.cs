@@ -49,8 +49,11 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         provisional = Shift(provisional);
         var problem = _load.Http.SetUp() ?? await _hooks.SetUpAsync(ct);
         _load.Test = SimulatedUser.TrackCallers(_load.Test);
+        _arrivals.SkipPast();
+
+        // On a spare drone, the users of closed load can't start yet, because they still work on another.
         return problem ?? await _hooks.StartUsersAsync(
-            [.. _users.UsersAtZero(provisional), .. _arrivals.UsersAtZero(provisional)],
+            [.. _load.Late is null ? _users.UsersAtZero(provisional) : [], .. _arrivals.UsersAtZero(provisional)],
             inSwarm: Math.Max(_users.CountWantedAtZero(), _arrivals.CountWantedAtZero()),
             ct);
     }

@@ -27,7 +27,7 @@ internal sealed class ScenarioLoad : IDisposable
         Cover = new(options.Plan, Scenario.Name);
         Recorder = options.Recorder[index];
         Context = new ScenarioContext(options, test, this);
-        Drone = options.Drone;
+        (Drone, Late) = (options.Drone, options.Late);
         Shift = ScenarioShifts.Read(options.SwarmState, Scenario.Name);
         var seed = options.Plan.Seed ?? 0;
         Seed = SeededRandom.Mix((ulong)seed, SeededRandom.Hash(Scenario.Name));
@@ -111,6 +111,9 @@ internal sealed class ScenarioLoad : IDisposable
     public LoadTestContext Context { get; }
 
     public DroneInfo Drone { get; }
+
+    /// <inheritdoc cref="LoadEngineOptions.Late"/>
+    public LateStart? Late { get; }
 
     /// <summary>Gets the slot of the scenario's first user, and of its first arrival.</summary>
     public int Shift { get; }

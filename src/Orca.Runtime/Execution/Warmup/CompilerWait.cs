@@ -47,7 +47,7 @@ internal static class CompilerWait
     /// <summary>Returns whether code of an assembly opens a gRPC channel, which speaks HTTP/2 whatever the plan says.</summary>
     public static bool HasGrpc(Assembly assembly) => Calls(assembly, ["ForAddress"]);
 
-    public static unsafe bool Calls(Assembly assembly, string[] methods)
+    private static unsafe bool Calls(Assembly assembly, string[] methods)
     {
         if (!assembly.TryGetRawMetadata(out var bytes, out var length))
         {

@@ -72,7 +72,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         var share = totals.Failed == 0 ? "" : $" ({Figures.Percent((double)totals.Failed / totals.Finished)})";
         var warmUp = WorkText.SayWarmUp(report.WarmUp);
         _lines.Add("");
-        WriteWrapped(" ", $"{Figures.Count(totals.Finished, "iteration")} · {Figures.Rate(totals.Rate)} · {Figures.Count(totals.Failed)} failed{share} · {Figures.Clock(report.RunTime)} of load{warmUp} on {Figures.Count(report.Drones.Length, "drone")}", Same);
+        WriteWrapped(" ", $"{Figures.Count(totals.Finished, "iteration")} · {Figures.Rate(totals.Rate)} · {Figures.Count(totals.Failed)} failed{share} · {Figures.Clock(report.RunTime)} of load{warmUp} on {Figures.Count(report.Places, "drone")}", Same);
         WriteWrapped(" ", string.Join(" · ", WorkText.ListUncounted(totals)), ink.Doubtful);
         WriteWrapped(" ", RequestText.Totals(report) ?? "", Same);
     }

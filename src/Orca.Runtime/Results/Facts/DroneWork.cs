@@ -32,7 +32,9 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
 
     /// <summary>Gets the bytes of bodies that it sent and received in a second, until its last response.</summary>
     public double BytesPerSecond =>
-        member.MeasuredTo > TimeSpan.Zero ? Requests.Sum(http => http.BytesSent + http.BytesReceived) / member.MeasuredTo.TotalSeconds : 0;
+        (member.MeasuredTo - member.From).TotalSeconds is > 0 and var seconds
+            ? Requests.Sum(http => http.BytesSent + http.BytesReceived) / seconds
+            : 0;
 
     public bool HasGotThrough =>
         Requests.Any() ? Requests.Any(http => http.Statuses.Count > 0) : Parts.Any(part => part.ResponseOk.Count > 0);
@@ -47,7 +49,7 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
         : Parts.Sum(part => part.ResponseFailed.Count + part.Interrupted + (part.Starting?.Tried - part.Starting?.Started ?? 0));
 
     /// <summary>Gets whether it fell silent or crashed. A drone that handed over its load didn't.</summary>
-    public bool IsLost => run.Lost.Contains(Name) && (!_newest.Header.Final || (member.BeforeLoss ?? _newest) != _newest);
+    public bool IsLost => run.HasLost(member) && (!_newest.Header.Final || (member.BeforeLoss ?? _newest) != _newest);
 
     private IEnumerable<ScenarioMeasurement> Parts => _newest.Scenarios.SelectMany(one => (ScenarioMeasurement[])[one.Measured, one.WarmUp]);
 

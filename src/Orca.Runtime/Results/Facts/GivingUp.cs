@@ -22,6 +22,7 @@ internal static class GivingUp
         var known = events.Where(one => one.Kind == RunEventKind.DroneLost).Select(one => one.Drone)
             .Concat(ending.GaveUp.Select(one => one.Drone)).ToHashSet();
         var silent = members.Where(member => member.Newest is { Header.Final: true } && !known.Contains(member.Key.Drone))
+            .Where(member => member.Standing is not { HasHandedOver: true })
             .Where(member => planned.Any(load => HasLoad(load, member.MeasuredTo + Slack, end)))
             .Select(member => (member.Key.Drone, member.MeasuredTo));
         ending = ending with { GaveUp = [.. ending.GaveUp, .. silent] };

@@ -41,8 +41,12 @@ internal sealed class RunOutcome(
         .. from member in members
            where member.Newest is not null
            join entry in started.Drones on member.Key equals new MemberKey(entry.Id, entry.Life) into roster
-           select new DroneWork(this, member, roster.FirstOrDefault()),
+           select new DroneWork(this, member, roster.FirstOrDefault() ?? member.Standing?.Drone),
     ];
+
+    /// <summary>Gets the drones that can be compared. One that ran only for a while would be blamed for what the target did then.</summary>
+    public List<DroneWork> Peers =>
+        field ??= Drones.FindAll(drone => drone.Member.Standing is null or { Replaces: null, HasHandedOver: false });
 
     public IReadOnlyList<RunEvent> Events => events;
 
@@ -113,6 +117,9 @@ internal sealed class RunOutcome(
         var inside = members.Where(member => held.Exists(limit => limit.Location == member.Location));
         return held.Count == 0 ? this : With(inside.ToDictionary(member => member, _ => (Snapshot?)null));
     }
+
+    /// <summary>Returns whether a member was lost. The one that replaces it may have the same name.</summary>
+    public bool HasLost(LedgerMember member) => Lost.Contains(member.Key.Drone) && member.Standing is not { IsLost: false };
 
     public int IndexOf(string scenario) => Plan.Scenarios.Index().First(each => each.Item.Name == scenario).Index;
 

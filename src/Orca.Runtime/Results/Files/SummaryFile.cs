@@ -83,7 +83,7 @@ internal static partial class SummaryFile
         ? $"Run {report.RunId} never began."
         : $"{Figures.Count(report.Totals.Finished, "iteration")} at {Figures.Rate(report.Totals.Rate)}, "
             + $"{Figures.Count(report.Totals.Failed)} failed, in {Figures.Clock(report.RunTime)} "
-            + $"on {Figures.Count(report.Drones.Length, "drone")}."
+            + $"on {Figures.Count(report.Places, "drone")}."
             + (report.WarmUp > TimeSpan.Zero ? $" The figures leave out {Figures.Clock(report.WarmUp)} of warm-up." : ""));
 
     [GeneratedRegex("`+")]

@@ -13,6 +13,20 @@ internal static class RunNotes
     public static IEnumerable<RunFinding> OnIsolation(RunOutcome run) =>
         IsolationWarning.GetNotes(run.Events).Select(text => new PlainFinding(IsolationWarning.Code, Severity.Note, text));
 
+    public static IEnumerable<RunFinding> OnReplacements(RunOutcome run)
+    {
+        foreach (var refusal in run.Events.Where(happened => happened.Code == RunEvent.NoSpares))
+        {
+            yield return new PlainFinding("no-spares", Severity.Note, refusal.Text);
+        }
+
+        if (run.Members.Count(member => member.Standing?.Replaces is not null) is > 0 and var count)
+        {
+            var text = $"{Figures.Count(count, "drone")} joined during the load, to replace {(count == 1 ? "another" : "others")}.";
+            yield return new PlainFinding("drones-replaced", Severity.Note, text);
+        }
+    }
+
     public static IEnumerable<RunFinding> OnChangedLoad(RunOutcome run)
     {
         var shown = run.Changes.Take(MostChanges).Select(

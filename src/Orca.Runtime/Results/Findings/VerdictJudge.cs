@@ -49,6 +49,7 @@ internal static class VerdictJudge
         PartRules.NoteUnusedSettings,
         RunNotes.OnIsolation,
         RunNotes.OnChangedLoad,
+        RunNotes.OnReplacements,
         DelayNotes.OnOwnDelay,
         ColdDrones.Find,
         FailureRules.ExplainDefaultLimit,

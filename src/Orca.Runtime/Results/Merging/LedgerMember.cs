@@ -14,6 +14,12 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
 
     public string? Location { get; set; }
 
+    /// <summary>What the roster says about it, or null if no drone has joined during the load.</summary>
+    public MemberStanding? Standing { get; set; }
+
+    /// <summary>The run time at which its load began.</summary>
+    public TimeSpan From => Standing?.From ?? TimeSpan.Zero;
+
     /// <summary>Whether the drone will send more snapshots.</summary>
     public bool IsLive { get; set; }
 
@@ -44,7 +50,7 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
     /// <summary>The last snapshot whose work is in a closed interval.</summary>
     public Snapshot? LastClosed { get; private set; }
 
-    private TimeSpan ClosedTo => LastClosed?.Header.RunTime ?? TimeSpan.Zero;
+    private TimeSpan ClosedTo => LastClosed?.Header.RunTime is { } closed && closed > From ? closed : From;
 
     public bool Add(Snapshot snapshot)
     {
@@ -81,6 +87,11 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
     /// <summary>Whether an interval can end at <paramref name="boundary"/>: the member has a snapshot for this exact run time, or won't send more.</summary>
     public bool CanCloseAt(TimeSpan boundary)
     {
+        if (From > TimeSpan.Zero && boundary <= From)
+        {
+            return true;
+        }
+
         if (MeasuredTo < boundary)
         {
             return !IsLive || Newest is { Header.Final: true };
@@ -138,7 +149,7 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
 /// <param name="Late">Whether the work began before the interval that is being closed.</param>
 internal readonly record struct SnapshotDelta(LedgerMember Member, Snapshot? Earlier, Snapshot Later, bool Late)
 {
-    public TimeSpan From => Earlier?.Header.RunTime ?? TimeSpan.Zero;
+    public TimeSpan From => Earlier?.Header.RunTime ?? (Member.From < To ? Member.From : To);
 
     public TimeSpan To => Later.Header.RunTime;
 

@@ -169,10 +169,13 @@ internal static class ReportBuilder
             Id = member.Key.Drone,
             Life = member.Key.Life,
             Rank = roster?.Rank,
-            Host = roster?.Host,
-            Location = roster?.Location,
+            Host = (roster ?? member.Standing?.Drone)?.Host,
+            Location = member.Location,
             Slots = roster is null ? null : roster.Slots ?? SlotSet.ForRank(roster.Rank, run.Started.Drones.Length).ToString(),
-            Lost = roster is not null && run.Lost.Contains(member.Key.Drone),
+            Lost = (roster is not null || member.Standing is not null) && run.HasLost(member),
+            Replaces = member.Standing?.Replaces,
+            JoinedAt = member.Standing is { Replaces: not null } late ? late.From : null,
+            HandedOver = member.Standing is { HasHandedOver: true },
         };
         if (member.Newest is not { } newest)
         {
@@ -188,7 +191,7 @@ internal static class ReportBuilder
 
         var all = run.Totals.Measured.Sum(set => set.Started) + run.Totals.WarmUp.Sum(set => set.Started);
         var started = Sum(set => set.Started);
-        var (health, work) = (newest.Health, new DroneWork(run, member, roster));
+        var (health, work) = (newest.Health, new DroneWork(run, member, roster ?? member.Standing?.Drone));
         TimeStatistics? Times(Func<ScenarioMeasurement, Histogram> read) => TimeStatistics.CreateForInterval(
             newest.Scenarios.Select(scenario => read(scenario.Measured)).DefaultIfEmpty(new(run.Plan.Precision))
                 .Aggregate((sum, more) => sum.Plus(more)));

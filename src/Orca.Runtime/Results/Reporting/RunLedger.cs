@@ -102,7 +102,7 @@ internal sealed class RunLedger
     /// <summary>Adds a snapshot. Returns false if the same or a newer one of that life exists.</summary>
     public bool Add(Snapshot snapshot)
     {
-        if (_started.Drones.Length > 1)
+        if (_members.Count > 1)
         {
             DroneTags.AddTo(snapshot);
         }
@@ -127,6 +127,16 @@ internal sealed class RunLedger
             {
                 load.Follow(changes);
             }
+        }
+    }
+
+    /// <summary>Takes what the roster says about the members, and adds those that have joined during the load.</summary>
+    public void FollowRoster(IEnumerable<MemberStanding> standings)
+    {
+        foreach (var standing in standings)
+        {
+            var member = GetMember(new(standing.Drone.Id, standing.Drone.Life));
+            (member.Standing, member.Location) = (standing, standing.Drone.Location);
         }
     }
 
@@ -254,8 +264,8 @@ internal sealed class RunLedger
     {
         var ranks = _started.Drones.ToDictionary(drone => new MemberKey(drone.Id, drone.Life), drone => drone.Rank);
         var members = _members.Values
-            .OrderBy(member => ranks.GetValueOrDefault(member.Key, int.MaxValue)).ThenBy(member => member.Key.Drone, StringComparer.Ordinal)
-            .ThenBy(member => member.Key.Life, StringComparer.Ordinal).ToList();
+            .OrderBy(member => ranks.GetValueOrDefault(member.Key, int.MaxValue)).ThenBy(member => member.From)
+            .ThenBy(member => member.Key.Drone, StringComparer.Ordinal).ThenBy(member => member.Key.Life, StringComparer.Ordinal).ToList();
         var outcome = new RunOutcome(_started, ending, totals, _planned, _series, members, _events)
         {
             Changes = [.. _changes.Where(change => change.IsByHand && (ending.IsProvisional || change.From < ending.RunTime))],

@@ -51,11 +51,13 @@ internal static class DroneTables
             new("host", drone => drone.Host ?? "–", Priority.Low),
             new("state", drone => drone switch
             {
+                { HandedOver: true, Finished: true } => "replaced",
                 { Lost: true, Finished: true } when report.Events.Any(happened => happened.IsStopOf(drone.Id)) => "stopped",
                 { Lost: true } => new("lost", Tone.Bad),
                 { Finished: true } => "finished",
                 _ => isLive ? "working" : new Cell("unfinished", Tone.Doubtful),
             }),
+            new("joined", drone => drone.JoinedAt is { } at ? Cell.Duration(at) : null, Priority.PageOnly),
             new("measured until", drone => Cell.Duration(drone.MeasuredTo), Priority.PageOnly),
             new("share", drone => Cell.Share(drone.Share), Priority.Low),
             new("started", drone => Cell.Count(drone.Started), Priority.Low),

@@ -122,5 +122,6 @@ internal sealed class PackageReceiver(DroneOptions drone, PackageChunks chunks, 
     }
 
     private static bool IsClosed(Dictionary<string, Register> registers) =>
-        registers.TryGetValue("run", out var register) && SwarmJson.ReadRun(register).TryGet(out var document, out _) && document.Phase != RunPhase.Announcing;
+        registers.TryGetValue("run", out var register) && SwarmJson.ReadRun(register).TryGet(out var document, out _)
+        && !document.NeedsDrones;
 }

@@ -7,7 +7,7 @@ using Orca.Swarm.Redis;
 
 namespace Orca.Runs.Transfer;
 
-/// <summary>Writes the packages that drones request from the leader's cache to Redis, while a run is announced. Then it removes them.</summary>
+/// <summary>Writes the packages that drones request to Redis, while a run needs drones. Then it removes them.</summary>
 /// <remarks>A drone repeats its request until it finds the chunk, so a failed write and a Redis that has lost its data need no other handling.</remarks>
 internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
 {
@@ -37,7 +37,7 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
         }
         : null;
 
-    /// <summary>Answers requests until the roster is closed. Calls <paramref name="stop"/> with the reason if a package can't be sent.</summary>
+    /// <summary>Answers requests whenever the run needs drones. Calls <paramref name="stop"/> if it can't start without one.</summary>
     public async Task RunAsync(LeaderOptions leader, Func<RunDocument> document, Action<string> stop, CancellationToken ct)
     {
         // A leader that takes over has read the lock from Redis.
@@ -50,12 +50,22 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
         await using var following = new OwnedLoop(over => FollowDronesAsync(leader, progress, IsAnnounced, over));
         try
         {
-            while (IsAnnounced())
+            while (document().Phase <= RunPhase.Running)
             {
-                if (await AnswerAsync(leader, document().Lock, IsAnnounced, ct) is { } problem && IsAnnounced())
+                if (!IsNeeded())
                 {
-                    stop(problem.ToString());
-                    return;
+                    await RemoveAsync();
+                }
+                else if (await AnswerAsync(leader, document().Lock, IsNeeded, ct) is { } problem && IsNeeded())
+                {
+                    if (IsAnnounced())
+                    {
+                        stop(problem.ToString());
+                        return;
+                    }
+
+                    // The load goes on without the spare.
+                    progress.Fail(problem);
                 }
 
                 await Task.Delay(Period, leader.Clock, ct);
@@ -63,13 +73,21 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
         }
         finally
         {
-            if (_written.Count > 0)
-            {
-                await chunks.RemoveAsync(_written, CancellationToken.None);
-            }
+            await RemoveAsync();
         }
 
         bool IsAnnounced() => document().Phase == RunPhase.Announcing;
+
+        bool IsNeeded() => document().NeedsDrones;
+    }
+
+    private async Task RemoveAsync()
+    {
+        if (_written.Count > 0)
+        {
+            await chunks.RemoveAsync(_written, CancellationToken.None);
+            _written.Clear();
+        }
     }
 
     private static async Task FollowDronesAsync(
@@ -87,7 +105,7 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
         }
     }
 
-    private async Task<Problem?> AnswerAsync(LeaderOptions leader, PackageLock pinned, Func<bool> isAnnounced, CancellationToken ct)
+    private async Task<Problem?> AnswerAsync(LeaderOptions leader, PackageLock pinned, Func<bool> isNeeded, CancellationToken ct)
     {
         var names = new ChunkNames(leader.Names, leader.RunId);
         if (!(await leader.Store.ReadAsync(names.Requests, null, ct)).TryGet(out var requests, out _) || requests.Count == 0)
@@ -102,7 +120,7 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
             {
                 _progress!.Begin();
                 LeaderLog.SendsPackage(leader.Logger, leader.RunId, package.Id, package.Version, first);
-                if (await SendAsync(package, first, names, leader.Clock, isAnnounced, ct) is { } problem)
+                if (await SendAsync(package, first, names, leader.Clock, isNeeded, ct) is { } problem)
                 {
                     return problem;
                 }
@@ -113,7 +131,7 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
     }
 
     private async Task<Problem?> SendAsync(
-        LockedPackage package, int first, ChunkNames names, TimeProvider clock, Func<bool> isAnnounced, CancellationToken ct)
+        LockedPackage package, int first, ChunkNames names, TimeProvider clock, Func<bool> isNeeded, CancellationToken ct)
     {
         try
         {
@@ -126,7 +144,7 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
             }
 
             var buffer = new byte[PackageChunks.Size];
-            for (var index = first; file.Position < file.Length && isAnnounced(); index++)
+            for (var index = first; file.Position < file.Length && isNeeded(); index++)
             {
                 var (key, count) = (names.Key(package, index), await file.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, ct));
                 _written.Add(key);

@@ -35,7 +35,7 @@ internal interface ITestWorker : IAsyncDisposable
     /// <summary>Replaces the share of the load.</summary>
     void Update(Share share);
 
-    /// <summary>Takes all changes of the load so far, at any time after <see cref="Start"/>.</summary>
+    /// <summary>Takes all changes of the load so far, at any time after the setup.</summary>
     void Follow(ImmutableArray<LoadChange> changes);
 
     /// <summary>Gets the latest heartbeat of the process that runs the tests, after <see cref="Start"/>.</summary>
@@ -80,7 +80,11 @@ internal sealed record SwarmSetUpResult(bool Any, ImmutableSortedDictionary<stri
 /// <param name="Timestamp">When it was sent.</param>
 /// <param name="IsDone">Whether the worker has finished its shares.</param>
 /// <param name="Progress">How far its iterations stages have come, or null.</param>
-internal sealed record WorkerHeartbeat(long Timestamp, bool IsDone, IterationProgress? Progress = null);
+internal sealed record WorkerHeartbeat(long Timestamp, bool IsDone, IterationProgress? Progress = null)
+{
+    /// <summary>The epoch of the newest share that the process had taken by then.</summary>
+    public int Epoch { get; init; }
+}
 
 /// <summary>The run, plan, and package for a worker.</summary>
 internal sealed record WorkerAssignment(string RunId, string Drone, string Life, RunPlan Plan, PackageLock Lock)
@@ -109,6 +113,9 @@ internal sealed record WorkerPlace(DroneInfo Drone, Share Provisional, Immutable
 {
     /// <inheritdoc cref="Scenario.HasOldSchedule"/>
     public bool HasOldSchedule { get; init; }
+
+    /// <summary>How the drone replaces another, or null if it takes part from the start.</summary>
+    public LateStart? Late { get; init; }
 
     /// <summary>The location of each drone by its index, or null if the plan has no locations.</summary>
     public string?[]? Locations { get; init; }

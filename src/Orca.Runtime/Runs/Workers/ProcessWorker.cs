@@ -103,6 +103,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             Count = place.Drone.Count,
             Provisional = ShareBody.Create(place.Provisional),
             HasOldSchedule = place.HasOldSchedule,
+            Late = place.Late,
             Locations = place.Locations,
             SwarmState = new(place.SwarmState.ToDictionary(), StringComparer.Ordinal),
         },
@@ -133,9 +134,10 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         get
         {
             var heartbeat = _heartbeat;
-            return heartbeat.Epoch >= Volatile.Read(ref _epoch)
+            WorkerHeartbeat known = heartbeat.Epoch >= Volatile.Read(ref _epoch)
                 ? new(heartbeat.Timestamp, heartbeat.IsDone, heartbeat.Progress)
                 : new(heartbeat.Timestamp, IsDone: false, heartbeat.Progress is { } progress ? progress with { BlocksDone = [] } : null);
+            return known with { Epoch = heartbeat.Epoch };
         }
     }
 

@@ -1,21 +1,42 @@
 using System.Reflection;
+using System.Reflection.Metadata;
 using System.Runtime.Loader;
-using Orca.Execution.Warmup;
 
 namespace Orca.Runs.Workers;
 
-/// <summary>Finds out whether a test can create a unique feed. It may do so at any time, so this reads its code.</summary>
+/// <summary>Finds out from a test's code whether it can create a unique feed, or split data itself. It may do so at any time.</summary>
 internal static class UniqueFeedSearch
 {
     private static readonly string? Contract = typeof(DataFeed).Assembly.GetName().Name;
 
-    /// <summary>Searches an assembly, those that are loaded beside it, and its libraries.</summary>
-    public static bool FindsAny(Assembly code)
+    public static bool FindsAny(Assembly code) => ListCode(code).Any(assembly => Uses(assembly, nameof(DataFeed), nameof(DataFeed.Unique)));
+
+    public static bool FindsDroneIndex(Assembly code) => ListCode(code).Where(assembly => assembly != typeof(UniqueFeedSearch).Assembly)
+        .Any(assembly => Uses(assembly, nameof(DroneInfo), $"get_{nameof(DroneInfo.Index)}", nameof(DroneInfo.Deconstruct)));
+
+    // The feeds of Orca 1.0 come from a generic type, whose name is hidden in a signature.
+    private static unsafe bool Uses(Assembly assembly, string type, params string[] members)
+    {
+        if (!assembly.TryGetRawMetadata(out var bytes, out var length))
+        {
+            return false;
+        }
+
+        var metadata = new MetadataReader(bytes, length);
+        return metadata.MemberReferences.Select(metadata.GetMemberReference)
+            .Where(member => Array.Exists(members, name => metadata.StringComparer.Equals(member.Name, name)))
+            .Any(member => member.Parent.Kind == HandleKind.TypeReference
+                ? metadata.StringComparer.Equals(metadata.GetTypeReference((TypeReferenceHandle)member.Parent).Name, type)
+                : type == nameof(DataFeed));
+    }
+
+    /// <summary>Lists an assembly, those that are loaded beside it, and its libraries.</summary>
+    private static IEnumerable<Assembly> ListCode(Assembly code)
     {
         var context = AssemblyLoadContext.GetLoadContext(code) ?? AssemblyLoadContext.Default;
         HashSet<Assembly> libraries = [];
         Add(code);
-        return libraries.Union(context.Assemblies.Where(UsesOrca)).Any(assembly => CompilerWait.Calls(assembly, [nameof(DataFeed.Unique)]));
+        return libraries.Union(context.Assemblies.Where(UsesOrca));
 
         void Add(Assembly? assembly)
         {

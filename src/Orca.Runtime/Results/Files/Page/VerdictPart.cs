@@ -89,7 +89,7 @@ internal static class VerdictPart
                 page.Add($"<span>{requests}</span>{RequestsPart.ListResponses(RequestText.OfSteps(report))}");
             }
 
-            page.Add($"<span>{Figures.Count(report.Drones.Length, "drone")}{(lost > 0 ? $", {lost} lost" : "")}</span>");
+            page.Add($"<span>{Figures.Count(report.Places, "drone")}{(lost > 0 ? $", {lost} lost" : "")}</span>");
             page.Add($"<span>started {start.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC</span>");
         }
         else if (!extras.IsLive)

@@ -170,6 +170,7 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
         body.SwarmState.ToImmutableSortedDictionary(StringComparer.Ordinal))
     {
         HasOldSchedule = body.HasOldSchedule,
+        Late = body.Late,
         Locations = body.Locations,
     };
 

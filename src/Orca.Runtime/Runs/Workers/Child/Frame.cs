@@ -85,6 +85,8 @@ internal sealed record PlaceBody
 
     public bool HasOldSchedule { get; init; }
 
+    public LateStart? Late { get; init; }
+
     public string?[]? Locations { get; init; }
 
     public SortedDictionary<string, string> SwarmState { get; init; } = [];
