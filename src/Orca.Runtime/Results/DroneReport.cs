@@ -63,7 +63,9 @@ public sealed partial record DroneReport
     /// <summary>Gets the number of interrupted iterations, including the warm-up.</summary>
     public long Interrupted { get; init; }
 
-    /// <summary>Gets the response times of its iterations, excluding the warm-up; <see langword="null"/> without any, and before 2.4.</summary>
+    /// <summary>
+    /// Gets the response times of its iterations, excluding the warm-up; <see langword="null"/> without any, and before 2.4.
+    /// </summary>
     public TimeStatistics? Response { get; init; }
 
     /// <summary>Gets the same times without think time; <see langword="null"/> if no user thought.</summary>

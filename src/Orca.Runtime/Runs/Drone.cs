@@ -140,7 +140,8 @@ internal sealed class Drone(DroneOptions options)
                 && SwarmJson.ReadRun(register).TryGet(out var document, out _) && document.Phase == RunPhase.Announcing
                 && PlanFile.ReadAnnounced(document.Plan).TryGet(out var plan, out _)
                 && (await new SwarmOverview(options.Store, options.Names).GetDronesAsync(options.Clock, ct)).TryGet(out var drones, out _)
-                && LocationRules.Needs(plan, [.. drones.Where(drone => drone.Run == run.Run).Select(drone => drone.Location)], options.Location))
+                && LocationRules.Needs(plan, [.. drones.Where(drone => drone.Run == run.Run).Select(drone => drone.Location)],
+                    options.Location))
             {
                 return run.Run;
             }

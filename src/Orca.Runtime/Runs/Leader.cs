@@ -223,7 +223,8 @@ internal sealed class Leader
         if (Document.StartTime is { } startTime && _results.RunTime is null)
         {
             var start = _view.CorrectStart(_clock.GetTimestamp(startTime));
-            _results.Begin(Describe(Document, _options.Clock.GetUtcNow() - _options.Clock.GetElapsedTime(start)), start, Document.AllChanges);
+            _results.Begin(Describe(Document, _options.Clock.GetUtcNow() - _options.Clock.GetElapsedTime(start)), start,
+                Document.AllChanges);
         }
 
         if (_prepared is null)

@@ -99,7 +99,8 @@ internal sealed class RunMembership
     /// <summary>Whether this drone hands its slots over, because it was asked to stop.</summary>
     public bool Leaves => _leaves;
 
-    private bool MayLoad => Document is { Phase: RunPhase.Running or RunPhase.Draining, Ended: null } && Entry is { State: RosterState.Active };
+    private bool MayLoad =>
+        Document is { Phase: RunPhase.Running or RunPhase.Draining, Ended: null } && Entry is { State: RosterState.Active };
 
     /// <summary>Returns the shares assigned to this drone, by epoch.</summary>
     public IEnumerable<Share> GetShares() =>

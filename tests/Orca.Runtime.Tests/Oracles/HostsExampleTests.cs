@@ -13,7 +13,8 @@ public sealed class HostsExampleTests
 
     [Theory]
     [InlineData(nameof(Trouble.Refused), Verdict.Invalid, "check-drone-network", "All 40 failures were on drone d2, which never connected")]
-    [InlineData(nameof(Trouble.Firewall), Verdict.Invalid, "check-drone-network", "All 40 failures were on drone d2, which never connected")]
+    [InlineData(nameof(Trouble.Firewall), Verdict.Invalid, "check-drone-network",
+        "All 40 failures were on drone d2, which never connected")]
     [InlineData(nameof(Trouble.FailingReplica), Verdict.Failed, "check-drone",
         "All 40 failures of GET /home were on drone d2. The other 2 drones had none. GET /home answered 500")]
     [InlineData(nameof(Trouble.HangingReplica), Verdict.Failed, "check-drone-link", "All 40 slow requests to GET /home were on drone d2")]
@@ -34,7 +35,8 @@ public sealed class HostsExampleTests
     {
         var report = Run(Shop(Near, Near, Near, Near, new(0.25)) with { Limits = [Time] });
 
-        Assert.Equal((Verdict.Failed, "drone-far", "allow-for-distance"), (report.Verdict, report.Sentence.Code, report.Sentence.AdviceCode));
+        Assert.Equal((Verdict.Failed, "drone-far", "allow-for-distance"),
+            (report.Verdict, report.Sentence.Code, report.Sentence.AdviceCode));
         Assert.Equal("Drone d4 is 250 ms from the target, and the nearest one 1 ms. Each request of a drone takes at least that long.",
             report.Sentence.Text);
         Assert.Null(report.Diagnosis);
@@ -85,7 +87,8 @@ public sealed class HostsExampleTests
         var report = Run(Shop(Near, new(0.08), new(0.25, Trouble.FailingReplica)));
 
         Assert.Equal([21, 100, 270], report.Drones.Select(drone => Math.Round(drone.Response!.Mean)));
-        Assert.Equal([(40, 0, 1), (40, 0, 80), (40, 40, 250)], report.Drones.Select(one => (one.Requests, one.FailedRequests, one.ConnectTime)));
+        Assert.Equal([(40, 0, 1), (40, 0, 80), (40, 40, 250)],
+            report.Drones.Select(one => (one.Requests, one.FailedRequests, one.ConnectTime)));
         Assert.Equal("d2", Assert.Single(report.Scenarios[0].Measured.Errors).Drone);
         Assert.Equal(3, DroneTables.Times(report).Select(Outputs.Console).Rows.Length);
     }
@@ -102,7 +105,8 @@ public sealed class HostsExampleTests
 
         Assert.Equal(["d700", "d500"], table.Rows.Take(2).Select(row => row.Cells[0]!.Text));
         Assert.Equal(30, table.Rows.Length);
-        Assert.Contains(table.Notes, note => note.Text!.StartsWith("These are the most unusual of 1,000 drones.", StringComparison.Ordinal));
+        Assert.Contains(table.Notes, note =>
+            note.Text!.StartsWith("These are the most unusual of 1,000 drones.", StringComparison.Ordinal));
     }
 
     private static Case Shop(params Link[] links) =>

@@ -120,7 +120,8 @@ internal sealed partial class Laws
     {
         foreach (var (drone, network) in report.Drones.Zip(run.Networks))
         {
-            Expect(drone.Requests == network.Log.Count, 16, "A drone's requests differ from its log", $"{drone.Requests} for {network.Log.Count}.");
+            Expect(drone.Requests == network.Log.Count, 16, "A drone's requests differ from its log",
+                $"{drone.Requests} for {network.Log.Count}.");
         }
 
         foreach (var request in report.Scenarios[0].Measured.Endpoints.SelectMany(endpoint => endpoint.Slowest))
@@ -138,7 +139,8 @@ internal sealed partial class Laws
     {
         if (Trouble is Trouble.None or Trouble.Stopped && IsTargetHealthy)
         {
-            Expect(report.Diagnosis is not { Patterns: [_, ..] }, 17, "Distance is a pattern of the target", $"{report.Diagnosis?.First?.Text}");
+            Expect(report.Diagnosis is not { Patterns: [_, ..] }, 17, "Distance is a pattern of the target",
+                $"{report.Diagnosis?.First?.Text}");
         }
 
         var (nearest, farthest) = (_case.Links.Min(link => link.RoundTrip), _case.Links.Max(link => link.RoundTrip));

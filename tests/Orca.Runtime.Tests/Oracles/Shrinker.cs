@@ -20,7 +20,8 @@ internal static class Shrinker
     {
         Case[] plain =
         [
-            run with { Drones = Math.Max(1, run.Links.Length) }, run with { WarmUp = 0 }, run with { Grace = 30 }, run with { Timeout = 30 },
+            run with { Drones = Math.Max(1, run.Links.Length) }, run with { WarmUp = 0 }, run with { Grace = 30 },
+                run with { Timeout = 30 },
             run with { Changes = [] }, run with { Target = run.Target with { SetsCookies = false } },
             run with { Target = new() { Latency = run.Target.Latency } }, run with { Target = run.Target with { Jitter = 0 } },
         ];

@@ -20,7 +20,8 @@ public sealed class DroneTroubleTests
         _swarm.AddDrones(3);
         _swarm.Workers.Connects = drone => drone == "drone-2" ? new() { Failure = "Connection refused" } : new() { ConnectMs = 1 };
 
-        var report = (await _swarm.LeadToItsEndAsync(DrivenSwarm.Plan(3) with { Quorum = new(quorum, 3, TimeSpan.FromSeconds(5)) })).Report!;
+        var report =
+            (await _swarm.LeadToItsEndAsync(DrivenSwarm.Plan(3) with { Quorum = new(quorum, 3, TimeSpan.FromSeconds(5)) })).Report!;
 
         var named = Assert.Single(report.Events, happened => happened.Code == "drone-unreachable");
         Assert.Equal(("drone-2", null), (named.Drone, named.RunTime));

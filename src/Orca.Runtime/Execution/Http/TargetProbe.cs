@@ -24,11 +24,13 @@ internal static class TargetProbe
             }
             catch (OperationCanceledException) when (!ct.IsCancellationRequested)
             {
-                return new() { Kind = nameof(TimeoutException), Failure = $"no connection within {ConnectionCheck.TimeLimit.TotalSeconds:0} s" };
+                var seconds = ConnectionCheck.TimeLimit.TotalSeconds;
+                return new() { Kind = nameof(TimeoutException), Failure = $"no connection within {seconds:0} s" };
             }
             catch (HttpRequestException e) when (attempt == Attempts)
             {
-                return new() { Kind = ErrorKind.From(e), Failure = PlainText.OneLine(Credentials.Hide(ErrorKind.GetMessage(e))).TrimEnd('.') };
+                var message = PlainText.OneLine(Credentials.Hide(ErrorKind.GetMessage(e)));
+                return new() { Kind = ErrorKind.From(e), Failure = message.TrimEnd('.') };
             }
             catch (HttpRequestException)
             {

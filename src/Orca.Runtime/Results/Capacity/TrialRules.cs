@@ -104,7 +104,8 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             Reason = reason switch
             {
                 { Verdict: Verdict.Invalid } => $"{reason.Text} {reason.Advice}".TrimEnd(),
-                { Drones.IsEmpty: false } => Phrases.Join(report.Remarks.FirstOrDefault(one => one.Drones == reason.Drones)?.Text, reason.Text),
+                { Drones.IsEmpty: false } =>
+                    Phrases.Join(report.Remarks.FirstOrDefault(one => one.Drones == reason.Drones)?.Text, reason.Text),
                 _ => reason?.Text,
             },
         };

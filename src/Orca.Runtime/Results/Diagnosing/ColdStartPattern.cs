@@ -32,7 +32,8 @@ internal static class ColdStartPattern
         var isOnlyStart = 2 * moments.Count <= later.Count && 20 * warm.Count(point => 2 * point.Times.Max > peak + usual) < warm.Count;
 
         // The first connections take round trips for DNS, TCP, and TLS.
-        var mayBeOwn = moments.Exists(moment => !moment.IsWhole || 3 * moment.OwnDelay > peak - usual) || 5 * course.Farthest > peak - usual;
+        var mayBeOwn = moments.Exists(moment => !moment.IsWhole || 3 * moment.OwnDelay > peak - usual)
+            || 5 * course.Farthest > peak - usual;
 
         // A warm-up doesn't help if the load was higher at first, or if the rest is too slow as well.
         if (!isOnlyStart || mayBeOwn || WasHigher(one => one.ArrivalsAsked) || WasHigher(one => one.UsersAsked)

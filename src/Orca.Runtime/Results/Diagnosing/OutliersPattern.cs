@@ -16,7 +16,8 @@ internal static class OutliersPattern
     private const double LeastTime = 100;
 
     /// <summary>Returns a finding for each such endpoint or, without HTTP, each such step, the costliest first.</summary>
-    public static IEnumerable<DiagnosisFinding> Find(Course course, DiagnosisFinding? stall, Func<int, string, double, bool> areOfSomeDrones)
+    public static IEnumerable<DiagnosisFinding> Find(
+        Course course, DiagnosisFinding? stall, Func<int, string, double, bool> areOfSomeDrones)
     {
         var stalled = (stall?.To - stall?.From)?.TotalMilliseconds ?? double.MaxValue;
         return

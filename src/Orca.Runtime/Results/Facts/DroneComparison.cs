@@ -28,7 +28,8 @@ internal sealed class DroneComparison(RunOutcome run)
         return
         [
             .. from place in places
-               let shares = run.Drones.Select(drone => new Share(drone, drone.Measured(place.Scenario) is { } own ? place.Count(own) : default))
+               let shares =
+                   run.Drones.Select(drone => new Share(drone, drone.Measured(place.Scenario) is { } own ? place.Count(own) : default))
                let found = Concentrate(shares, MostChance / places.Count)
                where found is not null
                orderby found.Count descending
@@ -36,7 +37,9 @@ internal sealed class DroneComparison(RunOutcome run)
         ];
     }
 
-    /// <summary>Returns the slow requests that belong to some drones and that their distance doesn't explain, the most frequent first.</summary>
+    /// <summary>
+    /// Returns the slow requests that belong to some drones and that their distance doesn't explain, the most frequent first.
+    /// </summary>
     /// <param name="drones">The drones to compare.</param>
     public List<Concentration> FindSlowTimes(List<DroneWork> drones)
     {
@@ -164,7 +167,9 @@ internal sealed class DroneComparison(RunOutcome run)
             work.Endpoints.GetValueOrDefault(endpoint)?.Http is { } http ? new(http.CountErrors(isCounted), http.Requests) : default;
     }
 
-    /// <summary>Splits the drones into those with a high share of bad events, and the others. Returns null unless that split is clear.</summary>
+    /// <summary>
+    /// Splits the drones into those with a high share of bad events, and the others. Returns null unless that split is clear.
+    /// </summary>
     private Concentration? Concentrate(IEnumerable<Share> shares, double chance, bool needsWitness = true)
     {
         var all = shares.Where(one => one.Bad.Of > 0).ToList();
@@ -198,10 +203,12 @@ internal sealed class DroneComparison(RunOutcome run)
         var own = intervals.ConvertAll(drones => drones.Where(one => named.Contains(one.Drone)).ToList());
 
         // Timeouts are counted when they end, which can be long after the load.
-        return OverlapsBy(one => one.Started) || (own.Exists(drones => drones.Exists(one => one.Failed > 0)) && OverlapsBy(one => one.Failed));
+        return OverlapsBy(one => one.Started)
+            || (own.Exists(drones => drones.Exists(one => one.Failed > 0)) && OverlapsBy(one => one.Failed));
 
         bool OverlapsBy(Func<DroneFigures, long> count) =>
-            own.Where((_, i) => i >= first && i <= last).Sum(drones => drones.Sum(count)) >= LeastOverlap * own.Sum(drones => drones.Sum(count));
+            own.Where((_, i) => i >= first && i <= last).Sum(drones => drones.Sum(count)) >= LeastOverlap * own.Sum(drones =>
+                drones.Sum(count));
     }
 
     private static double LogChoose(long all, long some) => LogFactorial(all) - LogFactorial(some) - LogFactorial(all - some);

@@ -12,6 +12,7 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
     private const double FirstWindow = 14_600;
 
     private readonly Snapshot _newest = member.Newest!;
+    private double? _distance;
 
     public LedgerMember Member => member;
 
@@ -28,7 +29,7 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
     public double? ConnectTime => Shortest(Parts.Select(part => part.Connections?.Connect), Check?.ConnectMs);
 
     /// <summary>Gets the round trip to the target in milliseconds; 0 if it is unknown. No response can be quicker.</summary>
-    public double Distance { get => field > 0 ? field : field = Shortest(Requests.Select(http => http.FirstByte), ConnectTime ?? 0)!.Value; }
+    public double Distance => _distance ??= Shortest(Requests.Select(http => http.FirstByte), ConnectTime ?? 0)!.Value;
 
     /// <summary>Gets the bytes of bodies that it sent and received in a second, until its last response.</summary>
     public double BytesPerSecond =>
@@ -51,7 +52,8 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
     /// <summary>Gets whether it fell silent or crashed. A drone that handed over its load didn't.</summary>
     public bool IsLost => run.HasLost(member) && (!_newest.Header.Final || (member.BeforeLoss ?? _newest) != _newest);
 
-    private IEnumerable<ScenarioMeasurement> Parts => _newest.Scenarios.SelectMany(one => (ScenarioMeasurement[])[one.Measured, one.WarmUp]);
+    private IEnumerable<ScenarioMeasurement> Parts =>
+        _newest.Scenarios.SelectMany(one => (ScenarioMeasurement[])[one.Measured, one.WarmUp]);
 
     public static ImmutableArray<string> NamesOf(IEnumerable<DroneWork> drones) =>
         [.. drones.Select(drone => drone.Name).Distinct().Order(StringComparer.Ordinal)];
@@ -61,7 +63,9 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
 
     public bool HasNote(string topic) => Parts.Any(part => part.Notes.ContainsKey(topic));
 
-    /// <summary>Returns the most milliseconds that its distance adds to a request: round trips for handshakes, and for a long body.</summary>
+    /// <summary>
+    /// Returns the most milliseconds that its distance adds to a request: round trips for handshakes, and for a long body.
+    /// </summary>
     public double AllowanceFor(int scenario, HttpMeasurement endpoint)
     {
         var work = Measured(scenario)!;

@@ -25,7 +25,8 @@ internal sealed record GrownBacklog(double Finished, double Asked, bool NamesSce
     public override (string, double?)[] Values => [("finishedRate", Finished), ("askedRate", Asked)];
 
     public override string Describe() =>
-        $"{(IsOfDrones ? "The run" : "The target")} finished {Rate(Finished)} of the {Rate(Asked)} asked{(NamesScenario ? $" by '{Scenario}'" : "")}.";
+        $"{(IsOfDrones ? "The run" : "The target")} finished {Rate(Finished)} of the {Rate(Asked)} asked"
+        + $"{(NamesScenario ? $" by '{Scenario}'" : "")}.";
 
     public override bool YieldsTo(RunFinding earlier) => earlier is StuckWork;
 }

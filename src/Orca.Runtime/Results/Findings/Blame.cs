@@ -32,7 +32,8 @@ internal sealed class Blame(RunOutcome run)
 
     private SwarmFault? FindFault(RunFinding finding) => finding switch
     {
-        Shortfall or Undelivered or NothingMeasured or UndecidedThreshold { Advice: null } when run.Ending.GaveUp.Count > 0 => new NoLeader(),
+        Shortfall or Undelivered or NothingMeasured or UndecidedThreshold { Advice: null } when run.Ending.GaveUp.Count > 0 =>
+            new NoLeader(),
         Shortfall or Undelivered when _outages.Explain(run.IndexOf(finding.Scenario!)) => Outage,
         Shortfall or NothingMeasured when _delays.LostDrone => Lost,
         Shortfall when WereLate(run.IndexOf(finding.Scenario!)) => Late,

@@ -66,7 +66,8 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
         }
 
         // It would fail the run in place of the threshold.
-        _findings.RemoveAll(finding => finding is EndedByThreshold && explained.Exists(one => one is BrokenThreshold { Result.EndedRun: true }));
+        _findings.RemoveAll(finding =>
+            finding is EndedByThreshold && explained.Exists(one => one is BrokenThreshold { Result.EndedRun: true }));
 
         return explained.Max(finding => (Severity?)finding.Severity);
     }

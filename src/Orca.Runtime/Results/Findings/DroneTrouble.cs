@@ -5,7 +5,9 @@ using static Orca.Results.Text.Phrases;
 
 namespace Orca.Results.Findings;
 
-/// <summary>A finding about some drones, which may explain other findings. Its severity is the one that it has if it explains none.</summary>
+/// <summary>
+/// A finding about some drones, which may explain other findings. Its severity is the one that it has if it explains none.
+/// </summary>
 internal abstract record DroneTrouble(List<DroneWork> Work, string Code, Severity Severity) : RunFinding(Code, Severity)
 {
     /// <summary>Gets whether what it explains says nothing about the target, so that the run is invalid instead of failed.</summary>

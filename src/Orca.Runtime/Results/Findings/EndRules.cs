@@ -22,7 +22,10 @@ internal static class EndRules
             where happened is { Drone: not null, Reason: not null } && happened.Kind == refusal && problem.Code == ProblemCode.NoQuorum
             group happened.Drone! by happened.Reason! into drones
             orderby drones.Count() descending
-            select new RefusingDrones(drones.Key, AreOthersReady: !run.Started.IsLocal && !run.Started.Drones.IsEmpty) { Drones = [.. drones] };
+            select new RefusingDrones(drones.Key, AreOthersReady: run.Started is { IsLocal: false, Drones.IsEmpty: false })
+            {
+                Drones = [.. drones],
+            };
         var what = problem.Where is null ? problem.What : $"{problem.Where}: {problem.What}";
         var code = ending switch
         {
@@ -59,8 +62,8 @@ internal sealed record DronesGaveUp(TimeSpan At, TimeSpan Timeout, bool AreAll) 
     public override (string, double?)[] Values => [("at", At.TotalMilliseconds), ("leaderTimeout", Timeout.TotalMilliseconds)];
 
     public override string Describe() =>
-        $"{(AreAll && Drones.Length > 1 ? "The drones" : Phrases.Capitalize(Phrases.Names(Drones)))} stopped the load after {Figures.Clock(At)}, "
-        + $"because the leader had been silent for {Figures.Clock(Timeout)} (leaderTimeout).";
+        $"{(AreAll && Drones.Length > 1 ? "The drones" : Phrases.Capitalize(Phrases.Names(Drones)))} stopped the load "
+        + $"after {Figures.Clock(At)}, because the leader had been silent for {Figures.Clock(Timeout)} (leaderTimeout).";
 }
 
 internal sealed record RefusingDrones(string Reason, bool AreOthersReady) : RunFinding("drones-not-ready", Severity.Aborted)

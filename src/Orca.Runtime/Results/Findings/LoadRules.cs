@@ -265,7 +265,8 @@ internal sealed record MissingArrivals(long Missed, long Lost, long Planned) : U
     public override (string, double?)[] Values => [("missed", Missed), ("unknown", Lost), ("planned", Planned)];
 
     public override string Describe() =>
-        $"{Part(Missed + Lost, Planned, "arrivals")} of '{Scenario}' {(Lost > 0 && Because is not NoLeader ? AreUnknown : "were not started")}.";
+        $"{Part(Missed + Lost, Planned, "arrivals")} of '{Scenario}' "
+        + (Lost > 0 && Because is not NoLeader ? $"{AreUnknown}." : "were not started.");
 }
 
 internal sealed record MissingUserTime(TimeSpan Missing, TimeSpan Planned, bool IsUnknown)

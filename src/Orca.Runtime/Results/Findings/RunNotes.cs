@@ -41,7 +41,8 @@ internal static class RunNotes
         where note.Value.Sample is not null
         let drones = DroneWork.NamesOf(run.Drones.Where(drone => drone.HasNote(note.Key)))
         let isOfSome = !run.Started.IsLocal && drones.Length > 0 && drones.Length < run.Drones.Count
-        select new PlainFinding("drone-note", Severity.Note, isOfSome ? $"On {Phrases.Names(drones)}: {note.Value.Sample}" : note.Value.Sample!)
+        let text = isOfSome ? $"On {Phrases.Names(drones)}: {note.Value.Sample}" : note.Value.Sample!
+        select new PlainFinding("drone-note", Severity.Note, text)
         {
             Subject = note.Key,
             Drones = isOfSome ? drones : [],

@@ -65,7 +65,8 @@ internal static class VerdictJudge
     public static List<RunFinding> Judge(RunOutcome run)
     {
         var found = run.Ending.Started ? new DroneBlame(run, part => Rules.SelectMany(rule => rule(part))).Assign() : [];
-        return Ranking.Rank(run, Blame.Assign(run, [.. EndRules.RunMustNotBeAborted(run), .. found, .. NoteRules.SelectMany(rule => rule(run))]));
+        var notes = NoteRules.SelectMany(rule => rule(run));
+        return Ranking.Rank(run, Blame.Assign(run, [.. EndRules.RunMustNotBeAborted(run), .. found, .. notes]));
     }
 
     public static Verdict Decide(ImmutableArray<VerdictReason> reasons) => reasons.IsEmpty ? Verdict.Passed : reasons.Max(reason => reason.Verdict);

@@ -2,7 +2,9 @@ using Orca.Measurement;
 
 namespace Orca.Results.Merging;
 
-/// <summary>Writes a drone's name on the examples in its snapshot, so that they keep it when they are merged with those of others.</summary>
+/// <summary>
+/// Writes a drone's name on the examples in its snapshot, so that they keep it when they are merged with those of others.
+/// </summary>
 internal static class DroneTags
 {
     public static void AddTo(Snapshot snapshot)

@@ -25,7 +25,8 @@ internal static class DroneTables
             new("requests", drone => hasRequests ? Cell.Count(drone.Requests) : null, Priority.PageOnly),
             new("failed requests", drone => hasRequests ? Cell.Failures(drone.FailedRequests) : null, Priority.PageOnly),
             new("connect", drone => hasRequests ? Cell.Time(drone.ConnectTime) : null, Priority.High) { Width = 9 },
-            new("transfer", drone => hasRequests ? Cell.Figure($"{Figures.Bytes((long)drone.BytesPerSecond)}/s", drone.BytesPerSecond) : null,
+            new("transfer", drone =>
+                hasRequests ? Cell.Figure($"{Figures.Bytes((long)drone.BytesPerSecond)}/s", drone.BytesPerSecond) : null,
                 Priority.Low),
         ]);
         var differ = report.Drones.DistinctBy(drone => drone.Host).Count() > 1 || Named(report).Count > 0;
@@ -36,7 +37,8 @@ internal static class DroneTables
             MostRows = MostOnConsole,
             Notes =
             [
-                new($"Times are those of iterations, without the warm-up{without}. Connect is a drone's quickest TCP handshake.", Outputs.Page),
+                new($"Times are those of iterations, without the warm-up{without}. Connect is a drone's quickest TCP handshake.",
+                    Outputs.Page),
                 new(report.WarmUp > TimeSpan.Zero ? "The counts of drones include the warm-up." : null),
                 new(DescribeChoice(report)),
             ],
@@ -107,12 +109,14 @@ internal static class DroneTables
             (drone => TimesOf(drone)?.P95 ?? 0, 1),
             (drone => Math.Max(drone.Lateness?.P99 ?? 0, drone.SchedulingDelay?.P99 ?? 0), 10),
         ];
-        var usual = Array.ConvertAll(figures, one => one.Floor + report.Drones.Select(one.Read).Order().ElementAt(report.Drones.Length / 2));
+        var usual =
+            Array.ConvertAll(figures, one => one.Floor + report.Drones.Select(one.Read).Order().ElementAt(report.Drones.Length / 2));
         var named = Named(report);
         return
         [
             .. report.Drones
-                .OrderByDescending(drone => (drone.Lost, named.Contains(drone.Id), figures.Select((one, i) => one.Read(drone) / usual[i]).Max()))
+                .OrderByDescending(drone =>
+                    (drone.Lost, named.Contains(drone.Id), figures.Select((one, i) => one.Read(drone) / usual[i]).Max()))
                 .Take(MostOnPage),
         ];
     }

@@ -28,7 +28,8 @@ public sealed class TargetProbeTests : IDisposable
     [InlineData(2)]
     public async Task Check_TargetListens_OpensOneConnectionAndSendsNothing(int version)
     {
-        var check = await CheckAsync($"http://{Address}/", new() { Version = version == 1 ? HttpVersion.Version11 : HttpVersion.Version20 });
+        var check =
+            await CheckAsync($"http://{Address}/", new() { Version = version == 1 ? HttpVersion.Version11 : HttpVersion.Version20 });
 
         using var client = await _listener.AcceptTcpClientAsync(Token);
         Assert.Equal((true, null), (check.ConnectMs >= 0, check.Failure));

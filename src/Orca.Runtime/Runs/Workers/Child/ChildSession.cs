@@ -70,7 +70,8 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
                 Respond(body.Request, async token => new ResponseBody(body.Request, await _worker!.SetUpAsync(ToPlace(body), token)));
                 break;
             case FrameKind.CheckConnection when FrameCodec.Body<RequestBody>(frame) is var body:
-                Respond(body.Request, async token => new ResponseBody(body.Request, null) { Check = await _worker!.CheckConnectionAsync(token) });
+                Respond(body.Request, async token =>
+                    new ResponseBody(body.Request, null) { Check = await _worker!.CheckConnectionAsync(token) });
                 break;
             case FrameKind.TearDownSwarm when FrameCodec.Body<RequestBody>(frame) is var body:
                 Respond(body.Request, async token => new ResponseBody(body.Request, await _worker!.TearDownSwarmAsync(token)));
