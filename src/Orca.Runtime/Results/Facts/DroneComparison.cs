@@ -29,7 +29,7 @@ internal sealed class DroneComparison(RunOutcome run)
         [
             .. from place in places
                let shares =
-                   run.Drones.Select(drone => new Share(drone, drone.Measured(place.Scenario) is { } own ? place.Count(own) : default))
+                   run.Peers.Select(drone => new Share(drone, drone.Measured(place.Scenario) is { } own ? place.Count(own) : default))
                let found = Concentrate(shares, MostChance / places.Count)
                where found is not null
                orderby found.Count descending
@@ -57,7 +57,7 @@ internal sealed class DroneComparison(RunOutcome run)
     public bool AreOfSomeDrones(int scenario, string name, double milliseconds)
     {
         var shares =
-            from drone in run.Drones
+            from drone in run.Peers
             let work = drone.Measured(scenario)
             let times = work?.Endpoints.GetValueOrDefault(name)?.Times ?? work?.Steps.GetValueOrDefault(name)?.Service
             where times is not null

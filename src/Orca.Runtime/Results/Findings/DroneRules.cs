@@ -29,7 +29,7 @@ internal static class DroneRules
 
         // Failures are often quick, and so is a proxy that answers by itself. Beside them, healthy drones would look slow.
         var mayDiffer = run.Drones.Exists(drone => !drone.HasNote(ScenarioMeasurement.ProxyNote));
-        var alike = run.Drones.Except(failures[false].SelectMany(found => found.Drones))
+        var alike = run.Peers.Except(failures[false].SelectMany(found => found.Drones))
             .Where(drone => !drone.NeverConnected && !(mayDiffer && drone.HasNote(ScenarioMeasurement.ProxyNote))).ToList();
         IEnumerable<DroneTrouble?> troubles =
         [
@@ -72,8 +72,11 @@ internal static class DroneRules
     /// <summary>Names lost drones, also if little load is missing. If all are lost, the reason of the abort says so.</summary>
     public static IEnumerable<RunFinding> NameLostDrones(RunOutcome run)
     {
-        ImmutableArray<string> lost = [.. run.Lost.Except(run.Drones.Where(drone => !drone.IsLost).Select(drone => drone.Name))];
-        return lost.IsEmpty || lost.Length >= run.Started.Drones.Length
+        var left = run.Drones.Where(drone => !drone.IsLost).Select(drone => drone.Member);
+        var members = run.Members.Where(run.HasLost).Except(left).ToList();
+        ImmutableArray<string> lost = [.. members.Select(member => member.Key.Drone).Distinct().Order(StringComparer.Ordinal)];
+        var all = run.Started.Drones.Length + run.Members.Count(member => member.Standing?.Replaces is not null);
+        return lost.IsEmpty || members.Count >= all
             ? []
             : [new DroneLoss { Drones = lost, Mention = Mention.Aside, Advice = LostDrones.Of(run).Advice }];
     }
@@ -112,7 +115,7 @@ internal static class DroneRules
 
     private static UnreachableDrones? FindUnreachable(RunOutcome run)
     {
-        var (cut, others) = (run.Drones.FindAll(drone => drone.NeverConnected), run.Drones.FindAll(drone => drone.HasGotThrough));
+        var (cut, others) = (run.Peers.FindAll(drone => drone.NeverConnected), run.Peers.FindAll(drone => drone.HasGotThrough));
         if (cut is not [var first, ..] || others.Count == 0)
         {
             return null;
