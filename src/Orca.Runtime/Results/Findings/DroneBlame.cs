@@ -28,7 +28,10 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
         var troubles = DroneRules.FindTroubles(run).Take(MostTroubles).Select(one => (Trouble: one, Explained: Explain(one))).ToList();
 
         // The advice of the lead replaces all other advice, so it must be about all that failed.
-        var lead = Unexplained.Any(finding => finding.IsReason) ? null
+        // A threshold on a location already says where the trouble was, so it leads by itself.
+        var isLocated = _findings.TrueForAll(one => one is { IsReason: false } or EndedByThreshold
+            or BrokenThreshold { Planned.Location: not null });
+        var lead = isLocated || Unexplained.Any(finding => finding.IsReason) ? null
             : troubles.Find(one => one is { Trouble.Excuses: false, Explained: Severity.Failed }).Trouble;
         var named = troubles.Where(one => one.Explained is not null).SelectMany(one => one.Trouble.Drones).ToHashSet();
         var sides = troubles.Where(one => one.Explained is not null || (one.Trouble.IsNotable && !named.IsSupersetOf(one.Trouble.Drones)))
@@ -91,8 +94,12 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
         _ => (other.Code, other.Threshold) == (finding.Code, finding.Threshold) && other.Severity >= finding.Severity,
     };
 
-    private static RunFinding Attribute(RunFinding finding, DroneTrouble trouble) =>
-        finding with { IsOfDrones = true, Drones = trouble.Drones, Advice = finding.IsReason ? trouble.Advice : finding.Advice };
+    private static RunFinding Attribute(RunFinding finding, DroneTrouble trouble) => finding with
+    {
+        IsOfDrones = true,
+        Drones = trouble.DronesBehind(finding),
+        Advice = finding.IsReason ? trouble.Advice : finding.Advice,
+    };
 
     private IEnumerable<RunFinding> Excuse(RunFinding finding, DroneTrouble trouble)
     {
@@ -101,13 +108,14 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
             return [];
         }
 
-        var result = broken.Result.Adding($"Only the trouble of {Phrases.Names(trouble.Drones)} broke it.") with { Undecided = true };
+        var drones = trouble.DronesBehind(finding);
+        var result = broken.Result.Adding($"Only the trouble of {Phrases.Names(drones)} broke it.") with { Undecided = true };
         run.Thresholds = run.Thresholds.Replace(broken.Result, result);
         return
         [
             new UndecidedThreshold(broken.Planned, result)
             {
-                Threshold = finding.Threshold, Drones = trouble.Drones, Cause = trouble.Cause, Advice = trouble.Advice,
+                Threshold = finding.Threshold, Drones = drones, Cause = trouble.Cause, Advice = trouble.Advice,
             },
         ];
     }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orca.Measurement;
 using Orca.Results.Facts;
 using Orca.Results.Text;
@@ -25,6 +26,9 @@ internal abstract record DroneTrouble(List<DroneWork> Work, string Code, Severit
     /// <summary>Returns those of the drones whose work a finding is about. A threshold can be about one location.</summary>
     public IEnumerable<DroneWork> WorkBehind(RunFinding finding) =>
         finding is BrokenThreshold { Planned.Location: { } name } ? Work.Where(drone => drone.Member.Location == name) : Work;
+
+    public ImmutableArray<string> DronesBehind(RunFinding finding) =>
+        WorkBehind(finding).Count() == Work.Count ? Drones : DroneWork.NamesOf(WorkBehind(finding));
 
     protected static string TheOthers(int count) => count == 1 ? "the other drone" : $"the other {Figures.Count(count)} drones";
 
