@@ -19,12 +19,26 @@ _ = job switch
         await OpenAsync(user, ct);
     }),
     "careless" => test.Scenario("admin", steady, SubmitLoginAsync, (user, _, ct) => OpenAsync(user, ct)),
+    "numbered" => test
+        .Scenario("open", Load.Rate(20).For(seconds: 70), (user, ct) => CountAsync(user, user.Iteration, ct))
+        .Scenario("closed", Load.Users(6).For(seconds: 70), (user, ct) => CountSlowlyAsync(user, user.Id, ct))
+        .Scenario("fixed", Load.Iterations(300, users: 3).For(seconds: 100), (user, ct) => CountSlowlyAsync(user, user.Iteration, ct)),
+    "numbered-arrivals" => test.Scenario("open", Load.Rate(20).For(seconds: 30), (user, ct) => CountAsync(user, user.Iteration, ct)),
     _ => throw new ArgumentException($"Unknown job '{job}'."),
 };
 
 await test.RunAsync();
 
 async Task OpenAsync(VirtualUser user, CancellationToken ct) => await user.StepAsync("page", ct => user.Http.GetByteArrayAsync(page, ct));
+
+static async Task CountAsync(VirtualUser user, long number, CancellationToken ct) =>
+    await user.Http.GetByteArrayAsync($"/numbered/{user.Context.Scenario}/{number}/{Environment.ProcessId}", ct);
+
+static async Task CountSlowlyAsync(VirtualUser user, long number, CancellationToken ct)
+{
+    await CountAsync(user, number, ct);
+    await user.ThinkAsync(TimeSpan.FromSeconds(0.5));
+}
 
 // Django answers a wrong password with 200.
 static async Task<string> LogInAsync(VirtualUser user, CancellationToken ct)
