@@ -13,6 +13,7 @@ internal sealed class CaseGenerator(int seed)
     {
         0 => DrawTooFewUsers(),
         25 => DrawInsideWarmUp(),
+        35 => DrawBacklogBeforePause(),
         _ => DrawAny(),
     };
 
@@ -22,6 +23,14 @@ internal sealed class CaseGenerator(int seed)
         Script shop = new("shop", DrawLoad(TimeSpan.FromSeconds(10)), [DrawGet()]);
         Script import = new("import", DrawLoad(TimeSpan.FromSeconds(1)), [DrawGet()]);
         return new([shop, import], new() { Latency = Any(0.04, 0.4) }) { Seed = seed, Drones = Any(1, 2, 3), WarmUp = Any(1, 4) };
+    }
+
+    // It also needs a target that works off a backlog in a pause.
+    private Case DrawBacklogBeforePause()
+    {
+        var load = new RateStage(10, 10, TimeSpan.FromSeconds(Any(4, 6)));
+        Script shop = new("shop", [load, new PauseStage(TimeSpan.FromSeconds(20)), load], [new Get("/home", Handling.Ensure)]);
+        return new([shop], new() { Latency = 0.01, Capacity = Any(3, 4.6) }) { Seed = seed, Drones = Any(1, 2, 3) };
     }
 
     // Law 7 needs users who run out by thinking, on a healthy target. Chance alone draws that less than once in a thousand seeds.
@@ -51,7 +60,7 @@ internal sealed class CaseGenerator(int seed)
 
     private Script DrawScript(string name, int length)
     {
-        var load = seed % 7 == 3 ? DrawPauses() : DrawLoad(TimeSpan.FromSeconds(length));
+        var load = seed % 7 == 5 ? DrawPauses() : DrawLoad(TimeSpan.FromSeconds(length));
         var iterations = load is [IterationsStage stage] ? (int)stage.Iterations : 15;
         var logsIn = Chance(0.3);
         return new(name, load, DrawIteration())

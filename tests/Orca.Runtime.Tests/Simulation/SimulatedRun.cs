@@ -124,7 +124,7 @@ internal sealed class SimulatedRun
         {
             Quorum = new Quorum(least, drones, TimeSpan.FromSeconds(3)),
             Grace = TimeSpan.FromSeconds(2),
-            OnDroneLost = _dice.Next(5) == 0 ? LostDronePolicy.Continue : LostDronePolicy.Redistribute,
+            OnDroneLost = _dice.Next(_replaces ? 20 : 5) == 0 ? LostDronePolicy.Continue : LostDronePolicy.Redistribute,
             Scenarios =
             [
                 new Scenario { Name = "open", Test = "t", MaxUsers = 1_000, Load = [new RateStage(rate, _dice.Next(5, 60), TimeSpan.FromSeconds(seconds))] },
