@@ -19,7 +19,7 @@ public sealed class RunOptionsTests : IDisposable
         "--quiet", "--open", "--live", "--verbose", "--json", "--elastic http://localhost:1", "--kibana http://localhost:2", "--otlp http://localhost:3",
         "--diagnose", "--diagnose-process Shop", "--diagnose-otlp 4317", "--iterations 1,000", "--scenario browse",
         "--auth ntlm", "--account ada:a:b", "--resolve shop.test:443:127.0.0.1,[::1]", "--unix-socket shop.sock",
-        "--account-columns user,password",
+        "--account-columns user,password", "--location eu=70%",
     ];
 
     private readonly TempFolder _folder = new();

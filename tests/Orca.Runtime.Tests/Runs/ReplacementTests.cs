@@ -44,7 +44,10 @@ public sealed class ReplacementTests
         Assert.DoesNotContain(report.Events, happened => happened.Kind is RunEventKind.DroneLost or RunEventKind.Warning);
         Assert.Equal(["drones-replaced"], report.Remarks.Select(remark => remark.Code).Where(code => code!.Contains("drone")));
         Assert.DoesNotContain(report.Intervals, interval => interval.Correction || !interval.Missing.IsEmpty);
-        Assert.All(report.Intervals, interval => Assert.InRange(interval.Total.Started / interval.Seconds, 97, 103));
+
+        // The last interval ends a moment after the load.
+        Assert.All(report.Intervals,
+            one => Assert.InRange(one.Total.Started / (Math.Min(one.To.TotalSeconds, 60) - one.From.TotalSeconds), 97, 103));
         Assert.Equal(3 * drones, _swarm.Workers.UserIds.Values.Distinct().Count());
         var followed = (await _swarm.World.RunAsync(following, Minute))!;
         Assert.Equal(report.Drones.Select(one => (one.Id, one.Replaces)), followed.Drones.Select(one => (one.Id, one.Replaces)));
