@@ -91,6 +91,10 @@ public sealed class RunOptionsTests : IDisposable
     });
 
     [Fact]
+    public void Parse_LocationsWithCommas_SaysToRepeatTheOption() =>
+        Assert.Contains("Repeat the option", Assert.Single(OrcaCommand.Parse(["run", ".", "--location", "eu,us"]).Errors).Message);
+
+    [Fact]
     public void Fuzz_Arguments_AreRefusedOrReadAlike() => Fuzz.Run(500, random =>
     {
         // An argument of a process can't contain a null character.

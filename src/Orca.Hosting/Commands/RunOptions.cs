@@ -67,7 +67,9 @@ internal static class RunOptions
         "Send a share of the load from the drones of this location, such as eu=70%. Can be repeated. Default: equal shares.",
         (options, text) => options.Load.Locations.Add(text))
     {
-        Check = LocationReader.Check,
+        Check = text => text.Split('=')[0].Contains(',', StringComparison.Ordinal)
+            ? "has a comma. Repeat the option for each location."
+            : LocationReader.Check(text),
     };
 
     public static readonly CommandOption Drones = new("--drones -d", "n", "How many drones to start in this process, 1 to 100. Default: 1.", (options, text) => options.Drones = Read<int>(text))

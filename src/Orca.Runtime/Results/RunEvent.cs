@@ -29,9 +29,6 @@ public sealed record RunEvent(RunEventKind Kind, DateTimeOffset Time, string Tex
     /// <summary>Gets the machine of a drone that joins during the run, or <see langword="null"/>.</summary>
     public string? Host { get; init; }
 
-    /// <summary>The code of the event that says why no drone replaces a lost one.</summary>
-    internal const string NoSpares = "no-spares";
-
     /// <summary>The reason of a drone that isn't lost, but was asked to stop.</summary>
     internal const string AskedToStop = "it was asked to stop";
 

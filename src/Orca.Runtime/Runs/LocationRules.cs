@@ -105,7 +105,7 @@ internal static class LocationRules
         var isLoading = document is { Phase: RunPhase.Running, Ended: null };
         foreach (var location in isLoading ? FindMissing(plan, document.Active.Select(entry => entry.Location)) : [])
         {
-            var text = $"Location '{location}' has no drone left. Its load is missing, because no other location takes it over.";
+            var text = $"Location '{location}' lost its last drone. Its load is missing until a drone there replaces that one.";
             yield return RunEvents.Create(RunEventKind.Warning, "location-lost", text);
         }
     }

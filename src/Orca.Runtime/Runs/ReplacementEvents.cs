@@ -11,7 +11,7 @@ internal static class ReplacementEvents
         var document = run.Document;
         if (document.NoSpares is { } why && document.Roster.Any(entry => entry.State == RosterState.Lost))
         {
-            yield return RunEvents.Create(RunEventKind.Phase, RunEvent.NoSpares, $"No other drone joins this run, because {why}.");
+            yield return RunEvents.Create(RunEventKind.Phase, "no-spares", $"No other drone joins this run, because {why}.");
         }
 
         foreach (var spare in document.Spares ?? [])

@@ -94,6 +94,16 @@ public sealed class HostsExampleTests
     }
 
     [Fact]
+    public void Table_RejectionsThatFailNoIteration_ShowsTheFailedRequests()
+    {
+        var run = Shop(Near, Near).With(script => script with { Acts = [new Get("/home", Handling.Ignore)] });
+
+        var table = DroneTables.Times(Run(run with { Target = new() { Failing = "*", Status = 401 } })).Select(Outputs.Console);
+
+        Assert.Contains(table.Columns, column => column.Name == "failed requests");
+    }
+
+    [Fact]
     public void Tables_OfAThousandDrones_ShowTheMostUnusual()
     {
         var report = Run(Shop(Near, Near));
@@ -103,7 +113,7 @@ public sealed class HostsExampleTests
 
         var table = DroneTables.Times(report with { Drones = [.. drones] }).Select(Outputs.Page);
 
-        Assert.Equal(["d700", "d500"], table.Rows.Take(2).Select(row => row.Cells[0]!.Text));
+        Assert.Equal(["d700 (lost)", "d500"], table.Rows.Take(2).Select(row => row.Cells[0]!.Text));
         Assert.Equal(30, table.Rows.Length);
         Assert.Contains(table.Notes, note =>
             note.Text!.StartsWith("These are the most unusual of 1,000 drones.", StringComparison.Ordinal));

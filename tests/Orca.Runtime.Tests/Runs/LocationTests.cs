@@ -99,7 +99,7 @@ public sealed class LocationTests
 
         Assert.Equal((Verdict.Invalid, 1_400), (report.Verdict, CountStarts("eu")));
         var remark = Assert.Single(report.Remarks, one => one.Code == "location-lost");
-        Assert.StartsWith("Location 'asia' has no drone left.", remark.Text, StringComparison.Ordinal);
+        Assert.StartsWith("Location 'asia' lost its last drone.", remark.Text, StringComparison.Ordinal);
         Assert.DoesNotContain(report.Events, happened => happened.Code == "slots-reassigned");
     }
 

@@ -10,7 +10,7 @@ namespace Orca.Results.Findings;
 internal static class DroneRules
 {
     private static readonly Advice CheckDrone = new(
-        "check-drone", "Check what differs there: the drone's secrets, its network, or the replica that a balancer sends it to.");
+        "check-drone", "Check what differs on that drone: its secrets, its network, or the replica that a balancer sends it to.");
 
     private static readonly Advice CheckLink = new(
         "check-drone-link", "Check the drone's network and machine, or the replica that a balancer sends it to.");

@@ -9,7 +9,7 @@ namespace Orca.Results.Findings;
 /// <summary>
 /// A finding about some drones, which may explain other findings. Its severity is the one that it has if it explains none.
 /// </summary>
-internal abstract record DroneTrouble(List<DroneWork> Work, string Code, Severity Severity) : RunFinding(Code, Severity)
+internal abstract record DroneTrouble(string Code, Severity Severity, List<DroneWork> Work) : RunFinding(Code, Severity)
 {
     /// <summary>Gets whether what it explains says nothing about the target, so that the run is invalid instead of failed.</summary>
     public virtual bool Excuses => false;
@@ -41,7 +41,7 @@ internal abstract record DroneTrouble(List<DroneWork> Work, string Code, Severit
 }
 
 internal sealed record UnreachableDrones(List<DroneWork> Work, string Why, int Others, long OfOthers)
-    : DroneTrouble(Work, "drone-unreachable", Severity.Warning)
+    : DroneTrouble("drone-unreachable", Severity.Warning, Work)
 {
     public override bool Excuses => true;
 
@@ -52,7 +52,7 @@ internal sealed record UnreachableDrones(List<DroneWork> Work, string Why, int O
 }
 
 /// <summary>Drones that were lost. Whatever cut them off from Redis may have cut them off from the target too.</summary>
-internal sealed record CutOffDrones(List<DroneWork> Work) : DroneTrouble(Work, "drone-lost", Severity.Warning)
+internal sealed record CutOffDrones(List<DroneWork> Work) : DroneTrouble("drone-lost", Severity.Warning, Work)
 {
     public override bool Excuses => true;
 
@@ -78,7 +78,7 @@ internal sealed record CutOffDrones(List<DroneWork> Work) : DroneTrouble(Work, "
         snapshot.Scenarios.SelectMany(one => one.Measured.Requests).Sum(http => http.CountErrors(HttpMeasurement.IsStatus));
 }
 
-internal sealed record FailingDrones(Concentration Found, string Code, Severity Severity) : DroneTrouble(Found.Drones, Code, Severity)
+internal sealed record FailingDrones(Concentration Found, string Code, Severity Severity) : DroneTrouble(Code, Severity, Found.Drones)
 {
     public override (string, double?)[] Values => [("failed", Found.Count), ("of", Found.Of), ("failedOnOthers", Found.Others.Count)];
 
@@ -89,7 +89,7 @@ internal sealed record FailingDrones(Concentration Found, string Code, Severity 
     }
 }
 
-internal sealed record SlowDrones(Concentration Found) : DroneTrouble(Found.Drones, "drone-slow", Severity.Note)
+internal sealed record SlowDrones(Concentration Found) : DroneTrouble("drone-slow", Severity.Note, Found.Drones)
 {
     // A few lost packets are usual on a long way.
     public override bool IsNotable => 2 * Found.Count > Found.Of;
@@ -107,7 +107,7 @@ internal sealed record SlowDrones(Concentration Found) : DroneTrouble(Found.Dron
         + $"and those of {TheOthers(Found.OtherDrones)} {Figures.Time(Times.Usual)}.";
 }
 
-internal sealed record FarDrones(List<DroneWork> Work, double Nearest) : DroneTrouble(Work, "drone-far", Severity.Note)
+internal sealed record FarDrones(List<DroneWork> Work, double Nearest) : DroneTrouble("drone-far", Severity.Note, Work)
 {
     /// <summary>The round trips of a request on a new connection with TLS.</summary>
     private const int MostRoundTrips = 4;

@@ -22,10 +22,10 @@ internal static class EndRules
             where happened is { Drone: not null, Reason: not null } && happened.Kind == refusal && problem.Code == ProblemCode.NoQuorum
             group happened.Drone! by happened.Reason! into drones
             orderby drones.Count() descending
-            select new RefusingDrones(drones.Key, AreOthersReady: run.Started is { IsLocal: false, Drones.IsEmpty: false })
-            {
-                Drones = [.. drones],
-            };
+            let haveOthersJoined = refusal == RunEventKind.DroneDeclined
+                ? run.Events.Any(other => other.Kind == RunEventKind.DroneJoined && !drones.Contains(other.Drone))
+                : !run.Started.Drones.IsEmpty
+            select new RefusingDrones(drones.Key, AreOthersReady: haveOthersJoined && !run.Started.IsLocal) { Drones = [.. drones] };
         var what = problem.Where is null ? problem.What : $"{problem.Where}: {problem.What}";
         var code = ending switch
         {

@@ -15,7 +15,7 @@ internal static class RunNotes
 
     public static IEnumerable<RunFinding> OnReplacements(RunOutcome run)
     {
-        foreach (var refusal in run.Events.Where(happened => happened.Code == RunEvent.NoSpares))
+        foreach (var refusal in run.Events.Where(happened => happened.Code == "no-spares"))
         {
             yield return new PlainFinding("no-spares", Severity.Note, refusal.Text);
         }

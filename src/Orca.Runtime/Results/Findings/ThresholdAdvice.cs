@@ -33,6 +33,11 @@ internal static class ThresholdAdvice
                 : Charts;
         }
 
+        if (planned.Location is not null && work.Started == 0)
+        {
+            return new("load-location", "That location ran no iteration. Give the scenario more users, or the location a larger share.");
+        }
+
         var stage = judged.FindStage(planned);
         if (result.Value is null && stage is not null)
         {

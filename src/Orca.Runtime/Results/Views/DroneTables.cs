@@ -16,14 +16,15 @@ internal static class DroneTables
         var hasRequests = report.Drones.Any(drone => drone.Requests > 0);
         var table = Table.Of("Response times by drone", drones,
         [
-            new("drone", drone => drone.Id) { Width = 30 },
+            new("drone", drone => drone.Lost ? $"{drone.Id} (lost)" : drone.Id) { Width = 30 },
             new("iterations", drone => Cell.Count(drone.Ok + drone.Failed)) { Width = 11 },
             new("failed", drone => Cell.Failures(drone.Failed), Priority.High) { Width = 9 },
             new("p50", drone => Cell.Time(TimesOf(drone)?.P50), Priority.Low) { Width = 9 },
             new("p95", drone => Cell.Time(TimesOf(drone)?.P95)) { Width = 9 },
             new("p99", drone => Cell.Time(TimesOf(drone)?.P99), Priority.Low) { Width = 9 },
             new("requests", drone => hasRequests ? Cell.Count(drone.Requests) : null, Priority.PageOnly),
-            new("failed requests", drone => hasRequests ? Cell.Failures(drone.FailedRequests) : null, Priority.PageOnly),
+            new("failed requests", drone => hasRequests ? Cell.Failures(drone.FailedRequests) : null,
+                report.Drones.Any(drone => drone.FailedRequests > drone.Failed) ? Priority.High : Priority.PageOnly),
             new("connect", drone => hasRequests ? Cell.Time(drone.ConnectTime) : null, Priority.High) { Width = 9 },
             new("transfer", drone =>
                 hasRequests ? Cell.Figure($"{Figures.Bytes((long)drone.BytesPerSecond)}/s", drone.BytesPerSecond) : null,

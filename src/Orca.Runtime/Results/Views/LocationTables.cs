@@ -23,7 +23,7 @@ internal static class LocationTables
             Time("p99", 99, times => times.P99, Priority.High),
             new("requests", row => hasRequests && row.Whole is { } whole ? Cell.Count(whole.Requests) : null, Priority.PageOnly),
             new("failed requests", row => hasRequests && row.Whole is { } whole ? Cell.Failures(whole.FailedRequests) : null,
-                Priority.PageOnly),
+                locations.Any(location => location.FailedRequests > location.Totals.Failed) ? Priority.High : Priority.PageOnly),
             new("connect", row => row.Whole?.ConnectTime is { } time ? Cell.Time(time) : null, Priority.Low),
         ],
         row => new() { Kind = row.Whole is null ? RowKind.Member : RowKind.Group });
