@@ -73,7 +73,11 @@ case_cut_off() {
 
 case_full_link() {
   run failed --page /export.bin --rate 12 --threshold 'admin rate > 11/s'
-  agrees
+  agrees near eu
+
+  # On the full link, a response that the server has sent can time out.
+  same "the number of requests of asia" "$(counted asia requests)" "$(logged asia)"
+  same "the number of iterations of asia" "$(counted asia started)" "$(logged asia ' /export.bin ')"
   blames asia
   finds drone-slow asia 'B/s'
 }

@@ -131,7 +131,7 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
     }
 
     private void NoRuleEndsTheWarmUp() => Expect(
-        report.RunTime.TotalSeconds > _case.WarmUp || script.Load[0] is IterationsStage,
+        report.RunTime.TotalSeconds > _case.WarmUp || !run.WasEndedByRule,
         1, "A rule ended the run in its warm-up", Sentence);
 
     private void HealthyRateIsTheRateAsked()
