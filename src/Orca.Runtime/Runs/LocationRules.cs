@@ -82,8 +82,11 @@ internal static class LocationRules
             let users = RoundedShares.CountUsers(scenario)
             where users > 0
             let shares = rounded.OfUsers(scenario)
-            where shares.Zip(plan.Locations).Any(one => Math.Abs(one.First.Share - one.Second.Share) > OnePoint)
-            select $"With {Figures.Count(users, "user")}, '{scenario.Name}' runs {Describe(shares)}. "
+            let miss = shares.Zip(plan.Locations).Max(one => Math.Abs(one.First.Share - one.Second.Share))
+            where miss > OnePoint
+            orderby miss descending
+            let stages = scenario.Load.Any(stage => stage is RateStage) ? " in its stages without a rate" : ""
+            select $"With {Figures.Count(users, "user")}{stages}, '{scenario.Name}' runs {Describe(shares)}. "
                 + "More users come closer to the shares of the plan.";
         return document with { Locations = rounded.OfRun(), ShareWarnings = [.. warnings] };
     }

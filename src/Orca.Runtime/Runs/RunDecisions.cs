@@ -280,7 +280,14 @@ internal static class RunDecisions
 
         // Iterations can be done early. All members must have said so about the latest shares.
         var isDone = document.Ended is null && document.Active.All(entry => run.Find(entry.Member) is { } member && (member.IsFinal || member.Record.DoneAt == run.Version));
-        return isDone ? new(End(document, run, new(0, "All iterations are done.", IsDone: true))) : null;
+        if (!isDone)
+        {
+            return null;
+        }
+
+        var isWhole = !document.Roster.Any(entry => entry is { State: RosterState.Lost, HasHandedOver: false });
+        var reason = isWhole ? "All iterations are done." : "The remaining drones are done with their iterations.";
+        return new(End(document, run, new(0, reason, IsDone: true)));
     }
 
     private static RunDocument End(RunDocument document, RunStatus run, EarlyEnd end) => document with

@@ -46,6 +46,24 @@ public sealed class LocationTests
     }
 
     [Fact]
+    public async Task Run_FewUsersAfterARate_SaysWhichStagesWereRounded()
+    {
+        var report = await RunAsync(WithLoad(Plan(2), new RateStage(10, 10, Time), new IterationsStage(100, 4, Time)), "eu-1 asia-1");
+
+        Assert.Contains("With 4 users in its stages without a rate, 'open' runs 75%", report.Sentence.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Run_DroneIsLostWithIterationsLeft_DoesNotCallAllDone()
+    {
+        _swarm.World.Time.After(TimeSpan.FromSeconds(3), () => _swarm.Drones["asia-1"].Kill());
+
+        await RunAsync(WithLoad(Plan(2), new IterationsStage(1_000, 4, TimeSpan.FromMinutes(10))), "eu-1 asia-1");
+
+        Assert.Equal("The remaining drones are done with their iterations.", _swarm.Document.Ended?.Reason);
+    }
+
+    [Fact]
     public async Task Run_MoreDronesThanTheQuorum_TakesThoseThatTheSharesNeed()
     {
         var plan = Plan(4) with { Quorum = new(3, 4, TimeSpan.FromSeconds(5)) };
@@ -141,7 +159,8 @@ public sealed class LocationTests
     private static RunPlan Plan(int quorum, int seconds = 10) =>
         DrivenSwarm.Plan(quorum, seconds: seconds) with { Locations = [new("eu", 0.7), new("asia", 0.3)] };
 
-    private static RunPlan WithLoad(RunPlan plan, LoadStage stage) => plan with { Scenarios = [plan.Scenarios[0] with { Load = [stage] }] };
+    private static RunPlan WithLoad(RunPlan plan, params LoadStage[] stages) =>
+        plan with { Scenarios = [plan.Scenarios[0] with { Load = [.. stages] }] };
 
     private int CountStarts(string location) => _swarm.Workers.Starts.Count(start => _swarm.Locates(start.Drone) == location);
 

@@ -128,6 +128,7 @@ internal sealed class OpenLoadScheduler
             }
 
             var due = _run.Clock.TimestampAt(arrival.Due);
+            var wasGranted = _run.Lease.WasGranted; // Read first: if the first lease comes between the two reads, nothing has paused.
             if (_run.Lease.Holds(now))
             {
                 if (now - due > maxLateness || _run.IsStopped)
@@ -148,7 +149,7 @@ internal sealed class OpenLoadScheduler
             {
                 // Without a valid lease, the arrival may by now belong to another drone. It waits until the lease is extended,
                 // which wakes the dispatcher. If that never happens, the report names it as a gap.
-                _isPaused = _run.Lease.WasGranted;
+                _isPaused = wasGranted;
                 return long.MaxValue;
             }
 
