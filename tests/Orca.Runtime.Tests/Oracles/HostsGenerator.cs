@@ -20,6 +20,12 @@ internal sealed class HostsGenerator(int seed)
             links = [.. links.Select(link => link with { ConnectsAt = 2.5 })];
         }
 
+        if (trouble == Trouble.None && Chance(0.5))
+        {
+            // The times of one far drone among five are few enough to look like outliers.
+            (drones, links) = (5, [new(0.25), .. Enumerable.Repeat(new Link(0.001), 4)]);
+        }
+
         var troubled = _random.Next(drones);
         links[troubled] = new(links[troubled].RoundTrip, trouble) { At = Any(2, 3) };
         Script shop = new("shop", DrawLoad(drones, TimeSpan.FromSeconds(length)), DrawActs()) { LogsIn = Chance(0.2) };

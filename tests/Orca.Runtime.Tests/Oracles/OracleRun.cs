@@ -196,8 +196,11 @@ internal sealed class OracleRun
 
             gone.Engine.Update(new(1, from, SlotSet.Create(slots.Total, [])));
             gone.IsLost = isLost;
-            ledger.Note(new(RunEventKind.DroneLost, _time.GetUtcNow(),
-                $"{gone.Key.Drone} is gone.") { Drone = gone.Key.Drone, RunTime = from });
+            ledger.Note(new(RunEventKind.DroneLost, _time.GetUtcNow(), $"{gone.Key.Drone} is gone.")
+            {
+                Drone = gone.Key.Drone,
+                RunTime = from,
+            });
         }
     }
 
