@@ -93,6 +93,23 @@ public sealed class DroneTroubleTests
     }
 
     [Fact]
+    public async Task Run_DroneIsStoppedWhileTheLeaderSleeps_DoesNotBlameTheTimeout()
+    {
+        _swarm.AddDrones(2);
+        var (_, result, leader) = _swarm.Lead(DrivenSwarm.Plan(2, rate: 3, seconds: 30));
+        Assert.True(_swarm.World.Run(() => _swarm.Workers.Starts.Count >= 6, TimeSpan.FromMinutes(1)));
+        leader.Freeze();
+        _swarm.Drones["drone-2"].Stop();
+        _swarm.World.Run(() => false, TimeSpan.FromSeconds(35));
+        leader.Thaw();
+
+        var report = (await _swarm.World.RunAsync(result, TimeSpan.FromMinutes(10))).Report!;
+
+        Assert.Equal(Verdict.Invalid, report.Verdict);
+        Assert.Matches(@"^Drone drone-2 stopped the load after [.\d]+s on request, and the leader learned", report.Sentence.Text);
+    }
+
+    [Fact]
     public async Task Run_LeaderSleepsAfterTheLoadIsOver_Passes()
     {
         var report = await SleepAsync(DrivenSwarm.Plan(2, rate: 3, seconds: 5), seconds: 60);

@@ -40,30 +40,31 @@ internal static class EndRules
         });
     }
 
-    public static IEnumerable<RunFinding> DronesMustNotGiveUp(RunOutcome run)
-    {
-        if (run.Ending.GaveUp is not { Count: > 0 } drones)
+    public static IEnumerable<RunFinding> DronesMustNotGiveUp(RunOutcome run) =>
+        from drone in run.Ending.GaveUp
+        group drone by run.Ending.LeftUnnoticed.Contains(drone.Drone) into drones
+        orderby drones.Key
+        select new DronesGaveUp(drones.Min(one => one.At), run.Plan.LeaderTimeout, AreAll: drones.Count() >= run.Started.Drones.Length)
         {
-            yield break;
-        }
-
-        yield return new DronesGaveUp(drones.Min(one => one.At), run.Plan.LeaderTimeout, AreAll: drones.Count >= run.Started.Drones.Length)
-        {
+            WereStopped = drones.Key,
             Drones = [.. drones.Select(one => one.Drone).Order(StringComparer.Ordinal)],
             Cause = InvalidCause.Generator,
             Advice = NoLeader.KeepLeader,
             Mention = Mention.Aside,
         };
-    }
 }
 
 internal sealed record DronesGaveUp(TimeSpan At, TimeSpan Timeout, bool AreAll) : RunFinding("drones-gave-up", Severity.Invalid)
 {
+    public bool WereStopped { get; init; }
+
     public override (string, double?)[] Values => [("at", At.TotalMilliseconds), ("leaderTimeout", Timeout.TotalMilliseconds)];
 
     public override string Describe() =>
         $"{(AreAll && Drones.Length > 1 ? "The drones" : Phrases.Capitalize(Phrases.Names(Drones)))} stopped the load "
-        + $"after {Figures.Clock(At)}, because the leader had been silent for {Figures.Clock(Timeout)} (leaderTimeout).";
+        + $"after {Figures.Clock(At)}" + (WereStopped
+            ? " on request, and the leader learned of it too late to hand the rest to another drone."
+            : $", because the leader had been silent for {Figures.Clock(Timeout)} (leaderTimeout).");
 }
 
 internal sealed record RefusingDrones(string Reason, bool AreOthersReady) : RunFinding("drones-not-ready", Severity.Aborted)

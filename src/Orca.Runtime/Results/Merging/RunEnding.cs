@@ -35,6 +35,9 @@ internal sealed record RunEnding
     /// <summary>The drones that ended their load because they had no leader, and when.</summary>
     public IReadOnlyCollection<(string Drone, TimeSpan At)> GaveUp { get; init; } = [];
 
+    /// <summary>The drones that were asked to stop, and of which the leader learned only after the load.</summary>
+    public IReadOnlyCollection<string> LeftUnnoticed { get; init; } = [];
+
     public IReadOnlyCollection<Outage> Outages { get; init; } = [];
 
     /// <summary>What failed outside the iterations.</summary>
