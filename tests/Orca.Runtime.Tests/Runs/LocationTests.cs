@@ -50,7 +50,8 @@ public sealed class LocationTests
     {
         var report = await RunAsync(WithLoad(Plan(2), new RateStage(10, 10, Time), new IterationsStage(100, 4, Time)), "eu-1 asia-1");
 
-        Assert.Contains("With 4 users in its stages without a rate, 'open' runs 75%", report.Sentence.Text, StringComparison.Ordinal);
+        var warning = Assert.Single(report.Events, happened => happened.Code == "shares-rounded");
+        Assert.StartsWith("With 4 users in its stages without a rate, 'open' runs 75%", warning.Text, StringComparison.Ordinal);
     }
 
     [Fact]
