@@ -51,6 +51,15 @@ public sealed class HostsExampleTests
     }
 
     [Fact]
+    public void Failures_OfAllRequestsThatGotThrough_BelongToNoDrone()
+    {
+        var report = Run(Shop(Near, Near, new(0.001, Trouble.Firewall)) with { Target = new() { Failing = "*" } });
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+        Assert.DoesNotContain(report.Reasons.Concat(report.Remarks), finding => finding.Code == "drone-failures");
+    }
+
+    [Fact]
     public void Failures_OfTheTargetBesideADroneThatNeverConnected_StillFailTheRun()
     {
         var report = Run(Shop(Near, Near, new(0.001, Trouble.Refused)) with { Target = new() { Failing = "*", FailsEvery = 7 } });

@@ -122,7 +122,7 @@ internal sealed class DroneComparison(RunOutcome run)
         {
             foreach (var kind in endpoint.Http.Errors.Keys.Where(kind => !IsWait(kind) && !LimitKind.Contains(kind)))
             {
-                yield return new(scenario, $" of {name}", work => CountRequests(work, name, other => other == kind));
+                yield return new(scenario, $" of {name}", work => CountKind(work, name, kind));
             }
 
             // The end of the load interrupts more requests of a far drone, but they aren't stuck.
@@ -165,6 +165,13 @@ internal sealed class DroneComparison(RunOutcome run)
 
         static Tally CountRequests(ScenarioMeasurement work, string endpoint, Func<string, bool> isCounted) =>
             work.Endpoints.GetValueOrDefault(endpoint)?.Http is { } http ? new(http.CountErrors(isCounted), http.Requests) : default;
+
+        // A request that failed in another way, or got no answer, doesn't show that its drone is spared this failure.
+        static Tally CountKind(ScenarioMeasurement work, string endpoint, string kind)
+        {
+            var own = CountRequests(work, endpoint, other => other == kind);
+            return own.Count > 0 ? own : own with { Of = own.Of - CountRequests(work, endpoint, _ => true).Count };
+        }
     }
 
     /// <summary>
