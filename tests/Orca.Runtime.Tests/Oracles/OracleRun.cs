@@ -148,6 +148,12 @@ internal sealed class OracleRun
             }
         }
 
+        // Since 2.4, drones say that they gave up. An earlier stop is left to the leader's guess, which older drones depend on.
+        if (Case.DronesGiveUpAt is { } gaveUp && gaveUp > plan.Duration.TotalSeconds - 4)
+        {
+            ending = ending with { GaveUp = [.. drones.Select(drone => (drone.Key.Drone, TimeSpan.FromSeconds(gaveUp)))] };
+        }
+
         WasEndedByRule = ending.AbortedByThreshold;
         return ledger.Complete(ending with { Failures = [.. drones.Select(drone => drone.Failure).OfType<PartFailure>()] });
     }
