@@ -325,7 +325,7 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
         {
             foreach (var (last, stop) in visits.Zip(visits.Skip(1)).Where(pair => pair.Second.Kind == VisitKind.Stop && !pair.First.IsCut))
             {
-                var due = Math.Max(last.Ended, DismissalAfter(stop.User, last.Began));
+                var due = Math.Max(last.Ended, DismissalAfter(stop.User, last.Began, last.Ended));
                 Expect(stop.Began <= due + 0.001 || _reference.Visits.Count(visit => visit.Kind == VisitKind.Stop) > 64,
                     9, "A user stays that the plan no longer wants", $"User {stop.User} stopped at {stop.Began}, not at {due}.");
             }
@@ -429,12 +429,14 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
     }
 
     /// <summary>Returns the first time after another at which the plan doesn't want a user.</summary>
-    private double DismissalAfter(long user, double after)
+    private double DismissalAfter(long user, double after, double busyUntil)
     {
         var from = 0.0;
         foreach (var stage in script.Load)
         {
-            if (script.IsClosed && from > after && user >= ((stage as UsersStage)?.To ?? 0))
+            // If the user's iteration outlasts a pause, the plan wants it again.
+            var isOver = from + stage.Duration.TotalSeconds <= busyUntil;
+            if (script.IsClosed && from > after && !isOver && user >= ((stage as UsersStage)?.To ?? 0))
             {
                 return from;
             }
