@@ -51,6 +51,18 @@ public sealed class HostsExampleTests
     }
 
     [Fact]
+    public void Threshold_QuickFailuresOfADroneHideASlowTarget_Fails()
+    {
+        var shop = Shop(Near, Near, new(0.001, Trouble.Refused)).With(script => script with { Load = [Load.Users(3).For(seconds: 10)] });
+
+        var report = Run(shop with { Target = new() { Latency = 3 }, Limits = [Time] });
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+        Assert.Equal(3_000, Assert.Single(report.Thresholds).Value!.Value, tolerance: 30);
+        Assert.Contains("That is without the quick failures of drone d2.", $"{report.Sentence}");
+    }
+
+    [Fact]
     public void Failures_OfAllRequestsThatGotThrough_BelongToNoDrone()
     {
         var report = Run(Shop(Near, Near, new(0.001, Trouble.Firewall)) with { Target = new() { Failing = "*" } });

@@ -52,7 +52,7 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
         trouble.Work.ForEach(drone => _kept[drone.Member] = trouble.Keep(drone));
         var suspects = Unexplained.Where(finding => MayBeOfDrones(finding) && trouble.WorkBehind(finding).Any())
             .Where(finding => trouble.CanCause(finding, run)).ToList();
-        if (suspects.Count == 0 || _kept.Values.Count(kept => kept is null) == run.Drones.Count)
+        if ((suspects.Count == 0 && trouble is not UnreachableDrones) || _kept.Values.Count(kept => kept is null) == run.Drones.Count)
         {
             return null;
         }
@@ -68,11 +68,28 @@ internal sealed class DroneBlame(RunOutcome run, Func<RunOutcome, IEnumerable<Ru
             _findings.InsertRange(index, trouble.Excuses && finding.IsReason ? Excuse(finding, trouble) : [Attribute(finding, trouble)]);
         }
 
+        if (trouble is UnreachableDrones)
+        {
+            remaining.OfType<BrokenThreshold>().Where(one => IsHidden(one, rest)).ToList().ForEach(one => Reveal(one, trouble));
+        }
+
         // It would fail the run in place of the threshold.
         _findings.RemoveAll(finding =>
             finding is EndedByThreshold && explained.Exists(one => one is BrokenThreshold { Result.EndedRun: true }));
 
         return explained.Max(finding => (Severity?)finding.Severity);
+    }
+
+    // Refused connections fail at once, and many of them lower every percentile.
+    private bool IsHidden(BrokenThreshold inRest, RunOutcome rest) => inRest.Result is { Unit: "ms", Value: not null, Unknown: false }
+        && (inRest.Planned.Location is not { } name || !rest.In(name).Totals.IsEmpty)
+        && run.Thresholds[run.Plan.Thresholds.IndexOf(inRest.Planned)].Passed;
+
+    private void Reveal(BrokenThreshold inRest, DroneTrouble trouble)
+    {
+        var result = inRest.Result.Adding($"That is without the quick failures of {Phrases.Names(trouble.Drones)}.");
+        run.Thresholds = run.Thresholds.SetItem(run.Plan.Thresholds.IndexOf(inRest.Planned), result);
+        _findings.Add(inRest with { Result = result });
     }
 
     // If a location has no healthy drone left, those of the others show whether its threshold would have held.
