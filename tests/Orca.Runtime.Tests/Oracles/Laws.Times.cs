@@ -36,7 +36,15 @@ internal sealed partial class Laws
         foreach (var (limit, result) in Limits.Where(limit => IsPlain(limit.Result)))
         {
             var name = limit.Statistic.Split('.')[^1];
-            var prefix = limit.Statistic[..^name.Length];
+
+            // Without a drone that never connected, the times are those of the successes, unless the target fails too.
+            var isWithoutDrone = result.Reason?.Contains("without the quick failures", StringComparison.Ordinal) == true;
+            if (isWithoutDrone && (_case.Target.Failing is not null || _case.Links.Any(link => link.ConnectsAt > 0)))
+            {
+                continue;
+            }
+
+            var prefix = isWithoutDrone ? "ok." : limit.Statistic[..^name.Length];
             if (Statistics.Contains(name) && FindTimes(limit.Place, prefix) is [_, ..] times)
             {
                 ExpectStatistic("A threshold", limit.Place, prefix, name, result.Value ?? double.NaN, times);
