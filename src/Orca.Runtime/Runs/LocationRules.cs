@@ -17,8 +17,8 @@ internal static class LocationRules
     /// <summary>Returns whether a drone in a location can take part.</summary>
     public static bool Accepts(RunPlan plan, string? location) => plan.Locations.IsEmpty || plan.Locations.Any(one => one.Name == location);
 
-    /// <summary>Returns whether a drone in one location can run load that was meant for another.</summary>
-    public static bool IsSamePlace(RunPlan plan, string? one, string? other) => plan.Locations.IsEmpty || one == other;
+    /// <summary>Returns where a member's load stays if it is lost: in its location, or anywhere (null) if the plan has none.</summary>
+    public static string? AreaOf(RunPlan plan, RosterEntry entry) => plan.Locations.IsEmpty ? null : entry.Location;
 
     /// <summary>Returns why a drone in a location declines a plan, or null.</summary>
     public static Problem? Refuse(RunPlan plan, string? location) => Accepts(plan, location)
@@ -117,8 +117,8 @@ internal static class LocationRules
     /// <returns>The slots that each member gains.</returns>
     public static IEnumerable<(string Member, SlotSet Slots)> Split(
         RunPlan plan, IEnumerable<(RosterEntry Entry, SlotSet Slots)> lost, List<RosterEntry> left) =>
-        from place in lost.GroupBy(one => plan.Locations.IsEmpty ? null : one.Entry.Location, one => one.Slots)
-        let heirs = left.FindAll(entry => IsSamePlace(plan, entry.Location, place.Key))
+        from place in lost.GroupBy(one => AreaOf(plan, one.Entry), one => one.Slots)
+        let heirs = left.FindAll(entry => AreaOf(plan, entry) == place.Key)
         where heirs.Count > 0
         from gain in heirs.Select(heir => heir.Member).Zip(place.Aggregate((all, more) => all.Union(more)).Split(heirs.Count))
         select gain;

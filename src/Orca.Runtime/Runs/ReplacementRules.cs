@@ -271,8 +271,7 @@ internal static class ReplacementRules
         && run.Document.Find(member) is null && run.Document.FindSpare(member) is null
         && run.Find(member)?.Record is not { IsSpare: not null, State: not MemberState.Joined });
 
-    // Lost load stays in its location, if the plan has locations.
-    private static string? AreaOf(RunStatus run, RosterEntry entry) => run.Plan.Locations.IsEmpty ? null : entry.Location;
+    private static string? AreaOf(RunStatus run, RosterEntry entry) => LocationRules.AreaOf(run.Plan, entry);
 
     private static ShareEntry NewestShare(RunDocument document, RosterEntry entry) =>
         document.Shares.Last(share => share.Member == entry.Member);
