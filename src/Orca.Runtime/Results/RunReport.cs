@@ -119,10 +119,10 @@ public sealed record RunReport
     /// <summary>Gets the plan's target, or null.</summary>
     internal Uri? Target => Uri.TryCreate(Plan.Target(), UriKind.Absolute, out var address) ? address : null;
 
-    /// <summary>Gets whether some drones were far slower than the others, so that the merged times say little about the target.</summary>
     /// <summary>Gets how many drones shared the load, without those that replaced others.</summary>
     internal int Places => Drones.Count(drone => drone.Replaces is null);
 
+    /// <summary>Gets whether some drones were far slower than the others, so that the merged times say little about the target.</summary>
     internal bool HasSlowDrones => Remarks.Any(remark => remark.Code == "drone-slow");
 
     /// <summary>Gets the reasons that neither the sentence nor the list of thresholds shows.</summary>
