@@ -11,7 +11,7 @@ namespace Orca.Diagnostics.EventPipe;
 /// <summary>
 /// Turns the events of the steady session into the model's values and spans, and tells the trigger about signs of trouble.
 /// </summary>
-internal sealed partial class EventReader(TargetModel model, TargetModel.Feed feed, StackTrigger trigger, ListenerSchedule schedule)
+internal sealed partial class EventReader(ObservationSink model, Feed feed, StackTrigger trigger, ListenerSchedule schedule)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 

@@ -12,8 +12,8 @@ internal sealed class ProcessWatch
     private readonly LocalProcess _process;
     private readonly DiagnosticsClient _client;
     private readonly EventPipeSession _session;
-    private readonly TargetModel _model;
-    private readonly TargetModel.Feed _feed;
+    private readonly ObservationSink _model;
+    private readonly Feed _feed;
     private readonly TimeProvider _clock;
     private readonly StackTrigger _trigger = new();
     private readonly ListenerSchedule _schedule = new();
@@ -27,7 +27,7 @@ internal sealed class ProcessWatch
     private Task _switching = Task.CompletedTask;
     private (EventPipeSession Session, Task Draining)? _switch;
 
-    private ProcessWatch(LocalProcess process, Opened opened, TargetModel model, TargetModel.Feed feed, TimeProvider clock)
+    private ProcessWatch(LocalProcess process, Opened opened, ObservationSink model, Feed feed, TimeProvider clock)
     {
         (_client, _session, _isOld) = opened;
         (_process, _model, _feed, _clock) = (process, model, feed, clock);
@@ -37,7 +37,7 @@ internal sealed class ProcessWatch
     }
 
     public static async Task<Outcome<ProcessWatch>> StartAsync(
-        LocalProcess process, string name, TargetModel model, TimeProvider clock, CancellationToken ct)
+        LocalProcess process, string name, ObservationSink model, TimeProvider clock, CancellationToken ct)
     {
         if (OperatingSystem.IsWindows() && ProcessSearch.CheckOnWindows(process, [.. ProcessSearch.FindDotnet()]) is { } problem)
         {
@@ -50,7 +50,7 @@ internal sealed class ProcessWatch
         {
             var opened = await OpenAsync(process, either.Token).ConfigureAwait(false);
             var what = process.IsOrca ? "spans and moments of stacks" : "meters, spans, pauses, locks, and moments of stacks";
-            if (model.Watch(name, $"{what} of process {process.Id}, over EventPipe", process.IsOrca) is { } feed)
+            if (model.Watch(name, $"{what} of process {process.Id}, over EventPipe", process.IsOrca, process.Name) is { } feed)
             {
                 return new ProcessWatch(process, opened, model, feed, clock);
             }

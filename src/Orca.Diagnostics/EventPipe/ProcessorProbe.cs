@@ -6,7 +6,7 @@ using Orca.Diagnostics.Model;
 namespace Orca.Diagnostics.EventPipe;
 
 /// <summary>Asks the system who uses the processors. That costs the target nothing, and works while it stands still.</summary>
-internal sealed partial class ProcessorProbe(LocalProcess process, TargetModel.Feed feed)
+internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
 {
     private static readonly string[] Databases = ["postgres", "mariadbd", "mysqld", "sqlservr", "mongod", "redis-server", "valkey-server"];
 

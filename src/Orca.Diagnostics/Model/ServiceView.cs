@@ -5,6 +5,9 @@ namespace Orca.Diagnostics.Model;
 /// <summary>What is known about one service at the end of a run. Times are run times in seconds.</summary>
 internal sealed record ServiceView(string Name, string How, bool SharesProcess)
 {
+    /// <summary>Gets the name that this instance shares with its replicas.</summary>
+    public string Service { get; init; } = Name;
+
     public ImmutableDictionary<Signal, ImmutableArray<Sample>> Series { get; init; } = [];
 
     /// <summary>Gets the longer pauses of garbage collection, in order.</summary>
@@ -16,6 +19,9 @@ internal sealed record ServiceView(string Name, string How, bool SharesProcess)
 
     /// <summary>Gets what the runtime names for most of a signal: the policy of a limiter, or the reason of collections.</summary>
     public ImmutableDictionary<Signal, string> Reasons { get; init; } = [];
+
+    /// <summary>Gets the application's methods that run queries or make calls, by the name of the query or call.</summary>
+    public ImmutableDictionary<string, string> Callers { get; init; } = [];
 
     /// <summary>Returns the mean of samples that are in order, or null if none is in the period.</summary>
     public static double? Mean(IReadOnlyList<Sample> samples, double from, double to)

@@ -75,6 +75,12 @@ internal enum Signal
 
     /// <summary>The outgoing HTTP calls that wait for a connection.</summary>
     HttpWaiters,
+
+    /// <summary>The share of the periods of its CPU quota in which it used the quota up, and had to wait.</summary>
+    Throttled,
+
+    /// <summary>The share of its container's memory limit that is in use.</summary>
+    MemoryUse,
 }
 
 /// <summary>How an instrument's values become a signal.</summary>
@@ -88,7 +94,8 @@ internal sealed record Instrument(string Name, Signal Signal, bool IsLevel, doub
     /// <summary>The instruments of the figures that Orca works out by itself for a process on its machine.</summary>
     public const string ProcessCpu = "process.cpu.time", CpuWait = "orca.cpu.wait", MachineBusy = "orca.machine.busy",
         OthersCpu = "orca.others.cpu.time", OrcaCpu = "orca.own.cpu.time", GcPause = "dotnet.gc.pause.time", LockWait = "orca.lock.wait",
-        CpuLimit = "orca.cpu.limit", DatabaseCpu = "orca.database.cpu.time";
+        CpuLimit = "orca.cpu.limit", DatabaseCpu = "orca.database.cpu.time", Throttled = "orca.cpu.throttled",
+        MemoryUse = "orca.memory.use";
 
     private static readonly string[] StateKeys = ["db.client.connection.state", "go.cpu.state", "jvm.memory.type", "state"];
 
@@ -102,6 +109,8 @@ internal sealed record Instrument(string Name, Signal Signal, bool IsLevel, doub
         Amount(LockWait, Signal.LockWait),
         Level(CpuLimit, Signal.CpuLimit),
         Amount(DatabaseCpu, Signal.DatabaseCpu),
+        Level(Throttled, Signal.Throttled),
+        Level(MemoryUse, Signal.MemoryUse),
 
         // .NET 9 and later. It declares the two of the thread pool as counters, but they are levels.
         Amount("dotnet.process.cpu.time", Signal.Cpu),

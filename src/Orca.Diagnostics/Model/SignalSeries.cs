@@ -16,15 +16,15 @@ internal sealed class SignalSeries(string instrument)
     public IReadOnlyList<Sample> Samples => _samples;
 
     /// <summary>Adds a value. Those that end at the same time add up, and one that is out of order is ignored.</summary>
-    public void Add(double from, double to, double value)
+    public void Add(Sample sample)
     {
-        if (_samples is [.., var last] && to <= last.To)
+        if (_samples is [.., var last] && sample.To <= last.To)
         {
-            _samples[^1] = to == last.To ? last with { Mean = last.Mean + value, Max = last.Max + value } : last;
+            _samples[^1] = sample.To == last.To ? last with { Mean = last.Mean + sample.Mean, Max = last.Max + sample.Max } : last;
             return;
         }
 
-        _samples.Add(new(Math.Max(from, _samples is [.., var previous] ? previous.To : from), to, value, value));
+        _samples.Add(_samples is [.., var previous] ? sample with { From = Math.Max(sample.From, previous.To) } : sample);
         if (_samples.Count > MaxSamples)
         {
             MergeOld();
@@ -35,11 +35,7 @@ internal sealed class SignalSeries(string instrument)
     {
         var old = _samples[..^KeptAsTheyAre];
         var width = (old[^1].To - old[0].From) * 2 / MaxSamples;
-        var merged = old.GroupBy(sample => (long)((sample.From - old[0].From) / width)).Select(part => new Sample(
-            part.First().From,
-            part.Last().To,
-            part.Sum(sample => sample.Mean * sample.Length) / part.Sum(sample => sample.Length),
-            part.Max(sample => sample.Max)));
+        var merged = old.GroupBy(sample => (long)((sample.From - old[0].From) / width)).Select(part => Sample.Merge([.. part]));
         _samples = [.. merged, .. _samples[^KeptAsTheyAre..]];
     }
 }
@@ -48,6 +44,15 @@ internal sealed class SignalSeries(string instrument)
 internal readonly record struct Sample(double From, double To, double Mean, double Max)
 {
     public double Length => To - From;
+
+    /// <summary>Returns one sample for several that are in order.</summary>
+    public static Sample Merge(List<Sample> samples) => new(
+        samples[0].From,
+        samples[^1].To,
+        samples.Sum(sample => sample.Mean * sample.Length) / samples.Sum(sample => sample.Length),
+        samples.Max(sample => sample.Max));
+
+    public Sample Shift(double seconds) => this with { From = From + seconds, To = To + seconds };
 
     public double Overlap(double from, double to) => Math.Max(0, Math.Min(To, to) - Math.Max(From, from));
 }

@@ -4,7 +4,7 @@ namespace Orca.Diagnostics.Otlp;
 
 /// <summary>Turns the exports of one service into the model's spans and values. Not thread-safe.</summary>
 /// <remarks>Spans come from all its instances, and metrics from one, because their clocks and periods differ.</remarks>
-internal sealed class OtlpService(TargetModel model, TargetModel.Feed feed)
+internal sealed class OtlpService(TargetModel model, Feed feed)
 {
     public const int MaxSeries = 2_000;
 

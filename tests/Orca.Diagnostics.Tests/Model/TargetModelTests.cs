@@ -11,7 +11,7 @@ public sealed class TargetModelTests
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private readonly TargetModel _model = new();
-    private readonly TargetModel.Feed _feed;
+    private readonly Feed _feed;
 
     public TargetModelTests() => _feed = _model.Watch("shop", "all")!;
 
