@@ -24,6 +24,16 @@ build() {
   dotnet msbuild "$1" -p:Configuration=Release -getProperty:RunCommand | tr -d '\r'
 }
 
+# keep FOLDER NAME KINDS TEXT: with --record, stores the run that Orca wrote into a folder, and the patterns of its right answer.
+keep() {
+  [ -n "${record:-}" ] || return 0
+  local name number=1
+  mkdir -p "$record"
+  while name="$2.$number"; [ -e "$record/$name.json.br" ]; do number=$((number + 1)); done
+  mv "$1"/*.json.br "$record/$name.json.br" || return 0
+  printf '%s\t%s\t%s\n' "$name" "$3" "$4" >>"$record/answers.tsv"
+}
+
 # serve PORT COMMAND…: starts a server, and waits until it listens.
 serve() {
   "${@:2}" >"$work/$1.log" 2>&1 &

@@ -96,7 +96,8 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
 
     public async ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct)
     {
-        var isWrong = Trouble.Of(report) is not null;
+        var figures = RunFigures.Of(report);
+        var isWrong = Trouble.Of(figures) is not null;
         await Task.WhenAll(sources.Select(source => source.CompleteAsync(isWrong, ct))).ConfigureAwait(false);
         if (report.StartTime is not { } start)
         {
@@ -109,7 +110,13 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
             AddRequests(interval);
         }
 
-        return report with { Diagnosis = Diagnoser.Diagnose(_model.Complete(start), report) };
+        var seen = _model.Complete(start);
+        if (Environment.GetEnvironmentVariable(StoredRun.FolderVariable) is [_, ..] folder)
+        {
+            StoredRun.Write(Path.Combine(Directory.CreateDirectory(folder).FullName, report.RunId + StoredRun.Extension), seen, figures);
+        }
+
+        return report with { Diagnosis = Diagnoser.Diagnose(seen, figures) with { Patterns = report.Diagnosis?.Patterns ?? [] } };
     }
 
     public async ValueTask DisposeAsync()

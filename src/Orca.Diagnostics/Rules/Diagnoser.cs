@@ -8,26 +8,26 @@ namespace Orca.Diagnostics.Rules;
 /// <summary>Turns what was observed into the report's diagnosis. It is a pure function.</summary>
 internal static class Diagnoser
 {
-    public static Diagnosis Diagnose(Observations seen, RunReport report)
+    public static Diagnosis Diagnose(Observations seen, RunFigures run)
     {
-        var requests = RowLoops.Separate([.. WeighRequests(seen, report)], seen.Services);
-        var diagnosis = (report.Diagnosis ?? new()) with
+        var requests = RowLoops.Separate([.. WeighRequests(seen, run)], seen.Services);
+        var diagnosis = new Diagnosis
         {
             Watched = [.. seen.Services.Select(service => $"{service.Name}: {service.How}")],
             Unseen = [.. FindUnseen(seen)],
             Gaps = seen.Gaps,
             Traces = seen.Traces,
-            Endpoints = Split(requests, report.WarmUp.TotalSeconds),
+            Endpoints = Split(requests, run.WarmUp),
             Slowest = seen.Slowest,
         };
-        if (Trouble.Of(report) is not { } trouble)
+        if (Trouble.Of(run) is not { } trouble)
         {
             return diagnosis with { Note = "Orca looked for no cause, because it saw no pattern, and no time or rate failed." };
         }
 
         if (Excess.Find(requests, trouble) is not { } excess)
         {
-            return FindEarlyStarvation(requests, seen, trouble with { From = report.WarmUp.TotalSeconds }) is { } starved
+            return FindEarlyStarvation(requests, seen, trouble with { From = run.WarmUp }) is { } starved
                 ? diagnosis with { Causes = [starved] }
                 : diagnosis with { Note = "Orca found no cause: after the first seconds, too few traced requests were slow enough." };
         }
@@ -76,26 +76,24 @@ internal static class Diagnoser
 
     // A traced request stands for those without a trace.
     // A test without HTTP has only its iterations: a typical and a slow one of each interval.
-    private static IEnumerable<RequestPath> WeighRequests(Observations seen, RunReport report)
+    private static IEnumerable<RequestPath> WeighRequests(Observations seen, RunFigures run)
     {
         if (!seen.Requests.IsEmpty)
         {
             var first = seen.Requests.Min(request => request.End);
-            var watched = report.Intervals.Where(interval => interval.To.TotalSeconds > first);
-            var requests = watched.Sum(interval => interval.Total.Http?.Requests ?? 0);
+            var watched = run.Intervals.Where(interval => interval.To > first);
+            var requests = watched.Sum(interval => interval.Requests);
             var scale = Math.Max(1, requests / seen.Requests.Sum(request => request.Weight));
             return seen.Requests.Select(request => request with { Weight = request.Weight * scale });
         }
 
-        return from interval in report.Intervals
-               let times = interval.Total.Active ?? interval.Total.Response
-               where times is not null
-               from part in new[] { (Time: times.P50 / 1e3, Share: 0.95), (Time: times.P99 / 1e3, Share: 0.05) }
+        return from interval in run.Intervals
+               from part in new[] { (Time: interval.P50, Share: 0.95), (Time: interval.P99, Share: 0.05) }
                where part.Time > 0
-               let start = ((interval.From + interval.To).TotalSeconds / 2) - part.Time
+               let start = ((interval.From + interval.To) / 2) - part.Time
                orderby start
                let step = new PathStep(new(StepKind.Unknown, ""), part.Time)
-               select new RequestPath("", "", start, part.Time, [step]) { Weight = part.Share * times.Count };
+               select new RequestPath("", "", start, part.Time, [step]) { Weight = part.Share * interval.Finished };
     }
 
     // A starved pool grows until it has a thread for each request. That looks like a cold start, but comes again with each rise of load.

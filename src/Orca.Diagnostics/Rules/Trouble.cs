@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orca.Diagnostics.Model;
 using Orca.Results;
 
 namespace Orca.Diagnostics.Rules;
@@ -42,38 +43,25 @@ internal sealed record Trouble
         return isStuck || (fails && interval.To.TotalSeconds > ColdSeconds);
     }
 
-    public static Trouble? Of(RunReport report)
+    public static Trouble? Of(RunFigures run)
     {
-        var failed = report.Thresholds.Where(threshold => !threshold.Passed).ToList();
-        bool IsUnknown(ThresholdResult threshold) => threshold.Unknown || (threshold.Value is null && report.Totals.Interrupted > 0);
-
-        var slow = failed.FindAll(threshold => threshold.Unit == "ms" && (IsUnknown(threshold) || threshold.Value >= threshold.Limit));
-        var isRateLow = failed.Exists(threshold => threshold.Unit == "/s" && threshold.Value <= threshold.Limit);
-        var lacksUsers = report.Reasons.Any(reason => reason.Cause == InvalidCause.UsersExhausted);
-        var patterns = (report.Diagnosis?.Patterns ?? []).ToLookup(pattern => pattern.Kind == "cold-start");
-        var hasOtherSigns = isRateLow || lacksUsers || patterns[false].Any();
-        if (slow is [] && !hasOtherSigns)
+        var limits = run.Limits;
+        var hasOtherSigns = run.IsRateLow || run.LacksUsers || run.HasPattern;
+        if (limits is [] && !hasOtherSigns)
         {
             return null;
         }
 
-        var endpoints = report.Scenarios.SelectMany(scenario => scenario.Measured.Endpoints).Select(endpoint => endpoint.Name).ToList();
-        var named = slow.ConvertAll(threshold => endpoints.Find(name => name == threshold.Step));
-        var requests = report.Intervals.Sum(interval => interval.Total.Http?.Requests ?? 0);
-        var iterations = report.Intervals.Sum(interval => interval.Total.Started);
-        var isClosed = report.Intervals.Any(interval => interval.Total.UsersAsked > 0);
-        var thinks = report.Totals is { Active: { } active, Response: { } response } && active.Mean < response.Mean / 2;
-        var cold = patterns[true].Max(pattern => pattern.To?.TotalSeconds) ?? Math.Min(ColdSeconds, report.RunTime.TotalSeconds / 5);
         return new()
         {
-            Limit = slow.Min(threshold => (double?)threshold.Limit) / 1e3,
-            Measured = slow.Exists(IsUnknown) ? double.MaxValue : (slow.Max(threshold => threshold.Value) * 1.1 / 1e3) ?? double.MaxValue,
-            Endpoints = named.Contains(null) ? [] : [.. named!],
+            Limit = limits.Min(limit => (double?)limit.Limit),
+            Measured = limits.Max(limit => (double?)(limit.Measured * 1.1 ?? double.MaxValue)) ?? double.MaxValue,
+            Endpoints = limits.Any(limit => limit.Endpoint is null) ? [] : [.. limits.Select(limit => limit.Endpoint!)],
             HasOtherSigns = hasOtherSigns,
-            IsRateBound = lacksUsers || (isRateLow && isClosed && !thinks),
-            From = Math.Max(report.WarmUp.TotalSeconds, cold),
-            RequestsPerIteration = Math.Max(1, (double)requests / Math.Max(1, iterations)),
-            OrcaDelay = (report.Drones.Max(drone => drone.SchedulingDelay?.P99) ?? 0) / 1e3,
+            IsRateBound = run.LacksUsers || (run.IsRateLow && run.IsClosed && !run.Thinks),
+            From = Math.Max(run.WarmUp, run.ColdUntil ?? Math.Min(ColdSeconds, run.RunTime / 5)),
+            RequestsPerIteration = Math.Max(1, (double)run.Intervals.Sum(interval => interval.Requests) / Math.Max(1, run.Iterations)),
+            OrcaDelay = run.OrcaDelay,
         };
     }
 }

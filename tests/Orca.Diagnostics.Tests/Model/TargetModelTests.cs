@@ -131,7 +131,6 @@ public sealed class TargetModelTests
     [Fact]
     public void Diagnose_TracesAreLost_GuessesWhyOnlyIfNoGapSaysIt()
     {
-        var report = new RunReport { RunId = "a", Verdict = Verdict.Passed, ExitCode = 0 };
         _model.AddRequests([Request(1, 10), Request(2, 10)]);
 
         _model.NoteGap("shop has several instances.");
@@ -139,7 +138,7 @@ public sealed class TargetModelTests
         _model.NoteLoss("shop exited.");
         Assert.Equal("Only 0 of 2 traces arrived.", LastUnseen());
 
-        string LastUnseen() => Diagnoser.Diagnose(_model.Complete(Start), report).Unseen[^1];
+        string LastUnseen() => Diagnoser.Diagnose(_model.Complete(Start), new()).Unseen[^1];
     }
 
     private static TracedRequest Request(int number, int milliseconds) =>

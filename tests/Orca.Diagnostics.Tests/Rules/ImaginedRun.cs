@@ -100,15 +100,8 @@ internal sealed class ImaginedRun
             Awaits = [new(15, 17, Awaits)],
             Captures = [new(15, 15.3, Stacks, [new("Offer", "Cache.Add", 1e6) { IsQuerying = Stacks.Any(busy => busy.IsQuerying) }])],
         };
-        var report = new RunReport
-        {
-            RunId = "run",
-            Verdict = Verdict.Failed,
-            ExitCode = 1,
-            RunTime = TimeSpan.FromSeconds(Seconds),
-            Thresholds = [new() { Text = "p99 < limit", Passed = p99 < Limit, Value = p99 * 1e3, Limit = Limit * 1e3, Unit = "ms" }],
-        };
-        return Diagnoser.Diagnose(new([service], requests) { Traces = new(requests.Length, requests.Length) }, report);
+        var run = new RunFigures { RunTime = Seconds, Limits = p99 < Limit ? [] : [new(Limit, p99)] };
+        return Diagnoser.Diagnose(new([service], requests) { Traces = new(requests.Length, requests.Length) }, run);
     }
 
     private ImmutableArray<Sample> Samples((double Healthy, double Later) values) =>

@@ -14,6 +14,7 @@ internal static class ThresholdAdvice
     public const string SeeCharts = "see-charts";
     public const string LookAtStep = "look-at-step";
     public const string LookAtEndpoint = "look-at-endpoint";
+    public const string UseActiveTime = "use-active-time";
 
     private static readonly Advice Charts = new(SeeCharts, "See the charts in the report for when it happened.");
 
@@ -74,7 +75,7 @@ internal static class ThresholdAdvice
         if (active < result.Limit)
         {
             var text = $"That includes think time: without it, it was {Figures.Value(result with { Value = active })}.";
-            return new("use-active-time", $"{text} To judge only the target, write active.{name}.") { Statistic = quoted };
+            return new(UseActiveTime, $"{text} To judge only the target, write active.{name}.") { Statistic = quoted };
         }
 
         // Steps and endpoints have figures only for the whole load.
