@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Microsoft.EntityFrameworkCore;
 using MongoDB.Bson;
 using MongoDB.Driver;
 
@@ -83,6 +85,12 @@ internal static class Faults
     public static string Block() => $"{Task.WaitAny(Task.Delay(8_000))}";
 
     public static string Query(Store store) => $"{store.Run(store.Slow)}";
+
+    public static bool Validate() =>
+        new Regex(@"^(\w{2,40}\.){1,8}\w+@\p{L}+$", RegexOptions.NonBacktracking | RegexOptions.IgnoreCase).IsMatch("ann.lee@depot");
+
+    public static async Task<int> ListAsync(Store store) =>
+        (await store.Database.SqlQueryRaw<string>(Store.Table).ToListAsync()).Count(name => name.StartsWith('a'));
 
     public static string CallDriver() => $"{Sleep(900_000)}";
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Depot;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Identity;
@@ -30,6 +31,14 @@ if (settings.GetValue<int?>("tds") is { } tds)
     return;
 }
 
+// Each line of this log takes one lock, which only an overloaded depot has to wait for.
+if (settings.GetValue<bool>("verbose"))
+{
+    Trace.AutoFlush = true;
+    builder.Logging.ClearProviders().SetMinimumLevel(LogLevel.Trace)
+        .AddTraceSource(new SourceSwitch("depot", "All"), new TextWriterTraceListener("/dev/null"));
+}
+
 builder.Services.AddDbContext<Store>();
 builder.Services.AddSingleton<IMongoClient>(_ => new MongoClient(settings["database"]));
 builder.Services.AddSingleton(_ => Enumerable.Range(0, 3_000_000).Select(number => (object)number).ToList());
@@ -46,6 +55,8 @@ app.MapGet("/repeated", (Store store) => store.RunAsync(Store.From("parts"), tim
 app.MapGet("/slow", (Store store) => store.RunAsync(store.Slow));
 app.MapGet("/scan", (Store store) => store.RunAsync(Store.Scan));
 app.MapGet("/rows", (Store store) => store.RunAsync(Store.Rows(100_000)));
+app.MapGet("/table", Faults.ListAsync);
+app.MapGet("/costly", Faults.Validate);
 app.MapGet("/huge", (Store store) => store.RunAsync(store.Huge));
 app.MapGet("/trickle", (Store store) =>
     store.RunAsync("""SELECT 1 AS "Value", repeat({0}, 3000), pg_sleep(0.03) FROM generate_series(1, 10) invoices"""));

@@ -22,6 +22,8 @@ internal sealed class Store(IConfiguration settings) : DbContext
 
     public static string Scan => $"{From("invoices")} AND 0 < ({Numbers(600_000)} SELECT count(*) FROM n)";
 
+    public static string Table => $"{Numbers(20_000)} SELECT hex(zeroblob(600)) AS \"Value\" FROM n invoices";
+
     public static string Rows(int count) => $"{Numbers(count)} {From("invoices, n")}";
 
     public static string From(string table) => $$"""SELECT 1 AS "Value" FROM (SELECT 'hunter2' AS name) {{table}} WHERE name <> {0}""";
