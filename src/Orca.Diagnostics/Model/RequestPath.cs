@@ -21,6 +21,9 @@ internal sealed record RequestPath(string TraceId, string Endpoint, double Start
     /// <summary>Gets the longest step in <see cref="Held"/>, or null.</summary>
     public PathStep? HeldIn { get; init; }
 
+    /// <summary>Gets whether it broke off without a complete response: by a timeout, an error, or the end of the run.</summary>
+    public bool IsUnanswered { get; init; }
+
     public double End => Start + Time;
 
     /// <summary>Gets the time in servers' own code, which no query or call covers.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orca.Results;
 using Orca.Results.Diagnosing;
 using Orca.Results.Findings;
+using Orca.Results.Thresholds;
 
 namespace Orca.Diagnostics.Model;
 
@@ -71,11 +72,11 @@ internal sealed record RunFigures
         }
 
         var endpoints = report.Scenarios.SelectMany(scenario => scenario.Measured.Endpoints);
+        var advice = report.Reasons.FirstOrDefault(reason => reason.Threshold == threshold.Text)?.AdviceCode;
         return new(threshold.Limit / 1e3, isUnknown ? null : threshold.Value / 1e3)
         {
             Endpoint = endpoints.Select(endpoint => endpoint.Name).FirstOrDefault(name => name == threshold.Step),
-            IsBrokenByPauses = report.Reasons.Any(reason =>
-                reason.Threshold == threshold.Text && reason.AdviceCode == ThresholdAdvice.UseActiveTime),
+            IsBrokenByPauses = advice == ThresholdAdvice.UseActiveTime || advice == ThresholdJudge.RaiseGrace.Code,
         };
     }
 
@@ -96,7 +97,7 @@ internal sealed record BrokenLimit(double Limit, double? Measured)
     /// <summary>Gets the endpoint that it is about, or null.</summary>
     public string? Endpoint { get; init; }
 
-    /// <summary>Gets whether it holds without the test's think time.</summary>
+    /// <summary>Gets whether the test's think time breaks it, as the report's advice says.</summary>
     public bool IsBrokenByPauses { get; init; }
 }
 

@@ -59,6 +59,7 @@ internal sealed class SpanTree
         {
             Held = Seconds(held.Sum(step => step.Ticks)),
             HeldIn = AddUp(held).MaxBy(step => step.Time),
+            IsUnanswered = _request.Status == 0,
         };
 
         static bool IsQuery(Place place) => place is { Kind: StepKind.Query, Name: not TargetSpan.Connecting };

@@ -30,7 +30,7 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
     public override IReadOnlyList<string> Notes => report.Diagnosis switch
     {
         null => [],
-        { Causes.IsEmpty: false } => [DiagnosisText.Lead(report.Diagnosis, $"Cause at {DiagnosedRate}")!],
+        { Causes.IsEmpty: false } => DiagnosisText.Leads(report.Diagnosis, $"Cause at {DiagnosedRate}"),
         var silent => [$"At {DiagnosedRate}: {silent.Note}", .. silent.Gaps, .. silent.Unseen],
     };
 

@@ -20,7 +20,7 @@ internal static partial class SummaryFile
 
         var sentence = report.Sentence;
         Line($"{(sentence.IsWarning ? "⚠️" : Icon(report.Verdict))} **{Escape(sentence.Text)}** {Escape($"{sentence.Effect} {sentence.Advice}".Trim())}".TrimEnd());
-        if (DiagnosisText.Lead(report) is { } lead)
+        foreach (var lead in DiagnosisText.Leads(report.Diagnosis))
         {
             Line($"\n{Escape(lead)}");
         }

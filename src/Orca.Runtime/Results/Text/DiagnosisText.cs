@@ -6,14 +6,14 @@ internal static class DiagnosisText
     // About three lines of a terminal.
     private const int MostCharacters = 240;
 
-    /// <summary>Returns the first finding with its strongest evidence, which follows the first sentence; null if there is none.</summary>
-    public static string? Lead(RunReport report) => Lead(report.Diagnosis, "Cause");
-
-    public static string? Lead(Diagnosis? diagnosis, string label)
+    /// <summary>
+    /// Returns what follows the first sentence, a line each: the first finding with its strongest evidence, and the other causes.
+    /// </summary>
+    public static string[] Leads(Diagnosis? diagnosis, string label = "Cause")
     {
         if (diagnosis is not { First: { } first })
         {
-            return null;
+            return [];
         }
 
         var lead = diagnosis.Causes.IsEmpty ? first.Text : $"{label}: {Uncapitalize(first)}";
@@ -27,11 +27,11 @@ internal static class DiagnosisText
             lead = $"{lead} {sentence}";
         }
 
-        return lead;
+        return [lead, .. diagnosis.Causes.Skip(1).Select(cause => $"Also: {Uncapitalize(cause)}")];
     }
 
-    /// <summary>Returns the first sentence and the lead, on a line each.</summary>
-    public static string[] Headlines(RunReport report) => Lead(report) is { } lead ? [$"{report.Sentence}", lead] : [$"{report.Sentence}"];
+    /// <summary>Returns the first sentence and the leads, on a line each.</summary>
+    public static string[] Headlines(RunReport report) => [$"{report.Sentence}", .. Leads(report.Diagnosis)];
 
     /// <summary>Returns the gaps of a watched run and, without a cause, why there is none.</summary>
     public static IEnumerable<string> Remarks(RunReport? report)

@@ -41,6 +41,14 @@ public sealed class DiagnosisOutputTests
         Assert.DoesNotContain("<li><b>", (await WriteAllAsync(report))[^1], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Outputs_TwoCauses_ShowBothAtTheirHead()
+    {
+        var report = Failed with { Diagnosis = new() { Causes = [Cause, Cause with { Kind = "gc", Text = "Garbage paused it" }] } };
+
+        Assert.All(await WriteAllAsync(report), output => Assert.Matches("(?s)Cause: the lock was.{0,80}Also: garbage paused it", output));
+    }
+
     [Theory]
     [InlineData("https://jaeger.example/1", true)]
     [InlineData("javascript:alert(1)", false)]

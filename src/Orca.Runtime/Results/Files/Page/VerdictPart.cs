@@ -21,7 +21,7 @@ internal static class VerdictPart
             page.Add($"<p>{sentence.Effect} {advice}</p>");
         }
 
-        if (DiagnosisText.Lead(report) is { } lead)
+        foreach (var lead in DiagnosisText.Leads(report.Diagnosis))
         {
             page.Add($"<p><b>{lead}</b></p>");
         }
