@@ -97,7 +97,7 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
     public async ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct)
     {
         var figures = RunFigures.Of(report);
-        var isWrong = Trouble.Of(figures) is not null;
+        var isWrong = new Trouble(figures).Exists;
         await Task.WhenAll(sources.Select(source => source.CompleteAsync(isWrong, ct))).ConfigureAwait(false);
         if (report.StartTime is not { } start)
         {

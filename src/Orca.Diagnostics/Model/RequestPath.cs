@@ -32,6 +32,10 @@ internal sealed record RequestPath(string TraceId, string Endpoint, double Start
     public double BeforeServer => Steps.Where(step => step.Place.Kind == StepKind.BeforeServer).Sum(step => step.Time);
 
     public bool HasSpans => Steps.All(step => step.Place.Kind != StepKind.Unknown);
+
+    /// <summary>Returns whether it came to an instance, or nobody knows where it went.</summary>
+    public bool IsIn(ServiceView instance) =>
+        Steps.Any(step => step.Place.Service == instance.Name) || Steps.All(step => step.Place.Service is []);
 }
 
 /// <summary>The time that a request spent in one place, and how often it came there.</summary>
@@ -53,6 +57,9 @@ internal readonly record struct Place(StepKind Kind, string Service, string Name
 
     /// <summary>Gets whether it is time in a server that no query or call covers.</summary>
     public bool IsOwn => Kind is StepKind.BeforeQuery or StepKind.BeforeCall or StepKind.Inside or StepKind.After or StepKind.Unknown;
+
+    /// <summary>Gets whether it is a query, and not the opening of a connection.</summary>
+    public bool IsQuery => Kind == StepKind.Query && Name != TargetSpan.Connecting;
 
     public bool IsIn(ServiceView service) => Service == service.Name || Service.Length == 0;
 }

@@ -46,13 +46,13 @@ internal sealed class SpanTree
         Walk(_root, _root.Start, _root.End, backward);
         backward.Add((new(StepKind.BeforeServer, _root.Span.Service), _root.Start));
         var path = backward.Where(step => step.Ticks > 0).Reverse().ToList();
-        var first = path.FindIndex(step => IsQuery(step.Place));
-        var last = path.FindLastIndex(step => IsQuery(step.Place));
+        var first = path.FindIndex(step => step.Place.IsQuery);
+        var last = path.FindLastIndex(step => step.Place.IsQuery);
         var held = first < 0 ? [] : path[first..(last > first ? last + 1 : path.Count)];
 
         // Queries that overlap, if only by a coarse clock, aren't all on the path.
         var queries = Flatten(_root).ToLookup(node => PlaceOf(node, null, null), node => node.Span.Rows);
-        var steps = AddUp(path).ConvertAll(step => IsQuery(step.Place)
+        var steps = AddUp(path).ConvertAll(step => step.Place.IsQuery
             ? step with { Count = queries[step.Place].Count(), Rows = Math.Min(step.Time, Seconds(queries[step.Place].Sum())) }
             : step);
         return new(_request.TraceId, _request.Endpoint, _request.Start.TotalSeconds, _request.Time.TotalSeconds, [.. Limit(steps)])
@@ -61,8 +61,6 @@ internal sealed class SpanTree
             HeldIn = AddUp(held).MaxBy(step => step.Time),
             IsUnanswered = _request.Status == 0,
         };
-
-        static bool IsQuery(Place place) => place is { Kind: StepKind.Query, Name: not TargetSpan.Connecting };
     }
 
     /// <summary>Lists the longest spans, each after its parent.</summary>

@@ -1,124 +1,95 @@
 using Orca.Diagnostics.Model;
-using Orca.Results;
-using static Orca.Diagnostics.Rules.Words;
+using Orca.Diagnostics.Rules.Resources;
 
 namespace Orca.Diagnostics.Rules;
 
-/// <summary>
-/// Lets the rules claim the excess time in order, because faults imitate each other, and names those that explain enough.
-/// </summary>
-internal static class Causes
+/// <summary>Lets the rules claim the excess in order, because faults imitate each other, and names those that explain enough.</summary>
+internal sealed class Causes
 {
-    private const int MaxCauses = 3;
+    // The shares of the excess that each cause, the largest, and all together have to explain.
+    private const double Each = 0.2, Largest = 0.3, Together = 0.5;
+    private const int MaxCauses = 5;
 
-    /// <summary>Returns the causes, the most important first.</summary>
-    public static DiagnosisFinding[] Find(Excess excess, IReadOnlyList<ServiceView> services, Trouble trouble)
+    // So many requests show where an endpoint waits. Those that never ended can hide all but this share of the excess.
+    private const int Several = 5;
+    private const double LeastSeen = 0.05;
+
+    // A step breaks the limit alone only if it takes so many times what all requests suffer.
+    private const double BeyondAmbient = 10;
+
+    // The seconds over which a cause's requests start, or else end, without the first and last tenth.
+    private const double LeastStarts = 1, LeastEnds = 2, Fringe = 0.1;
+
+    private static readonly Func<Instance, IRule>[] Order =
+    [
+        at => new CpuRule(at), at => new UnpooledRule(at), at => new MachineRule(at), at => new GcRule(at), at => new LockRule(at),
+        at => new ThreadsRule(at), at => new DatabasePoolRule(at), at => new HttpPoolRule(at), at => new ManyQueriesRule(at),
+        at => new SlowQueryRule(at), at => new DownstreamRule(at), at => new WaitRule(at), at => new JitterRule(at),
+    ];
+
+    private readonly Excess _excess;
+    private readonly List<Instance> _instances;
+    private readonly List<Claim> _claims = [];
+
+    public Causes(Excess excess, IReadOnlyList<ServiceView> services)
     {
-        var suspects = Claim(excess, services, trouble);
-        var isUnfinished = FindUnfinished(excess);
-        var machine = suspects.Single(suspect => suspect.Kind == Kinds.Machine).Pieces;
-        var unfinished = excess.Left(isUnfinished) + machine.Where(isUnfinished).Sum(piece => piece.Size);
-        machine.RemoveAll(piece => isUnfinished(piece));
-        var seen = Math.Max(excess.Total - unfinished, excess.Total / 20);
-        double ShareOf(Suspect suspect) => suspect.Size / seen;
-
-        var shares = suspects.GroupBy(suspect => suspect.Kind).ToDictionary(kind => kind.Key, kind => kind.Sum(ShareOf));
-        bool IsLarge(Suspect suspect) => ShareOf(suspect) >= 0.2 || (shares[Kinds.Machine] < 0.3 && BreaksAlone(suspect, excess));
-
-        // An earlier kind leads if it is large, even if a later one is larger: it can be the reason for that.
-        // The machine has to be twice as large, because a fault of the service is of more use.
-        var named = suspects.Where(suspect => IsLarge(suspect) && IsRepeatable(suspect, services))
-            .OrderByDescending(suspect => Math.Min(ShareOf(suspect) / (suspect.Kind == Kinds.Machine ? 2 : 1), 0.3)).ToList();
-        var isEnough = named.Sum(ShareOf) >= 0.5 && named.Exists(suspect => ShareOf(suspect) >= 0.3);
-        return isEnough ? [.. named.Take(MaxCauses).Select(suspect => suspect.ToFinding(excess))] : [];
-    }
-
-    // The last requests of a queue don't end, and so have no spans. They waited where the slow ones of their endpoint before them did.
-    private static Func<Piece, bool> FindUnfinished(Excess excess)
-    {
-        var traced = excess.Pieces.Where(piece => piece.Request.HasSpans).DistinctBy(piece => piece.Request)
-            .CountBy(piece => piece.Request.Endpoint).Where(endpoint => endpoint.Value >= 5).Select(endpoint => endpoint.Key).ToHashSet();
-        return piece => piece.Kind == StepKind.Unknown && traced.Contains(piece.Request.Endpoint);
-    }
-
-    private static List<Suspect> Claim(Excess excess, IReadOnlyList<ServiceView> services, Trouble trouble)
-    {
-        var resources = services.Select(service => new ResourceRules(excess, service)).ToList();
-        var spans = new SpanRules(excess, services, trouble);
-        var isFlooded = spans.HasFloodOfQueries && resources.TrueForAll(rules => rules.BusyMethod is null);
-        var heavy = isFlooded ? null : resources.Select(rules => HeavyQuery.Find(excess, rules)).OfType<HeavyQuery>().FirstOrDefault();
-        var machine = new Suspect(Kinds.Machine, [], claim => DescribeMachine(claim, resources));
-        List<Suspect> suspects = [.. resources.Select(rules => rules.Cpu()), machine];
-        var unpooled = spans.Unpooled();
-        machine.Pieces.AddRange(resources.SelectMany(rules => rules.Machine()));
-        suspects.AddRange(resources.Select(rules => rules.Gc()));
-        suspects.AddRange(resources.Select(rules => rules.Lock()));
-        suspects.AddRange(resources.Select(rules => rules.Threads()));
-        suspects.AddRange(resources.Select(rules => rules.DatabasePool()));
-        suspects.Add(spans.HttpPool());
-
-        // Queries that fill the processors are the cause of all that queues for those.
-        var consequences = suspects.FindAll(suspect => suspect.Kind is Kinds.Cpu or Kinds.Machine or Kinds.DatabasePool
-            || (suspect.Kind == Kinds.Gc && resources.Exists(rules => rules.CollectsForQueries)));
-        var (many, slow) = (spans.ManyQueries(), spans.SlowQuery(heavy));
-        suspects.AddRange(many, slow, spans.Downstream(), unpooled, spans.Wait());
-        machine.Pieces.AddRange(spans.Jitters());
-        foreach (var consequence in isFlooded || heavy is not null ? consequences : [])
+        (_excess, _instances) = (excess, [.. services.Select(service => new Instance(excess, service, services))]);
+        foreach (var create in Order)
         {
-            (isFlooded ? many : slow).Pieces.AddRange(consequence.Pieces);
-            consequence.Pieces.Clear();
+            List<Claim> claims = [.. _instances.Select(at => new Claim(at, create(at), []))];
+            excess.Divide(claims);
+            _claims.AddRange(claims);
         }
 
-        return suspects;
+        Innocence = _claims.Where(claim => claim.Rule.IsInnocent is not null).GroupBy(claim => claim.Rule.Kind)
+            .ToLookup(kind => kind.All(claim => claim.Rule.IsInnocent == true), kind => kind.Key);
+        foreach (var cause in _claims.ToList())
+        {
+            cause.Effects.AddRange(_claims.Where(other => other.At == cause.At && cause.Rule.Causes(other.Rule.Kind)));
+            _claims.RemoveAll(cause.Effects.Contains);
+        }
     }
 
-    // On a full machine, any process can stand still for a moment, and hold up the requests of that moment.
-    private static bool IsRepeatable(Suspect suspect, IReadOnlyList<ServiceView> services)
+    /// <summary>Gets the kinds by whether they were seen to be innocent, whatever they claimed: one kind can hide another.</summary>
+    public ILookup<bool, string> Innocence { get; }
+
+    /// <summary>Returns the causes, the largest first. The machine counts half, because a fault of the service is of more use.</summary>
+    public List<Suspect> Choose()
+    {
+        // The last requests of a queue don't end, and so have no spans. They waited where the slow ones of their endpoint before them did.
+        var traced = _excess.Slow.Where(request => request.HasSpans).CountBy(request => request.Endpoint)
+            .Where(endpoint => endpoint.Value >= Several).Select(endpoint => endpoint.Key).ToHashSet();
+        bool IsUnfinished(Piece piece) => piece.Kind == StepKind.Unknown && traced.Contains(piece.Request.Endpoint);
+
+        var machine = _claims.FindAll(claim => claim.Rule.Kind == Kinds.Machine);
+        var unfinished = _excess.Left(IsUnfinished) + machine.SelectMany(claim => claim.Pieces).Where(IsUnfinished).Size();
+        machine.ForEach(claim => claim.Pieces.RemoveAll(IsUnfinished));
+        var seen = Math.Max(_excess.Total - unfinished, LeastSeen * _excess.Total);
+        var isQuiet = machine.Sum(claim => claim.Pieces.Size()) < Largest * seen;
+        var named = _claims.GroupBy(claim => (claim.Rule.Kind, claim.At.View.Service), (_, claims) => new Suspect([.. claims]))
+            .Where(suspect => suspect.Size >= Each * seen || (isQuiet && BreaksAlone(suspect))).Where(IsRepeatable)
+            .OrderByDescending(suspect => suspect.Size / (suspect.Kind == Kinds.Machine ? 2 : 1)).Take(MaxCauses).ToList();
+        var isEnough = named.Sum(suspect => suspect.Size) >= Together * seen && named.Exists(suspect => suspect.Size >= Largest * seen);
+        return isEnough ? named : [];
+    }
+
+    // A second fault can be small beside the first, and still break the threshold.
+    private bool BreaksAlone(Suspect suspect) => suspect.Kind is not (Kinds.Machine or Kinds.Wait) && Several <= suspect.Pieces
+        .GroupBy(piece => piece.Request)
+        .Count(request => request.Sum(piece => piece.Time) >= Math.Max(_excess.Matters, BeyondAmbient * request.Max(one => one.Ambient)));
+
+    // On a full machine, any process can stand still for a moment. Unlike its requests, those of a long queue end one after another.
+    private bool IsRepeatable(Suspect suspect)
     {
         if (suspect.Pieces.DistinctBy(piece => piece.Request).Count() < Excess.MinRequests)
         {
             return false;
         }
 
-        var isFull = suspect.Pieces.TrueForAll(piece => services.Any(service => piece.Mean(service, Signal.MachineBusy) >= 0.9));
-
-        // Of a long queue, only the requests of one moment end. Unlike those of a standstill, they end one after another.
-        return suspect.Kind == Kinds.Machine || !isFull || Spread(piece => piece.Request.Start) >= 1
-            || Spread(piece => piece.Request.End) >= 2;
+        var canBeStandstill = suspect.Kind != Kinds.Machine && suspect.Pieces.All(piece => _instances.Exists(at => at.IsFull(piece)));
+        return !canBeStandstill || Spread(piece => piece.Request.Start) >= LeastStarts || Spread(piece => piece.Request.End) >= LeastEnds;
 
         double Spread(Func<Piece, double> time) =>
-            time(suspect.Pieces.AtShare(0.9, time, piece => piece.Size)) - time(suspect.Pieces.AtShare(0.1, time, piece => piece.Size));
-    }
-
-    // A second fault can be small beside the first, and still break the threshold.
-    private static bool BreaksAlone(Suspect suspect, Excess excess) => suspect.Kind is not (Kinds.Machine or Kinds.Wait) && suspect.Pieces
-        .GroupBy(piece => piece.Request, ReferenceEqualityComparer.Instance)
-        .Count(request => request.Sum(piece => piece.Time) >= Math.Max(excess.Matters, 10 * request.Max(piece => piece.Ambient))) >= 5;
-
-    private static Wording DescribeMachine(Claim claim, List<ResourceRules> resources)
-    {
-        var rules = resources.MaxBy(rules => claim.Pieces.Count(piece => piece.IsIn(rules.Service)))!;
-        var service = rules.Service;
-        var (own, orca) = (claim.Mean(service, Signal.Cpu), claim.Mean(service, Signal.OrcaCpu));
-        if (!service.Has(Signal.MachineBusy))
-        {
-            return new(
-                $"The event loop of {service.Name} was full, but got only {Share(own)} of a processor. "
-                + "Other processes or a limit took the rest, unless it blocks in synchronous I/O.",
-                [],
-                Signal.EventLoop,
-                Signal.Cpu);
-        }
-
-        var others = claim.Mean(service, Signal.OthersCpu) - orca;
-        var all = Math.Max(own + orca + others, 1e-9);
-        return new(
-            $"The machine was full, so these times say little about {service.Name}. "
-            + $"Of the processor time, it got {Share(own / all)}, Orca {Share(orca / all)}, and other processes {Share(others / all)}.",
-            [
-                rules.BusyMethod is { } method ? $"Its busiest method is {method}." : null,
-                claim.Mean(service, Signal.DatabaseCpu) is >= 0.1 and var used ? $"A database took {Count(used, "processor")}." : null,
-            ],
-            Signal.Cpu);
+            time(suspect.Pieces.AtShare(1 - Fringe, time, one => one.Size)) - time(suspect.Pieces.AtShare(Fringe, time, one => one.Size));
     }
 }

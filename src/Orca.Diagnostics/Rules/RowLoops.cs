@@ -8,7 +8,8 @@ namespace Orca.Diagnostics.Rules;
 /// </summary>
 internal static class RowLoops
 {
-    private const double LeastSeconds = 0.05;
+    // Captures have to cover so many seconds of reading. At most this share of it is in the driver, and at least this outside.
+    private const double LeastSeconds = 0.05, MostInside = 0.25, LeastOutside = 0.5;
 
     public static List<RequestPath> Separate(List<RequestPath> requests, IReadOnlyList<ServiceView> services)
     {
@@ -43,7 +44,7 @@ internal static class RowLoops
         var inStacks = service.Captures.Sum(capture => readings.Sum(reading => reading.LeastIn(capture.From, capture.To)));
         var inAwaits = service.Awaits.Sum(capture =>
             readings.Where(reading => reading.Start >= capture.From).Sum(reading => reading.LeastIn(capture.From, capture.To)));
-        return Math.Min(inStacks, inAwaits) >= LeastSeconds && Share(isQuerying: true) < 0.25 && Share(isQuerying: false) >= 0.5;
+        return Math.Min(inStacks, inAwaits) >= LeastSeconds && Share(isQuerying: true) < MostInside && Share(isQuerying: false) >= LeastOutside;
 
         double Share(bool isQuerying)
         {

@@ -101,7 +101,8 @@ internal sealed class ImaginedRun
             Captures = [new(15, 15.3, Stacks, [new("Offer", "Cache.Add", 1e6) { IsQuerying = Stacks.Any(busy => busy.IsQuerying) }])],
         };
         var run = new RunFigures { RunTime = Seconds, Limits = p99 < Limit ? [] : [new(Limit, p99)] };
-        return Diagnoser.Diagnose(new([service], requests) { Traces = new(requests.Length, requests.Length) }, run);
+        var called = Called.Select(place => place.Service).Except(["shop"]).Select(name => new ServiceView(name, "spans", false));
+        return Diagnoser.Diagnose(new([service, .. called], requests) { Traces = new(requests.Length, requests.Length) }, run);
     }
 
     private ImmutableArray<Sample> Samples((double Healthy, double Later) values) =>

@@ -1,0 +1,29 @@
+using Orca.Diagnostics.Model;
+using static Orca.Diagnostics.Rules.Words;
+
+namespace Orca.Diagnostics.Rules;
+
+/// <summary>A query or a call, as a typical slow request to the endpoint that suffers most from it saw it.</summary>
+/// <param name="Typical">That request's piece.</param>
+/// <param name="Caller">The application's method that runs it, or null.</param>
+/// <param name="ShareSlow">The share of the requests with this step in which it was slow.</param>
+/// <param name="Best">Its time in the fastest tenth of them.</param>
+internal sealed record SlowStep(Piece Typical, string? Caller, double ShareSlow, double Best)
+{
+    public Place Place => Typical.Place;
+
+    public string Took =>
+        $"It took {Time(Typical.Step.Time)}, or {Share(Typical.Step.Time / Typical.Request.Time)} of a slow {Typical.Request.Endpoint}.";
+
+    public string Usual => $"It was slow in {Share(ShareSlow)} of the requests that have it. The fastest tenth took up to {Time(Best)}.";
+
+    public static SlowStep Measure(Instance at, IGrouping<Place, Piece> pieces)
+    {
+        var all = at.Excess.Requests.SelectMany(one => one.Steps.Where(step => step.Place == pieces.Key), (one, step) => (one.Weight, step.Time));
+        return new(
+            pieces.Largest(piece => piece.Request.Endpoint).Median(piece => piece.Step.Time, piece => piece.Size),
+            at.View.Callers.GetValueOrDefault(pieces.Key.Name),
+            pieces.Sum(piece => piece.Request.Weight) / all.Sum(step => step.Weight),
+            all.Select(step => step.Time).AtBest());
+    }
+}
