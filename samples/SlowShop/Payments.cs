@@ -56,6 +56,12 @@ internal static class PaymentService
 
     public static async Task RunAsync(WebApplicationBuilder builder)
     {
+        // With the shop's name, it would look like a replica of the shop.
+        if (OperatingSystem.IsLinux())
+        {
+            await File.WriteAllTextAsync("/proc/self/comm", "Payments");
+        }
+
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         await using var app = builder.Build();

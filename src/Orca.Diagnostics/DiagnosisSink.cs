@@ -3,6 +3,7 @@ using Orca.Diagnostics.Rules;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Series;
+using Orca.Swarm;
 
 namespace Orca.Diagnostics;
 
@@ -19,8 +20,12 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
 
     public string Name => "diagnosis";
 
-    // Meters report once a second.
-    public TimeSpan Delay => TimeSpan.FromSeconds(1.2);
+    /// <summary>Gets the swarm whose clock times the run, or null if that is this machine's.</summary>
+    public WatcherList? Swarm { get; init; }
+
+    public TimeSpan Delay => sources.Max(source => source.Delay);
+
+    private TimeSpan SwarmAhead => Swarm?.StoreAhead ?? default;
 
     public RunPlan Prepare(RunPlan plan) => _plan = plan with { Traces = plan.Traces ?? new() };
 
@@ -47,9 +52,10 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
 
     public async ValueTask BeginAsync(RunStarted started, CancellationToken ct)
     {
+        await (Swarm?.ReadClockAsync(ct) ?? Task.CompletedTask).ConfigureAwait(false);
         lock (_lock)
         {
-            (_start, _nextInterval) = (started.StartTime, Math.Max(_nextInterval, started.EarlierIntervals));
+            (_start, _nextInterval) = (started.StartTime - SwarmAhead, Math.Max(_nextInterval, started.EarlierIntervals));
         }
 
         // An iteration can have several requests, so one can matter long before it reaches the limit.
@@ -96,6 +102,12 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
 
     public async ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct)
     {
+        // Sinks get the last intervals only after the report is stored.
+        foreach (var interval in report.Intervals.Where(interval => interval.Detail is not null))
+        {
+            AddRequests(interval);
+        }
+
         var figures = RunFigures.Of(report);
         var isWrong = new Trouble(figures).Exists;
         await Task.WhenAll(sources.Select(source => source.CompleteAsync(isWrong, ct))).ConfigureAwait(false);
@@ -104,13 +116,8 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
             return report;
         }
 
-        // Sinks get the last intervals only after the report is stored.
-        foreach (var interval in report.Intervals.Where(interval => interval.Detail is not null))
-        {
-            AddRequests(interval);
-        }
-
-        var seen = _model.Complete(start);
+        report = report with { Intervals = [.. report.Intervals.Select(AddLateValues)] };
+        var seen = _model.Complete(start - SwarmAhead);
         if (Environment.GetEnvironmentVariable(StoredRun.FolderVariable) is [_, ..] folder)
         {
             StoredRun.Write(Path.Combine(Directory.CreateDirectory(folder).FullName, report.RunId + StoredRun.Extension), seen, figures);
@@ -125,6 +132,14 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
         {
             await source.DisposeAsync().ConfigureAwait(false);
         }
+    }
+
+    // A watcher's values come late until it counts, and in a long run.
+    private RunInterval AddLateValues(RunInterval interval)
+    {
+        var owners = interval.Series.Where(value => value.Group == RunSeries.Target).Select(value => value.Owner).ToHashSet();
+        var late = interval.Correction ? [] : Read(interval.From, interval.To).Where(value => !owners.Contains(value.Owner));
+        return interval with { Series = interval.Series.AddRange(late) };
     }
 
     private void AddRequests(RunInterval interval)

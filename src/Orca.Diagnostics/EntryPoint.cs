@@ -1,19 +1,24 @@
+using Microsoft.Extensions.Logging;
 using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Otlp;
+using Orca.Diagnostics.Watching;
 using Orca.Hosting;
+using Orca.Hosting.Connectors;
 using Orca.Hosting.Leaders;
 using Orca.Results;
 
 namespace Orca.Diagnostics;
 
-/// <summary>Creates a sink for each run of a host that watches its target. Orca.Hosting finds this class by its name.</summary>
+/// <summary>Creates a sink for each run that watches its target, and runs a watcher. Orca.Hosting finds this class by its name.</summary>
 internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDisposable
 {
     private OtlpReceiver? _receiver;
 
-    public Outcome<IRunSink> CreateSink(OrcaOptions options)
+    public Outcome<IRunSink> CreateSink(OrcaOptions options, ISwarmConnector swarm, ISwarmConnector watchers)
     {
-        List<IDiagnosisSource> sources = [new EventPipeSource(options.Diagnose, [.. options.DiagnoseProcesses], clock)];
+        var local = new EventPipeSource(options.FindsListener, [.. options.DiagnoseProcesses], clock);
+        List<IDiagnosisSource> sources =
+            [WatchChannel.Open(watchers, options.Swarm, clock) is { } channel ? new WatcherSource(local, channel) : local];
         if (!string.IsNullOrWhiteSpace(options.DiagnoseOtlp))
         {
             var token = string.IsNullOrWhiteSpace(options.DiagnoseOtlpToken) ? null : options.DiagnoseOtlpToken.Trim();
@@ -21,7 +26,18 @@ internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDispo
             sources.Add(new OtlpSource(receiver, clock));
         }
 
-        return new DiagnosisSink(sources, options.WatchedBefore);
+        return new DiagnosisSink(sources, options.WatchedBefore) { Swarm = WatchChannel.Open(swarm, options.Swarm, clock)?.Watchers };
+    }
+
+    public Task WatchAsync(OrcaOptions options, ISwarmConnector swarm, ILogger logger, CancellationToken ct)
+    {
+        var name = string.IsNullOrWhiteSpace(options.Name) ? Environment.MachineName : options.Name;
+        var watcher = new Watcher(WatchChannel.Open(swarm, options.Swarm, clock)!, name, [.. options.WatchedProcesses], logger)
+        {
+            // An idle process would keep the memory that reading stacks took.
+            AfterRun = options.OwnsProcess ? () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, true, true) : null,
+        };
+        return watcher.RunAsync(ct);
     }
 
     public ValueTask DisposeAsync() => _receiver?.DisposeAsync() ?? default;

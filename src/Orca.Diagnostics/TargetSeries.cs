@@ -11,6 +11,8 @@ internal static class TargetSeries
     [
         (Signal.Cpu, "processors used", "", "service"),
         (Signal.OthersCpu, "processors used", "", "other processes"),
+        (Signal.Throttled, "throttled by its CPU quota", RunSeries.Share, null),
+        (Signal.MemoryUse, "memory limit in use", RunSeries.Share, null),
         (Signal.EventLoop, "event loop busy", RunSeries.Share, null),
         (Signal.EventLoopDelay, "event loop delay", "ms", "p99"),
         (Signal.AllThreads, "threads or goroutines", "", null),

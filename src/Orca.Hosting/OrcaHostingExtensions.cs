@@ -7,6 +7,8 @@ using Orca.Hosting.Connectors;
 using Orca.Hosting.Drones;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Telemetry;
+using Orca.Hosting.Watchers;
+using Orca.Swarm.Redis;
 
 namespace Orca.Hosting;
 
@@ -42,6 +44,18 @@ public static partial class OrcaHostingExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<OrcaOptions>, DroneOptionsRules>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<OrcaOptions>, AcceptFromLeaderRules>());
         services.AddHostedService<DroneService>();
+        return new(services);
+    }
+
+    /// <summary>Adds a watcher: during a diagnosis, it watches <see cref="OrcaOptions.WatchedProcesses"/> for the leader.</summary>
+    /// <param name="builder">The host's builder. The host needs the package Orca.Diagnostics, or a feed that has it.</param>
+    /// <param name="configure">Options that override the configuration section <c>Orca</c>; validated when the host starts.</param>
+    /// <returns>A builder on which to call <c>UseRedis</c>.</returns>
+    public static OrcaBuilder AddOrcaWatcher(this IHostApplicationBuilder builder, Action<OrcaOptions>? configure = null)
+    {
+        var services = AddServices(builder, configure);
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<OrcaOptions>, WatcherOptionsRules>());
+        services.AddHostedService<WatcherService>();
         return new(services);
     }
 
@@ -87,7 +101,12 @@ public static partial class OrcaHostingExtensions
         return run is null ? new(ExitCode.Passed, null, []) : await run.Completion.ConfigureAwait(false);
     }
 
-    internal static IServiceCollection AddOrca(IHostApplicationBuilder builder, Action<OrcaOptions>? configure)
+    // A stopped run needs time for its last iterations and the teardown of its tests.
+    internal static IServiceCollection AddOrca(IHostApplicationBuilder builder, Action<OrcaOptions>? configure) =>
+        AddServices(builder, configure).PostConfigure<HostOptions>(
+            static options => options.ShutdownTimeout = Max(options.ShutdownTimeout, TimeSpan.FromMinutes(5)));
+
+    private static IServiceCollection AddServices(IHostApplicationBuilder builder, Action<OrcaOptions>? configure)
     {
         ArgumentNullException.ThrowIfNull(builder);
         var services = builder.Services;
@@ -101,14 +120,12 @@ public static partial class OrcaHostingExtensions
             services.AddSingleton<MemberLoops>();
             services.AddSingleton<DroneGroup>();
             services.AddSingleton<DiagnosticsPackage>();
+            services.AddSingleton<WatchersRedis>().AddOptions<RedisOptions>(WatchersRedis.OptionsName).BindValues(RedisOptions.Section);
             services.AddMetrics();
             services.AddSingleton<OrcaTelemetry>();
             services.AddHealthChecks()
                 .AddCheck<ReadyCheck>(ReadyCheck.Name, tags: ["ready"])
                 .AddCheck<LiveCheck>(LiveCheck.Name, tags: ["live"]);
-
-            // A stopped run needs time for its last iterations and the teardown of its tests.
-            services.PostConfigure<HostOptions>(static options => options.ShutdownTimeout = Max(options.ShutdownTimeout, TimeSpan.FromMinutes(5)));
         }
 
         return configure is null ? services : services.Configure(configure);

@@ -65,17 +65,23 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets whether <see cref="Once"/> shows the headers and bodies of all requests, not only of failed ones. Default: no.</summary>
     public bool Verbose { get; set; }
 
-    /// <summary>Gets or sets whether to watch the .NET process on the target's port, to say why it is slow. Default: no.</summary>
+    /// <summary>Gets or sets whether to watch the target's .NET process, here or elsewhere, to say why it is slow. Default: no.</summary>
     public bool Diagnose { get; set; }
 
     /// <summary>Gets .NET processes that the leader watches, by ID, name, or the URL that they listen on. Default: none.</summary>
     public IList<string> DiagnoseProcesses { get; } = [];
+
+    /// <summary>Gets or sets the address of the watchers' Redis. It turns a diagnosis on. Default: the swarm's.</summary>
+    public string? DiagnoseRedis { get; set; }
 
     /// <summary>Gets or sets the address on which the leader receives OTLP, such as <c>localhost:4317</c>. Default: none.</summary>
     public string? DiagnoseOtlp { get; set; }
 
     /// <summary>Gets or sets the token for <see cref="DiagnoseOtlp"/>. Default: none on loopback, otherwise a random one.</summary>
     public string? DiagnoseOtlpToken { get; set; }
+
+    /// <summary>Gets the only .NET processes that this host's watcher watches, by name or ID. Default: none.</summary>
+    public IList<string> WatchedProcesses { get; } = [];
 
     /// <summary>Gets or sets how many drones this host runs, 1 to 100. Default: 1.</summary>
     public int Drones { get; set; } = 1;
@@ -118,7 +124,15 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the load and the thresholds of the command line. <see cref="Set"/> overrides them.</summary>
     internal Commands.LoadOverride Load { get; set; } = new();
 
-    internal bool WatchesTarget => Diagnose || DiagnoseProcesses.Count > 0 || !string.IsNullOrWhiteSpace(DiagnoseOtlp);
+    /// <summary>Gets or sets the tenant of the command line, for <see cref="DiagnoseRedis"/>.</summary>
+    internal string? Tenant { get; set; }
+
+    /// <summary>Gets or sets whether Orca is all that runs in this process.</summary>
+    internal bool OwnsProcess { get; set; }
+
+    internal bool FindsListener => Diagnose || (DiagnoseProcesses.Count == 0 && !string.IsNullOrWhiteSpace(DiagnoseRedis));
+
+    internal bool WatchesTarget => FindsListener || DiagnoseProcesses.Count > 0 || !string.IsNullOrWhiteSpace(DiagnoseOtlp);
 
     /// <summary>Gets whether an earlier run of the series has watched the target. A missing source is then a gap, not bad input.</summary>
     internal bool WatchedBefore { get; private set; } = System.Environment.GetEnvironmentVariable(WatchedBeforeVariable) is "true";

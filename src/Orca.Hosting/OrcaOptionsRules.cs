@@ -65,6 +65,8 @@ internal sealed partial class DroneOptionsRules(IEnumerable<ISwarmConnector> con
 
     private const long LeastMemory = 16 << 20;
 
+    public static bool IsName(string name) => DroneName().IsMatch(name);
+
     public ValidateOptionsResult Validate(string? name, OrcaOptions options)
     {
         var checks = new OptionsChecks();

@@ -11,34 +11,49 @@ internal sealed class EventPipeSource(bool findsListener, IReadOnlyList<string> 
 {
     private readonly List<ProcessWatch> _watches = [];
 
+    /// <summary>Gets the name that tells these processes from their replicas on other machines, or null.</summary>
+    public string? Host { get; init; }
+
     public async Task<Problem?> StartAsync(TargetModel model, RunPlan plan, CancellationToken ct)
     {
-        List<LocalProcess> processes = [];
-        List<Problem> missing = [];
-        foreach (var search in await SearchAsync(plan, ct).ConfigureAwait(false))
+        var missing = await AttachAsync(model, plan, ct).ConfigureAwait(false);
+        foreach (var process in missing.Skip(1))
+        {
+            model.NoteUnwatched(process.Problem);
+        }
+
+        return missing.FirstOrDefault()?.Problem;
+    }
+
+    /// <summary>Begins to watch the processes that it finds, and returns the others.</summary>
+    public async Task<List<MissingProcess>> AttachAsync(ObservationSink sink, RunPlan? plan, CancellationToken ct)
+    {
+        Dictionary<LocalProcess, string?> processes = [];
+        List<MissingProcess> missing = [];
+        foreach (var (name, search) in await SearchAsync(plan, ct).ConfigureAwait(false))
         {
             if (search.TryGet(out var found, out var problems))
             {
-                processes.AddRange(found.ExceptBy(processes.Select(process => process.Id), process => process.Id).ToList());
+                Array.ForEach(found, process => processes.TryAdd(process, name));
             }
             else
             {
-                missing.Add(problems[0]);
+                missing.Add(new(name, problems[0]));
             }
         }
 
-        if (processes.Count > TargetModel.MaxServices)
+        if (processes.Count > ObservationSink.MaxServices)
         {
-            return new($"Orca watches at most {TargetModel.MaxServices} processes.") { Advice = "Name them by ID." };
+            return [new("", new($"Orca watches at most {ObservationSink.MaxServices} processes.") { Advice = "Name them by ID." })];
         }
 
-        foreach (var process in processes)
+        foreach (var (process, name) in processes)
         {
-            var name = processes.Count(other => other.Name == process.Name) > 1 ? $"{process.Name} {process.Id}" : process.Name;
-            var attached = await ProcessWatch.StartAsync(process, name, model, clock, ct).ConfigureAwait(false);
+            var attached = await ProcessWatch.StartAsync(process, NameAmong(process, [.. processes.Keys]), sink, clock, ct)
+                .ConfigureAwait(false);
             if (!attached.TryGet(out var watch, out var problems))
             {
-                missing.Add(problems[0]);
+                missing.Add(new(name, problems[0]));
                 continue;
             }
 
@@ -48,12 +63,7 @@ internal sealed class EventPipeSource(bool findsListener, IReadOnlyList<string> 
             }
         }
 
-        foreach (var problem in missing.Skip(1))
-        {
-            model.NoteUnwatched(problem);
-        }
-
-        return missing.FirstOrDefault();
+        return missing;
     }
 
     public Task CompleteAsync(bool needsDetails, CancellationToken ct) =>
@@ -61,23 +71,31 @@ internal sealed class EventPipeSource(bool findsListener, IReadOnlyList<string> 
 
     public async ValueTask DisposeAsync() => await CompleteAsync(needsDetails: false, CancellationToken.None).ConfigureAwait(false);
 
-    private async Task<List<Outcome<LocalProcess[]>>> SearchAsync(RunPlan plan, CancellationToken ct)
+    private string NameAmong(LocalProcess process, List<LocalProcess> all)
     {
-        List<Outcome<LocalProcess[]>> searches = [];
-        if (findsListener)
+        var alike = all.FindAll(other => other.Name == process.Name);
+        var number = process.HiddenSocket is null ? process.Id : alike.IndexOf(process) + 1;
+        var name = alike.Count > 1 ? $"{process.Name} {number}" : process.Name;
+        return Host is null ? name : $"{name} on {Host}";
+    }
+
+    private async Task<List<(string? Name, Outcome<LocalProcess[]> Found)>> SearchAsync(RunPlan? plan, CancellationToken ct)
+    {
+        List<(string?, Outcome<LocalProcess[]>)> searches = [];
+        if (findsListener && plan is not null)
         {
             // Each scenario can have its own way to the target.
             foreach (var http in plan.Scenarios.Select(scenario => scenario.Http).DefaultIfEmpty(new()).Distinct())
             {
-                searches.Add(await ProcessSearch.ByAddressAsync(plan.Target, http, clock, ct).ConfigureAwait(false));
+                searches.Add((null, await ProcessSearch.ByAddressAsync(plan.Target, http, clock, ct).ConfigureAwait(false)));
             }
         }
 
         foreach (var text in named)
         {
-            searches.Add(text.Contains("://", StringComparison.Ordinal) && Uri.TryCreate(text, UriKind.Absolute, out var address)
-                ? await ProcessSearch.ByAddressAsync(address, new(), clock, ct).ConfigureAwait(false)
-                : ProcessSearch.ByIdOrName(text));
+            searches.Add(ProcessSearch.IsAddress(text)
+                ? (null, await ProcessSearch.ByAddressAsync(new(text), new(), clock, ct).ConfigureAwait(false))
+                : (text, await ProcessSearch.ByIdOrNameAsync(text, clock, ct).ConfigureAwait(false)));
         }
 
         return searches;
@@ -92,4 +110,13 @@ internal sealed class EventPipeSource(bool findsListener, IReadOnlyList<string> 
             return watches;
         }
     }
+}
+
+/// <summary>A process that can't be watched on this machine, and why.</summary>
+/// <param name="Name">Its name or ID, or null if it is only known by an address.</param>
+/// <param name="Problem">Why not.</param>
+internal sealed record MissingProcess(string? Name, Problem Problem)
+{
+    /// <summary>Returns whether a watcher of these processes may have it.</summary>
+    public bool CanBe(IEnumerable<string> processes) => Name is null || processes.Any(other => ProcessSearch.IsSameName(Name, other));
 }

@@ -9,6 +9,9 @@ namespace Orca.Diagnostics.EventPipe;
 /// <param name="Name">The name of its program. On Linux, that of <c>dotnet Shop.dll</c> is <c>Shop</c>.</param>
 internal sealed record LocalProcess(int Id, string Name)
 {
+    /// <summary>Gets its diagnostics socket if that is all that Orca can see of it, as of another container's. Its ID is then 0.</summary>
+    public string? HiddenSocket { get; init; }
+
     public bool IsOrca => Id == Environment.ProcessId;
 
     /// <summary>Gets whether the system shows that it belongs to another user. Root may watch all processes.</summary>
@@ -19,6 +22,10 @@ internal sealed record LocalProcess(int Id, string Name)
     /// <summary>Gets whether the system shows that no diagnostics socket is open for it. Only Linux does.</summary>
     public bool LacksDiagnostics => ReadProc($"{Id}/net/unix") is { } sockets && !sockets.Contains(SocketPrefix, StringComparison.Ordinal);
 
+    /// <summary>Gets whether Linux shows that it has loaded .NET. Of another user's process, only root may see that.</summary>
+    public bool HasRuntime => ReadProc($"{Id}/maps") is { } maps
+        && (maps.Contains("/libcoreclr.so", StringComparison.Ordinal) || maps.Contains("/memfd:doublemapper", StringComparison.Ordinal));
+
     /// <summary>Gets the way to its diagnostics socket if it has other mounts than Orca, as with systemd's PrivateTmp, or null.</summary>
     public string? PrivateSocket
     {
@@ -28,12 +35,17 @@ internal sealed record LocalProcess(int Id, string Name)
             var paths = from line in $"{ReadProc($"{Id}/net/unix")}".Split('\n')
                         where line.Contains($"/{prefix}", StringComparison.Ordinal)
                         select line[line.IndexOf('/', StringComparison.Ordinal)..];
-            return paths.Where(path => !File.Exists(path)).Select(path => $"/proc/{Id}/root{path}").FirstOrDefault(File.Exists);
+            return HiddenSocket
+                ?? paths.Where(path => !File.Exists(path)).Select(path => $"/proc/{Id}/root{path}").FirstOrDefault(File.Exists);
         }
     }
 
-    // The socket's name has the ID by which the process knows itself, which is another one in a container.
-    private string SocketPrefix => $"dotnet-diagnostic-{ReadStatus($"{Id}", "NSpid")?[^1] ?? $"{Id}"}-";
+    // The socket's name has the ID by which the process knows itself, which is another one in a container, and then its start time.
+    private string SocketPrefix => $"dotnet-diagnostic-{ReadStatus($"{Id}", "NSpid")?[^1] ?? $"{Id}"}-{ReadStartTime($"{Id}")}-";
+
+    /// <summary>Returns whether a diagnostics socket is that of a process with the ID and the start time in its name.</summary>
+    public static bool OwnsSocket(string path) =>
+        Path.GetFileName(path).Split('-') is [_, _, var id, var start, _] && ReadStartTime(id) == start;
 
     /// <summary>Returns the process with an ID, or null if it doesn't run.</summary>
     public static LocalProcess? Find(int id)
@@ -75,6 +87,11 @@ internal sealed record LocalProcess(int Id, string Name)
 
     public TimeSpan? ReadProcessorTime()
     {
+        if (HiddenSocket is not null)
+        {
+            return null;
+        }
+
         try
         {
             using var process = Process.GetProcessById(Id);
@@ -86,7 +103,10 @@ internal sealed record LocalProcess(int Id, string Name)
         }
     }
 
-    public override string ToString() => $"{Name} (process {Id})";
+    public override string ToString() => HiddenSocket is null ? $"{Name} (process {Id})" : Name;
+
+    // The process's name comes before it, in parentheses, and can have any character.
+    private static string? ReadStartTime(string process) => ReadProc($"{process}/stat")?.Split(") ")[^1].Split(' ').ElementAtOrDefault(19);
 
     private static string? ReadUser(string process) => ReadStatus(process, "Uid")?[1];
 

@@ -12,11 +12,20 @@ namespace Orca.Diagnostics.EventPipe;
 internal static class ProcessSearch
 {
     private const string NameIt = "Name the service with '--diagnose-process ID or NAME'.";
+    private const string Elsewhere = "For a container or another machine, run 'orca watch' beside the service, "
+        + "and name its Redis with '--redis' or '--diagnose-redis'. For other languages, use '--diagnose-otlp'.";
+
     private const int MostLooks = 5, WindowsKernel = 4;
 
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(250);
 
-    public static Outcome<LocalProcess[]> ByIdOrName(string text)
+    public static bool IsAddress(string text) =>
+        text.Contains("://", StringComparison.Ordinal) && Uri.TryCreate(text, UriKind.Absolute, out _);
+
+    public static bool IsSameName(string one, string other) =>
+        string.Equals(WithoutExtension(one), WithoutExtension(other), StringComparison.OrdinalIgnoreCase);
+
+    public static async Task<Outcome<LocalProcess[]>> ByIdOrNameAsync(string text, TimeProvider clock, CancellationToken ct)
     {
         if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
         {
@@ -25,8 +34,15 @@ internal static class ProcessSearch
                 : new Problem($"No process has the ID {id}.") { Advice = List(FindDotnet()) };
         }
 
-        var found = FindDotnet().Where(process => IsNamed(process, text)).ToArray();
-        return found is [] ? new Problem($"No .NET process of this user is named '{text}'.") { Advice = List(FindDotnet()) } : found;
+        var all = FindDotnet().ToList();
+        if (!all.Exists(process => IsSameName(process.Name, text)))
+        {
+            all.AddRange(await SharedSockets.FindAsync(clock, ct).ConfigureAwait(false));
+        }
+
+        return all.FindAll(process => IsSameName(process.Name, text)) is [_, ..] found
+            ? found.ToArray()
+            : new Problem($"No .NET process of this user is named '{text}'.") { Advice = $"{List(all)} {Elsewhere}" };
     }
 
     /// <summary>Finds the processes at which requests to an address arrive, by the route that the settings choose.</summary>
@@ -53,7 +69,7 @@ internal static class ProcessSearch
         {
             return new Problem($"'--diagnose' watches a process on this machine, and {host} isn't this machine.")
             {
-                Advice = "Lead the run from the target's machine.",
+                Advice = Elsewhere,
             };
         }
 
@@ -79,7 +95,7 @@ internal static class ProcessSearch
 
     public static Problem NotDotnet(LocalProcess process) => new($"{process} isn't a .NET process, or its diagnostics are switched off.")
     {
-        Advice = "If it is a proxy, name the service behind it with '--diagnose-process ID or NAME'.",
+        Advice = "If it is a proxy, name the service behind it with '--diagnose-process ID or NAME'. " + Elsewhere,
     };
 
     private static Outcome<LocalProcess[]> BySocket(string path) => FindAll(PortOwners.FindForSocket(path)) is [_, ..] found
@@ -96,10 +112,7 @@ internal static class ProcessSearch
         {
             if (await PortOwners.FindAsync(addresses, port, clock, ct).ConfigureAwait(false) is not { } owners)
             {
-                return new Problem($"Nothing on this machine listens on {place}, so there is no process to diagnose.")
-                {
-                    Advice = "Start the service first.",
-                };
+                return await ExplainNoListenerAsync(addresses, port, place, clock, ct).ConfigureAwait(false);
             }
 
             if (FindAll(owners) is [_, ..] found)
@@ -113,7 +126,10 @@ internal static class ProcessSearch
 
         if (Environment.IsPrivilegedProcess)
         {
-            return new Problem($"The process on {place} is hidden from Orca, such as in another container.") { Advice = NameIt };
+            return new Problem($"The process on {place} is hidden from Orca, such as in another container.")
+            {
+                Advice = $"{NameIt} {Elsewhere}",
+            };
         }
 
         return new Problem($"The process on {place} belongs to another user, or is hidden from Orca.")
@@ -124,15 +140,46 @@ internal static class ProcessSearch
 
     private static LocalProcess[] FindAll(IEnumerable<int> ids) => [.. ids.Select(LocalProcess.Find).OfType<LocalProcess>()];
 
-    private static bool IsNamed(LocalProcess process, string text) => ((string[])["", ".dll", ".exe"])
-        .Any(extension => string.Equals(process.Name + extension, text, StringComparison.OrdinalIgnoreCase));
+    // The kernel forwards a container's published port, so no process has to listen on it.
+    private static async Task<Problem> ExplainNoListenerAsync(
+        IPAddress[] addresses, int port, string place, TimeProvider clock, CancellationToken ct)
+    {
+        using var timeout = new CancellationTokenSource(BetweenLooks * 4, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
+        try
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync(addresses, port, either.Token).ConfigureAwait(false);
+            return new($"Connections to {place} are forwarded, as for a container's published port, so Orca can't tell the process.")
+            {
+                Advice = $"{NameIt} {Elsewhere}",
+            };
+        }
+        catch (Exception e) when (e is SocketException or OperationCanceledException && !ct.IsCancellationRequested)
+        {
+            return new($"Nothing on this machine listens on {place}, so there is no process to diagnose.")
+            {
+                Advice = "Start the service first.",
+            };
+        }
+    }
+
+    private static string WithoutExtension(string name) =>
+        Path.GetExtension(name).ToUpperInvariant() is ".DLL" or ".EXE" ? name[..^".dll".Length] : name;
 
     // A process that is killed leaves the file of its socket behind, and another process or a thread can get its ID.
     public static IEnumerable<LocalProcess> FindDotnet() =>
-        FindAll(DiagnosticsClient.GetPublishedProcesses().Distinct()).Where(process => !process.LacksDiagnostics);
+        FindAll(DiagnosticsClient.GetPublishedProcesses().Union(FindInProc())).Where(process => !process.LacksDiagnostics);
+
+    // In another container, a process has its socket in another temporary folder.
+    private static IEnumerable<int> FindInProc() =>
+        from folder in OperatingSystem.IsLinux() ? Directory.GetDirectories("/proc") : []
+        let id = int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var number) ? number : 0
+        where id > 0 && new LocalProcess(id, "").HasRuntime
+        select id;
 
     private static string List(IEnumerable<LocalProcess> dotnet) => dotnet.Where(one => !one.IsOrca).Take(10).ToList() is [_, ..] running
-        ? $"These .NET processes run: {string.Join(", ", running.Select(process => $"{process.Name} ({process.Id})"))}."
+        ? $"These .NET processes run: {string.Join(", ", running.Select(one => one.Id == 0 ? one.Name : $"{one.Name} ({one.Id})"))}."
         : "Start the service first.";
 
     private static async Task<IPAddress[]> ResolveAsync(Uri target, CancellationToken ct)

@@ -50,7 +50,8 @@ internal sealed class ProcessWatch
         {
             var opened = await OpenAsync(process, either.Token).ConfigureAwait(false);
             var what = process.IsOrca ? "spans and moments of stacks" : "meters, spans, pauses, locks, and moments of stacks";
-            if (model.Watch(name, $"{what} of process {process.Id}, over EventPipe", process.IsOrca, process.Name) is { } feed)
+            var whose = process.HiddenSocket is null ? $"process {process.Id}" : "a process that shares only its socket";
+            if (model.Watch(name, $"{what} of {whose}, over EventPipe", process.IsOrca, process.Name) is { } feed)
             {
                 return new ProcessWatch(process, opened, model, feed, clock);
             }
@@ -106,12 +107,18 @@ internal sealed class ProcessWatch
             : new(process.Id);
         try
         {
-            return new(client, await client.StartEventPipeSessionAsync(Providers.Steady(isOld: false), ct).ConfigureAwait(false), false);
+            return await StartAsync(isOld: false).ConfigureAwait(false);
         }
         catch (UnsupportedCommandException)
         {
             // Only .NET 9 and later know a session without stacks.
-            return new(client, await client.StartEventPipeSessionAsync(Providers.Steady(isOld: true), ct).ConfigureAwait(false), true);
+            return await StartAsync(isOld: true).ConfigureAwait(false);
+        }
+
+        async Task<Opened> StartAsync(bool isOld)
+        {
+            var events = Providers.Steady(isOld, isHidden: process.HiddenSocket is not null);
+            return new(client, await client.StartEventPipeSessionAsync(events, ct).ConfigureAwait(false), isOld);
         }
     }
 

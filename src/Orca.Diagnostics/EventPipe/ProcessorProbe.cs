@@ -10,22 +10,9 @@ internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
 {
     private static readonly string[] Databases = ["postgres", "mariadbd", "mysqld", "sqlservr", "mongod", "redis-server", "valkey-server"];
 
-    private readonly double? _limit = ReadLimit(LocalProcess.ReadProc($"{process.Id}/cgroup") ?? "", LocalProcess.ReadFile);
+    private readonly ControlGroup _group = ControlGroup.Of(process);
     private Dictionary<int, double>? _databases;
     private Reading? _last;
-
-    /// <summary>Returns the lowest limit of a process's control groups and their parents, or null. .NET rounds it up.</summary>
-    /// <param name="groups">Lines such as <c>0::/system.slice/shop.service</c>, or <c>3:cpu,cpuacct:/shop</c> in version 1.</param>
-    /// <param name="read">Returns the text of a file, or null.</param>
-    public static double? ReadLimit(string groups, Func<string, string?> read) =>
-        (from line in groups.Split('\n')
-         let fields = line.Split(':', 3)
-         where fields is [_, var kinds, _] && (kinds.Length == 0 || kinds.Split(',').Contains("cpu"))
-         let names = $"{fields[1]}{fields[2]}".Split('/', StringSplitOptions.RemoveEmptyEntries)
-         from depth in Enumerable.Range(0, names.Length + 1)
-         let folder = string.Join('/', names[..depth].Prepend("/sys/fs/cgroup"))
-         let text = read($"{folder}/cpu.max") ?? $"{read($"{folder}/cpu.cfs_quota_us")} {read($"{folder}/cpu.cfs_period_us")}"
-         select Numbers(text).ToArray() is [> 0 and var quota, > 0 and var period] ? quota / period : (double?)null).Min();
 
     /// <summary>Adds the figures since the previous call, and returns the processors that the process used.</summary>
     public double Sample(DateTimeOffset now)
@@ -35,7 +22,10 @@ internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
             return 0;
         }
 
-        var next = new Reading(now, time.TotalSeconds, Environment.CpuUsage.TotalTime.TotalSeconds, ReadMachine(), ReadWaits());
+        var next = new Reading(now, time.TotalSeconds, Environment.CpuUsage.TotalTime.TotalSeconds, ReadMachine(), ReadWaits())
+        {
+            Periods = _group.ReadPeriods(),
+        };
         (var last, _last) = (_last, next);
         if (last is null || now <= last.At)
         {
@@ -44,7 +34,13 @@ internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
 
         var used = next.Used - last.Used;
         Add(Instrument.ProcessCpu, used);
-        Add(Instrument.CpuLimit, _limit ?? double.NaN);
+        Add(Instrument.CpuLimit, _group.Processors ?? double.NaN);
+        Add(Instrument.MemoryUse, _group.ReadMemoryUse() ?? double.NaN);
+        if (next.Periods.All > 0)
+        {
+            Add(Instrument.Throttled, (next.Periods.Throttled - last.Periods.Throttled) / Math.Max(1, next.Periods.All - last.Periods.All));
+        }
+
         Add(Instrument.OrcaCpu, next.Orca - last.Orca);
         if (next.Machine.Total > last.Machine.Total && last.Machine.Total > 0)
         {
@@ -142,5 +138,8 @@ internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
     }
 
     private sealed record Reading(
-        DateTimeOffset At, double Used, double Orca, (double Busy, double Total) Machine, Dictionary<string, double> Waits);
+        DateTimeOffset At, double Used, double Orca, (double Busy, double Total) Machine, Dictionary<string, double> Waits)
+    {
+        public (double All, double Throttled) Periods { get; init; }
+    }
 }

@@ -33,7 +33,8 @@ internal static class Providers
 
     /// <summary>Returns the session that stays on during the run.</summary>
     /// <param name="isOld">Whether the runtime is .NET 8, which has no meter, can't sample spans, and adds a stack to each event.</param>
-    public static EventPipeSessionConfiguration Steady(bool isOld)
+    /// <param name="isHidden">Whether the system doesn't show the process, so that it has to report its processor time itself.</param>
+    public static EventPipeSessionConfiguration Steady(bool isOld, bool isHidden)
     {
         List<EventPipeProvider> providers =
         [
@@ -42,7 +43,7 @@ internal static class Providers
                 // Tools share this session if they agree on the limits. These are the defaults of dotnet-counters.
                 ["SessionId"] = "SHARED",
                 ["ClientId"] = Guid.NewGuid().ToString(),
-                ["Metrics"] = string.Join(',', Instruments),
+                ["Metrics"] = string.Join(',', isHidden ? [.. Instruments, @"System.Runtime\dotnet.process.cpu.time"] : Instruments),
                 ["RefreshInterval"] = "1",
                 ["MaxTimeSeries"] = "1000",
                 ["MaxHistograms"] = "10",

@@ -5,7 +5,9 @@ namespace Orca.Diagnostics.Model;
 /// <summary>What the model keeps about one instance of a service, apart from its spans. Bounded in memory.</summary>
 internal sealed class InstanceState(Observation.Watched watched)
 {
-    private const int MaxPauses = 4_096, MaxReasons = 100, MaxCallers = 1_000;
+    public const int MaxReasons = 100;
+
+    private const int MaxPauses = 4_096, MaxCallers = 1_000;
 
     private readonly PriorityQueue<Sample, double> _pauses = new();
     private readonly List<StackCapture> _captures = [];

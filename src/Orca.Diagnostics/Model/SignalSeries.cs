@@ -31,6 +31,14 @@ internal sealed class SignalSeries(string instrument)
         }
     }
 
+    /// <summary>Removes and returns all but the latest values.</summary>
+    public List<Sample> TakeOut(int leave)
+    {
+        var taken = _samples[..Math.Max(0, _samples.Count - leave)];
+        _samples.RemoveRange(0, taken.Count);
+        return taken;
+    }
+
     private void MergeOld()
     {
         var old = _samples[..^KeptAsTheyAre];

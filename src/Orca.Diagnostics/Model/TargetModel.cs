@@ -75,6 +75,24 @@ internal sealed class TargetModel : ObservationSink
         }
     }
 
+    /// <summary>Returns whether one of these traces is that of a recent request of this run.</summary>
+    public bool HasRequest(IEnumerable<string> traceIds)
+    {
+        lock (_lock)
+        {
+            return traceIds.Any(_traces.HasRequest);
+        }
+    }
+
+    /// <summary>Keeps at most these traces from now on, because a watcher sends no others. Returns which it keeps.</summary>
+    public Thinning Thin(Thinning thinning)
+    {
+        lock (_lock)
+        {
+            return _traces.Thinning = Thinning.Max(_traces.Thinning, thinning);
+        }
+    }
+
     /// <summary>Notes that the run is likely to need a cause, which is worth more of the target's time.</summary>
     public void NoteFailing()
     {

@@ -63,7 +63,9 @@ internal static partial class TargetText
             ? Name(EndpointTable.Name(Cut(method, 20), uri))
             : Name(method);
 
-    private static string Clean(string text) => Cut(string.Concat(text.Select(c => IsInvisible(c) ? ' ' : c)).Trim(), MaxLength);
+    /// <summary>Puts a text on one line, and cuts it.</summary>
+    public static string Clean(string text, int length = MaxLength) =>
+        Cut(string.Concat(text.Select(c => IsInvisible(c) ? ' ' : c)).Trim(), length);
 
     private static bool IsInvisible(char c) => char.IsControl(c) || char.IsSurrogate(c)
         || char.GetUnicodeCategory(c) is UnicodeCategory.Format or UnicodeCategory.LineSeparator;

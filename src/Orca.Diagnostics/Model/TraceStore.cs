@@ -42,6 +42,11 @@ internal sealed class TraceStore
 
     public TraceWaterfall? Slowest { get; private set; }
 
+    /// <summary>Gets or sets which of the next requests count.</summary>
+    public Thinning Thinning { get; set; }
+
+    public bool HasRequest(string traceId) => _open.GetValueOrDefault(traceId)?.Request is not null;
+
     /// <summary>Returns the path of a request by the spans that have arrived so far, or null.</summary>
     public RequestPath? Peek(TracedRequest request) =>
         _open.TryGetValue(request.TraceId, out var trace) ? new SpanTree(request, trace.Spans, trace.LacksSpans).ToPath() : null;
@@ -82,6 +87,11 @@ internal sealed class TraceStore
 
     public void Add(TracedRequest request)
     {
+        if (!Thinning.Keeps(request.TraceId))
+        {
+            return;
+        }
+
         if (!_open.TryGetValue(request.TraceId, out var trace))
         {
             _open.Add(request.TraceId, trace = new(request.TraceId));
@@ -98,7 +108,7 @@ internal sealed class TraceStore
             _unclaimed.Remove(node);
         }
 
-        (trace.Request, trace.Unclaimed) = (request, null);
+        (trace.Request, trace.Unclaimed, trace.Weight) = (request, null, Thinning.Factor);
         _claimed.Enqueue(trace);
         while (_claimed.Peek().Request is { } oldest && oldest.Start + oldest.Time + WaitsForSpans < request.Start + request.Time)
         {
@@ -114,7 +124,7 @@ internal sealed class TraceStore
             Close(trace);
         }
 
-        var sampled = _sampled.Select(path => path with { Weight = (double)_others / _sampled.Count });
+        var sampled = _sampled.Select(path => path with { Weight = path.Weight * _others / _sampled.Count });
         return [.. _slowest.UnorderedItems.Select(item => item.Element).Concat(sampled).OrderBy(path => path.Start)];
     }
 
@@ -150,7 +160,7 @@ internal sealed class TraceStore
             Slowest = tree.ToWaterfall();
         }
 
-        Keep(tree.ToPath());
+        Keep(tree.ToPath() with { Weight = trace.Weight });
     }
 
     // Reservoir sampling, of all that aren't among the slowest.
@@ -184,6 +194,8 @@ internal sealed class TraceStore
         public TracedRequest? Request { get; set; }
 
         public LinkedListNode<OpenTrace>? Unclaimed { get; set; }
+
+        public int Weight { get; set; }
 
         public bool IsCut { get; set; }
 

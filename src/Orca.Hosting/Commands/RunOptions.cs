@@ -98,7 +98,7 @@ internal static class RunOptions
     public static readonly CommandOption Diagnose = new(
         "--diagnose",
         null,
-        "Watch the .NET process that listens on the target's port, and say why it is slow.",
+        "Watch the .NET process that listens on the target's port, here or through 'orca watch', and say why it is slow.",
         (options, _) => options.Diagnose = true);
 
     public static readonly CommandOption DiagnoseProcess = new(
@@ -106,6 +106,16 @@ internal static class RunOptions
         "id, name, or url",
         "Watch this .NET process, such as one behind a proxy. Can be repeated.",
         (options, text) => options.DiagnoseProcesses.Add(text));
+
+    public static readonly CommandOption DiagnoseRedis = new(
+        "--diagnose-redis",
+        "address",
+        "Diagnose through the watchers on this Redis server, such as for a run without --redis.",
+        (options, text) => options.DiagnoseRedis = text)
+    {
+        Check = text => RedisAddress.Read(text, new()),
+        IsPrivate = true,
+    };
 
     public static readonly CommandOption DiagnoseOtlp = new(
         "--diagnose-otlp",
@@ -121,7 +131,8 @@ internal static class RunOptions
     public static readonly CommandOption Environment = new("--environment -e", "name", "The environment to use: orca.<name>.json, or an entry of http-client.env.json.", (options, text) => options.Environment = text);
     public static readonly CommandOption Once = new("--once", null, "Run one iteration of each scenario, and show each step.", (options, _) => options.Once = true);
     public static readonly CommandOption Swarm = new("--swarm", "name", "The swarm's name. Default: default.", (options, text) => options.Swarm = text);
-    public static readonly CommandOption Tenant = new("--tenant", "name", "Keeps teams that share a server apart. Default: none.");
+    public static readonly CommandOption Tenant = new(
+        "--tenant", "name", "Keeps teams that share a server apart. Default: none.", (options, text) => options.Tenant = text);
     public static readonly CommandOption Push = new("--push", "feed", "The feed to push a test to, for the drones of a swarm. Default: the defaultPushSource of nuget.config; without one, the leader sends the test.");
     public static readonly CommandOption NoPush = new("--no-push", null, "Use no feed: send the test through Redis, to drones with --accept-from-leader.", (options, _) => options.SendPackages = true);
     public static readonly CommandOption Cache = new("--cache", "folder", "The folder that packages are kept in. Default: ~/.orca/packages.", (options, text) => options.Cache = text);
@@ -139,7 +150,7 @@ internal static class RunOptions
         [.. Load, Scenario, Set, Target, Quorum, Location, Param, Environment, .. HttpOptions.All];
     public static readonly CommandOption[] Connection = [Redis, Swarm, Tenant];
     public static readonly CommandOption[] Packages = [Feed, Cache];
-    public static readonly CommandOption[] Diagnosis = [Diagnose, DiagnoseProcess, DiagnoseOtlp];
+    public static readonly CommandOption[] Diagnosis = [Diagnose, DiagnoseProcess, DiagnoseRedis, DiagnoseOtlp];
     public static readonly CommandOption[] Output = [Out, Quiet, Open, Live, Verbose, Json, Elastic, Kibana, Otlp, .. Diagnosis];
     public static readonly CommandOption[] All = [.. Plan, Once, Drones, .. Connection, Push, NoPush, .. Packages, .. Output];
 
@@ -155,7 +166,8 @@ internal static class RunOptions
                 : null;
         }
 
-        return Array.Find([Tenant, NoPush], parsed.Has) is { } remote ? new($"'{remote.Name}' is for a swarm: add --redis host:port.")
+        CommandOption[] ofSwarm = parsed.Has(DiagnoseRedis) ? [NoPush] : [Tenant, NoPush];
+        return Array.Find(ofSwarm, parsed.Has) is { } remote ? new($"'{remote.Name}' is for a swarm: add --redis host:port.")
             : parsed.Get(Quorum) is { } quorum && Read<int>(quorum) > Read<int>(parsed.Get(Drones) ?? "1")
                 ? new($"'--quorum {quorum}' asks for more drones than this process starts.") { Advice = $"Add --drones {quorum}, or --redis to run on a swarm." }
             : null;

@@ -24,6 +24,9 @@ internal interface ISwarmConnector : IAsyncDisposable
 
     /// <summary>Gets where a leader puts packages for its drones, or null if they share its cache.</summary>
     PackageChunks? Chunks => null;
+
+    /// <summary>Gets where a leader and watchers leave their messages, or null if the swarm can have no watchers.</summary>
+    Mailboxes? Mailboxes => null;
 }
 
 /// <summary>Keeps the state of a swarm in the memory of this process.</summary>

@@ -36,6 +36,8 @@ internal sealed class RedisConnector : ISwarmConnector
 
     public PackageChunks Chunks => new(_connection.Value);
 
+    public Mailboxes Mailboxes => new(_connection.Value);
+
     public ValueTask DisposeAsync() => _connection.IsValueCreated ? _connection.Value.DisposeAsync() : default;
 }
 

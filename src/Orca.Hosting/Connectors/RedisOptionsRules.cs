@@ -13,6 +13,12 @@ internal sealed class RedisOptionsRules(IEnumerable<HostConnection> shared, ICon
 
     public ValidateOptionsResult Validate(string? name, RedisOptions options)
     {
+        // These get their address later.
+        if (name == Watchers.WatchersRedis.OptionsName)
+        {
+            return ValidateOptionsResult.Skip;
+        }
+
         List<string> failures = [.. OptionsCheck.FindUnknownKeys<RedisOptions>(configuration, RedisOptions.Section)];
         if (!shared.Any())
         {

@@ -1,6 +1,9 @@
 using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.Loader;
+using Microsoft.Extensions.Logging;
+using Orca.Hosting.Connectors;
+using Orca.Hosting.Watchers;
 using Orca.Packages;
 using Orca.Results;
 
@@ -8,7 +11,7 @@ namespace Orca.Hosting.Leaders;
 
 /// <summary>Loads Orca.Diagnostics when a run first asks for it: the program's own copy, the tool's, or else that of a feed.</summary>
 /// <remarks>It uses internal types, so only the same release fits.</remarks>
-internal sealed class DiagnosticsPackage(TimeProvider clock) : IAsyncDisposable
+internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider clock) : IAsyncDisposable
 {
     private const string Name = "Orca.Diagnostics";
 
@@ -17,7 +20,21 @@ internal sealed class DiagnosticsPackage(TimeProvider clock) : IAsyncDisposable
     private IDiagnostics? _diagnostics;
 
     /// <summary>Creates the sink that watches the target during one run. Dispose it after the run. Thread-safe.</summary>
-    public async Task<Outcome<IRunSink>> CreateSinkAsync(OrcaOptions options, CancellationToken ct)
+    public async Task<Outcome<IRunSink>> CreateSinkAsync(OrcaOptions options, ISwarmConnector swarm, CancellationToken ct)
+    {
+        RedisConnector? separate = null;
+        if (!string.IsNullOrWhiteSpace(options.DiagnoseRedis) && !watchers.Connect(options).TryGet(out separate, out var problems))
+        {
+            return problems;
+        }
+
+        return (await LoadAsync(options, ct).ConfigureAwait(false)).TryGet(out var diagnostics, out problems)
+            ? diagnostics.CreateSink(options, swarm, separate ?? swarm)
+            : problems;
+    }
+
+    /// <summary>Returns the package's entry point. Thread-safe.</summary>
+    public async Task<Outcome<IDiagnostics>> LoadAsync(OrcaOptions options, CancellationToken ct)
     {
         if ((_loaded ??= FindNearby()) is null)
         {
@@ -34,8 +51,11 @@ internal sealed class DiagnosticsPackage(TimeProvider clock) : IAsyncDisposable
         }
 
         var entryPoint = _loaded!.GetType($"{Name}.EntryPoint")!;
-        return LazyInitializer.EnsureInitialized(ref _diagnostics, () => (IDiagnostics)Activator.CreateInstance(entryPoint, clock)!)
-            .CreateSink(options);
+        return Wrap(LazyInitializer.EnsureInitialized(ref _diagnostics, () => (IDiagnostics)Activator.CreateInstance(entryPoint, clock)!));
+
+        // C# converts no interface implicitly.
+        static Outcome<T> Wrap<T>(T value)
+            where T : class => value;
     }
 
     public ValueTask DisposeAsync() => (_diagnostics as IAsyncDisposable)?.DisposeAsync() ?? default;
@@ -103,5 +123,11 @@ internal sealed class DiagnosticsPackage(TimeProvider clock) : IAsyncDisposable
 internal interface IDiagnostics
 {
     /// <summary>Creates the sink for one run. Thread-safe.</summary>
-    Outcome<IRunSink> CreateSink(OrcaOptions options);
+    /// <param name="options">The run's options.</param>
+    /// <param name="swarm">The run's swarm, whose clock times it.</param>
+    /// <param name="watchers">Where the watchers are, if that is on Redis.</param>
+    Outcome<IRunSink> CreateSink(OrcaOptions options, ISwarmConnector swarm, ISwarmConnector watchers);
+
+    /// <summary>Runs a watcher on a swarm on Redis, until the token is canceled.</summary>
+    Task WatchAsync(OrcaOptions options, ISwarmConnector swarm, ILogger logger, CancellationToken ct);
 }

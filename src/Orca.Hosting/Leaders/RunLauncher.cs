@@ -60,7 +60,7 @@ internal sealed class RunLauncher(
         try
         {
             if (options.WatchesTarget
-                && !(await diagnostics.CreateSinkAsync(options, run.Stopping).ConfigureAwait(false))
+                && !(await diagnostics.CreateSinkAsync(options, shared, run.Stopping).ConfigureAwait(false))
                     .TryGet(out diagnosis, out var missing))
             {
                 return new(ExitCode.BadInput, null, missing);

@@ -41,6 +41,9 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
         return alive.Select(drone => SwarmJson.Read<ListedDrone>(drone)).OfType<ListedDrone>().OrderBy(drone => drone.Drone, StringComparer.Ordinal).ToArray();
     }
 
+    public Task<Outcome<ListedWatcher[]>> GetWatchersAsync(TimeProvider clock, CancellationToken ct) =>
+        new WatcherList(store, names, clock).ReadAsync(ct);
+
     /// <summary>Returns the recent runs, the last changed first.</summary>
     public async Task<Outcome<RunEntry[]>> GetRunsAsync(CancellationToken ct) =>
         (await store.ReadAsync(names.Runs, null, ct)).TryGet(out var runs, out var problems)

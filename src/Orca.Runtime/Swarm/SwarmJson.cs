@@ -88,6 +88,7 @@ internal sealed class SlotSetConverter : JsonConverter<SlotSet>
 [JsonSerializable(typeof(MemberRecord))]
 [JsonSerializable(typeof(Presence))]
 [JsonSerializable(typeof(ListedDrone))]
+[JsonSerializable(typeof(ListedWatcher))]
 [JsonSerializable(typeof(RunHeader))]
 [JsonSerializable(typeof(RunEntry))]
 [JsonSerializable(typeof(StopRequest))]

@@ -25,6 +25,15 @@ internal sealed partial class SwarmNames
     /// <summary>The channel that tells drones to read the store. Leaders signal it.</summary>
     public string DronesChannel => _prefix + "changed";
 
+    /// <summary>The hash with the presence of each watcher.</summary>
+    public string Watchers => _prefix + "watchers";
+
+    /// <summary>The key with a leader's latest order for a watcher.</summary>
+    public string Order(string watcher) => $"{_prefix}watcher:{watcher}:order";
+
+    /// <summary>The key with the observations of a watcher that its leader hasn't taken yet.</summary>
+    public string Batch(string watcher) => $"{_prefix}watcher:{watcher}:batch";
+
     /// <summary>The hash of a run: its document, the leader's heartbeat, its members, and requests.</summary>
     public string Run(string id) => $"{_prefix}run:{id}";
 

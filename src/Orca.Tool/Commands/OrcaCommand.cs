@@ -26,6 +26,7 @@ internal static class OrcaCommand
             new ReportCommand(),
             new DashboardCommand(),
             new DroneCommand(),
+            new WatchCommand(),
             new LeaderCommand(),
             new DronesCommand(),
             new RunsCommand(),

@@ -59,15 +59,35 @@ internal abstract class SwarmCommand : ToolCommand
 }
 
 /// <summary><c>orca drones</c>: lists the drones of a swarm.</summary>
-internal sealed class DronesCommand() : SwarmCommand(
-    "drones",
-    "Lists the drones of a swarm and the runs that they take part in.",
-    "orca drones --redis redis.internal:6379",
-    "orca drones --redis redis.internal:6379 --tenant shop --json")
+internal sealed class DronesCommand : SwarmCommand
 {
+    private static readonly CommandOption OnlyWatchers = new(
+        "--watchers", null, "List only the watchers. Without it, --json has only the drones.");
+
+    public DronesCommand()
+        : base(
+            "drones",
+            "Lists the drones of a swarm with the runs that they take part in, and its watchers.",
+            "orca drones --redis redis.internal:6379",
+            "orca drones --redis redis.internal:6379 --tenant shop --json")
+    {
+        this.AddOptions(OnlyWatchers);
+    }
+
     protected override async Task<int> InspectAsync(SwarmOverview swarm, ParseResult parsed, CommandOutput output, CancellationToken ct)
     {
-        if (!(await swarm.GetDronesAsync(TimeProvider.System, ct).ConfigureAwait(false)).TryGet(out var drones, out var problems))
+        if (!(await swarm.GetWatchersAsync(TimeProvider.System, ct).ConfigureAwait(false)).TryGet(out var watchers, out var problems))
+        {
+            return output.Problems(problems);
+        }
+
+        if (parsed.Has(OnlyWatchers))
+        {
+            ShowWatchers(watchers, output);
+            return ExitCode.Passed;
+        }
+
+        if (!(await swarm.GetDronesAsync(TimeProvider.System, ct).ConfigureAwait(false)).TryGet(out var drones, out problems))
         {
             return output.Problems(problems);
         }
@@ -97,7 +117,38 @@ internal sealed class DronesCommand() : SwarmCommand(
             }
         }
 
+        if (!output.Json && watchers.Length > 0)
+        {
+            output.Text("");
+            ShowWatchers(watchers, output);
+        }
+
         return ExitCode.Passed;
+    }
+
+    private static void ShowWatchers(ListedWatcher[] watchers, CommandOutput output)
+    {
+        if (output.Json)
+        {
+            output.Value(
+                [.. watchers.Select(one => new WatcherDocument(one.Name, one.Host, one.Version, one.Processes, one.IsWatching))],
+                ToolJsonContext.Default.IReadOnlyListWatcherDocument);
+        }
+        else if (watchers.Length == 0)
+        {
+            output.Text("No watchers found. Start one with 'orca watch'.");
+        }
+        else
+        {
+            output.List(Table.Of("Watchers", watchers,
+            [
+                new("watcher", watcher => watcher.Name),
+                new("host", watcher => watcher.Host),
+                new("version", watcher => watcher.Version),
+                new("processes", watcher => string.Join(", ", watcher.Processes)),
+                new("state", watcher => watcher.IsWatching ? "watching" : "idle"),
+            ]));
+        }
     }
 }
 

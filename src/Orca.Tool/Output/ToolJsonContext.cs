@@ -6,6 +6,7 @@ namespace Orca.Tool.Output;
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(IReadOnlyList<TestDocument>))]
 [JsonSerializable(typeof(IReadOnlyList<DroneDocument>))]
+[JsonSerializable(typeof(IReadOnlyList<WatcherDocument>))]
 [JsonSerializable(typeof(IReadOnlyList<RunDocument>))]
 [JsonSerializable(typeof(ChangeDocument))]
 [JsonSerializable(typeof(LockDocument))]
@@ -17,6 +18,9 @@ internal sealed record ChangeDocument(string Scenario, string Load, double FromM
 
 /// <summary>A drone of a swarm, in JSON.</summary>
 internal sealed record DroneDocument(string Drone, string Host, string Version, string? Run, int Protocol, string? Location);
+
+/// <summary>A watcher of a swarm, in JSON.</summary>
+internal sealed record WatcherDocument(string Watcher, string Host, string Version, IReadOnlyList<string> Processes, bool Watching);
 
 /// <summary>A lock that was written, in JSON.</summary>
 internal sealed record LockDocument(string File);

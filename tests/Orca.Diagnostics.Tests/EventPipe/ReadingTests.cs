@@ -78,24 +78,6 @@ public sealed class ReadingTests
         Assert.Null(ProcessSearch.CheckOnWindows(dotnet[0], dotnet));
     }
 
-    [Theory]
-    [InlineData("0::/pod/shop\n", 0.5)]
-    [InlineData("4:memory:/pod\n3:cpu,cpuacct:/shop\n", 1.5)]
-    [InlineData("0::/\n", null)]
-    [InlineData("", null)]
-    public void ReadLimit_ConstructedGroups_IsTheLowestOnTheWayUp(string groups, double? expected)
-    {
-        Dictionary<string, string> files = new()
-        {
-            ["/sys/fs/cgroup/pod/cpu.max"] = "50000 100000\n",
-            ["/sys/fs/cgroup/pod/shop/cpu.max"] = "max 100000\n",
-            ["/sys/fs/cgroup/cpu,cpuacct/shop/cpu.cfs_quota_us"] = "150000\n",
-            ["/sys/fs/cgroup/cpu,cpuacct/shop/cpu.cfs_period_us"] = "100000\n",
-        };
-
-        Assert.Equal(expected, ProcessorProbe.ReadLimit(groups, files.GetValueOrDefault));
-    }
-
     [Fact]
     public void Sum_Awaits_KeepsTheInnermostOfRequestsThatHaveNoSpan()
     {

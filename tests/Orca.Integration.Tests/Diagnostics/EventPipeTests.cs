@@ -197,10 +197,10 @@ public sealed class EventPipeTests : IDisposable
         {
             Array.ForEach(stale, file => File.WriteAllText(file, ""));
 
-            Assert.DoesNotContain(sleep.Id, Find("sleep"));
-            Assert.Empty(Find(".NET Finalizer"));
-            Assert.Empty(Find(thread));
-            Assert.Contains(shop.ProcessId, Find("SlowShop"));
+            Assert.DoesNotContain(sleep.Id, await FindAsync("sleep"));
+            Assert.Empty(await FindAsync(".NET Finalizer"));
+            Assert.Empty(await FindAsync(thread));
+            Assert.Contains(shop.ProcessId, await FindAsync("SlowShop"));
         }
         finally
         {
@@ -210,8 +210,10 @@ public sealed class EventPipeTests : IDisposable
 
         static string Stale(string id) => Path.Combine(Path.GetTempPath(), $"dotnet-diagnostic-{id}-1-socket");
 
-        static IEnumerable<int> Find(string text) =>
-            ProcessSearch.ByIdOrName(text).TryGet(out var found, out _) ? found.Select(process => process.Id) : [];
+        static async Task<IEnumerable<int>> FindAsync(string text) =>
+            (await ProcessSearch.ByIdOrNameAsync(text, TimeProvider.System, Ct)).TryGet(out var found, out _)
+                ? found.Select(process => process.Id)
+                : [];
     }
 
     // The runtime has a thread for its socket, one for each session, and one that reads the meters.

@@ -11,6 +11,7 @@ public sealed class KubernetesTests
 {
     [Theory]
     [InlineData("shop", 3)]
+    [InlineData("watch", 3)]
     [InlineData("team", 10)]
     public async Task Build_Overlay_HasOnlyKnownFieldsAndItsDrones(string overlay, int drones)
     {

@@ -1,0 +1,74 @@
+using System.Globalization;
+
+namespace Orca.Diagnostics.EventPipe;
+
+/// <summary>Reads the limits of a process's container or unit from Linux's control groups, in version 1 or 2.</summary>
+internal sealed class ControlGroup
+{
+    // Version 1 writes "no limit" as a huge number.
+    private const double Unlimited = 1e18;
+
+    private readonly Func<string, string?> _read;
+    private readonly (string Folder, double Limit)? _processors;
+    private readonly (string Folder, double Limit)? _memory;
+
+    /// <param name="groups">Lines such as <c>0::/system.slice/shop.service</c>, or <c>3:cpu,cpuacct:/shop</c> in version 1.</param>
+    /// <param name="read">Returns the text of a file, as the process sees it, or null.</param>
+    public ControlGroup(string groups, Func<string, string?> read)
+    {
+        _read = read;
+        _processors = FindLowest(groups, "cpu", ReadQuota);
+        _memory = FindLowest(
+            groups, "memory", folder => ReadNumber($"{folder}/memory.max") ?? ReadNumber($"{folder}/memory.limit_in_bytes"));
+    }
+
+    /// <summary>Gets the processors that it may use, or null. .NET rounds this up.</summary>
+    public double? Processors => _processors?.Limit;
+
+    // A sidecar has other mounts, in which the groups are its own.
+    public static ControlGroup Of(LocalProcess process) => new(
+        LocalProcess.ReadProc($"{process.Id}/cgroup") ?? "",
+        path => LocalProcess.ReadProc($"{process.Id}/root{path}"));
+
+    /// <summary>Returns how many periods its quota has had so far, and in how many it was used up.</summary>
+    public (double All, double Throttled) ReadPeriods() => _processors is { Folder: var folder } && _read($"{folder}/cpu.stat") is { } text
+        ? (Find(text, "nr_periods") ?? 0, Find(text, "nr_throttled") ?? 0)
+        : default;
+
+    /// <summary>Returns the share of its memory limit that is in use, without cached files, which the system can drop. Or null.</summary>
+    public double? ReadMemoryUse()
+    {
+        if (_memory is not var (folder, limit))
+        {
+            return null;
+        }
+
+        var parts = _read($"{folder}/memory.stat") ?? "";
+        var files = ((string[])["inactive_file", "active_file"]).Sum(kind => Find(parts, $"total_{kind}") ?? Find(parts, kind) ?? 0);
+        return ((ReadNumber($"{folder}/memory.current") ?? ReadNumber($"{folder}/memory.usage_in_bytes")) - files) / limit;
+    }
+
+    // The limit of each parent holds too. A path with ".." is that of another container, whose own mount begins with its group.
+    private static (string, double)? FindLowest(string groups, string controller, Func<string, double?> readLimit) =>
+        (from line in groups.Split('\n')
+         let fields = line.Split(':', 3)
+         where fields is [_, var kinds, _] && (kinds.Length == 0 || kinds.Split(',').Contains(controller))
+         let names = $"{fields[1]}{fields[2]}".Split('/', StringSplitOptions.RemoveEmptyEntries).TakeWhile(name => name != "..").ToArray()
+         from depth in Enumerable.Range(0, names.Length + 1)
+         let folder = string.Join('/', names[..depth].Prepend("/sys/fs/cgroup"))
+         let limit = readLimit(folder)
+         where limit is > 0 and < Unlimited
+         orderby limit
+         select ((string, double)?)(folder, limit.Value)).FirstOrDefault();
+
+    private static double? Parse(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private static double? Find(string lines, string key) =>
+        Parse(Array.Find(lines.Split('\n'), line => line.StartsWith($"{key} ", StringComparison.Ordinal))?[key.Length..]);
+
+    private double? ReadNumber(string path) => Parse(_read(path));
+
+    private double? ReadQuota(string folder) => _read($"{folder}/cpu.max")?.Split(' ') is [var quota, var period]
+        ? Parse(quota) / Parse(period)
+        : ReadNumber($"{folder}/cpu.cfs_quota_us") / ReadNumber($"{folder}/cpu.cfs_period_us");
+}

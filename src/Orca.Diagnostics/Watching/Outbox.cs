@@ -1,0 +1,153 @@
+using Orca.Diagnostics.Model;
+
+namespace Orca.Diagnostics.Watching;
+
+/// <summary>Keeps a watcher's observations until the leader takes them, and thins them out as it asks. Bounded in memory.</summary>
+/// <param name="start">When the watching began, in the seconds of observations.</param>
+internal sealed class Outbox(double start) : ObservationSink
+{
+    public const int MaxBatch = 10_000, MaxWaiting = 100_000;
+
+    // A period of merged values is at most this share of the time so far, so that a short run keeps its seconds.
+    private const double LongestPeriod = 1.0 / 120;
+    private const int PausesOfPeriod = 20;
+
+    private readonly Lock _lock = new();
+    private readonly Queue<Observation> _waiting = [];
+    private readonly Dictionary<(string Instance, Signal Signal), SignalSeries> _series = [];
+    private readonly Dictionary<Observation.Reason, double> _reasons = [];
+    private readonly PriorityQueue<Observation.Pause, double> _pauses = new();
+    private readonly HashSet<string> _gaps = [];
+    private WatchOrder? _order;
+    private double _periodStart;
+    private bool _isClosed;
+
+    public override SlowSigns Signs => _order?.Signs ?? default;
+
+    public int Waiting => _waiting.Count;
+
+    private Thinning Thinning => _order?.Thinning ?? default;
+
+    public void Follow(WatchOrder order) => (_order, SlowFrom) = (order, order.SlowFrom);
+
+    /// <summary>Drops spans and series from now on, and names the gap.</summary>
+    public void Close(string why, DateTimeOffset now)
+    {
+        lock (_lock)
+        {
+            var kept = _waiting.Where(observation => !IsContinual(observation)).ToList();
+            _waiting.Clear();
+            kept.ForEach(_waiting.Enqueue);
+            _isClosed = true;
+            NoteLoss(why, now);
+        }
+    }
+
+    public override void Add(Observation observation)
+    {
+        lock (_lock)
+        {
+            switch (observation)
+            {
+                case not null when _isClosed && IsContinual(observation): break;
+                case Observation.Level level: AddLevel(level); break;
+                case Observation.Pause pause: AddPause(pause); break;
+                case Observation.Reason reason: AddReason(reason); break;
+                case Observation.Span span: AddOfTrace(span.TraceId, span); break;
+                case Observation.Unheard unheard: AddOfTrace(unheard.TraceId, unheard); break;
+                case Observation.Gap gap when _gaps.Count >= TargetModel.MaxGaps || !_gaps.Add(gap.Text): break;
+                default: _waiting.Enqueue(observation!); break;
+            }
+        }
+    }
+
+    /// <summary>Returns the next batch.</summary>
+    /// <param name="now">The time, in the seconds of observations.</param>
+    /// <param name="isComplete">Whether nothing more will be added.</param>
+    public List<Observation> Take(double now, bool isComplete)
+    {
+        lock (_lock)
+        {
+            var period = Math.Min(Thinning.Factor, (now - start) * LongestPeriod);
+            var merges = period >= 2;
+            if (!_isClosed && (isComplete || !merges || now >= _periodStart + period))
+            {
+                EndPeriod(merges, isComplete);
+                _periodStart = now;
+            }
+
+            return [.. Enumerable.Range(0, Math.Min(_waiting.Count, MaxBatch)).Select(_ => _waiting.Dequeue())];
+        }
+    }
+
+    private static bool IsContinual(Observation observation) =>
+        observation is Observation.Level or Observation.Pause or Observation.Reason or Observation.Span or Observation.Unheard;
+
+    private void AddLevel(Observation.Level level)
+    {
+        if (!_series.TryGetValue((level.Instance, level.Signal), out var series))
+        {
+            _series.Add((level.Instance, level.Signal), series = new(level.Instrument));
+        }
+
+        if (series.Instrument == level.Instrument)
+        {
+            series.Add(level.Sample);
+        }
+    }
+
+    private void AddPause(Observation.Pause pause)
+    {
+        _pauses.Enqueue(pause, pause.Sample.Length);
+        if (_pauses.Count > PausesOfPeriod)
+        {
+            _pauses.Dequeue();
+        }
+    }
+
+    private void AddReason(Observation.Reason reason)
+    {
+        var key = reason with { Amount = 0 };
+        if (_reasons.TryGetValue(key, out var sum) || _reasons.Count < InstanceState.MaxReasons)
+        {
+            _reasons[key] = sum + reason.Amount;
+        }
+    }
+
+    private void AddOfTrace(string traceId, Observation observation)
+    {
+        if (_waiting.Count >= MaxWaiting)
+        {
+            NoteLoss("Some spans were dropped, because they came faster than the leader took them.");
+        }
+        else if (Thinning.Keeps(traceId))
+        {
+            _waiting.Enqueue(observation);
+        }
+    }
+
+    private void EndPeriod(bool merges, bool isComplete)
+    {
+        foreach (var ((instance, signal), series) in _series)
+        {
+            // More pools can add to the latest value.
+            var samples = series.TakeOut(leave: isComplete ? 0 : 1);
+            foreach (var sample in merges && samples is [_, ..] ? [Sample.Merge(samples)] : samples)
+            {
+                _waiting.Enqueue(new Observation.Level(instance, series.Instrument, signal, sample));
+            }
+        }
+
+        while (_pauses.TryDequeue(out var pause, out _))
+        {
+            _waiting.Enqueue(pause);
+        }
+
+        foreach (var (reason, amount) in _reasons)
+        {
+            _waiting.Enqueue(reason with { Amount = amount });
+        }
+
+        _reasons.Clear();
+    }
+}

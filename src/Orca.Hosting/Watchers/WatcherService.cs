@@ -1,0 +1,88 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Orca.Hosting.Connectors;
+using Orca.Hosting.Leaders;
+
+namespace Orca.Hosting.Watchers;
+
+/// <summary>Runs the watcher of this host until the host stops. Its failure ends only a host that is Orca's own.</summary>
+internal sealed class WatcherService(
+    IOptions<OrcaOptions> configured,
+    IEnumerable<ISwarmConnector> connectors,
+    DiagnosticsPackage package,
+    MemberLoops loops,
+    OptionsCheck check,
+    ILogger<WatcherService> logger) : BackgroundService
+{
+    private const string Member = "watcher";
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (check.Problems is [var invalid, ..])
+        {
+            Fail(invalid);
+            return;
+        }
+
+        try
+        {
+            loops.Start(Member);
+            var loaded = await package.LoadAsync(configured.Value, stoppingToken).ConfigureAwait(false);
+            if (!loaded.TryGet(out var diagnostics, out var problems))
+            {
+                Fail(problems[0]);
+                return;
+            }
+
+            await diagnostics.WatchAsync(configured.Value, connectors.Last(), logger, stoppingToken).ConfigureAwait(false);
+            loops.End(Member);
+        }
+        catch (Exception e) when (!stoppingToken.IsCancellationRequested && !configured.Value.OwnsProcess)
+        {
+            Fail(new($"Orca itself failed: {e}"));
+        }
+    }
+
+    private void Fail(Problem problem)
+    {
+        loops.Fail(Member, problem.What);
+        WatcherLog.Failed(logger, problem);
+    }
+}
+
+/// <summary>Validates the options of a watcher.</summary>
+internal sealed class WatcherOptionsRules(IEnumerable<ISwarmConnector> connectors) : IValidateOptions<OrcaOptions>
+{
+    public ValidateOptionsResult Validate(string? name, OrcaOptions options)
+    {
+        var checks = new OptionsChecks();
+        checks.Require(
+            options.WatchedProcesses.Count > 0 && !options.WatchedProcesses.Any(string.IsNullOrWhiteSpace),
+            $"Orca:WatchedProcesses is empty: name the service's process, such as Shop. On the command line, use --process.");
+        checks.Require(
+            connectors.All(connector => connector.AcceptsOtherProcesses), $"A watcher needs Redis: call AddOrcaWatcher().UseRedis().");
+        checks.Require(
+            string.IsNullOrWhiteSpace(options.Name) || DroneOptionsRules.IsName(options.Name),
+            $"Orca:Name is '{options.Name}'; use 1 to 60 letters, digits, '.', '_' and '-'.");
+        return checks.Result;
+    }
+}
+
+internal static partial class WatcherLog
+{
+    [LoggerMessage(1820, LogLevel.Information, "Watcher {Watcher} for {Processes} waits for a run with --diagnose in swarm {Swarm}")]
+    public static partial void Waiting(ILogger logger, string watcher, string processes, string swarm);
+
+    [LoggerMessage(1821, LogLevel.Warning, "The watcher looks again at the start of each run. {Problem}")]
+    public static partial void NotFound(ILogger logger, Problem problem);
+
+    [LoggerMessage(1822, LogLevel.Information, "Watcher {Watcher} watches for a run")]
+    public static partial void Began(ILogger logger, string watcher);
+
+    [LoggerMessage(1823, LogLevel.Information, "Watcher {Watcher} has stopped watching, because {Reason}")]
+    public static partial void Ended(ILogger logger, string watcher, string reason);
+
+    [LoggerMessage(1824, LogLevel.Critical, "The watcher has stopped. {Problem}")]
+    public static partial void Failed(ILogger logger, Problem problem);
+}

@@ -1,0 +1,44 @@
+using System.CommandLine;
+using Microsoft.Extensions.Logging;
+using Orca.Hosting;
+using Orca.Hosting.Commands;
+
+namespace Orca.Tool.Commands;
+
+/// <summary><c>orca watch</c>: runs beside a service, and watches it for the runs of a swarm.</summary>
+internal sealed class WatchCommand : ToolCommand
+{
+    private static readonly CommandOption Process = new(
+        "--process",
+        "id or name",
+        "The .NET process to watch during a run with --diagnose. Required. Can be repeated.",
+        (options, text) => options.WatchedProcesses.Add(text));
+
+    private static readonly CommandOption WatcherName = new(
+        "--name -n", "name", "The name of this replica in reports. Default: the machine's.", (options, text) => options.Name = text);
+
+    private static readonly CommandOption Quiet = new("--quiet", null, "Log warnings only.");
+
+    public WatchCommand()
+        : base(
+            "watch",
+            "Starts a watcher beside a service. During a run with --diagnose, it tells the leader why the service is slow.",
+            "orca watch --redis redis.internal:6379 --process Shop",
+            "orca watch --redis redis.internal:6379 --swarm staging --process Shop --process Payments")
+    {
+        this.AddOptions([Process, .. RunOptions.Connection, WatcherName, Quiet]);
+    }
+
+    protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
+    {
+        // As for a drone: with the address in its environment, it may start before Redis.
+        if (parsed.Has(RunOptions.Redis) && await CommandHost.ReachAsync(parsed, ct).ConfigureAwait(false) is { } unreachable)
+        {
+            return new CommandOutput(json: false).Problem(unreachable);
+        }
+
+        var builder = CommandHost.Create(parsed.Has(Quiet) ? LogLevel.Warning : LogLevel.Information);
+        builder.AddOrcaWatcher(options => parsed.Apply(options).OwnsProcess = true).UseRedis(redis => CommandHost.Apply(parsed, redis));
+        return (await builder.Build().RunOrcaAsync(ct).ConfigureAwait(false)).ExitCode;
+    }
+}

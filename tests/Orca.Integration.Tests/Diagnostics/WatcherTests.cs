@@ -1,0 +1,218 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.Hosting;
+using Orca.Diagnostics.EventPipe;
+using Orca.Hosting;
+using Orca.Results;
+using Orca.TestKit;
+using Orca.TestKit.Servers;
+using Orca.Tests.Runs;
+using Orca.Tests.Tool;
+
+namespace Orca.Tests.Diagnostics;
+
+/// <summary>Runs real watchers beside real services. The leader finds no process itself, because nginx has the target's port.</summary>
+/// <remarks>The part <c>network</c> puts them on different hosts, and checks the causes.</remarks>
+[Collection(MachineAlone.Name)]
+public sealed class WatcherTests : IAsyncLifetime
+{
+    private const string Keys = "return table.concat(redis.call('KEYS', '*'), ' ')";
+
+    private readonly TempFolder _folder = new();
+    private readonly List<Process> _started = [];
+    private RedisServer _redis = null!;
+
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync() => _redis = await RedisServer.StartAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var process in _started)
+        {
+            process.Kill(entireProcessTree: true);
+            process.Dispose();
+        }
+
+        await _redis.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task Diagnose_RedisIsEmptiedMeanwhile_HasEachTraceOfTheServiceAndLeavesNothing()
+    {
+        using var shop = await Shop.StartAsync();
+        using var other = await Shop.StartAsync();
+        await using var proxy = await StartProxyAsync(shop);
+        await StartWatcherAsync("a", $"{shop.ProcessId}");
+        await StartWatcherAsync("b", $"{other.ProcessId}");
+
+        var running = RunAsync(proxy, "--for", "4s");
+        await UntilAsync(() => IsWatched(shop));
+        while (!running.IsCompleted)
+        {
+            await _redis.CommandAsync("FLUSHALL");
+            await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(1.7), TimeProvider.System, Ct));
+        }
+
+        var report = await running;
+        var diagnosis = report.Diagnosis!;
+        Assert.StartsWith("SlowShop on a: ", Assert.Single(diagnosis.Watched));
+        Assert.Equal(new(report.TracesSent!.Value, report.TracesSent.Value), diagnosis.Traces);
+        Assert.Empty(diagnosis.Gaps);
+        Assert.True(diagnosis.Endpoints.Single(split => split.Endpoint == "POST /checkout").Typical.Services > TimeSpan.Zero);
+        Assert.DoesNotContain(":batch", await _redis.CommandAsync("EVAL", Keys, "0"));
+        await UntilAsync(() => !IsWatched(shop) && !IsWatched(other));
+    }
+
+    [Fact]
+    public async Task Diagnose_OneWatcherIsKilledAndOneIsOfAnotherVersion_PassesAndNamesBoth()
+    {
+        using var shop = await Shop.StartAsync();
+        await using var proxy = await StartProxyAsync(shop);
+        var watcher = await StartWatcherAsync("a", $"{shop.ProcessId}");
+        const string future = """{"id":"x","name":"b","host":"b","version":"9.0.0","format":99,"processes":["Shop"],"isWatching":false}""";
+        await _redis.CommandAsync("HSET", "orca:{default}:watchers", "x", future, "x#", $"{1L << 50}");
+
+        var running = RunAsync(proxy, "--for", "3s");
+        await UntilAsync(() => IsWatched(shop));
+        watcher.Kill();
+
+        var gaps = (await running).Diagnosis!.Gaps;
+        Assert.Equal(2, gaps.Length);
+        Assert.StartsWith("Watcher b runs Orca 9.0.0, which doesn't fit", gaps[0]);
+        Assert.Matches("Watcher a (stopped answering|didn't answer)", gaps[1]);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Watch_LeaderIsKilled_StopsWatchingAndServesTheNextRun()
+    {
+        using var shop = await Shop.StartAsync();
+        await using var proxy = await StartProxyAsync(shop);
+        await StartWatcherAsync("a", $"{shop.ProcessId}");
+        var leader = Start(["run", .. Arguments(proxy), "--for", "5m", "--set", "leaderTimeout=10s", "--quiet", "--out", _folder.Path]);
+
+        await UntilAsync(() => IsWatched(shop));
+        leader.Kill();
+        await UntilAsync(() => !IsWatched(shop));
+
+        Assert.Single((await RunAsync(proxy, "--for", "1s")).Diagnosis!.Watched);
+    }
+
+    // Containers of a pod have separate mounts. They share either their processes or a folder.
+    [Theory]
+    [Trait("Duration", "Long")]
+    [InlineData("--mount", "mount -t tmpfs none \"$0\" && ", "of process")]
+    [InlineData("--pid --fork --mount-proc", "", "shares only its socket")]
+    public async Task ByName_ServiceIsInAnotherContainer_IsWatched(string namespaces, string prepare, string how)
+    {
+        using var probe = Process.Start(Installed.Program("unshare"), $"{namespaces} true");
+        await probe.WaitForExitAsync(Ct);
+        Assert.SkipUnless(probe.ExitCode == 0, "This user can't create namespaces.");
+        var sockets = Directory.CreateTempSubdirectory("orca-").FullName;
+        using var shop = await Shop.StartWithAsync(
+            ["unshare", .. namespaces.Split(' '), "sh", "-c", $"{prepare}TMPDIR=$0 exec dotnet \"$@\"", sockets]);
+        await using var proxy = await StartProxyAsync(shop);
+
+        // With its own processes, it can't find the service in any other way, or find the shops of other tests.
+        await StartWatcherAsync(
+            "a", "SlowShop.dll", prepare is "" ? ["unshare", .. namespaces.Split(' '), "env", $"TMPDIR={sockets}"] : []);
+        var report = await RunAsync(proxy, "--for", "3s");
+
+        Assert.Contains(report.Diagnosis!.Watched, line => line.Contains(how, StringComparison.Ordinal));
+        Assert.Equal(report.TracesSent, report.Diagnosis.Traces!.Arrived);
+        Assert.Contains(report.Intervals.SelectMany(interval => interval.Series), value => value.Name == "processors used");
+        Directory.Delete(sockets, recursive: true);
+    }
+
+    [Fact]
+    public async Task AddOrcaWatcher_InAHost_IsListedUntilTheHostStops()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new());
+        builder.AddOrcaWatcher(options => options.WatchedProcesses.Add("No.Such.Shop"))
+            .UseRedis(redis => redis.Endpoints.Add(_redis.Endpoint));
+        using var host = builder.Build();
+        await host.StartAsync(Ct);
+        await _redis.AwaitAsync("HLEN orca:{default}:watchers", ":2");
+
+        var listed = await OrcaProcess.RunAsync(_folder.Path, "drones", "--redis", _redis.PatientAddress);
+        var refused = await OrcaProcess.RunAsync(
+            _folder.Path, "run", $"http://127.0.0.1:{Ports.Free()}/", "--diagnose-redis", _redis.PatientAddress);
+        await host.StopAsync(Ct);
+
+        Assert.Matches($@"{Regex.Escape(Environment.MachineName)} .* No\.Such\.Shop +idle", listed.Output);
+        Assert.Equal(2, refused.ExitCode);
+        Assert.Contains("found no process. No .NET process of this user is named 'No.Such.Shop'.", refused.Error.ReplaceLineEndings(" "));
+        Assert.Equal(":0", await _redis.CommandAsync("HLEN", "orca:{default}:watchers"));
+    }
+
+    [Fact]
+    public async Task Commands_BadInput_SayWhatToDo()
+    {
+        var target = $"http://127.0.0.1:{Ports.Free()}/";
+        (string[] Arguments, string Sentence)[] cases =
+        [
+            (["watch", "--redis", _redis.PatientAddress], "use --process"),
+            (["watch", "--process", "Shop"], "use --redis"),
+            (["run", target, "--diagnose-redis", _redis.PatientAddress, "--swarm", "b", "--tenant", "a"], "Swarm 'b' has no watcher."),
+            (["run", target, "--diagnose-redis", $"127.0.0.1:{Ports.Free()}"], "cannot be reached"),
+        ];
+
+        foreach (var (arguments, sentence) in cases)
+        {
+            var run = await OrcaProcess.RunAsync(_folder.Path, arguments);
+            Assert.Equal(2, run.ExitCode);
+            Assert.Contains(sentence, run.Error.ReplaceLineEndings(" "));
+        }
+    }
+
+    private static Task<NginxServer> StartProxyAsync(Shop shop) => NginxServer.StartAsync($"location / {{ proxy_pass {shop.Address}; }}");
+
+    // The runtime has this thread while somebody reads its meters.
+    private static bool IsWatched(Shop shop)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux shows the names of threads.");
+        return Directory.GetDirectories($"/proc/{shop.ProcessId}/task")
+            .Any(thread => LocalProcess.ReadFile($"{thread}/comm")?.Trim() == "MetricsEventSou");
+    }
+
+    private static async Task UntilAsync(Func<bool> isDone)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        while (!isDone())
+        {
+            Assert.True(TimeProvider.System.GetElapsedTime(started) < TimeSpan.FromMinutes(2), "It didn't happen.");
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Ct);
+        }
+    }
+
+    private string[] Arguments(NginxServer proxy) =>
+    [
+        Shop.Requests, "--target", $"http://127.0.0.1:{proxy.Port}", "--rate", "5", "--diagnose-redis", _redis.PatientAddress,
+        .. RunOptionsTests.AnySpeed.Split(' '),
+    ];
+
+    private async Task<RunReport> RunAsync(NginxServer proxy, params string[] more)
+    {
+        var run = await OrcaProcess.RunAsync(_folder.Path, ["run", .. Arguments(proxy), "--json", .. more]);
+        Assert.True(run.ExitCode == 0, run.Error);
+        return Workshop.Good(RunReportJson.Read(run.Output));
+    }
+
+    private async Task<Process> StartWatcherAsync(string name, string process, params string[] launcher)
+    {
+        var before = int.Parse((await _redis.CommandAsync("HLEN", "orca:{default}:watchers"))[1..], CultureInfo.InvariantCulture);
+        var watcher = Start(["watch", "--redis", _redis.PatientAddress, "--process", process, "--name", name, "--quiet"], launcher);
+        await _redis.AwaitAsync("HLEN orca:{default}:watchers", $":{before + 2}");
+        return watcher;
+    }
+
+    private Process Start(string[] arguments, params string[] launcher)
+    {
+        string[] command = [.. launcher, "dotnet", OrcaProcess.Program, .. arguments];
+        _started.Add(Process.Start(command[0], command[1..]));
+        return _started[^1];
+    }
+}
