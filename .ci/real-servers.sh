@@ -22,7 +22,7 @@ install_orca() {
   if [ -z "${ORCA_PACKAGES:-}" ]; then
     {
       echo '<Solution>'
-      for project in Orca.{Abstractions,Runtime,Hosting,Dashboard,Pages,Sdk,SignalR,Tool}; do
+      for project in Orca.{Abstractions,Runtime,Hosting,Dashboard,Diagnostics,Pages,Sdk,SignalR,Tool}; do
         echo "<Project Path=\"$root/src/$project/$project.csproj\" />"
       done
       echo '</Solution>'
@@ -72,7 +72,7 @@ lead() {
 }
 
 # begin NAME: empties the folder of the run that follows. record EXIT-CODE COMMAND…: runs it, and checks its exit code.
-begin() { name="$1"; rm -rf "${reports:?}/$name" && mkdir "$reports/$name"; }
+begin() { name="$1"; rm -rf "${reports:?}/$name" && mkdir -p "$reports/$name"; }
 record() {
   code=0
   "${@:2}" --out "$reports/$name" >"$reports/$name/output.txt" 2>&1 || code=$?

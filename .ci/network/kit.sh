@@ -147,14 +147,15 @@ run_case() {
 
 # --- Runs
 
-# run VERDICT ARGUMENT…: starts the drones of the hosts in $drones, and leads a run from the laptop. $quorum overrides their number.
+# run VERDICT ARGUMENT…: starts the drones of the hosts in $drones, and leads a run from the laptop. $quorum overrides their number,
+# and $test the file.
 run() {
   local each wanted="${quorum-${#drones[@]}}"
   local -A exit_code=([passed]=0 [failed]=1 [aborted]=3 [invalid]=4)
   for each in "${drones[@]}"; do [[ " ${running[*]} " == *" $each "* ]] || start_drone "$each"; done
   : >"$server/access.log"
   record "${exit_code[$1]}" on laptop timeout --signal KILL 600 \
-    orca run load.cs --redis rediss://redis.test ${wanted:+--quorum "$wanted"} "${@:2}"
+    orca run "${test:-load.cs}" --redis rediss://redis.test ${wanted:+--quorum "$wanted"} "${@:2}"
   cp "$server/access.log" "$reports/$name"
   compgen -G "$reports/$name/*/report.json" >/dev/null || { fail "it wrote no report"; exit 1; }
   printf '%-22s %3d s  %-7s %s\n' "$name" "$SECONDS" "$(report .verdict)" "$(report .sentence.text)"
