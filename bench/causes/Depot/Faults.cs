@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using MongoDB.Bson;
 using MongoDB.Driver;
@@ -12,6 +13,8 @@ namespace Depot;
 internal static class Faults
 {
     private static readonly SemaphoreSlim Printer = new(1);
+    private static readonly List<SqliteTransaction> Forgotten = [];
+    private static int _logIns;
 
     public static async Task HoldAsync(Store store)
     {
@@ -68,6 +71,12 @@ internal static class Faults
         return count;
     }
 
+    public static async Task<int> GetRatesAsync(HttpClient partner, string address)
+    {
+        var rates = await partner.GetStringAsync(address);
+        return rates.Length;
+    }
+
     public static async Task TransactAsync(IMongoClient mongo)
     {
         using var session = await mongo.StartSessionAsync();
@@ -91,6 +100,19 @@ internal static class Faults
 
     public static async Task<int> ListAsync(Store store) =>
         (await store.Database.SqlQueryRaw<string>(Store.Table).ToListAsync()).Count(name => name.StartsWith('a'));
+
+    public static string Register() => $"{BCrypt.Net.BCrypt.HashPassword("open", workFactor: 10).Length}";
+
+    /// <summary>Two log-ins write. One keeps SQLite's write lock, so the other waits until its client gives up.</summary>
+    public static void LogIn()
+    {
+        if (Interlocked.Increment(ref _logIns) is 15 or 16)
+        {
+            var connection = new SqliteConnection("Data Source=accounts;Mode=Memory;Cache=Shared;Default Timeout=60");
+            connection.Open();
+            Forgotten.Add(connection.BeginTransaction());
+        }
+    }
 
     public static string CallDriver() => $"{Sleep(900_000)}";
 

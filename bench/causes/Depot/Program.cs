@@ -66,6 +66,9 @@ app.MapGet("/iterator", Faults.CountPagesAsync);
 app.MapGet("/unpooled", (Store store) => store.RunAsync(Store.From("parts"), times: 4));
 app.MapGet("/pool", Faults.HoldAsync);
 app.MapGet("/transaction", Faults.TransactAsync);
+app.MapGet("/commit", (Store store) => store.BookAsync());
+app.MapGet("/login", Faults.LogIn);
+app.MapGet("/register", Faults.Register);
 app.MapGet("/semaphore", Faults.QueueAsync);
 app.MapGet("/delay", Faults.PrintAsync);
 app.MapGet("/limiter", Faults.PrintAsync).RequireRateLimiting("printing");
@@ -74,7 +77,7 @@ app.MapGet("/synchronous", Faults.Query);
 app.MapGet("/native", Faults.CallDriver);
 app.MapGet("/collect", Faults.Collect);
 app.MapGet("/retry", (IHttpClientFactory clients) =>
-    clients.CreateClient("partner").GetStringAsync($"http://127.0.0.1:{settings["partner"]}/rates"));
+    Faults.GetRatesAsync(clients.CreateClient("partner"), $"http://127.0.0.1:{settings["partner"]}/rates"));
 
 // No method of the depot is on this stack.
 // As an argument, a method without source crashes the analyzer of routes.

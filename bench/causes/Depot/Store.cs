@@ -8,6 +8,16 @@ internal sealed class Store(IConfiguration settings) : DbContext
 {
     private const string Parameter = "hunter3";
 
+    // The trigger is deferred, so it sleeps in the commit, as a flush of the log or a replica does.
+    private const string Ledger = """
+        CREATE TABLE IF NOT EXISTS ledger (amount int);
+        CREATE OR REPLACE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.4); RETURN NULL; END';
+        DROP TRIGGER IF EXISTS audit ON ledger;
+        CREATE CONSTRAINT TRIGGER audit AFTER INSERT ON ledger INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION audit();
+        """;
+
+    private static int _bookings;
+
     private readonly string? _driver = settings["driver"];
 
     public string Slow => _driver switch
@@ -36,6 +46,26 @@ internal sealed class Store(IConfiguration settings) : DbContext
                 ? await Database.GetDbConnection().QueryAsync<int>(query.Replace("{0}", "@Parameter"), new { Parameter })
                 : await Database.SqlQueryRaw<int>(query, Parameter).ToListAsync();
         }
+    }
+
+    public async Task BookAsync()
+    {
+        if (_driver == "dapper")
+        {
+            await OpenAsync();
+            await using var plain = await Database.GetDbConnection().BeginTransactionAsync();
+            await plain.CommitAsync();
+            return;
+        }
+
+        if (_driver == "postgres" && Interlocked.Increment(ref _bookings) == 1)
+        {
+            await Database.ExecuteSqlRawAsync(Ledger);
+        }
+
+        await using var transaction = await Database.BeginTransactionAsync();
+        await Database.ExecuteSqlRawAsync("INSERT INTO ledger VALUES (1)");
+        await transaction.CommitAsync();
     }
 
     public IAsyncEnumerable<int> ReadFourAsync() => Database.SqlQueryRaw<int>(Rows(4), Parameter).AsAsyncEnumerable();

@@ -7,7 +7,8 @@ namespace Depot;
 /// <summary>Enough of SQL Server's protocol (MS-TDS) for the real SqlClient. It takes any login, and answers with one row.</summary>
 internal sealed class TdsServer : ConnectionHandler
 {
-    private const byte Response = 4, Attention = 6, Login = 16, PreLogin = 18, HeaderLength = 8, LastPacket = 1;
+    private const byte Response = 4, Attention = 6, Transaction = 14, Login = 16, PreLogin = 18;
+    private const byte HeaderLength = 8, LastPacket = 1, Begin = 5;
 
     // The offsets and lengths of two options, and then their values: version 16, and no encryption.
     private static readonly byte[] Options = [0, 0, 11, 0, 6, 1, 0, 17, 0, 1, 0xFF, 16, 0, 0, 0, 0, 0, 2];
@@ -15,6 +16,8 @@ internal sealed class TdsServer : ConnectionHandler
     private static readonly byte[] LoginAck = [0xAD, 10, 0, 1, 0x74, 0, 0, 4, 0, 16, 0, 0, 0];
     private static readonly byte[] IntColumn = [0x81, 1, 0, 0, 0, 0, 0, 0, 0, 0x38, 5, .. Encoding.Unicode.GetBytes("Value")];
     private static readonly byte[] Row = [0xD1, 1, 0, 0, 0];
+    private static readonly byte[] Begun = [0xE3, 11, 0, 8, 8, 1, 0, 0, 0, 0, 0, 0, 0, 0];
+    private static readonly byte[] Committed = [0xE3, 11, 0, 9, 0, 8, 1, 0, 0, 0, 0, 0, 0, 0];
     private static readonly byte[] WaitFor = Encoding.Unicode.GetBytes("WAITFOR");
 
     public override async Task OnConnectedAsync(ConnectionContext connection)
@@ -24,7 +27,8 @@ internal sealed class TdsServer : ConnectionHandler
         {
             var message = new byte[BinaryPrimitives.ReadUInt16BigEndian(header.AsSpan(2)) - HeaderLength];
             await input.ReadExactlyAsync(message);
-            if (header[0] == Login || message.AsSpan().IndexOf(WaitFor) >= 0)
+            var isCommit = header[0] == Transaction && message[BinaryPrimitives.ReadInt32LittleEndian(message)] != Begin;
+            if (header[0] == Login || isCommit || message.AsSpan().IndexOf(WaitFor) >= 0)
             {
                 await Task.Delay(header[0] == Login ? 30 : 400);
             }
@@ -38,6 +42,7 @@ internal sealed class TdsServer : ConnectionHandler
             {
                 PreLogin => Options,
                 Login => [.. Collation, .. LoginAck, .. Done(0)],
+                Transaction => [.. isCommit ? Committed : Begun, .. Done(0)],
                 Attention => Done(0x20),
                 _ => [.. IntColumn, .. Row, .. Done(0)],
             };

@@ -4,6 +4,8 @@ namespace Orca.Diagnostics.EventPipe;
 /// <remarks>
 /// Awaiting an async iterator has no event, so the iterator's awaits get the task of the method that loops over it.
 /// If that method has just been called, its task is the next that the thread awaits. Otherwise, the thread has just resumed it.
+/// A chain of methods with runtime async has one task, and doesn't say what it awaits. Each of them gets a made-up, negative task.
+/// The innermost awaits the method that the thread has just called, if there is one.
 /// </remarks>
 internal sealed class AwaitLog
 {
@@ -13,12 +15,20 @@ internal sealed class AwaitLog
     private readonly Dictionary<int, int> _loopByIterator = [];
     private readonly Dictionary<int, int> _resumedByThread = [];
     private readonly Dictionary<int, int> _iteratorByThread = [];
+    private readonly Dictionary<int, int> _calledByThread = [];
+    private readonly Dictionary<int, List<TaskWait>> _chains = [];
+    private int _madeUp;
 
     public IEnumerable<TaskWait> Waits =>
         _waits.Select(wait => wait with { OwnTask = OwnerOf(wait.OwnTask), To = _ends.TryGetValue(wait.Task, out var end) ? end : null });
 
-    public void Begin(int thread, IEnumerable<Frame> stack, int ownTask, int task, double now)
+    public void Begin(int thread, IReadOnlyList<Frame> stack, int ownTask, int task, double now)
     {
+        if (stack.TakeWhile(frame => !frame.IsAsync).Any(frame => frame.IsOfRuntimeAsync))
+        {
+            return;
+        }
+
         if (_iteratorByThread.Remove(thread, out var iterator))
         {
             _loopByIterator[iterator] = task;
@@ -31,6 +41,7 @@ internal sealed class AwaitLog
 
         _waits.Add(new(awaiter, ownTask, task, now, null) { Callers = [.. Callers(frames).Where(frame => !frame.IsOfAsyncBuilder)] });
         _awaiterByTask[task] = ownTask;
+        _calledByThread[thread] = IsJustCalled(frames) ? ownTask : 0;
         if (!IsIterator(frames) || _loopByIterator.ContainsKey(ownTask))
         {
             return;
@@ -56,6 +67,44 @@ internal sealed class AwaitLog
         _ends[task] = now;
         _resumedByThread[thread] = _awaiterByTask.GetValueOrDefault(task);
         _iteratorByThread.Remove(thread);
+        _calledByThread.Remove(thread);
+    }
+
+    /// <summary>Notes that a chain of methods with runtime async is suspended.</summary>
+    /// <param name="thread">The thread.</param>
+    /// <param name="stack">The methods, the innermost first, each with the address of its await.</param>
+    /// <param name="task">The chain's task.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="isNew">Whether the chain has just been called.</param>
+    public void Suspend(int thread, IReadOnlyList<(ulong Address, Frame Frame)> stack, int task, double now, bool isNew = false)
+    {
+        // The outer methods that haven't moved still wait.
+        var before = _chains.GetValueOrDefault(task, []);
+        var stayed = before.SkipLast(1).Zip(stack.Reverse().SkipLast(1)).TakeWhile(pair => pair.First.Address == pair.Second.Address);
+        var chain = _chains[task] = [.. stayed.Select(pair => pair.First)];
+        chain.ForEach(wait => _ends.Remove(wait.Task));
+        _calledByThread.Remove(thread, out var called);
+        for (var index = stack.Count - chain.Count - 1; index >= 0; index--)
+        {
+            // Without a method to wait for, the server waits for the next request.
+            var (address, frame) = stack[index];
+            if (index == 0 && called == 0 && frame.HandlesRequests)
+            {
+                break;
+            }
+
+            var awaited = index == 0 && called != 0 ? called : --_madeUp;
+            chain.Add(new(frame, chain is [.., var outer] ? outer.Task : task, awaited, now, null) { Address = address });
+            _waits.Add(chain[^1]);
+        }
+
+        _calledByThread[thread] = isNew ? task : 0;
+    }
+
+    public void Resume(int thread, int task, double now)
+    {
+        _chains.GetValueOrDefault(task)?.ForEach(wait => _ends[wait.Task] = now);
+        _calledByThread.Remove(thread);
     }
 
     private static List<Frame> SkipToAsync(IEnumerable<Frame> stack) => [.. stack.SkipWhile(frame => !frame.IsAsync)];

@@ -14,12 +14,15 @@ namespace Orca.Diagnostics.EventPipe;
 /// </remarks>
 internal static class AwaitTree
 {
-    private const int MaxKept = 2_000, MaxDepth = 200;
-    private const double Shortest = 0.002;
+    public const int MaxDepth = 200;
+
+    private const int MaxKept = 2_000;
+    private const double Shortest = 0.002, ShortestHang = 0.5;
 
     /// <param name="awaits">The awaits, in the order of their starts.</param>
     /// <param name="end">The end of the capture.</param>
-    public static IEnumerable<Awaited> Sum(IEnumerable<TaskWait> awaits, double end)
+    /// <param name="start">Its start.</param>
+    public static IEnumerable<Awaited> Sum(IEnumerable<TaskWait> awaits, double end, double start = 0)
     {
         // The server's own awaits last as long as a connection.
         var all = awaits.Where(wait => !wait.Awaiter.IsOfServer || wait.Awaiter.HandlesRequests).ToList();
@@ -28,21 +31,28 @@ internal static class AwaitTree
         HashSet<TaskWait> visited = new(ReferenceEqualityComparer.Instance);
         var sums = from root in all
                    where root.Awaiter.IsOfAspNet && !awaited.Contains(root.OwnTask)
-                   from place in Walk(root, []).GroupBy(part => (part.Method, part.Call))
+                   from place in Walk(root, []).GroupBy(part => part.Place, part => part.Wait)
                    let time = place.Sum(part => part.Time)
                    where time >= Shortest
                    orderby time descending
-                   select place.First() with { Began = root.From, Time = time, IsOpen = place.Any(part => part.IsOpen) };
+                   let longest = place.GroupBy(part => part.Method).MaxBy(line => line.Sum(part => part.Time))!.First()
+                   select longest with { Began = root.From - start, Time = time, IsOpen = place.Any(part => part.IsOpen) };
         return [.. sums.Take(MaxKept)];
 
-        List<Awaited> Walk(TaskWait wait, List<Frame> callers)
+        List<Part> Walk(TaskWait wait, List<Frame> callers)
         {
-            if (wait.Awaiter.HasSpan || callers.Count > MaxDepth || !visited.Add(wait))
+            if (callers.Count > MaxDepth || !visited.Add(wait))
             {
                 return [];
             }
 
+            // A span only arrives if its query or call ends.
             List<Frame> chain = [wait.Awaiter, .. wait.Callers, .. callers];
+            if (wait.Awaiter.HasSpan)
+            {
+                return wait.To is null && end - wait.From >= ShortestHang ? [Describe(chain, end - wait.From, isOpen: true)] : [];
+            }
+
             var below = inside[wait.Task].ToList();
             var parts = below.SelectMany(inner => Walk(inner, chain)).ToList();
 
@@ -51,17 +61,25 @@ internal static class AwaitTree
             if (rest > 0 && below is not [{ Awaiter.HasSpan: true }, ..])
             {
                 var isOpen = wait.To is null && below.TrueForAll(inner => inner.To is not null);
-                var stack = below is [] ? chain : [below[0].Awaiter, .. below[0].Callers, .. chain];
-                var (method, call) = Frame.Locate(stack);
-                parts.Add(new(method, call, wait.From, rest, isOpen) { IsQuerying = Frame.IsQuerying(stack) });
+                parts.Add(Describe(below is [] ? chain : [below[0].Awaiter, .. below[0].Callers, .. chain], rest, isOpen));
             }
 
             return parts;
         }
     }
+
+    private static Part Describe(List<Frame> stack, double time, bool isOpen)
+    {
+        var (method, call) = Frame.Locate(stack);
+        var wait = new Awaited(method, call, 0, time, isOpen) { IsQuerying = Frame.IsQuerying(stack) };
+        return new(Frame.Locate(stack.ConvertAll(frame => frame.Line is null ? frame : frame.WithoutLine)), wait);
+    }
+
+    /// <summary>A wait, and its place without the line: the waits of a request in one method add up, at the longest one's line.</summary>
+    private sealed record Part((string Method, string Call) Place, Awaited Wait);
 }
 
-/// <summary>One await of a task. Times are in seconds from the start of the capture.</summary>
+/// <summary>One await of a task. Times are in seconds.</summary>
 /// <param name="Awaiter">The method that awaits.</param>
 /// <param name="OwnTask">The ID of that method's task, or 0.</param>
 /// <param name="Task">The ID of the task that it waits for.</param>
@@ -71,4 +89,7 @@ internal sealed record TaskWait(Frame Awaiter, int OwnTask, int Task, double Fro
 {
     /// <summary>Gets the methods that pass its task on without an await, the innermost first.</summary>
     public IReadOnlyList<Frame> Callers { get; init; } = [];
+
+    /// <summary>Gets the address of the await, if its method has runtime async.</summary>
+    public ulong Address { get; init; }
 }

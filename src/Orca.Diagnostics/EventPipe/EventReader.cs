@@ -11,13 +11,15 @@ namespace Orca.Diagnostics.EventPipe;
 /// <summary>
 /// Turns the events of the steady session into the model's values and spans, and tells the trigger about signs of trouble.
 /// </summary>
-internal sealed partial class EventReader(ObservationSink model, Feed feed, StackTrigger trigger, ListenerSchedule schedule)
+internal sealed partial class EventReader(
+    ObservationSink model, Feed feed, StackTrigger trigger, ListenerSchedule schedule, AwaitTrigger awaitTrigger, Moments[] captures)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<int, DateTimeOffset> _lockedSince = [];
     private readonly Dictionary<int, Dictionary<string, string>> _endingCalls = [];
     private readonly QueryListeners _listeners = new();
+    private readonly Dictionary<int, ReceivedSpan> _lastQueries = [];
     private TimeSpan? _lag;
     private GCReason _reason;
     private bool _hasDriverSpans;
@@ -207,8 +209,33 @@ internal sealed partial class EventReader(ObservationSink model, Feed feed, Stac
         var now = new DateTimeOffset(data.TimeStamp) - (_lag ?? default);
         if (_listeners.Take($"{data.PayloadValue(0)}", $"{data.PayloadValue(1)}", ReadArguments(data), now) is { } span)
         {
-            feed.Add(span);
+            Add(span, data);
             schedule.Notice(span.TraceId, hasEndedQuickly: false);
+        }
+    }
+
+    private void Add(ReceivedSpan span, TraceEvent data)
+    {
+        feed.Add(span);
+        if (span.Kind is not (ActivityKind.Client or ActivityKind.Producer))
+        {
+            return;
+        }
+
+        // Rows have no text. A driver that keeps its thread reads them after their query.
+        awaitTrigger.NoticeCall();
+        var named = span.Origin == SpanOrigin.Rows ? _lastQueries.GetValueOrDefault(data.ThreadID) : _lastQueries[data.ThreadID] = span;
+        var moments = captures.SelectMany(kind => kind.Find(data.TimeStamp - span.Duration, data.TimeStamp)).ToList();
+        if (moments is [] || named?.TraceId != span.TraceId)
+        {
+            return;
+        }
+
+        if (TargetSpan.From(feed.Name, named) is { Kind: SpanKind.Query or SpanKind.Call } place)
+        {
+            var end = StackReader.ReadClock(data);
+            var canAwait = span.Origin != SpanOrigin.Rows && place.Database != "sqlite";
+            moments.ForEach(moment => moment.Add(new(place.Name, data.ThreadID, end - span.Duration.TotalSeconds, end, canAwait)));
         }
     }
 
@@ -240,9 +267,10 @@ internal sealed partial class EventReader(ObservationSink model, Feed feed, Stac
                 }
             }
 
-            feed.Add(new ReceivedSpan(
+            var span = new ReceivedSpan(
                 Field("TraceId"), Field("SpanId"), Field("ParentSpanId"), Field("DisplayName"), kind,
-                new(start, TimeSpan.Zero), new(ticks), tags));
+                new(start, TimeSpan.Zero), new(ticks), tags);
+            Add(span, data);
             _hasDriverSpans |= data.PayloadValue(0) is "Npgsql" or "MySqlConnector";
             if (kind == ActivityKind.Server)
             {

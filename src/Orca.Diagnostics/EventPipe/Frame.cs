@@ -15,13 +15,7 @@ internal sealed partial record Frame(string Type, string Method)
     private static readonly string[] Drivers =
     [
         "Microsoft.EntityFrameworkCore.", "Microsoft.Data.", "System.Data.SqlClient.", "Npgsql", "MySql", "Dapper.", "SQLitePCL.",
-    ];
-
-    private static readonly string[] Libraries =
-    [
-        "System.", "Microsoft.", "Internal.", "Interop", "dynamicClass", "Npgsql", "MySql", "Oracle.", "MongoDB.", "StackExchange.",
-        "Dapper.", "Newtonsoft.", "Google.", "Grpc.", "Polly", "Serilog.", "NLog.", "OpenTelemetry.", "Azure.", "Amazon.",
-        "Castle.", "SQLitePCL.", "Pomelo.", "Microting.", "RESPite.", "Pipelines.Sockets.", "ILStubClass",
+        "Oracle.", "MongoDB.",
     ];
 
     private static readonly string[] WaitingTypes =
@@ -29,6 +23,24 @@ internal sealed partial record Frame(string Type, string Method)
         "System.Threading.Monitor", "System.Threading.WaitHandle", "System.Threading.ManualResetEventSlim", "System.Threading.LowLevel",
         "System.Threading.SpinWait", "System.IO.RandomAccess", "System.Diagnostics.Process",
     ];
+
+    /// <summary>Gets whether it is in one of the application's modules.</summary>
+    public bool IsOwn { get; init; }
+
+    /// <summary>Gets its metadata token, which tells overloads apart.</summary>
+    public int Token { get; init; }
+
+    /// <summary>Gets its file and line, such as <c>Store.cs:41</c>, or null.</summary>
+    public string? Line { get; init; }
+
+    public Frame WithoutLine => this with { Line = null };
+
+    /// <summary>Gets its name, with its line if it has one.</summary>
+    public string Place => Line is null ? Name : $"{Name} ({Line})";
+
+    /// <summary>Gets whether the compiler or a generator of .NET wrote its whole type, as for a regular expression.</summary>
+    public bool IsGenerated =>
+        Type is [] or ['<', ..] || IsIn("ILStubClass", "System.Text.RegularExpressions.Generated.", "Microsoft.AspNetCore.Http.Generated.");
 
     public bool IsOfAspNet => IsIn("Microsoft.AspNetCore.");
 
@@ -51,9 +63,13 @@ internal sealed partial record Frame(string Type, string Method)
     public bool IsOfAsyncBuilder => IsIn("System.Runtime.CompilerServices.");
 
     /// <summary>Gets whether all that it awaits is a query or a call.</summary>
-    public bool HasSpan => IsIn("System.Net.Http.DiagnosticsHandler", "Microsoft.EntityFrameworkCore.Storage.Relational");
+    public bool HasSpan => IsIn("System.Net.Http.DiagnosticsHandler", "Microsoft.EntityFrameworkCore.Storage.Relational")
+        && !IsIn("Microsoft.EntityFrameworkCore.Storage.RelationalTransaction");
 
-    private bool IsLibrary => Type.Length == 0 || IsIn(Libraries);
+    /// <summary>Gets whether it suspends or resumes methods with runtime async.</summary>
+    public bool IsOfRuntimeAsync => IsIn("System.Runtime.CompilerServices.AsyncHelpers");
+
+    private bool IsLibrary => !IsOwn;
 
     private bool IsOfPool => Type is "System.Threading.ThreadPoolWorkQueue" or "System.Threading.PortableThreadPool+WorkerThread";
 
@@ -136,7 +152,7 @@ internal sealed partial record Frame(string Type, string Method)
             return null;
         }
 
-        if (inner.Exists(frame => frame.TakesLock) || (inner is [] && locking.Contains(own!)))
+        if (inner.Exists(frame => frame.TakesLock) || (inner is [] && locking.Contains(own!.WithoutLine)))
         {
             return busy with { Activity = ThreadActivity.Locked };
         }
@@ -148,17 +164,31 @@ internal sealed partial record Frame(string Type, string Method)
     /// <param name="stack">At least one frame, the innermost first.</param>
     public static (string Method, string Call) Locate(IReadOnlyList<Frame> stack)
     {
-        // The service's middleware further out only passes the request on.
         var inner = stack.TakeWhile(frame => frame.IsLibrary).ToList();
-        var isPassedOn = inner.Exists(frame => frame.IsOfAspNet && frame.Type.Contains("Middleware", StringComparison.Ordinal));
-        var index = inner.Count < stack.Count && !isPassedOn ? inner.Count : Math.Max(0, inner.FindIndex(frame => !frame.IsIn(Basics)));
+        var isOwn = inner.Count < stack.Count && !PassesOn(inner);
+        var index = isOwn ? inner.Count : Math.Max(0, inner.FindIndex(frame => !frame.IsIn(Basics)));
         var call = stack.Take(index).LastOrDefault(frame => !frame.IsIn("dynamicClass", "ILStubClass"));
-        return (stack[index].Name, call?.Name ?? "");
+        return (stack[index].Place, call?.Name ?? "");
     }
 
     public static bool IsQuerying(IEnumerable<Frame> stack) => stack.TakeWhile(frame => frame.IsLibrary).Any(frame => frame.IsIn(Drivers));
 
-    public static Frame? FindOwn(IEnumerable<Frame> stack) => stack.FirstOrDefault(frame => !frame.IsLibrary);
+    public static bool IsCalling(IEnumerable<Frame> stack) =>
+        stack.TakeWhile(frame => frame.IsLibrary).Any(frame => frame.IsIn("System.Net.Http."));
+
+    public static Frame? FindOwn(IEnumerable<Frame> stack) => stack.FirstOrDefault(frame => frame.IsOwn);
+
+    /// <summary>Returns the service's method that runs a query or makes a call, or null. Its handlers only pass a call on.</summary>
+    public static Frame? FindCaller(IReadOnlyList<Frame> stack)
+    {
+        var client = stack.TakeWhile(frame => !frame.IsOfAspNet).ToList().FindIndex(frame => frame.IsIn("System.Net.Http.HttpClient+"));
+        var outer = stack.Skip(Math.Max(0, client)).ToList();
+        return PassesOn(outer.TakeWhile(frame => frame.IsLibrary)) ? null : FindOwn(outer);
+    }
+
+    // The service's middleware further out only passes the request on.
+    private static bool PassesOn(IEnumerable<Frame> inner) =>
+        inner.Any(frame => frame.IsOfAspNet && frame.Type.Contains("Middleware", StringComparison.Ordinal));
 
     [GeneratedRegex(@"^<+(?<outer>[^<>]+)>+\$?>?(g__(?<local>[^|]+))?")]
     private static partial Regex Generated();
@@ -166,7 +196,9 @@ internal sealed partial record Frame(string Type, string Method)
     [GeneratedRegex(@"^Orca\.(Execution|Runs|Results|Measurement|Hosting|Swarm|Diagnostics)\.")]
     private static partial Regex OfOrca();
 
-    private bool IsIn(params string[] prefixes) => Array.Exists(prefixes, prefix => Type.StartsWith(prefix, StringComparison.Ordinal));
+    // An application can have any namespace, also that of a library.
+    private bool IsIn(params string[] prefixes) =>
+        IsLibrary && Array.Exists(prefixes, prefix => Type.StartsWith(prefix, StringComparison.Ordinal));
 
     private bool Has(string word) => Method.Contains(word, StringComparison.Ordinal);
 }

@@ -13,6 +13,9 @@ internal sealed class ListenerSchedule
     // The first signs take this long to come from the drones.
     private const double FirstMoment = 5;
 
+    // A context of EF Core remembers for this long that nobody listens.
+    private const double Unnoticed = 1;
+
     // A moment ends early once its first traced requests have all ended quickly.
     private const int EnoughRequests = 20;
 
@@ -47,7 +50,7 @@ internal sealed class ListenerSchedule
         lock (_lock)
         {
             var period = from >= _current.From ? _current : _previous;
-            return period is not null && from >= period.From && to < period.To ? period.IsOn : null;
+            return period is not null && from >= period.From && to < period.To ? period.IsOn && from >= period.From + Unnoticed : null;
         }
     }
 
@@ -66,15 +69,16 @@ internal sealed class ListenerSchedule
             // The listeners can make requests slow themselves, so that alone must not keep them on.
             if (signs.Slow > _signs.Slow && now >= _nextLook)
             {
-                (_neededUntil, _nextLook) = (Math.Max(_neededUntil, now + AfterSlow), now + AfterSlow + Pause);
+                (_neededUntil, _nextLook) = (Math.Max(_neededUntil, now + Unnoticed + AfterSlow), now + AfterSlow + Pause);
             }
 
             _neededUntil = signs.Failing > _signs.Failing ? now + AfterFailing : _neededUntil;
             _signs = signs;
             var isHealthy = _firstRequests.Count(request => request.Value) == EnoughRequests;
             var moment = _previous is null ? FirstMoment : Moment;
+            var heardSince = _busySince is { } since ? Math.Max(since, _current.From + Unnoticed) : double.MaxValue;
             var isDue = _current.IsOn
-                ? now >= _neededUntil && now >= _busySince + (isHealthy ? 0 : moment)
+                ? now >= _neededUntil && now >= heardSince + (isHealthy ? 0 : moment)
                 : now < _neededUntil || now >= _current.From + Pause;
             if (isDue && _current.To > now)
             {

@@ -3,32 +3,63 @@ using Microsoft.Diagnostics.Tracing.Parsers.Clr;
 
 namespace Orca.Diagnostics.EventPipe;
 
-/// <summary>The methods of a process, by the addresses of their code.</summary>
+/// <summary>The methods of a process and their lines, by the addresses of their code. Not thread-safe.</summary>
 internal sealed class MethodTable
 {
     public const int MaxMethods = 1_000_000;
 
-    private readonly List<(ulong Start, ulong End, Frame Frame)> _methods = [];
+    // The runtime cuts a longer map off.
+    private const int MaxOffsets = 7_000;
 
-    /// <summary>Reads the list that a session ends with. Blocks.</summary>
-    public static MethodTable Read(Stream stream)
+    private readonly List<Code> _methods;
+    private readonly Dictionary<long, Module> _moduleById;
+    private readonly Modules _modules;
+    private readonly Dictionary<ulong, Frame?> _frames = [];
+
+    private MethodTable(List<Code> methods, Dictionary<long, Module> moduleById, ProcessFiles files)
     {
-        var table = new MethodTable();
-        using var source = new EventPipeEventSource(stream);
-        new ClrRundownTraceEventParser(source).MethodDCStopVerbose += method =>
-        {
-            if (table._methods.Count < MaxMethods)
-            {
-                var start = method.MethodStartAddress;
-                table._methods.Add((start, start + (ulong)method.MethodSize, new(method.MethodNamespace, method.MethodName)));
-            }
-        };
-        source.Process();
-        table._methods.Sort((a, b) => a.Start.CompareTo(b.Start));
-        return table;
+        (_methods, _moduleById) = (methods, moduleById);
+        _methods.Sort((a, b) => a.Start.CompareTo(b.Start));
+        var entries = methods.Where(code => code.Frame.Method is "Main" or "<Main>$" or "<Main>" or "main@");
+        _modules = new(files, [.. entries.Select(code => moduleById.GetValueOrDefault(code.Module)).OfType<Module>()]);
     }
 
-    public Frame? Find(ulong address)
+    /// <summary>Reads the list that a session ends with. Blocks.</summary>
+    public static MethodTable Read(Stream stream, ProcessFiles files)
+    {
+        List<Code> methods = [];
+        Dictionary<long, Module> modules = [];
+        using var source = new EventPipeEventSource(stream);
+        var rundown = new ClrRundownTraceEventParser(source);
+
+        // A method can be compiled several times, and each map comes just before its code. Precompiled code has none.
+        (long Method, (int Native, int IL)[] Offsets) map = (0, []);
+        rundown.MethodILToNativeMapDCStop += data => map = (data.MethodID, data.CountOfMapEntries >= MaxOffsets
+            ? []
+            : [.. Enumerable.Range(0, data.CountOfMapEntries).Select(index => (data.NativeOffset(index), data.ILOffset(index)))]);
+        rundown.MethodDCStopVerbose += method =>
+        {
+            if (methods.Count < MaxMethods)
+            {
+                var frame = new Frame(method.MethodNamespace, method.MethodName) { Token = method.MethodToken };
+                var offsets = map.Method == method.MethodID ? map.Offsets : [];
+                methods.Add(new(method.MethodStartAddress, method.MethodSize, method.IsDynamic ? 0 : method.ModuleID, frame, offsets));
+            }
+
+            map = (0, []);
+        };
+        rundown.LoaderModuleDCStop += module =>
+            modules[module.ModuleID] = new(module.ModuleILPath, module.ManagedPdbSignature, module.ManagedPdbBuildPath);
+        source.Process();
+        return new(methods, modules, files);
+    }
+
+    /// <summary>Returns the frame that returns to an address. That can be the start of the next line, so the byte before it counts.</summary>
+    public Frame? FindCaller(ulong address) => Find(address - 1);
+
+    public Frame? Find(ulong address) => _frames.TryGetValue(address, out var frame) ? frame : _frames[address] = Search(address);
+
+    private Frame? Search(ulong address)
     {
         var (first, last) = (0, _methods.Count);
         while (first < last)
@@ -37,6 +68,25 @@ internal sealed class MethodTable
             (first, last) = _methods[middle].Start <= address ? (middle + 1, last) : (first, middle);
         }
 
-        return first > 0 && address <= _methods[first - 1].End ? _methods[first - 1].Frame : null;
+        if (first == 0 || _methods[first - 1] is var code && address >= code.Start + (ulong)code.Size)
+        {
+            return null;
+        }
+
+        if (code.Frame.IsGenerated || !_moduleById.TryGetValue(code.Module, out var module) || !_modules.IsOwn(module))
+        {
+            return code.Frame;
+        }
+
+        return code.Frame with { IsOwn = true, Line = _modules.FindLines(module)?.Find(code.Frame.Token, code.FindOffset(address)) };
+    }
+
+    private sealed record Code(ulong Start, int Size, long Module, Frame Frame, (int Native, int IL)[] Offsets)
+    {
+        // Inlined code has the offset of its call. Negative offsets stand for the prolog, the epilog, and code without IL.
+        public int? FindOffset(ulong address) =>
+            Offsets.Where(entry => (uint)entry.Native <= address - Start).OrderBy(entry => entry.Native).ToList() is [.., (_, >= 0) entry]
+                ? entry.IL
+                : null;
     }
 }

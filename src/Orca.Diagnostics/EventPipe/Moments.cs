@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Diagnostics.NETCore.Client;
 using Orca.Diagnostics.Model;
 
@@ -7,28 +8,99 @@ namespace Orca.Diagnostics.EventPipe;
 internal sealed class Moments(EventPipeSessionConfiguration events, int maxBytes, TimeProvider clock)
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
+    private static readonly byte[] RuntimeAsync = Encoding.Unicode.GetBytes(Providers.RuntimeAsync);
 
-    private readonly List<(DateTimeOffset At, byte[] Events)> _captures = [];
+    private readonly Lock _lock = new();
+    private readonly List<Moment> _moments = [];
 
-    public IEnumerable<byte[]> Captures => _captures.Select(capture => capture.Events);
+    public List<Moment> Captures
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _moments.FindAll(moment => moment.Events.Length > 0);
+            }
+        }
+    }
+
+    /// <summary>Returns the moments between two times, including one that still lasts.</summary>
+    public List<Moment> Find(DateTimeOffset from, DateTimeOffset to)
+    {
+        lock (_lock)
+        {
+            return _moments.FindAll(moment => moment.From < to && from < moment.To);
+        }
+    }
 
     public async Task CaptureAsync(DiagnosticsClient client, double seconds, CancellationToken ending, CancellationToken ct)
     {
         using var session = await client.StartEventPipeSessionAsync(events, ct).ConfigureAwait(false);
         using var bytes = new MemoryStream();
         var (start, copying) = (clock.GetUtcNow(), session.EventStream.CopyToAsync(bytes, ct));
-        while (clock.GetUtcNow() < start.AddSeconds(seconds) && bytes.Length < maxBytes && !ending.IsCancellationRequested)
+        var moment = new Moment(start, start.AddSeconds(seconds));
+        Add(moment);
+        while (clock.GetUtcNow() < moment.To && bytes.Length < maxBytes && !ending.IsCancellationRequested)
         {
             await Task.Delay(Step, clock, ct).ConfigureAwait(false);
         }
 
-        await Task.WhenAll(session.StopAsync(ct), copying).ConfigureAwait(false);
-        _captures.Add((start, bytes.ToArray()));
-
-        // The capture that is closest to the one before it goes, so that the rest covers the whole run.
-        if (_captures.Count > TargetModel.MaxCaptures)
+        if (bytes.GetBuffer().AsSpan().IndexOf(RuntimeAsync) >= 0)
         {
-            _captures.RemoveAt(Enumerable.Range(1, _captures.Count - 2).MinBy(index => _captures[index].At - _captures[index - 1].At));
+            await FlushAsync(client, ct).ConfigureAwait(false);
+        }
+
+        await Task.WhenAll(session.StopAsync(ct), copying).ConfigureAwait(false);
+        moment.Events = bytes.ToArray();
+    }
+
+    // Threads collect the events of runtime async. Busy ones send them when another session starts, and idle ones a second later.
+    private async Task FlushAsync(DiagnosticsClient client, CancellationToken ct)
+    {
+        using var session = await client.StartEventPipeSessionAsync(Providers.Flush(), ct).ConfigureAwait(false);
+        var draining = session.EventStream.CopyToAsync(Stream.Null, ct);
+        await Task.Delay(RuntimeAsyncEvents.Delay, clock, ct).ConfigureAwait(false);
+        await Task.WhenAll(session.StopAsync(ct), draining).ConfigureAwait(false);
+    }
+
+    // The capture that is closest to the one before it goes, so that the rest covers the whole run.
+    private void Add(Moment moment)
+    {
+        lock (_lock)
+        {
+            _moments.Add(moment);
+            if (_moments.Count > TargetModel.MaxCaptures)
+            {
+                _moments.RemoveAt(Enumerable.Range(1, _moments.Count - 2).MinBy(index => _moments[index].From - _moments[index - 1].From));
+            }
+        }
+    }
+}
+
+/// <summary>One capture, and the queries and calls during it. Only the reader of the steady session adds these.</summary>
+internal sealed record Moment(DateTimeOffset From, DateTimeOffset To)
+{
+    private const int MaxNames = 200, MaxSpans = 5_000, MinOfName = 20;
+
+    private readonly Dictionary<string, List<TimedSpan>> _spans = [];
+    private int _count;
+
+    public byte[] Events { get; set; } = [];
+
+    public IEnumerable<TimedSpan> Spans => _spans.Values.SelectMany(same => same);
+
+    // A flood of one query leaves room for the others.
+    public void Add(TimedSpan span)
+    {
+        if (_spans.Count < MaxNames)
+        {
+            _spans.TryAdd(span.Name, []);
+        }
+
+        if (_spans.TryGetValue(span.Name, out var same) && (_count < MaxSpans || same.Count < MinOfName))
+        {
+            same.Add(same is [var first, ..] ? span with { Name = first.Name } : span);
+            _count++;
         }
     }
 }

@@ -16,6 +16,7 @@ internal sealed class ProcessWatch
     private readonly Feed _feed;
     private readonly TimeProvider _clock;
     private readonly StackTrigger _trigger = new();
+    private readonly AwaitTrigger _awaitTrigger = new();
     private readonly ListenerSchedule _schedule = new();
     private readonly Moments _stacks;
     private readonly Moments _awaits;
@@ -86,7 +87,7 @@ internal sealed class ProcessWatch
                 await _session.StopAsync(either.Token).ConfigureAwait(false);
                 await _reading.WaitAsync(either.Token).ConfigureAwait(false);
                 await EndSwitchAsync(either.Token).ConfigureAwait(false);
-                await (needsStacks && _stacks.Captures.Any() ? AddStacksAsync(either.Token) : Task.CompletedTask).ConfigureAwait(false);
+                await (needsStacks && _stacks.Captures.Count > 0 ? AddStacksAsync(either.Token) : Task.CompletedTask).ConfigureAwait(false);
             }
         }
         catch (Exception e) when (IsLost(e) || e is OperationCanceledException)
@@ -154,7 +155,7 @@ internal sealed class ProcessWatch
         var what = "exited or restarted, and isn't watched after that.";
         try
         {
-            new EventReader(_model, _feed, _trigger, _schedule).Read(_session.EventStream);
+            new EventReader(_model, _feed, _trigger, _schedule, _awaitTrigger, [_stacks, _awaits]).Read(_session.EventStream);
         }
         catch (Exception e)
         {
@@ -215,7 +216,7 @@ internal sealed class ProcessWatch
         {
             _capturing = TryAsync(ct => _stacks.CaptureAsync(_client, seconds: 0.3, _ending.Token, ct));
         }
-        else if (_trigger.IsDue(now, signs.Unexplained))
+        else if (_awaitTrigger.IsDue(now, signs))
         {
             // Such requests compute, block, or await. At a low rate, it takes longer to meet one.
             _capturing = TryAsync(async ct =>
@@ -266,9 +267,10 @@ internal sealed class ProcessWatch
         {
             try
             {
-                var methods = MethodTable.Read(session.EventStream);
-                _stacks.Captures.ToList().ForEach(events => _feed.Add(StackReader.Read(events, methods)));
-                _awaits.Captures.ToList().ForEach(events => _feed.Add(StackReader.ReadAwaits(events, methods)));
+                var reader = new StackReader(MethodTable.Read(session.EventStream, ProcessFiles.Find(_process)));
+                reader.ReadStacks(_stacks.Captures).ForEach(_feed.Add);
+                _awaits.Captures.ForEach(moment => _feed.Add(reader.ReadAwaits(moment)));
+                reader.Callers.ToList().ForEach(caller => _feed.AddCaller(caller.Name, caller.Method));
             }
             catch (Exception e)
             {

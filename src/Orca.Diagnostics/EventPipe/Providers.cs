@@ -12,6 +12,7 @@ internal static class Providers
     public const string Spans = "Microsoft-Diagnostics-DiagnosticSource";
     public const string Sampler = "Microsoft-DotNETCore-SampleProfiler";
     public const string Tasks = "System.Threading.Tasks.TplEventSource";
+    public const string RuntimeAsync = "System.Runtime.CompilerServices.AsyncProfilerEventSource";
 
     private const string SpanFields = "-TraceId;SpanId;ParentSpanId;Kind;DisplayName;Recorded;"
         + "Start=StartTimeUtc.Ticks;Ticks=Duration.Ticks;Tags=TagObjects.*Enumerate";
@@ -71,8 +72,14 @@ internal static class Providers
         requestRundown: false);
 
     /// <summary>Returns the session for a moment of awaits: the start of each with its stack, and its end.</summary>
-    public static EventPipeSessionConfiguration Awaits() =>
-        new([new(Tasks, EventLevel.Verbose, 0x2)], circularBufferSizeMB: 32, requestRundown: false);
+    public static EventPipeSessionConfiguration Awaits() => new(
+        [new(Tasks, EventLevel.Verbose, 0x2), new(RuntimeAsync, EventLevel.Informational, RuntimeAsyncEvents.Keywords)],
+        circularBufferSizeMB: 32,
+        requestRundown: false);
+
+    /// <summary>Returns a session that only makes threads send the events of runtime async that they have collected.</summary>
+    public static EventPipeSessionConfiguration Flush() =>
+        new([new(RuntimeAsync, EventLevel.Informational, RuntimeAsyncEvents.Keywords)], circularBufferSizeMB: 1, requestRundown: false);
 
     /// <summary>
     /// Returns the session for a moment of stacks: of each thread every millisecond, and of every 100 KB that are allocated.

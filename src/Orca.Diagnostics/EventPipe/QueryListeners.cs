@@ -31,8 +31,12 @@ internal sealed class QueryListeners
             OfEntityFramework("Command.Command", $"{Timed};Type=Connection;{text}", "Executed", "Error", "Canceled")),
         .. OfEntityFramework("Command.DataReader", Timed, "Disposing"),
         .. OfEntityFramework("Connection.Connection", $"{Timed};Type=Connection", "Opened", "Error"),
+        .. OfEntityFramework("Transaction.Transaction", $"{Timed};Type=Transaction;Action", "Started", "Committed", "RolledBack", "Error"),
         .. Texts.SelectMany(text => OfSqlClient($"{Parent};OperationId;ConnectionId;{text}", "CommandBefore")),
         .. OfSqlClient($"{Parent};OperationId", "ConnectionOpenBefore"),
+        .. OfSqlClient($"{Parent};OperationId", "TransactionCommitBefore", "TransactionRollbackBefore"),
+        .. OfSqlClient("OperationId", "TransactionCommitAfter", "TransactionCommitError"),
+        .. OfSqlClient("OperationId", "TransactionRollbackAfter", "TransactionRollbackError"),
         .. OfSqlClient("OperationId;ConnectionId", "ConnectionOpenAfter"),
         .. OfSqlClient("OperationId", "CommandAfter", "CommandError", "ConnectionOpenError"),
     ]);
@@ -47,7 +51,7 @@ internal sealed class QueryListeners
             return End(Field("OperationId"), Field("ConnectionId"), now);
         }
 
-        if (Field("Parent").Split('-') is not [_, var trace, var parent, "01" or "03"] || ReadText(fields) is not { } text)
+        if (Field("Parent").Split('-') is not [_, var trace, var parent, "01" or "03"] || ReadText(name, fields) is not { } text)
         {
             return null;
         }
@@ -69,8 +73,13 @@ internal sealed class QueryListeners
     }
 
     // Returns null for the one of a query's two events that doesn't count.
-    private static string? ReadText(IReadOnlyDictionary<string, string> fields)
+    private static string? ReadText(string name, IReadOnlyDictionary<string, string> fields)
     {
+        if (name.Contains("Transaction", StringComparison.Ordinal))
+        {
+            return name.EndsWith("Error", StringComparison.Ordinal) ? NameStep(fields.GetValueOrDefault("Action", "")) : NameStep(name);
+        }
+
         if (int.TryParse(fields.GetValueOrDefault("Length"), CultureInfo.InvariantCulture, out var length))
         {
             return length > MaxText ? TargetSpan.TooLong : null;
@@ -79,19 +88,27 @@ internal sealed class QueryListeners
         return fields.GetValueOrDefault("Text", "") is { Length: <= MaxText } text ? text : null;
     }
 
+    private static string? NameStep(string text) => text switch
+    {
+        _ when text.Contains("Started", StringComparison.Ordinal) => TargetSpan.Begin,
+        _ when text.Contains("Commit", StringComparison.Ordinal) => TargetSpan.Commit,
+        _ when text.Contains("Roll", StringComparison.Ordinal) => TargetSpan.Rollback,
+        _ => null,
+    };
+
     private static IEnumerable<string> OfEntityFramework(string prefix, string fields, params string[] names) =>
         names.Select(name => $"{EntityFramework}/{EntityFramework}.Database.{prefix}{name}:-{fields}");
 
     private static IEnumerable<string> OfSqlClient(string fields, params string[] names) =>
         SqlClients.SelectMany(_ => names, (client, name) => $"{SqlClient}/{client}.Write{name}:-{fields}");
 
-    private static string DatabaseOf(string connectionType) => connectionType.Split('.')[^1] switch
+    private static string DatabaseOf(string type) => type.Split('.')[^1] switch
     {
-        "NpgsqlConnection" => "postgresql",
-        "MySqlConnection" => "mysql",
-        "SqliteConnection" => "sqlite",
-        "SqlConnection" => "mssql",
-        "OracleConnection" => "oracle",
+        "NpgsqlConnection" or "NpgsqlTransaction" => "postgresql",
+        "MySqlConnection" or "MySqlTransaction" => "mysql",
+        "SqliteConnection" or "SqliteTransaction" => "sqlite",
+        "SqlConnection" or "SqlTransaction" => "mssql",
+        "OracleConnection" or "OracleTransaction" => "oracle",
         _ => DatabaseSpans.Unknown,
     };
 

@@ -1,19 +1,37 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
+using Microsoft.Diagnostics.Tracing;
 using Microsoft.Diagnostics.Tracing.Etlx;
 using Microsoft.Diagnostics.Tracing.EventPipe;
 using Orca.Diagnostics.Model;
 
 namespace Orca.Diagnostics.EventPipe;
 
-/// <summary>Sums up the events of one capture.</summary>
-internal static partial class StackReader
+/// <summary>Sums up the captures of one process.</summary>
+internal sealed partial class StackReader(MethodTable methods)
 {
     private const int MaxKept = 200, WaitBegins = 10, WaitEnds = 11, Asynchronous = 2;
 
-    public static StackCapture Read(byte[] events, MethodTable methods) => Open(events, log => Read(log, methods));
+    private readonly Callers _callers = new();
 
-    public static AwaitCapture ReadAwaits(byte[] events, MethodTable methods) => Open(events, log => ReadAwaits(log, methods));
+    /// <summary>Gets the method behind each query and call of the captures that were read.</summary>
+    public IEnumerable<(string Name, string Method)> Callers => _callers.Found;
+
+    /// <summary>Returns the time of an event, in seconds of the machine's steady clock. Other times differ between sessions.</summary>
+#pragma warning disable CS0618
+    public static double ReadClock(TraceEvent data) => (double)data.TimeStampQPC / Stopwatch.Frequency;
+#pragma warning restore CS0618
+
+    public List<StackCapture> ReadStacks(IEnumerable<Moment> moments)
+    {
+        var all = moments.Select(moment => Open(moment.Events, log => ReadStacks(log, moment.Spans))).ToList();
+        var busy = new CommonLines(all.SelectMany(stacks => stacks.Samples).Select(sample => sample.Stack));
+        var allocating = new CommonLines(all.SelectMany(stacks => stacks.Ticks).Select(tick => tick.Stack));
+        return all.ConvertAll(stacks => Sum(stacks, busy, allocating));
+    }
+
+    public AwaitCapture ReadAwaits(Moment moment) => Open(moment.Events, log => ReadAwaits(log, moment.Spans));
 
     private static T Open<T>(byte[] events, Func<TraceLog, T> read)
     {
@@ -38,80 +56,138 @@ internal static partial class StackReader
     [GeneratedRegex(@"\w+\.|`\d+")]
     private static partial Regex Namespace();
 
-    private static StackCapture Read(TraceLog log, MethodTable methods)
+    private static StackCapture Sum(Stacks stacks, CommonLines busyLines, CommonLines allocatingLines)
     {
-        List<(int Thread, CallStackIndex Stack, bool IsNative)> samples = [];
-        List<(string Type, CallStackIndex Stack, long Bytes)> ticks = [];
-        HashSet<CallStackIndex> contended = [];
-        var source = log.Events.GetSource();
-        new SampleProfilerTraceEventParser(source).ThreadSample +=
-            sample => samples.Add((sample.ThreadID, sample.CallStackIndex(), sample.Type != ClrThreadSampleType.Managed));
-        source.Clr.GCAllocationTick += tick => ticks.Add((tick.TypeName, tick.CallStackIndex(), tick.AllocationAmount64));
-        source.Clr.ContentionStart += start => contended.Add(start.CallStackIndex());
-        var inducing = CallStackIndex.Invalid;
-        source.Clr.GCTriggered += start => inducing = EventReader.IsInduced(start.Reason) ? start.CallStackIndex() : inducing;
-        source.Process();
-
         // Each round samples all threads, so the one with the most samples was in all of them.
-        var rounds = samples.CountBy(sample => sample.Thread).Max(thread => (int?)thread.Value) ?? 1;
-        var locking = contended.Select(stack => Frame.FindOwn(Frames(stack))).OfType<Frame>().ToHashSet();
-        var threads = from same in samples.CountBy(sample => (sample.Stack, sample.IsNative))
-                      let busy = Frame.Classify(Frames(same.Key.Stack), same.Key.IsNative, locking)
+        var rounds = stacks.Samples.CountBy(sample => sample.Thread).Max(thread => (int?)thread.Value) ?? 1;
+        var threads = from same in stacks.Samples.CountBy(sample => (sample.Stack, sample.IsNative))
+                      let busy = Frame.Classify(busyLines.Apply(same.Key.Stack), same.Key.IsNative, stacks.Locking)
                       where busy is not null
                       group same.Value by busy into alike
                       select alike.Key with { Count = (double)alike.Sum() / rounds };
-        var allocations = from same in ticks.GroupBy(tick => (tick.Type, tick.Stack), tick => tick.Bytes)
-                          let stack = Frames(same.Key.Stack)
-                          let kind = new Allocation(ShortName(same.Key.Type), Frame.FindOwn(stack)?.Name ?? "", 0)
+        var allocations = from same in stacks.Ticks.GroupBy(tick => (tick.Type, tick.Stack), tick => tick.Bytes)
+                          let stack = allocatingLines.Apply(same.Key.Stack)
+                          let kind = new Allocation(ShortName(same.Key.Type), Frame.FindOwn(stack)?.Place ?? "", 0)
                           group same.Sum() by kind with { IsQuerying = Frame.IsQuerying(stack) } into alike
                           select alike.Key with { Bytes = alike.Sum() };
         return new(
-            TargetModel.Seconds(log.SessionStartTime),
-            TargetModel.Seconds(log.SessionEndTime),
+            stacks.From,
+            stacks.To,
             [.. threads.OrderByDescending(busy => busy.Count).Take(MaxKept)],
             [.. allocations.OrderByDescending(allocation => allocation.Bytes).Take(MaxKept)])
         {
-            Collector = Frame.FindOwn(Frames(inducing))?.Name,
+            Collector = stacks.Collector?.Place,
         };
+    }
 
-        List<Frame> Frames(CallStackIndex stack) => ReadFrames(log, methods, stack);
+    private Stacks ReadStacks(TraceLog log, IEnumerable<TimedSpan> spans)
+    {
+        var stacks = new Stacks(ObservationSink.Seconds(log.SessionStartTime), ObservationSink.Seconds(log.SessionEndTime));
+        var frames = CreateFrameReader(log);
+        var source = log.Events.GetSource();
+        new SampleProfilerTraceEventParser(source).ThreadSample += sample =>
+            stacks.Samples.Add(new(sample.ThreadID, ReadClock(sample), frames(sample), sample.Type != ClrThreadSampleType.Managed));
+        source.Clr.GCAllocationTick += tick => stacks.Ticks.Add((tick.TypeName, frames(tick), tick.AllocationAmount64));
+        source.Clr.ContentionStart += start =>
+            stacks.Locking.UnionWith(frames(start).Where(frame => frame.IsOwn).Take(1).Select(frame => frame.WithoutLine));
+        source.Clr.GCTriggered += start =>
+            stacks.Collector = EventReader.IsInduced(start.Reason) ? Frame.FindOwn(frames(start)) : stacks.Collector;
+        source.Process();
+        _callers.Add(spans, stacks.Samples);
+        return stacks;
+    }
+
+    private AwaitCapture ReadAwaits(TraceLog log, IEnumerable<TimedSpan> spans)
+    {
+        var (from, to) = (ObservationSink.Seconds(log.SessionStartTime), ObservationSink.Seconds(log.SessionEndTime));
+        var (awaits, frames, start, isDelayed) = (new AwaitLog(), CreateFrameReader(log), 0.0, false);
+        List<(double At, Action Add)> events = [];
+        foreach (var data in log.Events)
+        {
+            start = ReadClock(data) - (data.TimeStampRelativeMSec / 1e3);
+            if (data.ProviderName == Providers.RuntimeAsync)
+            {
+                isDelayed = true;
+                events.AddRange(RuntimeAsyncEvents.Read(data.EventData()).Select(chain => (chain.At, (Action)(() => Add(awaits, chain)))));
+            }
+            else if (data.ProviderName == Providers.Tasks && ReadTaskEvent(data, frames, awaits) is { } add)
+            {
+                events.Add((ReadClock(data), add));
+            }
+        }
+
+        // Blocks of runtime async come late, and can have events from an earlier capture.
+        to -= isDelayed ? Math.Min(RuntimeAsyncEvents.Delay.TotalSeconds, to - from) : 0;
+        var end = start + to - from;
+        events.Where(one => one.At >= start && one.At <= end).OrderBy(one => one.At).ToList().ForEach(one => one.Add());
+        List<TaskWait> waits = [.. awaits.Waits];
+        _callers.Add(spans, waits, end);
+        return new(from, to, [.. AwaitTree.Sum(waits, end, start)]);
     }
 
     // Both events begin with three numbers, of which the last is the task. A start goes on with its kind, and the awaiter's task.
-    private static AwaitCapture ReadAwaits(TraceLog log, MethodTable methods)
+    private static Action? ReadTaskEvent(TraceEvent data, Func<TraceEvent, List<Frame>> frames, AwaitLog awaits)
     {
-        var awaits = new AwaitLog();
-        Dictionary<CallStackIndex, List<Frame>> stacks = [];
-        foreach (var data in log.Events.Where(data => data.ProviderName == Providers.Tasks))
+        var (thread, now) = (data.ThreadID, ReadClock(data));
+        switch ((int)data.ID, MemoryMarshal.Cast<byte, int>(data.EventData().AsSpan()).ToArray())
         {
-            var (numbers, now) = (MemoryMarshal.Cast<byte, int>(data.EventData().AsSpan()).ToArray(), data.TimeStampRelativeMSec / 1e3);
-            if ((int)data.ID == WaitEnds && numbers is [_, _, var ended, ..])
-            {
-                awaits.End(data.ThreadID, ended, now);
-            }
-            else if ((int)data.ID == WaitBegins && numbers is [_, _, var task, Asynchronous, var own, ..])
-            {
-                var stack = data.CallStackIndex();
-                var frames = stacks[stack] = stacks.GetValueOrDefault(stack) ?? ReadFrames(log, methods, stack);
-                awaits.Begin(data.ThreadID, frames, own, task, now);
-            }
+            case (WaitEnds, [_, _, var ended, ..]):
+                return () => awaits.End(thread, ended, now);
+            case (WaitBegins, [_, _, var task, Asynchronous, var own, ..]):
+                var stack = frames(data);
+                return () => awaits.Begin(thread, stack, own, task, now);
+            default:
+                return null;
         }
-
-        var (from, to) = (TargetModel.Seconds(log.SessionStartTime), TargetModel.Seconds(log.SessionEndTime));
-        return new(from, to, [.. AwaitTree.Sum(awaits.Waits, to - from)]);
     }
 
-    private static List<Frame> ReadFrames(TraceLog log, MethodTable methods, CallStackIndex stack)
+    private void Add(AwaitLog awaits, ChainEvent chain)
     {
-        List<Frame> frames = [];
-        for (; stack != CallStackIndex.Invalid; stack = log.CallStacks.Caller(stack))
+        if (chain.Stack is [])
         {
-            if (methods.Find(log.CodeAddresses.Address(log.CallStacks.CodeAddressIndex(stack))) is { } frame)
-            {
-                frames.Add(frame);
-            }
+            awaits.Resume(chain.Thread, chain.Task, chain.At);
+            return;
         }
 
-        return frames;
+        var stack = from address in chain.Stack
+                    let frame = methods.Find(address)
+                    where frame is { IsOfRuntimeAsync: false }
+                    select (address, frame);
+        awaits.Suspend(chain.Thread, [.. stack], chain.Task, chain.At, chain.IsNew);
+    }
+
+    // Equal stacks share one list.
+    private Func<TraceEvent, List<Frame>> CreateFrameReader(TraceLog log)
+    {
+        Dictionary<CallStackIndex, List<Frame>> known = [];
+        return data => known[data.CallStackIndex()] = known.GetValueOrDefault(data.CallStackIndex()) ?? Read(data.CallStackIndex());
+
+        List<Frame> Read(CallStackIndex stack)
+        {
+            List<Frame> frames = [];
+            for (; stack != CallStackIndex.Invalid; stack = log.CallStacks.Caller(stack))
+            {
+                if (methods.FindCaller(log.CodeAddresses.Address(log.CallStacks.CodeAddressIndex(stack))) is { } frame)
+                {
+                    frames.Add(frame);
+                }
+            }
+
+            return frames;
+        }
+    }
+
+    private sealed record Stacks(double From, double To)
+    {
+        public List<ThreadSample> Samples { get; } = [];
+
+        public List<(string Type, IReadOnlyList<Frame> Stack, long Bytes)> Ticks { get; } = [];
+
+        public HashSet<Frame> Locking { get; } = [];
+
+        public Frame? Collector { get; set; }
     }
 }
+
+/// <summary>Where a thread was, at a time in seconds of the machine's steady clock.</summary>
+internal readonly record struct ThreadSample(int Thread, double At, IReadOnlyList<Frame> Stack, bool IsNative);

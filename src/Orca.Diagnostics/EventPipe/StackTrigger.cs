@@ -13,19 +13,6 @@ internal sealed class StackTrigger
     private readonly Dictionary<Signal, double> _values = [];
     private double _processors = Environment.ProcessorCount;
     private double _last = double.MinValue;
-    private (double Next, double Pause, long Count) _unexplained;
-
-    /// <summary>Returns whether to capture awaits and stacks now, because more requests were slow without a span that says why.</summary>
-    public bool IsDue(double now, long unexplained)
-    {
-        lock (_lock)
-        {
-            var isDue = unexplained > _unexplained.Count && now >= _unexplained.Next;
-            var pause = Math.Clamp(_unexplained.Pause * 2, FirstPause, LongestPause);
-            _unexplained = isDue ? (now + pause, pause, unexplained) : _unexplained with { Count = unexplained };
-            return isDue;
-        }
-    }
 
     /// <summary>Takes the value of about one second.</summary>
     public void Notice(Signal signal, double value)

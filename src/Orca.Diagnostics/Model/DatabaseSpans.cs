@@ -11,9 +11,12 @@ internal static class DatabaseSpans
         var reporters = spans.Where(span => span.Database.Length > 0 && span.Name != TargetSpan.Connecting)
             .DistinctBy(span => (span.Service, span.Kind, span.Database, span.Origin)).ToList();
 
-        // A driver's span is lost if its text is too long, so the driver's other spans say nothing about such a query.
+        // A driver's span is lost if its text is too long, and few drivers have spans for a transaction's steps.
+        // So the driver's other spans say nothing about these.
         bool IsCopy(TargetSpan span) => span.Origin is SpanOrigin.SqlClient or SpanOrigin.EntityFramework
-            && (span.Name == TargetSpan.TooLong ? spans.Where(other => Overlap(other, span) > span.Length / 2) : reporters)
+            && (span.Name is TargetSpan.TooLong or TargetSpan.Begin or TargetSpan.Commit or TargetSpan.Rollback
+                ? spans.Where(other => Overlap(other, span) > span.Length / 2)
+                : reporters)
             .Any(other => Replaces(other, span));
 
         // Rows come by their end.

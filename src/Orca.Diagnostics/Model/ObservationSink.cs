@@ -55,5 +55,5 @@ internal abstract class ObservationSink
         Add(new Observation.Gap(text, at is { } time ? Seconds(time) : null, isLoss));
 }
 
-/// <summary>Counts that rise while traced requests are slow, while their spans don't say why, and while the run fails.</summary>
-internal readonly record struct SlowSigns(long Slow, long Unexplained, long Failing);
+/// <summary>Counts that rise while traced requests are slow, their spans don't say why, the run fails, or a request hangs.</summary>
+internal readonly record struct SlowSigns(long Slow, long Unexplained, long Failing, long Hanging = 0);

@@ -14,6 +14,9 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
     /// <summary>The name of a query whose text doesn't fit into an event.</summary>
     public const string TooLong = "(text too long to read)";
 
+    /// <summary>The names of the steps of a transaction, which count as queries.</summary>
+    public const string Begin = "BEGIN TRANSACTION", Commit = "COMMIT", Rollback = "ROLLBACK";
+
     private static readonly string[] StatusKeys = ["http.response.status_code", "http.status_code", "error.type"];
     private static readonly string[] QueryKeys = ["db.query.text", "db.statement"];
     private static readonly string[] SystemKeys = ["db.system.name", "db.system"];

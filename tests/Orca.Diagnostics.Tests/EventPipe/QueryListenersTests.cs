@@ -42,6 +42,26 @@ public sealed class QueryListenersTests
     }
 
     [Fact]
+    public void Take_Transaction_GivesEachStepOnce()
+    {
+        const string transaction = $"{Parent};Type=Microsoft.Data.SqlClient.SqlTransaction";
+
+        var spans = Read(
+        [
+            (5, EntityFramework, "TransactionStarted", $"{transaction};Ticks=5"),
+            (11, SqlClient, "WriteTransactionCommitBefore", $"{Parent};OperationId=1"),
+            (50, SqlClient, "WriteTransactionCommitAfter", "OperationId=1"),
+            (51, EntityFramework, "TransactionCommitted", $"{transaction};Ticks=41"),
+            (70, EntityFramework, "TransactionError", $"{transaction};Ticks=10;Action=Commit"),
+            (90, EntityFramework, "TransactionRolledBack", $"{transaction};Ticks=10"),
+        ]);
+
+        Assert.Equal(
+            ["0-5 BEGIN TRANSACTION", "11-50 COMMIT", "60-70 COMMIT", "80-90 ROLLBACK"],
+            spans.Select(span => $"{span.Start % 100}-{span.End % 100} {span.Name}"));
+    }
+
+    [Fact]
     public void From_OpeningThatGotNoConnection_IsNoCall() => Assert.Equal(
         SpanKind.Connection,
         TargetSpan.From("shop", new("t", "s", "p", "Open", ActivityKind.Client, default, default, new Dictionary<string, string>())).Kind);
@@ -53,8 +73,8 @@ public sealed class QueryListenersTests
 
     [Theory]
     [InlineData(100, 0, "")]
-    [InlineData(5_000, 0, "5 off, 35 on, 37 off, 40 on, 43 off")]
-    [InlineData(5_000, 1, "5 off, 35 on, 37 off, 40 on, 55 off")]
+    [InlineData(5_000, 0, "5 off, 35 on, 38 off, 40 on, 44 off")]
+    [InlineData(5_000, 1, "5 off, 35 on, 38 off, 40 on, 55 off")]
     public void Next_RequestsTurnSlow_BusyListenersStayOnOnlyIfTheRunFails(int events, int failing, string expected)
     {
         var (schedule, isOn, changes) = (new ListenerSchedule(), true, new List<string>());
@@ -73,7 +93,8 @@ public sealed class QueryListenersTests
                 Assert.Null(schedule.WereOn(second - 0.5, second + 0.5));
             }
 
-            Assert.Equal(isOn, schedule.WereOn(second, second + 0.5));
+            // EF Core notices a listener only after a second.
+            Assert.Equal(isOn && changes.LastOrDefault() != $"{second} on", schedule.WereOn(second, second + 0.5));
         }
 
         Assert.Equal(expected, string.Join(", ", changes));

@@ -33,6 +33,7 @@ public sealed class ReadingTests
     [InlineData(
         $"System.Security.Hash:Compute Microsoft.AspNetCore.Identity.PasswordHasher:Verify {Pool}",
         "Running PasswordHasher.Verify Hash.Compute")]
+    [InlineData($"BCrypt.Net.BCrypt:Key BCrypt.Net.BCrypt:HashPassword Shop.A:B:7 {Pool}", "Running A.B (A.cs:7) BCrypt.HashPassword")]
 
     // Constructed from the names in SqlClient's source. It isn't a stack from Windows.
     [InlineData(
@@ -41,9 +42,9 @@ public sealed class ReadingTests
         "Blocked A.B SqlCommand.ExecuteReader")]
     public void Classify_ThreadOutsideManagedCode_TellsWhatItDoes(string stack, string? expected)
     {
-        var frames = stack.Split(' ').Select(frame => new Frame(frame.Split(':')[0], frame.Split(':')[1])).ToList();
+        var frames = Frames.Parse(stack);
 
-        var busy = Frame.Classify(frames, isNative: true, new HashSet<Frame> { new("Shop.A", "Locks") });
+        var busy = Frame.Classify(frames, isNative: true, Frames.Parse("Shop.A:Locks").ToHashSet());
 
         Assert.Equal(expected, busy is null ? null : $"{busy.Activity} {busy.Method} {busy.Call}");
     }
@@ -93,7 +94,7 @@ public sealed class ReadingTests
         Assert.Equal([new Awaited("Tickets.PrintAsync", "", 0, 0.5, IsOpen: false)], AwaitTree.Sum(awaits, end: 2));
 
         static TaskWait Wait(string type, int own, int task, double from, double? to) =>
-            new(new($"{type}d__1", "MoveNext"), own, task, from, to);
+            new(Frames.Parse($"{type}d__1:MoveNext")[0], own, task, from, to);
     }
 
     [Fact]

@@ -29,6 +29,10 @@ public sealed class DatabaseSpansTests
         Assert.Equal([("a", 78, 0)], Join(Query("a", 21, 99), huge));
     }
 
+    [Fact]
+    public void Join_CommitForWhichTheDriverHasNoSpan_Counts() => Assert.Equal(
+        [("a", 10, 0), ("COMMIT", 80, 0)], Join(Query("a", 0, 10), Query(TargetSpan.Commit, 20, 100, SpanOrigin.EntityFramework)));
+
     private static TargetSpan Query(string name, long start, long end, SpanOrigin origin = SpanOrigin.Span) =>
         new("shop", "", "", SpanKind.Query, name, start, end) { Origin = origin, Database = "postgresql" };
 

@@ -1,0 +1,76 @@
+namespace Orca.Diagnostics.EventPipe;
+
+/// <summary>Finds the application's method behind each query and call.</summary>
+/// <remarks>
+/// Spans have no stacks: a process has one filter for them, so a second session would disturb the first. Their times decide instead.
+/// A span either keeps its thread, whose samples show the caller, or an await begins and ends with it. Each span has one vote.
+/// </remarks>
+internal sealed class Callers
+{
+    // In seconds. A span's event comes a little after its end, and an await a little after its start.
+    private const double Early = 0.0003, Late = 0.001, Latest = 0.02;
+
+    private readonly List<(string Name, Frame Caller)> _votes = [];
+
+    public IEnumerable<(string Name, string Method)> Found =>
+        from vote in _votes
+        group vote.Caller by vote.Name into callers
+        let method = callers.GroupBy(caller => caller.WithoutLine).MaxBy(same => same.Count())!
+        select (callers.Key, method.CountBy(caller => caller).MaxBy(same => (same.Key.Line is not null, same.Value)).Key.Place);
+
+    public void Add(IEnumerable<TimedSpan> spans, IEnumerable<ThreadSample> samples)
+    {
+        var byThread = samples.ToLookup(sample => sample.Thread);
+        foreach (var span in spans)
+        {
+            // After an await, a span ends on a thread that did other things before.
+            var during = byThread[span.Thread].Where(sample => sample.At > span.From && sample.At < span.To).ToList();
+            var callers = during.Where(sample => Frame.IsQuerying(sample.Stack) || Frame.IsCalling(sample.Stack))
+                .Select(sample => Frame.FindCaller(sample.Stack)).OfType<Frame>().CountBy(caller => caller);
+            _votes.AddRange(callers.Where(same => same.Value >= 0.75 * during.Count).Select(same => (span.Name, same.Key)));
+        }
+    }
+
+    /// <param name="spans">The spans.</param>
+    /// <param name="waits">The awaits, in the order of their starts.</param>
+    /// <param name="end">The end of their capture.</param>
+    public void Add(IEnumerable<TimedSpan> spans, IReadOnlyList<TaskWait> waits, double end)
+    {
+        var byTask = waits.ToLookup(wait => wait.Task);
+        var starts = waits.Select(wait => wait.From).ToList();
+        foreach (var span in spans.Where(span => span.CanAwait && span.From < end))
+        {
+            var (slack, to) = (Math.Min(Latest, Late + (0.1 * (span.To - span.From))), Math.Min(span.To, end));
+            var first = starts.BinarySearch(span.From - Early);
+            var caller = waits.Skip(first < 0 ? ~first : first).TakeWhile(wait => wait.From < span.From + slack)
+                .Where(wait => (wait.To ?? end) <= to + slack && Math.Min(wait.To ?? end, to) - wait.From >= (to - span.From) / 2)
+                .Select(wait => Frame.FindCaller([.. Climb(wait, byTask)])).FirstOrDefault(frame => frame is not null);
+            if (caller is not null)
+            {
+                _votes.Add((span.Name, caller));
+            }
+        }
+    }
+
+    private static IEnumerable<Frame> Climb(TaskWait first, ILookup<int, TaskWait> byTask)
+    {
+        var wait = first;
+        for (var depth = 0; wait is not null && depth < AwaitTree.MaxDepth; depth++)
+        {
+            foreach (var frame in wait.Callers.Prepend(wait.Awaiter))
+            {
+                yield return frame;
+            }
+
+            wait = wait.OwnTask == 0 ? null : byTask[wait.OwnTask].FirstOrDefault();
+        }
+    }
+}
+
+/// <summary>A query or a call. Times are in seconds of the machine's steady clock, which all sessions share.</summary>
+/// <param name="Name">Its masked name.</param>
+/// <param name="Thread">The thread on which it ended.</param>
+/// <param name="From">The start.</param>
+/// <param name="To">The end.</param>
+/// <param name="CanAwait">Whether its driver ever gives up the thread. SQLite's doesn't.</param>
+internal readonly record struct TimedSpan(string Name, int Thread, double From, double To, bool CanAwait = true);
