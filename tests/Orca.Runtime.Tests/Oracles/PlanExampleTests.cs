@@ -1,5 +1,6 @@
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Text;
 
 namespace Orca.Tests.Oracles;
 
@@ -43,6 +44,7 @@ public sealed class PlanExampleTests
         var report = Run(run with { Scripts = [.. run.Scripts, new("admin", [Load.Pause(seconds: 5), Rate(10, 2)], [Home])] });
 
         Assert.Equal([15, 20, 10], [report.Totals.Rate, .. report.Scenarios.Select(scenario => scenario.Measured.Rate)]);
+        Assert.Equal("60 requests · 15/s · 0 failed", RequestText.Totals(report));
     }
 
     [Theory]

@@ -143,7 +143,7 @@ internal sealed class BlockPart(ClosedLoadScheduler scheduler, IterationBlock bl
             .. from source in sources
                let next = Math.Clamp(source.Next, Block.First, Block.End)
                let left = Block with { First = next, Count = Block.End - next }
-               let portion = new FixedIterationSource(scheduler, left, gained.Except(gained.Except(source.Slots)))
+               let portion = new FixedIterationSource(scheduler, left, gained.Intersect(source.Slots))
                where portion.Count > 0
                select portion,
         ];

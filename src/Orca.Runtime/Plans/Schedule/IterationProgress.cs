@@ -15,7 +15,7 @@ internal sealed record IterationProgress(ImmutableArray<int> BlocksDone, Immutab
 internal sealed record Leftover(int Scenario, int Block, string Slots, long? Next = null)
 {
     /// <summary>Gets those of some slots that this leftover is about.</summary>
-    public SlotSet Among(SlotSet slots) => slots.Except(SlotSet.TryParse(Slots, out var own) ? slots.Except(own) : slots);
+    public SlotSet Among(SlotSet slots) => SlotSet.TryParse(Slots, out var own) ? slots.Intersect(own) : slots.Except(slots);
 
     /// <summary>Gets the part of some leftovers that belongs to a set of slots. For each slot of a stage, the first one counts.</summary>
     public static IEnumerable<Leftover> PartOf(IEnumerable<Leftover> leftovers, SlotSet slots)

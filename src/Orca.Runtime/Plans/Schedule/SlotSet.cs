@@ -81,6 +81,8 @@ internal sealed class SlotSet : IEquatable<SlotSet>
     /// <summary>Gets the slots of this set that aren't in another.</summary>
     public SlotSet Except(SlotSet other) => Create(Total, _slots.Where(slot => !other.Owns(slot)));
 
+    public SlotSet Intersect(SlotSet other) => Create(Total, _slots.Where(slot => other.Owns(slot)));
+
     /// <summary>Gets the set that owns a number if this one owns that number plus <paramref name="by"/>.</summary>
     public SlotSet Shift(int by) => by == 0 ? this : Create(Total, _slots.Select(slot => (slot + Total - (by % Total)) % Total));
 

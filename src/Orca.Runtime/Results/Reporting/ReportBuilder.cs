@@ -65,10 +65,21 @@ internal static class ReportBuilder
             },
             Detail = ending.Started ? new(run.Totals.Measured, run.Totals.WarmUp) : null,
         };
+        report = report with { RequestRate = FindRequestRate(run.Judged, report.Scenarios) };
         var asRun = plan with { Scenarios = [.. run.Planned.Select(load => load.Scenario)] };
         return Patterns.Find(report, asRun, new DroneComparison(run).AreOfSomeDrones) is [_, ..] patterns
             ? Ranking.YieldToDiagnosis(report with { Diagnosis = new() { Patterns = patterns } })
             : report;
+    }
+
+    // The rate of each scenario is that of its own time.
+    private static double? FindRequestRate(JudgedWork judged, ImmutableArray<ScenarioReport> scenarios)
+    {
+        var whole = judged.GetSpan(JudgedWork.SwarmName);
+        var sending = scenarios.Where(scenario => !scenario.Measured.Endpoints.IsEmpty).ToList();
+        return whole <= TimeSpan.Zero || sending.TrueForAll(scenario => judged.GetSpan(scenario.Name) == whole)
+            ? null
+            : sending.Sum(scenario => scenario.Measured.Endpoints.Sum(endpoint => endpoint.Rate) * (judged.GetSpan(scenario.Name) / whole));
     }
 
     private static JsonElement BuildPlan(RunPlan plan) => Parse(PlanFile.WriteRedacted(plan));

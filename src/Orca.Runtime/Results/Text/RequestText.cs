@@ -82,7 +82,7 @@ internal static class RequestText
     {
         if (Endpoints(report) is [_, ..] endpoints)
         {
-            return endpoints.Sum(endpoint => endpoint.Rate);
+            return report.RequestRate ?? endpoints.Sum(endpoint => endpoint.Rate);
         }
 
         return report.Totals.Span > TimeSpan.Zero ? requests / report.Totals.Span.TotalSeconds : null;
