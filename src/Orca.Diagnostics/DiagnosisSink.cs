@@ -89,6 +89,8 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
             _model.NoteFailing();
         }
 
+        _model.NoteWait(interval.Detail?.LongestWait ?? default);
+
         return default;
     }
 

@@ -106,7 +106,7 @@ internal static class Faults
     /// <summary>Two log-ins write. One keeps SQLite's write lock, so the other waits until its client gives up.</summary>
     public static void LogIn()
     {
-        if (Interlocked.Increment(ref _logIns) is 15 or 16)
+        if (Interlocked.Increment(ref _logIns) is 6 or 7)
         {
             var connection = new SqliteConnection("Data Source=accounts;Mode=Memory;Cache=Shared;Default Timeout=60");
             connection.Open();

@@ -13,6 +13,9 @@ internal sealed class TargetModel : ObservationSink
     public const int MaxCaptures = 12;
     public const int MaxGaps = 20;
 
+    // The first request to a service can take almost that long.
+    private static readonly TimeSpan ShortestHang = TimeSpan.FromSeconds(2);
+
     private readonly Lock _lock = new();
     private readonly List<InstanceState> _services = [];
     private readonly List<Observation.Gap> _gaps = [];
@@ -90,6 +93,16 @@ internal sealed class TargetModel : ObservationSink
         lock (_lock)
         {
             return _traces.Thinning = Thinning.Max(_traces.Thinning, thinning);
+        }
+    }
+
+    /// <summary>Notes how long the oldest request without a response has waited. Once it ends, it is too late to see where.</summary>
+    public void NoteWait(TimeSpan time)
+    {
+        lock (_lock)
+        {
+            var isHanging = time >= ShortestHang && time >= 3 * SlowFrom;
+            _signs = isHanging ? _signs with { Hanging = _signs.Hanging + 1 } : _signs;
         }
     }
 

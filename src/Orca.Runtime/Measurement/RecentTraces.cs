@@ -9,7 +9,26 @@ internal sealed class RecentTraces
 
     private readonly Lock _lock = new();
     private readonly Queue<TracedRequest> _recent = [];
+    private readonly Dictionary<object, TimeSpan> _waiting = new(ReferenceEqualityComparer.Instance);
     private long _count;
+
+    /// <summary>Notes that a request is sent, at a run time.</summary>
+    public void NoteWaiting(object request, TimeSpan now)
+    {
+        lock (_lock)
+        {
+            _waiting[request] = now;
+        }
+    }
+
+    /// <summary>Notes that a request has the headers of its response, or has ended without them.</summary>
+    public void NoteAnswered(object request)
+    {
+        lock (_lock)
+        {
+            _waiting.Remove(request);
+        }
+    }
 
     /// <summary>Adds a request that has just ended, and forgets those that ended more than <paramref name="keep"/> before it.</summary>
     public void Add(TracedRequest request, TimeSpan keep)
@@ -31,7 +50,8 @@ internal sealed class RecentTraces
     {
         lock (_lock)
         {
-            return _count == 0 ? TraceLog.Empty : new(_count, [.. _recent]);
+            var log = _count == 0 ? TraceLog.Empty : new(_count, [.. _recent]);
+            return _waiting.Count == 0 ? log : log with { WaitingSince = _waiting.Values.Min() };
         }
     }
 }
@@ -42,6 +62,9 @@ internal sealed class RecentTraces
 internal sealed record TraceLog(long Count, ImmutableArray<TracedRequest> Recent)
 {
     public static TraceLog Empty { get; } = new(0, []);
+
+    /// <summary>Gets the run time at which the oldest request that still waits for its response was sent, or null.</summary>
+    public TimeSpan? WaitingSince { get; init; }
 
     /// <summary>Returns the requests that an earlier state of the same drone didn't have.</summary>
     public IEnumerable<TracedRequest> Since(TraceLog? earlier) =>

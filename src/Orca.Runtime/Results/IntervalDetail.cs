@@ -16,6 +16,9 @@ internal sealed record IntervalDetail(ImmutableArray<ScenarioMeasurement> Measur
     /// <summary>The traced requests of all drones that ended in this interval, or were reported late. Each comes once.</summary>
     public ImmutableArray<TracedRequest> Traces { get; init; } = [];
 
+    /// <summary>How long the oldest traced request without a response has waited at the end of this interval, or zero.</summary>
+    public TimeSpan LongestWait { get; init; }
+
     /// <summary>The report up to the end of this interval, without intervals. Only set every few seconds.</summary>
     public RunReport? ReportSoFar { get; init; }
 }

@@ -60,8 +60,49 @@ public sealed class EventPipeTests : IDisposable
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(checkouts));
 
         var threads = model.Complete(Now()).Services[0].Captures.SelectMany(capture => capture.Threads).ToList();
-        Assert.Contains(threads, busy => busy is { Activity: ThreadActivity.Locked, Method: "Stock.Reserve" });
-        Assert.Contains(threads, busy => busy is { Activity: ThreadActivity.Blocked, Method: "Stock.Reserve", Call: "Thread.Sleep" });
+        var (waiter, holder) = (Place("Stock.Reserve", "Stock.cs", "lock (_stock)"), Place("Stock.Reserve", "Stock.cs", "Thread.Sleep"));
+        Assert.Contains(threads, busy => busy.Activity == ThreadActivity.Locked && busy.Method == waiter);
+        Assert.Contains(threads, busy => busy is { Activity: ThreadActivity.Blocked, Call: "Thread.Sleep" } && busy.Method == holder);
+    }
+
+    [Fact]
+    public async Task Watch_RunFails_CallHasItsMethodAndLine()
+    {
+        using var shop = await Shop.StartAsync("--fault", "downstream");
+        using var client = new HttpClient { BaseAddress = shop.Address };
+        var model = new TargetModel();
+        await using var source = new EventPipeSource(findsListener: false, [$"{shop.ProcessId}"], TimeProvider.System);
+        Assert.Null(await source.StartAsync(model, Plan(null), Ct));
+
+        // Each third call takes half a second, so these outlast two captures.
+        for (var count = 1; count <= 45; count++)
+        {
+            client.DefaultRequestHeaders.Remove("traceparent");
+            client.DefaultRequestHeaders.Add("traceparent", $"00-{count:x32}-{count:x16}-01");
+            using var response = await client.PostAsJsonAsync("/checkout", new { product = 1 }, Ct);
+            model.NoteFailing();
+        }
+
+        await source.CompleteAsync(needsDetails: true, Ct);
+
+        var caller = Assert.Single(model.Complete(Now()).Services[0].Callers);
+        Assert.EndsWith("/charges", caller.Key);
+        Assert.Equal(Place("Payments.ChargeAsync", "Payments.cs", "client.PostAsync"), caller.Value);
+    }
+
+    [Fact]
+    public async Task Diagnose_OneRequestNeverEnds_StacksShowWhereItWaits()
+    {
+        using var shop = await Shop.StartAsync("--fault", "lock", "--rate", "1", "--strength", "500");
+        var requests = Path.Combine(_folder.Path, "checkout.http");
+        await File.WriteAllTextAsync(requests, "POST /checkout\nContent-Type: application/json\n\n{ \"product\": 1 }\n", Ct);
+
+        var run = await RunAsync(
+            requests, "--target", $"{shop.Address}", "--users", "1", "--for", "8s", "--set", "grace=1s", "--threshold", "max < 1s",
+            "--diagnose", "--json");
+
+        var causes = Workshop.Good(RunReportJson.Read(run.Output)).Diagnosis!.Causes;
+        Assert.Contains(causes, cause => cause.Text.Contains(Place("Stock.Reserve", "Stock.cs", "Thread.Sleep"), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -294,6 +335,12 @@ public sealed class EventPipeTests : IDisposable
     }
 
     private static DateTimeOffset Now() => TimeProvider.System.GetUtcNow();
+
+    private static string Place(string method, string file, string code)
+    {
+        var lines = File.ReadAllLines(Repository.PathOf("samples", "SlowShop", file));
+        return $"{method} ({file}:{Array.FindIndex(lines, line => line.Contains(code, StringComparison.Ordinal)) + 1})";
+    }
 
     private static RunPlan Plan(Uri? target) => new() { Name = "shop", Scenarios = [], Target = target };
 

@@ -51,7 +51,19 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     public bool IsResent { get; set; }
 
     /// <summary>Gets or sets the trace, if the request was chosen for one.</summary>
-    public TraceParent? Trace { get; set; }
+    public TraceParent? Trace
+    {
+        get;
+        set
+        {
+            StopWaiting(field);
+            field = value;
+            if (value is not null)
+            {
+                user.Load.Recorder.Traces.NoteWaiting(value, _clock.At(_clock.Now));
+            }
+        }
+    }
 
     /// <summary>Gets or sets the length of a response that needs no <see cref="Body"/>.</summary>
     public long ShortLength { get; set; }
@@ -165,6 +177,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
 
         var now = _clock.Now;
         (_response, _firstByte) = (response, _clock.Nanoseconds(now - _began));
+        StopWaiting(Trace);
         http.Recent.Add(_request!);
         ContentType = HttpStream.Header(response.Content.Headers, "Content-Type") ?? "";
         HasErrorStatus = response.StatusCode >= HttpStatusCode.BadRequest && !_expected.Contains((int)response.StatusCode);
@@ -385,8 +398,17 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         });
     }
 
+    private void StopWaiting(TraceParent? trace)
+    {
+        if (trace is not null)
+        {
+            user.Load.Recorder.Traces.NoteAnswered(trace);
+        }
+    }
+
     private void RecordTrace(TraceParent trace, in RequestMeasurement measured, long time)
     {
+        StopWaiting(trace);
         var (recorder, taken) = (user.Load.Recorder, TimeSpan.FromTicks(Math.Max(0, time) / TimeSpan.NanosecondsPerTick));
         var request = new TracedRequest(trace.TraceId, recorder.Name, recorder.Endpoints.NameOf(measured.Endpoint), SentAt, taken,
             measured.Status);

@@ -16,6 +16,7 @@ internal static class SnapshotFields
     public static class OfScenario
     {
         public const int Name = 1, Users = 2, NamesOverCap = 3, WarmUp = 4, Measured = 5, Transcript = 6, Traced = 7, Trace = 8;
+        public const int WaitingSince = 9;
     }
 
     public static class OfTrace

@@ -94,6 +94,7 @@ internal sealed class SnapshotReader
         ScenarioMeasurement? warmUp = null, measured = null;
         List<TranscriptEntry> transcript = [];
         List<TracedRequest> traces = [];
+        TimeSpan? waitingSince = null;
         while (!Failed && fields.Next())
         {
             switch (fields.Field)
@@ -104,6 +105,7 @@ internal sealed class SnapshotReader
                 case SnapshotFields.OfScenario.WarmUp: warmUp = Set(new(fields.Bytes())); break;
                 case SnapshotFields.OfScenario.Measured: measured = Set(new(fields.Bytes())); break;
                 case SnapshotFields.OfScenario.Traced: traced = fields.Count(HdrEncoding.MostCount); break;
+                case SnapshotFields.OfScenario.WaitingSince: waitingSince = new(fields.Count(MostTicks)); break;
                 case SnapshotFields.OfScenario.Trace: traces.Add(Trace(new(fields.Bytes()))); break;
                 case SnapshotFields.OfScenario.Transcript:
                     transcript.Add(Create<TranscriptEntry>());
@@ -115,6 +117,7 @@ internal sealed class SnapshotReader
         FailIf(fields.Failed);
         if (TryName(name, out var text) && warmUp is not null && measured is not null)
         {
+            var log = traced == 0 ? TraceLog.Empty : new(traced, [.. traces.Select(request => request with { Scenario = text })]);
             _scenarios.Add(new()
             {
                 Name = text,
@@ -123,7 +126,7 @@ internal sealed class SnapshotReader
                 WarmUp = warmUp,
                 Measured = measured,
                 Transcript = [.. transcript],
-                Traces = traced == 0 ? TraceLog.Empty : new(traced, [.. traces.Select(request => request with { Scenario = text })]),
+                Traces = waitingSince is null ? log : log with { WaitingSince = waitingSince },
             });
         }
         else

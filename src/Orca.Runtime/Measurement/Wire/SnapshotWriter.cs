@@ -63,6 +63,12 @@ internal sealed class SnapshotWriter : IDisposable
         }
 
         Body.Number(SnapshotFields.OfScenario.Traced, scenario.Traces.Count);
+        if (scenario.Traces.WaitingSince is { } since)
+        {
+            // A zero isn't written.
+            Body.Number(SnapshotFields.OfScenario.WaitingSince, Math.Max(1, since.Ticks));
+        }
+
         foreach (var request in scenario.Traces.Recent)
         {
             Trace(request);

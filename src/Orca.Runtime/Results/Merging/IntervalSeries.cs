@@ -269,7 +269,14 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
 
     private RunInterval WithTraces(RunInterval interval) => started.Plan.Traces is null
         ? interval
-        : interval with { Detail = interval.Detail! with { Traces = [.. _deltas.SelectMany(delta => delta.Traces)] } };
+        : interval with
+        {
+            Detail = interval.Detail! with
+            {
+                Traces = [.. _deltas.SelectMany(delta => delta.Traces)],
+                LongestWait = _deltas.Max(delta => delta.LongestWait) ?? default,
+            },
+        };
 
     private void CountClosed(RunInterval interval, MeasuredWork work)
     {

@@ -153,6 +153,9 @@ internal readonly record struct SnapshotDelta(LedgerMember Member, Snapshot? Ear
 
     public TimeSpan To => Later.Header.RunTime;
 
+    /// <summary>Gets how long the oldest traced request without a response has waited at the later snapshot, or null.</summary>
+    public TimeSpan? LongestWait => To - Later.Scenarios.Min(scenario => scenario.Traces.WaitingSince);
+
     /// <summary>Gets the traced requests that ended between the snapshots.</summary>
     public IEnumerable<TracedRequest> Traces
     {

@@ -45,6 +45,20 @@ public sealed class TracesTests
         Assert.InRange(run.Target.Traced.Count(request => request.Path == "/list") / (double)run.Target.Traced.Count, 0.43, 0.57);
     }
 
+    [Theory]
+    [InlineData(0.01, 1)]
+    [InlineData(4.5, 1)]
+    [InlineData(4.5, 3)]
+    public void Run_RequestsWait_SinksLearnItBeforeTheyEnd(double latency, int drones)
+    {
+        var run = Create(rate: 5, seconds: 8, drones, latency);
+
+        run.Run(run.Plan with { Traces = new() });
+
+        Assert.InRange(run.Closed.Max(interval => interval.Detail!.LongestWait).TotalSeconds, latency - 0.5, latency + 0.1);
+        Assert.InRange(run.Closed[2].Detail!.LongestWait.TotalSeconds, Math.Min(3, latency) - 0.5, 3.1);
+    }
+
     [Fact]
     public void Run_WithoutTraces_SendsNoHeader()
     {
@@ -107,11 +121,12 @@ public sealed class TracesTests
         static string Fingerprint(RunPlan plan) => PlanFingerprint.Of(System.Text.Json.JsonElement.Parse(PlanFile.Write(plan)));
     }
 
-    private static OracleRun Create(int rate, int seconds, int drones)
+    private static OracleRun Create(int rate, int seconds, int drones, double latency = 0.01)
     {
         var script = new Script(
             "shop", [new RateStage(rate, rate, TimeSpan.FromSeconds(seconds))],
             [new Get("/list", Handling.Ensure), new Get("/pay", Handling.Ensure)]);
-        return new(new([script with { Feed = new(IsUnique: true, 5_000) }], new() { Latency = 0.01, Jitter = 0.02 }) { Drones = drones });
+        var fed = script with { Feed = new(IsUnique: true, 5_000) };
+        return new(new([fed], new() { Latency = latency, Jitter = 0.02 }) { Drones = drones });
     }
 }
