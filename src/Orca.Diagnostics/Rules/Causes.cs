@@ -6,47 +6,42 @@ namespace Orca.Diagnostics.Rules;
 /// <summary>Lets the rules claim the excess in order, because faults imitate each other, and names those that explain enough.</summary>
 internal sealed class Causes
 {
-    // The shares of the excess that each cause, the largest, and all together have to explain.
-    private const double Each = 0.2, Largest = 0.3, Together = 0.5;
-    private const int MaxCauses = 5;
+    private const int MaxCauses = 5, SeveralRequests = 5, BeyondAmbient = 10;
+    private const double ShareOfEach = 0.2, ShareOfAll = 0.5, LeastSeenShare = 0.05;
+    private const double LeastStartSeconds = 1, LeastEndSeconds = 2, FringeShare = 0.1;
 
-    // So many requests show where an endpoint waits. Those that never ended can hide all but this share of the excess.
-    private const int Several = 5;
-    private const double LeastSeen = 0.05;
-
-    // A step breaks the limit alone only if it takes so many times what all requests suffer.
-    private const double BeyondAmbient = 10;
-
-    // The seconds over which a cause's requests start, or else end, without the first and last tenth.
-    private const double LeastStarts = 1, LeastEnds = 2, Fringe = 0.1;
-
-    private static readonly Func<Instance, IRule>[] Order =
+    private static readonly (string Kind, Func<Instance, IRule> Create)[] Order =
     [
-        at => new CpuRule(at), at => new UnpooledRule(at), at => new MachineRule(at), at => new GcRule(at), at => new LockRule(at),
-        at => new ThreadsRule(at), at => new DatabasePoolRule(at), at => new HttpPoolRule(at), at => new ManyQueriesRule(at),
-        at => new SlowQueryRule(at), at => new DownstreamRule(at), at => new WaitRule(at), at => new JitterRule(at),
+        (Kinds.Cpu, at => new CpuRule(at)),
+        (Kinds.Machine, at => new MachineRule(at)),
+        (Kinds.Gc, at => new GcRule(at)),
+        (Kinds.Lock, at => new LockRule(at)),
+        (Kinds.Threads, at => new ThreadsRule(at)),
+        (Kinds.DatabasePool, at => new DatabasePoolRule(at)),
+        (Kinds.HttpPool, at => new HttpPoolRule(at)),
+        (Kinds.ManyQueries, at => new ManyQueriesRule(at)),
+        (Kinds.SlowQuery, at => new SlowQueryRule(at)),
+        (Kinds.Downstream, at => new DownstreamRule(at)),
+        (Kinds.Wait, at => new WaitRule(at)),
     ];
 
     private readonly Excess _excess;
-    private readonly List<Instance> _instances;
     private readonly List<Claim> _claims = [];
 
     public Causes(Excess excess, IReadOnlyList<ServiceView> services)
     {
-        (_excess, _instances) = (excess, [.. services.Select(service => new Instance(excess, service, services))]);
-        foreach (var create in Order)
+        _excess = excess;
+        var instances = services.Select(service => new Instance(excess, service, services)).ToList();
+        foreach (var (kind, create) in Order)
         {
-            List<Claim> claims = [.. _instances.Select(at => new Claim(at, create(at), []))];
-            excess.Divide(claims);
-            _claims.AddRange(claims);
+            _claims.AddRange(excess.Divide(instances.ConvertAll(at => new Claim(kind, at, create(at), [], []))));
         }
 
-        Innocence = _claims.Where(claim => claim.Rule.IsInnocent is not null).GroupBy(claim => claim.Rule.Kind)
+        Innocence = _claims.Where(claim => claim.Rule.IsInnocent is not null).GroupBy(claim => claim.Kind)
             .ToLookup(kind => kind.All(claim => claim.Rule.IsInnocent == true), kind => kind.Key);
-        foreach (var cause in _claims.ToList())
+        foreach (var cause in _claims)
         {
-            cause.Effects.AddRange(_claims.Where(other => other.At == cause.At && cause.Rule.Causes(other.Rule.Kind)));
-            _claims.RemoveAll(cause.Effects.Contains);
+            _claims.Where(other => other.At.View == cause.At.View && cause.Rule.Causes(other.Kind)).ToList().ForEach(cause.TakeAsEffect);
         }
     }
 
@@ -57,39 +52,31 @@ internal sealed class Causes
     public List<Suspect> Choose()
     {
         // The last requests of a queue don't end, and so have no spans. They waited where the slow ones of their endpoint before them did.
-        var traced = _excess.Slow.Where(request => request.HasSpans).CountBy(request => request.Endpoint)
-            .Where(endpoint => endpoint.Value >= Several).Select(endpoint => endpoint.Key).ToHashSet();
-        bool IsUnfinished(Piece piece) => piece.Kind == StepKind.Unknown && traced.Contains(piece.Request.Endpoint);
+        var traced = _excess.Slow.Where(request => request.HasSpans).ToLookup(request => request.Endpoint);
+        bool IsUnfinished(Piece piece) => piece.Kind == StepKind.Unknown && traced[piece.Request.Endpoint].Count() >= SeveralRequests;
 
-        var machine = _claims.FindAll(claim => claim.Rule.Kind == Kinds.Machine);
-        var unfinished = _excess.Left(IsUnfinished) + machine.SelectMany(claim => claim.Pieces).Where(IsUnfinished).Size();
+        var machine = _claims.FindAll(claim => claim.Kind == Kinds.Machine);
+        var unfinished = _excess.Pieces.Concat(machine.SelectMany(claim => claim.Pieces)).Where(IsUnfinished).Size();
         machine.ForEach(claim => claim.Pieces.RemoveAll(IsUnfinished));
-        var seen = Math.Max(_excess.Total - unfinished, LeastSeen * _excess.Total);
-        var isQuiet = machine.Sum(claim => claim.Pieces.Size()) < Largest * seen;
-        var named = _claims.GroupBy(claim => (claim.Rule.Kind, claim.At.View.Service), (_, claims) => new Suspect([.. claims]))
-            .Where(suspect => suspect.Size >= Each * seen || (isQuiet && BreaksAlone(suspect))).Where(IsRepeatable)
+        var seen = Math.Max(_excess.Total - unfinished, LeastSeenShare * _excess.Total);
+        var named = _claims.GroupBy(claim => (claim.Kind, claim.At.View.Service), (key, claims) => new Suspect(key.Kind, [.. claims]))
+            .Where(suspect => suspect.Size >= ShareOfEach * seen || BreaksAlone(suspect)).Where(IsRepeatable)
             .OrderByDescending(suspect => suspect.Size / (suspect.Kind == Kinds.Machine ? 2 : 1)).Take(MaxCauses).ToList();
-        var isEnough = named.Sum(suspect => suspect.Size) >= Together * seen && named.Exists(suspect => suspect.Size >= Largest * seen);
-        return isEnough ? named : [];
+        return named.Sum(suspect => suspect.Size) >= ShareOfAll * seen ? named : [];
     }
 
     // A second fault can be small beside the first, and still break the threshold.
-    private bool BreaksAlone(Suspect suspect) => suspect.Kind is not (Kinds.Machine or Kinds.Wait) && Several <= suspect.Pieces
-        .GroupBy(piece => piece.Request)
-        .Count(request => request.Sum(piece => piece.Time) >= Math.Max(_excess.Matters, BeyondAmbient * request.Max(one => one.Ambient)));
+    private bool BreaksAlone(Suspect suspect) => suspect.Kind is not (Kinds.Machine or Kinds.Wait)
+        && suspect.Pieces.Count(piece => piece.Time >= Math.Max(_excess.Matters, BeyondAmbient * piece.Ambient)) >= SeveralRequests;
 
     // On a full machine, any process can stand still for a moment. Unlike its requests, those of a long queue end one after another.
     private bool IsRepeatable(Suspect suspect)
     {
-        if (suspect.Pieces.DistinctBy(piece => piece.Request).Count() < Excess.MinRequests)
-        {
-            return false;
-        }
+        double At(double share, Func<Piece, double> time) => time(suspect.Pieces.AtShare(share, time, piece => piece.Size));
+        bool Lasts(Func<Piece, double> time, double seconds) => At(1 - FringeShare, time) - At(FringeShare, time) >= seconds;
 
-        var canBeStandstill = suspect.Kind != Kinds.Machine && suspect.Pieces.All(piece => _instances.Exists(at => at.IsFull(piece)));
-        return !canBeStandstill || Spread(piece => piece.Request.Start) >= LeastStarts || Spread(piece => piece.Request.End) >= LeastEnds;
-
-        double Spread(Func<Piece, double> time) =>
-            time(suspect.Pieces.AtShare(1 - Fringe, time, one => one.Size)) - time(suspect.Pieces.AtShare(Fringe, time, one => one.Size));
+        var canStandStill = suspect.Kind != Kinds.Machine && suspect.Pieces.All(piece => _claims.Exists(claim => claim.At.IsFull(piece)));
+        return suspect.Pieces.DistinctBy(piece => piece.Request).Count() >= Excess.MinRequests
+            && (!canStandStill || Lasts(one => one.Request.Start, LeastStartSeconds) || Lasts(one => one.Request.End, LeastEndSeconds));
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Orca.Diagnostics.Model;
 using Orca.Results;
 using Orca.Results.Text;
@@ -8,65 +7,48 @@ namespace Orca.Diagnostics.Rules;
 /// <summary>Turns what was observed into the report's diagnosis. It is a pure function.</summary>
 internal static class Diagnoser
 {
-    // A slow request is the one at this percentile. Without traces, it stands for this share of an interval's iterations.
-    private const double SlowAt = 0.99, SlowShare = 0.05;
-
-    // If fewer of the traces arrive, the report says so.
-    private const double MostTraces = 0.9;
-
-    // So many threads that are still blocked at the end show that slow first requests weren't only cold.
-    private const double StillBlocked = 4;
+    private const double SlowAt = 0.99, SlowIterations = 0.05, MostTraces = 0.9, StillBlockedThreads = 4;
 
     public static Diagnosis Diagnose(Observations seen, RunFigures run)
     {
-        var requests = RowLoops.Separate([.. WeighRequests(seen, run)], seen.Services);
-        var trouble = new Trouble(run);
+        var (requests, trouble) = (RowLoops.Separate([.. WeighRequests(seen, run)], seen.Services), new Trouble(run));
+        var excess = trouble.Exists ? Excess.Find(Excess.WithoutCold(requests, trouble.From), trouble) : null;
+        var causes = excess is null ? null : new Causes(excess, seen.Services);
+        var named = causes?.Choose() ?? FindEarlyStarvation(requests.FindAll(request => request.Start >= run.WarmUp), seen, trouble);
+        var found = named.ConvertAll(suspect => suspect.ToFinding());
 
         // Without other trouble, only a timeout counts: the end of a run also breaks off what is meant to last.
         var hang = Hang.Find(requests.FindAll(one => trouble.Exists || one.End < run.RunTime - Instance.Tick), seen.Services, run.WarmUp);
-        var diagnosis = new Diagnosis
+        if (hang is not null && !named.Exists(hang.IsExplainedBy))
         {
+            found.Insert(named.TakeWhile(suspect => suspect.Size > hang.Size && suspect.Kind != Kinds.Machine).Count(), hang.ToFinding());
+        }
+
+        string[] Others(bool isInnocent) => [.. causes?.Innocence[isInnocent].Except(found.Select(cause => cause.Kind)) ?? []];
+
+        var (ruledOut, open) = (Others(isInnocent: true), Others(isInnocent: false));
+        var limits = seen.Services.Select(service => Container.Measure(service, trouble.From, run.RunTime).Word());
+        var note = (trouble.Exists, excess, run.Limits) switch
+        {
+            (false, _, []) => "Orca looked for no cause, because it saw no pattern, and no time or rate failed.",
+            (false, _, _) => "Orca looked for no cause, because the test's own pauses break the threshold.",
+            (_, null, _) => "Orca found no cause: after the first seconds, too few traced requests were slow enough.",
+            _ => "Orca found no cause that explains enough of the slow requests' time.",
+        };
+        var innocent = ruledOut is [] ? null : $"It ruled out {string.Join(", ", ruledOut)}.";
+        var warm = Excess.WithoutCold(requests, run.WarmUp).Where(request => request.Start >= run.WarmUp);
+        return new()
+        {
+            Causes = [.. found],
+            Note = found is [] ? Words.Join([note, innocent, .. limits]) : null,
+            RuledOut = [.. ruledOut],
             Watched = [.. seen.Services.Select(service => $"{service.Name}: {service.How}")],
-            Unseen = [.. FindUnseen(seen)],
+            Unseen = [.. FindUnseen(seen, open).OfType<string>()],
             Gaps = seen.Gaps,
             Traces = seen.Traces,
-            Endpoints = Split(Excess.WithoutCold(requests, run.WarmUp).Where(one => one.Start >= run.WarmUp).Union(hang?.Placed ?? [])),
+            Endpoints = [.. Split(warm.Union(hang?.Placed ?? []))],
             Slowest = seen.Slowest,
         };
-        if (!trouble.Exists)
-        {
-            var why = run.Limits is [] ? "it saw no pattern, and no time or rate failed" : "the test's own pauses break the threshold";
-            return Conclude(diagnosis, [], $"Orca looked for no cause, because {why}.");
-        }
-
-        if (Excess.Find(Excess.WithoutCold(requests, trouble.From), trouble) is not { } excess)
-        {
-            var starved = FindEarlyStarvation(requests.FindAll(request => request.Start >= run.WarmUp), seen, trouble);
-            return Conclude(diagnosis, starved, "Orca found no cause: after the first seconds, too few traced requests were slow enough.");
-        }
-
-        var causes = new Causes(excess, seen.Services);
-        var named = causes.Choose();
-        var kinds = named.ConvertAll(suspect => suspect.Kind);
-        var (open, ruledOut) = (causes.Innocence[false].Except(kinds).ToList(), causes.Innocence[true].Except(kinds).ToImmutableArray());
-        var doubt = $"Orca couldn't rule out {string.Join(", ", open)}: the figures are missing, or aren't small.";
-        var innocent = ruledOut is [] ? null : $"It ruled out {string.Join(", ", ruledOut)}.";
-        return Conclude(
-            diagnosis with { RuledOut = ruledOut, Unseen = open is [] ? diagnosis.Unseen : diagnosis.Unseen.Add(doubt) },
-            named,
-            Words.Join("Orca found no cause that explains enough of the slow requests' time.", innocent));
-
-        Diagnosis Conclude(Diagnosis known, List<Suspect> suspects, string note)
-        {
-            var found = suspects.ConvertAll(suspect => (suspect.Size, Finding: suspect.ToFinding()));
-            if (hang is not null && !suspects.Exists(suspect => suspect.Explains(hang)))
-            {
-                found.Insert(found.TakeWhile(cause => cause.Size > hang.Size && cause.Finding.Kind != Kinds.Machine).Count(), (0, hang.ToFinding()));
-            }
-
-            var limits = seen.Services.Select(service => Container.Measure(service, trouble.From, run.RunTime).Word());
-            return known with { Causes = [.. found.Select(one => one.Finding)], Note = found is [] ? Words.Join([note, .. limits]) : null };
-        }
     }
 
     /// <summary>Adds up the steps of a request. The time before the server takes the rounding.</summary>
@@ -86,15 +68,14 @@ internal static class Diagnoser
         static TimeSpan Round(double seconds) => TimeSpan.FromTicks((long)Math.Round(seconds * TimeSpan.TicksPerSecond));
     }
 
-    private static ImmutableArray<EndpointSplit> Split(IEnumerable<RequestPath> requests) =>
-    [
-        .. requests.Where(request => request.HasSpans).GroupBy(request => request.Endpoint).OrderBy(same => same.Key, StringComparer.Ordinal)
-            .Select(same => new EndpointSplit(
-                same.Key, Split(same.Median(one => one.Time, one => one.Weight)), Split(same.AtShare(SlowAt, one => one.Time, one => one.Weight)))),
-    ];
+    private static IEnumerable<EndpointSplit> Split(IEnumerable<RequestPath> requests) => requests
+        .Where(request => request.HasSpans).GroupBy(request => request.Endpoint).OrderBy(same => same.Key, StringComparer.Ordinal)
+        .Select(same => new EndpointSplit(
+            same.Key,
+            Split(same.Median(one => one.Time, one => one.Weight)),
+            Split(same.AtShare(SlowAt, one => one.Time, one => one.Weight))));
 
-    // A traced request stands for those without a trace.
-    // A test without HTTP has only its iterations: a typical and a slow one of each interval.
+    // A traced request stands for those without a trace. A test without HTTP has only a typical and a slow iteration of each interval.
     private static IEnumerable<RequestPath> WeighRequests(Observations seen, RunFigures run)
     {
         if (!seen.Requests.IsEmpty)
@@ -106,7 +87,7 @@ internal static class Diagnoser
         }
 
         return from interval in run.Intervals
-               from part in new[] { (Time: interval.P50, Share: 1 - SlowShare), (Time: interval.P99, Share: SlowShare) }
+               from part in new[] { (Time: interval.P50, Share: 1 - SlowIterations), (Time: interval.P99, Share: SlowIterations) }
                where part.Time > 0
                let start = ((interval.From + interval.To) / 2) - part.Time
                orderby start
@@ -118,41 +99,33 @@ internal static class Diagnoser
     private static List<Suspect> FindEarlyStarvation(List<RequestPath> requests, Observations seen, Trouble trouble)
     {
         var threads = seen.Services.SelectMany(service => service.Captures.TakeLast(1)).SelectMany(capture => capture.Threads);
-        var isBlocked = threads.Any(busy => busy is { Activity: ThreadActivity.Blocked, Count: >= StillBlocked });
-        return isBlocked && Excess.Find(requests, trouble) is { } excess
+        var isBlocked = threads.Any(busy => busy is { Activity: ThreadActivity.Blocked, Count: >= StillBlockedThreads });
+        return trouble.Exists && isBlocked && Excess.Find(requests, trouble) is { } excess
             ? new Causes(excess, seen.Services).Choose().FindAll(suspect => suspect.Kind == Kinds.Threads)
             : [];
     }
 
-    private static IEnumerable<string> FindUnseen(Observations seen)
+    private static IEnumerable<string?> FindUnseen(Observations seen, string[] open)
     {
-        foreach (var service in seen.Services.Where(service => !service.Has(Signal.MachineBusy)))
+        var services = seen.Services.Where(service => !service.Has(Signal.MachineBusy)).Select(service => service switch
         {
-            yield return service switch
-            {
-                { SharesProcess: true } => $"{service.Name} shares Orca's process and its meters, so causes come from spans and stacks only.",
-                { Series.IsEmpty: true } =>
-                    $"No metrics arrived from {service.Name}, so its processors, garbage collection, and pools are unknown.",
-                _ => $"Orca can't see whether other processes took the machine of {service.Name}.",
-            };
-        }
-
-        if (seen.Traces.Sent == 0)
+            { SharesProcess: true } => $"{service.Name} shares Orca's process and its meters, so causes come from spans and stacks only.",
+            { Series.IsEmpty: true } =>
+                $"No metrics arrived from {service.Name}, so its processors, garbage collection, and pools are unknown.",
+            _ => $"Orca can't see whether other processes took the machine of {service.Name}.",
+        });
+        var arrived = $"Only {Figures.Count(seen.Traces.Arrived)} of {Figures.Count(seen.Traces.Sent, "trace")} arrived.";
+        var traces = (seen.Traces.Sent, seen.Traces.Arrived < MostTraces * seen.Traces.Sent) switch
         {
-            yield return "No request carried a sampled traceparent, so queries and calls are unknown. "
-                + "Only HTTP requests to the target get one, and only if the test doesn't set that header.";
-        }
-        else if (seen.Traces.Arrived < MostTraces * seen.Traces.Sent)
-        {
-            var arrived = $"Only {Figures.Count(seen.Traces.Arrived)} of {Figures.Count(seen.Traces.Sent, "trace")} arrived.";
-            yield return seen.HasLoss
-                ? arrived
-                : $"{arrived} A proxy can drop the header, a service can sample, and a request that never ends has no span. "
-                    + "A second watcher, such as dotnet-monitor or another Orca, can take the spans of a .NET process.";
-        }
-        else if (!seen.Requests.Any(request => request.Steps.Any(step => step.Place.Kind == StepKind.Query)))
-        {
-            yield return "Orca saw no query. If the service has a database, its time counts as own code.";
-        }
+            (0, _) => "No request carried a sampled traceparent, so queries and calls are unknown. "
+                + "Only HTTP requests to the target get one, and only if the test doesn't set that header.",
+            (_, true) when seen.HasLoss => arrived,
+            (_, true) => $"{arrived} A proxy can drop the header, a service can sample, and a request that never ends has no span. "
+                + "A second watcher, such as dotnet-monitor or another Orca, can take the spans of a .NET process.",
+            _ when seen.Requests.Any(request => request.Steps.Any(step => step.Place.Kind == StepKind.Query)) => null,
+            _ => "Orca saw no query. If the service has a database, its time counts as own code.",
+        };
+        var doubt = $"Orca couldn't rule out {string.Join(", ", open)}: the figures are missing, or aren't small.";
+        return [.. services, traces, open is [] ? null : doubt];
     }
 }

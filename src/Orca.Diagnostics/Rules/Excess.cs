@@ -2,52 +2,29 @@ using Orca.Diagnostics.Model;
 
 namespace Orca.Diagnostics.Rules;
 
-/// <summary>
-/// The time that slow requests took beyond the usual, in pieces. Each rule claims what it explains, and later rules get the rest.
-/// </summary>
-internal sealed class Excess(List<RequestPath> requests, List<Piece> pieces, double matters, Trouble trouble)
+/// <summary>The time that slow requests took beyond the usual. Each rule claims what it explains, and later rules get the rest.</summary>
+/// <param name="Requests">All requests that count, also the fast ones.</param>
+/// <param name="Pieces">What no rule has claimed so far.</param>
+/// <param name="Matters">The excess that breaks a threshold by itself.</param>
+/// <param name="OrcaDelay">The p99 of how long Orca's own work waited.</param>
+internal sealed record Excess(List<RequestPath> Requests, List<Piece> Pieces, double Matters, double OrcaDelay)
 {
-    /// <summary>The fewest slow requests that show a cause.</summary>
     public const int MinRequests = 3;
+    public const double SmallShare = 0.1, NotableShare = 0.25;
 
-    /// <summary>The share of the time below which a resource is innocent.</summary>
-    public const double Small = 0.1;
+    private const int Neighbors = 12, FewWithSpans = 10;
+    private const double UsualAt = 0.15, AmbientAt = 0.75, TailAt = 0.99, NearLimit = 0.8, LeastSeconds = 0.01;
 
-    // The fastest share of an endpoint's requests is usual, unless it takes nearly the limit.
-    private const double UsualShare = 0.15, NearLimit = 0.8;
-
-    // A request is slow from a share of the excess at the 99th percentile, and from so many seconds.
-    private const double Tail = 0.99, ShareOfTail = 0.25, LeastExcess = 0.01;
-
-    // So many requests before and after one show, at this percentile, what all suffered.
-    private const int Neighbors = 12;
-    private const double AmbientAt = 0.75;
-
-    // An endpoint is stuck if most requests got no span within a second, and fewer than so many later ones have any.
-    private const int FewWithSpans = 10;
-
-    /// <summary>Gets all requests that count, also the fast ones.</summary>
-    public List<RequestPath> Requests => requests;
-
-    public List<RequestPath> Slow { get; } = [.. pieces.Select(piece => piece.Request).Distinct()];
-
-    /// <summary>Gets what no rule has claimed so far.</summary>
-    public List<Piece> Pieces => pieces;
+    public List<RequestPath> Slow { get; } = [.. Pieces.Select(piece => piece.Request).Distinct()];
 
     /// <summary>Gets the pieces as they were before any claim.</summary>
-    public List<Piece> Whole { get; } = [.. pieces];
+    public List<Piece> Whole { get; } = [.. Pieces];
 
-    /// <summary>Gets the excess that breaks a threshold by itself.</summary>
-    public double Matters => matters;
+    public double Total { get; } = Pieces.Size();
 
-    public double Total { get; } = pieces.Size();
+    public double From { get; } = Pieces.Min(piece => piece.Request.Start);
 
-    public double From { get; } = pieces.Min(piece => piece.Request.Start);
-
-    public double To { get; } = pieces.Max(piece => piece.Request.End);
-
-    /// <summary>Gets whether any request got its response, and so tells how long it waited before the server.</summary>
-    public bool KnowsAmbient { get; } = requests.Exists(request => request.BeforeServer > 0);
+    public double To { get; } = Pieces.Max(piece => piece.Request.End);
 
     /// <summary>Leaves out the requests before a time, and those before their endpoint's first response.</summary>
     public static List<RequestPath> WithoutCold(IEnumerable<RequestPath> all, double from) =>
@@ -68,56 +45,48 @@ internal sealed class Excess(List<RequestPath> requests, List<Piece> pieces, dou
         var (near, count) = (NearLimit * trouble.Limit, trouble.RequestsPerLimit);
         var iteration = count * judged.Sum(one => one.Weight * usual[one.Endpoint].Time) / judged.Sum(one => one.Weight);
         var isAlwaysSlow = trouble.Limit is null ? trouble.IsRateBound : iteration > near && iteration <= trouble.Measured;
-        usual = usual.ToDictionary(one => one.Key, one => isAlwaysSlow || one.Value.Time > near ? Usual.None : one.Value);
+        usual = usual.ToDictionary(one => one.Key, one => isAlwaysSlow || one.Value.Time > near ? new(0, []) : one.Value);
 
         // 3. Choose the requests whose excess matters.
         double Over(RequestPath request) => request.Time - usual[request.Endpoint].Time;
+        double OverAt(double share) => Over(judged.AtShare(share, Over, request => request.Weight));
 
-        var tail = ShareOfTail * Over(judged.AtShare(Tail, Over, request => request.Weight));
-        var room = trouble.Limit - (iteration <= near ? iteration : 0) ?? double.PositiveInfinity;
-        var breaksLimit = judged.Count(request => Over(request) >= room / 2) >= MinRequests
-            || count * Over(judged.AtShare(1 - Small, Over, request => request.Weight)) >= room / 2;
-        if (!breaksLimit && !trouble.HasOtherSigns)
-        {
-            return null;
-        }
+        var (tail, room) = (NotableShare * OverAt(TailAt), trouble.Limit - (iteration <= near ? iteration : 0) ?? double.PositiveInfinity);
+        var breaksLimit = judged.Count(request => Over(request) >= room / 2) >= MinRequests || count * OverAt(1 - SmallShare) >= room / 2;
+        var least = breaksLimit ? Math.Clamp(tail, room / Math.Max(2, count), room / 2) : Math.Max(tail, isAlwaysSlow ? 0 : LeastSeconds);
+        var slow = requests.Index().Where(request => Over(request.Item) >= least).IntersectBy(judged, request => request.Item).ToList();
 
         // 4. Split the excess of each.
-        var least = breaksLimit ? Math.Clamp(tail, room / Math.Max(2, count), room / 2) : Math.Max(tail, isAlwaysSlow ? 0 : LeastExcess);
-        var slow = requests.Index().Where(request => Over(request.Item) >= least).IntersectBy(judged, request => request.Item).ToList();
         List<Piece> pieces = [.. slow.SelectMany(request => Split(requests, request.Index, usual[request.Item.Endpoint]))];
-        return slow.Count < MinRequests || pieces is [] ? null : new(requests, pieces, breaksLimit ? room : 2 * least, trouble);
+        var isEnough = (breaksLimit || trouble.HasOtherSigns) && slow.Count >= MinRequests && pieces is not [];
+        return isEnough ? new(requests, pieces, breaksLimit ? room : 2 * least, trouble.OrcaDelay) : null;
     }
 
     public bool Overlaps(RequestPath request) => request.End > From && request.Start < To;
 
-    public bool Has(StepKind kind) => requests.Exists(request => request.Steps.Any(step => step.Place.Kind == kind));
-
-    /// <summary>Returns whether Orca's own delay can be a notable part of a piece.</summary>
-    public bool CanBeOrca(Piece piece) => trouble.OrcaDelay > ShareOfTail * piece.Time;
-
-    /// <summary>Returns the seconds that are left in some pieces, for all requests that they stand for.</summary>
-    public double Left(Func<Piece, bool> counts) => pieces.Where(counts).Size();
+    public bool Has(StepKind kind) => Requests.Exists(request => request.Steps.Any(step => step.Place.Kind == kind));
 
     /// <summary>Returns whether steps are known to be short: beside the limit too, as a short one can cause a long queue.</summary>
     public bool IsShort(Func<PathStep, bool> counts)
     {
         var times = Slow.ConvertAll(request => request.Steps.Where(counts).Sum(step => step.Time));
-        return 2 * Slow.Count(request => request.HasSpans) >= Slow.Count && times.Sum() < Small * Slow.Sum(request => request.Time)
-            && times.Count(time => time >= ShareOfTail * matters) < MinRequests;
+        return 2 * Slow.Count(request => request.HasSpans) >= Slow.Count && times.Sum() < SmallShare * Slow.Sum(request => request.Time)
+            && times.Count(time => time >= NotableShare * Matters) < MinRequests;
     }
 
     /// <summary>Moves to each claim what its rule explains. Instances share a piece of which nobody knows where it was.</summary>
-    public void Divide(List<Claim> claims)
+    public List<Claim> Divide(List<Claim> claims)
     {
-        foreach (var (index, piece) in pieces.Index().Where(one => one.Item.Time > 0).ToList())
+        foreach (var (index, piece) in Pieces.Index().Where(one => one.Item.Time > 0).ToList())
         {
-            var parts = claims.Select(claim => (claim.Pieces, Time: Math.Min(piece.Time, claim.Rule.Explain(piece))))
-                .Where(part => part.Time > 0).ToList();
+            var parts = claims.Select(one => (one.Pieces, Time: Math.Min(piece.Time, one.Rule.Explain(piece))))
+                .Where(one => one.Time > 0).ToList();
             var all = parts.Sum(part => part.Time);
             parts.ForEach(part => part.Pieces.Add(piece with { Time = part.Time * Math.Min(1, piece.Time / all) }));
-            pieces[index] = piece with { Time = Math.Max(0, piece.Time - all) };
+            Pieces[index] = piece with { Time = Math.Max(0, piece.Time - all) };
         }
+
+        return claims;
     }
 
     private static List<RequestPath> SkipCold(List<RequestPath> requests, double from)
@@ -128,45 +97,33 @@ internal sealed class Excess(List<RequestPath> requests, List<Piece> pieces, dou
         later = later.Count < Math.Max(MinRequests, counted.Count / 2) ? counted : later;
 
         // Far beyond capacity, only the first requests end at all. They are then all that shows where the others wait.
-        var isStuck = requests.Count(request => !request.HasSpans && request.Time >= 1) > requests.Count / 2
-            && later.Count(request => request.HasSpans) < FewWithSpans;
-        isStuck |= later is not [] && !later.Exists(request => request.HasSpans)
-            && requests.Exists(request => request.HasSpans && request.End > from + 1);
-        return isStuck ? requests : later;
+        var isStuck = later.Count(request => request.HasSpans) < Math.Min(FewWithSpans, later.Count / 2);
+        return isStuck && requests.Exists(request => request.HasSpans && request.End > from + Instance.Tick) ? requests : later;
     }
 
     private static IEnumerable<Piece> Split(List<RequestPath> requests, int index, Usual usual)
     {
         var request = requests[index];
         var around = requests[Math.Max(0, index - Neighbors)..Math.Min(requests.Count, index + Neighbors + 1)];
-        var longer = request.Steps.Select(step => (Step: step, Usual: usual.Steps.GetValueOrDefault(step.Place with { Service = "" })))
-            .Where(one => one.Step.Time > one.Usual.Time).ToList();
-
-        // Steps that were shorter than usual make up for a part of the longer ones.
-        var scale = Math.Min(1, (request.Time - usual.Time) / longer.Sum(one => one.Step.Time - one.Usual.Time));
         var ambient = request.Steps.Select(step => step.Place.Service).Distinct().ToDictionary(service => service, FindAmbient);
-        return longer.Select(one => new Piece(request, one.Step, (one.Step.Time - one.Usual.Time) * scale)
-        {
-            UsualCount = usual.Steps.Keys.All(place => place.Kind is StepKind.Unknown or StepKind.BeforeServer) ? null : one.Usual.Count,
-            Ambient = ambient[one.Step.Place.Service],
-        });
+        return from step in request.Steps
+               let best = usual.Steps.GetValueOrDefault(step.Place with { Service = "" })
+               where step.Time > best.Time
+               select new Piece(request, step, step.Time - best.Time, usual.Time > 0 ? best.Count : null, ambient[step.Place.Service]);
 
         // Only requests with spans tell how long they waited before the server.
         double FindAmbient(string service) => around
             .Where(other => other.HasSpans && other.Steps.Any(step => step.Place.Service == service)).DefaultIfEmpty(request)
-            .Select(other => (other.Weight, Time: other.Steps
-                .Where(step => step.Place.Kind == StepKind.BeforeServer && step.Place.Service == service).Sum(step => step.Time)))
-            .AtShare(AmbientAt, other => other.Time, other => other.Weight).Time;
+            .Select(other => other.Steps.Where(one => one.Place.Kind == StepKind.BeforeServer && one.Place.Service == service))
+            .Select(steps => steps.Sum(step => step.Time)).AtShare(AmbientAt, time => time, _ => 1);
     }
 
     /// <summary>The mean of an endpoint's fastest requests, on whichever instance.</summary>
     private sealed record Usual(double Time, Dictionary<Place, (double Time, double Count)> Steps)
     {
-        public static readonly Usual None = new(0, []);
-
         public static Usual Of(IEnumerable<RequestPath> requests)
         {
-            var bound = requests.AtShare(UsualShare, request => request.Time, request => request.Weight).Time;
+            var bound = requests.AtShare(UsualAt, request => request.Time, request => request.Weight).Time;
             var fast = requests.Where(request => request.Time <= bound).ToList();
             fast = fast.Exists(request => request.HasSpans) ? fast.FindAll(request => request.HasSpans) : fast;
             var steps = fast.SelectMany(request => request.Steps).GroupBy(step => step.Place with { Service = "" });
@@ -176,15 +133,10 @@ internal sealed class Excess(List<RequestPath> requests, List<Piece> pieces, dou
     }
 }
 
-/// <summary>Seconds that a slow request spent in one step beyond the usual.</summary>
-internal sealed record Piece(RequestPath Request, PathStep Step, double Time)
+/// <summary>The seconds that a slow request spent in one step beyond the usual.</summary>
+/// <remarks>The ambient time is what requests then waited before the server. What delays everything delays them too.</remarks>
+internal sealed record Piece(RequestPath Request, PathStep Step, double Time, double? UsualCount, double Ambient)
 {
-    /// <summary>Gets how often a fast request takes this step, or null if the endpoint has no fast requests.</summary>
-    public double? UsualCount { get; init; }
-
-    /// <summary>Gets how long requests waited before the server at that time. What delays everything delays them too.</summary>
-    public double Ambient { get; init; }
-
     public Place Place => Step.Place;
 
     public StepKind Kind => Step.Place.Kind;

@@ -4,68 +4,58 @@ using static Orca.Diagnostics.Rules.Words;
 
 namespace Orca.Diagnostics.Rules;
 
-/// <summary>The requests to one endpoint that never ended while others got through. Even one of them is a cause.</summary>
-/// <param name="Requests">The requests, the longest first.</param>
-/// <param name="Place">Where the longest one waited, as far as its spans tell.</param>
-/// <param name="Waiter">The method in which it waited, or null.</param>
-internal sealed record Hang(List<RequestPath> Requests, Place Place, BusyThreads? Waiter)
+/// <summary>The requests to one endpoint that never ended while others got through, and where they waited. One is enough.</summary>
+internal sealed record Hang(List<RequestPath> Requests, RequestPath Longest, Place Place, BusyThreads? Waiter)
 {
-    // A request hangs after so many seconds, and so many times the typical time of those that began meanwhile.
-    private const double LeastTime = 2, BeyondOthers = 5;
-
-    // A method holds the request if it waits in this share of a capture.
-    private const double MostOfCapture = 0.7;
+    private const double LeastSeconds = 2, BeyondOthers = 5, PeersAt = 0.75, LeastThreads = 0.7;
 
     public double Size => Requests.Sum(request => request.Weight * request.Time);
 
     /// <summary>Gets the requests with their time where it was spent, if that is known.</summary>
     public IEnumerable<RequestPath> Placed => Requests.Select(request => request.HasSpans || Waiter is null
         ? request
-        : request with { Steps = [new(new(Waiter.IsQuerying ? StepKind.Query : StepKind.After, Place.Service), request.Time)] });
+        : request with { Steps = [new(Place with { Kind = Waiter.IsQuerying ? StepKind.Query : StepKind.After }, request.Time)] });
 
-    public static Hang? Find(List<RequestPath> requests, IReadOnlyList<ServiceView> services, double from)
+    public static Hang? Find(List<RequestPath> requests, IReadOnlyList<ServiceView> services, double start)
     {
-        var answered = requests.FindAll(request => !request.IsUnanswered);
-        var hung = requests.FindAll(one => one is { IsUnanswered: true, Time: >= LeastTime } && one.End > from && IsAlone(one));
-        if (hung is [])
+        var hung = requests.Where(one => one is { IsUnanswered: true, Time: >= LeastSeconds } && one.End > start && IsOvertaken(one));
+        if (hung.GroupBy(one => one.Endpoint).MaxBy(same => same.Sum(one => one.Time))?.ToList() is not { } same)
         {
             return null;
         }
 
-        List<RequestPath> same = [.. hung.Largest(one => one.Endpoint, one => one.Time).OrderByDescending(one => one.Time)];
-        var place = same[0].Steps.MaxBy(step => step.Time)!.Place;
-        return new(same, place, FindWaiter(same, [.. services.Where(place.IsIn)]));
+        // Only what waits through a capture within a hanging request, or began to wait with it, can be that request.
+        var threads = services.SelectMany(service => service.Captures).Where(capture => same.Exists(one => one.Start < capture.From))
+            .SelectMany(capture => capture.Threads).Where(busy => busy.Count >= LeastThreads);
+        var awaits = from capture in services.SelectMany(service => service.Awaits)
+                     from wait in capture.Waits
+                     where wait.IsOpen && same.Exists(one => Math.Abs(capture.From + wait.Began - one.Start) < Instance.Jitter)
+                     select new BusyThreads(ThreadActivity.Blocked, wait.Method, wait.Call, wait.Time) { IsQuerying = wait.IsQuerying };
+        var waiter = awaits.Concat(threads).GroupBy(busy => busy.Method).MaxBy(method => method.Sum(busy => busy.Count))?.First();
+        var longest = same.MaxBy(one => one.Time)!;
+        return new(same, longest, longest.Steps.MaxBy(step => step.Time)!.Place, waiter);
 
-        bool IsAlone(RequestPath request) => answered.FindAll(other => other.Start > request.Start && other.Start < request.End) is var others
-            && (others is [] ? answered is not [] : BeyondOthers * others.Median(one => one.Time, one => one.Weight).Time < request.Time);
+        // In a queue, the requests that did end were slow too.
+        // In a queue, the requests that did end were slow too.
+        bool IsOvertaken(RequestPath request)
+        {
+            var answered = requests.FindAll(other => !other.IsUnanswered && other.End > request.Start);
+            var peers = answered.FindAll(other => other.Endpoint == request.Endpoint) is [_, ..] some ? some : answered;
+            return peers is not [] && request.Time > BeyondOthers * peers.AtShare(PeersAt, one => one.Time, one => one.Weight).Time;
+        }
     }
+
+    public bool IsExplainedBy(Suspect cause) => cause.Kind != Kinds.Machine
+        && cause.Pieces.Where(piece => piece.Request.Endpoint == Longest.Endpoint).Size() >= Excess.NotableShare * Size;
 
     public DiagnosisFinding ToFinding()
     {
-        var (longest, count) = (Requests[0], Requests.Sum(request => request.Weight));
-        var where = (Waiter, Place.Kind) switch
-        {
-            ({ } waiter, _) => $" in {Code(waiter.Method, waiter.Call)}",
-            (_, StepKind.Unknown) => ", and Orca didn't see where",
-            _ => $" {Where(Place)}",
-        };
-        var text = $"{Count(Math.Round(count), "request")} to {longest.Endpoint} never ended. The longest waited {Time(longest.Time)}{where}.";
-        return new Wording([text], [Waiter is { IsQuerying: true } ? "That is in the database's driver. Look for a lock in the database." : null])
-            .ToFinding(Kinds.Wait, Requests.Min(request => request.Start), Requests.Max(request => request.End));
-    }
-
-    // Only what waits through a capture that lies within a hanging request can be that request.
-    private static BusyThreads? FindWaiter(List<RequestPath> hung, List<ServiceView> services)
-    {
-        var threads = from capture in services.SelectMany(service => service.Captures)
-                      where hung.Exists(request => request.Start < capture.From && capture.From < request.End)
-                      from busy in capture.Threads
-                      where busy.Count >= MostOfCapture
-                      select busy;
-        var awaits = from capture in services.SelectMany(service => service.Awaits)
-                     from wait in capture.Waits
-                     where wait.IsOpen && hung.Exists(request => Math.Abs(capture.From + wait.Began - request.Start) < Instance.Jitter)
-                     select new BusyThreads(ThreadActivity.Blocked, wait.Method, wait.Call, 1) { IsQuerying = wait.IsQuerying };
-        return Stacks.Busiest(awaits, captures: 1) ?? Stacks.Busiest(threads, captures: 1);
+        var where = Place.Kind == StepKind.Unknown ? "where Orca couldn't see it" : Where(Place);
+        string?[] text =
+        [
+            $"{Count(Math.Round(Requests.Sum(request => request.Weight)), "request")} to {Longest.Endpoint} never ended.",
+            $"The longest waited {Time(Longest.Time)} {(Waiter is null ? where : $"in {Code(Waiter.Method, Waiter.Call)}")}.",
+        ];
+        return new Wording(text, []).ToFinding(Kinds.Wait, Requests.Min(request => request.Start), Requests.Max(request => request.End));
     }
 }

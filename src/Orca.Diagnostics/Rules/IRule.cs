@@ -3,9 +3,6 @@ namespace Orca.Diagnostics.Rules;
 /// <summary>Judges one resource of one instance. It is created at its turn, so it sees what earlier rules have left.</summary>
 internal interface IRule
 {
-    /// <summary>Gets one of <see cref="Kinds"/>.</summary>
-    string Kind { get; }
-
     /// <summary>Gets whether the resource was measured and found small, or null if its kind is never ruled out.</summary>
     bool? IsInnocent => null;
 
@@ -18,7 +15,6 @@ internal interface IRule
     IFigures Measure(Claim claim);
 }
 
-/// <summary>All that the sentences of a cause say.</summary>
 internal interface IFigures
 {
     Wording Word(string service);

@@ -8,43 +8,42 @@ namespace Orca.Diagnostics.Rules;
 /// </summary>
 internal static class RowLoops
 {
-    // Captures have to cover so many seconds of reading. At most this share of it is in the driver, and at least this outside.
-    private const double LeastSeconds = 0.05, MostInside = 0.25, LeastOutside = 0.5;
+    private const double LeastSeconds = 0.05, MostShareInDriver = 0.25, LeastShareOutside = 0.5;
 
     public static List<RequestPath> Separate(List<RequestPath> requests, IReadOnlyList<ServiceView> services)
     {
-        var queries = from request in requests
-                      from step in request.Steps
-                      where step.Rows > 0
-                      group new Reading(request, step.Rows) by step.Place into query
-                      where services.Any(service => query.Key.IsIn(service) && IsLoop([.. query], service))
-                      select query.Key;
-        var loops = queries.ToHashSet();
-        return loops.Count == 0 ? requests : requests.ConvertAll(request => Separate(request, loops));
-    }
+        var loops = (from request in requests
+                     from step in request.Steps
+                     where step.Rows > 0
+                     group (request, step.Rows) by step.Place into query
+                     where services.Any(service => query.Key.IsIn(service) && IsLoop([.. query], service))
+                     select query.Key).ToHashSet();
+        return requests.ConvertAll(request => request with
+        {
+            Steps = [.. request.Steps.SelectMany(Split).GroupBy(one => one.Place, (_, all) => all.First() with { Time = all.Sum(Time) })],
+            HeldIn = request.Steps.Where(step => step.Place == request.HeldIn?.Place && loops.Contains(step.Place))
+                .SelectMany(Split).MaxBy(Time) ?? request.HeldIn,
+        });
 
-    private static RequestPath Separate(RequestPath request, HashSet<Place> loops)
-    {
+        static double Time(PathStep step) => step.Time;
+
         PathStep[] Split(PathStep step) => loops.Contains(step.Place)
             ? [new(step.Place, step.Time - step.Rows, step.Count), new(step.Place with { Kind = StepKind.After }, step.Rows)]
             : [step];
-
-        var places = request.Steps.SelectMany(Split).GroupBy(step => step.Place);
-        var held = request.HeldIn is { } longest ? request.Steps.FirstOrDefault(step => step.Place == longest.Place) : null;
-        return request with
-        {
-            Steps = [.. places.Select(same => same.First() with { Time = same.Sum(step => step.Time) })],
-            HeldIn = held is not null && loops.Contains(held.Place) ? Split(held).MaxBy(step => step.Time) : request.HeldIn,
-        };
     }
 
-    private static bool IsLoop(List<Reading> readings, ServiceView service)
+    private static bool IsLoop(List<(RequestPath Request, double Rows)> readings, ServiceView service)
     {
         // A capture of awaits has only the requests that began in it.
-        var inStacks = service.Captures.Sum(capture => readings.Sum(reading => reading.LeastIn(capture.From, capture.To)));
-        var inAwaits = service.Awaits.Sum(capture =>
-            readings.Where(reading => reading.Start >= capture.From).Sum(reading => reading.LeastIn(capture.From, capture.To)));
-        return Math.Min(inStacks, inAwaits) >= LeastSeconds && Share(isQuerying: true) < MostInside && Share(isQuerying: false) >= LeastOutside;
+        var inStacks = service.Captures.Sum(capture => Within(capture.From, capture.To, double.MinValue));
+        var inAwaits = service.Awaits.Sum(capture => Within(capture.From, capture.To, capture.From));
+        return Math.Min(inStacks, inAwaits) >= LeastSeconds && Share(true) < MostShareInDriver && Share(false) >= LeastShareOutside;
+
+        // The seconds of reading that lie in a period, wherever they are in their requests.
+        double Within(double from, double to, double since) => readings
+            .Select(one => (one.Rows, one.Request.Weight, Start: one.Request.Start + one.Request.BeforeServer, one.Request.End))
+            .Where(one => one.Start >= since)
+            .Sum(one => one.Weight * Math.Max(0, one.Rows - Math.Max(0, from - one.Start) - Math.Max(0, one.End - to)));
 
         double Share(bool isQuerying)
         {
@@ -53,15 +52,5 @@ internal static class RowLoops
             var awaits = service.Awaits.SelectMany(capture => capture.Waits).Where(wait => wait.IsQuerying == isQuerying);
             return (threads / inStacks) + (awaits.Sum(wait => wait.Time) / inAwaits);
         }
-    }
-
-    /// <summary>A request, and the seconds for which it had the rows of one query open.</summary>
-    private sealed record Reading(RequestPath Request, double Rows)
-    {
-        public double Start { get; } = Request.Start + Request.BeforeServer;
-
-        /// <summary>Returns the seconds that lie in a period, wherever they are in the request.</summary>
-        public double LeastIn(double from, double to) =>
-            Request.Weight * Math.Max(0, Rows - Math.Max(0, from - Start) - Math.Max(0, Request.End - to));
     }
 }

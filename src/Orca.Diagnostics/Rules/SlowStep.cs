@@ -4,10 +4,6 @@ using static Orca.Diagnostics.Rules.Words;
 namespace Orca.Diagnostics.Rules;
 
 /// <summary>A query or a call, as a typical slow request to the endpoint that suffers most from it saw it.</summary>
-/// <param name="Typical">That request's piece.</param>
-/// <param name="Caller">The application's method that runs it, or null.</param>
-/// <param name="ShareSlow">The share of the requests with this step in which it was slow.</param>
-/// <param name="Best">Its time in the fastest tenth of them.</param>
 internal sealed record SlowStep(Piece Typical, string? Caller, double ShareSlow, double Best)
 {
     public Place Place => Typical.Place;
@@ -19,7 +15,7 @@ internal sealed record SlowStep(Piece Typical, string? Caller, double ShareSlow,
 
     public static SlowStep Measure(Instance at, IGrouping<Place, Piece> pieces)
     {
-        var all = at.Excess.Requests.SelectMany(one => one.Steps.Where(step => step.Place == pieces.Key), (one, step) => (one.Weight, step.Time));
+        var all = from one in at.Excess.Requests from step in one.Steps where step.Place == pieces.Key select (one.Weight, step.Time);
         return new(
             pieces.Largest(piece => piece.Request.Endpoint).Median(piece => piece.Step.Time, piece => piece.Size),
             at.View.Callers.GetValueOrDefault(pieces.Key.Name),

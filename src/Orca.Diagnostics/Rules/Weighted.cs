@@ -2,7 +2,7 @@ namespace Orca.Diagnostics.Rules;
 
 internal static class Weighted
 {
-    private const double FastestTenth = 0.1;
+    private const double Half = 0.5, FastestTenth = 0.1;
 
     /// <summary>Returns the item at which a share of the total weight is reached, in the order of the values. There must be one.</summary>
     public static T AtShare<T>(this IEnumerable<T> items, double share, Func<T, double> value, Func<T, double> weight)
@@ -12,16 +12,15 @@ internal static class Weighted
         return ordered.SkipWhile(item => (left -= weight(item)) > 0).DefaultIfEmpty(ordered[^1]).First();
     }
 
-    public static T Median<T>(this IEnumerable<T> items, Func<T, double> value, Func<T, double> weight) => items.AtShare(0.5, value, weight);
+    public static T Median<T>(this IEnumerable<T> all, Func<T, double> value, Func<T, double> weight) => all.AtShare(Half, value, weight);
 
     public static double AtBest(this IEnumerable<double> times) => times.AtShare(FastestTenth, time => time, _ => 1);
 
-    /// <summary>Returns the group with the largest sum. There must be one.</summary>
     public static IGrouping<TKey, T> Largest<T, TKey>(this IEnumerable<T> items, Func<T, TKey> key, Func<T, double> size) =>
         items.GroupBy(key).MaxBy(group => group.Sum(size))!;
 
-    public static IGrouping<TKey, Piece> Largest<TKey>(this IEnumerable<Piece> pieces, Func<Piece, TKey> key) =>
-        pieces.Largest(key, piece => piece.Size);
+    public static IGrouping<TKey, Piece> Largest<TKey>(this IEnumerable<Piece> all, Func<Piece, TKey> key) =>
+        all.Largest(key, one => one.Size);
 
     public static double Size(this IEnumerable<Piece> pieces) => pieces.Sum(piece => piece.Size);
 }

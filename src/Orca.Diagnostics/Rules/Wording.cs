@@ -31,7 +31,8 @@ internal static class Words
 
     public static string Time(double seconds) => Figures.Time(seconds * 1e3);
 
-    public static string Clock(double seconds) => Figures.Clock(TimeSpan.FromSeconds(seconds));
+    public static string Period(double from, double to) =>
+        $"from {Figures.Clock(TimeSpan.FromSeconds(Math.Floor(from)))} to {Figures.Clock(TimeSpan.FromSeconds(Math.Ceiling(to)))}";
 
     public static string Number(double value) => Figures.Number(Math.Round(value, value < 10 ? 1 : 0));
 

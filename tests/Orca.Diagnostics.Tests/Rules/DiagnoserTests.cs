@@ -435,6 +435,72 @@ public sealed class DiagnoserTests
         new ImaginedRun { Stacks = [new(ThreadActivity.Blocked, "Orders.Load", "Enumerable.Sum", 2)] }
             .Slow(Before, 2).With((Signal.Threads, 7), (Signal.ThreadQueue, queued)));
 
+    [Fact]
+    public void Diagnose_QueriesAndCalls_NameTheirMethod()
+    {
+        AssertOnly("slow-query", Querier, new ImaginedRun().Slow(Query, 1));
+        AssertOnly("many-queries", Querier, new ImaginedRun().Slow(Query, 1, count: 100));
+        AssertOnly("downstream", Caller, new ImaginedRun().Slow(Call, 1));
+        AssertOnly("http-pool", Caller, new ImaginedRun().Slow(CallQueue, 1));
+        AssertOnly("database-pool", Caller, new ImaginedRun().Slow(BeforeQuery, 2).Slow(Call, 0.18)
+            .With((Signal.DatabaseUsed, 4), (Signal.DatabaseWaiters, 40)));
+    }
+
+    [Theory]
+    [InlineData(true, 1.2, "cpu", "Its busiest method is Maps.Build (Maps.cs:3)")]
+    [InlineData(false, 1.9, "cpu", "Its busiest method is Maps.Build (Maps.cs:3)")]
+    [InlineData(false, 0.9, "lock", "Log.Write")]
+    public void Diagnose_LockBesideABusyMethod_IsOnlyEvidenceIfOverloadFillsIt(bool isOfLibrary, double used, string kind, string text)
+    {
+        BusyThreads[] stacks =
+        [
+            new(ThreadActivity.Running, "Maps.Build (Maps.cs:3)", "Mapper.Compile", 1.1),
+            new(ThreadActivity.Running, "Maps.Build (Maps.cs:4)", "Mapper.Check", 0.9),
+            new(ThreadActivity.Locked, "Log.Write", "Monitor.Enter", 18) { IsOfLibrary = isOfLibrary },
+        ];
+        var run = new ImaginedRun { Stacks = [.. stacks] }.Slow(Before, 0.05).Slow(After, 1).OnFullMachine(waiting: 1)
+            .With((Signal.Cpu, used), (Signal.OthersCpu, 2 - used), (Signal.LockWait, 18), (Signal.Threads, 21), (Signal.ThreadQueue, 9));
+
+        var causes = run.Diagnose().Causes;
+
+        Assert.Equal((kind, kind == "lock"), (causes[0].Kind, causes.Any(cause => cause.Kind == "lock")));
+        Assert.Contains(text, causes[0].Text);
+        Assert.Contains("lock in Log.Write", $"{causes[0].Text} {causes[0].Evidence[0]}");
+    }
+
+    [Fact]
+    public void Diagnose_QueryAndUnrelatedGarbage_NamesTheLargerFirst() => Assert.Equal(
+        ["slow-query", "gc"], Kinds(new ImaginedRun().Slow(Query, 0.6).Slow(After, 0.4).With((Signal.GcPause, 0.45)).Diagnose()));
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(0.5)]
+    public void Diagnose_OneRequestNeverEndsOnAFullMachine_SaysFirstWhereItWaited(double othersWait)
+    {
+        var waiter = new BusyThreads(ThreadActivity.Blocked, "Logins.Save", "SqliteCommand.ExecuteReader", 1) { IsQuerying = true };
+
+        var diagnosis = new ImaginedRun { Hanging = 210, Stacks = [waiter] }.Slow(Before, othersWait).OnFullMachine(waiting: 1).Diagnose();
+
+        Assert.Equal(
+            "1 request to POST /checkout never ended. The longest waited 8 s in Logins.Save, in SqliteCommand.ExecuteReader.",
+            diagnosis.Causes[0].Text);
+    }
+
+    [Fact]
+    public void Diagnose_QuotaThrottlesBursts_NamesTheQuota() => AssertOnly(
+        "cpu",
+        "A CPU quota of 0.5 processors throttled shop in 60% of its periods.",
+        new ImaginedRun().Slow(Before, 0.3).Slow(Call, 0.2).With((Signal.Cpu, 0.3), (Signal.CpuLimit, 0.5), (Signal.Throttled, 0.6)));
+
+    [Fact]
+    public void Diagnose_NearTheMemoryLimit_SaysSoWithACauseOrWithout()
+    {
+        const string Text = "shop used up to 95% of its memory limit.";
+
+        AssertOnly("gc", Text, new ImaginedRun().Slow(Before, 1).With((Signal.GcPause, 0.5), (Signal.MemoryUse, 0.95)));
+        Assert.EndsWith(Text, new ImaginedRun().With((Signal.MemoryUse, 0.95)).Diagnose().Note);
+    }
+
     private static string[] Kinds(Diagnosis diagnosis) => [.. diagnosis.Causes.Select(cause => cause.Kind)];
 
     private static void AssertOnly(string kind, string text, ImaginedRun run)

@@ -10,6 +10,7 @@ internal sealed class ImaginedRun
 {
     public const double Onset = 10;
     public const int Rate = 20;
+    public const string Querier = "Orders.Load (Orders.cs:7)", Caller = "Payments.Charge (Payments.cs:9)";
 
     public static readonly Place Before = new(StepKind.BeforeServer, "shop");
     public static readonly Place BeforeQuery = new(StepKind.BeforeQuery, "shop", "SELECT a");
@@ -45,6 +46,9 @@ internal sealed class ImaginedRun
 
     /// <summary>Gets from when on requests don't end, and so have no spans.</summary>
     public double UnfinishedFrom { get; init; } = Seconds;
+
+    /// <summary>Gets the number of one request that gets no response until a timeout of 8 seconds.</summary>
+    public int Hanging { get; init; } = -1;
 
     public ImmutableArray<Awaited> Awaits { get; init; } = [];
 
@@ -97,6 +101,7 @@ internal sealed class ImaginedRun
         {
             Series = SharesProcess ? [] : _signals.ToImmutableDictionary(signal => signal.Key, signal => Samples(signal.Value)),
             Reasons = ImmutableDictionary<Signal, string>.Empty.Add(Signal.GcPause, GcReason),
+            Callers = ImmutableDictionary<string, string>.Empty.Add(Query.Name, Querier).Add(Call.Name, Caller),
             Awaits = [new(15, 17, Awaits)],
             Captures = [new(15, 15.3, Stacks, [new("Offer", "Cache.Add", 1e6) { IsQuerying = Stacks.Any(busy => busy.IsQuerying) }])],
         };
@@ -122,11 +127,13 @@ internal sealed class ImaginedRun
             .Select(step => step.Place == Query ? step with { Rows = Rows * step.Time } : step)
             .Where(step => step.Time > 0).ToImmutableArray();
         steps = start < UnfinishedFrom ? steps : [new(new(StepKind.Unknown, ""), steps.Sum(step => step.Time))];
+        steps = number == Hanging ? [new(new(StepKind.Unknown, ""), 8)] : steps;
         var held = steps.Where(step => step.Place.Kind is StepKind.Query or StepKind.Call).ToList();
         return new($"{number}", "POST /checkout", start, steps.Sum(step => step.Time), steps)
         {
             Held = held.Sum(step => step.Time),
             HeldIn = held.MaxBy(step => step.Time),
+            IsUnanswered = number == Hanging || start >= UnfinishedFrom,
         };
     }
 }

@@ -35,6 +35,26 @@ public sealed class DiagnosedRunTests(Chromium browser) : DashboardSetting, ICla
     }
 
     [Fact]
+    public async Task Diagnose_ThinkTimeBreaksTheThreshold_OffersTheActiveTimeAndNamesNoCause()
+    {
+        await using var target = await StartTargetAsync();
+        var result = await LoadTest.Create()
+            .Target(target.Urls.Single())
+            .Scenario("browse", Load.Iterations(20, users: 20).For(minutes: 2), async (user, ct) =>
+            {
+                await user.Http.GetAsync("/", ct);
+                await user.ThinkAsync(TimeSpan.FromSeconds(8));
+            })
+            .Threshold("browse p50 < 8s")
+            .Diagnose()
+            .RunAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal("use-active-time", result.Report!.Sentence.AdviceCode);
+        Assert.Empty(result.Report.Diagnosis!.Causes);
+        Assert.Equal("Orca looked for no cause, because the test's own pauses break the threshold.", result.Report.Diagnosis.Note);
+    }
+
+    [Fact]
     [Trait("Duration", "Long")]
     public async Task Live_Diagnosed_ChartsTheTargetAndEndsWithTheCause()
     {

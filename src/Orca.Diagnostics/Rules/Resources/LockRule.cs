@@ -6,42 +6,27 @@ namespace Orca.Diagnostics.Rules.Resources;
 /// <summary>Threads wait for a lock. By Little's law, the area under their number is the time that it explains.</summary>
 internal sealed class LockRule(Instance at) : IRule
 {
-    // The threads that have to wait near a request, and the share of the own time from which the lock explains any of it.
-    private const double LeastWaiters = 0.05, LeastShare = 0.4;
+    private const double LeastShare = 0.4, WithHolder = 1.25;
 
-    // The thread that holds the lock is slow too.
-    private const double WithHolder = 1.25;
-
-    private readonly double _measured = Math.Min(1, at.Total(Signal.LockWait) / at.OwnLeft);
-    private readonly double _seen = at.Stacks.ShareOfOwnTime(ThreadActivity.Locked);
+    private readonly double _share = Math.Max(at.Total(Signal.LockWait) / at.OwnLeft, at.Stacks.ShareOfOwnTime(ThreadActivity.Locked));
     private readonly bool _holdsPool = HoldsPool(at);
 
-    public string Kind => Kinds.Lock;
-
-    public bool? IsInnocent => at.Max(Signal.LockWait) < Math.Min(Excess.Small, at.Excess.Matters / 2)
-        && !at.Stacks.Show(busy => busy.Activity == ThreadActivity.Locked);
+    public bool? IsInnocent =>
+        at.Max(Signal.LockWait) < Math.Min(Excess.SmallShare, at.Excess.Matters / 2) && CountWaiters(at) < Stacks.FewThreads;
 
     public static double CountWaiters(Instance at) => Math.Max(at.Stacks.Count(ThreadActivity.Locked), at.Mean(Signal.LockWait));
 
     public static bool HoldsPool(Instance at) => ThreadsRule.IsPoolHeld(at) && CountWaiters(at) > at.Stacks.Count(ThreadActivity.Blocked);
 
-    public double Explain(Piece piece)
-    {
-        var share = Math.Max(at.Near(Signal.LockWait, piece) >= LeastWaiters ? _measured : 0, _seen);
-        var waited = at.IsOwn(piece) && share >= LeastShare ? WithHolder * share * piece.Time : 0;
-        return Math.Max(waited, _holdsPool ? at.Queueing(piece) : 0);
-    }
+    public double Explain(Piece piece) =>
+        Math.Max(at.IsOwn(piece) && _share >= LeastShare ? WithHolder * _share * piece.Time : 0, _holdsPool ? at.Queueing(piece) : 0);
 
     public IFigures Measure(Claim claim)
     {
         var (busy, blocked) = (at.Stacks.Busiest(ThreadActivity.Locked), at.Stacks.Busiest(ThreadActivity.Blocked));
-        return new Figures(
-            busy?.Method,
-            Math.Max(claim.Mean(Signal.LockWait), busy?.Count ?? 0),
-            claim.Pieces.Where(piece => piece.Place.IsOwn).Max(piece => (double?)piece.Time),
-            at.FindEndpoint(busy),
-            Stacks.NameOf(blocked) == Stacks.NameOf(busy) ? blocked?.Call : null,
-            _holdsPool ? Pool.Measure(claim) : null);
+        var heldIn = Stacks.WithoutLine(blocked) == Stacks.WithoutLine(busy) ? blocked?.Call : null;
+        var longest = claim.Pieces.Where(at.IsOwn).Max(piece => (double?)piece.Time);
+        return new Figures(busy?.Method, CountWaiters(at), longest, at.FindEndpoint(busy), heldIn, _holdsPool ? Pool.Measure(at) : null);
     }
 
     private sealed record Figures(string? Method, double Waiters, double? Most, string? Endpoint, string? HeldIn, Pool? Pool) : IFigures
@@ -49,11 +34,9 @@ internal sealed class LockRule(Instance at) : IRule
         public Wording Word(string service)
         {
             var most = Most is { } time ? $", for up to {Time(time)}" : "";
-            return new(
-                [$"Requests waited for a lock in {Method ?? service}: {Count(Waiters, "thread")} on average{most}.", Longest(Endpoint)],
-                [HeldIn is [_, ..] ? $"That method also waits in {HeldIn}." : null, Pool?.Word()],
-                Signal.LockWait,
-                Signal.Threads);
+            var text = $"Requests waited for a lock in {Method ?? service}: {Count(Waiters, "thread")} on average{most}.";
+            var held = HeldIn is [_, ..] ? $"That method also waits in {HeldIn}." : null;
+            return new([text, Longest(Endpoint)], [held, Pool?.Word()], Signal.LockWait, Signal.Threads);
         }
     }
 }
