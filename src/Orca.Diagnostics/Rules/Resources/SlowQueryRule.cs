@@ -73,7 +73,8 @@ internal sealed class SlowQueryRule : IRule
                 { ServiceCpu: > 0 } => $"{service} itself computed for it, with {Count(ServiceCpu, "processor")}.",
                 _ => null,
             };
-            return new([text, Query.Took, Caller(Query.Caller), heavy], [Query.Usual], heavy is null ? [] : [Signal.Cpu]);
+            var rows = Query.Typical.Step.Rows > 0 ? "If the service works on each row while it reads them, that is included." : null;
+            return new([text, Query.Took, Caller(Query.Caller), heavy], [Query.Usual, rows], heavy is null ? [] : [Signal.Cpu]);
         }
     }
 }
