@@ -35,7 +35,9 @@ internal sealed record Instance(Excess Excess, ServiceView View, IReadOnlyList<S
 
     public bool IsOwn(Piece piece) => piece.Place.IsOwn && Has(piece);
 
-    public bool IsFull(Piece piece) => Mean(Signal.MachineBusy, piece) >= FullMachine;
+    public bool IsThrottled(Piece piece) => Mean(Signal.Throttled, piece) >= Container.Throttling;
+
+    public bool IsFull(Piece piece) => Mean(Signal.MachineBusy, piece) >= FullMachine || IsThrottled(piece);
 
     public double OwnTime(RequestPath request) => request.Steps.Where(one => one.Place.IsOwn && one.Place.IsIn(View)).Sum(one => one.Time);
 
@@ -51,9 +53,9 @@ internal sealed record Instance(Excess Excess, ServiceView View, IReadOnlyList<S
     /// <summary>Returns whether a piece of it is far slower than what all requests suffer on a machine that may be full.</summary>
     public bool StandsOut(Piece piece) => Has(piece) && Mean(Signal.MachineBusy, piece) switch
     {
-        < FullMachine => true,
+        _ when IsFull(piece) => piece.Time >= Math.Max(Jitter, BeyondAmbient * piece.Ambient) * Math.Sqrt(piece.Step.Count),
         null => piece.Kind == StepKind.BeforeServer || piece.Time >= BeyondAmbient * piece.Ambient,
-        _ => piece.Time >= Math.Max(Jitter, BeyondAmbient * piece.Ambient) * Math.Sqrt(piece.Step.Count),
+        _ => true,
     };
 
     /// <summary>Returns the endpoint with the slowest own code if stacks show no method of the service, as when it is inlined.</summary>

@@ -47,7 +47,7 @@ internal sealed class Stacks(Instance at)
         var native = capture.Threads.Where(busy => busy is { Activity: ThreadActivity.Running, IsNative: true }).ToList();
         var waits = native.Sum(busy => busy.Count) >= Math.Max(LeastNativeThreads, NativeBeyondReady * ready ?? double.MaxValue);
         var blocked = native.Select(busy => busy with { Activity = ThreadActivity.Blocked });
-        var isPaused = Near(Signal.GcPause) >= Excess.NotableShare;
+        var isPaused = Near(Signal.GcPause) >= Excess.NotableShare || Near(Signal.Throttled) >= Container.Throttling;
         return waits && !isPaused ? capture with { Threads = [.. capture.Threads.Except(native), .. blocked] } : capture;
     }
 }

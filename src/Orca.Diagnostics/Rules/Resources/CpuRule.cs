@@ -7,7 +7,7 @@ namespace Orca.Diagnostics.Rules.Resources;
 internal sealed class CpuRule(Instance at) : IRule
 {
     private const double FullProcessors = 0.8, FullLoop = 0.85, LeastCpuOfFullLoop = 0.5, ParallelUse = 1.5;
-    private const double LackingThreads = 0.7, MostShare = 0.55, LargeShare = 0.35;
+    private const double LackingThreads = 0.7, MostShare = 0.6, Half = 0.5, LargeShare = 0.35;
 
     private readonly bool _hasBusyMethod = FindBusyMethod(at) is not null;
     private readonly bool _computes = Computes(at), _computesTooLong = ComputesTooLong(at);
@@ -73,7 +73,7 @@ internal sealed class CpuRule(Instance at) : IRule
     {
         var inside = at.Excess.Whole.FindAll(piece => at.Has(piece) && piece.Kind != StepKind.BeforeServer);
         var (own, paused, running) = (inside.FindAll(at.IsOwn), at.Mean(Signal.GcPause), at.Stacks.Count(ThreadActivity.Running));
-        if (own.Size() <= LargeShare * inside.Size() || paused >= MostShare || GcRule.IsInduced(at) || ThreadsRule.IsPoolHeld(at))
+        if (own.Size() <= LargeShare * inside.Size() || paused >= Half || GcRule.IsInduced(at) || ThreadsRule.IsPoolHeld(at))
         {
             return false;
         }
@@ -81,8 +81,8 @@ internal sealed class CpuRule(Instance at) : IRule
         var endpoint = own.Largest(piece => piece.Request.Endpoint).Key;
         var share = at.Stacks.Busiest(ThreadActivity.Running)?.Count / running;
         var each = share * (1 - paused) * at.Total(Signal.Cpu) / at.Requests.Where(one => one.Endpoint == endpoint).Sum(one => one.Weight);
-        var isSeen = running >= CountProcessors(at) || at.Stacks.ShareOfOwnTime(ThreadActivity.Running) >= MostShare;
-        return isSeen && share >= MostShare && each >= at.Excess.Matters;
+        var isSeen = running >= CountProcessors(at) || at.Stacks.ShareOfOwnTime(ThreadActivity.Running) >= Half;
+        return isSeen && share >= Half && each >= at.Excess.Matters;
     }
 
     // On a full machine, the service has to be the main user, or with its replicas a large one that has a busy method.
@@ -91,7 +91,7 @@ internal sealed class CpuRule(Instance at) : IRule
         var (used, others) = (at.Mean(Signal.Cpu, piece), at.Mean(Signal.OthersCpu, piece));
         var together = at.All.Where(one => one.Service == at.View.Service)
             .Sum(one => one.Mean(Signal.Cpu, piece.Request.Start, piece.Request.End));
-        var isLimited = used >= FullProcessors * _processors || at.Mean(Signal.Throttled, piece) >= Container.Throttling;
+        var isLimited = used >= FullProcessors * _processors || at.IsThrottled(piece);
         var fillsMachine = LacksProcessors(piece) && (used > others || (_hasBusyMethod && together > others / 2));
         return isLimited || fillsMachine || (IsLoopFull(piece) && used is null or >= LeastCpuOfFullLoop);
     }
