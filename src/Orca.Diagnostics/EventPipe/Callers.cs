@@ -20,12 +20,12 @@ internal sealed class Callers
 
     public void Add(IEnumerable<TimedSpan> spans, IEnumerable<ThreadSample> samples)
     {
-        var byThread = samples.ToLookup(sample => sample.Thread);
+        var byThread = samples.ToLookup(sample => (int?)sample.Thread);
         foreach (var span in spans)
         {
             // After an await, a span ends on a thread that did other things before.
             var during = byThread[span.Thread].Where(sample => sample.At > span.From && sample.At < span.To).ToList();
-            var callers = during.Where(sample => Frame.IsQuerying(sample.Stack) || Frame.IsCalling(sample.Stack))
+            var callers = during.Where(sample => Keeps(span, sample.Stack))
                 .Select(sample => Frame.FindCaller(sample.Stack)).OfType<Frame>().CountBy(caller => caller);
             _votes.AddRange(callers.Where(same => same.Value >= 0.75 * during.Count).Select(same => (span.Name, same.Key)));
         }
@@ -44,13 +44,20 @@ internal sealed class Callers
             var first = starts.BinarySearch(span.From - Early);
             var caller = waits.Skip(first < 0 ? ~first : first).TakeWhile(wait => wait.From < span.From + slack)
                 .Where(wait => (wait.To ?? end) <= to + slack && Math.Min(wait.To ?? end, to) - wait.From >= (to - span.From) / 2)
-                .Select(wait => Frame.FindCaller([.. Climb(wait, byTask)])).FirstOrDefault(frame => frame is not null);
+                .Select(wait => Climb(wait, byTask).ToList())
+                .Where(stack => span.IsCall ? !Frame.IsQuerying(stack) : !Frame.IsCalling(stack))
+                .Select(Frame.FindCaller).FirstOrDefault(frame => frame is not null);
             if (caller is not null)
             {
                 _votes.Add((span.Name, caller));
             }
         }
     }
+
+    // An asynchronous method is only briefly on a thread, which can then end the span of another request.
+    private static bool Keeps(TimedSpan span, IReadOnlyList<Frame> stack) =>
+        (span.IsCall ? Frame.IsCalling(stack) : Frame.IsQuerying(stack))
+        && !(span.CanAwait && Frame.Locate(stack).Call.Contains("Async", StringComparison.Ordinal));
 
     private static IEnumerable<Frame> Climb(TaskWait first, ILookup<int, TaskWait> byTask)
     {
@@ -66,11 +73,3 @@ internal sealed class Callers
         }
     }
 }
-
-/// <summary>A query or a call. Times are in seconds of the machine's steady clock, which all sessions share.</summary>
-/// <param name="Name">Its masked name.</param>
-/// <param name="Thread">The thread on which it ended.</param>
-/// <param name="From">The start.</param>
-/// <param name="To">The end.</param>
-/// <param name="CanAwait">Whether its driver ever gives up the thread. SQLite's doesn't.</param>
-internal readonly record struct TimedSpan(string Name, int Thread, double From, double To, bool CanAwait = true);

@@ -12,14 +12,13 @@ namespace Orca.Diagnostics.EventPipe;
 /// Turns the events of the steady session into the model's values and spans, and tells the trigger about signs of trouble.
 /// </summary>
 internal sealed partial class EventReader(
-    ObservationSink model, Feed feed, StackTrigger trigger, ListenerSchedule schedule, AwaitTrigger awaitTrigger, Moments[] captures)
+    ObservationSink model, Feed feed, StackTrigger trigger, ListenerSchedule schedule, SpanTimer timer)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<int, DateTimeOffset> _lockedSince = [];
     private readonly Dictionary<int, Dictionary<string, string>> _endingCalls = [];
     private readonly QueryListeners _listeners = new();
-    private readonly Dictionary<int, ReceivedSpan> _lastQueries = [];
     private TimeSpan? _lag;
     private GCReason _reason;
     private bool _hasDriverSpans;
@@ -209,33 +208,9 @@ internal sealed partial class EventReader(
         var now = new DateTimeOffset(data.TimeStamp) - (_lag ?? default);
         if (_listeners.Take($"{data.PayloadValue(0)}", $"{data.PayloadValue(1)}", ReadArguments(data), now) is { } span)
         {
-            Add(span, data);
+            feed.Add(span);
+            timer.Add(span, data);
             schedule.Notice(span.TraceId, hasEndedQuickly: false);
-        }
-    }
-
-    private void Add(ReceivedSpan span, TraceEvent data)
-    {
-        feed.Add(span);
-        if (span.Kind is not (ActivityKind.Client or ActivityKind.Producer))
-        {
-            return;
-        }
-
-        // Rows have no text. A driver that keeps its thread reads them after their query.
-        awaitTrigger.NoticeCall();
-        var named = span.Origin == SpanOrigin.Rows ? _lastQueries.GetValueOrDefault(data.ThreadID) : _lastQueries[data.ThreadID] = span;
-        var moments = captures.SelectMany(kind => kind.Find(data.TimeStamp - span.Duration, data.TimeStamp)).ToList();
-        if (moments is [] || named?.TraceId != span.TraceId)
-        {
-            return;
-        }
-
-        if (TargetSpan.From(feed.Name, named) is { Kind: SpanKind.Query or SpanKind.Call } place)
-        {
-            var end = StackReader.ReadClock(data);
-            var canAwait = span.Origin != SpanOrigin.Rows && place.Database != "sqlite";
-            moments.ForEach(moment => moment.Add(new(place.Name, data.ThreadID, end - span.Duration.TotalSeconds, end, canAwait)));
         }
     }
 
@@ -252,6 +227,7 @@ internal sealed partial class EventReader(
         _endingCalls.Remove(data.ThreadID, out var call);
         string Field(string name) => fields.GetValueOrDefault(name, "");
 
+        timer.NoteEnd(Field("TraceId"), data);
         if (Field("Recorded") == "True" && Enum.TryParse<ActivityKind>(Field("Kind"), out var kind)
             && long.TryParse(Field("Start"), CultureInfo.InvariantCulture, out var start) && start > 0 && start < DateTime.MaxValue.Ticks
             && long.TryParse(Field("Ticks"), CultureInfo.InvariantCulture, out var ticks) && ticks is >= 0 and <= TimeSpan.TicksPerDay)
@@ -270,7 +246,8 @@ internal sealed partial class EventReader(
             var span = new ReceivedSpan(
                 Field("TraceId"), Field("SpanId"), Field("ParentSpanId"), Field("DisplayName"), kind,
                 new(start, TimeSpan.Zero), new(ticks), tags);
-            Add(span, data);
+            feed.Add(span);
+            timer.Add(span, data);
             _hasDriverSpans |= data.PayloadValue(0) is "Npgsql" or "MySqlConnector";
             if (kind == ActivityKind.Server)
             {

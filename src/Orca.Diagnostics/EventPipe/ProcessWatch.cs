@@ -155,7 +155,7 @@ internal sealed class ProcessWatch
         var what = "exited or restarted, and isn't watched after that.";
         try
         {
-            new EventReader(_model, _feed, _trigger, _schedule, _awaitTrigger, [_stacks, _awaits]).Read(_session.EventStream);
+            new EventReader(_model, _feed, _trigger, _schedule, new(_awaitTrigger, _stacks, _awaits)).Read(_session.EventStream);
         }
         catch (Exception e)
         {

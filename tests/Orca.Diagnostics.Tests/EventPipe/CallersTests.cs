@@ -20,9 +20,11 @@ public sealed class CallersTests
             Sample(2, 1.5, $"{Driver} Shop.A:Other:4"),
             Sample(2, 1.6, "System.Threading.WaitHandle:WaitOne"),
             Sample(3, 1.5, "Shop.A:Compute:5"),
+            Sample(4, 1.5, $"{Driver}Async Shop.A:Begin:6"),
         ];
 
-        _callers.Add([new("kept", 1, 1, 2), new("awaited", 2, 1, 2), new("delayed", 3, 1, 2)], samples);
+        _callers.Add([new("kept", 1, 1, 2), new("awaited", 2, 1, 2), new("delayed", 3, 1, 2), new("brief", 4, 1, 2)], samples);
+        _callers.Add([new("call", 1, 1, 2) { IsCall = true }, new("starved", null, 1, 2)], samples);
 
         Assert.Equal([("kept", "A.List (A.cs:2)")], _callers.Found);
     }
@@ -39,7 +41,7 @@ public sealed class CallersTests
             Wait("Shop.A:Outer:4", 4, 3, 1.003, 1.402),
         ];
 
-        _callers.Add([new("query", 1, 1, 1.4), new("sqlite", 1, 1, 1.4, CanAwait: false), new("unseen", 1, 1.2, 1.4)], waits, end: 2);
+        _callers.Add([new("query", 1, 1, 1.4), new("sqlite", 1, 1, 1.4) { CanAwait = false }, new("unseen", 1, 1.2, 1.4)], waits, end: 2);
 
         Assert.Equal([("query", "A.Find (A.cs:3)")], _callers.Found);
     }
@@ -54,7 +56,7 @@ public sealed class CallersTests
             Wait("Shop.A:Charge:2", 4, 3, 1, null),
         ];
 
-        _callers.Add([new("POST /charges", 1, 1, 9)], waits, end: 2);
+        _callers.Add([new("POST /charges", 1, 1, 9) { IsCall = true }, new("query", 1, 1, 9)], waits, end: 2);
 
         Assert.Equal([("POST /charges", "A.Charge (A.cs:2)")], _callers.Found);
     }
