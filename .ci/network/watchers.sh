@@ -83,5 +83,5 @@ case_published_port() {
   shows 'are forwarded'
   shows 'diagnose-process'
   shows 'orca watch'
-  never 'Start the service first'
+  same "the advice to start it" "$(grep -c 'Start the service first' "$reports/$name/output.txt")" 0
 }
