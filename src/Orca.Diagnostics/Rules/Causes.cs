@@ -48,7 +48,7 @@ internal sealed class Causes
     /// <summary>Gets the kinds by whether they were seen to be innocent, whatever they claimed: one kind can hide another.</summary>
     public ILookup<bool, string> Innocence { get; }
 
-    /// <summary>Returns the causes, the largest first. The machine counts half, because a fault of the service is of more use.</summary>
+    /// <summary>Returns the causes, the largest first.</summary>
     public List<Suspect> Choose()
     {
         // The last requests of a queue don't end, and so have no spans. They waited where the slow ones of their endpoint before them did.
@@ -61,7 +61,7 @@ internal sealed class Causes
         var seen = Math.Max(_excess.Total - unfinished, LeastSeenShare * _excess.Total);
         var named = _claims.GroupBy(claim => (claim.Kind, claim.At.View.Service), (key, claims) => new Suspect(key.Kind, [.. claims]))
             .Where(suspect => suspect.Size >= ShareOfEach * seen || BreaksAlone(suspect)).Where(IsRepeatable)
-            .OrderByDescending(suspect => suspect.Size / (suspect.Kind == Kinds.Machine ? 2 : 1)).Take(MaxCauses).ToList();
+            .OrderByDescending(suspect => suspect.Size).Take(MaxCauses).ToList();
         return named.Sum(suspect => suspect.Size) >= ShareOfAll * seen ? named : [];
     }
 

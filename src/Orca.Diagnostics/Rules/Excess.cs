@@ -125,7 +125,6 @@ internal sealed record Excess(List<RequestPath> Requests, List<Piece> Pieces, do
         {
             var bound = requests.AtShare(UsualAt, request => request.Time, request => request.Weight).Time;
             var fast = requests.Where(request => request.Time <= bound).ToList();
-            fast = fast.Exists(request => request.HasSpans) ? fast.FindAll(request => request.HasSpans) : fast;
             var steps = fast.SelectMany(request => request.Steps).GroupBy(step => step.Place with { Service = "" });
             return new(fast.Average(request => request.Time), steps.ToDictionary(
                 same => same.Key, same => (same.Sum(step => step.Time) / fast.Count, (double)same.Sum(step => step.Count) / fast.Count)));

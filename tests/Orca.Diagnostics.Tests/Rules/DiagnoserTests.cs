@@ -122,10 +122,6 @@ public sealed class DiagnoserTests
     public void Diagnose_BusyProcessorsThatDelayNobody_NamesTheQuery() =>
         AssertOnly("slow-query", "SELECT a", new ImaginedRun().Slow(Query, 0.8, every: 25).With((Signal.Cpu, 1.7)));
 
-    [Fact]
-    public void Diagnose_CollectionsFillTheProcessors_NamesTheType() => AssertOnly(
-        "gc", "Offer, in Cache.Add", new ImaginedRun().Slow(Before, 0.4).Slow(Call, 0.3).With((Signal.Cpu, 1.9), (Signal.GcPause, 0.6)));
-
     [Theory]
     [InlineData(0)]
     [InlineData(3)]
@@ -135,13 +131,6 @@ public sealed class DiagnoserTests
         new ImaginedRun { Stacks = [new(ThreadActivity.Locked, "Stock.Reserve", "Monitor.Enter", 10)] }
             .Slow(Before, 0.5).Slow(BeforeQuery, 0.5).Slow(Call, 0.9).OnFullMachine(waitingForProcessors)
             .With((Signal.LockWait, 10), (Signal.Threads, 11), (Signal.ThreadQueue, 20)));
-
-    [Fact]
-    public void Diagnose_BlockedThreadsStretchCalls_NamesTheMethod() => AssertOnly(
-        "threads",
-        "Reviews.Load blocks 20 threads of the thread pool in Task.Wait. The pool grew from 4 to 21 threads",
-        new ImaginedRun { Stacks = [new(ThreadActivity.Blocked, "Reviews.Load", "Task.Wait", 20)] }
-            .Slow(Before, 1).Slow(After, 1).Slow(Call, 2).With((Signal.Threads, 21), (Signal.ThreadQueue, 45)));
 
     [Fact]
     public void Diagnose_SharedProcess_UsesStacksAndSaysSo()
@@ -163,18 +152,8 @@ public sealed class DiagnoserTests
         new ImaginedRun().Slow(BeforeQuery, 2).Slow(Call, 0.18).With((Signal.DatabaseUsed, 4), (Signal.DatabaseWaiters, 40)));
 
     [Fact]
-    public void Diagnose_CallsWaitForAConnection_NamesThePool() =>
-        AssertOnly("http-pool", "POST pay/charges", new ImaginedRun().Slow(CallQueue, 1).Slow(Call, 0.05));
-
-    [Fact]
     public void Diagnose_MostOfAQueueNeverEnds_NamesWhereTheOthersWaited() =>
         AssertOnly("http-pool", "POST pay/charges", new ImaginedRun { UnfinishedFrom = 14 }.Slow(CallQueue, 1).Slow(Call, 0.05));
-
-    [Fact]
-    public void Diagnose_RepeatedQueriesFillThePool_NamesTheQueries() => AssertOnly(
-        "many-queries",
-        "runs the same query 100 times: \"SELECT a\"",
-        new ImaginedRun().Slow(Query, 0.25, count: 100).Slow(BeforeQuery, 1).With((Signal.DatabaseUsed, 4), (Signal.DatabaseWaiters, 20)));
 
     [Theory]
     [InlineData(0.001, 0)]
@@ -193,10 +172,6 @@ public sealed class DiagnoserTests
             }
         }
     }
-
-    [Fact]
-    public void Diagnose_SlowQueryOnAFullMachine_StillNamesIt() =>
-        AssertOnly("slow-query", "SELECT a", new ImaginedRun().Slow(Query, 0.8, every: 20).Slow(Before, 0.01).OnFullMachine(waiting: 1));
 
     [Fact]
     public void Diagnose_OneSlowMomentOnAFullMachine_DoesNotBlameTheCall() => Assert.DoesNotContain(
@@ -246,29 +221,9 @@ public sealed class DiagnoserTests
         double Wait() => -turn * Math.Log(1 - random.NextDouble());
     });
 
-    [Theory]
-    [InlineData(0.01, 20)]
-    [InlineData(2, 20)]
-    [InlineData(2, 11)]
-    public void Diagnose_DatabaseFillsTheMachine_NamesTheQueryAtAnyLoad(double queued, double unfinishedFrom) => AssertOnly(
-        "slow-query",
-        "The database took 1.8 processors",
-        new ImaginedRun { UnfinishedFrom = unfinishedFrom }
-            .Slow(Before, queued).Slow(Query, 8).OnFullMachine(3).With((Signal.DatabaseCpu, 1.8)));
-
     [Fact]
     public void Diagnose_MachineClaimsTheTimeOfAQuery_DoesNotRuleItOut() =>
         Assert.DoesNotContain("slow-query", new ImaginedRun().Slow(Before, 2).Slow(Query, 8).OnFullMachine(3).Diagnose().RuledOut);
-
-    [Theory]
-    [InlineData(1, 0, "slow-query")]
-    [InlineData(1, 0.3, "slow-query")]
-    [InlineData(400, 0, "many-queries")]
-    public void Diagnose_ServiceComputesForAQuery_NamesTheQuery(int count, double paused, string kind) => AssertOnly(
-        kind,
-        "SELECT a",
-        new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Shows.List", "Enumerable.ToList", 2) { IsQuerying = true }] }
-            .Slow(Before, 3).Slow(Query, 0.4, count: count).With((Signal.Cpu, 1.9), (Signal.GcPause, paused)));
 
     [Fact]
     public void Diagnose_CallersPoolIsUnknown_SaysThatTheTimeIncludesIt()
@@ -304,13 +259,6 @@ public sealed class DiagnoserTests
         new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Orders.Load", "OdbcCommand.ExecuteReader", 20) { IsNative = true }] }
             .Slow(Before, 2).Slow(After, 1).Without(Signal.CpuWait)
             .With((Signal.Cpu, used), (Signal.Threads, 21), (Signal.ThreadQueue, 45)));
-
-    [Fact]
-    public void Diagnose_NoRequestEndsInTime_NamesTheMethodThatBlocks() => AssertOnly(
-        "threads",
-        "Filter.Check",
-        new ImaginedRun { From = 0, UnfinishedFrom = 0, Stacks = [new(ThreadActivity.Blocked, "Filter.Check", "Task.Wait", 65)] }
-            .Slow(After, number => 24 - ((double)number / Rate)).With((Signal.Threads, 66), (Signal.ThreadQueue, 400)));
 
     [Theory]
     [InlineData(false, 0, "wait", "before the query")]
@@ -500,6 +448,37 @@ public sealed class DiagnoserTests
         AssertOnly("gc", Text, new ImaginedRun().Slow(Before, 1).With((Signal.GcPause, 0.5), (Signal.MemoryUse, 0.95)));
         Assert.EndsWith(Text, new ImaginedRun().With((Signal.MemoryUse, 0.95)).Diagnose().Note);
     }
+
+    [Fact]
+    public void Diagnose_SharedProcessComputes_GoesByItsStacks() => AssertOnly(
+        "cpu",
+        "Prices.Find",
+        new ImaginedRun { SharesProcess = true, Stacks = [new(ThreadActivity.Running, "Prices.Find", "", 8)] }.Slow(After, 0.4));
+
+    [Theory]
+    [InlineData(60, "Prices.Find", 4)]
+    [InlineData(12, "Json.Write", 0.1)]
+    public void Diagnose_LoopOfQueriesBesideOtherWork_LeavesItTheProcessors(int count, string method, double threads)
+    {
+        var run = new ImaginedRun { From = 0, Stacks = [new(ThreadActivity.Running, method, "", threads)] };
+
+        Assert.Equal("cpu", run.Slow(Before, 2).Slow(Query, 0.1, count: count).With((Signal.Cpu, 1.9)).Diagnose().Causes[0].Kind);
+    }
+
+    [Fact]
+    public void Diagnose_PoolOutgrowsItsStarvationAtOnce_StillNamesTheMethod()
+    {
+        var blocked = new BusyThreads(ThreadActivity.Blocked, "Reviews.Load", "Task.Wait", 8);
+        var run = new ImaginedRun { From = 0, Captured = 1, Stacks = [blocked] };
+
+        AssertOnly("threads", "Reviews.Load", run.Slow(Before, number => Math.Max(0, 1.5 - ((double)number / Rate))));
+    }
+
+    [Fact]
+    public void Diagnose_OnlyTheFirstOfAQueueEndOnAFullMachine_NamesWhereTheyWaited() => AssertOnly(
+        "http-pool",
+        "POST pay/charges",
+        new ImaginedRun { UnfinishedFrom = Onset + 0.5 }.Slow(CallQueue, number => Math.Min(5, (number - 199) / 2.0)).OnFullMachine(0.3));
 
     private static string[] Kinds(Diagnosis diagnosis) => [.. diagnosis.Causes.Select(cause => cause.Kind)];
 

@@ -44,6 +44,9 @@ internal sealed class ImaginedRun
 
     public ImmutableArray<BusyThreads> Stacks { get; init; } = [];
 
+    /// <summary>Gets when the stacks are captured.</summary>
+    public double Captured { get; init; } = 15;
+
     /// <summary>Gets from when on requests don't end, and so have no spans.</summary>
     public double UnfinishedFrom { get; init; } = Seconds;
 
@@ -97,13 +100,14 @@ internal sealed class ImaginedRun
     {
         ImmutableArray<RequestPath> requests = [.. Enumerable.Range(0, Rate * Seconds).Select(Request)];
         var p99 = requests.Select(request => request.Time).Order().ElementAt(requests.Length * 99 / 100);
+        var garbage = new Allocation("Offer", "Cache.Add", 1e6) { IsQuerying = Stacks.Any(busy => busy.IsQuerying) };
         var service = new ServiceView("shop", "all", SharesProcess)
         {
             Series = SharesProcess ? [] : _signals.ToImmutableDictionary(signal => signal.Key, signal => Samples(signal.Value)),
             Reasons = ImmutableDictionary<Signal, string>.Empty.Add(Signal.GcPause, GcReason),
             Callers = ImmutableDictionary<string, string>.Empty.Add(Query.Name, Querier).Add(Call.Name, Caller),
             Awaits = [new(15, 17, Awaits)],
-            Captures = [new(15, 15.3, Stacks, [new("Offer", "Cache.Add", 1e6) { IsQuerying = Stacks.Any(busy => busy.IsQuerying) }])],
+            Captures = [new(Captured, Captured + 0.3, Stacks, [garbage])],
         };
         var run = new RunFigures { RunTime = Seconds, Limits = p99 < Limit ? [] : [new(Limit, p99)] };
         var called = Called.Select(place => place.Service).Except(["shop"]).Select(name => new ServiceView(name, "spans", false));

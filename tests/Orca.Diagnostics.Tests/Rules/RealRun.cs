@@ -6,7 +6,7 @@ using Orca.Results;
 
 namespace Orca.Tests.Diagnostics.Rules;
 
-/// <summary>A stored run, with the patterns for the kind and the text of its right answer. bench/README.md says how to record one.</summary>
+/// <summary>A stored run, with the patterns for the kind and the text of its right answer. See bench/README.md.</summary>
 internal sealed record RealRun(string Name, string Kind, string Text, StoredRun Stored)
 {
     // The processors that strangers take on a busy machine.

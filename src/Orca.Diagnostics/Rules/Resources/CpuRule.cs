@@ -11,7 +11,8 @@ internal sealed class CpuRule(Instance at) : IRule
 
     private readonly bool _hasBusyMethod = FindBusyMethod(at) is not null;
     private readonly bool _computes = Computes(at), _computesTooLong = ComputesTooLong(at);
-    private readonly double _processors = CountProcessors(at);
+    private readonly double _processors =
+        new[] { Signal.CpuLimit, Signal.Processors }.Min(one => at.View.Max(one, 0, at.Excess.To)) is > 0 and var most ? most : double.NaN;
 
     // The most of the excess in its own code that the service can have computed, or waited for a processor.
     private readonly double _computing = Math.Min(1, (at.Excess.To - at.Excess.From) / at.OwnLeft * Math.Max(
@@ -57,9 +58,6 @@ internal sealed class CpuRule(Instance at) : IRule
         return new Figures(claim.Mean(Signal.Cpu), _processors, claim.Mean(Signal.EventLoop), busy, at.FindEndpoint(busy), garbage);
     }
 
-    private static double CountProcessors(Instance at) =>
-        new[] { Signal.CpuLimit, Signal.Processors }.Min(one => at.View.Max(one, 0, at.Excess.To)) is > 0 and var most ? most : double.NaN;
-
     // At a low rate, stacks meet few requests. The processor time then has to cover most of their own time.
     private static bool Computes(Instance at)
     {
@@ -71,18 +69,16 @@ internal sealed class CpuRule(Instance at) : IRule
     // Waiting for a processor adds nothing to the processor time of a request, so that shows what the request takes at best.
     private static bool ComputesTooLong(Instance at)
     {
-        var inside = at.Excess.Whole.FindAll(piece => at.Has(piece) && piece.Kind != StepKind.BeforeServer);
-        var (own, paused, running) = (inside.FindAll(at.IsOwn), at.Mean(Signal.GcPause), at.Stacks.Count(ThreadActivity.Running));
-        if (own.Size() <= LargeShare * inside.Size() || paused >= Half || GcRule.IsInduced(at) || ThreadsRule.IsPoolHeld(at))
+        var (own, paused) = (at.Excess.Whole.FindAll(at.IsOwn), at.Mean(Signal.GcPause));
+        if (own is [] || paused >= Half || GcRule.IsInduced(at) || ThreadsRule.IsPoolHeld(at))
         {
             return false;
         }
 
         var endpoint = own.Largest(piece => piece.Request.Endpoint).Key;
-        var share = at.Stacks.Busiest(ThreadActivity.Running)?.Count / running;
+        var share = at.Stacks.Busiest(ThreadActivity.Running)?.Count / at.Stacks.Count(ThreadActivity.Running);
         var each = share * (1 - paused) * at.Total(Signal.Cpu) / at.Requests.Where(one => one.Endpoint == endpoint).Sum(one => one.Weight);
-        var isSeen = running >= CountProcessors(at) || at.Stacks.ShareOfOwnTime(ThreadActivity.Running) >= Half;
-        return isSeen && share >= Half && each >= at.Excess.Matters;
+        return at.Stacks.ShareOfOwnTime(ThreadActivity.Running) >= Half && share >= Half && each >= at.Excess.Matters;
     }
 
     // On a full machine, the service has to be the main user, or with its replicas a large one that has a busy method.

@@ -16,10 +16,8 @@ internal sealed class SlowQueryRule : IRule
 
     public SlowQueryRule(Instance at)
     {
-        // The other queries get their part of the processor time first.
         (_at, _main) = (at, FindMain(at));
-        var runs = at.Requests.Sum(request => request.Weight
-            * request.Steps.Where(step => step.Place.IsQuery).Sum(step => step.Count / (step.Place == _main?.Key ? 1 : 2.0)));
+        var runs = at.Requests.Sum(request => request.Weight * request.Steps.Where(step => step.Place.IsQuery).Sum(step => step.Count));
         var least = Math.Max(LeastProcessors, HeavySeconds * runs / (at.Excess.To - at.Excess.From));
         _makesGarbage = GcRule.IsCausedByQueries(at) && at.Total(Signal.Allocated) >= HeavyBytes * runs;
 

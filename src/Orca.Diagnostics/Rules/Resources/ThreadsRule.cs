@@ -6,8 +6,8 @@ namespace Orca.Diagnostics.Rules.Resources;
 /// <summary>The service blocks the threads of its pool.</summary>
 internal sealed class ThreadsRule(Instance at) : IRule
 {
-    private const double ShortQueue = 2, LongQueue = 10, NewThreads = 2, LeastHeldThreads = 1.5, LeastHeldShare = 0.4;
-    private const double LeastShareIfHeld = 0.5, LeastShareAlone = 0.75, WithUnsampled = 1.25;
+    private const double ShortQueue = 2, LongQueue = 10, NewThreads = 4, LeastHeldThreads = 1.5, LeastHeldShare = 0.4;
+    private const double LeastShare = 0.5, WithUnsampled = 1.25;
 
     private readonly double _share = at.Stacks.ShareOfOwnTime(ThreadActivity.Blocked);
     private readonly bool _holdsPool = IsPoolHeld(at) && !LockRule.HoldsPool(at);
@@ -16,25 +16,25 @@ internal sealed class ThreadsRule(Instance at) : IRule
     public bool? IsInnocent => at.Max(Signal.ThreadQueue) <= ShortQueue
         && at.Stacks.Count(busy => busy.Activity == ThreadActivity.Blocked || busy.IsNative) < Stacks.FewThreads;
 
-    /// <summary>Returns whether the pool's threads were held, so that it had to grow or let work wait.</summary>
+    /// <summary>Returns whether the pool's threads were held. Without stacks, its queue and its growth have to tell.</summary>
     public static bool IsPoolHeld(Instance at)
     {
         var pool = Pool.Measure(at);
         if (at.View.Captures.IsEmpty && !at.View.Has(Signal.LockWait))
         {
-            return at.Mean(Signal.ThreadQueue) >= ShortQueue && pool.Most - pool.Least >= 2 * NewThreads;
+            return at.Mean(Signal.ThreadQueue) >= ShortQueue && pool.Most - pool.Least >= NewThreads;
         }
 
         // The pool also counts threads that it has put to rest. So behind a long queue, it is enough that most busy ones wait.
         var working = Math.Max(at.Stacks.Count(ThreadActivity.Running), at.Mean(Signal.CpuWait));
         var held = LockRule.CountWaiters(at) + at.Stacks.Count(ThreadActivity.Blocked);
         var isMost = held >= LeastHeldShare * at.Mean(Signal.Threads) || (at.Mean(Signal.ThreadQueue) >= LongQueue && held >= 2 * working);
-        return isMost && held >= LeastHeldThreads && (pool.Queued is null or >= ShortQueue || pool.Most - pool.Least >= NewThreads);
+        return isMost && held >= LeastHeldThreads;
     }
 
     public double Explain(Piece piece)
     {
-        var isBlocked = at.IsOwn(piece) && _share >= (_holdsPool ? LeastShareIfHeld : LeastShareAlone);
+        var isBlocked = at.IsOwn(piece) && _share >= LeastShare;
         return Math.Max(isBlocked ? WithUnsampled * _share * piece.Time : 0, _holdsPool ? at.Queueing(piece) : 0);
     }
 
