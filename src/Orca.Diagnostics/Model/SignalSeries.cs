@@ -31,10 +31,10 @@ internal sealed class SignalSeries(string instrument)
         }
     }
 
-    /// <summary>Removes and returns all but the latest values.</summary>
-    public List<Sample> TakeOut(int leave)
+    /// <summary>Removes and returns the values that end by a time.</summary>
+    public List<Sample> TakeOut(double until)
     {
-        var taken = _samples[..Math.Max(0, _samples.Count - leave)];
+        var taken = _samples.FindAll(sample => sample.To <= until);
         _samples.RemoveRange(0, taken.Count);
         return taken;
     }

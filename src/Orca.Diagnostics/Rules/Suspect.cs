@@ -33,7 +33,7 @@ internal sealed class Suspect(string kind, List<Claim> claims)
     private Replicas Compare(Claim main)
     {
         var troubled = claims.Where(claim => claim.WithEffects.Size() >= NotableShare * main.WithEffects.Size());
-        var loads = claims.Select(claim => (claim.At.View.Name, Count: claim.At.Requests.Sum(request => request.Weight)))
+        var loads = claims.Select(claim => (claim.At.View.Name, Count: claim.At.Requests.Sum(one => one.HasSpans ? one.Weight : 0)))
             .OrderByDescending(load => load.Count).ToList();
         var busiest = loads[0].Count > UnevenFactor * loads[1].Count ? loads[0].Name : null;
         return new(claims.Count, [.. troubled.Select(claim => claim.At.View.Name)], busiest, loads[0].Count / loads.Sum(one => one.Count));

@@ -10,6 +10,9 @@ internal sealed class Outbox(double start) : ObservationSink
 
     // A period of merged values is at most this share of the time so far, so that a short run keeps its seconds.
     private const double LongestPeriod = 1.0 / 120;
+
+    // Until then, more pools can add to a value.
+    private const double Settling = 0.2;
     private const int PausesOfPeriod = 20;
 
     private readonly Lock _lock = new();
@@ -72,7 +75,7 @@ internal sealed class Outbox(double start) : ObservationSink
             var merges = period >= 2;
             if (!_isClosed && (isComplete || !merges || now >= _periodStart + period))
             {
-                EndPeriod(merges, isComplete);
+                EndPeriod(merges, isComplete ? double.MaxValue : now - Settling);
                 _periodStart = now;
             }
 
@@ -126,12 +129,11 @@ internal sealed class Outbox(double start) : ObservationSink
         }
     }
 
-    private void EndPeriod(bool merges, bool isComplete)
+    private void EndPeriod(bool merges, double until)
     {
         foreach (var ((instance, signal), series) in _series)
         {
-            // More pools can add to the latest value.
-            var samples = series.TakeOut(leave: isComplete ? 0 : 1);
+            var samples = series.TakeOut(until);
             foreach (var sample in merges && samples is [_, ..] ? [Sample.Merge(samples)] : samples)
             {
                 _waiting.Enqueue(new Observation.Level(instance, series.Instrument, signal, sample));

@@ -8,12 +8,11 @@ namespace Orca.Diagnostics.Watching;
 /// <param name="isNamed">Whether an option names its process. Otherwise it counts once it has seen a trace of this run.</param>
 internal sealed class WatcherFeed(TargetModel model, string label, bool isNamed)
 {
-    private const int MaxHeld = 30_000;
+    private const int MaxHeld = 5_000;
 
     private readonly Lock _lock = new();
-    private readonly List<Observation> _introduction = [];
-    private readonly Queue<Observation[]> _held = [];
-    private int _heldCount;
+    private readonly List<Observation> _held = [];
+    private readonly Queue<string> _traces = [];
 
     public string Label => label;
 
@@ -24,20 +23,18 @@ internal sealed class WatcherFeed(TargetModel model, string label, bool isNamed)
     /// <summary>Gets the watcher's first gap, or null.</summary>
     public string? FirstGap { get; private set; }
 
-    public void Add(Observation[] batch)
+    public void Add(IEnumerable<Observation> batch)
     {
         lock (_lock)
         {
-            HasInstances |= batch.Any(observation => observation is Observation.Watched);
-            FirstGap ??= batch.OfType<Observation.Gap>().FirstOrDefault()?.Text;
-            _held.Enqueue(batch);
-            _heldCount += batch.Length;
-            Release();
-            while (_heldCount > MaxHeld && _held.TryDequeue(out var oldest))
+            foreach (var observation in batch)
             {
-                _heldCount -= oldest.Length;
-                _introduction.AddRange(oldest.Where(observation => observation is Observation.Watched or Observation.Gap).Take(MaxHeld));
+                HasInstances |= observation is Observation.Watched;
+                FirstGap ??= (observation as Observation.Gap)?.Text;
+                Add(observation);
             }
+
+            Release();
         }
     }
 
@@ -46,22 +43,38 @@ internal sealed class WatcherFeed(TargetModel model, string label, bool isNamed)
     {
         lock (_lock)
         {
-            var held = _introduction.Concat(_held.SelectMany(batch => batch));
-            Counts = Counts || model.HasRequest(
-                held.OfType<Observation.Span>().Where(span => span.Value.Kind == SpanKind.Server).Select(span => span.TraceId));
-            if (!Counts)
+            Counts = Counts || model.HasRequest(_traces);
+            if (Counts)
             {
-                return;
+                _held.ForEach(Pass);
+                _held.Clear();
+                _traces.Clear();
+            }
+        }
+    }
+
+    // Spans needn't wait, because the model drops those of other traces.
+    private void Add(Observation observation)
+    {
+        if (observation is not (Observation.Span or Observation.Unheard))
+        {
+            _held.Add(observation);
+            if (!Counts && _held.Count > MaxHeld)
+            {
+                _held.RemoveAll(old => old is not Observation.Watched);
             }
 
-            foreach (var observation in held)
-            {
-                Pass(observation);
-            }
+            return;
+        }
 
-            _introduction.Clear();
-            _held.Clear();
-            _heldCount = 0;
+        model.Add(observation);
+        if (observation is Observation.Span { Value.Kind: SpanKind.Server } served)
+        {
+            _traces.Enqueue(served.TraceId);
+            if (_traces.Count > MaxHeld)
+            {
+                _traces.Dequeue();
+            }
         }
     }
 

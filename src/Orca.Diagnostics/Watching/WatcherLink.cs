@@ -93,6 +93,7 @@ internal sealed class WatcherLink(WatchChannel channel, ListedWatcher watcher, W
             return;
         }
 
+        feed.Release();
         order = order with
         {
             Beat = ++_beats,
@@ -120,7 +121,7 @@ internal sealed class WatcherLink(WatchChannel channel, ListedWatcher watcher, W
         if (batch.Number > _taken)
         {
             var ahead = channel.Watchers.StoreAhead.TotalSeconds;
-            feed.Add([.. batch.Observations.Select(observation => observation.Shift(-ahead))]);
+            feed.Add(batch.Observations.Select(observation => observation.Shift(-ahead)));
             (_taken, _phase) = (batch.Number, batch.Phase);
             _budget.Count(batch, message);
         }

@@ -21,8 +21,8 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
     private Wish? _wish;
     private Task _looking = Task.CompletedTask;
 
-    // A value is complete with the next one, and then waits for a batch.
-    public TimeSpan Delay => ((IDiagnosisSource)local).Delay + TimeSpan.FromSeconds(_wish is null ? 0 : 1.5);
+    // A value waits for a batch. The signs of trouble come that much later too, so it has to stay short.
+    public TimeSpan Delay => ((IDiagnosisSource)local).Delay + TimeSpan.FromSeconds(_wish is null ? 0 : 0.6);
 
     private IEnumerable<WatcherLink> Links => _links.Select(each => each.Link);
 

@@ -59,7 +59,10 @@ public sealed class RealRunTests
     {
         var (faulty, healthy) = (Find("SlowShop-lock.1"), Find("SlowShop-healthy.5"));
         var few = healthy.Seen.Requests.Where((_, index) => index % 20 == 0);
-        var spared = healthy with { Seen = healthy.Seen with { Requests = [.. few] } };
+
+        // Without spans, as after a crash, a request belongs to no replica.
+        var refused = healthy.Seen.Requests.Select(request => request with { Steps = [new(new(StepKind.Unknown, ""), request.Time)] });
+        var spared = healthy with { Seen = healthy.Seen with { Requests = [.. few, .. refused] } };
 
         var cause = Diagnose(Combine(faulty.Figures, (faulty, "Shop"), (spared, "Shop"))).Causes[0];
 

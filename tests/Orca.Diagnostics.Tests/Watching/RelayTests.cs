@@ -67,6 +67,20 @@ public sealed class RelayTests
     }
 
     [Fact]
+    public void Relay_FirstSlowRequestHasNoQuery_IsASignAtOnce()
+    {
+        var request = NewRequest(0);
+        _model.SlowFrom = request.Time / 2;
+        Serve(_shop, request, queries: 0);
+
+        Send(1);
+        _model.AddRequests([request]);
+        _feed.Release();
+
+        Assert.Equal((true, 1), (_feed.Counts, _model.Signs.Unexplained));
+    }
+
+    [Fact]
     [Trait("Duration", "Slow")]
     public void Relay_EightHours_StaysWithinTheBudgetAndStillSeesTheEnd()
     {
