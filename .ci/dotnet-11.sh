@@ -23,5 +23,5 @@ XML
     find "$pack" -type f -exec mv --target-directory "$only/shared/$framework/$eleven" {} +
   done
   mv "$only/shared/Microsoft.NETCore.App/$eleven/libhostfxr.so" "$only/host/fxr/$eleven"
-  cp --dereference "$(command -v dotnet)" "$only"
+  cp --dereference "$(type -P dotnet)" "$only"
 }

@@ -11,7 +11,7 @@ internal sealed class Bundle
     private const int MaxHostBytes = 24 << 20, MaxFiles = 10_000, Format = 6;
 
     // In the host, this follows the position of the list of files.
-    private static readonly byte[] Marker = Convert.FromHexString("8b1202b96a612038727b930214d7a03213f5b9e6efae3318ee3b2dce24b36aae");
+    public static readonly byte[] Marker = Convert.FromHexString("8b1202b96a612038727b930214d7a03213f5b9e6efae3318ee3b2dce24b36aae");
 
     private readonly Dictionary<string, (long Start, long Size, bool IsCompressed)> _files = [];
     private readonly string _program;

@@ -45,7 +45,7 @@ internal sealed class Callers
             var caller = waits.Skip(first < 0 ? ~first : first).TakeWhile(wait => wait.From < span.From + slack)
                 .Where(wait => (wait.To ?? end) <= to + slack && Math.Min(wait.To ?? end, to) - wait.From >= (to - span.From) / 2)
                 .Select(wait => Climb(wait, byTask).ToList())
-                .Where(stack => span.IsCall ? !Frame.IsQuerying(stack) : !Frame.IsCalling(stack))
+                .TakeWhile(stack => span.IsCall ? !Frame.IsQuerying(stack) : !stack.Exists(frame => frame.IsOfHttpClient))
                 .Select(Frame.FindCaller).FirstOrDefault(frame => frame is not null);
             if (caller is not null)
             {

@@ -44,6 +44,8 @@ internal sealed partial record Frame(string Type, string Method)
 
     public bool IsOfAspNet => IsIn("Microsoft.AspNetCore.");
 
+    public bool IsOfHttpClient => IsIn("System.Net.Http.HttpClient+");
+
     public bool IsOfServer => IsIn("Microsoft.AspNetCore.Server.");
 
     /// <summary>Gets whether it is where Kestrel, IIS, or HTTP.sys awaits the application.</summary>
@@ -181,7 +183,7 @@ internal sealed partial record Frame(string Type, string Method)
     /// <summary>Returns the service's method that runs a query or makes a call, or null. Its handlers only pass a call on.</summary>
     public static Frame? FindCaller(IReadOnlyList<Frame> stack)
     {
-        var client = stack.TakeWhile(frame => !frame.IsOfAspNet).ToList().FindIndex(frame => frame.IsIn("System.Net.Http.HttpClient+"));
+        var client = stack.TakeWhile(frame => !frame.IsOfAspNet).ToList().FindIndex(frame => frame.IsOfHttpClient);
         var outer = stack.Skip(Math.Max(0, client)).ToList();
         return PassesOn(outer.TakeWhile(frame => frame.IsLibrary)) ? null : FindOwn(outer);
     }

@@ -69,16 +69,15 @@ internal sealed class ListenerSchedule
             // The listeners can make requests slow themselves, so that alone must not keep them on.
             if (signs.Slow > _signs.Slow && now >= _nextLook)
             {
-                (_neededUntil, _nextLook) = (Math.Max(_neededUntil, now + Unnoticed + AfterSlow), now + AfterSlow + Pause);
+                (_neededUntil, _nextLook) = (Math.Max(_neededUntil, now + AfterSlow), now + AfterSlow + Pause);
             }
 
             _neededUntil = signs.Failing > _signs.Failing ? now + AfterFailing : _neededUntil;
             _signs = signs;
             var isHealthy = _firstRequests.Count(request => request.Value) == EnoughRequests;
             var moment = _previous is null ? FirstMoment : Moment;
-            var heardSince = _busySince is { } since ? Math.Max(since, _current.From + Unnoticed) : double.MaxValue;
             var isDue = _current.IsOn
-                ? now >= _neededUntil && now >= heardSince + (isHealthy ? 0 : moment)
+                ? now >= _neededUntil && now >= _busySince + (isHealthy ? 0 : moment)
                 : now < _neededUntil || now >= _current.From + Pause;
             if (isDue && _current.To > now)
             {

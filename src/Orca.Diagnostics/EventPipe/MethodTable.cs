@@ -54,7 +54,7 @@ internal sealed class MethodTable
         return new(methods, modules, files);
     }
 
-    /// <summary>Returns the frame that returns to an address. That can be the start of the next line, so the byte before it counts.</summary>
+    /// <summary>Returns the frame of a return address. That can be the start of the next line, so the byte before it counts.</summary>
     public Frame? FindCaller(ulong address) => Find(address - 1);
 
     public Frame? Find(ulong address) => _frames.TryGetValue(address, out var frame) ? frame : _frames[address] = Search(address);

@@ -7,9 +7,10 @@ internal sealed class ProcessFiles(IReadOnlyList<string> roots, Bundle? bundle =
 {
     public const int MaxBytes = 128 << 20;
 
-    // In a container, a process has other mounts than Orca.
-    public static ProcessFiles Find(LocalProcess process) =>
-        new(OperatingSystem.IsLinux() ? [$"/proc/{process.Id}/root", ""] : [""], Bundle.Find(process));
+    // In a container, a process has other mounts than Orca. If it is hidden, its ID here is that of another process.
+    public static ProcessFiles Find(LocalProcess process) => process.HiddenSocket is not null
+        ? new([""])
+        : new(OperatingSystem.IsLinux() ? [$"/proc/{process.Id}/root", ""] : [""], Bundle.Find(process));
 
     public static T? Try<T>(Func<T?> read)
         where T : class
@@ -18,7 +19,8 @@ internal sealed class ProcessFiles(IReadOnlyList<string> roots, Bundle? bundle =
         {
             return read();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or InvalidDataException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException
+            or InvalidDataException or FormatException)
         {
             return null;
         }
@@ -31,7 +33,7 @@ internal sealed class ProcessFiles(IReadOnlyList<string> roots, Bundle? bundle =
     /// <summary>Returns the content of each file in a folder whose name has an ending.</summary>
     public IEnumerable<byte[]> ReadAll(string folder, string ending)
     {
-        var beside = roots.Select(root => Try(() => Directory.GetFiles(root + folder, $"*{ending}"))).FirstOrDefault(all => all is not null);
+        var beside = roots.Select(root => Try(() => Directory.GetFiles(root + folder, $"*{ending}"))).OfType<string[]>().FirstOrDefault();
         var inside = bundle?.Names.Where(name => name.EndsWith(ending, StringComparison.Ordinal)).Select(bundle.Read) ?? [];
         return inside.Concat((beside ?? []).Select(ReadFile)).OfType<byte[]>();
     }

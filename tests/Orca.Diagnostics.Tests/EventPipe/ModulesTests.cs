@@ -51,6 +51,26 @@ public sealed class ModulesTests : IDisposable
         Assert.Equal(expected, Open(entry).IsOwn(new("/app/Other.dll", Guid.NewGuid(), other)));
     }
 
+    // The file is constructed. bench/causes/lines gets one from the SDK.
+    [Fact]
+    public void IsOwn_SingleFile_IsWhatTheDependenciesInsideSay()
+    {
+        var (program, text) = (Write("Web", ""), Encoding.UTF8.GetBytes(Dependencies));
+        var (start, list) = (sizeof(long) + Bundle.Marker.Length, sizeof(long) + Bundle.Marker.Length + text.Length);
+        File.WriteAllBytes(program,
+        [
+            .. Long(list), .. Bundle.Marker, .. text, .. Long(6), 1, 0, 0, 0, 0, .. new byte[40],
+            .. Long(start), .. Long(text.Length), .. Long(0), 3, 13, .. "Web.deps.json"u8,
+        ]);
+
+        var modules = new Modules(new([], Bundle.Open(program)), []);
+
+        Assert.True(modules.IsOwn(new("/app/Microsoft.eShopWeb.dll", Guid.NewGuid(), "")));
+        Assert.Null(Bundle.Open(Tests.Path));
+
+        static byte[] Long(long number) => BitConverter.GetBytes(number);
+    }
+
     [Fact]
     public void IsOwn_PlugInWithItsPdb_IsTrue()
     {

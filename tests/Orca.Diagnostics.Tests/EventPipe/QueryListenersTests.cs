@@ -73,8 +73,8 @@ public sealed class QueryListenersTests
 
     [Theory]
     [InlineData(100, 0, "")]
-    [InlineData(5_000, 0, "5 off, 35 on, 38 off, 40 on, 44 off")]
-    [InlineData(5_000, 1, "5 off, 35 on, 38 off, 40 on, 55 off")]
+    [InlineData(5_000, 0, "5 off, 35 on, 37 off, 40 on, 43 off")]
+    [InlineData(5_000, 1, "5 off, 35 on, 37 off, 40 on, 55 off")]
     public void Next_RequestsTurnSlow_BusyListenersStayOnOnlyIfTheRunFails(int events, int failing, string expected)
     {
         var (schedule, isOn, changes) = (new ListenerSchedule(), true, new List<string>());

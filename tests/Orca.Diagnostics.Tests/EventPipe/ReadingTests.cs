@@ -50,6 +50,36 @@ public sealed class ReadingTests
     }
 
     [Fact]
+    public void Classify_ApplicationHasTheNamespaceOfALibrary_NamesItsMethod()
+    {
+        var own = new Frame("Microsoft.Data.Shop.Basket", "Add") { IsOwn = true };
+
+        var busy = Frame.Classify([.. Frames.Parse("AutoMapper.Mapper:Map"), own], isNative: false, new HashSet<Frame>());
+
+        Assert.Equal(new(ThreadActivity.Running, "Basket.Add", "Mapper.Map", 1), busy);
+    }
+
+    // The block is constructed. .ci/dotnet-11 gets them from the runtime.
+    [Fact]
+    public void Fuzz_BlockOfRuntimeAsync_GivesTheEventsBeforeTheDamage()
+    {
+        var block = Convert.FromHexString(
+            "00000000 01 00000000 00000000 0700000000000000 03000000 0000000000000000 0000000000000000".Replace(" ", "")
+            + "1400" + "0600 0800 0000 02 00 05 8002 1F".Replace(" ", "") + "0200 01 05".Replace(" ", ""));
+
+        Assert.Equal(
+            ["7 5 True 256,240", "7 5 False "],
+            RuntimeAsyncEvents.Read(block).Select(one => $"{one.Thread} {one.Task} {one.IsNew} {string.Join(',', one.Stack)}"));
+        Fuzz.Run(300, random =>
+        {
+            var damaged = block.ToArray();
+            random.NextBytes(damaged.AsSpan(random.Next(block.Length - 4, block.Length), 1));
+            Assert.Equal([256ul, 240ul], RuntimeAsyncEvents.Read(damaged)[0].Stack);
+            Assert.InRange(RuntimeAsyncEvents.Read(block[..random.Next(block.Length)]).Count, 0, 1);
+        });
+    }
+
+    [Fact]
     public void Fuzz_Tags_KeepOnlyWhatTheModelReads()
     {
         const string tags = "[db.npgsql.data_source, Host=db],[db.query.text, SELECT [a],[b] FROM t],[db.system.name, postgresql]";
