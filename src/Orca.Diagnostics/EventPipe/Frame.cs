@@ -75,6 +75,11 @@ internal sealed partial record Frame(string Type, string Method)
 
     private bool IsOfPool => Type is "System.Threading.ThreadPoolWorkQueue" or "System.Threading.PortableThreadPool+WorkerThread";
 
+    // After an await in Main, app.Run() keeps a thread of the pool.
+    private bool WaitsForShutdown =>
+        Type is "Microsoft.Extensions.Hosting.HostingAbstractionsHostExtensions" or "Microsoft.AspNetCore.Builder.WebApplication"
+        && Method is "Run" or "WaitForShutdown";
+
     private bool TakesLock => Type switch
     {
         "System.Threading.Monitor" or "System.Threading.Lock" or "System.Threading.ReaderWriterLockSlim" => Has("Enter"),
@@ -116,7 +121,7 @@ internal sealed partial record Frame(string Type, string Method)
     public static BusyThreads? Classify(IReadOnlyList<Frame> stack, bool isNative, IReadOnlySet<Frame> locking)
     {
         var inner = stack.TakeWhile(frame => frame.IsLibrary).ToList();
-        if (stack.Any(frame => OfOrca().IsMatch(frame.Type)))
+        if (stack.Any(frame => OfOrca().IsMatch(frame.Type)) || inner.Exists(frame => frame.WaitsForShutdown))
         {
             return null;
         }

@@ -40,6 +40,10 @@ public sealed class ReadingTests
         "Microsoft.Data.SqlClient.SniNativeWrapper:SniReadSyncOverAsync "
         + $"Microsoft.Data.SqlClient.SqlCommand:ExecuteReader Shop.A:B {Pool}",
         "Blocked A.B SqlCommand.ExecuteReader")]
+    [InlineData(
+        "System.Threading.Monitor:Wait System.Threading.Tasks.Task:InternalWait "
+        + $"Microsoft.Extensions.Hosting.HostingAbstractionsHostExtensions:Run Shop.Program:Main {Pool}",
+        null)]
     public void Classify_ThreadOutsideManagedCode_TellsWhatItDoes(string stack, string? expected)
     {
         var frames = Frames.Parse(stack);
