@@ -101,10 +101,12 @@ public static partial class OrcaHostingExtensions
         return run is null ? new(ExitCode.Passed, null, []) : await run.Completion.ConfigureAwait(false);
     }
 
-    // A stopped run needs time for its last iterations and the teardown of its tests.
-    internal static IServiceCollection AddOrca(IHostApplicationBuilder builder, Action<OrcaOptions>? configure) =>
-        AddServices(builder, configure).PostConfigure<HostOptions>(
-            static options => options.ShutdownTimeout = Max(options.ShutdownTimeout, TimeSpan.FromMinutes(5)));
+    internal static IServiceCollection AddOrca(IHostApplicationBuilder builder, Action<OrcaOptions>? configure)
+    {
+        var services = AddServices(builder, configure);
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<HostOptions>, ShutdownTime>());
+        return services;
+    }
 
     private static IServiceCollection AddServices(IHostApplicationBuilder builder, Action<OrcaOptions>? configure)
     {
@@ -131,7 +133,14 @@ public static partial class OrcaHostingExtensions
         return configure is null ? services : services.Configure(configure);
     }
 
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
+    // A stopped run needs time for its last iterations and the teardown of its tests.
+    private sealed class ShutdownTime : IPostConfigureOptions<HostOptions>
+    {
+        private static readonly TimeSpan Least = TimeSpan.FromMinutes(5);
+
+        public void PostConfigure(string? name, HostOptions options) =>
+            options.ShutdownTimeout = options.ShutdownTimeout > Least ? options.ShutdownTimeout : Least;
+    }
 }
 
 /// <summary>Healthy while this host is connected to its swarm.</summary>

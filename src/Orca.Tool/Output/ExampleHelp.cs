@@ -39,7 +39,8 @@ internal sealed class ExampleHelp : SynchronousCommandLineAction
         Set up a swarm:
           drone      Start a drone, which produces load
           leader     Start a leader as a service
-          drones     List the drones
+          watch      Start a watcher beside a service, for --diagnose
+          drones     List the drones and watchers
 
         Steer the runs of a swarm:
           runs       List the recent runs
