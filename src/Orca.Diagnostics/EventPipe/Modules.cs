@@ -2,12 +2,6 @@ using System.Text.Json;
 
 namespace Orca.Diagnostics.EventPipe;
 
-/// <summary>An assembly of a process, as the runtime describes it.</summary>
-/// <param name="Path">Its file, as the process sees it.</param>
-/// <param name="PdbId">The ID of the PDB that was built with the loaded code.</param>
-/// <param name="PdbPath">Where the compiler wrote that PDB.</param>
-internal sealed record Module(string Path, Guid PdbId, string PdbPath);
-
 /// <summary>Tells the application's modules from libraries, and finds their lines. Not thread-safe.</summary>
 /// <param name="files">The files of the process.</param>
 /// <param name="entries">The modules whose <c>Main</c> has run.</param>
@@ -85,3 +79,9 @@ internal sealed class Modules(ProcessFiles files, IReadOnlyList<Module> entries)
         static IEnumerable<JsonProperty> Members(JsonProperty parent) => parent.Value.EnumerateObject();
     }
 }
+
+/// <summary>An assembly of a process, as the runtime describes it.</summary>
+/// <param name="Path">Its file, as the process sees it.</param>
+/// <param name="PdbId">The ID of the PDB that was built with the loaded code.</param>
+/// <param name="PdbPath">Where the compiler wrote that PDB.</param>
+internal sealed record Module(string Path, Guid PdbId, string PdbPath);

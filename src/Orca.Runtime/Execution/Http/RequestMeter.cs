@@ -50,21 +50,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
 
     public bool IsResent { get; set; }
 
-    /// <summary>Gets or sets the trace, if the request was chosen for one.</summary>
-    public TraceParent? Trace
-    {
-        get;
-        set
-        {
-            StopWaiting(field);
-            field = value;
-            if (value is not null)
-            {
-                user.Load.Recorder.Traces.NoteWaiting(value, _clock.At(_clock.Now));
-            }
-        }
-    }
-
     /// <summary>Gets or sets the length of a response that needs no <see cref="Body"/>.</summary>
     public long ShortLength { get; set; }
 
@@ -396,25 +381,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
             using var scope = new SecretScope(secrets);
             return mask(RequestText.Address(address, target));
         });
-    }
-
-    private void StopWaiting(TraceParent? trace)
-    {
-        if (trace is not null)
-        {
-            user.Load.Recorder.Traces.NoteAnswered(trace);
-        }
-    }
-
-    private void RecordTrace(TraceParent trace, in RequestMeasurement measured, long time)
-    {
-        StopWaiting(trace);
-        var (recorder, taken) = (user.Load.Recorder, TimeSpan.FromTicks(Math.Max(0, time) / TimeSpan.NanosecondsPerTick));
-        var request = new TracedRequest(trace.TraceId, recorder.Name, recorder.Endpoints.NameOf(measured.Endpoint), SentAt, taken,
-            measured.Status);
-
-        // A snapshot replaces the one before, and the leader can miss a few.
-        recorder.Traces.Add(request with { SpanId = trace.SpanId }, keep: (3 * user.Load.Interval) + TimeSpan.FromSeconds(2));
     }
 
     private int FindEndpoint(HttpRequestMessage request)
