@@ -4,7 +4,7 @@ using static Orca.Diagnostics.Rules.Words;
 
 namespace Orca.Diagnostics.Rules;
 
-/// <summary>The requests to one endpoint that never ended while others got through, and where they waited. One is enough.</summary>
+/// <summary>The requests to one endpoint that never ended, other than in a queue, and where they waited. One is enough.</summary>
 internal sealed record Hang(List<RequestPath> Requests, RequestPath Longest, Place Place, BusyThreads? Waiter)
 {
     private const double LeastSeconds = 2, BeyondOthers = 5, PeersAt = 0.75, LeastThreads = 0.7;
@@ -18,7 +18,10 @@ internal sealed record Hang(List<RequestPath> Requests, RequestPath Longest, Pla
 
     public static Hang? Find(List<RequestPath> requests, IReadOnlyList<ServiceView> services, double start)
     {
-        var hung = requests.Where(one => one is { IsUnanswered: true, Time: >= LeastSeconds } && one.End > start && IsOvertaken(one));
+        // If nothing was answered, only the service's stacks can show that the requests got there.
+        var isSilent = requests.TrueForAll(one => one.IsUnanswered);
+        var hung = requests.Where(one => one is { IsUnanswered: true, Time: >= LeastSeconds } && one.End > start)
+            .Where(one => isSilent || IsOvertaken(one));
         if (hung.GroupBy(one => one.Endpoint).MaxBy(same => same.Sum(one => one.Time))?.ToList() is not { } same)
         {
             return null;
@@ -33,9 +36,8 @@ internal sealed record Hang(List<RequestPath> Requests, RequestPath Longest, Pla
                      select new BusyThreads(ThreadActivity.Blocked, wait.Method, wait.Call, wait.Time) { IsQuerying = wait.IsQuerying };
         var waiter = awaits.Concat(threads).GroupBy(busy => busy.Method).MaxBy(method => method.Sum(busy => busy.Count))?.First();
         var longest = same.MaxBy(one => one.Time)!;
-        return new(same, longest, longest.Steps.MaxBy(step => step.Time)!.Place, waiter);
+        return isSilent && waiter is null ? null : new(same, longest, longest.Steps.MaxBy(step => step.Time)!.Place, waiter);
 
-        // In a queue, the requests that did end were slow too.
         // In a queue, the requests that did end were slow too.
         bool IsOvertaken(RequestPath request)
         {
