@@ -22,5 +22,5 @@ jobs:
       - name: Diagnose faults through SqlClient
         shell: bash
         run: >-
-          bench/causes/places --only '^(sqlserver|dapper) (repeated|slow|pool|synchronous|twenty)'
+          tests/long/causes/run --only '^(sqlserver|dapper) (repeated|slow|pool|synchronous|twenty)'
           --sqlserver 'Server=(localdb)\orca;Integrated Security=true;Encrypt=false'

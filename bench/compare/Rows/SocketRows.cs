@@ -13,7 +13,7 @@ internal static class SocketRows
     public static async Task<IReadOnlyList<Figure>> WebSocketAsync(RowSettings settings)
     {
         var (orca, port) = (await settings.InstallAsync(), Nginx.FreePort());
-        File.Copy(Path.Combine(AppContext.BaseDirectory, "../../../../../tests/streams/ws.cjs"), $"{orca.Folder}/ws.cjs", overwrite: true);
+        File.Copy(Path.Combine(AppContext.BaseDirectory, "../../../../../tests/long/streams/ws.cjs"), $"{orca.Folder}/ws.cjs", overwrite: true);
         await Command.RunAsync($"npm install --prefix {orca.Folder} --ignore-scripts --no-audit --no-fund ws@8", Machine.All);
         using var server = new Observed($"node ws.cjs {port}", Machine.Target, orca.Folder);
         using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}/") };

@@ -2,7 +2,7 @@ using Orca.Diagnostics.EventPipe;
 
 namespace Orca.Tests.Diagnostics.EventPipe;
 
-/// <summary>These events are constructed. bench/causes/places gets them from the runtime.</summary>
+/// <summary>These events are constructed. tests/long/causes/run gets them from the runtime.</summary>
 public sealed class AwaitLogTests
 {
     private const string Server = "Microsoft.AspNetCore.Server.Kestrel.Core.Internal.Http.HttpProtocol:ProcessRequests";

@@ -6,7 +6,7 @@ using static Orca.Diagnostics.EventPipe.QueryListeners;
 
 namespace Orca.Tests.Diagnostics.EventPipe;
 
-/// <summary>These events are constructed. bench/causes/places gets them from the real drivers.</summary>
+/// <summary>These events are constructed. tests/long/causes/run gets them from the real drivers.</summary>
 public sealed class QueryListenersTests
 {
     private const string Parent = "Parent=00-t-p-01", Text = "Text=SELECT N'secret'";

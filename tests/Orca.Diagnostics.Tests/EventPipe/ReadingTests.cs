@@ -63,7 +63,7 @@ public sealed class ReadingTests
         Assert.Equal(new(ThreadActivity.Running, "Basket.Add", "Mapper.Map", 1), busy);
     }
 
-    // The block is constructed. .ci/dotnet-11 gets them from the runtime.
+    // The block is constructed. tests/long/dotnet-11/run gets them from the runtime.
     [Fact]
     public void Fuzz_BlockOfRuntimeAsync_GivesTheEventsBeforeTheDamage()
     {

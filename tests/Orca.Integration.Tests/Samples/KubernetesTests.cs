@@ -6,7 +6,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Samples;
 
-/// <summary>Builds the overlays in <c>deploy/kubernetes</c> with kubectl. <c>.ci/containers</c> runs the result.</summary>
+/// <summary>Builds the overlays in <c>deploy/kubernetes</c> with kubectl. <c>tests/long/containers/run</c> runs the result.</summary>
 public sealed class KubernetesTests
 {
     [Theory]

@@ -15,9 +15,9 @@ public sealed partial class DocumentsTests
     // Stands in a document for the address of the server that a sample starts.
     private const string ShownTarget = "\"http://localhost:5000/\"";
 
-    // What is no command of Orca's: run by .ci/end-to-end, or the machine's own.
+    // What is no command of Orca's: run by tests/long/end-to-end/run, or the machine's own.
     private static readonly string[] OtherCommands =
-        ["dotnet", ".ci/", "deploy/", "kubectl", "redis-server", "prometheus", "vmagent", "systemctl", "systemd-analyze", "install", "useradd", "curl", "cd", "git", "export", "for file in", "ORCA_", "npm", "docker", "kill", "apt-get", "bash", "jq", "bench/", "mv", "mkdir",
+        ["dotnet", ".ci/", "tests/long/", "deploy/", "kubectl", "redis-server", "prometheus", "vmagent", "systemctl", "systemd-analyze", "install", "useradd", "curl", "cd", "git", "export", "for file in", "ORCA_", "npm", "docker", "kill", "apt-get", "bash", "jq", "bench/", "mv", "mkdir",
             "micromamba"];
 
     // The index, and the addresses that the READMEs of released packages name.
@@ -138,7 +138,7 @@ public sealed partial class DocumentsTests
         Assert.InRange(words / examples, 1, 150);
     }
 
-    // .ci/examples runs the blocks marked 'sh'. Commands that need the reader's own servers are marked 'bash'.
+    // tests/long/examples/run runs the blocks marked 'sh'. Commands that need the reader's own servers are marked 'bash'.
     [Fact]
     public void Commands_ThatCiRuns_StayOnThisMachine() =>
         Faults.None(
@@ -153,7 +153,7 @@ public sealed partial class DocumentsTests
             .SelectMany(folder => Directory.EnumerateFiles(Repository.PathOf(folder), "*.cs", SearchOption.AllDirectories))
             .Where(file => !file.Contains("/obj/", StringComparison.Ordinal))
             .Where(file => !Relative(file).StartsWith("tests/", StringComparison.Ordinal) || Path.GetFileName(file).Contains("Snippet", StringComparison.Ordinal)
-                || Relative(file).StartsWith("tests/pages/", StringComparison.Ordinal))
+                || Relative(file).StartsWith("tests/long/pages/", StringComparison.Ordinal))
             .Select(file => Flat(File.ReadAllText(file))),
     ]);
 
@@ -203,7 +203,7 @@ public sealed partial class DocumentsTests
     [GeneratedRegex(@"^```(?<language>\w+)\n(?<code>.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Fences();
 
-    // A file that begins with these lines runs by itself, and .ci/programs builds it.
+    // A file that begins with these lines runs by itself, and tests/long/programs/run builds it.
     [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.4\.0\n(#:package .*\n|using [\w.]+;\n)*")]
     private static partial Regex SdkLine();
 

@@ -4,7 +4,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Architecture;
 
-/// <summary>What the templates hold that can be told without making anything of them; <c>.ci/end-to-end</c> does the rest.</summary>
+/// <summary>What the templates hold that can be told without making anything of them; <c>tests/long/end-to-end/run</c> does the rest.</summary>
 public sealed partial class TemplatesTests
 {
     [Fact]

@@ -6,7 +6,7 @@ using Reply = Microsoft.AspNetCore.Http.Results;
 
 namespace Orca.Tests.Released;
 
-/// <summary>The application that the tests of pages in <c>tests/Released</c> were written for. <c>.ci/released</c> runs it too.</summary>
+/// <summary>The application that the tests of pages in <c>tests/Released</c> were written for. <c>tests/long/released/run</c> runs it too.</summary>
 internal sealed class NotesSite
 {
     private readonly ConcurrentDictionary<string, string> _tokensBySession = new();
