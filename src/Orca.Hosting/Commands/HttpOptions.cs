@@ -1,5 +1,6 @@
 using Orca.Plans;
 using Orca.Plans.FileFormat;
+using static Orca.Hosting.Commands.LoadOverride;
 
 namespace Orca.Hosting.Commands;
 
@@ -10,7 +11,7 @@ internal static class HttpOptions
         "--auth",
         "scheme",
         "Log in to the target with basic, digest, ntlm, or negotiate.",
-        (options, text) => options.Set["http.auth.scheme"] = RunOptions.Quote(text))
+        (options, text) => options.Set["http.auth.scheme"] = Quote(text))
     {
         Check = text => PlanKeys.AuthSchemes.Any(scheme => scheme.Word.Equals(text, StringComparison.OrdinalIgnoreCase))
             ? null
@@ -31,7 +32,7 @@ internal static class HttpOptions
         "--account-columns",
         "names",
         "The columns of that CSV file if it has no header, such as user,password.",
-        (options, text) => options.Set["http.auth.columns"] = RunOptions.Quote(text));
+        (options, text) => options.Set["http.auth.columns"] = Quote(text));
 
     public static readonly CommandOption Resolve = new(
         "--resolve",
@@ -46,7 +47,7 @@ internal static class HttpOptions
         "--unix-socket",
         "path",
         "Reach the target through this Unix socket.",
-        (options, text) => options.Set["http.unixSocket"] = RunOptions.Quote(Path.IsPathRooted(text) ? text : Path.GetFullPath(text)))
+        (options, text) => options.Set["http.unixSocket"] = Quote(Path.IsPathRooted(text) ? text : Path.GetFullPath(text)))
     {
         Check = text => string.IsNullOrWhiteSpace(text) || text.Contains('\0') ? "names no socket. Write its path." : null,
     };
@@ -57,11 +58,11 @@ internal static class HttpOptions
     {
         if (text.Split(':', 2) is [var name, var password])
         {
-            (options.Set["http.auth.user"], options.Set["http.auth.password"]) = (RunOptions.Quote(name), RunOptions.Quote(password));
+            (options.Set["http.auth.user"], options.Set["http.auth.password"]) = (Quote(name), Quote(password));
             return;
         }
 
         var isName = text != HttpAuth.ProcessAccount && !text.EndsWith(".csv", StringComparison.OrdinalIgnoreCase);
-        options.Set[isName ? "http.auth.user" : "http.auth.accounts"] = RunOptions.Quote(text);
+        options.Set[isName ? "http.auth.user" : "http.auth.accounts"] = Quote(text);
     }
 }

@@ -41,7 +41,7 @@ internal sealed class LoadOverride
             return problems;
         }
 
-        var locations = string.Join(',', Locations.Select(RunOptions.Quote));
+        var locations = string.Join(',', Locations.Select(Quote));
         PlanLayer?[] layers =
         [
             Locations.Count > 0 ? new("command line", $$"""{ "locations": [{{locations}}] }""") : null,
@@ -53,6 +53,9 @@ internal sealed class LoadOverride
         ];
         return layers.OfType<PlanLayer>().ToArray();
     }
+
+    /// <summary>Quotes a text, because a setting that looks like a number is read as one.</summary>
+    public static string Quote(string text) => JsonValue.Create(text).ToJsonString();
 
     private static bool IsWholeLoad(string path, string value) => PlanPath.Split(path) switch
     {
@@ -68,13 +71,13 @@ internal sealed class LoadOverride
         {
             if (FindUndone(scenario) is { } option)
             {
-                return new Problem($"'{option.Name}' and a setting give '{scenario.Name}' different loads.") { Advice = "Remove the option, or the setting in --set or Orca__Set__." };
+                return new Problem($"'{option}' and a setting give '{scenario.Name}' different loads.") { Advice = "Remove the option, or the setting in --set or Orca__Set__." };
             }
         }
 
         var missing = Thresholds.Where(text => !IsApplied || !plan.Thresholds.Any(threshold => threshold.Text.Trim() == text.Trim()))
             .Where(text => !IsApplied || !IsLeftOut(text));
-        return PlanLayer.FromSettings("command line", missing.Index().ToDictionary(added => $"thresholds[{plan.Thresholds.Length + added.Index}]", added => RunOptions.Quote(added.Item)));
+        return PlanLayer.FromSettings("command line", missing.Index().ToDictionary(added => $"thresholds[{plan.Thresholds.Length + added.Index}]", added => Quote(added.Item)));
     }
 
     private IEnumerable<Scenario> Chosen(RunPlan plan) =>
@@ -101,12 +104,12 @@ internal sealed class LoadOverride
         _ => false,
     };
 
-    private CommandOption? FindUndone(Scenario scenario) =>
-        ValueText.TryParseRate(Rate ?? "", out var rate, out _) && !scenario.Load.All(stage => stage is RateStage(var first, var last, _) && first == rate && last == rate) ? RunOptions.Rate
-        : Iterations is not null && !HasIterations(scenario) ? RunOptions.Iterations
+    private string? FindUndone(Scenario scenario) =>
+        ValueText.TryParseRate(Rate ?? "", out var rate, out _) && !scenario.Load.All(stage => stage is RateStage(var first, var last, _) && first == rate && last == rate) ? "--rate"
+        : Iterations is not null && !HasIterations(scenario) ? "--iterations"
         : Iterations is null && Users is not null
-            && !scenario.Load.All(stage => stage is UsersStage(var first, var last, _) && first == Users && last == Users) ? RunOptions.Users
-        : For is not null && scenario.End - scenario.StartAfter != For ? RunOptions.For
+            && !scenario.Load.All(stage => stage is UsersStage(var first, var last, _) && first == Users && last == Users) ? "--users"
+        : For is not null && scenario.End - scenario.StartAfter != For ? "--for"
         : null;
 
     private Outcome<PlanLayer> Derive(RunPlan plan)

@@ -1,9 +1,9 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using Orca.Hosting.Connectors;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using static Orca.Hosting.Commands.CommandOption;
+using static Orca.Hosting.Commands.LoadOverride;
 
 namespace Orca.Hosting.Commands;
 
@@ -172,9 +172,6 @@ internal static class RunOptions
                 ? new($"'--quorum {quorum}' asks for more drones than this process starts.") { Advice = $"Add --drones {quorum}, or --redis to run on a swarm." }
             : null;
     }
-
-    /// <summary>Quotes a text, because a setting that looks like a number is read as one.</summary>
-    public static string Quote(string text) => JsonValue.Create(text).ToJsonString();
 
     // In 'token:c2VjcmV0Cg==', the only equals signs are Base64's padding. As a parameter's name, the token would be shown.
     private static bool IsPaddedCredential(string pair) =>
