@@ -12,19 +12,11 @@ namespace Orca.Hosting.Commands;
 /// </remarks>
 internal sealed record OptionalPackage(string Name, CommandOption Option)
 {
-    /// <summary>
-    /// The variable in which the tool tells a program where its Orca.Elasticsearch is. Its other packages are beside it.
-    /// </summary>
-    public const string ToolVariable = "ORCA_ELASTICSEARCH_ASSEMBLY";
-
     public static readonly OptionalPackage Elasticsearch = new("Orca.Elasticsearch", RunOptions.Elastic);
     public static readonly OptionalPackage OpenTelemetry = new("Orca.OpenTelemetry", RunOptions.Otlp);
 
     // It uses so many internal types that only the program's own release fits.
     public static readonly OptionalPackage Dashboard = new("Orca.Dashboard", RunOptions.Live) { LoadFromTool = null };
-
-    /// <summary>Gets the folder of the tool that started this program, or null.</summary>
-    public static string? ToolFolder => Path.GetDirectoryName(Environment.GetEnvironmentVariable(ToolVariable));
 
     /// <summary>Gets how to load the tool's file if the program lacks the package, or null to never use that file.</summary>
     private Func<string, Assembly>? LoadFromTool { get; init; } = Assembly.LoadFrom;
@@ -55,7 +47,7 @@ internal sealed record OptionalPackage(string Name, CommandOption Option)
         }
         catch (FileNotFoundException)
         {
-            var file = ToolFolder is { } tool ? Path.Combine(tool, $"{Name}.dll") : null;
+            var file = StartingTool.Folder is { } tool ? Path.Combine(tool, $"{Name}.dll") : null;
             return File.Exists(file) ? LoadFromTool?.Invoke(file) : null;
         }
     }

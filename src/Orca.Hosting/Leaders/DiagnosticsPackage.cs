@@ -62,7 +62,7 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
 
     private static Assembly? FindNearby()
     {
-        foreach (var folder in new[] { AppContext.BaseDirectory, Commands.OptionalPackage.ToolFolder }.OfType<string>())
+        foreach (var folder in new[] { AppContext.BaseDirectory, StartingTool.Folder }.OfType<string>())
         {
             var file = Path.Combine(folder, $"{Name}.dll");
             if (File.Exists(file) && FileVersionInfo.GetVersionInfo(file).ProductVersion?.Split('-', '+')[0] == OrcaVersion.Number)

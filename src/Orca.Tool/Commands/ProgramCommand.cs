@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Leaders;
@@ -49,7 +50,7 @@ internal static class ProgramCommand
             : ["run", "--project", program.Name, "--", .. arguments];
         var environment = new Dictionary<string, string>
         {
-            [OptionalPackage.ToolVariable] = Path.Combine(AppContext.BaseDirectory, "Orca.Elasticsearch.dll"),
+            [StartingTool.Variable] = Path.Combine(AppContext.BaseDirectory, "Orca.Elasticsearch.dll"),
         };
         if (parsed.Has(RunOptions.Redis) && !parsed.Has(ProgramArguments.Help))
         {
