@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orca.Hosting.Connectors;
+using Orca.Hosting.Leaders;
 using Orca.Hosting.Live;
 using Orca.Hosting.Series;
 using Orca.Results;
@@ -63,7 +64,8 @@ internal static class CommandHost
 
         if (series is not null)
         {
-            builder.Services.AddSingleton(series).AddSingleton<SeriesLauncher>();
+            builder.Services.AddSingleton(series).AddSingleton<SeriesLauncher>()
+                .AddSingleton<LeadSeries>(services => services.GetRequiredService<SeriesLauncher>().RunAsync);
         }
 
         add?.Invoke(leader);
