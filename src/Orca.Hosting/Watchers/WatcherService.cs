@@ -51,24 +51,6 @@ internal sealed class WatcherService(
     }
 }
 
-/// <summary>Validates the options of a watcher.</summary>
-internal sealed class WatcherOptionsRules(IEnumerable<ISwarmConnector> connectors) : IValidateOptions<OrcaOptions>
-{
-    public ValidateOptionsResult Validate(string? name, OrcaOptions options)
-    {
-        var checks = new OptionsChecks();
-        checks.Require(
-            options.WatchedProcesses.Count > 0 && !options.WatchedProcesses.Any(string.IsNullOrWhiteSpace),
-            $"Orca:WatchedProcesses is empty: name the service's process, such as Shop. On the command line, use --process.");
-        checks.Require(
-            connectors.All(connector => connector.AcceptsOtherProcesses), $"A watcher needs Redis: call AddOrcaWatcher().UseRedis().");
-        checks.Require(
-            string.IsNullOrWhiteSpace(options.Name) || DroneOptionsRules.IsName(options.Name),
-            $"Orca:Name is '{options.Name}'; use 1 to 60 letters, digits, '.', '_' and '-'.");
-        return checks.Result;
-    }
-}
-
 internal static partial class WatcherLog
 {
     [LoggerMessage(1820, LogLevel.Information, "Watcher {Watcher} for {Processes} waits for a run with --diagnose in swarm {Swarm}")]
