@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Orca.Hosting.Requests;
 using Orca.Hosting.Series;
 using Orca.Results.Text;
 using static Orca.Hosting.Commands.RunOptions;
@@ -19,7 +18,7 @@ internal static class CommandHelp
         ("Search", SeriesOptions.Search),
         ("Load", [Target, .. RunOptions.Load, RunOptions.Scenario, Once]),
         ("Plan", [Param, RunOptions.Environment, Set, ProgramArguments.WritePlan]),
-        ("URL or .http file", RequestRun.Options),
+        ("URL or .http file", RequestOptions.All),
         ("Output", [Out, Open, RunOptions.Live, Quiet, Verbose, Json, ProgramArguments.Help]),
         ("Diagnose", Diagnosis),
         ("Compare", SeriesOptions.Comparison),

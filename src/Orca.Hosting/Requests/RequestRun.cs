@@ -13,6 +13,7 @@ using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.Runs;
+using static Orca.Hosting.Commands.RequestOptions;
 
 namespace Orca.Hosting.Requests;
 
@@ -21,28 +22,10 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
 {
     public const string Scenario = "requests";
 
-    private static readonly CommandOption Method = new("--method -X", "method", "The method of the request to a URL. Default: GET, or POST with --body.")
-    {
-        Check = text => HttpReader.IsToken(text) ? null : "isn't an HTTP method. Write one such as POST.",
-    };
-
-    private static readonly CommandOption Header = new("--header -H", "name: value", "A header for a URL, or for all requests of a .http file. Can be repeated.") { IsPrivate = true };
-    private static readonly CommandOption Body = new("--body", "text|@file", "The body of the request to a URL.") { IsPrivate = true };
-
-    private static readonly CommandOption Only = new(
-        "--only", "name|number", "Sends only this request of a .http file, and those whose values it needs. Can be repeated.");
-
-    private static readonly CommandOption Login = new("--login", "file", "A .http file that each user sends once, at its start.");
-
-    /// <summary>Gets the options that only a .http file has.</summary>
-    public static CommandOption[] FileOptions { get; } = [Only, Login];
-
-    public static CommandOption[] Options { get; } = [Method, Header, Body, .. FileOptions];
-
     /// <summary>Returns a problem if an option means nothing for a kind of source.</summary>
     public static Problem? CheckOptions(RunSourceKind kind, ParseResult parsed)
     {
-        if (kind != RunSourceKind.HttpFile && FileOptions.FirstOrDefault(parsed.Has) is { } misplaced)
+        if (kind != RunSourceKind.HttpFile && ForFile.FirstOrDefault(parsed.Has) is { } misplaced)
         {
             return new($"'{misplaced.Name}' needs a .http file. Leave it out.");
         }
@@ -51,7 +34,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         {
             RunSourceKind.Url => ([RunOptions.Environment], "needs a plan or a .http file. Leave it out."),
             RunSourceKind.HttpFile => ([Method, Body], "is for a URL. Write it into the .http file."),
-            _ => (Options, "is for a URL. A test in code makes its own requests; --set http.headers.NAME=VALUE adds a header to them."),
+            _ => (All, "is for a URL. A test in code makes its own requests; --set http.headers.NAME=VALUE adds a header to them."),
         };
         return unfit.FirstOrDefault(parsed.Has) is { } option ? new($"'{option.Name}' {why}") : null;
     }

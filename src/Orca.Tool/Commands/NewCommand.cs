@@ -29,7 +29,7 @@ internal sealed class NewCommand : ToolCommand
             "orca new load.cs --from https://localhost:5001/products --rate 50 --for 1m")
     {
         Arguments.Add(_file);
-        this.AddOptions([From, .. RequestRun.Options, .. RunOptions.Load, RunOptions.Target, RunOptions.Param, RunOptions.Environment]);
+        this.AddOptions([From, .. RequestOptions.All, .. RunOptions.Load, RunOptions.Target, RunOptions.Param, RunOptions.Environment]);
     }
 
     public static Argument<string> CreateFileArgument() =>

@@ -24,7 +24,7 @@ internal sealed class ValidateCommand : ToolCommand
             "orca validate Acme.Shop.LoadTests@1.4.* --set quorum=10 --json")
     {
         Arguments.Add(_source);
-        this.AddOptions([.. RequestRun.FileOptions, .. RunOptions.Plan, .. RunOptions.Packages, RunOptions.Json]);
+        this.AddOptions([.. RequestOptions.ForFile, .. RunOptions.Plan, .. RunOptions.Packages, RunOptions.Json]);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)

@@ -29,7 +29,7 @@ internal static partial class RecordedTest
 
     public static Outcome<string> FromFile(string source, string file, ParseResult parsed)
     {
-        if (RequestRun.Options.Concat([RunOptions.Param, RunOptions.Environment]).FirstOrDefault(parsed.Has) is { } option)
+        if (RequestOptions.All.Concat([RunOptions.Param, RunOptions.Environment]).FirstOrDefault(parsed.Has) is { } option)
         {
             return new Problem($"'{option.Name}' isn't for a recording.") { Advice = "Leave it out, and edit the test." };
         }

@@ -1,0 +1,29 @@
+using Orca.Plans.FileFormat;
+
+namespace Orca.Hosting.Commands;
+
+/// <summary>The options for a URL or a .http file.</summary>
+internal static class RequestOptions
+{
+    public static readonly CommandOption Method = new(
+        "--method -X", "method", "The method of the request to a URL. Default: GET, or POST with --body.")
+    {
+        Check = text => HttpReader.IsToken(text) ? null : "isn't an HTTP method. Write one such as POST.",
+    };
+
+    public static readonly CommandOption Header = new(
+        "--header -H", "name: value", "A header for a URL, or for all requests of a .http file. Can be repeated.")
+    {
+        IsPrivate = true,
+    };
+
+    public static readonly CommandOption Body = new("--body", "text|@file", "The body of the request to a URL.") { IsPrivate = true };
+
+    public static readonly CommandOption Only = new(
+        "--only", "name|number", "Sends only this request of a .http file, and those whose values it needs. Can be repeated.");
+
+    public static readonly CommandOption Login = new("--login", "file", "A .http file that each user sends once, at its start.");
+
+    public static readonly CommandOption[] ForFile = [Only, Login];
+    public static readonly CommandOption[] All = [Method, Header, Body, .. ForFile];
+}
