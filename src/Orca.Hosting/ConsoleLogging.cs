@@ -20,7 +20,7 @@ internal static class ConsoleLogging
             .Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
         if (isOnce)
         {
-            logging.AddFilter(nameof(Orca), lowest).AddFilter($"{nameof(Orca)}.{nameof(Execution)}", LogLevel.Information).AddFilter($"{nameof(Orca)}.{nameof(LambdaTest)}", LogLevel.Information);
+            logging.AddFilter(nameof(Orca), lowest).AddFilter($"{nameof(Orca)}.{nameof(Execution)}", LogLevel.Information).AddFilter($"{nameof(Orca)}.LambdaTest", LogLevel.Information);
         }
     }
 }
