@@ -110,7 +110,7 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
     private static async Task<(int ExitCode, string Text)> RunToolAsync(
         string folder, string[] args, bool watchedBefore, CancellationToken ct)
     {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, .. args])
+        using var process = Process.Start(new ProcessStartInfo("dotnet", [typeof(CheckoutComparison).Assembly.Location, .. args])
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
