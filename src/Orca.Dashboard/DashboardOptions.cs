@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
-using Orca.Hosting;
+using Orca.Hosting.Configuration;
+using Orca.Hosting.Registration;
 
 namespace Orca.Dashboard;
 

@@ -11,6 +11,8 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orca.Dashboard.Access;
 using Orca.Hosting;
+using Orca.Hosting.Commands;
+using Orca.Hosting.Configuration;
 
 namespace Orca.Dashboard;
 

@@ -31,7 +31,7 @@ internal sealed class LiveServer(TimeProvider clock, ILoggerFactory loggers) : I
             await Console.Error.WriteLineAsync($"Live: {page}{guard.Token}");
             if (isFirst && HasDesktop)
             {
-                Hosting.ReportPage.Browse(page + guard.CreateTicket());
+                Hosting.Commands.ReportPage.Browse(page + guard.CreateTicket());
             }
 
             return await lead();

@@ -4,7 +4,7 @@ using Orca.Diagnostics.Otlp;
 using Orca.Diagnostics.Watching;
 using Orca.Hosting;
 using Orca.Hosting.Connectors;
-using Orca.Hosting.Leaders;
+using Orca.Hosting.Watchers;
 using Orca.Results;
 
 namespace Orca.Diagnostics;

@@ -122,7 +122,7 @@ public sealed partial class OrcaOptions
     public IDictionary<string, string> Secrets { get; } = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Gets or sets the load and the thresholds of the command line. <see cref="Set"/> overrides them.</summary>
-    internal Commands.LoadOverride Load { get; set; } = new();
+    internal LoadOverride Load { get; set; } = new();
 
     /// <summary>Gets or sets the tenant of the command line, for <see cref="DiagnoseRedis"/>.</summary>
     internal string? Tenant { get; set; }

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
-using Orca.Hosting;
+using Orca.Hosting.Configuration;
 using Orca.Swarm.Redis;
 
 namespace Orca.Tests.Hosting;

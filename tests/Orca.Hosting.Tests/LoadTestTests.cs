@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Orca.Hosting;
+using Orca.Hosting.Leaders;
 using Orca.Plans;
 using Orca.Results;
 using Orca.TestKit;

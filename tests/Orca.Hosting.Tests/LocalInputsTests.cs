@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Orca.Hosting.Sources;
+using Orca.Hosting.Packing;
 using Orca.TestKit;
 
 namespace Orca.Tests.Hosting;

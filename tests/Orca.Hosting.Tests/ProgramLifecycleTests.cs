@@ -3,6 +3,7 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Orca.Hosting;
+using Orca.Hosting.Programs;
 using Orca.TestKit;
 
 namespace Orca.Tests.Hosting;

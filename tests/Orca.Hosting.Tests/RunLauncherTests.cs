@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orca.Hosting;
 using Orca.Hosting.Leaders;
+using Orca.Hosting.Programs;
 using Orca.Isolation;
 using Orca.Plans;
 using Orca.Results;

@@ -1,3 +1,4 @@
+using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.TestKit;
 using Orca.Tool.Commands;

@@ -1,8 +1,9 @@
 using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Options;
-using Orca.Hosting;
-using Orca.Hosting.Sources;
+using Orca.Hosting.Configuration;
+using Orca.Hosting.Packing;
+using Orca.Hosting.Programs;
 using Orca.Packages;
 using Orca.Results;
 

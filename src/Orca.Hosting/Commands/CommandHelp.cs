@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Orca.Hosting.Series;
 using Orca.Results.Text;
 using static Orca.Hosting.Commands.RunOptions;
 

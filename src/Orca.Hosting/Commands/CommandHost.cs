@@ -4,6 +4,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Live;

@@ -1,6 +1,6 @@
 using Orca.Plans;
 using Orca.Plans.FileFormat;
-using static Orca.Hosting.Commands.LoadOverride;
+using static Orca.Hosting.LoadOverride;
 
 namespace Orca.Hosting.Commands;
 

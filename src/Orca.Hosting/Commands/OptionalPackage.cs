@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.Extensions.Configuration;
+using Orca.Hosting.Configuration;
 
 namespace Orca.Hosting.Commands;
 

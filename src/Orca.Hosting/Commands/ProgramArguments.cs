@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using Orca.Hosting.Series;
+using Orca.Hosting.Configuration;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Runs;

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using Orca.Hosting.Connectors;
+using Orca.Hosting.Registration;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using static Orca.Hosting.Commands.CommandOption;
-using static Orca.Hosting.Commands.LoadOverride;
+using static Orca.Hosting.LoadOverride;
 
 namespace Orca.Hosting.Commands;
 

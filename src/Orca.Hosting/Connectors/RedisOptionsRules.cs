@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
+using Orca.Hosting.Configuration;
 using Orca.Swarm;
 using Orca.Swarm.Redis;
 

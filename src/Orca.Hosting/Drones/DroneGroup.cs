@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
+using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
 using Orca.Isolation;
 using Orca.Runs;

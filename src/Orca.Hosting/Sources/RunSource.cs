@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
-using Orca.Hosting.Requests;
+using Orca.Hosting.HttpFiles;
+using Orca.Hosting.Packing;
 using Orca.Packages;
 using Orca.Plans;
 

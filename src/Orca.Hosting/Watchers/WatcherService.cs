@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
-using Orca.Hosting.Leaders;
 
 namespace Orca.Hosting.Watchers;
 

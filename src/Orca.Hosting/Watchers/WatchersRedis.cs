@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
 using Orca.Swarm.Redis;
 

@@ -6,7 +6,6 @@ using System.Runtime.InteropServices;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Leaders;
-using Orca.Hosting.Requests;
 using Orca.Hosting.Series;
 using Orca.Hosting.Sources;
 using Orca.Plans;

@@ -5,7 +5,7 @@ using Orca.Dashboard;
 using Orca.Dashboard.Starting;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
-using Orca.Hosting.Requests;
+using Orca.Hosting.HttpFiles;
 using Orca.Hosting.Sources;
 using Orca.Tool.Requests;
 

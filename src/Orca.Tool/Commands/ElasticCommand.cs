@@ -6,6 +6,7 @@ using Microsoft.Extensions.Options;
 using Orca.Elasticsearch;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
+using Orca.Hosting.Configuration;
 
 namespace Orca.Tool.Commands;
 

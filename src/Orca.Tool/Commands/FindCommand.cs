@@ -1,4 +1,4 @@
-using Orca.Hosting.Series;
+using Orca.Hosting.Commands;
 
 namespace Orca.Tool.Commands;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Orca.Hosting;
 using Orca.Hosting.Commands;
+using Orca.Hosting.Configuration;
 using Orca.Hosting.Sources;
 using Orca.Results.Views;
 using Orca.Tool.Output;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text;
 using Orca.Hosting.Commands;
-using Orca.Hosting.Requests;
 using Orca.Hosting.Sources;
 using Orca.Tool.Output;
 using Orca.Tool.Recordings;

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Orca.Hosting.Commands;
-using Orca.Hosting.Series;
 using Orca.Plans;
 using Orca.Tool.Output;
 

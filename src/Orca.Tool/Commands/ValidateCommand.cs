@@ -1,7 +1,6 @@
 using System.CommandLine;
-using Orca.Hosting;
 using Orca.Hosting.Commands;
-using Orca.Hosting.Requests;
+using Orca.Hosting.Configuration;
 using Orca.Hosting.Sources;
 using Orca.Plans;
 using Orca.Results.Text;

@@ -1,9 +1,8 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.RegularExpressions;
-using Orca.Hosting;
 using Orca.Hosting.Commands;
-using Orca.Hosting.Requests;
+using Orca.Hosting.Configuration;
 using Orca.Plans;
 using Orca.Tool.Output;
 using Orca.Tool.Recordings.Explaining;

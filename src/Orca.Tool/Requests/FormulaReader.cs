@@ -2,7 +2,7 @@ using System.Globalization;
 using Acornima;
 using Acornima.Ast;
 using Orca.Execution.Requests;
-using Orca.Hosting.Requests;
+using Orca.Hosting.HttpFiles;
 using static Orca.Execution.Requests.Formula;
 
 namespace Orca.Tool.Requests;

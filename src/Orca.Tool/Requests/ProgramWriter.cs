@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Unicode;
 using Orca.Execution.Connections;
 using Orca.Execution.Requests;
-using Orca.Hosting.Requests;
+using Orca.Hosting.Sources;
 using Orca.Plans;
 using static Orca.Tool.Requests.ProgramText;
 

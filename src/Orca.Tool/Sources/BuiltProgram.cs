@@ -1,4 +1,4 @@
-using Orca.Hosting.Sources;
+using Orca.Hosting.Packing;
 
 namespace Orca.Tool.Sources;
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Orca.Hosting;
+using Orca.Hosting.Configuration;
 
 namespace Orca.Tests.Hosting.Drones;
 

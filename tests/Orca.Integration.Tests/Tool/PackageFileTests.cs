@@ -15,7 +15,7 @@ public sealed class PackageFileTests : IDisposable
 
     public void Dispose()
     {
-        if (Orca.Hosting.Sources.PackedProject.Copy(Package).TryGet(out var packed, out _))
+        if (Orca.Hosting.Packing.PackedProject.Copy(Package).TryGet(out var packed, out _))
         {
             Directory.Delete(packed.Feed, recursive: true);
         }

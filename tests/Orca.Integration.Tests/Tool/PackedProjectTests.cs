@@ -1,4 +1,4 @@
-using Orca.Hosting.Sources;
+using Orca.Hosting.Packing;
 using Orca.TestKit;
 
 namespace Orca.Tests.Tool;

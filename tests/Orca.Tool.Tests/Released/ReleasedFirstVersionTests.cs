@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orca.Hosting;
+using Orca.Hosting.Configuration;
 using Orca.Results;
 using Orca.TestKit;
 using Orca.Tests.Tool;

@@ -1,0 +1,83 @@
+using System.CommandLine;
+using Orca.Hosting.Series;
+using Orca.Results;
+
+namespace Orca.Hosting.Commands;
+
+/// <summary>The options that turn a run into a comparison or a search. They mean the same for the orca command and for a program.</summary>
+internal static class SeriesOptions
+{
+    /// <summary>The command of the tool, and the first argument of a program, that starts a search.</summary>
+    public const string Find = "find";
+
+    public const string FindDescription =
+        "Finds the highest rate that the target takes. It overloads the target on the way, with up to --max.";
+
+    public static readonly CommandOption Against = new("--against", "url|folder", "Compare with a baseline, in turn: its address or, for 'orca run', the folder of another checkout.")
+    {
+        Check = text => ComparisonSeries.IsAddress(text) ? null : "names no baseline. Write its address, such as http://localhost:5001/, or give 'orca run' the folder of a checkout that has the same test.",
+        IsPrivate = true,
+    };
+
+    public static readonly CommandOption Rounds = new("--rounds", "n", "How many runs of each side --against compares. A finding on times takes 4. Default: 5.")
+    {
+        Check = CommandOption.Between(1, ComparisonSeries.MostRounds, "isn't a number of rounds. Write 1 to 100."),
+    };
+
+    public static readonly CommandOption Within = new("--within", "share|time", "The smallest difference that matters in a comparison. Repeat it to set both. Default: 10% and 1ms.")
+    {
+        Check = text => Change(new(), text) is null ? "isn't a difference. Write a share such as 5%, or a time such as 2ms." : null,
+    };
+
+    public static readonly CommandOption Until = new("--until", "conditions", "What must hold, such as \"p99 < 200ms, errors < 0.1%\". Default: the plan's thresholds, and p99 < 1s, without think time, if none is about time.");
+    public static readonly CommandOption Scenario = new("--scenario", "name", "The scenario to run, if the plan has several.");
+    public static readonly CommandOption From = new("--from", "rate", "The first rate. Default: 10/s.") { Check = RunOptions.Rate.Check };
+    public static readonly CommandOption Max = new("--max", "rate", "The rate that the search never exceeds. Default: 10,000/s.") { Check = RunOptions.Rate.Check };
+    public static readonly CommandOption For = new("--for", "time", "How long each rate is measured. The result is confirmed for 12 times as long. Default: 5s.") { Check = RunOptions.For.Check };
+
+    public static readonly CommandOption[] Comparison = [Against, Rounds, Within];
+    public static readonly CommandOption[] Search = [Until, Scenario, From, Max, For];
+
+    /// <summary>Lists all options of a search, or of a run that may be a comparison.</summary>
+    public static CommandOption[] List(bool isSearch) => isSearch
+        ? [.. Search, .. RunOptions.All.Except([.. RunOptions.Load, RunOptions.Scenario, RunOptions.Once])]
+        : [.. RunOptions.All, .. Comparison];
+
+    /// <summary>Checks that valid options fit each other, and the series that a program's code asks for.</summary>
+    public static Problem? Check(ParseResult parsed, IRunSeries? inCode) =>
+        parsed.Has(Against) && parsed.Has(RunOptions.Once) ? new("'--once' runs one iteration, and '--against' many runs: use only one of them.")
+        : !parsed.Has(Against) && inCode is not ComparisonSeries && Array.Find(Comparison, parsed.Has) is { } stray ? new($"'{stray.Name}' is for a comparison: add --against with the baseline.")
+        : null;
+
+    /// <summary>Reads the series that valid options ask for, or null. They override a program's code.</summary>
+    public static IRunSeries? Read(ParseResult parsed, IRunSeries? inCode)
+    {
+        if (parsed.CommandResult.Command.Name == Find)
+        {
+            var search = inCode as CapacitySeries;
+            return new CapacitySeries(
+                parsed.Has(Until) ? string.Join(", ", parsed.GetAll(Until)) : search?.Until,
+                parsed.Get(Scenario) ?? search?.Scenario,
+                ReadRate(From) ?? search?.From,
+                ReadRate(Max) ?? search?.Max,
+                parsed.Get(For) is { } time ? CommandOption.Read<TimeSpan>(time) : search?.Length);
+        }
+
+        var comparison = inCode as ComparisonSeries;
+        return parsed.Has(RunOptions.Once) ? null : (parsed.Get(Against) ?? comparison?.Baseline) is { } baseline ? ReadComparison(parsed, baseline, comparison) : inCode;
+
+        decimal? ReadRate(CommandOption option) => ValueText.TryParseRate(parsed.Get(option) ?? "", out var rate, out _) ? rate : null;
+    }
+
+    public static ComparisonSeries ReadComparison(ParseResult parsed, string baseline, ComparisonSeries? inCode = null) =>
+        new(baseline, parsed.Get(Rounds) is { } rounds ? CommandOption.Read<int>(rounds) : inCode?.Rounds ?? ComparisonSeries.DefaultRounds, ReadTolerance(parsed, inCode?.Tolerance));
+
+    public static Tolerance ReadTolerance(ParseResult parsed, Tolerance? inCode = null) => parsed.GetAll(Within).Aggregate(inCode ?? new(), (tolerance, text) => Change(tolerance, text)!);
+
+    private static Tolerance? Change(Tolerance tolerance, string text) => text.Trim() switch
+    {
+        [.. var number, '%'] when ValueText.TryParse(number, out decimal percent, out _) && percent >= 0 => tolerance with { Share = (double)(percent / 100) },
+        [.., 's'] when DurationText.TryParse(text, out var time) && time >= TimeSpan.Zero => tolerance with { Time = time },
+        _ => null,
+    };
+}

@@ -1,0 +1,90 @@
+using System.Security.Cryptography;
+using Orca.Packages;
+using Orca.Plans;
+using Orca.Runs;
+
+namespace Orca.Hosting.Configuration;
+
+/// <summary>Prepares the plan and package that a leader's options name. Also inspects them.</summary>
+internal sealed class ConfiguredRun
+{
+    private readonly OrcaOptions _options;
+    private readonly PackageResolver _resolver;
+    private readonly PackageInstaller _installer;
+
+    public ConfiguredRun(OrcaOptions options, TimeProvider clock)
+    {
+        var packages = GetPackageOptions(options);
+        (_options, _resolver, _installer) = (options, new(packages, clock), new(packages));
+    }
+
+    /// <summary>Gets the package feeds and the package cache of a leader or drone.</summary>
+    public static PackageOptions GetPackageOptions(OrcaOptions options) => new()
+    {
+        ConfigurationRoot = Path.GetFullPath(NullIfBlank(options.NuGetConfigRoot) ?? Environment.CurrentDirectory),
+        ExtraFeeds = [.. options.Feeds],
+        CacheFolder = Path.GetFullPath(NullIfBlank(options.Cache) ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".orca", "packages")),
+        CacheBytes = options.CacheLimit,
+    };
+
+    /// <summary>Gets the text, or null if it is empty or white space.</summary>
+    public static string? NullIfBlank(string? text) => string.IsNullOrWhiteSpace(text) ? null : text;
+
+    /// <summary>Reads the layers with which options override a plan.</summary>
+    public static Outcome<PlanLayer[]> ReadOverrides(OrcaOptions options) => options.Load.ToLayers(options.Set.AsReadOnly());
+
+    /// <summary>Reads the plan, and downloads, locks, and checks its package.</summary>
+    /// <param name="drones">How many drones there can be, or null if others can join.</param>
+    /// <param name="ct">Cancelled to give up.</param>
+    /// <param name="writesLock">Whether to write a lock file beside the plan.</param>
+    /// <param name="plan">The plan to use instead of the package's own. Default: none.</param>
+    public async Task<Outcome<PreparedRun>> PrepareAsync(int? drones, CancellationToken ct, bool writesLock = false, PlanLayer? plan = null) =>
+        CreateRequest(drones).TryGet(out var request, out var problems)
+            ? await new RunPreparation(_resolver, _installer, static () => RandomNumberGenerator.GetInt32(int.MaxValue)).PrepareAsync(request with { WritesLock = writesLock, Plan = plan }, ct).ConfigureAwait(false)
+            : problems;
+
+    /// <summary>Reads the plan as a leader would run it. If the plan file names no package, only the file is checked.</summary>
+    public async Task<Outcome<RunPlan>> ReadPlanAsync(CancellationToken ct, bool writesLock = false)
+    {
+        if (!CreateRequest(drones: null).TryGet(out var request, out var problems))
+        {
+            return problems;
+        }
+
+        if (request is { PlanFile: not null, Package: null })
+        {
+            var file = RunPreparation.ReadPlan(request);
+            if (!file.TryGet(out var plan, out _) || plan.Package is null)
+            {
+                return file;
+            }
+        }
+
+        return (await PrepareAsync(drones: null, ct, writesLock).ConfigureAwait(false)).TryGet(out var prepared, out problems) ? prepared.Plan : problems;
+    }
+
+    /// <summary>Lists the package's tests without running its code.</summary>
+    public async Task<Outcome<TestDescription[]>> ListTestsAsync(CancellationToken ct) =>
+        (await _resolver.ResolveAsync(new(_options.Package!, NullIfBlank(_options.Version)), ct).ConfigureAwait(false)).TryGet(out var pinned, out var problems)
+        && (await _installer.InstallAsync(pinned, ct).ConfigureAwait(false)).TryGet(out var installed, out problems)
+        && TestPackageContents.Read(installed).TryGet(out var contents, out problems)
+            ? contents.Tests.ToArray()
+            : problems;
+
+    private Outcome<RunRequest> CreateRequest(int? drones)
+    {
+        if (!ReadOverrides(_options).TryGet(out var overrides, out var problems))
+        {
+            return problems;
+        }
+
+        return new RunRequest
+        {
+            Package = NullIfBlank(_options.Package) is { } id ? new PackageRequest(id, NullIfBlank(_options.Version)) : null,
+            PlanFile = NullIfBlank(_options.Plan),
+            Environment = NullIfBlank(_options.Environment),
+            Overrides = overrides,
+            Drones = drones,
+        };
+    }
+}

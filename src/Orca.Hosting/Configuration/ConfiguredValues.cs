@@ -1,0 +1,39 @@
+using System.Globalization;
+using System.Reflection;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Orca.Hosting.Configuration;
+
+/// <summary>Binds options to a section of the configuration, whose values can be written as on the command line: <c>3s</c>, <c>yes</c>, or <c>1,000</c>.</summary>
+internal static class ConfiguredValues
+{
+    public static void BindValues<TOptions>(this OptionsBuilder<TOptions> builder, string section)
+        where TOptions : class
+    {
+        builder.Services.AddSingleton<IOptionsChangeTokenSource<TOptions>, ConfigurationChangeTokenSource<TOptions>>();
+        builder.Configure<IConfiguration>((options, configuration) =>
+        {
+            var values = new ConfigurationBuilder().AddInMemoryCollection(configuration.GetSection(section).AsEnumerable()).Build().GetSection(section);
+            foreach (var value in values.GetChildren().Where(child => child.Value is not null))
+            {
+                var type = typeof(TOptions).GetProperty(value.Key, BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase)?.PropertyType;
+                value.Value = Rewrite(value.Value!, type);
+            }
+
+            values.Bind(options);
+        });
+    }
+
+    // What the converter can't read is left to the binder, whose error names the key.
+    private static string Rewrite(string text, Type? type) =>
+        type == typeof(bool) ? Rewrite<bool>(text)
+        : type == typeof(TimeSpan) ? Rewrite<TimeSpan>(text)
+        : type == typeof(int) || type == typeof(long) || type == typeof(long?) ? Rewrite<long>(text)
+        : text;
+
+    private static string Rewrite<T>(string text)
+        where T : IParsable<T> =>
+        ValueText.TryParse<T>(text, out var value, out _) ? string.Create(CultureInfo.InvariantCulture, $"{value}") : text;
+}

@@ -1,0 +1,100 @@
+using Orca.Measurement;
+using Orca.Results;
+using Orca.Results.Console;
+using Orca.Results.Text;
+using Orca.Results.Views;
+
+namespace Orca.Hosting.Leaders;
+
+/// <summary>Writes the transcript of one iteration of each scenario: its steps, requests, and checks, in their order.</summary>
+/// <param name="target">Where to write.</param>
+/// <param name="ink">The colors.</param>
+/// <param name="isVerbose">Whether to show headers and bodies of all requests, not only of failed ones.</param>
+internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerbose = false) : IRunSink
+{
+    private const int NameWidth = 30;
+
+    public string Name => "console";
+
+    public static OnceSink ForStandardOutput(bool isVerbose) =>
+        new(Console.Out, new(Terminal.HasColor), isVerbose);
+
+    public async ValueTask EndAsync(RunReport report, CancellationToken ct)
+    {
+        var lines = report.Scenarios.SelectMany(FormatScenario)
+            .Concat(report.Attachments.Select(attachment => $"  attached {Column.OneLine(attachment.Name)}: {attachment.Value.GetRawText()}"))
+            .Concat(report.Notes.Select(note => $"· {Column.OneLine(note)}"));
+        if (report.Verdict != Verdict.Passed || report.Sentence.IsWarning)
+        {
+            lines = lines.Append($"{ink.Verdict(report.Verdict)} {Column.OneLine((report.Sentence.IsWarning ? report.Sentence with { Effect = null } : report.Sentence).ToString())}");
+        }
+
+        foreach (var line in lines)
+        {
+            await target.WriteLineAsync(PlainText.WithoutCommands(line).AsMemory(), ct).ConfigureAwait(false);
+        }
+    }
+
+    private IEnumerable<string> FormatScenario(ScenarioReport scenario)
+    {
+        var work = scenario.Measured;
+        var mark = work.Ok > 0 && work.Steps.Any(step => step.Http?.Failed > 0) ? ink.Doubtful("!") : ink.Mark(work.Ok > 0);
+        yield return $"{mark} {ink.Strong(Column.Left(scenario.Name, NameWidth))} {(work.Service is null ? "didn't run" : Figures.Time(work.Service.Max))}";
+        foreach (var line in PutStepsFirst(scenario.Transcript).SelectMany(FormatEntry))
+        {
+            yield return line;
+        }
+
+        if (scenario.Transcript.Length >= Transcript.MaxEntries)
+        {
+            yield return $"  The transcript ends after {Figures.Count(Transcript.MaxEntries)} events.";
+        }
+
+        foreach (var error in work.Errors.ExceptBy(work.Steps.SelectMany(step => step.Errors).Select(error => error.Kind), error => error.Kind))
+        {
+            yield return $"  {ink.Bad(Column.OneLine(error.Sample is null ? error.Kind : $"{error.Kind}: {error.Sample}"))}";
+        }
+
+        foreach (var metric in work.Metrics)
+        {
+            yield return $"  {Column.Left(Column.OneLine(metric.Name), NameWidth)} {((metric.Last ?? metric.Mean) is { } value ? metric.Format(value) : Figures.Count(metric.Count))}";
+        }
+    }
+
+    // A step ends after its requests, but reads better above them.
+    private static List<TranscriptEntry> PutStepsFirst(IEnumerable<TranscriptEntry> entries)
+    {
+        List<TranscriptEntry> ordered = [];
+        Dictionary<string, TranscriptEntry> firstRequests = new(StringComparer.Ordinal);
+        foreach (var entry in entries)
+        {
+            if (entry.Kind is TranscriptKind.Request or TranscriptKind.Action)
+            {
+                firstRequests.TryAdd(entry.Name ?? "", entry);
+            }
+
+            var place = entry.Kind == TranscriptKind.Step && firstRequests.Remove(entry.Name ?? "", out var first) ? ordered.FindIndex(other => ReferenceEquals(other, first)) : ordered.Count;
+            ordered.Insert(place, entry);
+        }
+
+        return ordered;
+    }
+
+    private IEnumerable<string> FormatEntry(TranscriptEntry entry)
+    {
+        var (name, text, time) = (Column.OneLine(entry.Name ?? ""), Column.OneLine(entry.Text ?? ""), Figures.Time(entry.Nanoseconds / 1e6));
+        switch (entry.Kind)
+        {
+            case TranscriptKind.Check:
+                return [$"  {ink.Mark(!entry.IsFailed)} {name}"];
+            case TranscriptKind.Action:
+                return [$"    {ink.Faint(text)}"];
+            case TranscriptKind.Step:
+                return [$"  {Column.Left(name, NameWidth)} {time}{(entry.IsFailed ? $"  {ink.Bad(text)}" : "")}"];
+            default:
+                var indent = name == StepMeasurement.OutsideSteps ? "  " : "    ";
+                var detail = entry.IsFailed || isVerbose ? PlainText.Lines(entry.Detail ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries) : [];
+                return [$"{indent}{(entry.IsFailed ? ink.Bad($"✗ {text}") : text)}  {ink.Faint(time)}", .. detail.Select(line => $"{indent}  {ink.Faint(line.TrimEnd())}")];
+        }
+    }
+}

@@ -1,0 +1,185 @@
+using System.Text.Json.Nodes;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+
+namespace Orca.Hosting;
+
+/// <summary>The options that choose scenarios, change their load, or add thresholds. Their settings depend on the plan below them.</summary>
+internal sealed class LoadOverride
+{
+    private static readonly TimeSpan TimeForIterations = TimeSpan.FromHours(24);
+
+    public string? Rate { get; set; }
+
+    public int? Users { get; set; }
+
+    public long? Iterations { get; set; }
+
+    public TimeSpan? For { get; set; }
+
+    /// <summary>Gets the scenarios to run. Default: none, so all run.</summary>
+    public List<string> Scenarios { get; } = [];
+
+    public List<string> Thresholds { get; } = [];
+
+    /// <summary>Gets the locations that replace those of the plan, such as <c>eu=70%</c>. Default: none.</summary>
+    public List<string> Locations { get; } = [];
+
+    /// <summary>Gets or sets whether the plan already has these options, so that they only have to outlast further settings.</summary>
+    public bool IsApplied { get; set; }
+
+    private bool SetsLoad => this is not { Rate: null, Users: null, Iterations: null, For: null };
+
+    /// <summary>Combines the options with settings. A setting of a whole load comes before them, and all others after them, because a pace or a warm-up must fit the new load.</summary>
+    public Outcome<PlanLayer[]> ToLayers(IReadOnlyDictionary<string, string> settings)
+    {
+        var derives = SetsLoad && !IsApplied;
+        var isEarly = settings.ToLookup(setting => derives && IsWholeLoad(setting.Key, setting.Value));
+        if (!PlanLayer.FromSettings("settings", isEarly[true].ToDictionary()).TryGet(out var early, out var problems)
+            || !PlanLayer.FromSettings("settings", isEarly[false].ToDictionary()).TryGet(out var late, out problems))
+        {
+            return problems;
+        }
+
+        var locations = string.Join(',', Locations.Select(Quote));
+        PlanLayer?[] layers =
+        [
+            Locations.Count > 0 ? new("command line", $$"""{ "locations": [{{locations}}] }""") : null,
+            isEarly.Contains(true) ? early : null,
+            derives ? new("command line", "{}") { Derive = Derive } : null,
+            isEarly.Contains(false) ? late : null,
+            SetsLoad || Thresholds.Count > 0 ? new("command line", "{}") { Derive = Finish } : null,
+            Scenarios.Count > 0 ? new("command line", "{}") { OnlyScenarios = [.. Scenarios] } : null,
+        ];
+        return layers.OfType<PlanLayer>().ToArray();
+    }
+
+    /// <summary>Quotes a text, because a setting that looks like a number is read as one.</summary>
+    public static string Quote(string text) => JsonValue.Create(text).ToJsonString();
+
+    private static bool IsWholeLoad(string path, string value) => PlanPath.Split(path) switch
+    {
+        ["scenarios", _, "load"] => true,
+        ["scenarios"] or ["scenarios", _] => value.Contains("\"load\"", StringComparison.Ordinal),
+        _ => false,
+    };
+
+    // Checks that no setting undid an option, and adds the thresholds.
+    private Outcome<PlanLayer> Finish(RunPlan plan)
+    {
+        foreach (var scenario in Chosen(plan))
+        {
+            if (FindUndone(scenario) is { } option)
+            {
+                return new Problem($"'{option}' and a setting give '{scenario.Name}' different loads.") { Advice = "Remove the option, or the setting in --set or Orca__Set__." };
+            }
+        }
+
+        var missing = Thresholds.Where(text => !IsApplied || !plan.Thresholds.Any(threshold => threshold.Text.Trim() == text.Trim()))
+            .Where(text => !IsApplied || !IsLeftOut(text));
+        return PlanLayer.FromSettings("command line", missing.Index().ToDictionary(added => $"thresholds[{plan.Thresholds.Length + added.Index}]", added => Quote(added.Item)));
+    }
+
+    private IEnumerable<Scenario> Chosen(RunPlan plan) =>
+        plan.Scenarios.Where(scenario => Scenarios is [] || Scenarios.Contains(scenario.Name));
+
+    private bool IsLeftOut(string threshold) =>
+        Scenarios.Count > 0 && ThresholdText.Parse(threshold).TryGet(out var read, out _) && !Scenarios.Exists(read.IsAbout);
+
+    // Without --users, a scenario keeps the most users that its own load has.
+    private long CountUsers(Scenario scenario, long iterations) => Math.Clamp(
+        Users ?? scenario.Load.Max(stage => stage switch
+        {
+            UsersStage users => Math.Max(users.From, users.To),
+            IterationsStage shared => shared.Users,
+            _ => 1,
+        }),
+        1,
+        iterations);
+
+    private bool HasIterations(Scenario scenario) => scenario.Load switch
+    {
+        [IterationsStage(var count, var users, _)] => count == Iterations && Math.Min(Users ?? users, count) == users,
+        [RateStage rate] => Rate is not null && rate.Iterations == Iterations,
+        _ => false,
+    };
+
+    private string? FindUndone(Scenario scenario) =>
+        ValueText.TryParseRate(Rate ?? "", out var rate, out _) && !scenario.Load.All(stage => stage is RateStage(var first, var last, _) && first == rate && last == rate) ? "--rate"
+        : Iterations is not null && !HasIterations(scenario) ? "--iterations"
+        : Iterations is null && Users is not null
+            && !scenario.Load.All(stage => stage is UsersStage(var first, var last, _) && first == Users && last == Users) ? "--users"
+        : For is not null && scenario.End - scenario.StartAfter != For ? "--for"
+        : null;
+
+    private Outcome<PlanLayer> Derive(RunPlan plan)
+    {
+        if (this is { Rate: not null, Users: not null })
+        {
+            return new Problem("'--rate' and '--users' both set the load.") { Advice = "Use only one of them." };
+        }
+
+        if (this is { Rate: not null, Iterations: not null, For: not null })
+        {
+            return new Problem("'--rate' and '--iterations' decide how long the load lasts, and so does '--for'.")
+            {
+                Advice = "Use only two of them.",
+            };
+        }
+
+        Dictionary<string, string> settings = [];
+        if (Iterations is not null)
+        {
+            // They could all end within a warm-up that was meant for another load.
+            settings["warmUp"] = "0s";
+        }
+
+        foreach (var scenario in Chosen(plan))
+        {
+            var (path, time) = ($"scenarios['{scenario.Name}']", DurationText.Format(For ?? scenario.End - scenario.StartAfter));
+            if (ValueText.TryParseRate(Rate ?? "", out var rate, out _))
+            {
+                // Another rate must not change the number of iterations that the test's data suffices for.
+                var iterations = Iterations ?? (For is null && scenario.Load is [RateStage own] ? own.Iterations : null);
+                var length = iterations is null ? $"\"for\": \"{time}\"" : $"\"iterations\": {iterations}";
+                settings[$"{path}.load"] = $$"""[{ "rate": {{ValueText.Format(rate)}}, {{length}} }]""";
+                settings[$"{path}.pace"] = "0s";
+
+                // A packed plan has the default for its former load written out.
+                settings[$"{path}.maxUsers"] = $"{ScenarioReader.MaxUsersUnder(scenario, [new RateStage(rate, rate, default)])}";
+            }
+            else if (Iterations is { } count)
+            {
+                var (users, limit) = (CountUsers(scenario, count), DurationText.Format(For ?? TimeForIterations));
+                settings[$"{path}.load"] = $$"""[{ "iterations": {{count}}, "users": {{users}}, "for": "{{limit}}" }]""";
+            }
+            else if (Users is not null)
+            {
+                settings[$"{path}.load"] = $$"""[{ "users": {{Users}}, "for": "{{time}}" }]""";
+            }
+            else if (For is not null && scenario.Load.Length > 1)
+            {
+                return new Problem($"'--for' sets the length of one stage, but '{scenario.Name}' has {scenario.Load.Length}.")
+                {
+                    Advice = $"Add --rate or --users, or use --set scenarios.{scenario.Name}.load[0].for={time}.",
+                    Code = ProblemCode.SeveralStages,
+                };
+            }
+            else if (For is not null)
+            {
+                settings[$"{path}.load[0].for"] = time;
+            }
+        }
+
+        // A new load has other stages. The run names the thresholds that it leaves out.
+        var replaced = plan.Scenarios.Select(one => one.Name).Where(name => settings.ContainsKey($"scenarios['{name}'].load"));
+        var kept = plan.Thresholds.RemoveAll(threshold => threshold.Stage is not null && replaced.Any(threshold.IsAbout));
+        if (kept.Length < plan.Thresholds.Length)
+        {
+            JsonArray written = [.. kept.Select(threshold => PlanWriter.Threshold(threshold.Text, threshold.After, threshold.Abort))];
+            settings["thresholds"] = written.ToJsonString();
+        }
+
+        return PlanLayer.FromSettings("command line", settings);
+    }
+}

@@ -1,0 +1,494 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orca.Execution;
+using Orca.Execution.Engine;
+using Orca.Execution.Http;
+using Orca.Execution.Warmup;
+using Orca.Hosting;
+using Orca.Hosting.Commands;
+using Orca.Hosting.Leaders;
+using Orca.Hosting.Programs;
+using Orca.Hosting.Series;
+using Orca.Isolation;
+using Orca.Plans;
+using Orca.Results;
+using Orca.Results.Console;
+using Orca.Swarm;
+
+namespace Orca;
+
+/// <summary>A load test written in code: target, scenarios, and thresholds. It runs in this process, or on a swarm if <c>orca run</c> starts the program.</summary>
+public sealed class LoadTest
+{
+    private readonly string _name;
+    private readonly ProgramArguments? _arguments;
+    private readonly RunPlanBuilder _plan;
+    private readonly Dictionary<string, TestRegistration> _tests = new(StringComparer.Ordinal);
+    private readonly JsonObject _given = [];
+    private readonly List<Problem> _problems = [];
+    private readonly HttpSetUp _http = new();
+    private Func<SetUpContext, CancellationToken, Task>? _setUp;
+    private Func<SetUpContext, CancellationToken, Task>? _tearDown;
+    private Action<OrcaLeaderBuilder>? _results;
+    private Action<OrcaOptions>? _diagnose;
+    private Action? _restoreOutput;
+    private IRunSeries? _series;
+
+    private LoadTest(string name, ProgramArguments? arguments) => (_name, _arguments, _plan) = (name, arguments, new(name));
+
+    // Set by 'dotnet run' for a program in one file.
+    private static string? EntryPointFile => AppContext.GetData("EntryPointFilePath") as string;
+
+    // What to write after 'dotnet run' or 'orca run'.
+    private static string FileName => EntryPointFile is { } file ? Path.GetRelativePath(Environment.CurrentDirectory, file) : ".";
+
+    /// <summary>Creates the load test of a program. It reads <c>--target</c>, <c>--drones</c>, and other options, shows the run, and sets the process's exit code.</summary>
+    /// <param name="args">The program's arguments. <c>dotnet run load.cs -- --help</c> lists the options.</param>
+    public static LoadTest Create(string[] args)
+    {
+        ArgumentNullException.ThrowIfNull(args);
+        var arguments = new ProgramArguments(args, Path.GetDirectoryName(EntryPointFile) ?? ".");
+        var test = new LoadTest(Path.GetFileNameWithoutExtension(EntryPointFile) ?? Assembly.GetEntryAssembly()?.GetName().Name ?? "load-test", arguments);
+        if (LoadTestProgram.Current is null)
+        {
+            Terminal.Prepare();
+            StrayExceptions.Allow();
+            AppDomain.CurrentDomain.UnhandledException += test.EndOnBadData;
+
+            // What the program prints before its run must stay out of the JSON.
+            if (bool.TryParse(ProgramArguments.Take([.. args], RunOptions.Json.Name, isSwitch: true), out var isJson) && isJson)
+            {
+                test._restoreOutput = CommandOutput.DivertConsole();
+            }
+        }
+
+        return test;
+    }
+
+    /// <summary>Creates a load test inside another program, such as an xunit test. It writes nothing to the console and sets no exit code.</summary>
+    /// <param name="name">The load test's name. Default: the calling method's.</param>
+    /// <exception cref="InvalidOperationException">The caller is the entry point of a program.</exception>
+    public static LoadTest Create([CallerMemberName] string name = "") => name is "Main" or "<Main>$"
+        ? throw new InvalidOperationException("Pass the program's arguments: LoadTest.Create(args).")
+        : new(name, null);
+
+    /// <summary>Sets the address of the system under load.</summary>
+    /// <param name="url">An absolute URL.</param>
+    public LoadTest Target(string url)
+    {
+        _plan.Target(url);
+        return this;
+    }
+
+    /// <summary>Declares a parameter that <c>--name value</c> sets, or <c>--name</c> alone for a switch. Tests also find it in their configuration.</summary>
+    /// <typeparam name="T">The parameter's type.</typeparam>
+    /// <param name="name">The parameter's name.</param>
+    /// <param name="defaultValue">The default value.</param>
+    /// <returns>The parameter's value.</returns>
+    public T Parameter<T>(string name, T defaultValue)
+        where T : IParsable<T>
+    {
+        if (LoadTestProgram.Current?.Parameters[name] is { } text)
+        {
+            // The text of a default, such as null, isn't always readable.
+            return ValueText.TryParse<T>(text, ProgramArguments.NotationOf<T>(text), out var read, out var fault) ? read
+                : text == string.Create(CultureInfo.InvariantCulture, $"{defaultValue}") ? defaultValue
+                : throw new FormatException($"The parameter '{name}={text}' {fault}");
+        }
+
+        if ($"--{name}" == RunOptions.Json.Name)
+        {
+            RestoreOutput();
+        }
+
+        var value = _arguments is null ? defaultValue : _arguments.Declare(name, defaultValue);
+        text = ProgramArguments.FormatParameter(value);
+        _plan.Parameter(name, text);
+        if (_arguments?.Sets(name) == true)
+        {
+            _given[name] = text;
+        }
+
+        return value;
+    }
+
+    /// <summary>Opens a file of the folder <c>data</c> beside the program, also on the drones of a swarm: <c>DataFeed.Circular(test.Data("users.csv").ReadCsv(row => row["name"]))</c>.</summary>
+    /// <param name="file">The file's path in that folder, such as <c>users.csv</c>.</param>
+    public DataFile Data(string file) => DataFolder.Open(LoadTestProgram.Current is { } program ? DataFolder.Beside(program.AssemblyFile) : DataFolder.OfThisProgram, file);
+
+    /// <summary>Adds a scenario. Its users repeat one iteration.</summary>
+    /// <param name="name">The scenario's name.</param>
+    /// <param name="load">Its load: one stage, or several in brackets.</param>
+    /// <param name="run">One iteration.</param>
+    [OverloadResolutionPriority(1)]
+    public LoadTest Scenario(string name, Stages load, Func<VirtualUser, CancellationToken, ValueTask> run) =>
+        Add(name, load, new(typeof(LambdaTest), null, ServiceDescriptor.Singleton(run)));
+
+    /// <inheritdoc cref="Scenario(string, Stages, Func{VirtualUser, CancellationToken, ValueTask})"/>
+    public LoadTest Scenario(string name, Stages load, Func<VirtualUser, CancellationToken, Task> run) =>
+        Scenario(name, load, (user, ct) => new ValueTask(run(user, ct)));
+
+    /// <inheritdoc cref="Scenario(string, Stages, Func{VirtualUser, CancellationToken, ValueTask})"/>
+    public LoadTest Scenario<T>(string name, Stages load, Func<VirtualUser, CancellationToken, ValueTask<T>> run) =>
+        Scenario(name, load, async (user, ct) => { await run(user, ct).ConfigureAwait(false); });
+
+    /// <summary>Adds a scenario whose users each keep a state, such as a connection. It is disposed with the user.</summary>
+    /// <typeparam name="TState">What a user keeps between iterations. Each iteration gets a copy of a tuple, so use a class for values that change.</typeparam>
+    /// <param name="name">The scenario's name.</param>
+    /// <param name="load">Its load: one stage, or several in brackets.</param>
+    /// <param name="start">Creates a user's state, before its first iteration.</param>
+    /// <param name="run">One iteration.</param>
+    [OverloadResolutionPriority(1)]
+    public LoadTest Scenario<TState>(string name, Stages load, Func<VirtualUser, CancellationToken, Task<TState>> start, Func<VirtualUser, TState, CancellationToken, ValueTask> run) =>
+        Add(name, load, new(typeof(LambdaTest<TState>), null, ServiceDescriptor.Singleton(start), ServiceDescriptor.Singleton(run)));
+
+    /// <inheritdoc cref="Scenario{TState}(string, Stages, Func{VirtualUser, CancellationToken, Task{TState}}, Func{VirtualUser, TState, CancellationToken, ValueTask})"/>
+    public LoadTest Scenario<TState>(string name, Stages load, Func<VirtualUser, CancellationToken, Task<TState>> start, Func<VirtualUser, TState, CancellationToken, Task> run) =>
+        Scenario(name, load, start, (user, state, ct) => new ValueTask(run(user, state, ct)));
+
+    /// <summary>Adds a scenario that runs a test class.</summary>
+    /// <typeparam name="TTest">The test. Its constructor can take the same services as in a package.</typeparam>
+    /// <param name="name">The scenario's name.</param>
+    /// <param name="load">Its load: one stage, or several in brackets.</param>
+    public LoadTest Scenario<TTest>(string name, Stages load)
+        where TTest : class, ILoadTest
+    {
+        if (TestRegistration.FromClass(typeof(TTest)).TryGet(out var test, out var problems))
+        {
+            return Add(name, load, test);
+        }
+
+        _problems.AddRange(problems);
+        return this;
+    }
+
+    /// <summary>Lets each user of a scenario start at most one iteration in a period, also after a failure. The wait counts in no response time.</summary>
+    /// <param name="scenario">The name of a scenario with users or iterations stages.</param>
+    /// <param name="period">The shortest time from the start of an iteration to the start of the next.</param>
+    public LoadTest Pace(string scenario, TimeSpan period)
+    {
+        _plan.Pace(scenario, period);
+        return this;
+    }
+
+    /// <summary>Sets what to do once for a run, before the load, such as creating test data. It runs where the run was started, also if drones elsewhere produce the load.</summary>
+    /// <param name="once">The setup. If it throws, the load doesn't start.</param>
+    [OverloadResolutionPriority(1)]
+    public LoadTest SetUp(Func<CancellationToken, Task> once)
+    {
+        foreach (var part in Delegate.EnumerateInvocationList(once))
+        {
+            _setUp += (_, ct) => part(ct);
+        }
+
+        return this;
+    }
+
+    /// <summary>
+    /// Does the same with a context, from which the setup reads the target, and through which it shares values with all users.
+    /// </summary>
+    /// <param name="once">The setup. If it throws, the load doesn't start.</param>
+    public LoadTest SetUp(Func<SetUpContext, CancellationToken, Task> once)
+    {
+        _setUp += once;
+        return this;
+    }
+
+    /// <summary>Sets what to do once after the load, where the run was started. It also runs after a stop or a failed setup.</summary>
+    /// <param name="once">The teardown. If it throws or outlasts the plan's <c>grace</c>, the run fails.</param>
+    [OverloadResolutionPriority(1)]
+    public LoadTest TearDown(Func<CancellationToken, Task> once)
+    {
+        foreach (var part in Delegate.EnumerateInvocationList(once))
+        {
+            _tearDown += (_, ct) => part(ct);
+        }
+
+        return this;
+    }
+
+    /// <inheritdoc cref="TearDown(Func{CancellationToken, Task})"/>
+    public LoadTest TearDown(Func<SetUpContext, CancellationToken, Task> once)
+    {
+        _tearDown += once;
+        return this;
+    }
+
+    /// <inheritdoc cref="LoadTestContext.AddHttpHandler" path="/*[not(self::remarks)]"/>
+    public LoadTest HttpHandler(Func<VirtualUser, DelegatingHandler> create)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        _http.Handlers.Add(create);
+        return this;
+    }
+
+    /// <summary>Sends all requests to a handler instead of the network, such as <c>factory.Server.CreateHandler</c> of a <c>WebApplicationFactory</c>.</summary>
+    /// <param name="create">Creates the handler, once for each scenario and drone. Orca disposes it.</param>
+    public LoadTest HttpTransport(Func<HttpMessageHandler> create)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        _http.Transport = create;
+        return this;
+    }
+
+    /// <summary>Adds a threshold.</summary>
+    /// <param name="expect">The condition, such as <c>browse p99 &lt; 250ms</c>.</param>
+    public LoadTest Threshold(string expect)
+    {
+        _plan.Threshold(expect);
+        return this;
+    }
+
+    /// <inheritdoc cref="RunPlanBuilder.Traces"/>
+    public LoadTest Traces(string? link = null) => Plan(plan => plan.Traces(link));
+
+    /// <summary>Watches the target during the run, so that the report says why it is slow.</summary>
+    /// <param name="processes">
+    /// The IDs or names of .NET processes on this machine. Default: the one that listens on the target's port or, with
+    /// <see cref="HttpTransport"/>, this one.
+    /// </param>
+    public LoadTest Diagnose(params string[] processes)
+    {
+        ArgumentNullException.ThrowIfNull(processes);
+        _diagnose += options =>
+        {
+            options.Diagnose |= processes is [];
+            Array.ForEach(processes, options.DiagnoseProcesses.Add);
+        };
+        return this;
+    }
+
+    /// <summary>Sets the plan's other settings, such as warm-up, seed, and tags.</summary>
+    /// <param name="rest">Changes the plan.</param>
+    public LoadTest Plan(Action<RunPlanBuilder> rest)
+    {
+        ArgumentNullException.ThrowIfNull(rest);
+        rest(_plan);
+        return this;
+    }
+
+    /// <summary>Adds sinks for the results, in addition to the console and the report's files.</summary>
+    /// <param name="sinks">Adds the sinks.</param>
+    public LoadTest Results(Action<OrcaLeaderBuilder> sinks)
+    {
+        _results += sinks;
+        return this;
+    }
+
+    /// <summary>Makes <see cref="RunAsync"/> run a baseline and the target in turn. It fails if the target is slower, or fails more often. See <see cref="LoadTestResult.Comparison"/>.</summary>
+    /// <param name="baseline">The baseline's address, an absolute URL.</param>
+    /// <param name="rounds">How many runs of each side count, 1 to 100. A finding on times takes 4.</param>
+    /// <param name="tolerance">The smallest difference that matters. Default: 10% and 1 ms.</param>
+    public LoadTest Against(string baseline, int rounds = ComparisonSeries.DefaultRounds, Tolerance? tolerance = null)
+    {
+        ArgumentNullException.ThrowIfNull(baseline);
+        if (!ComparisonSeries.IsAddress(baseline) || rounds is < 1 or > ComparisonSeries.MostRounds)
+        {
+            _problems.Add(new("'Against' takes an address such as http://localhost:5001/, and 1 to 100 rounds."));
+        }
+
+        _series = new ComparisonSeries(baseline, rounds, tolerance ?? new());
+        return this;
+    }
+
+    /// <summary>Makes <see cref="RunAsync"/> search for the highest rate that the target takes, in place of the scenario's load. See <see cref="LoadTestResult.Capacity"/>.</summary>
+    /// <param name="until">What must hold, such as <c>p99 &lt; 200ms, errors &lt; 0.1%</c>. Default: the thresholds, and <c>p99 &lt; 1s</c> if none is about time.</param>
+    /// <param name="scenario">The scenario to run, if there are several.</param>
+    /// <param name="from">The first rate, in iterations per second. Default: 10.</param>
+    /// <param name="max">The rate that the search never exceeds. Default: 10,000.</param>
+    /// <param name="trial">How long each rate is measured. The result is confirmed for 12 times as long. Default: 5 s.</param>
+    public LoadTest Find(string? until = null, string? scenario = null, decimal? from = null, decimal? max = null, TimeSpan? trial = null)
+    {
+        _series = new CapacitySeries(until, scenario, from, max, trial);
+        return this;
+    }
+
+    /// <summary>Runs the load test.</summary>
+    /// <remarks>
+    /// The lines before this call run in every process of a run, and when the program is packed; let them only create what the tests need.
+    /// The lines after it run only where the run was started. Invalid arguments end the process here, with exit code 2.
+    /// </remarks>
+    /// <param name="ct">Canceled to stop the load. The report then covers the load until that time.</param>
+    /// <returns>The result. If the load test was created with a program's arguments, it also sets the exit code of the process.</returns>
+    public async Task<LoadTestResult> RunAsync(CancellationToken ct = default)
+    {
+        // 'orca run load.cs --redis' runs the program in four roles. Without --redis, it only leads, and its drones are in its process.
+        //
+        //   orca run ─┬─ 1. check  --write-plan and --redis     checks all options, writes the plan, and exits
+        //             ├─ 2. pack   --write-plan, from Orca.Sdk  writes the plan for the package, and exits
+        //             └─ 3. lead   --redis and Orca__Package    runs SetUp, leads the run, and returns its result
+        //   each drone ── 4. test  LoadTestProgram.Current      hands over its tests, and never returns
+        if (LoadTestProgram.Current is { } program)
+        {
+            await program.HandOverAsync(_tests).ConfigureAwait(false);
+        }
+
+        RestoreOutput();
+        var parsed = _arguments?.Parse();
+        if (parsed?.Has(ProgramArguments.Help) == true)
+        {
+            await Console.Out.WriteLineAsync(_arguments!.FormatHelp(FileName)).ConfigureAwait(false);
+            Environment.Exit(ExitCode.Passed);
+        }
+
+        var (isSwarm, planFile) = (parsed?.Has(RunOptions.Redis) == true, parsed?.Get(ProgramArguments.WritePlan));
+        if (parsed is not null && !isSwarm && planFile is null)
+        {
+            OwnProcess.Tune();
+
+            // Runs while the plan is read and the host is built. The drone waits for its end.
+            _ = JitWarmup.Begin();
+            SwarmJson.BeginWarmup();
+        }
+
+        var output = new CommandOutput(parsed?.Has(RunOptions.Json) == true);
+        if (!ReadPlan().TryGet(out var run, out var problems))
+        {
+            return Refuse(problems);
+        }
+
+        if (planFile is not null)
+        {
+            // This is also how 'orca run' has all options checked before it packs the program.
+            if (isSwarm && !BuildHost(parsed, run, results: null).TryGet(out _, out problems))
+            {
+                return Refuse(problems);
+            }
+
+            await File.WriteAllTextAsync(planFile, run.PackagePlan, ct).ConfigureAwait(false);
+            Environment.Exit(ExitCode.Passed);
+        }
+
+        // A swarm needs this program as a package. 'orca run' packs it, and names the package in the environment.
+        var configured = new ConfigurationBuilder().AddEnvironmentVariables().Build().GetSection(OrcaOptions.Section);
+        if (parsed?.Has(RunOptions.Push) == true || (isSwarm && configured[nameof(OrcaOptions.Package)] is null))
+        {
+            return Refuse([new($"'dotnet run' can't run the load test on a swarm: use 'orca run {FileName} --redis ADDRESS'.")]);
+        }
+
+        var setUp = new SetUpContext(run.Plan, name => configured[$"{nameof(OrcaOptions.Secrets)}:{name}"]);
+        using var lifecycle = new ProgramLifecycle(setUp, _tearDown, TimeProvider.System);
+        var console = parsed is null ? TextWriter.Null : Console.Error;
+        await lifecycle.SetUpAsync(_setUp, console, ct).ConfigureAwait(false);
+
+        // A run that is stopped already still needs its host, for the report.
+        var result = BuildHost(parsed, run with { Plan = setUp.Plan, Lifecycle = lifecycle }, _results).TryGet(out var host, out problems)
+            ? await CommandHost.RunAsync(host, parsed, output, lifecycle.Stop is null ? ct : default).ConfigureAwait(false)
+            : new(output.Problems(problems), null, problems);
+
+        // After a single load, the leader has done this before its report.
+        if (await lifecycle.TearDownAsync().ConfigureAwait(false) is { } unclean)
+        {
+            await console.WriteLineAsync(unclean.ToString()).ConfigureAwait(false);
+            result = result with { ExitCode = Math.Max(result.ExitCode, ExitCode.Failed), Problems = result.Problems.Add(unclean) };
+        }
+
+        if (parsed is not null)
+        {
+            result.SetExitCode();
+        }
+
+        return result;
+
+        LoadTestResult Refuse(ImmutableArray<Problem> found)
+        {
+            if (parsed is not null)
+            {
+                Environment.Exit(output.Problems(found));
+            }
+
+            return new(ExitCode.BadInput, null, found);
+        }
+    }
+
+    private void RestoreOutput()
+    {
+        _restoreOutput?.Invoke();
+        _restoreOutput = null;
+    }
+
+    // A program reads its data before RunAsync, where Orca can't catch anything.
+    private void EndOnBadData(object sender, UnhandledExceptionEventArgs unhandled)
+    {
+        for (var e = unhandled.ExceptionObject as Exception; e is not null; e = e.InnerException)
+        {
+            if (e is DataFileException or DataPathException)
+            {
+                RestoreOutput();
+                Environment.Exit(new CommandOutput(_arguments!.Parse().Has(RunOptions.Json)).Problem(new(e.Message)));
+            }
+        }
+    }
+
+    private Outcome<ProgramRun> ReadPlan()
+    {
+        ImmutableArray<Problem> problems = [.. _problems, .. _arguments?.Check() ?? []];
+        PlanLayer[]? overrides = [];
+
+        // The last layer makes the plan state the values that the program got.
+        return problems.IsEmpty && _arguments?.ReadOverrides().TryGet(out overrides, out problems) != false
+            && _plan.Build([.. overrides!, new("command line", $$"""{ "parameters": {{_given.ToJsonString()}} }""")]).TryGet(out var plan, out problems)
+                ? new ProgramRun(plan, _tests)
+                : problems;
+    }
+
+    private Outcome<IHost> BuildHost(ParseResult? parsed, ProgramRun run, Action<OrcaLeaderBuilder>? results)
+    {
+        return CommandHost.BuildLeader(parsed, parsed?.Has(RunOptions.Redis) == true, Configure, (leader => leader.Services.AddSingleton<ITestSource>(run)) + results, _series);
+
+        void Configure(OrcaOptions options)
+        {
+            options.Package ??= ProgramRun.GetPackageId(_name);
+            options.Console = parsed is null ? ConsoleOutput.None : options.Console;
+            options.Once = parsed?.Has(RunOptions.Once) == true;
+            _diagnose?.Invoke(options);
+            if (options.Diagnose && _http.Transport is not null && options.DiagnoseRedis is null)
+            {
+                // No port is involved, and the handler usually leads into this process.
+                options.Diagnose = false;
+                options.DiagnoseProcesses.Add(Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
+            }
+
+            if (run.Lifecycle?.Stop is not null)
+            {
+                // The setup may not have started the target.
+                options.Diagnose = false;
+                options.DiagnoseProcesses.Clear();
+                options.DiagnoseRedis = null;
+            }
+
+            // The plan already has what the command line sets.
+            options.Load.IsApplied = true;
+            parsed?.Apply(new()).Set.Keys.ToList().ForEach(path => options.Set.Remove(path));
+        }
+    }
+
+    private LoadTest Add(string name, Stages load, TestRegistration test)
+    {
+        _tests[name] = test with { Services = [.. test.Services, ServiceDescriptor.Singleton(_http)] };
+        _plan.Scenario(name, [.. load]);
+        return this;
+    }
+}
+
+/// <summary>A test whose iteration is a lambda.</summary>
+internal sealed class LambdaTest(Func<VirtualUser, CancellationToken, ValueTask> run) : ILoadTest
+{
+    public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => run(user, ct);
+}
+
+/// <summary>A test of lambdas whose users each keep a state.</summary>
+internal sealed class LambdaTest<TState>(Func<VirtualUser, CancellationToken, Task<TState>> start, Func<VirtualUser, TState, CancellationToken, ValueTask> run)
+    : LoadTest<TState>
+{
+    protected override async ValueTask<TState> StartUserAsync(VirtualUser user, CancellationToken ct) => await start(user, ct).ConfigureAwait(false);
+
+    protected override ValueTask RunAsync(VirtualUser user, TState state, CancellationToken ct) => run(user, state, ct);
+}

@@ -1,0 +1,50 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Orca.Hosting.Configuration;
+using Orca.Hosting.Leaders;
+using Orca.Isolation;
+using Orca.Packages;
+using Orca.Plans;
+using Orca.Runs;
+
+namespace Orca.Hosting.Programs;
+
+/// <summary>The run of a program: its plan, and its tests by scenario.</summary>
+internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<string, TestRegistration> Tests) : ITestSource
+{
+    public ProgramLifecycle? Lifecycle { get; init; }
+
+    /// <summary>Gets the plan of the program's package: all scenarios use the test that runs the program to find theirs.</summary>
+    public string PackagePlan => PlanFile.Write(Plan with { Scenarios = [.. Plan.Scenarios.Select(scenario => scenario with { Test = TestPackageContents.ProgramTest })] });
+
+    /// <summary>Turns the program's name into a valid package ID.</summary>
+    public static string GetPackageId(string name) =>
+        string.Join('-', NonIdCharacters().Split(name).Where(word => word.Length > 0)) is { Length: > 0 } id ? id : "load-test";
+
+    public async Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) => drones is { } local
+        ? Finish(Prepare(options.Package ?? GetPackageId(Plan.Name), local))
+        : (await new ConfiguredRun(options, clock).PrepareAsync(drones, ct, plan: new("program", PackagePlan)).ConfigureAwait(false)).TryGet(out var prepared, out var problems)
+            ? Finish(prepared with { Culture = CultureInfo.CurrentCulture.Name })
+            : problems;
+
+    private PreparedRun Finish(PreparedRun prepared) => prepared with
+    {
+        Plan = prepared.Plan with { Warnings = [.. Plan.Warnings.Union(prepared.Plan.Warnings)] },
+        Stop = Lifecycle?.Stop,
+        TearDown = Lifecycle is null ? null : Lifecycle.TearDownAsync,
+    };
+
+    /// <summary>Prepares a run in this process. It needs no package, so the report names the program instead.</summary>
+    private PreparedRun Prepare(string package, int drones)
+    {
+        var root = new PackageVersion(package, "1.0.0");
+        return new(
+            Plan with { Package = new(root.Id, root.Version), Seed = Plan.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue), Quorum = Quorum.Exactly(drones) },
+            new() { Root = root, Packages = [new(root.Id, root.Version, "", [], [])], Hash = "" },
+            []);
+    }
+
+    [GeneratedRegex("[^A-Za-z0-9]+")]
+    private static partial Regex NonIdCharacters();
+}

@@ -1,0 +1,192 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using Orca.Execution.Connections;
+using Orca.Execution.Logins;
+using Orca.Execution.Requests;
+using Orca.Hosting.Commands;
+using Orca.Hosting.Configuration;
+using Orca.Hosting.HttpFiles;
+using Orca.Hosting.Leaders;
+using Orca.Packages;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results;
+using Orca.Runs;
+using static Orca.Hosting.Commands.RequestOptions;
+
+namespace Orca.Hosting.Sources;
+
+/// <summary>The run of a URL or a .http file, on the built-in test.</summary>
+internal sealed partial record RequestRun(string Name, RequestList List, bool IsUrl = false) : ITestSource
+{
+    public const string Scenario = "requests";
+
+    /// <summary>Returns a problem if an option means nothing for a kind of source.</summary>
+    public static Problem? CheckOptions(RunSourceKind kind, ParseResult parsed)
+    {
+        if (kind != RunSourceKind.HttpFile && ForFile.FirstOrDefault(parsed.Has) is { } misplaced)
+        {
+            return new($"'{misplaced.Name}' needs a .http file. Leave it out.");
+        }
+
+        (CommandOption[] unfit, var why) = kind switch
+        {
+            RunSourceKind.Url => ([RunOptions.Environment], "needs a plan or a .http file. Leave it out."),
+            RunSourceKind.HttpFile => ([Method, Body], "is for a URL. Write it into the .http file."),
+            _ => (All, "is for a URL. A test in code makes its own requests; --set http.headers.NAME=VALUE adds a header to them."),
+        };
+        return unfit.FirstOrDefault(parsed.Has) is { } option ? new($"'{option.Name}' {why}") : null;
+    }
+
+    public static Outcome<RequestRun> Read(RunSource source, ParseResult parsed, HandlerTranslator? translator = null)
+    {
+        try
+        {
+            HeaderTemplate[] headers = [.. parsed.GetAll(Header).Select(line => RequestList.ReadHeader(line, value => [new(PartKind.Text, value)]))];
+            if (source.Kind == RunSourceKind.Url)
+            {
+                return ReadUrl(source.Name, headers, parsed);
+            }
+
+            var file = new HttpFile(source.Name) { Only = [.. parsed.GetAll(Only)], Login = parsed.Get(Login), Translator = translator };
+            var read = ReadFile(file, parsed.Get(RunOptions.Environment), parsed.GetAll(RunOptions.Param), headers);
+            if (read.TryGet(out var run, out _))
+            {
+                run.List.Notes.ForEach(Console.Error.WriteLine);
+            }
+
+            return read;
+        }
+        catch (FormatException e)
+        {
+            return new Problem(e.Message);
+        }
+    }
+
+    /// <summary>Reads a .http file. Each parameter is written as <c>name=value</c>, and replaces a variable.</summary>
+    public static Outcome<RequestRun> ReadFile(
+        HttpFile file, string? environment, IEnumerable<string> parameters, params HeaderTemplate[] headers)
+    {
+        // The HTTP settings read the password of a client certificate.
+        var variables = parameters.Select(pair => pair.Split('=', 2)).Where(pair => pair[0] != TlsFiles.PasswordParameter)
+            .GroupBy(pair => pair[0]).ToDictionary(same => same.Key, same => same.Last()[1]);
+        return file.Read(environment, variables, headers).TryGet(out var list, out var problems)
+            ? new RequestRun(Path.GetFileNameWithoutExtension(file.FileName) is { Length: > 0 } name ? name : Scenario, list)
+            : problems;
+    }
+
+    /// <summary>The baseline of a URL can be a whole URL too. Its request keeps the name of the other, so that they are compared.</summary>
+    public RunPlan? Retarget(RunPlan plan, Uri address)
+    {
+        if (!IsUrl || address.PathAndQuery == "/" || plan.Target!.AbsolutePath != "/")
+        {
+            return null;
+        }
+
+        var request = RequestParameters.Write([List.Requests[0] with { Url = [new(PartKind.Text, address.PathAndQuery)] }]);
+        var others = plan.Parameters.RemoveRange(RequestParameters.Write([.. List.Requests]).Select(parameter => parameter.Key));
+        return plan with { Target = new(address, "/"), Parameters = others.SetItems(request.Select(parameter => KeyValuePair.Create(parameter.Key, new ParameterValue(parameter.Value)))) };
+    }
+
+    public Outcome<RunPlan> BuildPlan(OrcaOptions options, int? drones = null)
+    {
+        var builder = new RunPlanBuilder(Redaction.ForDisplay(Name)).Quorum(drones ?? 1).Scenario(Scenario, Load.Rate(10).For(seconds: 10));
+        if (List.Target is { } target)
+        {
+            builder.Target(target);
+        }
+
+        if (List.Http is { } http)
+        {
+            builder.Http(http);
+        }
+
+        if (List.CertificatePassword is { } password)
+        {
+            builder.Parameter(TlsFiles.PasswordParameter, password);
+        }
+
+        if (!options.Load.Thresholds.Any(AllHttpErrors().IsMatch))
+        {
+            builder.Threshold("http.errors < 1%");
+        }
+
+        // The name of an endpoint has only pieces of an address, so each piece of a private one is masked.
+        var pieces = List.Requests.SelectMany(request => request.Url).SelectMany(part => part.Fallback ?? [part])
+            .Where(part => part.Secret is not null).SelectMany(part => part.Text.Split('/', '?', '&', '=').Append(part.Text.Split('?')[0]))
+            .Where(piece => piece.Length is > 0 and <= PlanLimits.MaxTextLength).Distinct().Take(PlanLimits.MaxParameters / 8);
+        List<(string Key, string Value)> parameters =
+        [
+            .. RequestParameters.Write([.. List.Requests]),
+            .. pieces.Select((piece, i) => ($"{Redaction.PrivatePrefix}{i}-path-secret", piece)),
+        ];
+        parameters.Add((PlanFingerprint.RequestsParameter, PlanFingerprint.Hash(List.Requests.Select(request => request.Name))));
+        parameters.ForEach(parameter => builder.Parameter(parameter.Key, parameter.Value));
+        return parameters.Sum(parameter => parameter.Value.Length) > PlanLimits.MaxLayerLength - PlanLimits.MaxTextLength * 4 ? new Problem(RequestFiles.TooLarge)
+            : !ConfiguredRun.ReadOverrides(options).TryGet(out var overrides, out var problems) || !builder.Build(overrides).TryGet(out var plan, out problems) ? problems
+            : IsUrl && plan.Scenarios[0].Http.Auth is { User: null, Accounts: null }
+                ? new Problem("The log-in has no account.") { Advice = "Add --account name:password, and leave them out of the URL." }
+            : plan.Target is { Scheme: "http" or "https" } ? plan with { Package = new(BuiltInPackage.Id, OrcaVersion.Number) }
+            : new Problem("The first request has no HTTP server.") { Advice = "Write its whole address, or add --target https://localhost:5001." };
+    }
+
+    public Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) =>
+        Task.FromResult(Prepare(options, drones));
+
+    private Outcome<PreparedRun> Prepare(OrcaOptions options, int? drones)
+    {
+        if ((drones is null || options.Isolation == TestIsolation.Process)
+            && List.Requests.SelectMany(request => request.Body).FirstOrDefault(part => part.Kind == PartKind.File) is { } file)
+        {
+            return new Problem($"With {Path.GetFileName(file.Text)}, the files exceed the 1 MiB that drones in other processes can get.")
+            {
+                Advice = "Use 'orca run' without --redis, or send the file from a load.cs, out of its folder 'data'.",
+            };
+        }
+
+        if (!BuildPlan(options, drones).TryGet(out var plan, out var problems))
+        {
+            return problems;
+        }
+
+        var seed = plan.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue);
+        return new PreparedRun(plan with { Seed = seed }, BuiltInPackage.CreateLock(), []);
+    }
+
+    private static RequestRun ReadUrl(string url, HeaderTemplate[] headers, ParseResult parsed)
+    {
+        var body = parsed.Get(Body) switch
+        {
+            null => null,
+            ['@', .. var file] => RequestFiles.ReadBody(file, RequestFiles.MaxSize),
+            var text => new RequestPart(PartKind.Bytes) { Bytes = Encoding.UTF8.GetBytes(text) },
+        };
+        if (body is not null && RequestList.Find(headers, "Content-Type") is null)
+        {
+            // The start of a file can end inside a character.
+            var start = UploadFile.Of(body) is { } large ? Encoding.UTF8.GetString(large.Start)[..^1] : RequestParts.AsText(body).Text;
+            headers = [.. headers, new("Content-Type", [new(PartKind.Text, GuessType(start.TrimStart('\uFEFF').Trim()))])];
+        }
+
+        var list = new RequestList();
+        list.Add(new("", parsed.Get(Method)?.ToUpperInvariant() ?? (body is null ? "GET" : "POST"), [new(PartKind.Text, url)], headers, body is null ? [] : [body]));
+        return new(new Uri(list.Target!).Host, list, IsUrl: true);
+    }
+
+    private static string GuessType(string body) => body switch
+    {
+        _ when body.AsSpan().ContainsAny('\0', '\uFFFD') => "application/octet-stream",
+        ['{' or '[', ..] => "application/json",
+        ['<', ..] => "application/xml",
+        _ => Form().IsMatch(body) ? "application/x-www-form-urlencoded" : "text/plain; charset=utf-8",
+    };
+
+    [GeneratedRegex(@"^[\w.%\[\]-]+=")]
+    private static partial Regex Form();
+
+    // Such a threshold replaces the default, unless it is about one location.
+    [GeneratedRegex($@"^\s*((swarm|{Scenario})\s+)?http\.errors\s*[<>=](?!.*\sin\s)", RegexOptions.IgnoreCase)]
+    private static partial Regex AllHttpErrors();
+}

@@ -1,0 +1,133 @@
+using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.Loader;
+using Microsoft.Extensions.Logging;
+using Orca.Hosting.Configuration;
+using Orca.Hosting.Connectors;
+using Orca.Packages;
+using Orca.Results;
+
+namespace Orca.Hosting.Watchers;
+
+/// <summary>Loads Orca.Diagnostics when a run first asks for it: the program's own copy, the tool's, or else that of a feed.</summary>
+/// <remarks>It uses internal types, so only the same release fits.</remarks>
+internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider clock) : IAsyncDisposable
+{
+    private const string Name = "Orca.Diagnostics";
+
+    private static Assembly? _loaded;
+
+    private IDiagnostics? _diagnostics;
+
+    /// <summary>Creates the sink that watches the target during one run. Dispose it after the run. Thread-safe.</summary>
+    public async Task<Outcome<IRunSink>> CreateSinkAsync(OrcaOptions options, ISwarmConnector swarm, CancellationToken ct)
+    {
+        RedisConnector? separate = null;
+        if (!string.IsNullOrWhiteSpace(options.DiagnoseRedis) && !watchers.Connect(options).TryGet(out separate, out var problems))
+        {
+            return problems;
+        }
+
+        return (await LoadAsync(options, ct).ConfigureAwait(false)).TryGet(out var diagnostics, out problems)
+            ? diagnostics.CreateSink(options, swarm, separate ?? swarm)
+            : problems;
+    }
+
+    /// <summary>Returns the package's entry point. Thread-safe.</summary>
+    public async Task<Outcome<IDiagnostics>> LoadAsync(OrcaOptions options, CancellationToken ct)
+    {
+        if ((_loaded ??= FindNearby()) is null)
+        {
+            if (!(await FetchAsync(options, ct).ConfigureAwait(false)).TryGet(out var fetched, out var problems))
+            {
+                return new Problem($"A diagnosis needs the package {Name} {OrcaVersion.Package}. {problems[0].What}")
+                {
+                    Advice = "Add the feed with Orca's packages to nuget.config, or start the test with 'orca run'.",
+                };
+            }
+
+            var assemblies = fetched.Assets.Where(file => file.Asset.Kind == AssetKind.Assembly);
+            _loaded = PrivateContext.Open([.. assemblies.Select(assembly => assembly.File)]);
+        }
+
+        var entryPoint = _loaded!.GetType($"{Name}.EntryPoint")!;
+        return Wrap(LazyInitializer.EnsureInitialized(ref _diagnostics, () => (IDiagnostics)Activator.CreateInstance(entryPoint, clock)!));
+
+        // C# converts no interface implicitly.
+        static Outcome<T> Wrap<T>(T value)
+            where T : class => value;
+    }
+
+    public ValueTask DisposeAsync() => (_diagnostics as IAsyncDisposable)?.DisposeAsync() ?? default;
+
+    private static Assembly? FindNearby()
+    {
+        foreach (var folder in new[] { AppContext.BaseDirectory, StartingTool.Folder }.OfType<string>())
+        {
+            var file = Path.Combine(folder, $"{Name}.dll");
+            if (File.Exists(file) && FileVersionInfo.GetVersionInfo(file).ProductVersion?.Split('-', '+')[0] == OrcaVersion.Number)
+            {
+                return PrivateContext.Open(Directory.GetFiles(folder, "*.dll"));
+            }
+        }
+
+        try
+        {
+            // A host that is published as a single file has the package inside.
+            return Assembly.GetEntryAssembly()?.Location is "" ? Assembly.Load(Name) : null;
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<Outcome<InstalledPackage>> FetchAsync(OrcaOptions options, CancellationToken ct)
+    {
+        // A program in one file got Orca from the feeds of its own folder.
+        var packages = ConfiguredRun.GetPackageOptions(options);
+        if (string.IsNullOrWhiteSpace(options.NuGetConfigRoot) && AppContext.GetData("EntryPointFileDirectoryPath") is string folder)
+        {
+            packages = packages with { ConfigurationRoot = folder };
+        }
+
+        var request = new Plans.PackageRequest(Name, OrcaVersion.Package);
+        var resolved = await new PackageResolver(packages, clock).ResolveAsync(request, ct).ConfigureAwait(false);
+        return resolved.TryGet(out var pinned, out var problems)
+            ? await new PackageInstaller(packages, clock: clock).InstallAsync(pinned, ct).ConfigureAwait(false)
+            : problems;
+    }
+
+    /// <summary>Keeps the package's libraries apart, so that they never decide which versions a test gets.</summary>
+    private sealed class PrivateContext(string[] files) : AssemblyLoadContext(DiagnosticsPackage.Name)
+    {
+        private static readonly string[] Shared = ["Orca.", "Microsoft.Extensions.", "Microsoft.AspNetCore.", "System."];
+
+        public static Assembly Open(string[] files)
+        {
+            var context = new PrivateContext(files);
+            return context.LoadFromAssemblyPath(context.Find(DiagnosticsPackage.Name)!);
+        }
+
+        protected override Assembly? Load(AssemblyName assemblyName)
+        {
+            var isShared = Array.Exists(Shared, prefix => assemblyName.Name!.StartsWith(prefix, StringComparison.Ordinal));
+            return !isShared && Find(assemblyName.Name!) is { } file ? LoadFromAssemblyPath(file) : null;
+        }
+
+        private string? Find(string name) => Array.Find(files, file => Path.GetFileNameWithoutExtension(file) == name);
+    }
+}
+
+/// <summary>The class <c>EntryPoint</c> of Orca.Diagnostics. A host has one for all its runs, and disposes it if it can be.</summary>
+internal interface IDiagnostics
+{
+    /// <summary>Creates the sink for one run. Thread-safe.</summary>
+    /// <param name="options">The run's options.</param>
+    /// <param name="swarm">The run's swarm, whose clock times it.</param>
+    /// <param name="watchers">Where the watchers are, if that is on Redis.</param>
+    Outcome<IRunSink> CreateSink(OrcaOptions options, ISwarmConnector swarm, ISwarmConnector watchers);
+
+    /// <summary>Runs a watcher on a swarm on Redis, until the token is canceled.</summary>
+    Task WatchAsync(OrcaOptions options, ISwarmConnector swarm, ILogger logger, CancellationToken ct);
+}
