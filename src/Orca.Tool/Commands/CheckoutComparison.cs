@@ -11,7 +11,7 @@ using Orca.Hosting.Sources;
 using Orca.Plans;
 using Orca.Results.Comparing;
 using Orca.Runs.Workers.Child;
-using Orca.Tool.Sources;
+using Orca.Tool.Reports;
 
 namespace Orca.Tool.Commands;
 

@@ -3,7 +3,7 @@ using Orca.Hosting.Commands;
 using Orca.Hosting.Series;
 using Orca.Results.Comparing;
 using Orca.Results.Statistics;
-using Orca.Tool.Sources;
+using Orca.Tool.Reports;
 
 namespace Orca.Tool.Commands;
 

@@ -5,7 +5,6 @@ using Orca.Hosting.Sources;
 using Orca.Tool.Output;
 using Orca.Tool.Recordings;
 using Orca.Tool.Requests;
-using Orca.Tool.Sources;
 
 namespace Orca.Tool.Commands;
 

@@ -3,7 +3,6 @@ using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Orca.Hosting.Commands;
 using Orca.Plans;
-using Orca.Tool.Output;
 
 namespace Orca.Tool.Commands;
 

@@ -10,7 +10,7 @@ using Orca.Hosting.Packing;
 using Orca.Hosting.Sources;
 using Orca.Packages;
 using Orca.Runs.Workers.Child;
-using Orca.Tool.Sources;
+using Orca.Tool.Packing;
 
 namespace Orca.Tool.Commands;
 

@@ -3,7 +3,7 @@ using Orca.Hosting.Commands;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;
-using Orca.Tool.Sources;
+using Orca.Tool.Reports;
 
 namespace Orca.Tool.Commands;
 

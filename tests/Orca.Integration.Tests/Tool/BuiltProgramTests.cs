@@ -1,4 +1,4 @@
-using Orca.Tool.Sources;
+using Orca.Tool.Packing;
 
 namespace Orca.Tests;
 

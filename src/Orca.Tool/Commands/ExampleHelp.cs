@@ -1,9 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using Orca.Hosting.Commands;
-using Orca.Tool.Commands;
 
-namespace Orca.Tool.Output;
+namespace Orca.Tool.Commands;
 
 /// <summary>Shows a command's examples and options, or the overview of all commands. Both end with the exit codes.</summary>
 internal sealed class ExampleHelp : SynchronousCommandLineAction

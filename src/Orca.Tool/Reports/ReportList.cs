@@ -2,7 +2,7 @@ using Orca.Results;
 using Orca.Results.Comparing;
 using Orca.Results.Files;
 
-namespace Orca.Tool.Sources;
+namespace Orca.Tool.Reports;
 
 /// <summary>Reads the reports of one side of a comparison.</summary>
 internal static class ReportList

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Orca.Tool.Sources;
+namespace Orca.Tool.Commands;
 
 /// <summary>Recognizes an OpenAPI document by its name or its beginning, so that it isn't taken for a page to load.</summary>
 internal static partial class OpenApiDocument

@@ -1,7 +1,7 @@
 using Orca.Hosting.Packing;
 using Orca.Packages;
 
-namespace Orca.Tool.Sources;
+namespace Orca.Tool.Packing;
 
 /// <summary>Puts a packed test on a feed, for the drones.</summary>
 internal static class PackagePush

@@ -3,7 +3,7 @@ using Orca.Results;
 using Orca.Results.Comparing;
 using Orca.Results.Files;
 
-namespace Orca.Tool.Sources;
+namespace Orca.Tool.Reports;
 
 /// <summary>Finds a report: the file itself, the report of a run's folder or ID, or the latest in a folder of runs.</summary>
 internal static class ReportSearch

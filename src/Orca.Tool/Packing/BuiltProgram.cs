@@ -1,6 +1,6 @@
 using Orca.Hosting.Packing;
 
-namespace Orca.Tool.Sources;
+namespace Orca.Tool.Packing;
 
 /// <summary>Finds the program that a project was built to, and builds it only if the project has changed.</summary>
 internal static class BuiltProgram
