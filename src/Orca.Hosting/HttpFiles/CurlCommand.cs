@@ -195,107 +195,122 @@ internal sealed partial class CurlCommand(HttpVariables variables, RequestConnec
     private void ReadOption(string name, string written, Func<string> take)
     {
         variables.CountItem();
+        if (Settings.Contains(name))
+        {
+            take();
+        }
+        else if (!Switches.Contains(name) && !TryReadRequest(name, written, take) && !TryReadConnection(name, written, take))
+        {
+            throw new FormatException($"Orca doesn't support curl's option '{Redaction.ForDisplay(written.Split('=')[0])}'. Remove it.");
+        }
+    }
+
+    private bool TryReadRequest(string name, string written, Func<string> take)
+    {
         switch (name)
         {
             case "url":
                 SetAddress(take());
-                break;
+                return true;
             case "request":
                 var method = Show(variables.Expand(take(), line)).ToUpperInvariant();
                 _request = HttpReader.IsToken(method) && method != "*"
                     ? _request with { Method = method }
                     : throw new FormatException($"'{written}' needs an HTTP method, such as POST.");
-                break;
+                return true;
             case "header":
                 ReadHeader(take());
-                break;
+                return true;
             case "user-agent":
                 SetDefault("User-Agent", take());
-                break;
+                return true;
             case "referer":
                 SetDefault("Referer", take() is var referer && !referer.Contains(";auto", StringComparison.Ordinal)
                     ? referer
                     : throw new FormatException("Orca sets no Referer for a redirect. Remove ';auto'."));
-                break;
+                return true;
             case "oauth2-bearer":
                 SetDefault("Authorization", $"Bearer {take()}");
-                break;
+                return true;
+            case "cookie" or "cookie-jar":
+                ReadCookie(take(), isJar: name == "cookie-jar");
+                return true;
+            case "data" or "data-ascii" or "data-raw" or "data-binary" or "data-urlencode" or "form" or "form-string":
+                _body.Add(name, take());
+                return true;
+            case "json":
+                _body.Add(name, take());
+                SetDefault("Accept", "application/json");
+                return true;
+            case "upload-file":
+                (_upload, _impliedMethod) = (take(), "PUT");
+                _body.Add(name, _upload);
+                return true;
+            case "globoff":
+                _hasGlobs = false;
+                return true;
+            case "get":
+                _isQuery = true;
+                return true;
+            case "head":
+                _impliedMethod = "HEAD";
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private bool TryReadConnection(string name, string written, Func<string> take)
+    {
+        switch (name)
+        {
             case "user":
                 _user = take();
-                break;
+                return true;
             case "basic" or "digest" or "ntlm" or "negotiate":
                 _scheme = Enum.Parse<AuthScheme>(name, ignoreCase: true);
-                break;
+                return true;
+            case "location":
+                _request = _request with { IgnoresRedirects = false };
+                return true;
+            case "max-time":
+                _request = _request with { Timeout = HttpDocument.ReadTimeout(take()) };
+                return true;
             case "resolve":
                 var entry = RequestConnection.ReadFixed(variables.Expand(take(), line));
                 connection.Resolve.Add(ResolvedHost.Parse(entry) is null
                     ? throw new FormatException($"The value of '{written}' isn't valid. {ResolvedHost.Advice}")
                     : entry);
-                break;
+                return true;
             case "unix-socket":
                 connection.UnixSocket = variables.ExpandPath(take(), line);
-                break;
-            case "cookie" or "cookie-jar":
-                ReadCookie(take(), isJar: name == "cookie-jar");
-                break;
-            case "data" or "data-ascii" or "data-raw" or "data-binary" or "data-urlencode" or "form" or "form-string":
-                _body.Add(name, take());
-                break;
-            case "json":
-                _body.Add(name, take());
-                SetDefault("Accept", "application/json");
-                break;
-            case "upload-file":
-                (_upload, _impliedMethod) = (take(), "PUT");
-                _body.Add(name, _upload);
-                break;
-            case "globoff":
-                _hasGlobs = false;
-                break;
-            case "get":
-                _isQuery = true;
-                break;
-            case "head":
-                _impliedMethod = "HEAD";
-                break;
-            case "location":
-                _request = _request with { IgnoresRedirects = false };
-                break;
-            case "max-time":
-                _request = _request with { Timeout = HttpDocument.ReadTimeout(take()) };
-                break;
+                return true;
             case "cacert":
                 connection.Trust = FindFile(take());
-                break;
+                return true;
             case "cert":
                 ReadCertificate(take());
-                break;
+                return true;
             case "key":
                 connection.CertificateKey = FindFile(take());
-                break;
+                return true;
             case "pass":
                 connection.CertificatePassword = RequestConnection.ReadFixed(variables.Expand(take(), line));
-                break;
+                return true;
             case "cert-type" or "key-type":
                 if (take().ToUpperInvariant() is not ("PEM" or "P12"))
                 {
                     throw new FormatException($"Orca reads a certificate or key as PEM or P12. Convert it, and change '{written}'.");
                 }
 
-                break;
+                return true;
             case "capath":
                 throw new FormatException("Orca reads no folder of certificates. Join them in one PEM file, and name it with --cacert.");
             case var _ when Versions.TryGetValue(name, out var version):
                 _request = _request with { Version = version.Number, VersionPolicy = version.Policy };
-                break;
-            case var _ when Settings.Contains(name):
-                take();
-                break;
-            case var _ when Switches.Contains(name):
-                break;
+                return true;
             default:
-                throw new FormatException(
-                    $"Orca doesn't support curl's option '{Redaction.ForDisplay(written.Split('=')[0])}'. Remove it.");
+                return false;
         }
     }
 
