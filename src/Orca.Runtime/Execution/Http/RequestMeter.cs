@@ -443,21 +443,29 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
             RecordTrace(trace, measured, time);
         }
 
-        // A stream that the run cuts off has had its response, but it isn't progress.
-        var isGivenUp = measured.Failure?.Kind is { } kind && (kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind));
-        if (!_isCarrier && IsLate && !isGivenUp)
+        if (!_isCarrier)
         {
-            user.LateRequestEnded(measured.Endpoint, _owner.Part, _iterationPart, _clock.Now - _thoughtBefore);
-        }
-        else if (!_isCarrier && (isGivenUp || measured.Total >= 0 || !user.IsCut))
-        {
-            var end = measured.Total >= 0 ? _began + _clock.FromNanoseconds(measured.Total) : _clock.Now;
-            user.Ended(Counted.Endpoint, measured.Endpoint, _owner.Part, _owner.Step, end, isGivenUp);
+            RecordEnd(measured);
         }
 
         if (recorder.HasTranscript && (hasFailed || _request is not UserRequest { IsAsset: true }))
         {
             recorder.Transcribe(measured, RequestText.Line(_request!, _response, (outcome ?? $"{measured.Status}") + (IsResent ? " (resent)" : "")), Example());
+        }
+    }
+
+    private void RecordEnd(in RequestMeasurement measured)
+    {
+        // A stream that the run cuts off has had its response, but it isn't progress.
+        var isGivenUp = measured.Failure?.Kind is { } kind && (kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind));
+        if (IsLate && !isGivenUp)
+        {
+            user.LateRequestEnded(measured.Endpoint, _owner.Part, _iterationPart, _clock.Now - _thoughtBefore);
+        }
+        else if (isGivenUp || measured.Total >= 0 || !user.IsCut)
+        {
+            var end = measured.Total >= 0 ? _began + _clock.FromNanoseconds(measured.Total) : _clock.Now;
+            user.Ended(Counted.Endpoint, measured.Endpoint, _owner.Part, _owner.Step, end, isGivenUp);
         }
     }
 

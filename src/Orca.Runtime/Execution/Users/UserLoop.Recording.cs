@@ -130,7 +130,7 @@ internal abstract partial class UserLoop
 
     private void Record(Exception? failure, long now)
     {
-        var (recorder, clock, thinkTime) = (Load.Recorder, Load.Run.Clock, Activity.ThinkTime(now));
+        var (recorder, thinkTime) = (Load.Recorder, Activity.ThinkTime(now));
         Activity.End(now, IsGivenUp(failure));
         if (failure is not null && IsCut)
         {
@@ -142,6 +142,21 @@ internal abstract partial class UserLoop
         var kind = _extras?.FailKind ?? (failure is null ? null : ErrorKind.From(failure));
         using var secrets = kind is null ? default : HideSecrets();
         var description = failure is null ? default : Load.DescribeError(kind!, failure);
+        RecordTimes(kind, description, now, thinkTime);
+        Load.Stages?.Iteration(IterationDue, now, thinkTime, kind, isArrival: !RepeatsByItself);
+        var hasFailed = kind is not null && RecordFailure(failure, description, isInterrupted: false);
+        if (Part == MeasuredPart.WarmUp && PartAt(now) == MeasuredPart.Measured)
+        {
+            recorder.Rare.CarriedOver(hasFailed);
+        }
+
+        var end = failure is null ? IterationEnd.Returned : IterationEnd.Threw;
+        EndForRate(kind is not null && HttpMeasurement.IsTimeout(kind) ? IterationEnd.TimedOut : end, now, thinkTime);
+    }
+
+    private void RecordTimes(string? kind, ErrorFacts description, long now, long thinkTime)
+    {
+        var (recorder, clock) = (Load.Recorder, Load.Run.Clock);
         var (service, response) = (clock.Nanoseconds(now - _began), clock.Nanoseconds(now - IterationDue));
         recorder.Iteration(Part, response, service, kind, _extras?.FailKind is null ? description : _extras.FailMessage);
         if (thinkTime > 0)
@@ -153,16 +168,6 @@ internal abstract partial class UserLoop
         {
             recorder.Rejected(Part, response, service, response - clock.Nanoseconds(thinkTime));
         }
-
-        Load.Stages?.Iteration(IterationDue, now, thinkTime, kind, isArrival: !RepeatsByItself);
-        var hasFailed = kind is not null && RecordFailure(failure, description, isInterrupted: false);
-        if (Part == MeasuredPart.WarmUp && PartAt(now) == MeasuredPart.Measured)
-        {
-            recorder.Rare.CarriedOver(hasFailed);
-        }
-
-        var end = failure is null ? IterationEnd.Returned : IterationEnd.Threw;
-        EndForRate(kind is not null && HttpMeasurement.IsTimeout(kind) ? IterationEnd.TimedOut : end, now, thinkTime);
     }
 
     private void RecordAbandoned()
