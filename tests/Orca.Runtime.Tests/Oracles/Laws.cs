@@ -62,6 +62,7 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
         TimesAreThoseOfTheReference();
         ThresholdsReadTheSameTimes();
         EachEventHasItsOwnTime();
+        FailuresAfterTheWarmUpCount();
         NoRuleEndsTheWarmUp();
         HealthyRateIsTheRateAsked();
         RateIsWhatTheTargetFinished();
@@ -115,7 +116,10 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
             Expect(counted is null || counted == done, 1, "Steps, checks, or metrics are filed under another time",
                 $"{act.GetType().Name}: {counted} for {done}.");
         }
+    }
 
+    private void FailuresAfterTheWarmUpCount()
+    {
         var all = _reference.Finished.Concat(_reference.CarriedOver).ToList();
         foreach (var (limit, result) in Limits.Where(
             limit => limit.Limit is { Place: null, Statistic: "errors" } && IsPlain(limit.Result)))
@@ -214,8 +218,11 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
             found => found.Visit.IsCut && _reference.IsMeasured(_reference.DueOf(found.Visit))) > 0.01 * Number(work["started"]);
         Expect(!fails || report.Verdict != Verdict.Passed, 3, "A run with stuck users passes", Sentence);
         Expect(!fails || report.Verdict == Verdict.Passed || isSaid, 3, "The report doesn't name stuck users", Sentence);
+        ShortTimeoutsHideNoSilentServer();
+    }
 
-        // Short timeouts don't hide a server that stays silent.
+    private void ShortTimeoutsHideNoSilentServer()
+    {
         var silence = script.End - Math.Max(_case.Target.FrozenFrom, _case.WarmUp);
         var onlyAsks = script.AllActs.All(act => act is not (Think or Call or Fail)) && script.Pace == 0 && _case.Target.Latency < 0.1;
         Expect(_reference.SteadyUsers is null || _case.Target.FrozenTo < 1e6 || silence < 2 || !onlyAsks
