@@ -6,7 +6,7 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.TestKit;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Programs;
 
 /// <summary>Load tests written in code, run in this process.</summary>
 [CollectionDefinition(DisableParallelization = true)] // Other tests set the exit code of this process.

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Configuration;
 using Orca.Isolation;
 using Orca.TestKit;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Programs;
 
 /// <summary>Programs that a drone runs to collect their tests. Each method is the entry point of one.</summary>
 public sealed class LoadTestProgramTests

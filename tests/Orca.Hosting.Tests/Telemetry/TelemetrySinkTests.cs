@@ -7,7 +7,7 @@ using Orca.Hosting.Telemetry;
 using Orca.Results;
 using Orca.Tests.Results;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Telemetry;
 
 /// <summary>The samples that monitoring gets from the counters.</summary>
 public sealed class TelemetrySinkTests

@@ -10,7 +10,7 @@ using Orca.Hosting.Leaders;
 using Orca.Swarm;
 using Orca.Swarm.Redis;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Registration;
 
 /// <summary>Leaders and drones in separate hosts, without a Redis server.</summary>
 public sealed class AddOrcaMemberTests

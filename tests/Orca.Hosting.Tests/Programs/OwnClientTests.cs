@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 using Orca.Hosting;
 using Orca.TestKit;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Programs;
 
 public sealed class OwnClientTests
 {

@@ -2,7 +2,7 @@ using Orca.Hosting.Commands;
 using Orca.Plans;
 using Orca.TestKit;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Commands;
 
 public sealed class ProgramArgumentsTests
 {

@@ -8,7 +8,7 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.TestKit;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Leaders;
 
 public sealed class RunLauncherTests
 {

@@ -6,7 +6,7 @@ using Orca.Hosting;
 using Orca.Hosting.Programs;
 using Orca.TestKit;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Programs;
 
 public sealed class ProgramLifecycleTests : IDisposable
 {

@@ -3,7 +3,7 @@ using Orca.Hosting.Connectors;
 using Orca.Swarm.Redis;
 using Orca.TestKit;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Connectors;
 
 public sealed class RedisAddressTests
 {

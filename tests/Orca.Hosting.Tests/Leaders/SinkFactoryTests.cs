@@ -4,7 +4,7 @@ using Orca.Hosting;
 using Orca.Hosting.Leaders;
 using Orca.Results;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Leaders;
 
 public sealed class SinkFactoryTests
 {

@@ -4,7 +4,7 @@ using Orca.Hosting;
 using Orca.Plans;
 using Orca.TestKit;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Programs;
 
 public sealed class SetUpAndLoginTests : IDisposable
 {

@@ -1,6 +1,6 @@
 using Orca.Hosting.Leaders;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Leaders;
 
 public sealed class RunCommandsTests
 {

@@ -7,7 +7,7 @@ using Orca.Hosting.Drones;
 using Orca.Hosting.Leaders;
 using Orca.Results;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Registration;
 
 public sealed class AddOrcaSwarmTests
 {

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 using Orca.Hosting.Configuration;
 using Orca.Swarm.Redis;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Configuration;
 
 public sealed class ConfiguredValuesTests
 {

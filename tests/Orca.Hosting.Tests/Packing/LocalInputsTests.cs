@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp;
 using Orca.Hosting.Packing;
 using Orca.TestKit;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Packing;
 
 public sealed class LocalInputsTests : IDisposable
 {

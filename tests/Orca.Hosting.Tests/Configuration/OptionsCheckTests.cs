@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using Orca.Hosting;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Configuration;
 
 /// <summary>Tests what a host with invalid options says and returns.</summary>
 [Collection(nameof(Console))]

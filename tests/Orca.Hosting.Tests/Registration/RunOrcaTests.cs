@@ -4,7 +4,7 @@ using Orca.Hosting;
 using Orca.Results;
 using Orca.TestKit;
 
-namespace Orca.Tests.Hosting;
+namespace Orca.Tests.Hosting.Registration;
 
 /// <summary>Complete runs of a small package on drones in this process.</summary>
 public sealed class RunOrcaTests : IDisposable
