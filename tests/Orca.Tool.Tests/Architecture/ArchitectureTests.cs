@@ -3,8 +3,8 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Architecture;
 
-/// <summary>The dependencies between the folders of Orca.Runtime, read from the compiled code.</summary>
-public sealed class ArchitectureTests
+/// <summary>The dependencies between the folders of each project, read from the compiled code.</summary>
+public sealed partial class ArchitectureTests
 {
     private const string Root = "(root)";
 
@@ -73,7 +73,7 @@ public sealed class ArchitectureTests
         ("LegacyReport", "Text"),
     ];
 
-    private static readonly Use[] All = [.. Uses(typeof(Problem).Assembly.Location)];
+    private static readonly Use[] All = [.. Uses("Orca.Runtime", PlaceOf)];
 
     [Fact]
     public void Dependencies_BetweenRuntimeFolders_AreAllowed() =>
@@ -111,29 +111,29 @@ public sealed class ArchitectureTests
         && !layers.Any(layer => layer.Folders.Contains(use.From.Subfolder)
             && layer.Folders.Union(layer.MayUse).Contains(use.To.Subfolder));
 
-    private static IEnumerable<Use> Uses(string path)
+    private static IEnumerable<Use> Uses(string project, Func<TypeReference, Place?> placeOf)
     {
-        using var assembly = AssemblyDefinition.ReadAssembly(path);
+        using var resolver = new DefaultAssemblyResolver();
+        resolver.AddSearchDirectory(AppContext.BaseDirectory);
+        var path = Path.Combine(AppContext.BaseDirectory, $"{project}.dll");
+        using var assembly = AssemblyDefinition.ReadAssembly(path, new() { AssemblyResolver = resolver });
         return
         [
             .. from type in assembly.MainModule.GetTypes()
-               let @from = PlaceOf(type)
+               let @from = placeOf(Outermost(type))
                where @from is not null
                from use in TypeUses.Of(type)
                where use.Used.Scope == assembly.MainModule
-               let to = PlaceOf(use.Used)
+               let to = placeOf(Outermost(use.Used))
                where to is not null && to != @from
                select new Use(@from, to, use.User),
         ];
     }
 
+    private static TypeReference Outermost(TypeReference type) => type.DeclaringType is { } outer ? Outermost(outer) : type;
+
     private static Place? PlaceOf(TypeReference type)
     {
-        while (type.DeclaringType is not null)
-        {
-            type = type.DeclaringType;
-        }
-
         // Types that the compiler and source generators add have other namespaces.
         return type.Namespace.Split('.') switch
         {
