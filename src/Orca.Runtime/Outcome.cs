@@ -26,6 +26,9 @@ public readonly struct Outcome<T>
         return value is not null;
     }
 
+    /// <summary>Creates an outcome with an interface as its value, which C# doesn't convert implicitly.</summary>
+    internal static Outcome<T> From(T value) => value;
+
     /// <summary>Creates an outcome with a value.</summary>
     public static implicit operator Outcome<T>(T value) => new(value, []);
 

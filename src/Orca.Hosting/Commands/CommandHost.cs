@@ -82,11 +82,7 @@ internal static class CommandHost
             return problems.ToImmutableArray();
         }
 
-        return Wrap(host);
-
-        // C# converts no interface implicitly.
-        static Outcome<T> Wrap<T>(T value)
-            where T : class => value;
+        return Outcome<IHost>.From(host);
     }
 
     /// <summary>Runs a host to its end, and shows the result as the options ask.</summary>

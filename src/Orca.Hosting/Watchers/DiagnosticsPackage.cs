@@ -51,11 +51,8 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
         }
 
         var entryPoint = _loaded!.GetType($"{Name}.EntryPoint")!;
-        return Wrap(LazyInitializer.EnsureInitialized(ref _diagnostics, () => (IDiagnostics)Activator.CreateInstance(entryPoint, clock)!));
-
-        // C# converts no interface implicitly.
-        static Outcome<T> Wrap<T>(T value)
-            where T : class => value;
+        return Outcome<IDiagnostics>.From(
+            LazyInitializer.EnsureInitialized(ref _diagnostics, () => (IDiagnostics)Activator.CreateInstance(entryPoint, clock)!));
     }
 
     public ValueTask DisposeAsync() => (_diagnostics as IAsyncDisposable)?.DisposeAsync() ?? default;
