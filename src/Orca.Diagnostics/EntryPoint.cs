@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Otlp;
 using Orca.Diagnostics.Watching;
 using Orca.Hosting;

@@ -1,7 +1,6 @@
-using Orca.Diagnostics.Model;
 using Orca.Plans;
 
-namespace Orca.Diagnostics;
+namespace Orca.Diagnostics.Model;
 
 /// <summary>Feeds the model during one run. Disposing it ends that, and leaves nothing on in the target.</summary>
 internal interface IDiagnosisSource : IAsyncDisposable

@@ -1,8 +1,7 @@
-using Orca.Diagnostics.Model;
 using Orca.Results;
 using Orca.Results.Series;
 
-namespace Orca.Diagnostics;
+namespace Orca.Diagnostics.Model;
 
 /// <summary>The signals that pages and stores get as series.</summary>
 internal static class TargetSeries
