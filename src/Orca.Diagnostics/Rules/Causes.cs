@@ -80,3 +80,9 @@ internal sealed class Causes
             && (!canStandStill || Lasts(one => one.Request.Start, LeastStartSeconds) || Lasts(one => one.Request.End, LeastEndSeconds));
     }
 }
+
+internal static class Kinds
+{
+    public const string Cpu = "cpu", Machine = "machine", Gc = "gc", Lock = "lock", Threads = "threads", DatabasePool = "database-pool",
+        HttpPool = "http-pool", ManyQueries = "many-queries", SlowQuery = "slow-query", Downstream = "downstream", Wait = "wait";
+}

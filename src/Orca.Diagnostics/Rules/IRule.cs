@@ -1,3 +1,5 @@
+using Orca.Diagnostics.Model;
+
 namespace Orca.Diagnostics.Rules;
 
 /// <summary>Judges one resource of one instance. It is created at its turn, so it sees what earlier rules have left.</summary>
@@ -20,8 +22,25 @@ internal interface IFigures
     Wording Word(string service);
 }
 
-internal static class Kinds
+/// <summary>What one rule explains in one instance, and the claims of other rules that only follow from that.</summary>
+internal sealed record Claim(string Kind, Instance At, IRule Rule, List<Piece> Pieces, List<Claim> Effects)
 {
-    public const string Cpu = "cpu", Machine = "machine", Gc = "gc", Lock = "lock", Threads = "threads", DatabasePool = "database-pool",
-        HttpPool = "http-pool", ManyQueries = "many-queries", SlowQuery = "slow-query", Downstream = "downstream", Wait = "wait";
+    public List<Piece> WithEffects => [.. Pieces, .. Effects.SelectMany(effect => effect.WithEffects)];
+
+    public double From => WithEffects.Min(piece => piece.Request.Start);
+
+    public double To => WithEffects.Max(piece => piece.Request.End);
+
+    public double Mean(Signal signal) => At.View.Mean(signal, From, To) ?? 0;
+
+    public double Max(Signal signal) => At.View.Max(signal, From, To + Instance.Tick) ?? 0;
+
+    public void TakeAsEffect(Claim other)
+    {
+        Effects.Add(other with { Pieces = other.WithEffects, Effects = [] });
+        other.Pieces.Clear();
+        other.Effects.Clear();
+    }
+
+    public Wording Word() => Rule.Measure(this).Word(At.View.Service);
 }

@@ -1,5 +1,4 @@
 using Orca.Diagnostics.Model;
-using Orca.Diagnostics.Rules.Resources;
 
 namespace Orca.Diagnostics.Rules;
 
@@ -10,7 +9,7 @@ internal sealed record Instance(Excess Excess, ServiceView View, IReadOnlyList<S
     public const double Tick = 1, Jitter = 0.05;
     public const double FullMachine = 0.9, BeyondAmbient = 5;
 
-    private const double TurnsInQueue = 4, LeastOwnSeconds = 0.005, BeyondOtherEndpoints = 3;
+    private const double TurnsInQueue = 4, LeastOwnSeconds = 0.005, BeyondOtherEndpoints = 3, FreeConnectionSeconds = 0.02;
 
     private bool? _isStretched;
 
@@ -46,9 +45,25 @@ internal sealed record Instance(Excess Excess, ServiceView View, IReadOnlyList<S
     {
         _ when !Has(piece) => 0,
         StepKind.BeforeServer or StepKind.Unknown => piece.Time,
-        _ when DatabasePoolRule.IsWaiting(this, piece) => (_isStretched ??= DatabasePoolRule.AreHoldsStretched(this)) ? piece.Time : 0,
+        _ when WaitsForDatabase(piece) => (_isStretched ??= AreHoldsStretched()) ? piece.Time : 0,
         _ => TurnsInQueue * piece.Ambient * piece.Step.Count,
     };
+
+    /// <summary>Returns whether a piece can be the wait for a free connection to the database.</summary>
+    public bool WaitsForDatabase(Piece piece)
+    {
+        if (piece.Kind != StepKind.Connection)
+        {
+            var steps = piece.Request.Steps.Select(step => step.Place.Kind).ToList();
+            var isGap = steps.Contains(StepKind.Query) ? piece.Kind is StepKind.BeforeQuery or StepKind.Unknown : piece.Place.IsOwn;
+            return isGap && Has(piece) && Near(Signal.DatabaseWaiters, piece) > 0 && !steps.Contains(StepKind.Connection);
+        }
+
+        // Counters add up all pools, and SqlClient tells neither size nor waiters. So a long time without new connections counts too.
+        var isFull = View.Has(Signal.DatabaseSize) && Near(Signal.DatabaseUsed, piece) >= Near(Signal.DatabaseSize, piece);
+        var isLong = piece.Time >= FreeConnectionSeconds * piece.Step.Count && Mean(Signal.DatabaseOpened, piece) is null or < 1;
+        return Has(piece) && View.Has(Signal.DatabaseUsed) && (isFull || isLong);
+    }
 
     /// <summary>Returns whether a piece of it is far slower than what all requests suffer on a machine that may be full.</summary>
     public bool StandsOut(Piece piece) => Has(piece) && Mean(Signal.MachineBusy, piece) switch
@@ -67,4 +82,9 @@ internal sealed record Instance(Excess Excess, ServiceView View, IReadOnlyList<S
         return endpoints is [{ Best: >= LeastOwnSeconds } first, .. var others]
             && others.TrueForAll(other => first.Best > BeyondOtherEndpoints * other.Best) ? first.Name : null;
     }
+
+    /// <summary>Returns whether connections are held long only because all steps wait, and not for a step that is slow at best.</summary>
+    private bool AreHoldsStretched() => Requests.Where(one => one.HeldIn is not null).GroupBy(one => one.Endpoint)
+        .All(same => same.Select(one => one.HeldIn!.Time / one.HeldIn.Count).AtBest()
+            < Math.Max(Jitter, BeyondAmbient * same.Select(one => one.BeforeServer).AtBest()));
 }

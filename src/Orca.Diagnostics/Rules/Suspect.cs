@@ -48,26 +48,3 @@ internal sealed class Suspect(string kind, List<Claim> claims)
             Busiest is null ? null : $"{Busiest} got {Share(ShareOfRequests)} of the requests.");
     }
 }
-
-/// <summary>What one rule explains in one instance, and the claims of other rules that only follow from that.</summary>
-internal sealed record Claim(string Kind, Instance At, IRule Rule, List<Piece> Pieces, List<Claim> Effects)
-{
-    public List<Piece> WithEffects => [.. Pieces, .. Effects.SelectMany(effect => effect.WithEffects)];
-
-    public double From => WithEffects.Min(piece => piece.Request.Start);
-
-    public double To => WithEffects.Max(piece => piece.Request.End);
-
-    public double Mean(Signal signal) => At.View.Mean(signal, From, To) ?? 0;
-
-    public double Max(Signal signal) => At.View.Max(signal, From, To + Instance.Tick) ?? 0;
-
-    public void TakeAsEffect(Claim other)
-    {
-        Effects.Add(other with { Pieces = other.WithEffects, Effects = [] });
-        other.Pieces.Clear();
-        other.Effects.Clear();
-    }
-
-    public Wording Word() => Rule.Measure(this).Word(At.View.Service);
-}

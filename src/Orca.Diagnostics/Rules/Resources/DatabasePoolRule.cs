@@ -6,39 +6,17 @@ namespace Orca.Diagnostics.Rules.Resources;
 /// <summary>Requests wait for a free connection to the database.</summary>
 internal sealed class DatabasePoolRule(Instance at) : IRule
 {
-    private const double FreeConnectionSeconds = 0.02, WithUnsampled = 1.5, LeastShare = 0.4, LeastHeldShare = 0.25;
+    private const double WithUnsampled = 1.5, LeastShare = 0.4, LeastHeldShare = 0.25;
 
     // Without a span, the wait is a gap. By Little's law, the waiters tell how much of the gaps it is.
-    private readonly double _share =
-        WithUnsampled * at.Total(Signal.DatabaseWaiters) / at.Excess.Pieces.Where(one => IsWaiting(at, one)).Size();
+    private readonly double _share = WithUnsampled * at.Total(Signal.DatabaseWaiters) / at.Excess.Pieces.Where(at.WaitsForDatabase).Size();
 
     public bool? IsInnocent => at.Excess.IsShort(step => step.Place is { Kind: StepKind.Connection } or { Name: TargetSpan.Connecting })
         && (at.Excess.Has(StepKind.Connection) || (at.View.Has(Signal.DatabaseSize) && at.Max(Signal.DatabaseWaiters) is null or 0));
 
-    /// <summary>Returns whether a piece can be the wait for a free connection.</summary>
-    public static bool IsWaiting(Instance at, Piece piece)
-    {
-        if (piece.Kind != StepKind.Connection)
-        {
-            var steps = piece.Request.Steps.Select(step => step.Place.Kind).ToList();
-            var isGap = steps.Contains(StepKind.Query) ? piece.Kind is StepKind.BeforeQuery or StepKind.Unknown : piece.Place.IsOwn;
-            return isGap && at.Has(piece) && at.Near(Signal.DatabaseWaiters, piece) > 0 && !steps.Contains(StepKind.Connection);
-        }
-
-        // Counters add up all pools, and SqlClient tells neither size nor waiters. So a long time without new connections counts too.
-        var isFull = at.View.Has(Signal.DatabaseSize) && at.Near(Signal.DatabaseUsed, piece) >= at.Near(Signal.DatabaseSize, piece);
-        var isLong = piece.Time >= FreeConnectionSeconds * piece.Step.Count && at.Mean(Signal.DatabaseOpened, piece) is null or < 1;
-        return at.Has(piece) && at.View.Has(Signal.DatabaseUsed) && (isFull || isLong);
-    }
-
-    /// <summary>Returns whether connections are held long only because all steps wait, and not for a step that is slow at best.</summary>
-    public static bool AreHoldsStretched(Instance at) => at.Requests.Where(one => one.HeldIn is not null).GroupBy(one => one.Endpoint)
-        .All(same => same.Select(one => one.HeldIn!.Time / one.HeldIn.Count).AtBest()
-            < Math.Max(Instance.Jitter, Instance.BeyondAmbient * same.Select(one => one.BeforeServer).AtBest()));
-
     public double Explain(Piece piece) => piece.Kind switch
     {
-        _ when !IsWaiting(at, piece) => 0,
+        _ when !at.WaitsForDatabase(piece) => 0,
         StepKind.Connection => piece.Time,
         _ => _share >= LeastShare ? _share * piece.Time : 0,
     };

@@ -53,7 +53,7 @@ internal sealed class SlowQueryRule : IRule
     {
         var work = at.Excess.Whole.FindAll(piece => at.Has(piece) && piece.Place.Name != TargetSpan.Connecting
             && piece.Kind is not (StepKind.BeforeServer or StepKind.Unknown or StepKind.Connection)
-            && !DatabasePoolRule.IsWaiting(at, piece));
+            && !at.WaitsForDatabase(piece));
         var queries = work.Where(piece => piece.Place.IsQuery).GroupBy(piece => piece.Place).ToList();
         var most = queries.Max(query => (double?)query.Size());
         return queries.Where(query => most >= LargeShare * work.Size() && query.Size() >= LargeShare * most)
