@@ -1,3 +1,4 @@
+using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Rules;
 using Orca.Plans;

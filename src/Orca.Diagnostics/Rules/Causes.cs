@@ -1,5 +1,5 @@
+using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
-using Orca.Diagnostics.Rules.Resources;
 
 namespace Orca.Diagnostics.Rules;
 

@@ -1,6 +1,7 @@
+using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
 using Orca.Results;
-using static Orca.Diagnostics.Rules.Words;
+using static Orca.Diagnostics.Claims.Words;
 
 namespace Orca.Diagnostics.Rules;
 

@@ -1,3 +1,4 @@
+using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
 using Orca.Results;
 using Orca.TestKit;

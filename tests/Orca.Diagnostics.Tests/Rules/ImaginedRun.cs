@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Rules;
 using Orca.Results;

@@ -1,7 +1,8 @@
+using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
-using static Orca.Diagnostics.Rules.Words;
+using static Orca.Diagnostics.Claims.Words;
 
-namespace Orca.Diagnostics.Rules.Resources;
+namespace Orca.Diagnostics.Rules;
 
 /// <summary>Other processes take the processors that the service lacks.</summary>
 internal sealed class MachineRule(Instance at) : IRule

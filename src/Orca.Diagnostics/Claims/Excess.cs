@@ -1,6 +1,6 @@
 using Orca.Diagnostics.Model;
 
-namespace Orca.Diagnostics.Rules;
+namespace Orca.Diagnostics.Claims;
 
 /// <summary>The time that slow requests took beyond the usual. Each rule claims what it explains, and later rules get the rest.</summary>
 /// <param name="Requests">All requests that count, also the fast ones.</param>

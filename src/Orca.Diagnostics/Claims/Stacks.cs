@@ -1,6 +1,6 @@
 using Orca.Diagnostics.Model;
 
-namespace Orca.Diagnostics.Rules;
+namespace Orca.Diagnostics.Claims;
 
 /// <summary>What the threads of an instance did in the captures of the slow period. Counts are mean numbers of threads.</summary>
 internal sealed class Stacks(Instance at)

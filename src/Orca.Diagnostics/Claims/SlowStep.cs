@@ -1,7 +1,7 @@
 using Orca.Diagnostics.Model;
-using static Orca.Diagnostics.Rules.Words;
+using static Orca.Diagnostics.Claims.Words;
 
-namespace Orca.Diagnostics.Rules;
+namespace Orca.Diagnostics.Claims;
 
 /// <summary>A query or a call, as a typical slow request to the endpoint that suffers most from it saw it.</summary>
 internal sealed record SlowStep(Piece Typical, string? Caller, double ShareSlow, double Best)

@@ -1,7 +1,8 @@
+using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
-using static Orca.Diagnostics.Rules.Words;
+using static Orca.Diagnostics.Claims.Words;
 
-namespace Orca.Diagnostics.Rules.Resources;
+namespace Orca.Diagnostics.Rules;
 
 /// <summary>Calls wait for a free connection, or always open a new one.</summary>
 internal sealed class HttpPoolRule(Instance at) : IRule

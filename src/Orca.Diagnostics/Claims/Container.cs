@@ -1,7 +1,7 @@
 using Orca.Diagnostics.Model;
-using static Orca.Diagnostics.Rules.Words;
+using static Orca.Diagnostics.Claims.Words;
 
-namespace Orca.Diagnostics.Rules;
+namespace Orca.Diagnostics.Claims;
 
 /// <summary>How close an instance came to the limits of its container, which are its machine.</summary>
 internal sealed record Container(string Instance, double? Throttled, double? Quota, double? Memory)

@@ -1,7 +1,8 @@
+using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
-using static Orca.Diagnostics.Rules.Words;
+using static Orca.Diagnostics.Claims.Words;
 
-namespace Orca.Diagnostics.Rules.Resources;
+namespace Orca.Diagnostics.Rules;
 
 /// <summary>Threads wait for a lock. By Little's law, the area under their number is the time that it explains.</summary>
 internal sealed class LockRule(Instance at) : IRule

@@ -2,7 +2,7 @@ using Orca.Diagnostics.Model;
 using Orca.Results;
 using Orca.Results.Text;
 
-namespace Orca.Diagnostics.Rules;
+namespace Orca.Diagnostics.Claims;
 
 /// <summary>The sentences of a cause. Those that are null are left out.</summary>
 internal sealed record Wording(string?[] Text, string?[] Evidence, params Signal[] Series)

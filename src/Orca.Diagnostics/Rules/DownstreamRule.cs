@@ -1,7 +1,8 @@
+using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
-using static Orca.Diagnostics.Rules.Words;
+using static Orca.Diagnostics.Claims.Words;
 
-namespace Orca.Diagnostics.Rules.Resources;
+namespace Orca.Diagnostics.Rules;
 
 /// <summary>A call is slow or retried, or a called service that is watched too is slow, and nothing in it says why.</summary>
 internal sealed class DownstreamRule(Instance at) : IRule

@@ -1,7 +1,8 @@
+using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
-using static Orca.Diagnostics.Rules.Words;
+using static Orca.Diagnostics.Claims.Words;
 
-namespace Orca.Diagnostics.Rules.Resources;
+namespace Orca.Diagnostics.Rules;
 
 /// <summary>A request runs one query again and again: twice as often as a fast one, or too often for any.</summary>
 internal sealed class ManyQueriesRule(Instance at) : IRule

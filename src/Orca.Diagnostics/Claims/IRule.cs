@@ -1,6 +1,6 @@
 using Orca.Diagnostics.Model;
 
-namespace Orca.Diagnostics.Rules;
+namespace Orca.Diagnostics.Claims;
 
 /// <summary>Judges one resource of one instance. It is created at its turn, so it sees what earlier rules have left.</summary>
 internal interface IRule

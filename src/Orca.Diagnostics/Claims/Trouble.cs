@@ -1,7 +1,7 @@
 using Orca.Diagnostics.Model;
 using Orca.Results;
 
-namespace Orca.Diagnostics.Rules;
+namespace Orca.Diagnostics.Claims;
 
 /// <summary>What is wrong in a run, by Orca's own figures. Without that, no cause is named. Times are in seconds.</summary>
 internal sealed class Trouble(RunFigures run)

@@ -1,4 +1,4 @@
-namespace Orca.Diagnostics.Rules;
+namespace Orca.Diagnostics.Claims;
 
 internal static class Weighted
 {

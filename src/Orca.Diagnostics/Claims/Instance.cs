@@ -1,6 +1,6 @@
 using Orca.Diagnostics.Model;
 
-namespace Orca.Diagnostics.Rules;
+namespace Orca.Diagnostics.Claims;
 
 /// <summary>One instance of a service during the slow period, beside all that are watched: what its rules share.</summary>
 internal sealed record Instance(Excess Excess, ServiceView View, IReadOnlyList<ServiceView> All)
