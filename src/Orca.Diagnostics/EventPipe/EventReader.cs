@@ -40,7 +40,7 @@ internal sealed partial class EventReader(
                 _pausedSince ??= start.TimeStamp;
             }
         };
-        source.Clr.GCStart += start => _reason = IsInduced(start.Reason) ? GCReason.Induced : start.Reason;
+        source.Clr.GCStart += start => _reason = StackReader.IsInduced(start.Reason) ? GCReason.Induced : start.Reason;
         source.Clr.GCRestartEEStop += stop => EndPause(stop.TimeStamp);
         source.Clr.ContentionStart += start => _lockedSince[start.ThreadID] = start.TimeStamp;
         source.Clr.ContentionStop += stop =>
@@ -52,9 +52,6 @@ internal sealed partial class EventReader(
             model.NoteLoss($"{feed.Name} dropped some events: there were too many, or a query had more than about 30,000 characters.");
         }
     }
-
-    public static bool IsInduced(GCReason reason) =>
-        reason != GCReason.InducedLowMemory && $"{reason}".StartsWith(nameof(GCReason.Induced), StringComparison.Ordinal);
 
     /// <summary>Reads the attributes of a span, which come as <c>[key, value],[key, value]</c>.</summary>
     public static Dictionary<string, string> ReadTags(string text)

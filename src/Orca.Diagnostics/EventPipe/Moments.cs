@@ -8,7 +8,7 @@ namespace Orca.Diagnostics.EventPipe;
 internal sealed class Moments(EventPipeSessionConfiguration events, int maxBytes, TimeProvider clock)
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
-    private static readonly byte[] RuntimeAsync = Encoding.Unicode.GetBytes(Providers.RuntimeAsync);
+    private static readonly byte[] RuntimeAsync = Encoding.Unicode.GetBytes(RuntimeAsyncEvents.Provider);
 
     private readonly Lock _lock = new();
     private readonly List<Moment> _moments = [];
@@ -73,34 +73,6 @@ internal sealed class Moments(EventPipeSessionConfiguration events, int maxBytes
             {
                 _moments.RemoveAt(Enumerable.Range(1, _moments.Count - 2).MinBy(index => _moments[index].From - _moments[index - 1].From));
             }
-        }
-    }
-}
-
-/// <summary>One capture, and the queries and calls during it. Only the reader of the steady session adds these.</summary>
-internal sealed record Moment(DateTimeOffset From, DateTimeOffset To)
-{
-    private const int MaxNames = 200, MaxSpans = 5_000, MinOfName = 20;
-
-    private readonly Dictionary<string, List<TimedSpan>> _spans = [];
-    private int _count;
-
-    public byte[] Events { get; set; } = [];
-
-    public IEnumerable<TimedSpan> Spans => _spans.Values.SelectMany(same => same);
-
-    // A flood of one query leaves room for the others.
-    public void Add(TimedSpan span)
-    {
-        if (_spans.Count < MaxNames)
-        {
-            _spans.TryAdd(span.Name, []);
-        }
-
-        if (_spans.TryGetValue(span.Name, out var same) && (_count < MaxSpans || same.Count < MinOfName))
-        {
-            same.Add(same is [var first, ..] ? span with { Name = first.Name } : span);
-            _count++;
         }
     }
 }

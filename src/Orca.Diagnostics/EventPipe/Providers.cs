@@ -11,8 +11,6 @@ internal static class Providers
     public const string Metrics = "System.Diagnostics.Metrics";
     public const string Spans = "Microsoft-Diagnostics-DiagnosticSource";
     public const string Sampler = "Microsoft-DotNETCore-SampleProfiler";
-    public const string Tasks = "System.Threading.Tasks.TplEventSource";
-    public const string RuntimeAsync = "System.Runtime.CompilerServices.AsyncProfilerEventSource";
 
     private const string SpanFields = "-TraceId;SpanId;ParentSpanId;Kind;DisplayName;Recorded;"
         + "Start=StartTimeUtc.Ticks;Ticks=Duration.Ticks;Tags=TagObjects.*Enumerate";
@@ -72,14 +70,11 @@ internal static class Providers
         requestRundown: false);
 
     /// <summary>Returns the session for a moment of awaits: the start of each with its stack, and its end.</summary>
-    public static EventPipeSessionConfiguration Awaits() => new(
-        [new(Tasks, EventLevel.Verbose, 0x2), new(RuntimeAsync, EventLevel.Informational, RuntimeAsyncEvents.Keywords)],
-        circularBufferSizeMB: 32,
-        requestRundown: false);
+    public static EventPipeSessionConfiguration Awaits() =>
+        new([new(StackReader.TaskProvider, EventLevel.Verbose, 0x2), RuntimeAsync()], circularBufferSizeMB: 32, requestRundown: false);
 
     /// <summary>Returns a session that only makes threads send the events of runtime async that they have collected.</summary>
-    public static EventPipeSessionConfiguration Flush() =>
-        new([new(RuntimeAsync, EventLevel.Informational, RuntimeAsyncEvents.Keywords)], circularBufferSizeMB: 1, requestRundown: false);
+    public static EventPipeSessionConfiguration Flush() => new([RuntimeAsync()], circularBufferSizeMB: 1, requestRundown: false);
 
     /// <summary>
     /// Returns the session for a moment of stacks: of each thread every millisecond, and of every 100 KB that are allocated.
@@ -107,6 +102,9 @@ internal static class Providers
 
     private static IEnumerable<string> Of(string meter, string prefix, params string[] names) =>
         names.Select(name => $@"{meter}\{prefix}{name}");
+
+    private static EventPipeProvider RuntimeAsync() =>
+        new(RuntimeAsyncEvents.Provider, EventLevel.Informational, RuntimeAsyncEvents.Keywords);
 
     // Counters need no keyword, but 0 would stand for all of them.
     private static EventPipeProvider Counters(string source) =>

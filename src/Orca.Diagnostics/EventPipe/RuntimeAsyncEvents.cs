@@ -6,6 +6,8 @@ namespace Orca.Diagnostics.EventPipe;
 /// <remarks>A chain of such methods that await each other has one task. It is suspended and resumed as a whole.</remarks>
 internal static class RuntimeAsyncEvents
 {
+    public const string Provider = "System.Runtime.CompilerServices.AsyncProfilerEventSource";
+
     /// <summary>The keywords for resuming a chain, and for the stacks of its first and of each later suspension.</summary>
     public const long Keywords = 0x2 | 0x20 | 0x80;
 

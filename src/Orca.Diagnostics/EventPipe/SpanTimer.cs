@@ -60,16 +60,3 @@ internal sealed class SpanTimer(AwaitTrigger trigger, params Moments[] captures)
         public ReceivedSpan? Query { get; set; }
     }
 }
-
-/// <summary>A query or a call. Times are in seconds of the machine's steady clock, which all sessions share.</summary>
-/// <param name="Name">Its masked name.</param>
-/// <param name="Thread">The thread on which it ended, or null if that worked for another request meanwhile.</param>
-/// <param name="From">The start.</param>
-/// <param name="To">The end.</param>
-internal readonly record struct TimedSpan(string Name, int? Thread, double From, double To)
-{
-    public bool IsCall { get; init; }
-
-    /// <summary>Gets whether its driver ever gives up the thread. SQLite's doesn't.</summary>
-    public bool CanAwait { get; init; } = true;
-}

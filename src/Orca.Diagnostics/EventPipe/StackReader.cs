@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Diagnostics.Tracing;
 using Microsoft.Diagnostics.Tracing.Etlx;
 using Microsoft.Diagnostics.Tracing.EventPipe;
+using Microsoft.Diagnostics.Tracing.Parsers.Clr;
 using Orca.Diagnostics.Model;
 
 namespace Orca.Diagnostics.EventPipe;
@@ -11,6 +12,8 @@ namespace Orca.Diagnostics.EventPipe;
 /// <summary>Sums up the captures of one process.</summary>
 internal sealed partial class StackReader(MethodTable methods)
 {
+    public const string TaskProvider = "System.Threading.Tasks.TplEventSource";
+
     private const int MaxKept = 200, WaitBegins = 10, WaitEnds = 11, Asynchronous = 2;
 
     private readonly Callers _callers = new();
@@ -22,6 +25,9 @@ internal sealed partial class StackReader(MethodTable methods)
 #pragma warning disable CS0618
     public static double ReadClock(TraceEvent data) => (double)data.TimeStampQPC / Stopwatch.Frequency;
 #pragma warning restore CS0618
+
+    public static bool IsInduced(GCReason reason) =>
+        reason != GCReason.InducedLowMemory && $"{reason}".StartsWith(nameof(GCReason.Induced), StringComparison.Ordinal);
 
     public List<StackCapture> ReadStacks(IEnumerable<Moment> moments)
     {
@@ -90,8 +96,7 @@ internal sealed partial class StackReader(MethodTable methods)
         source.Clr.GCAllocationTick += tick => stacks.Ticks.Add((tick.TypeName, frames(tick), tick.AllocationAmount64));
         source.Clr.ContentionStart += start =>
             stacks.Locking.UnionWith(frames(start).Where(frame => frame.IsOwn).Take(1).Select(frame => frame.WithoutLine));
-        source.Clr.GCTriggered += start =>
-            stacks.Collector = EventReader.IsInduced(start.Reason) ? Frame.FindOwn(frames(start)) : stacks.Collector;
+        source.Clr.GCTriggered += start => stacks.Collector = IsInduced(start.Reason) ? Frame.FindOwn(frames(start)) : stacks.Collector;
         source.Process();
         _callers.Add(spans, stacks.Samples);
         return stacks;
@@ -105,12 +110,12 @@ internal sealed partial class StackReader(MethodTable methods)
         foreach (var data in log.Events)
         {
             start = ReadClock(data) - (data.TimeStampRelativeMSec / 1e3);
-            if (data.ProviderName == Providers.RuntimeAsync)
+            if (data.ProviderName == RuntimeAsyncEvents.Provider)
             {
                 isDelayed = true;
                 events.AddRange(RuntimeAsyncEvents.Read(data.EventData()).Select(chain => (chain.At, (Action)(() => Add(awaits, chain)))));
             }
-            else if (data.ProviderName == Providers.Tasks && ReadTaskEvent(data, frames, awaits) is { } add)
+            else if (data.ProviderName == TaskProvider && ReadTaskEvent(data, frames, awaits) is { } add)
             {
                 events.Add((ReadClock(data), add));
             }
