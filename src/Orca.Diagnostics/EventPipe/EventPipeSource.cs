@@ -1,4 +1,5 @@
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Processes;
 using Orca.Plans;
 
 namespace Orca.Diagnostics.EventPipe;

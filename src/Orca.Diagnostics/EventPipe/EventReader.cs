@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Diagnostics.Tracing;
 using Microsoft.Diagnostics.Tracing.Parsers.Clr;
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Profiling;
 
 namespace Orca.Diagnostics.EventPipe;
 

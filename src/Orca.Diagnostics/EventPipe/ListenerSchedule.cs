@@ -1,4 +1,5 @@
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Profiling;
 
 namespace Orca.Diagnostics.EventPipe;
 

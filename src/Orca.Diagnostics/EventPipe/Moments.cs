@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Diagnostics.NETCore.Client;
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Profiling;
 
 namespace Orca.Diagnostics.EventPipe;
 

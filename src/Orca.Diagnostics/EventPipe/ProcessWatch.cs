@@ -1,6 +1,9 @@
 using System.Net.Sockets;
 using Microsoft.Diagnostics.NETCore.Client;
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Processes;
+using Orca.Diagnostics.Profiling;
+using Orca.Diagnostics.Symbols;
 
 namespace Orca.Diagnostics.EventPipe;
 

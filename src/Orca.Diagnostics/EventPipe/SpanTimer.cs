@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Diagnostics.Tracing;
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Profiling;
 
 namespace Orca.Diagnostics.EventPipe;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Processes;
 using Orca.Hosting.Watchers;
 using Orca.Swarm;
 

@@ -2,8 +2,8 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Schema;
-using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Processes;
 using Orca.Diagnostics.Watching;
 
 namespace Orca.Tests.Diagnostics.Watching;

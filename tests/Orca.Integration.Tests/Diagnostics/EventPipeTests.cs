@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using Orca.Diagnostics;
 using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Processes;
 using Orca.Plans;
 using Orca.Results;
 using Orca.TestKit;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Hosting;
-using Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Processes;
 using Orca.Hosting;
 using Orca.Results;
 using Orca.TestKit;

@@ -1,4 +1,4 @@
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Profiling;
 
 /// <summary>One capture, and the queries and calls during it. Only the reader of the steady session adds these.</summary>
 internal sealed record Moment(DateTimeOffset From, DateTimeOffset To)

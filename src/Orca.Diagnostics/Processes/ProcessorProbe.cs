@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Orca.Diagnostics.Model;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Processes;
 
 /// <summary>Asks the system who uses the processors. That costs the target nothing, and works while it stands still.</summary>
 internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)

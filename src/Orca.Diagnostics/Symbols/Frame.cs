@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Orca.Diagnostics.Model;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Symbols;
 
 /// <summary>A method on a stack, as the runtime names it.</summary>
 internal sealed partial record Frame(string Type, string Method)

@@ -6,8 +6,9 @@ using Microsoft.Diagnostics.Tracing.Etlx;
 using Microsoft.Diagnostics.Tracing.EventPipe;
 using Microsoft.Diagnostics.Tracing.Parsers.Clr;
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Symbols;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Profiling;
 
 /// <summary>Sums up the captures of one process.</summary>
 internal sealed partial class StackReader(MethodTable methods)

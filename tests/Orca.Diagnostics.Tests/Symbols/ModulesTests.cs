@@ -1,10 +1,10 @@
 using System.Reflection.PortableExecutable;
 using System.Runtime.CompilerServices;
 using System.Text;
-using Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Symbols;
 using Orca.TestKit;
 
-namespace Orca.Tests.Diagnostics.EventPipe;
+namespace Orca.Tests.Diagnostics.Symbols;
 
 /// <summary>This assembly has its PDB beside it, and Orca's have theirs inside.</summary>
 public sealed class ModulesTests : IDisposable

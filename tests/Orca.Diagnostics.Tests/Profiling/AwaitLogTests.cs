@@ -1,6 +1,8 @@
-using Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Profiling;
+using Orca.Diagnostics.Symbols;
+using Orca.Tests.Diagnostics.Symbols;
 
-namespace Orca.Tests.Diagnostics.EventPipe;
+namespace Orca.Tests.Diagnostics.Profiling;
 
 /// <summary>These events are constructed. tests/long/causes/run gets them from the runtime.</summary>
 public sealed class AwaitLogTests

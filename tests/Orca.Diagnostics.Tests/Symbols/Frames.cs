@@ -1,6 +1,6 @@
-using Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Symbols;
 
-namespace Orca.Tests.Diagnostics.EventPipe;
+namespace Orca.Tests.Diagnostics.Symbols;
 
 internal static class Frames
 {

@@ -1,6 +1,6 @@
-using Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Processes;
 
-namespace Orca.Tests.Diagnostics.EventPipe;
+namespace Orca.Tests.Diagnostics.Processes;
 
 public sealed class ControlGroupTests
 {

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Profiling;
 
 /// <summary>Reads the events of methods with runtime async, which .NET 11 sends in blocks, each from one thread.</summary>
 /// <remarks>A chain of such methods that await each other has one task. It is suspended and resumed as a whole.</remarks>

@@ -4,7 +4,7 @@ using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using Orca.Diagnostics.Model;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Symbols;
 
 /// <summary>The portable PDB of one module. A PDB with another ID is of another build, and so is a file that was replaced.</summary>
 internal sealed class SourceLines

@@ -1,4 +1,6 @@
-namespace Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Symbols;
+
+namespace Orca.Diagnostics.Profiling;
 
 /// <summary>Pairs the starts and the ends of awaits, which come in the order of their times.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Microsoft.Diagnostics.Tracing;
 using Microsoft.Diagnostics.Tracing.Parsers.Clr;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Symbols;
 
 /// <summary>The methods of a process and their lines, by the addresses of their code. Not thread-safe.</summary>
 internal sealed class MethodTable

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using Orca.Diagnostics.Model;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Processes;
 
 /// <summary>A process on this machine.</summary>
 /// <param name="Id">Its ID.</param>

@@ -1,4 +1,6 @@
-namespace Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Symbols;
+
+namespace Orca.Diagnostics.Profiling;
 
 /// <summary>Gives a method one line for each thing that it calls: the most common one. Otherwise, a loop would be many places.</summary>
 internal sealed class CommonLines

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Symbols;
 
 /// <summary>Tells the application's modules from libraries, and finds their lines. Not thread-safe.</summary>
 /// <param name="files">The files of the process.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Processes;
 
 /// <summary>Reads the limits of a process's container or unit from Linux's control groups, in version 1 or 2.</summary>
 internal sealed class ControlGroup

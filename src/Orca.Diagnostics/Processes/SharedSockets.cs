@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Orca.Diagnostics.Model;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Processes;
 
 /// <summary>Finds the processes of containers that share only the temporary folder, by asking each diagnostics socket in it.</summary>
 internal static class SharedSockets

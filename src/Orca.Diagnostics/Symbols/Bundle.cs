@@ -1,8 +1,9 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Compression;
+using Orca.Diagnostics.Processes;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Symbols;
 
 /// <summary>The files inside a program that is published as a single file.</summary>
 internal sealed class Bundle

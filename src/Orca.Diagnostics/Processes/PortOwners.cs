@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Processes;
 
 /// <summary>Finds the processes that listen on a TCP port: in /proc on Linux, with netstat on Windows, and with lsof elsewhere.</summary>
 internal static class PortOwners

@@ -1,4 +1,6 @@
-namespace Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Symbols;
+
+namespace Orca.Diagnostics.Profiling;
 
 /// <summary>Finds the application's method behind each query and call.</summary>
 /// <remarks>

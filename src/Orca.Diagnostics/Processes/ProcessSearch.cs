@@ -6,7 +6,7 @@ using Microsoft.Diagnostics.NETCore.Client;
 using Orca.Execution.Connections;
 using Orca.Plans;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Processes;
 
 /// <summary>Finds the processes that the options name.</summary>
 internal static class ProcessSearch

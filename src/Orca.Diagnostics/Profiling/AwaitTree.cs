@@ -1,6 +1,7 @@
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Symbols;
 
-namespace Orca.Diagnostics.EventPipe;
+namespace Orca.Diagnostics.Profiling;
 
 /// <summary>Finds the methods in which requests wait.</summary>
 /// <remarks>

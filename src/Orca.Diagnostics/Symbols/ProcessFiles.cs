@@ -1,4 +1,6 @@
-namespace Orca.Diagnostics.EventPipe;
+using Orca.Diagnostics.Processes;
+
+namespace Orca.Diagnostics.Symbols;
 
 /// <summary>Reads files by the paths that a process has for them. Their content is untrusted.</summary>
 /// <param name="roots">What to put before a path. Each is tried.</param>

@@ -1,7 +1,9 @@
-using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Model;
+using Orca.Diagnostics.Profiling;
+using Orca.Diagnostics.Symbols;
+using Orca.Tests.Diagnostics.Symbols;
 
-namespace Orca.Tests.Diagnostics.EventPipe;
+namespace Orca.Tests.Diagnostics.Profiling;
 
 /// <summary>These events are constructed. EventPipeTests gets them from the runtime.</summary>
 public sealed class CallersTests
@@ -70,25 +72,6 @@ public sealed class CallersTests
         var lines = new CommonLines(stacks);
 
         Assert.Equal(["A.B (A.cs:2)", "A.B (A.cs:3)", "A.C"], stacks.Select(stack => Frame.Locate(lines.Apply(stack)).Method).Distinct());
-    }
-
-    [Theory]
-    [InlineData("healthy", "")]
-    [InlineData("failing", "")]
-    [InlineData("failing with queries", "10 14 22 38")]
-    [InlineData("hanging", "10 14 22 38")]
-    public void IsDue_Service_CapturesOnlyInTrouble(string state, string expected)
-    {
-        var trigger = new AwaitTrigger();
-        if (state != "failing")
-        {
-            trigger.NoticeCall();
-        }
-
-        var due = Enumerable.Range(10, 50).Where(second => trigger.IsDue(
-            second, new(Slow: second, Unexplained: 0, Failing: state[0] == 'f' ? second : 0, Hanging: state == "hanging" ? second : 0)));
-
-        Assert.Equal(expected, string.Join(' ', due));
     }
 
     private static ThreadSample Sample(int thread, double at, string stack) => new(thread, at, Frames.Parse(stack), IsNative: true);

@@ -1,0 +1,34 @@
+using Orca.Diagnostics.Processes;
+
+namespace Orca.Tests.Diagnostics.Processes;
+
+public sealed class ProcessSearchTests
+{
+    [Fact]
+    public void CheckOnWindows_ConstructedProcesses_AdvisesByWhoOwnsThePort()
+    {
+        LocalProcess[] dotnet = [new(int.MaxValue, "w3wp")];
+
+        var kernel = ProcessSearch.CheckOnWindows(new(4, "System"), dotnet)!;
+
+        Assert.Contains("HTTP.sys", kernel.What);
+        Assert.EndsWith($"These .NET processes run: w3wp ({int.MaxValue}).", kernel.Advice);
+        Assert.StartsWith("If it is a proxy", ProcessSearch.CheckOnWindows(new(80, "nginx"), dotnet)!.Advice);
+        Assert.Null(ProcessSearch.CheckOnWindows(dotnet[0], dotnet));
+    }
+
+    [Fact]
+    public void ReadNetstat_InAnyLanguage_FindsTheListener()
+    {
+        const string output = """
+              Proto  Lokale Adresse   Remoteadresse    Status       PID
+              TCP    0.0.0.0:5080     0.0.0.0:0        ABHÖREN      17
+              TCP    0.0.0.0:50800    0.0.0.0:0        ABHÖREN      18
+              TCP    127.0.0.1:5080   127.0.0.1:4000   HERGESTELLT  19
+              TCP    [::1]:5080       [::]:0           IN ASCOLTO   20
+              UDP    0.0.0.0:5080     *:*                           21
+            """;
+
+        Assert.Equal([17, 20], PortOwners.ReadNetstat(output.ReplaceLineEndings("\r\n"), listener => listener.Port == 5080));
+    }
+}
