@@ -1,5 +1,4 @@
 using Orca.Diagnostics.Model;
-using Orca.Diagnostics.Profiling;
 
 namespace Orca.Diagnostics.EventPipe;
 

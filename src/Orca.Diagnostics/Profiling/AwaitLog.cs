@@ -24,7 +24,7 @@ internal sealed class AwaitLog
     public IEnumerable<TaskWait> Waits =>
         _waits.Select(wait => wait with { OwnTask = OwnerOf(wait.OwnTask), To = _ends.TryGetValue(wait.Task, out var end) ? end : null });
 
-    public void Begin(int thread, IReadOnlyList<Frame> stack, int ownTask, int task, double now)
+    public void Begin(int thread, IReadOnlyList<CallFrame> stack, int ownTask, int task, double now)
     {
         if (stack.TakeWhile(frame => !frame.IsAsync).Any(frame => frame.IsOfRuntimeAsync))
         {
@@ -78,7 +78,7 @@ internal sealed class AwaitLog
     /// <param name="task">The chain's task.</param>
     /// <param name="now">The time.</param>
     /// <param name="isNew">Whether the chain has just been called.</param>
-    public void Suspend(int thread, IReadOnlyList<(ulong Address, Frame Frame)> stack, int task, double now, bool isNew = false)
+    public void Suspend(int thread, IReadOnlyList<(ulong Address, CallFrame CallFrame)> stack, int task, double now, bool isNew = false)
     {
         // The outer methods that haven't moved still wait.
         var before = _chains.GetValueOrDefault(task, []);
@@ -109,14 +109,14 @@ internal sealed class AwaitLog
         _calledByThread.Remove(thread);
     }
 
-    private static List<Frame> SkipToAsync(IEnumerable<Frame> stack) => [.. stack.SkipWhile(frame => !frame.IsAsync)];
+    private static List<CallFrame> SkipToAsync(IEnumerable<CallFrame> stack) => [.. stack.SkipWhile(frame => !frame.IsAsync)];
 
-    private static bool IsJustCalled(List<Frame> frames) => frames is [_, { Resumes: false }, ..];
+    private static bool IsJustCalled(List<CallFrame> frames) => frames is [_, { Resumes: false }, ..];
 
-    private static bool IsIterator(List<Frame> frames) => Callers(frames).Any(frame => frame.AdvancesIterator);
+    private static bool IsIterator(List<CallFrame> frames) => Callers(frames).Any(frame => frame.AdvancesIterator);
 
     // After a method has resumed, the rest of its stack is whatever completed its task.
-    private static IEnumerable<Frame> Callers(List<Frame> frames) =>
+    private static IEnumerable<CallFrame> Callers(List<CallFrame> frames) =>
         IsJustCalled(frames) ? frames.Skip(1).TakeWhile(frame => !frame.IsAsync) : [];
 
     private int OwnerOf(int task) => _loopByIterator.GetValueOrDefault(task, task);

@@ -40,7 +40,7 @@ internal static class AwaitTree
                    select longest with { Began = root.From - start, Time = time, IsOpen = place.Any(part => part.IsOpen) };
         return [.. sums.Take(MaxKept)];
 
-        List<Part> Walk(TaskWait wait, List<Frame> callers)
+        List<Part> Walk(TaskWait wait, List<CallFrame> callers)
         {
             if (callers.Count > MaxDepth || !visited.Add(wait))
             {
@@ -48,7 +48,7 @@ internal static class AwaitTree
             }
 
             // A span only arrives if its query or call ends.
-            List<Frame> chain = [wait.Awaiter, .. wait.Callers, .. callers];
+            List<CallFrame> chain = [wait.Awaiter, .. wait.Callers, .. callers];
             if (wait.Awaiter.HasSpan)
             {
                 return wait.To is null && end - wait.From >= ShortestHang ? [Describe(chain, end - wait.From, isOpen: true)] : [];
@@ -69,11 +69,11 @@ internal static class AwaitTree
         }
     }
 
-    private static Part Describe(List<Frame> stack, double time, bool isOpen)
+    private static Part Describe(List<CallFrame> stack, double time, bool isOpen)
     {
-        var (method, call) = Frame.Locate(stack);
-        var wait = new Awaited(method, call, 0, time, isOpen) { IsQuerying = Frame.IsQuerying(stack) };
-        return new(Frame.Locate(stack.ConvertAll(frame => frame.Line is null ? frame : frame.WithoutLine)), wait);
+        var (method, call) = CallFrame.Locate(stack);
+        var wait = new Awaited(method, call, 0, time, isOpen) { IsQuerying = CallFrame.IsQuerying(stack) };
+        return new(CallFrame.Locate(stack.ConvertAll(frame => frame.Line is null ? frame : frame.WithoutLine)), wait);
     }
 
     /// <summary>A wait, and its place without the line: the waits of a request in one method add up, at the longest one's line.</summary>
@@ -86,10 +86,10 @@ internal static class AwaitTree
 /// <param name="Task">The ID of the task that it waits for.</param>
 /// <param name="From">The start.</param>
 /// <param name="To">The end, or null if it didn't end.</param>
-internal sealed record TaskWait(Frame Awaiter, int OwnTask, int Task, double From, double? To)
+internal sealed record TaskWait(CallFrame Awaiter, int OwnTask, int Task, double From, double? To)
 {
     /// <summary>Gets the methods that pass its task on without an await, the innermost first.</summary>
-    public IReadOnlyList<Frame> Callers { get; init; } = [];
+    public IReadOnlyList<CallFrame> Callers { get; init; } = [];
 
     /// <summary>Gets the address of the await, if its method has runtime async.</summary>
     public ulong Address { get; init; }

@@ -12,7 +12,7 @@ internal sealed class Callers
     // In seconds. A span's event comes a little after its end, and an await a little after its start.
     private const double Early = 0.0003, Late = 0.001, Latest = 0.02;
 
-    private readonly List<(string Name, Frame Caller)> _votes = [];
+    private readonly List<(string Name, CallFrame Caller)> _votes = [];
 
     public IEnumerable<(string Name, string Method)> Found =>
         from vote in _votes
@@ -28,7 +28,7 @@ internal sealed class Callers
             // After an await, a span ends on a thread that did other things before.
             var during = byThread[span.Thread].Where(sample => sample.At > span.From && sample.At < span.To).ToList();
             var callers = during.Where(sample => Keeps(span, sample.Stack))
-                .Select(sample => Frame.FindCaller(sample.Stack)).OfType<Frame>().CountBy(caller => caller);
+                .Select(sample => CallFrame.FindCaller(sample.Stack)).OfType<CallFrame>().CountBy(caller => caller);
             _votes.AddRange(callers.Where(same => same.Value >= 0.75 * during.Count).Select(same => (span.Name, same.Key)));
         }
     }
@@ -47,8 +47,8 @@ internal sealed class Callers
             var caller = waits.Skip(first < 0 ? ~first : first).TakeWhile(wait => wait.From < span.From + slack)
                 .Where(wait => (wait.To ?? end) <= to + slack && Math.Min(wait.To ?? end, to) - wait.From >= (to - span.From) / 2)
                 .Select(wait => Climb(wait, byTask).ToList())
-                .TakeWhile(stack => span.IsCall ? !Frame.IsQuerying(stack) : !stack.Exists(frame => frame.IsOfHttpClient))
-                .Select(Frame.FindCaller).FirstOrDefault(frame => frame is not null);
+                .TakeWhile(stack => span.IsCall ? !CallFrame.IsQuerying(stack) : !stack.Exists(frame => frame.IsOfHttpClient))
+                .Select(CallFrame.FindCaller).FirstOrDefault(frame => frame is not null);
             if (caller is not null)
             {
                 _votes.Add((span.Name, caller));
@@ -57,11 +57,11 @@ internal sealed class Callers
     }
 
     // An asynchronous method is only briefly on a thread, which can then end the span of another request.
-    private static bool Keeps(TimedSpan span, IReadOnlyList<Frame> stack) =>
-        (span.IsCall ? Frame.IsCalling(stack) : Frame.IsQuerying(stack))
-        && !(span.CanAwait && Frame.Locate(stack).Call.Contains("Async", StringComparison.Ordinal));
+    private static bool Keeps(TimedSpan span, IReadOnlyList<CallFrame> stack) =>
+        (span.IsCall ? CallFrame.IsCalling(stack) : CallFrame.IsQuerying(stack))
+        && !(span.CanAwait && CallFrame.Locate(stack).Call.Contains("Async", StringComparison.Ordinal));
 
-    private static IEnumerable<Frame> Climb(TaskWait first, ILookup<int, TaskWait> byTask)
+    private static IEnumerable<CallFrame> Climb(TaskWait first, ILookup<int, TaskWait> byTask)
     {
         var wait = first;
         for (var depth = 0; wait is not null && depth < AwaitTree.MaxDepth; depth++)

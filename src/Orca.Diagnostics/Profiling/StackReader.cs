@@ -68,14 +68,14 @@ internal sealed partial class StackReader(MethodTable methods)
         // Each round samples all threads, so the one with the most samples was in all of them.
         var rounds = stacks.Samples.CountBy(sample => sample.Thread).Max(thread => (int?)thread.Value) ?? 1;
         var threads = from same in stacks.Samples.CountBy(sample => (sample.Stack, sample.IsNative))
-                      let busy = Frame.Classify(busyLines.Apply(same.Key.Stack), same.Key.IsNative, stacks.Locking)
+                      let busy = CallFrame.Classify(busyLines.Apply(same.Key.Stack), same.Key.IsNative, stacks.Locking)
                       where busy is not null
                       group same.Value by busy into alike
                       select alike.Key with { Count = (double)alike.Sum() / rounds };
         var allocations = from same in stacks.Ticks.GroupBy(tick => (tick.Type, tick.Stack), tick => tick.Bytes)
                           let stack = allocatingLines.Apply(same.Key.Stack)
-                          let kind = new Allocation(ShortName(same.Key.Type), Frame.FindOwn(stack)?.Place ?? "", 0)
-                          group same.Sum() by kind with { IsQuerying = Frame.IsQuerying(stack) } into alike
+                          let kind = new Allocation(ShortName(same.Key.Type), CallFrame.FindOwn(stack)?.Place ?? "", 0)
+                          group same.Sum() by kind with { IsQuerying = CallFrame.IsQuerying(stack) } into alike
                           select alike.Key with { Bytes = alike.Sum() };
         return new(
             stacks.From,
@@ -97,7 +97,7 @@ internal sealed partial class StackReader(MethodTable methods)
         source.Clr.GCAllocationTick += tick => stacks.Ticks.Add((tick.TypeName, frames(tick), tick.AllocationAmount64));
         source.Clr.ContentionStart += start =>
             stacks.Locking.UnionWith(frames(start).Where(frame => frame.IsOwn).Take(1).Select(frame => frame.WithoutLine));
-        source.Clr.GCTriggered += start => stacks.Collector = IsInduced(start.Reason) ? Frame.FindOwn(frames(start)) : stacks.Collector;
+        source.Clr.GCTriggered += start => stacks.Collector = IsInduced(start.Reason) ? CallFrame.FindOwn(frames(start)) : stacks.Collector;
         source.Process();
         _callers.Add(spans, stacks.Samples);
         return stacks;
@@ -132,7 +132,7 @@ internal sealed partial class StackReader(MethodTable methods)
     }
 
     // Both events begin with three numbers, of which the last is the task. A start goes on with its kind, and the awaiter's task.
-    private static Action? ReadTaskEvent(TraceEvent data, Func<TraceEvent, List<Frame>> frames, AwaitLog awaits)
+    private static Action? ReadTaskEvent(TraceEvent data, Func<TraceEvent, List<CallFrame>> frames, AwaitLog awaits)
     {
         var (thread, now) = (data.ThreadID, ReadClock(data));
         switch ((int)data.ID, MemoryMarshal.Cast<byte, int>(data.EventData().AsSpan()).ToArray())
@@ -163,14 +163,14 @@ internal sealed partial class StackReader(MethodTable methods)
     }
 
     // Equal stacks share one list.
-    private Func<TraceEvent, List<Frame>> CreateFrameReader(TraceLog log)
+    private Func<TraceEvent, List<CallFrame>> CreateFrameReader(TraceLog log)
     {
-        Dictionary<CallStackIndex, List<Frame>> known = [];
+        Dictionary<CallStackIndex, List<CallFrame>> known = [];
         return data => known[data.CallStackIndex()] = known.GetValueOrDefault(data.CallStackIndex()) ?? Read(data.CallStackIndex());
 
-        List<Frame> Read(CallStackIndex stack)
+        List<CallFrame> Read(CallStackIndex stack)
         {
-            List<Frame> frames = [];
+            List<CallFrame> frames = [];
             for (; stack != CallStackIndex.Invalid; stack = log.CallStacks.Caller(stack))
             {
                 if (methods.FindCaller(log.CodeAddresses.Address(log.CallStacks.CodeAddressIndex(stack))) is { } frame)
@@ -187,13 +187,13 @@ internal sealed partial class StackReader(MethodTable methods)
     {
         public List<ThreadSample> Samples { get; } = [];
 
-        public List<(string Type, IReadOnlyList<Frame> Stack, long Bytes)> Ticks { get; } = [];
+        public List<(string Type, IReadOnlyList<CallFrame> Stack, long Bytes)> Ticks { get; } = [];
 
-        public HashSet<Frame> Locking { get; } = [];
+        public HashSet<CallFrame> Locking { get; } = [];
 
-        public Frame? Collector { get; set; }
+        public CallFrame? Collector { get; set; }
     }
 }
 
 /// <summary>Where a thread was, at a time in seconds of the machine's steady clock.</summary>
-internal readonly record struct ThreadSample(int Thread, double At, IReadOnlyList<Frame> Stack, bool IsNative);
+internal readonly record struct ThreadSample(int Thread, double At, IReadOnlyList<CallFrame> Stack, bool IsNative);

@@ -14,7 +14,7 @@ internal sealed class MethodTable
     private readonly List<Code> _methods;
     private readonly Dictionary<long, Module> _moduleById;
     private readonly Modules _modules;
-    private readonly Dictionary<ulong, Frame?> _frames = [];
+    private readonly Dictionary<ulong, CallFrame?> _frames = [];
 
     private MethodTable(List<Code> methods, Dictionary<long, Module> moduleById, ProcessFiles files)
     {
@@ -41,7 +41,7 @@ internal sealed class MethodTable
         {
             if (methods.Count < MaxMethods)
             {
-                var frame = new Frame(method.MethodNamespace, method.MethodName) { Token = method.MethodToken };
+                var frame = new CallFrame(method.MethodNamespace, method.MethodName) { Token = method.MethodToken };
                 var offsets = map.Method == method.MethodID ? map.Offsets : [];
                 methods.Add(new(method.MethodStartAddress, method.MethodSize, method.IsDynamic ? 0 : method.ModuleID, frame, offsets));
             }
@@ -55,11 +55,11 @@ internal sealed class MethodTable
     }
 
     /// <summary>Returns the frame of a return address. That can be the start of the next line, so the byte before it counts.</summary>
-    public Frame? FindCaller(ulong address) => Find(address - 1);
+    public CallFrame? FindCaller(ulong address) => Find(address - 1);
 
-    public Frame? Find(ulong address) => _frames.TryGetValue(address, out var frame) ? frame : _frames[address] = Search(address);
+    public CallFrame? Find(ulong address) => _frames.TryGetValue(address, out var frame) ? frame : _frames[address] = Search(address);
 
-    private Frame? Search(ulong address)
+    private CallFrame? Search(ulong address)
     {
         var (first, last) = (0, _methods.Count);
         while (first < last)
@@ -81,7 +81,7 @@ internal sealed class MethodTable
         return code.Frame with { IsOwn = true, Line = _modules.FindLines(module)?.Find(code.Frame.Token, code.FindOffset(address)) };
     }
 
-    private sealed record Code(ulong Start, int Size, long Module, Frame Frame, (int Native, int IL)[] Offsets)
+    private sealed record Code(ulong Start, int Size, long Module, CallFrame Frame, (int Native, int IL)[] Offsets)
     {
         // Inlined code has the offset of its call. Negative offsets stand for the prolog, the epilog, and code without IL.
         public int? FindOffset(ulong address) =>

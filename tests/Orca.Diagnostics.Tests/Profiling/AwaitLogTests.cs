@@ -9,12 +9,13 @@ public sealed class AwaitLogTests
 {
     private const string Server = "Microsoft.AspNetCore.Server.Kestrel.Core.Internal.Http.HttpProtocol:ProcessRequests";
 
-    private static readonly Frame Start = new("System.Runtime.CompilerServices.AsyncMethodBuilderCore", "Start");
-    private static readonly Frame Resume = new("System.Threading.ExecutionContext", "RunInternal");
-    private static readonly Frame Endpoint = new("Microsoft.AspNetCore.Routing.EndpointMiddleware+<Invoke>d__1", "MoveNext");
-    private static readonly Frame Loop = new("Shop.Books+<CountAsync>d__1", "MoveNext") { IsOwn = true };
-    private static readonly Frame Pages = new("Shop.Books+<ReadPagesAsync>d__2", "MoveNext") { IsOwn = true };
-    private static readonly Frame Next = Pages with { Method = "System.Collections.Generic.IAsyncEnumerator<System.Int32>.MoveNextAsync" };
+    private static readonly CallFrame Start = new("System.Runtime.CompilerServices.AsyncMethodBuilderCore", "Start");
+    private static readonly CallFrame Resume = new("System.Threading.ExecutionContext", "RunInternal");
+    private static readonly CallFrame Endpoint = new("Microsoft.AspNetCore.Routing.EndpointMiddleware+<Invoke>d__1", "MoveNext");
+    private static readonly CallFrame Loop = new("Shop.Books+<CountAsync>d__1", "MoveNext") { IsOwn = true };
+    private static readonly CallFrame Pages = new("Shop.Books+<ReadPagesAsync>d__2", "MoveNext") { IsOwn = true };
+    private static readonly CallFrame Next =
+        Pages with { Method = "System.Collections.Generic.IAsyncEnumerator<System.Int32>.MoveNextAsync" };
 
     private readonly AwaitLog _log = new();
 
@@ -87,7 +88,7 @@ public sealed class AwaitLogTests
     }
 
     // Here, the line is also the address.
-    private static List<(ulong, Frame)> Chain(string stack) =>
+    private static List<(ulong, CallFrame)> Chain(string stack) =>
         Frames.Parse(stack).ConvertAll(frame => (Convert.ToUInt64(frame.Line![^1]), frame.IsOwn ? frame : frame.WithoutLine));
 
     private List<(string Method, double Time)> Sum() => [.. AwaitTree.Sum(_log.Waits, end: 3).Select(wait => (wait.Method, wait.Time))];

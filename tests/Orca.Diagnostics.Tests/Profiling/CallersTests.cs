@@ -71,7 +71,8 @@ public sealed class CallersTests
 
         var lines = new CommonLines(stacks);
 
-        Assert.Equal(["A.B (A.cs:2)", "A.B (A.cs:3)", "A.C"], stacks.Select(stack => Frame.Locate(lines.Apply(stack)).Method).Distinct());
+        Assert.Equal(
+            ["A.B (A.cs:2)", "A.B (A.cs:3)", "A.C"], stacks.Select(stack => CallFrame.Locate(lines.Apply(stack)).Method).Distinct());
     }
 
     private static ThreadSample Sample(int thread, double at, string stack) => new(thread, at, Frames.Parse(stack), IsNative: true);

@@ -91,12 +91,13 @@ public sealed class ModulesTests : IDisposable
 
     [Fact]
     public void FindLines_PdbInside_GivesTheFile() => Assert.Matches(
-        @"^Frame\.cs:\d+$",
-        new Modules(new([""]), []).FindLines(Describe(typeof(Frame)))!.Find(((Delegate)Frame.FindOwn).Method.MetadataToken, offset: 0));
+        @"^CallFrame\.cs:\d+$",
+        new Modules(new([""]), []).FindLines(Describe(typeof(CallFrame)))!
+            .Find(((Delegate)CallFrame.FindOwn).Method.MetadataToken, offset: 0));
 
     [Theory]
     [InlineData(typeof(ModulesTests))]
-    [InlineData(typeof(Frame))]
+    [InlineData(typeof(CallFrame))]
     public void FindLines_FileIsOfAnotherBuild_GivesNone(Type type) =>
         Assert.Null(new Modules(new([""]), []).FindLines(Describe(type) with { PdbId = Guid.NewGuid() }));
 

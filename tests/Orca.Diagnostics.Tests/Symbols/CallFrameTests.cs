@@ -3,7 +3,7 @@ using Orca.Diagnostics.Symbols;
 
 namespace Orca.Tests.Diagnostics.Symbols;
 
-public sealed class FrameTests
+public sealed class CallFrameTests
 {
     private const string Pool = "System.Threading.ThreadPoolWorkQueue:Dispatch";
 
@@ -16,7 +16,7 @@ public sealed class FrameTests
     [InlineData("Program", "<<Main>$>g__Hash|0_2", "Program.Hash")]
     [InlineData("Shop.Cart+<<Add>g__SaveAsync|3_0>d", "MoveNext", "Cart.SaveAsync")]
     public void Name_OfGeneratedCode_IsThatOfTheSource(string type, string method, string expected) =>
-        Assert.Equal(expected, new Frame(type, method).Name);
+        Assert.Equal(expected, new CallFrame(type, method).Name);
 
     [Theory]
     [InlineData($"System.Threading.Monitor:Wait System.Threading.Tasks.Task:Wait Shop.A:B {Pool}", "Blocked A.B Task.Wait")]
@@ -47,7 +47,7 @@ public sealed class FrameTests
     {
         var frames = Frames.Parse(stack);
 
-        var busy = Frame.Classify(frames, isNative: true, Frames.Parse("Shop.A:Locks").ToHashSet());
+        var busy = CallFrame.Classify(frames, isNative: true, Frames.Parse("Shop.A:Locks").ToHashSet());
 
         Assert.Equal(expected, busy is null ? null : $"{busy.Activity} {busy.Method} {busy.Call}");
     }
@@ -55,9 +55,9 @@ public sealed class FrameTests
     [Fact]
     public void Classify_ApplicationHasTheNamespaceOfALibrary_NamesItsMethod()
     {
-        var own = new Frame("Microsoft.Data.Shop.Basket", "Add") { IsOwn = true };
+        var own = new CallFrame("Microsoft.Data.Shop.Basket", "Add") { IsOwn = true };
 
-        var busy = Frame.Classify([.. Frames.Parse("AutoMapper.Mapper:Map"), own], isNative: false, new HashSet<Frame>());
+        var busy = CallFrame.Classify([.. Frames.Parse("AutoMapper.Mapper:Map"), own], isNative: false, new HashSet<CallFrame>());
 
         Assert.Equal(new(ThreadActivity.Running, "Basket.Add", "Mapper.Map", 1), busy);
     }

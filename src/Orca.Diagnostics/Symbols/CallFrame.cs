@@ -4,7 +4,7 @@ using Orca.Diagnostics.Model;
 namespace Orca.Diagnostics.Symbols;
 
 /// <summary>A method on a stack, as the runtime names it.</summary>
-internal sealed partial record Frame(string Type, string Method)
+internal sealed partial record CallFrame(string Type, string Method)
 {
     // The runtime keeps the innermost 100 frames, and some of them have no name.
     private const int CutFrom = 85;
@@ -33,7 +33,7 @@ internal sealed partial record Frame(string Type, string Method)
     /// <summary>Gets its file and line, such as <c>Store.cs:41</c>, or null.</summary>
     public string? Line { get; init; }
 
-    public Frame WithoutLine => this with { Line = null };
+    public CallFrame WithoutLine => this with { Line = null };
 
     /// <summary>Gets its name, with its line if it has one.</summary>
     public string Place => Line is null ? Name : $"{Name} ({Line})";
@@ -118,7 +118,7 @@ internal sealed partial record Frame(string Type, string Method)
     /// <param name="stack">Its frames, the innermost first.</param>
     /// <param name="isNative">Whether it is outside managed code. Only then it can wait.</param>
     /// <param name="locking">The methods that are known to wait for locks. On .NET 8, that leaves no frame.</param>
-    public static BusyThreads? Classify(IReadOnlyList<Frame> stack, bool isNative, IReadOnlySet<Frame> locking)
+    public static BusyThreads? Classify(IReadOnlyList<CallFrame> stack, bool isNative, IReadOnlySet<CallFrame> locking)
     {
         var inner = stack.TakeWhile(frame => frame.IsLibrary).ToList();
         if (stack.Any(frame => OfOrca().IsMatch(frame.Type)) || inner.Exists(frame => frame.WaitsForShutdown))
@@ -169,7 +169,7 @@ internal sealed partial record Frame(string Type, string Method)
 
     /// <summary>Returns the service's innermost method, or else a library's, and the method that it calls.</summary>
     /// <param name="stack">At least one frame, the innermost first.</param>
-    public static (string Method, string Call) Locate(IReadOnlyList<Frame> stack)
+    public static (string Method, string Call) Locate(IReadOnlyList<CallFrame> stack)
     {
         var inner = stack.TakeWhile(frame => frame.IsLibrary).ToList();
         var isOwn = inner.Count < stack.Count && !PassesOn(inner);
@@ -178,15 +178,16 @@ internal sealed partial record Frame(string Type, string Method)
         return (stack[index].Place, call?.Name ?? "");
     }
 
-    public static bool IsQuerying(IEnumerable<Frame> stack) => stack.TakeWhile(frame => frame.IsLibrary).Any(frame => frame.IsIn(Drivers));
+    public static bool IsQuerying(IEnumerable<CallFrame> stack) =>
+        stack.TakeWhile(frame => frame.IsLibrary).Any(frame => frame.IsIn(Drivers));
 
-    public static bool IsCalling(IEnumerable<Frame> stack) =>
+    public static bool IsCalling(IEnumerable<CallFrame> stack) =>
         stack.TakeWhile(frame => frame.IsLibrary).Any(frame => frame.IsIn("System.Net.Http."));
 
-    public static Frame? FindOwn(IEnumerable<Frame> stack) => stack.FirstOrDefault(frame => frame.IsOwn);
+    public static CallFrame? FindOwn(IEnumerable<CallFrame> stack) => stack.FirstOrDefault(frame => frame.IsOwn);
 
     /// <summary>Returns the service's method that runs a query or makes a call, or null. Its handlers only pass a call on.</summary>
-    public static Frame? FindCaller(IReadOnlyList<Frame> stack)
+    public static CallFrame? FindCaller(IReadOnlyList<CallFrame> stack)
     {
         var client = stack.TakeWhile(frame => !frame.IsOfAspNet).ToList().FindIndex(frame => frame.IsOfHttpClient);
         var outer = stack.Skip(Math.Max(0, client)).ToList();
@@ -194,7 +195,7 @@ internal sealed partial record Frame(string Type, string Method)
     }
 
     // The service's middleware further out only passes the request on.
-    private static bool PassesOn(IEnumerable<Frame> inner) =>
+    private static bool PassesOn(IEnumerable<CallFrame> inner) =>
         inner.Any(frame => frame.IsOfAspNet && frame.Type.Contains("Middleware", StringComparison.Ordinal));
 
     [GeneratedRegex(@"^<+(?<outer>[^<>]+)>+\$?>?(g__(?<local>[^|]+))?")]
