@@ -1,4 +1,5 @@
 using System.Buffers;
+using Orca.Pages.Failures;
 
 namespace Orca.Pages.Html;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Orca.Pages.Failures;
 
 namespace Orca.Pages.Html;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orca.Pages.Failures;
 using Orca.Pages.Html;
 
 namespace Orca.Pages.Loading;

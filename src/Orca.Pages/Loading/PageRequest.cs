@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net.Http.Headers;
+using Orca.Pages.Failures;
 using Orca.Pages.Forms;
 using Orca.Pages.Html;
 

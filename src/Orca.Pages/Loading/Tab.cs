@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using Orca.Pages.Failures;
 using Orca.Pages.Forms;
 using Orca.Pages.Html;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Orca.Pages.Html;
+namespace Orca.Pages.Failures;
 
 /// <summary>What one page may cost, so that it fails its iteration instead of the drone.</summary>
 internal static class Limits
