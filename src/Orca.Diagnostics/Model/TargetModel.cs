@@ -43,9 +43,9 @@ internal sealed class TargetModel : ObservationSink
             {
                 case Observation.Watched watched: _services.Add(new(watched)); break;
                 case Observation.Gap gap: Add(gap); break;
-                case Observation.Level level: Find(level.Instance)?.Add(level); break;
-                case Observation.Pause pause: Find(pause.Instance)?.Add(pause); break;
-                case Observation.Reason reason: Find(reason.Instance)?.Add(reason); break;
+                case Observation.Level level: Find(level.Instance)?.Readings.Add(level); break;
+                case Observation.Pause pause: Find(pause.Instance)?.Readings.Add(pause); break;
+                case Observation.Reason reason: Find(reason.Instance)?.Readings.Add(reason); break;
                 case Observation.Caller caller: Find(caller.Instance)?.Add(caller); break;
                 case Observation.Stacks stacks: Find(stacks.Instance)?.Add(stacks.Capture); break;
                 case Observation.Awaits awaits: Find(awaits.Instance)?.Add(awaits.Capture); break;
@@ -123,10 +123,10 @@ internal sealed class TargetModel : ObservationSink
             return
             [
                 .. from service in _services
-                   from series in service.Series
+                   from series in service.Readings.Series
                    let mean = ServiceView.Mean(series.Value.Samples, Seconds(@from), Seconds(to))
                    where mean is not null
-                   select (service.Name, series.Key, mean.Value),
+                   select (service.Name, series.Key.Signal, mean.Value),
             ];
         }
     }

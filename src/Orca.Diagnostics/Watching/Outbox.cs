@@ -17,9 +17,7 @@ internal sealed class Outbox(double start) : ObservationSink
 
     private readonly Lock _lock = new();
     private readonly Queue<Observation> _waiting = [];
-    private readonly Dictionary<(string Instance, Signal Signal), SignalSeries> _series = [];
-    private readonly Dictionary<Observation.Reason, double> _reasons = [];
-    private readonly PriorityQueue<Observation.Pause, double> _pauses = new();
+    private readonly Readings _readings = new(PausesOfPeriod);
     private readonly HashSet<string> _gaps = [];
     private WatchOrder? _order;
     private double _periodStart;
@@ -53,9 +51,9 @@ internal sealed class Outbox(double start) : ObservationSink
             switch (observation)
             {
                 case not null when _isClosed && IsContinual(observation): break;
-                case Observation.Level level: AddLevel(level); break;
-                case Observation.Pause pause: AddPause(pause); break;
-                case Observation.Reason reason: AddReason(reason); break;
+                case Observation.Level level: _readings.Add(level); break;
+                case Observation.Pause pause: _readings.Add(pause); break;
+                case Observation.Reason reason: _readings.Add(reason); break;
                 case Observation.Span span: AddOfTrace(span.TraceId, span); break;
                 case Observation.Unheard unheard: AddOfTrace(unheard.TraceId, unheard); break;
                 case Observation.Gap gap when _gaps.Count >= TargetModel.MaxGaps || !_gaps.Add(gap.Text): break;
@@ -86,37 +84,6 @@ internal sealed class Outbox(double start) : ObservationSink
     private static bool IsContinual(Observation observation) =>
         observation is Observation.Level or Observation.Pause or Observation.Reason or Observation.Span or Observation.Unheard;
 
-    private void AddLevel(Observation.Level level)
-    {
-        if (!_series.TryGetValue((level.Instance, level.Signal), out var series))
-        {
-            _series.Add((level.Instance, level.Signal), series = new(level.Instrument));
-        }
-
-        if (series.Instrument == level.Instrument)
-        {
-            series.Add(level.Sample);
-        }
-    }
-
-    private void AddPause(Observation.Pause pause)
-    {
-        _pauses.Enqueue(pause, pause.Sample.Length);
-        if (_pauses.Count > PausesOfPeriod)
-        {
-            _pauses.Dequeue();
-        }
-    }
-
-    private void AddReason(Observation.Reason reason)
-    {
-        var key = reason with { Amount = 0 };
-        if (_reasons.TryGetValue(key, out var sum) || _reasons.Count < InstanceState.MaxReasons)
-        {
-            _reasons[key] = sum + reason.Amount;
-        }
-    }
-
     private void AddOfTrace(string traceId, Observation observation)
     {
         if (_waiting.Count >= MaxWaiting)
@@ -131,7 +98,7 @@ internal sealed class Outbox(double start) : ObservationSink
 
     private void EndPeriod(bool merges, double until)
     {
-        foreach (var ((instance, signal), series) in _series)
+        foreach (var ((instance, signal), series) in _readings.Series)
         {
             var samples = series.TakeOut(until);
             foreach (var sample in merges && samples is [_, ..] ? [Sample.Merge(samples)] : samples)
@@ -140,16 +107,16 @@ internal sealed class Outbox(double start) : ObservationSink
             }
         }
 
-        while (_pauses.TryDequeue(out var pause, out _))
+        while (_readings.Pauses.TryDequeue(out var pause, out _))
         {
             _waiting.Enqueue(pause);
         }
 
-        foreach (var (reason, amount) in _reasons)
+        foreach (var (reason, amount) in _readings.Reasons)
         {
             _waiting.Enqueue(reason with { Amount = amount });
         }
 
-        _reasons.Clear();
+        _readings.Reasons.Clear();
     }
 }
