@@ -18,12 +18,7 @@ internal sealed class EventPipeSource(bool findsListener, IReadOnlyList<string> 
     public async Task<Problem?> StartAsync(TargetModel model, RunPlan plan, CancellationToken ct)
     {
         var missing = await AttachAsync(model, plan, ct).ConfigureAwait(false);
-        foreach (var process in missing.Skip(1))
-        {
-            model.NoteUnwatched(process.Problem);
-        }
-
-        return missing.FirstOrDefault()?.Problem;
+        return model.NoteAllButFirst(missing.ConvertAll(process => process.Problem));
     }
 
     /// <summary>Begins to watch the processes that it finds, and returns the others.</summary>

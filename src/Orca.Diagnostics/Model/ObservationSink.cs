@@ -51,6 +51,13 @@ internal abstract class ObservationSink
     /// <summary>Notes why a source couldn't be started.</summary>
     public void NoteUnwatched(Problem problem) => NoteLoss($"Not watched: {problem.What}");
 
+    /// <summary>Returns the first problem of a source, or null, and notes the others as gaps.</summary>
+    public Problem? NoteAllButFirst(List<Problem> problems)
+    {
+        problems.Skip(1).ToList().ForEach(NoteUnwatched);
+        return problems.FirstOrDefault();
+    }
+
     private void Note(string text, DateTimeOffset? at, bool isLoss) =>
         Add(new Observation.Gap(text, at is { } time ? Seconds(time) : null, isLoss));
 }

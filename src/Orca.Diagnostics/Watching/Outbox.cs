@@ -21,11 +21,12 @@ internal sealed class Outbox(double start) : ObservationSink
     private readonly HashSet<string> _gaps = [];
     private WatchOrder? _order;
     private double _periodStart;
-    private bool _isClosed;
 
     public override SlowSigns Signs => _order?.Signs ?? default;
 
     public int Waiting => _waiting.Count;
+
+    public bool IsClosed { get; private set; }
 
     private Thinning Thinning => _order?.Thinning ?? default;
 
@@ -39,7 +40,7 @@ internal sealed class Outbox(double start) : ObservationSink
             var kept = _waiting.Where(observation => !IsContinual(observation)).ToList();
             _waiting.Clear();
             kept.ForEach(_waiting.Enqueue);
-            _isClosed = true;
+            IsClosed = true;
             NoteLoss(why, now);
         }
     }
@@ -50,7 +51,7 @@ internal sealed class Outbox(double start) : ObservationSink
         {
             switch (observation)
             {
-                case not null when _isClosed && IsContinual(observation): break;
+                case not null when IsClosed && IsContinual(observation): break;
                 case Observation.Level level: _readings.Add(level); break;
                 case Observation.Pause pause: _readings.Add(pause); break;
                 case Observation.Reason reason: _readings.Add(reason); break;
@@ -71,7 +72,7 @@ internal sealed class Outbox(double start) : ObservationSink
         {
             var period = Math.Min(Thinning.Factor, (now - start) * LongestPeriod);
             var merges = period >= 2;
-            if (!_isClosed && (isComplete || !merges || now >= _periodStart + period))
+            if (!IsClosed && (isComplete || !merges || now >= _periodStart + period))
             {
                 EndPeriod(merges, isComplete ? double.MaxValue : now - Settling);
                 _periodStart = now;

@@ -133,7 +133,7 @@ internal sealed class WatchSession(WatchChannel channel, string id, WatchOrder f
     private List<Observation> TakeObservations(bool isComplete)
     {
         var now = channel.Clock.GetUtcNow();
-        if (_budget.IsLow)
+        if (_budget.IsLow && !_outbox.IsClosed)
         {
             _outbox.Close("It has sent as much as one run allows, so later spans and series are missing.", now);
         }

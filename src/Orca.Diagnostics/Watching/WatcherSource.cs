@@ -17,7 +17,6 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
     private readonly string _session = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
     private readonly CancellationTokenSource _joining = new(), _ending = new();
     private readonly List<(WatcherLink Link, Task Running)> _links = [];
-    private readonly HashSet<string> _known = [];
     private Wish? _wish;
     private Task _looking = Task.CompletedTask;
 
@@ -41,10 +40,9 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
         }
 
         await WaitAsync(WatchPhase.Watching, LongestStart, ct).ConfigureAwait(false);
-        var problems = missing.Select(Explain).OfType<Problem>().ToList();
-        problems.Skip(1).ToList().ForEach(model.NoteUnwatched);
+        var first = model.NoteAllButFirst([.. missing.Select(Explain).OfType<Problem>()]);
         _looking = LookForLateOnesAsync(_wish, _joining.Token);
-        return problems.FirstOrDefault();
+        return first;
     }
 
     public async Task CompleteAsync(bool needsDetails, CancellationToken ct)
@@ -105,7 +103,7 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
 
         foreach (var watcher in watchers.Where(watcher => wish.Missing.Exists(process => process.CanBe(watcher.Processes))))
         {
-            if (_known.Add(watcher.Id))
+            if (!wish.Offers.Exists(offer => offer.Id == watcher.Id))
             {
                 wish.Offers.Add(watcher);
                 Ask(watcher, wish);
