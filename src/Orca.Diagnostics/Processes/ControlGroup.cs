@@ -1,4 +1,4 @@
-using System.Globalization;
+using Orca.Measurement;
 
 namespace Orca.Diagnostics.Processes;
 
@@ -17,7 +17,7 @@ internal sealed class ControlGroup
     public ControlGroup(string groups, Func<string, string?> read)
     {
         _read = read;
-        _processors = FindLowest(groups, "cpu", ReadQuota);
+        _processors = FindLowest(groups, "cpu", folder => KernelFiles.ReadQuota(folder, read));
         _memory = FindLowest(
             groups, "memory", folder => ReadNumber($"{folder}/memory.max") ?? ReadNumber($"{folder}/memory.limit_in_bytes"));
     }
@@ -61,14 +61,8 @@ internal sealed class ControlGroup
          orderby limit
          select ((string, double)?)(folder, limit.Value)).FirstOrDefault();
 
-    private static double? Parse(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
-
     private static double? Find(string lines, string key) =>
-        Parse(Array.Find(lines.Split('\n'), line => line.StartsWith($"{key} ", StringComparison.Ordinal))?[key.Length..]);
+        KernelFiles.Parse(Array.Find(lines.Split('\n'), line => line.StartsWith($"{key} ", StringComparison.Ordinal))?[key.Length..]);
 
-    private double? ReadNumber(string path) => Parse(_read(path));
-
-    private double? ReadQuota(string folder) => _read($"{folder}/cpu.max")?.Split(' ') is [var quota, var period]
-        ? Parse(quota) / Parse(period)
-        : ReadNumber($"{folder}/cpu.cfs_quota_us") / ReadNumber($"{folder}/cpu.cfs_period_us");
+    private double? ReadNumber(string path) => KernelFiles.Parse(_read(path));
 }

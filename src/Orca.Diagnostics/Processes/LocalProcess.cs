@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Orca.Diagnostics.Model;
+using Orca.Measurement;
 
 namespace Orca.Diagnostics.Processes;
 
@@ -71,19 +72,7 @@ internal sealed record LocalProcess(int Id, string Name)
     }
 
     /// <summary>Reads a file of Linux's /proc. Returns null if it can't.</summary>
-    public static string? ReadProc(string path) => OperatingSystem.IsLinux() ? ReadFile($"/proc/{path}") : null;
-
-    public static string? ReadFile(string path)
-    {
-        try
-        {
-            return File.ReadAllText(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    public static string? ReadProc(string path) => OperatingSystem.IsLinux() ? KernelFiles.Read($"/proc/{path}") : null;
 
     public TimeSpan? ReadProcessorTime()
     {

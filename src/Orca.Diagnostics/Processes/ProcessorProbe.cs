@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Runtime.InteropServices;
 using Orca.Diagnostics.Model;
+using Orca.Measurement;
 
 namespace Orca.Diagnostics.Processes;
 
@@ -77,9 +77,7 @@ internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
                 : default;
         }
 
-        // "cpu user nice system idle iowait irq softirq steal …", in hundredths of a second.
-        var times = Numbers(LocalProcess.ReadProc("stat")?.Split('\n')[0]).Take(8).ToArray();
-        return times.Length == 8 ? ((times.Sum() - times[3] - times[4]) / 100, times.Sum() / 100) : default;
+        return KernelFiles.ReadMachine() is var (busy, total) ? (busy.TotalSeconds, total.TotalSeconds) : default;
     }
 
     private static Dictionary<int, double> ReadDatabases()
@@ -107,8 +105,7 @@ internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
         }
     }
 
-    private static IEnumerable<double> Numbers(string? line) => (line ?? "").Split(' ')
-        .Select(word => double.TryParse(word, CultureInfo.InvariantCulture, out var number) ? number : (double?)null).OfType<double>();
+    private static IEnumerable<double> Numbers(string? line) => (line ?? "").Split(' ').Select(KernelFiles.Parse).OfType<double>();
 
     [LibraryImport("kernel32")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orca.Measurement.Histograms;
 
 namespace Orca.Measurement;
@@ -62,7 +61,7 @@ internal sealed class DroneHealthProbe
             Processor = Environment.CpuUsage.TotalTime - _processor,
             Elapsed = _clock.GetElapsedTime(_started),
             Processors = Environment.ProcessorCount,
-            Quota = ProcessorQuota.Current,
+            Quota = KernelFiles.OwnQuota,
             MachineBusy = machine.Busy - _machine.Busy,
             MachineTotal = machine.Total - _machine.Total,
             GcPause = GC.GetTotalPauseDuration() - _gcPause,
@@ -75,28 +74,10 @@ internal sealed class DroneHealthProbe
     /// <summary>Returns the machine's processor time since it started; zero on systems other than Linux, which have no file for it.</summary>
     private (TimeSpan Busy, TimeSpan Total) ReadMachine()
     {
-        const string path = "/proc/stat";
-        if (!OperatingSystem.IsLinux() || !File.Exists(path))
-        {
-            return default;
-        }
-
-        // "cpu  user nice system idle iowait irq softirq steal …", in hundredths of a second. User and nice already include the fields after steal.
         lock (_readingMachine)
         {
-            try
-            {
-                var times = File.ReadLines(path).First().Split(' ', StringSplitOptions.RemoveEmptyEntries).Skip(1).Take(8)
-                    .Select(time => TimeSpan.FromMilliseconds(10 * long.Parse(time, CultureInfo.InvariantCulture))).ToArray();
-                var total = times.Aggregate(TimeSpan.Zero, (sum, time) => sum + time);
-                _lastMachine = (total - times[3] - times[4], total);
-            }
-            catch (IOException)
-            {
-                // The test has used up the file handles of this process. The previous times must do.
-            }
-
-            return _lastMachine;
+            // If the test has used up the file handles of this process, the previous times must do.
+            return _lastMachine = KernelFiles.ReadMachine() ?? _lastMachine;
         }
     }
 }

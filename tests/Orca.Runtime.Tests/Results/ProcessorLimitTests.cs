@@ -80,6 +80,6 @@ public sealed class ProcessorLimitTests
         File.WriteAllText(Path.Combine(folder.Path, "cpu/cpu.cfs_period_us"), "100000\n");
         File.WriteAllText(Path.Combine(folder.Path, file), text);
 
-        Assert.Equal(processors, ProcessorQuota.Read(folder.Path));
+        Assert.Equal(processors, KernelFiles.FindQuota(folder.Path));
     }
 }
