@@ -36,7 +36,7 @@ internal static class Words
 
     public static string Number(double value) => Figures.Number(Math.Round(value, value < 10 ? 1 : 0));
 
-    public static string Count(double value, string one) => Number(value) is var number && number == "1" ? $"1 {one}" : $"{number} {one}s";
+    public static string Count(double value, string one) => Figures.Count(Number(value), one);
 
     public static string Bytes(double bytes) => Figures.Bytes((long)bytes);
 

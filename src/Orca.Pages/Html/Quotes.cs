@@ -22,18 +22,7 @@ internal static class Quotes
     public static string List(IEnumerable<string> texts, string wanted)
     {
         var all = texts.Where(text => text.Length > 0).Distinct().OrderByDescending(text => Resembles(text, wanted)).ToList();
-        var shown = all.Take(MostListed).Select(text => Of(text, 40)).ToList();
-        if (all.Count > MostListed)
-        {
-            shown.Add($"{all.Count - MostListed} more");
-        }
-
-        return shown.Count switch
-        {
-            0 => "none",
-            <= 2 => string.Join(" and ", shown),
-            _ => $"{string.Join(", ", shown[..^1])}, and {shown[^1]}",
-        };
+        return all is [] ? "none" : ListText.Join(all.ConvertAll(text => Of(text, 40)), MostListed);
     }
 
     private static bool Resembles(string text, string wanted) =>

@@ -143,10 +143,6 @@ internal static class ComparisonWording
 
     public static string Signed(double? share) => share?.ToString("+#,0%;-#,0%;0%", CultureInfo.InvariantCulture) ?? "";
 
-    private static string List(List<string> names) => names.Count switch
-    {
-        <= 2 => string.Join(" and ", names),
-        <= MostNames + 1 => $"{string.Join(", ", names[..^1])}, and {names[^1]}",
-        _ => $"{string.Join(", ", names[..MostNames])}, and {Figures.Count(names.Count - MostNames)} more",
-    };
+    private static string List(List<string> names) =>
+        ListText.Join(names.Count <= MostNames + 1 ? names : [.. names[..MostNames], $"{Figures.Count(names.Count - MostNames)} more"]);
 }

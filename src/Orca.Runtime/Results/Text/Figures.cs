@@ -47,7 +47,9 @@ internal static class Figures
     public static string Count(long count) => count.ToString("N0", Plain);
 
     /// <summary>A count of something: <c>1 drone</c>, <c>12,345 drones</c>.</summary>
-    public static string Count(long count, string one) => $"{Count(count)} {one}{(count == 1 ? "" : "s")}";
+    public static string Count(long count, string one) => Count(Count(count), one);
+
+    public static string Count(string number, string one) => number == "1" ? $"1 {one}" : $"{number} {one}s";
 
     /// <summary>A rate: <c>0.25/s</c>, <c>149.8/s</c>, <c>12,345/s</c>.</summary>
     public static string Rate(double perSecond) => Number(perSecond) + "/s";

@@ -26,11 +26,5 @@ internal static class Phrases
     public static string Rate(double perSecond) => Figures.Rate(Math.Round(perSecond, perSecond < 1 ? 2 : 1));
 
     /// <summary>Such as <c>a, b, and c</c>, or <c>a, b, c, and 4 more</c>.</summary>
-    public static string List(IEnumerable<string> names) => names.ToList() switch
-    {
-        [var one] => one,
-        [var one, var other] => $"{one} and {other}",
-        [var one, var other, var third] => $"{one}, {other}, and {third}",
-        var all => $"{string.Join(", ", all.Take(3))}, and {all.Count - 3} more",
-    };
+    public static string List(IEnumerable<string> names, int most = 3) => ListText.Join([.. names], most);
 }
