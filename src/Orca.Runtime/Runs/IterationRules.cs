@@ -23,7 +23,7 @@ internal static class IterationRules
         var soon = run.RunTime + (isLocal ? RunTimings.StartAheadInProcess : RunTimings.NextStageAhead);
         var at = TimeSpan.FromTicks(Math.Max(soon.Ticks, run.Plan.WarmUp.Ticks + 1));
         var heardBy = run.RunTime + (isLocal ? RunTimings.ChangeAheadInProcess : RunTimings.ChangeAhead);
-        foreach (var (index, scenario) in run.Plan.After(document.StageEnds ?? []).Scenarios.Index())
+        foreach (var (index, scenario) in document.Shorten(run.Plan).Scenarios.Index())
         {
             var blocks = ScenarioSchedule.GetIterationBlocks(scenario);
             var begun = blocks.Count(block => block.From <= run.RunTime);

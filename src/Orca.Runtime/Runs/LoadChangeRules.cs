@@ -48,7 +48,7 @@ internal static class LoadChangeRules
         }
 
         var change = new LoadChange(request.Id, request.Scenario, load.Text, from, PlainText.OneLine(request.By));
-        return (CheckRun(document, findMember) ?? CheckScenarios(plan.After(document.StageEnds ?? []), change, load)) is { } problem
+        return (CheckRun(document, findMember) ?? CheckScenarios(document.Shorten(plan), change, load)) is { } problem
             ? problem
             : change;
     }

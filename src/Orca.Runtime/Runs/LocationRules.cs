@@ -79,7 +79,7 @@ internal static class LocationRules
         var rounded = new RoundedShares(plan, slots, document.SwarmState);
         var warnings =
             from scenario in plan.Scenarios
-            let users = RoundedShares.CountUsers(scenario)
+            let users = ScenarioSchedule.CountUsers(scenario)
             where users > 0
             let shares = rounded.OfUsers(scenario)
             let miss = shares.Zip(plan.Locations).Max(one => Math.Abs(one.First.Share - one.Second.Share))

@@ -168,7 +168,7 @@ internal static class ReplacementRules
         var (document, from) = (run.Document, run.RunTime + RunTimings.ReleaseAhead);
         var wanted = GetWaiting(run).Select(spare => document.SlotsOfPlace(spare.Index)).ToList();
         if (wanted.Count == 0 || from >= run.Plan.Duration || IsLeaving(document) || IsReleasing(run)
-            || run.Plan.After(document.StageEnds ?? []).Scenarios.SelectMany(scenario => ScenarioSchedule.GetIterationBlocks(scenario))
+            || document.Shorten(run.Plan).Scenarios.SelectMany(scenario => ScenarioSchedule.GetIterationBlocks(scenario))
                 .Any(block => block.To > run.RunTime))
         {
             return null;

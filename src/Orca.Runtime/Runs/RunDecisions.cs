@@ -295,7 +295,7 @@ internal static class RunDecisions
         Phase = RunPhase.Draining,
         Ended = end with
         {
-            AtMs = Math.Clamp(run.RunTime.TotalMilliseconds, 0, run.Plan.After(document.StageEnds ?? []).Duration.TotalMilliseconds),
+            AtMs = Math.Clamp(run.RunTime.TotalMilliseconds, 0, document.Shorten(run.Plan).Duration.TotalMilliseconds),
         },
     };
 

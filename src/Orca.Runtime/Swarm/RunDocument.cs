@@ -121,6 +121,9 @@ internal sealed record RunDocument
     [JsonIgnore]
     public ImmutableArray<LoadChange> AllChanges => [.. StageEnds ?? [], .. Changes ?? []];
 
+    /// <summary>Returns the plan without the rest of the stages that were done early.</summary>
+    public RunPlan Shorten(RunPlan plan) => plan.After(StageEnds ?? []);
+
     public RosterEntry? Find(string member) => Roster.FirstOrDefault(entry => entry.Member == member);
 }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using static Orca.Plans.Schedule.ScenarioSchedule;
 
 namespace Orca.Plans.Schedule;
 
@@ -26,18 +27,11 @@ internal sealed class RoundedShares(RunPlan plan, int slots, IReadOnlyDictionary
     /// <summary>Gets the shares of a scenario's users at their peak or, if it has fixed iterations, the shares of those.</summary>
     public ImmutableArray<LocationShare> OfUsers(Scenario scenario)
     {
-        var (blocks, shift) = (ScenarioSchedule.GetIterationBlocks(scenario), ScenarioShifts.Read(swarmState, scenario.Name));
+        var (blocks, shift) = (GetIterationBlocks(scenario), ScenarioShifts.Read(swarmState, scenario.Name));
         return ToShares(Count(CountUsers(scenario), shift, user => blocks.IsEmpty ? 1 : blocks.Sum(block => CountOf(block, user))));
 
         static long CountOf(IterationBlock block, int user) => user < block.Users ? block.CountOf(user, block.End) : 0;
     }
-
-    public static int CountUsers(Scenario scenario) => scenario.Load.Max(stage => stage switch
-    {
-        UsersStage users => Math.Max(users.From, users.To),
-        IterationsStage iterations => iterations.Users,
-        _ => 0,
-    });
 
     private double[] Count(int numbers, int shift, Func<int, long> weigh)
     {

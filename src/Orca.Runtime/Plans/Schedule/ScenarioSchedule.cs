@@ -17,13 +17,15 @@ internal sealed class ScenarioSchedule
         MaxUsers = stretches.Max(stretch => stretch.MaxUsers);
         IterationBlocks = GetIterationBlocks(scenario);
         TotalIterations = IterationBlocks.Sum(block => block.Count);
-        PeakUsers = scenario.Load.Max(stage => stage switch
-        {
-            UsersStage users => Math.Max(users.From, users.To),
-            IterationsStage iterations => iterations.Users,
-            _ => 0,
-        });
+        PeakUsers = CountUsers(scenario);
     }
+
+    public static int CountUsers(Scenario scenario) => scenario.Load.Max(stage => stage switch
+    {
+        UsersStage users => Math.Max(users.From, users.To),
+        IterationsStage iterations => iterations.Users,
+        _ => 0,
+    });
 
     /// <summary>Creates the schedule for a scenario of a valid plan.</summary>
     public static ScenarioSchedule Create(Scenario scenario, long seed) => scenario.End <= PlanLimits.MaxScenarioDuration

@@ -202,7 +202,7 @@ internal static class ReportBuilder
 
         var all = run.Totals.Measured.Sum(set => set.Started) + run.Totals.WarmUp.Sum(set => set.Started);
         var started = Sum(set => set.Started);
-        var (health, work) = (newest.Health, new DroneWork(run, member, roster ?? member.Standing?.Drone));
+        var (health, work) = (newest.Health, run.Drones.First(drone => drone.Member.Key == member.Key));
         TimeStatistics? Times(Func<ScenarioMeasurement, Histogram> read) => TimeStatistics.CreateForInterval(
             newest.Scenarios.Select(scenario => read(scenario.Measured)).DefaultIfEmpty(new(run.Plan.Precision))
                 .Aggregate((sum, more) => sum.Plus(more)));
