@@ -46,14 +46,6 @@ internal sealed class Accounts
         try
         {
             var data = DataFolder.Open(folder, file);
-            if (columns is null && LacksHeader(data))
-            {
-                return new Problem($"{file} has no header with the columns user and password.")
-                {
-                    Advice = "Add one, or name the columns with --account-columns user,password, or in http.auth.columns.",
-                };
-            }
-
             var rows = (columns is null ? data : data.WithColumns(columns.Split(','))).ReadCsv(ReadRow);
             if (rows.Count == 0)
             {
@@ -64,6 +56,13 @@ internal sealed class Accounts
                 ? new Problem($"Line {wrong.Line} of {file} has no valid user.") { Advice = NameRules.AccountAdvice }
                 : new Accounts([.. rows.Select(row => row.Account)]);
         }
+        catch (DataFileException e) when (columns is null && e.Line is not null && LacksHeader(DataFolder.Open(folder, file), e))
+        {
+            return new Problem($"{file} has no header with the columns user and password.")
+            {
+                Advice = "Add one, or name the columns with --account-columns user,password, or in http.auth.columns.",
+            };
+        }
         catch (Exception e) when (e is DataFileException or DataPathException or IOException or UnauthorizedAccessException)
         {
             return new Problem($"The accounts can't be read: {e.Message}");
@@ -73,19 +72,16 @@ internal sealed class Accounts
     private static (int Line, Account Account) ReadRow(CsvRow row) => (row.Line, new(row["user"], row["password"]));
 
     // The reader's own message would list the first row as the columns, and so show a password. With a header, names change nothing.
-    private static bool LacksHeader(DataFile data) => FindFault(data) is { Line: not null } fault
-        && FindFault(data.WithColumns("user", "password"))?.Message != fault.Message;
-
-    private static DataFileException? FindFault(DataFile data)
+    private static bool LacksHeader(DataFile data, DataFileException fault)
     {
         try
         {
-            data.ReadCsv(ReadRow);
-            return null;
+            data.WithColumns("user", "password").ReadCsv(ReadRow);
+            return true;
         }
         catch (DataFileException e)
         {
-            return e;
+            return e.Message != fault.Message;
         }
     }
 }
