@@ -20,7 +20,7 @@ internal static class KernelFiles
     /// <summary>Returns the machine's processor time since it started, or null. Only Linux has a file for it.</summary>
     public static (TimeSpan Busy, TimeSpan Total)? ReadMachine()
     {
-        // "cpu  user nice system idle iowait irq softirq steal …", in hundredths of a second. User and nice include the fields after steal.
+        // "cpu  user nice system idle iowait irq softirq steal …", in hundredths of a second. Later fields are part of user and nice.
         var line = OperatingSystem.IsLinux() ? Read("/proc/stat")?.Split('\n', 2)[0] : null;
         var times = $"{line}".Split(' ').Select(Parse).OfType<double>().Take(8).Select(time => 10 * (long)time).ToArray();
         return times.Length < 8

@@ -54,7 +54,7 @@ public sealed class EventPipeTests : IDisposable
         // Each checkout holds the lock for more than a second.
         var checkouts = Enumerable.Range(0, 100)
             .Select(_ => client.PostAsJsonAsync("/checkout", new { product = 1 }, stopping.Token)).ToList();
-        await UntilAsync(() => model.Read(Now().AddSeconds(-4), Now().AddSeconds(-3))
+        await Shop.UntilAsync(() => model.Read(Now().AddSeconds(-4), Now().AddSeconds(-3))
             .Exists(value => value is { Signal: Signal.LockWait, Mean: > 0.5 }));
         await source.CompleteAsync(needsDetails: true, Ct);
         await stopping.CancelAsync();
@@ -109,9 +109,7 @@ public sealed class EventPipeTests : IDisposable
     [Fact]
     public async Task Watch_ProcessHasAPrivateTemporaryFolder_FindsItsSocket()
     {
-        using var probe = Process.Start(Installed.Program("unshare"), "--mount true");
-        await probe.WaitForExitAsync(Ct);
-        Assert.SkipUnless(probe.ExitCode == 0, "This user can't give a process separate mounts.");
+        await Shop.SkipWithoutNamespacesAsync("--mount");
         using var shop = await Shop.StartWithAsync(
             ["unshare", "--mount", "sh", "-c", "mount -t tmpfs none \"$0\" && TMPDIR=$0 exec dotnet \"$@\"", _folder.Path]);
         await using var source = new EventPipeSource(findsListener: true, [], TimeProvider.System);
@@ -129,7 +127,7 @@ public sealed class EventPipeTests : IDisposable
         Assert.Null(await source.StartAsync(model, Plan(shop.Address), Ct));
 
         shop.Kill();
-        await UntilAsync(() => !model.Complete(Now()).Gaps.IsEmpty);
+        await Shop.UntilAsync(() => !model.Complete(Now()).Gaps.IsEmpty);
 
         var gap = Assert.Single(model.Complete(Now()).Gaps);
         Assert.Equal($"SlowShop (process {shop.ProcessId}) exited or restarted, and isn't watched after that.", gap);
@@ -269,14 +267,14 @@ public sealed class EventPipeTests : IDisposable
         using var orca = Process.Start("dotnet", command);
         try
         {
-            await UntilAsync(() => CountThreads(".NET EventPipe") > 1 && CountThreads("MetricsEventSou") > 0);
+            await Shop.UntilAsync(() => CountThreads(".NET EventPipe") > 1 && CountThreads("MetricsEventSou") > 0);
         }
         finally
         {
             orca.Kill();
         }
 
-        await UntilAsync(() => CountThreads(".NET EventPipe") == 1 && CountThreads("MetricsEventSou") == 0);
+        await Shop.UntilAsync(() => CountThreads(".NET EventPipe") == 1 && CountThreads("MetricsEventSou") == 0);
 
         int CountThreads(string name) => Directory.GetDirectories($"/proc/{shop.ProcessId}/task")
             .Count(thread => LocalProcess.ReadProc($"{thread["/proc/".Length..]}/comm")?.Trim() == name);
@@ -345,19 +343,9 @@ public sealed class EventPipeTests : IDisposable
 
     private static RunPlan Plan(Uri? target) => new() { Name = "shop", Scenarios = [], Target = target };
 
-    private static async Task UntilAsync(Func<bool> isDone)
-    {
-        var started = TimeProvider.System.GetTimestamp();
-        while (!isDone())
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(started) < TimeSpan.FromMinutes(2), "It didn't happen.");
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Ct);
-        }
-    }
-
     private async Task KillAfterAsync(Shop shop, int runs, Task series)
     {
-        await UntilAsync(() =>
+        await Shop.UntilAsync(() =>
             series.IsCompleted || Directory.GetFiles(_folder.Path, "report.json", SearchOption.AllDirectories).Length >= runs);
         shop.Kill();
     }

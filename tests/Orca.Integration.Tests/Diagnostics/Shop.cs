@@ -25,6 +25,25 @@ internal sealed class Shop(Process process, Uri address) : IDisposable
         return new(process, new(greeting!.Split(' ')[^1]));
     }
 
+    /// <summary>Skips the test unless this user can start a process with these options of <c>unshare</c>.</summary>
+    public static async Task SkipWithoutNamespacesAsync(string options)
+    {
+        using var probe = Process.Start(Installed.Program("unshare"), $"{options} true");
+        await probe.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.SkipUnless(probe.ExitCode == 0, "This user can't create namespaces.");
+    }
+
+    /// <summary>Waits for a change in another process, which sends no signal.</summary>
+    public static async Task UntilAsync(Func<bool> isDone)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        while (!isDone())
+        {
+            Assert.True(TimeProvider.System.GetElapsedTime(started) < TimeSpan.FromMinutes(2), "It didn't happen.");
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, TestContext.Current.CancellationToken);
+        }
+    }
+
     public void Kill() => process.Kill(entireProcessTree: true);
 
     public Task WaitForExitAsync() => process.WaitForExitAsync(TestContext.Current.CancellationToken);

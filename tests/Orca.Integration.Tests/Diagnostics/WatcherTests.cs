@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.Hosting;
 using Orca.Diagnostics.Processes;
 using Orca.Hosting;
+using Orca.Measurement;
 using Orca.Results;
 using Orca.TestKit;
 using Orca.TestKit.Servers;
@@ -49,7 +50,7 @@ public sealed class WatcherTests : IAsyncLifetime
         await StartWatcherAsync("b", $"{other.ProcessId}");
 
         var running = RunAsync(proxy, "--for", "4s");
-        await UntilAsync(() => IsWatched(shop));
+        await Shop.UntilAsync(() => IsWatched(shop));
         while (!running.IsCompleted)
         {
             await _redis.CommandAsync("FLUSHALL");
@@ -63,7 +64,7 @@ public sealed class WatcherTests : IAsyncLifetime
         Assert.Empty(diagnosis.Gaps);
         Assert.True(diagnosis.Endpoints.Single(split => split.Endpoint == "POST /checkout").Typical.Services > TimeSpan.Zero);
         Assert.DoesNotContain(":batch", await _redis.CommandAsync("EVAL", Keys, "0"));
-        await UntilAsync(() => !IsWatched(shop) && !IsWatched(other));
+        await Shop.UntilAsync(() => !IsWatched(shop) && !IsWatched(other));
     }
 
     [Fact]
@@ -76,7 +77,7 @@ public sealed class WatcherTests : IAsyncLifetime
         await _redis.CommandAsync("HSET", "orca:{default}:watchers", "x", future, "x#", $"{1L << 50}");
 
         var running = RunAsync(proxy, "--for", "3s");
-        await UntilAsync(() => IsWatched(shop));
+        await Shop.UntilAsync(() => IsWatched(shop));
         watcher.Kill();
 
         var gaps = (await running).Diagnosis!.Gaps;
@@ -94,9 +95,9 @@ public sealed class WatcherTests : IAsyncLifetime
         await StartWatcherAsync("a", $"{shop.ProcessId}");
         var leader = Start(["run", .. Arguments(proxy), "--for", "5m", "--set", "leaderTimeout=10s", "--quiet", "--out", _folder.Path]);
 
-        await UntilAsync(() => IsWatched(shop));
+        await Shop.UntilAsync(() => IsWatched(shop));
         leader.Kill();
-        await UntilAsync(() => !IsWatched(shop));
+        await Shop.UntilAsync(() => !IsWatched(shop));
 
         Assert.Single((await RunAsync(proxy, "--for", "1s")).Diagnosis!.Watched);
     }
@@ -108,9 +109,7 @@ public sealed class WatcherTests : IAsyncLifetime
     [InlineData("--pid --fork --mount-proc", "", "shares only its socket")]
     public async Task ByName_ServiceIsInAnotherContainer_IsWatched(string namespaces, string prepare, string how)
     {
-        using var probe = Process.Start(Installed.Program("unshare"), $"{namespaces} true");
-        await probe.WaitForExitAsync(Ct);
-        Assert.SkipUnless(probe.ExitCode == 0, "This user can't create namespaces.");
+        await Shop.SkipWithoutNamespacesAsync(namespaces);
         var sockets = Directory.CreateTempSubdirectory("orca-").FullName;
         using var shop = await Shop.StartWithAsync(
             ["unshare", .. namespaces.Split(' '), "sh", "-c", $"{prepare}TMPDIR=$0 exec dotnet \"$@\"", sockets]);
@@ -175,17 +174,7 @@ public sealed class WatcherTests : IAsyncLifetime
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux shows the names of threads.");
         return Directory.GetDirectories($"/proc/{shop.ProcessId}/task")
-            .Any(thread => LocalProcess.ReadFile($"{thread}/comm")?.Trim() == "MetricsEventSou");
-    }
-
-    private static async Task UntilAsync(Func<bool> isDone)
-    {
-        var started = TimeProvider.System.GetTimestamp();
-        while (!isDone())
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(started) < TimeSpan.FromMinutes(2), "It didn't happen.");
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Ct);
-        }
+            .Any(thread => KernelFiles.Read($"{thread}/comm")?.Trim() == "MetricsEventSou");
     }
 
     private string[] Arguments(NginxServer proxy) =>
