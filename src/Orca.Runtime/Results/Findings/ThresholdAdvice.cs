@@ -40,19 +40,11 @@ internal static class ThresholdAdvice
         }
 
         var stage = judged.FindStage(planned);
-        if (result.Value is null && stage is not null)
-        {
-            return new("check-stage", "Check the number of the stage, and the target's log. The stage may be too short for an iteration.");
-        }
-
         if (result.Value is null)
         {
-            var zero = statistic.MetricStatistic is "count" or "sum" or "rate"
-                ? " If a counter may stay at zero, also call Count with 0."
-                : "";
-            return work.Finished == 0
-                ? NoneFinished.CheckLog
-                : new("correct-name", $"Correct the name in the threshold, or the test.{zero}") { Statistic = statistic.MetricStatistic };
+            return stage is null
+                ? ForMissingValue(statistic, work)
+                : new("check-stage", "Check the number of the stage, and the target's log. The stage may be too short for an iteration.");
         }
 
         if (result.Unknown && planned.Step is null && 2 * work.InterruptedThinking > work.Interrupted + work.Dropped)
@@ -60,17 +52,26 @@ internal static class ThresholdAdvice
             return ThresholdJudge.RaiseGrace;
         }
 
-        if (!StatisticText.IsTime(statistic))
-        {
-            return Charts;
-        }
+        return StatisticText.IsTime(statistic) ? ForTime(planned, result, work, stage?.Measured) : Charts;
+    }
 
+    private static Advice ForMissingValue(Statistic statistic, ScenarioMeasurement work)
+    {
+        var zero = statistic.MetricStatistic is "count" or "sum" or "rate" ? " If a counter may stay at zero, also call Count with 0." : "";
+        return work.Finished == 0
+            ? NoneFinished.CheckLog
+            : new("correct-name", $"Correct the name in the threshold, or the test.{zero}") { Statistic = statistic.MetricStatistic };
+    }
+
+    private static Advice ForTime(Threshold planned, ThresholdResult result, ScenarioMeasurement work, StageMeasurement? stage)
+    {
+        var statistic = planned.Statistic;
         var name = statistic.Kind == StatisticKind.Percentile
             ? $"p{Figures.Number(statistic.Percentile)}"
             : $"{statistic.Kind}".ToLowerInvariant();
         var quoted = $"{planned.Scenario} {name}";
         var active = work.Thinking is not null && planned is { Step: null, Statistic.OfActive: false, Operator: "<" or "<=" }
-            ? Read(stage?.Measured.Active() ?? work.Active())
+            ? Read(stage?.Active() ?? work.Active())
             : (double?)null;
         if (active < result.Limit)
         {
