@@ -24,7 +24,7 @@ internal sealed class DroneComparison(RunOutcome run)
     /// <summary>Returns the failures that belong to some drones, the most frequent first.</summary>
     public List<Concentration> FindFailures()
     {
-        var places = run.Totals.Measured.SelectMany(ListPlaces).ToList();
+        var places = run.Totals.Measured.SelectMany((all, i) => ListRequestPlaces(all, i).Concat(ListTestPlaces(all, i))).ToList();
         return
         [
             .. from place in places
@@ -115,8 +115,8 @@ internal sealed class DroneComparison(RunOutcome run)
         }
     }
 
-    /// <summary>Lists each kind of failure of each endpoint, each check, and what failed in the test without a request.</summary>
-    private static IEnumerable<Place> ListPlaces(ScenarioMeasurement all, int scenario)
+    /// <summary>Lists each kind of failure of each endpoint.</summary>
+    private static IEnumerable<Place> ListRequestPlaces(ScenarioMeasurement all, int scenario)
     {
         foreach (var (name, endpoint) in all.Endpoints.OrderBy(one => one.Key, StringComparer.Ordinal))
         {
@@ -133,6 +133,20 @@ internal sealed class DroneComparison(RunOutcome run)
             }
         }
 
+        static Tally CountRequests(ScenarioMeasurement work, string endpoint, Func<string, bool> isCounted) =>
+            work.Endpoints.GetValueOrDefault(endpoint)?.Http is { } http ? new(http.CountErrors(isCounted), http.Requests) : default;
+
+        // A request that failed in another way, or got no answer, doesn't show that its drone is spared this failure.
+        static Tally CountKind(ScenarioMeasurement work, string endpoint, string kind)
+        {
+            var own = CountRequests(work, endpoint, other => other == kind);
+            return own.Count > 0 ? own : own with { Of = own.Of - CountRequests(work, endpoint, _ => true).Count };
+        }
+    }
+
+    /// <summary>Lists each check, and what failed in the test without a request.</summary>
+    private static IEnumerable<Place> ListTestPlaces(ScenarioMeasurement all, int scenario)
+    {
         foreach (var name in all.Checks.Where(check => check.Value.Failed > 0).Select(check => check.Key))
         {
             yield return new(scenario, $" of the check '{name}'",
@@ -158,21 +172,11 @@ internal sealed class DroneComparison(RunOutcome run)
 
         bool IsOfTest(string kind) => kind != DroneDelays.NoRowLeft && !LimitKind.Contains(kind)
             && (all.Endpoints.Count == 0 || !(HttpMeasurement.IsOfRequest(kind) || IsWait(kind)));
-
-        static bool IsWait(string kind) => kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind);
-
-        static long Stuck(ScenarioMeasurement work) => work.Stuck.Values.Sum(step => step.Since.Count);
-
-        static Tally CountRequests(ScenarioMeasurement work, string endpoint, Func<string, bool> isCounted) =>
-            work.Endpoints.GetValueOrDefault(endpoint)?.Http is { } http ? new(http.CountErrors(isCounted), http.Requests) : default;
-
-        // A request that failed in another way, or got no answer, doesn't show that its drone is spared this failure.
-        static Tally CountKind(ScenarioMeasurement work, string endpoint, string kind)
-        {
-            var own = CountRequests(work, endpoint, other => other == kind);
-            return own.Count > 0 ? own : own with { Of = own.Of - CountRequests(work, endpoint, _ => true).Count };
-        }
     }
+
+    private static bool IsWait(string kind) => kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind);
+
+    private static long Stuck(ScenarioMeasurement work) => work.Stuck.Values.Sum(step => step.Since.Count);
 
     /// <summary>
     /// Splits the drones into those with a high share of bad events, and the others. Returns null unless that split is clear.
