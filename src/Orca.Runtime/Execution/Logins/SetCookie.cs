@@ -18,9 +18,8 @@ internal static class SetCookie
     /// <summary>Returns the cookie that a response sets, or null and the reason why browsers ignore it.</summary>
     public static StoredCookie? Parse(ReadOnlySpan<char> header, Uri address, DateTimeOffset now, out string? reason)
     {
-        var parts = header.Split(';');
-        parts.MoveNext();
-        reason = !Split(header[parts.Current], out var name, out var value) || name.IsEmpty ? "it has no name"
+        var end = header.IndexOf(';') is >= 0 and var first ? first : header.Length;
+        reason = !Split(header[..end], out var name, out var value) || name.IsEmpty ? "it has no name"
             : header.ContainsAny(Controls) ? "it contains a control character"
             : name.Length + value.Length > MaxLength ? $"it has more than {MaxLength} bytes"
             : null;
@@ -29,37 +28,7 @@ internal static class SetCookie
             return null;
         }
 
-        var (domain, path, isSecure) = ("", (string?)null, false);
-        DateTimeOffset? expires = null, maxAge = null;
-        while (parts.MoveNext())
-        {
-            Split(header[parts.Current], out var attribute, out var text);
-            if (Is(attribute, "Expires"))
-            {
-                expires = ParseDate(text) ?? expires;
-            }
-            else if (Is(attribute, "Max-Age"))
-            {
-                maxAge = ParseAge(text, now) ?? maxAge;
-            }
-            else if (Is(attribute, "Domain") && !text.IsEmpty)
-            {
-                domain = (text[0] == '.' ? text[1..] : text).ToString().ToLowerInvariant();
-            }
-            else if (Is(attribute, "Path"))
-            {
-                path = text.StartsWith('/') ? text.ToString() : null;
-            }
-
-            isSecure |= Is(attribute, "Secure");
-        }
-
-        var cookie = new StoredCookie(name.ToString(), value.ToString(), domain.Length == 0 ? address.IdnHost : domain, path ?? FolderOf(address.AbsolutePath))
-        {
-            IsHostOnly = domain.Length == 0,
-            IsSecure = isSecure,
-            Expires = maxAge ?? expires ?? DateTimeOffset.MaxValue,
-        };
+        var cookie = Create(name.ToString(), value.ToString(), header[end..], address, now);
         reason = Check(cookie, address);
         return reason is null ? cookie : null;
     }
@@ -81,6 +50,41 @@ internal static class SetCookie
         return (year, month, day, time) is ( >= 1601 and int y, int m, >= 1 and int d, { Hour: < 24, Minute: < 60, Second: < 60 } t) && d <= DateTime.DaysInMonth(y, m)
             ? new(y, m, d, t.Hour, t.Minute, t.Second, TimeSpan.Zero)
             : null;
+    }
+
+    private static StoredCookie Create(string name, string value, ReadOnlySpan<char> attributes, Uri address, DateTimeOffset now)
+    {
+        var (domain, path, isSecure) = ("", (string?)null, false);
+        DateTimeOffset? expires = null, maxAge = null;
+        foreach (var part in attributes.Split(';'))
+        {
+            Split(attributes[part], out var attribute, out var text);
+            if (Is(attribute, "Expires"))
+            {
+                expires = ParseDate(text) ?? expires;
+            }
+            else if (Is(attribute, "Max-Age"))
+            {
+                maxAge = ParseAge(text, now) ?? maxAge;
+            }
+            else if (Is(attribute, "Domain") && !text.IsEmpty)
+            {
+                domain = (text[0] == '.' ? text[1..] : text).ToString().ToLowerInvariant();
+            }
+            else if (Is(attribute, "Path"))
+            {
+                path = text.StartsWith('/') ? text.ToString() : null;
+            }
+
+            isSecure |= Is(attribute, "Secure");
+        }
+
+        return new(name, value, domain.Length == 0 ? address.IdnHost : domain, path ?? FolderOf(address.AbsolutePath))
+        {
+            IsHostOnly = domain.Length == 0,
+            IsSecure = isSecure,
+            Expires = maxAge ?? expires ?? DateTimeOffset.MaxValue,
+        };
     }
 
     // The rules on Secure and on prefixes are later than the RFC; curl and browsers agree on them.
