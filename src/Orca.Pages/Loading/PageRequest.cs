@@ -51,7 +51,7 @@ internal static class PageRequest
         {
             RequestUri = navigation.Address,
             MayBeRejected = mayBeRefused,
-            OnRedirect = Redirect,
+            OnRedirect = next => Redirect(next, from, addresses),
         };
         request.Headers.Set("Accept", navigation.IsCall ? null : "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8");
         request.Headers.Set("Referer", from?.RefererFor(navigation.Address));
@@ -74,23 +74,24 @@ internal static class PageRequest
         }
 
         return request;
+    }
 
-        // What one request of a chain has left out, the later ones leave out too.
-        void Redirect(UserRequest next)
+    // What one request of a chain has left out, the later ones leave out too.
+    private static void Redirect(UserRequest next, Referrer? from, List<Uri> addresses)
+    {
+        var (to, headers) = (next.RequestUri!, next.Headers);
+        var referer = from?.RefererFor(to);
+        if (from is not null && (referer?.Length ?? 0) < headers.Text("Referer")?.Length)
         {
-            var (to, headers) = (next.RequestUri!, next.Headers);
-            if (from?.RefererFor(to) is var referer && from is not null && (referer?.Length ?? 0) < headers.Text("Referer")?.Length)
-            {
-                headers.Set("Referer", referer);
-            }
-
-            if (next.Content is null || !to.HasOriginOf(addresses[^1]))
-            {
-                headers.Set("Origin", next.Content is null ? null : "null");
-            }
-
-            addresses.Add(to);
+            headers.Set("Referer", referer);
         }
+
+        if (next.Content is null || !to.HasOriginOf(addresses[^1]))
+        {
+            headers.Set("Origin", next.Content is null ? null : "null");
+        }
+
+        addresses.Add(to);
     }
 
     /// <summary>Reads a body to its end, within the client's timeout. It keeps only that of a page.</summary>
