@@ -55,23 +55,31 @@ internal static class FormExcerpt
                 cuts.Add((element.ContentAt, tag.Start));
             }
 
-            if (isEmpty || tag.Name is "option" or "optgroup" || (kept.Count == 0 && role is not (Role.TextOfForm or Role.Foreign)))
+            // Only the parser knows where a label or a control with misplaced tags ends.
+            if (!isEmpty && !Keep(kept, tag, role, isForeign))
             {
-                continue;
-            }
-
-            if (!tag.IsEndTag && kept.Count < Limits.Depth)
-            {
-                kept.Push((tag.NameKey, isForeign));
-            }
-            else if (!tag.IsEndTag || !kept.TryPop(out var last) || last.Name != tag.NameKey)
-            {
-                // Only the parser knows where a label or a control with misplaced tags ends.
                 return [];
             }
         }
 
         return cuts;
+    }
+
+    /// <summary>Follows the elements whose whole content has to stay. Returns false if a tag in one is misplaced.</summary>
+    private static bool Keep(Stack<(long Name, bool IsForeign)> kept, in TagReader tag, Role role, bool isForeign)
+    {
+        if (tag.Name is "option" or "optgroup" || (kept.Count == 0 && role is not (Role.TextOfForm or Role.Foreign)))
+        {
+            return true;
+        }
+
+        if (tag.IsEndTag)
+        {
+            return kept.TryPop(out var last) && last.Name == tag.NameKey;
+        }
+
+        kept.Push((tag.NameKey, isForeign));
+        return kept.Count <= Limits.Depth;
     }
 
     private static void Push(Stack<Open> open, in TagReader tag, Role role, int cuts, bool isEmpty)
