@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs podman, makes the image $base, and starts a registry on $port, as the process $registry. Define $work and 'quietly' first.
+# Installs podman, makes the image $base, and starts a registry on $port. Call make_work first.
 # Needs root on Debian, and no public registry: the base image consists of Debian's packages and this machine's .NET.
 export CONTAINERS_CONF="${work:?}/containers.conf"
 needed=(podman runc podman-compose iptables netavark aardvark-dns catatonit docker-registry debootstrap)
@@ -38,8 +38,4 @@ fi
 
 port=$((20000 + RANDOM % 10000))
 echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $work/registry } }, http: { addr: '127.0.0.1:$port' } }" >"$work/registry.yml"
-docker-registry serve "$work/registry.yml" >"$work/registry.log" 2>&1 & registry=$!
-until curl -fs "http://127.0.0.1:$port/v2/" >/dev/null; do
-  kill -0 "$registry" 2>/dev/null || { cat "$work/registry.log"; registry=""; exit 1; }
-  sleep 0.2
-done
+serve "$work/registry.log" "$port" docker-registry serve "$work/registry.yml"

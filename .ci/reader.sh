@@ -1,23 +1,12 @@
 # shellcheck shell=bash
 # Follows a document as a new user does, with an empty home and a clone of the last commit, which is the current folder.
 # ORCA_PACKAGES names a folder with Orca's packages. The commands that pack and test Orca itself are then skipped.
-work="$(mktemp -d "${TMPDIR:-/tmp}/orca-reader.XXXXXX")"
+# shellcheck source=.ci/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+make_work
 [ -z "${ORCA_PACKAGES:-}" ] || cp -r "$ORCA_PACKAGES" "$work/orca-packages"
 
-stop_servers() {
-  local pid
-  exec 9>&-
-  for pid in $(jobs -p); do kill "$pid" 2>/dev/null || true; done
-  wait
-}
-
-finish() {
-  stop_servers
-  rm -rf "$work"
-}
-trap finish EXIT
-
-git clone --quiet "file://$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)" "$work/orca"
+git clone --quiet "file://$root" "$work/orca"
 mkdir -p "$work/home/.nuget/NuGet"
 
 # The new home keeps only the list of feeds, because this machine may need a mirror.
@@ -25,26 +14,20 @@ feeds=.nuget/NuGet/NuGet.Config
 [ ! -f "$HOME/$feeds" ] || grep -v '<add key="orca"' "$HOME/$feeds" >"$work/home/$feeds"
 unset NUGET_PACKAGES XDG_DATA_HOME XDG_CONFIG_HOME CI ORCA_LONG
 export HOME="$work/home" DOTNET_CLI_HOME="$work/home" PATH="$work/home/.dotnet/tools:$PATH"
-export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 MSBUILDDISABLENODEREUSE=1
 cd "$work/orca" || exit
 
 # The sample shop ends when its input does, so servers get a pipe that stays open.
 mkfifo "$work/input"
 exec 9<>"$work/input"
+stop_servers() { exec 9>&-; stop_jobs; }
+at_exit stop_servers
 
-fail() { echo "$1" >&2; exit 1; }
-
-# serve READY COMMAND: starts a server, and waits for its line. If its port is taken, the next commands must not reach another server.
-serve() {
+# start READY COMMAND: starts a server, and waits for its line. If its port is taken, the next commands must not reach another server.
+start() {
   local log
   log="$(mktemp "$work/server.XXXXXX")"
   bash -c "exec $2" <"$work/input" >"$log" 2>&1 9>&- &
-  for _ in $(seq 900); do
-    if grep -q "$1" "$log"; then return; fi
-    kill -0 "$!" || break
-    sleep 0.2
-  done
-  fail "$(cat "$log")"
+  await_server "$log" grep "$1" "$log" || fail "'$2' didn't start."
 }
 
 # run COMMAND: runs a line of a document. It must succeed, unless its comment names another code, as in "exit code 1".
@@ -54,12 +37,12 @@ run() {
   echo "> $1"
   [[ ! "$1" =~ "# exit code "([0-9]+) ]] || expected="${BASH_REMATCH[1]}"
   [[ "$1" != *" samples/"* ]] || folder="$work/orca"
-  [[ -z "${ORCA_PACKAGES:-}" || ! "$1" =~ ^dotnet\ (pack|test) ]] || return 0
+  [[ -z "${ORCA_PACKAGES:-}" || ! "$1" =~ ^dotnet\ (pack|test) ]] || { echo "Skipped, because ORCA_PACKAGES is set."; return; }
   case "$1" in
-    redis-server*) serve "Ready to accept connections" "${1%&}" ;;
+    redis-server*) start "Ready to accept connections" "${1%&}" ;;
     *"--project samples/Orca.Samples.Target"*) (cd "$work/orca" && dotnet build samples/Orca.Samples.Target --verbosity quiet 9>&-)
-      serve "^ready" "env --chdir '$work/orca' $1" ;;
-    *"--project samples/SlowShop"*) serve "^The shop listens" "env --chdir '$work/orca' $1" ;;
+      start "^ready" "env --chdir '$work/orca' $1" ;;
+    *"--project samples/SlowShop"*) start "^The shop listens" "env --chdir '$work/orca' $1" ;;
     *"&") eval "$1" </dev/null 9>&- ;;
     *)
       (cd "$folder" && eval "$1") </dev/null >"$work/output" 2>&1 9>&- || code=$?

@@ -1,26 +1,24 @@
 # shellcheck shell=bash
-# What the scripts of this folder share: a temporary folder, databases, and builds.
-# shellcheck source=/dev/null
-source "$(dirname "${BASH_SOURCE[0]}")/../../../.ci/prerequisites.sh"
+# What this part shares with bench/causes: databases and builds.
+# shellcheck source=.ci/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../../.ci/lib.sh"
 install_missing jq curl
-work="$(mktemp -d)" postgres="" as_owner=() started=()
+make_work
+as_owner=()
 
-clean_up() {
-  kill "${started[@]}" 2>/dev/null || true
-  wait
-  [ -z "$postgres" ] || (cd "$work" && "${as_owner[@]}" "$postgres/pg_ctl" -D database -m immediate stop) >/dev/null 2>&1 || true
-  rm -rf "$work"
-}
-trap clean_up EXIT
-
-free_port() {
-  local port
-  while port=$((20000 + SRANDOM % 12000)); (: <"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do :; done
-  echo "$port"
+# read_options "NAME…" ARGUMENT…: sets the variable NAME for each --NAME VALUE.
+read_options() {
+  local known=" $1 "
+  shift
+  while [ $# -gt 0 ]; do
+    [[ "$1" == --* && "$known" == *" ${1#--} "* ]] || { echo "Unknown option $1. See the top of $0." >&2; exit 2; }
+    declare -g "${1#--}=${2?"$1 needs a value."}"
+    shift 2
+  done
 }
 
 build() {
-  dotnet build "$1" -c Release -v q >&2
+  dotnet build "$1" -c Release -v q >&2 || return
   dotnet msbuild "$1" -p:Configuration=Release -getProperty:RunCommand | tr -d '\r'
 }
 
@@ -34,44 +32,33 @@ keep() {
   printf '%s\t%s\t%s\n' "$name" "$3" "$4" >>"$record/answers.tsv"
 }
 
-# serve PORT COMMAND…: starts a server, and waits until it listens.
-serve() {
-  "${@:2}" >"$work/$1.log" 2>&1 &
-  started+=($!)
-  until (: <"/dev/tcp/127.0.0.1/$1") 2>/dev/null; do
-    kill -0 $! 2>/dev/null || { echo "$2 didn't start: $(cat "$work/$1.log")" >&2; exit 1; }
-    sleep 0.2
-  done
-}
-
 # Each of the following starts a database, and puts its connection string into $database.
 # start_partner DEPOT: the depot's TDS server, and its partner on the port $partner.
 start_partner() {
   local port
-  port="$(free_port)" partner="$(free_port)"
+  read -r port partner <<<"$(free_ports 2)"
   database="Server=127.0.0.1,$port;User ID=depot;Password=hunter4;Encrypt=false"
-  serve "$partner" "$1" --tds "$port" --partner "$partner"
+  serve "$work/partner.log" "$partner" "$1" --tds "$port" --partner "$partner"
 }
 
 start_mariadb() {
   local port
   install_missing mariadbd=mariadb-server-core
-  port="$(free_port)"
+  port="$(free_ports 1)"
   database="Server=127.0.0.1;Port=$port;User ID=root;SslMode=None"
   mkdir "$work/mariadb"
-  serve "$port" mariadbd --no-defaults --user="$(id -un)" --datadir="$work/mariadb" --socket="$work/mariadb/socket" \
-    --bind-address=127.0.0.1 --port="$port" --skip-grant-tables
+  serve "$work/mariadb.log" "$port" mariadbd --no-defaults --user="$(id -un)" --datadir="$work/mariadb" \
+    --socket="$work/mariadb/socket" --bind-address=127.0.0.1 --port="$port" --skip-grant-tables
 }
 
 # Transactions need a replica set.
 start_mongodb() {
   local port
-  PATH="$PATH:${root:?}/artifacts/mongodb/bin"
-  command -v mongod >/dev/null || micromamba create --yes --quiet --prefix "$root/artifacts/mongodb" --channel conda-forge mongodb
-  port="$(free_port)"
+  install_conda mongod=mongodb
+  port="$(free_ports 1)"
   database="mongodb://127.0.0.1:$port/?directConnection=true"
   mkdir "$work/mongodb"
-  serve "$port" mongod --dbpath "$work/mongodb" --bind_ip 127.0.0.1 --port "$port" --nounixsocket --replSet depot
+  serve "$work/mongodb.log" "$port" mongod --dbpath "$work/mongodb" --bind_ip 127.0.0.1 --port "$port" --nounixsocket --replSet depot
   "${program:?}" --initiate "$database"
 }
 
@@ -80,6 +67,7 @@ start_postgres() {
   install_missing '/usr/lib/postgresql/*/bin/initdb=postgresql'
   postgres="$(dirname "$(compgen -G '/usr/lib/postgresql/*/bin/initdb' | tail -1)")"
   mkdir "$work/database"
+  at_exit stop_postgres
 
   # PostgreSQL refuses to run as root.
   if [ "$(id -u)" -eq 0 ]; then
@@ -87,7 +75,7 @@ start_postgres() {
     chmod 755 "$work"
     chown postgres "$work/database"
   fi
-  port="$(free_port)"
+  port="$(free_ports 1)"
   # shellcheck disable=SC2034
   database="Host=127.0.0.1;Port=$port;Username=postgres;Database=postgres"
   (
@@ -97,3 +85,5 @@ start_postgres() {
       -o "-p $port -k $work/database -c fsync=off -c max_connections=400" start
   ) >/dev/null
 }
+
+stop_postgres() { (cd "$work" && "${as_owner[@]}" "$postgres/pg_ctl" -D database -m immediate stop) &>/dev/null || true; }

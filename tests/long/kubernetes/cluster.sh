@@ -1,7 +1,7 @@
-# shellcheck shell=bash
-# A Kubernetes cluster with one node. Define $work, $logs, and 'fail' first.
+# shellcheck shell=bash disable=SC2034 # await reads $interval.
+# A Kubernetes cluster with one node. It needs $work and $logs.
 # It has separate namespaces and cgroups, no route to the machine's network, and its files in memory. So it changes nothing on the machine.
-node=10.244.0.1 cgroups=()
+node=10.244.0.1 cgroups=() interval=1
 
 # isolated COMMAND…: runs the command in new namespaces. All that it has started ends with it.
 isolated() {
@@ -81,42 +81,32 @@ prepare_machine() {
   mount --make-rshared /
 }
 
-serve() { { "$@" &>"${logs:?}/$1.log" || echo "$1 has ended: $(tail -n 3 "$logs/$1.log")" >>"${work:?}/ended"; } & }
-
-# await WHAT COMMAND…: repeats the command until it succeeds.
-await() {
-  local deadline=$((SECONDS + 300))
-  until "${@:2}" &>"${work:?}/await.log"; do
-    [ ! -e "$work/ended" ] || fail "$(cat "$work/ended")"
-    [ "$SECONDS" -lt "$deadline" ] || fail "Waited five minutes for $1. $(cat "$work/await.log")"
-    sleep 1
-  done
-}
+start_daemon() { { "$@" &>"${logs:?}/$1.log" || fail "$1 has ended: $(tail -n 3 "$logs/$1.log")"; } & }
 
 start_api_server() {
   local token
   token="$(openssl rand -hex 16)"
   openssl genrsa -out accounts.key 2048 2>/dev/null
   echo "$token,admin,1,system:masters" >tokens.csv
-  export KUBECONFIG="$work/kubeconfig" KUBECACHEDIR="$work/cache"
+  export KUBECONFIG="${work:?}/kubeconfig" KUBECACHEDIR="$work/cache"
   cat >"$KUBECONFIG" <<YAML
 clusters: [{ name: test, cluster: { server: "https://$node:6443", certificate-authority: certs/apiserver.crt } }]
 users: [{ name: admin, user: { token: "$token" } }]
 contexts: [{ name: test, context: { cluster: test, user: admin } }]
 current-context: test
 YAML
-  serve etcd --data-dir /var/lib/etcd
-  serve kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address "$node" --cert-dir certs --token-auth-file tokens.csv \
-    --service-account-key-file accounts.key --service-account-signing-key-file accounts.key --service-account-issuer https://localhost \
-    --service-cluster-ip-range 10.96.0.0/24 --kubelet-preferred-address-types InternalIP
+  start_daemon etcd --data-dir /var/lib/etcd
+  start_daemon kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address "$node" --cert-dir certs \
+    --token-auth-file tokens.csv --service-account-key-file accounts.key --service-account-signing-key-file accounts.key \
+    --service-account-issuer https://localhost --service-cluster-ip-range 10.96.0.0/24 --kubelet-preferred-address-types InternalIP
   await "the API server" kubectl get --raw /readyz
 }
 
 start_controllers() {
   local options=(--kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0)
-  serve kube-controller-manager "${options[@]}" --service-account-private-key-file accounts.key --root-ca-file certs/apiserver.crt \
+  start_daemon kube-controller-manager "${options[@]}" --service-account-private-key-file accounts.key --root-ca-file certs/apiserver.crt \
     --flex-volume-plugin-dir /var/lib/volume-plugins
-  serve kube-scheduler "${options[@]}"
+  start_daemon kube-scheduler "${options[@]}"
 }
 
 # start_node ARCHIVE: starts the node, with the images in this archive. One of them must be localhost/orca-pause.
@@ -153,7 +143,7 @@ volumePluginDir: /var/lib/volume-plugins
 YAML
   printf '.:53 {\n bind %s\n kubernetes cluster.local {\n  kubeconfig %s test\n }\n}\n' "$node" "$KUBECONFIG" >Corefile
 
-  serve containerd --config containerd.toml
+  start_daemon containerd --config containerd.toml
   await containerd ctr version
   ctr --namespace k8s.io images import "$1" >/dev/null
 
@@ -161,11 +151,11 @@ YAML
   for image in $(ctr --namespace k8s.io images list --quiet | grep ^localhost/); do
     ctr --namespace k8s.io images tag "$image" "docker.io/library/${image#*/}" >/dev/null
   done
-  serve kubelet --config kubelet.yaml --kubeconfig "$KUBECONFIG" --node-ip "$node"
+  start_daemon kubelet --config kubelet.yaml --kubeconfig "$KUBECONFIG" --node-ip "$node"
   await "the node" kubectl wait --for=condition=Ready node/node
-  serve kube-proxy --kubeconfig "$KUBECONFIG" --oom-score-adj 0 --iptables-localhost-nodeports=false --conntrack-max-per-core 0 \
+  start_daemon kube-proxy --kubeconfig "$KUBECONFIG" --oom-score-adj 0 --iptables-localhost-nodeports=false --conntrack-max-per-core 0 \
     --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0
-  serve coredns -conf Corefile
+  start_daemon coredns -conf Corefile
 }
 
 # add_volume NAME: offers a folder of root to one claim, as a cluster's provisioner would.

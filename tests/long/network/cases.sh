@@ -25,7 +25,7 @@ case_healthy_visitors() {
 case_pause() {
   run passed --job pause
   agrees
-  same "the load before, in, and after the pause" "$(awk '
+  expect "the load before, in, and after the pause" "$(awk '
     $4 == "/admin/auth/group/" { if (!start) start = $2; stage[($2 - start > 5) + ($2 - start > 7)]++ }
     END { print stage[0] + 0, stage[1] + 0, stage[2] + 0 }' "$server/access.log")" '15 0 15'
 }
@@ -47,7 +47,7 @@ leader_sleeps() {
   run invalid --rate 3 --for 60s --set leaderTimeout=6s
   agrees
   has .sentence.code drones-gave-up
-  says leader
+  begins leader
   finds drones-gave-up leaderTimeout
   has '.completeness.scenarios[0].arrivalsPlanned' 180
   never "All iterations are done|was busy|didn't keep up"
@@ -76,8 +76,8 @@ case_full_link() {
   agrees near eu
 
   # On the full link, a response that the server has sent can time out.
-  same "the number of requests of asia" "$(counted asia requests)" "$(logged asia)"
-  same "the number of iterations of asia" "$(counted asia started)" "$(logged asia ' /export.bin ')"
+  expect "the number of requests of asia" "$(counted asia requests)" "$(logged asia)"
+  expect "the number of iterations of asia" "$(counted asia started)" "$(logged asia ' /export.bin ')"
   blames asia
   finds drone-slow asia 'B/s'
 }
@@ -88,7 +88,7 @@ case_full_link() {
 unreachable() {
   run invalid "${visitors[@]}" "${@:2}"
   agrees near asia
-  same "the number of requests that arrived from eu" "$(logged eu)" 0
+  expect "the number of requests that arrived from eu" "$(logged eu)" 0
   has '[.drones[].ok] | sort | join(" ")' '0 8 8'
   blames eu
   finds drone-unreachable eu "$1"
@@ -129,7 +129,7 @@ case_left_out() {
   run passed --set 'quorum={"min":2,"max":3,"wait":"2m"}'
   agrees
   has .totals.ok 60
-  same "the number of requests that arrived from eu" "$(logged eu)" 0
+  expect "the number of requests that arrived from eu" "$(logged eu)" 0
   blames eu
   finds drone-unreachable eu
 }
@@ -139,9 +139,9 @@ case_proxy() {
   environment[eu]+=" HTTP_PROXY=http://${address[shop]}:3128"
   run passed --job careless --target http://shop.test/
   agrees near asia
-  same "the number of requests that arrived from eu" "$(logged eu)" 0
+  expect "the number of requests that arrived from eu" "$(logged eu)" 0
   blames eu
-  says proxy
+  begins proxy
   finds drone-proxy eu
 }
 
@@ -169,13 +169,13 @@ one_drone_fails() {
 case_outdated_secret() {
   environment[eu]+=" Orca__Secrets__password=old-password"
   one_drone_fails drone-failures
-  same "the number of refused log-ins" "$(grep -c ^refused "$server/logins.log")" 8
+  expect "the number of refused log-ins" "$(grep -c ^refused "$server/logins.log")" 8
 }
 
 case_failing_replica() {
   route eu failing
   one_drone_fails drone-failures
-  same "the number of errors in the log" "$(logged eu ' 500$')" 8
+  expect "the number of errors in the log" "$(logged eu ' 500$')" 8
 }
 
 case_hanging_replica() {
@@ -191,7 +191,7 @@ slow_transfer() {
   run passed --for 2s --set joinTimeout=12s
   agrees
   shows '(sent|received) [0-9.]+ [kKM]i?B of'
-  ! grep -q 'connection to Redis .* is lost' "$reports/$name"/{output.txt,drone-eu.log} || fail "the transfer broke a connection to Redis"
+  forbid "the transfer broke a connection to Redis" 'connection to Redis .* is lost' "$reports/$name"/{output.txt,drone-eu.log}
 }
 
 case_slow_upload() { narrow laptop up 400kbit; slow_transfer; }
@@ -214,7 +214,7 @@ two_names() {
   run passed --for 4s
   has '[.drones[].id] | unique | length' 2
   has '[.drones[].ok] | join(" ")' "$(logged near 'group/ 200') $(logged eu 'group/ 200')"
-  same "the list of drones" "$(on laptop orca drones --redis rediss://redis.test | awk 'NR > 1 { print $1 }' | sort | xargs)" \
+  expect "the list of drones" "$(on laptop orca drones --redis rediss://redis.test | awk 'NR > 1 { print $1 }' | sort | xargs)" \
     "$(report '.drones[].id' | sort | xargs)"
   for id in $(report '.drones[].id'); do grep -qE "(^|,)$id(,|$)" "$reports/$name"/*/series.csv || fail "series.csv lacks $id"; done
 }

@@ -6,20 +6,12 @@
 #   eu                                 80 ms ──┤     │
 #   asia           250 ms, 1% loss, 5 Mbit/s ──┘
 set -euo pipefail
+source "$(dirname "$0")/../../../.ci/lib.sh"
 : "${work:?}" "${reports:?}" "${faketime:?}"
 declare -A address=([redis]=10.0.0.1 [shop]=10.0.0.2 [laptop]=10.0.0.3 [near]=10.0.0.4 [eu]=10.0.0.5 [asia]=10.0.0.6)
 declare -A holder=() wire=() environment=() options=()
-server="$work/server" name='' status=0 drones=(near eu asia) running=()
+server="$work/server" name='' keep_going=yes drones=(near eu asia) running=()
 export Orca__Redis__Password=swarm-password Orca__Redis__TlsAuthority="$server/authority.pem"
-
-# await WHAT COMMAND…: repeats the command until it succeeds, for two minutes at most.
-await() {
-  local deadline=$((SECONDS + 120))
-  until "${@:2}" >/dev/null 2>&1; do
-    [ "$SECONDS" -lt "$deadline" ] || { fail "waited in vain for $1"; exit 1; }
-    sleep 0.1
-  done
-}
 
 # --- Hosts
 
@@ -130,7 +122,7 @@ start_drone() {
 run_case() {
   local each
   begin "$1"
-  logs="$reports/$name"
+  logs="$reports/$name" failures="$work/failures-$name"
   cd "$work/test"
   ip link add name lan up type bridge
   for each in "${!address[@]}"; do add_host "$each"; done
@@ -142,7 +134,7 @@ run_case() {
   lossy asia 1; narrow asia up 5mbit; narrow asia down 5mbit
 
   "case_$1"
-  exit "$status"
+  [ ! -s "$failures" ]
 }
 
 # --- Runs
@@ -170,36 +162,26 @@ freeze() { signal "$1" STOP; sleep "$2"; signal "$1" CONT; }
 
 # --- Checks of the last run
 
-# same WHAT VALUE EXPECTED. has FILTER VALUE: what the report must have. shows PATTERN: what the console must have.
-same() { [ "$2" = "$3" ] || fail "$1 is $2, not $3"; }
-has() { same "$1" "$(report "$1")" "$2"; }
-shows() { grep -qE -- "$1" "$reports/$name/output.txt" || fail "the console doesn't show \"$1\""; }
-
-# says PATTERN…: the first sentence matches each. finds CODE PATTERN…: a finding with this code does.
-says() { matches "the first sentence" "$(report .sentence.text)" "$@"; }
+# finds CODE PATTERN…: a finding with this code matches each.
 finds() {
   local text
   text="$(findings | jq -r --arg code "$1" 'select(.code == $code) | "\(.text) \(.advice // "")"')"
   [ -n "$text" ] || { fail "no finding has the code $1"; return; }
   matches "the finding $1" "$text" "${@:2}"
 }
-matches() {
-  local pattern
-  for pattern in "${@:3}"; do [[ "$2" =~ $pattern ]] || fail "$1 doesn't match \"$pattern\""; done
-}
 findings() { report '.sentence, .reasons[]?, .remarks[]?, .notes[]? | objects'; }
 
 # never PATTERN: neither the console nor a finding has it.
-never() { ! grep -qE -- "$1" "$reports/$name/output.txt" <(findings) || fail "it says \"$1\""; }
+never() { forbid "it says \"$1\"" -E -- "$1" "$reports/$name/output.txt" <(findings); }
 
 # blames HOST: of the drones, the first sentence names only this one. Nothing advises a faster target.
 blames() {
-  same "the drone in the first sentence" "$(report .sentence.text | grep -owE 'near|eu|asia' | sort -u | xargs)" "$1"
+  expect "the drone in the first sentence" "$(report .sentence.text | grep -owE 'near|eu|asia' | sort -u | xargs)" "$1"
   never 'Make the target faster'
 }
 
 blames_nobody() {
-  same "the blame" "$(findings | jq -r '.code | select(startswith("drone-") and . != "drone-far")' | xargs)" ''
+  expect "the blame" "$(findings | jq -r '.code | select(startswith("drone-") and . != "drone-far")' | xargs)" ''
   blames ''
 }
 
@@ -214,7 +196,7 @@ agrees() {
   local host last_page=' /(admin/auth/group/|export.bin|health) 200$'
   [ $# -gt 0 ] || set -- "${drones[@]}"
   for host in "$@"; do
-    same "the number of requests of $host" "$(counted "$host" requests)" "$(logged "$host")"
-    same "the number of passed iterations of $host" "$(counted "$host" ok)" "$(logged "$host" "$last_page")"
+    expect "the number of requests of $host" "$(counted "$host" requests)" "$(logged "$host")"
+    expect "the number of passed iterations of $host" "$(counted "$host" ok)" "$(logged "$host" "$last_page")"
   done
 }

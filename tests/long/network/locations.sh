@@ -17,7 +17,7 @@ keeps_shares() {
   eu="$(logged eu ' /health ')" asia="$(logged asia ' /health ')"
   echo "  The target's log has $eu pages from eu, and $asia from asia."
   within "the share of eu in the log" "$(jq -n "$eu / ($eu + $asia)")" 0.69 0.71
-  same "the number of requests of near" "$(logged near)" 0
+  expect "the number of requests of near" "$(logged near)" 0
   has '[.locations[] | "\(.name) \(.plannedShare) \(.drones | length)"] | sort | join(", ")' 'asia 0.3 2, eu 0.7 1'
   agrees eu asia
 }
@@ -53,6 +53,6 @@ case_location_missing() {
   drones=(near eu)
   run aborted "${shares[@]}" --set joinTimeout=20s
   shows "Waiting for a drone in location 'asia'"
-  says "No drone joined in location 'asia'"
-  same "the number of requests" "$(wc -l <"$server/access.log")" 0
+  begins "No drone joined in location 'asia'"
+  expect "the number of requests" "$(wc -l <"$server/access.log")" 0
 }

@@ -39,12 +39,12 @@ rolling_restart() {
   for host in "${drones[@]}"; do add_drone "$host" "$host-1"; done
   restart_twice &
   run passed --job numbered "$@"
-  same "the difference to each arrival once" "$(diff <(numbers open) <(seq 0 $((70 * rate - 1))) | grep -c '^[<>]')" 0
-  same "the difference to each iteration once" "$(diff <(numbers fixed) <(seq 0 299) | grep -c '^[<>]')" 0
-  same "the number of requests" "$(grep -c /numbered/ "$server/access.log")" "$(report '[.drones[].requests] | add')"
+  expect "the difference to each arrival once" "$(diff <(numbers open) <(seq 0 $((70 * rate - 1))) | grep -c '^[<>]')" 0
+  expect "the difference to each iteration once" "$(diff <(numbers fixed) <(seq 0 299) | grep -c '^[<>]')" 0
+  expect "the number of requests" "$(grep -c /numbered/ "$server/access.log")" "$(report '[.drones[].requests] | add')"
 
   # Each user works in three processes, one after the other. It thinks for 0.5 s, and a new one opens a connection first.
-  same "the users' processes, and their pauses of over 3 s" "$(awk -F '[ /]' '$6 == "closed" {
+  expect "the users' processes, and their pauses of over 3 s" "$(awk -F '[ /]' '$6 == "closed" {
       if (process[$7] != $8) turns[$7]++
       if (last[$7] && $2 - last[$7] > 3) pauses++
       process[$7] = $8; last[$7] = $2 }
@@ -95,7 +95,7 @@ cost_of_kill() {
   [ "$1" -eq 1 ] || add_drone near second
   kill_first &
   run invalid --job numbered-arrivals
-  same "the number of repeated arrivals" "$(numbers open | uniq -d | wc -l)" 0
+  expect "the number of repeated arrivals" "$(numbers open | uniq -d | wc -l)" 0
   mapfile -t missing < <(diff <(numbers open) <(seq 0 $((30 * rate - 1))) | sed -n 's/^> //p')
   gap=$(((missing[-1] - missing[0] + 1) * 1000 / rate))
   lost_at="$(report '.events[] | select(.code == "drone-lost") | .runTime | round')"

@@ -39,7 +39,8 @@ diagnose() {
 while_watched() { (await "the watching" grep "watches for a run" "$logs/watcher.log"; sleep "$1"; "${@:2}") & }
 
 case_watched_faults() {
-  local fault place
+  local fault place faults
+  faults="$(jq -er '.names | to_entries[] | "\(.key) \(.value)"' "$work/SlowShop/faults.json")"
   clock shop +11m
   start_postgres
   start_watcher
@@ -50,11 +51,11 @@ case_watched_faults() {
     has '.diagnosis.causes[0].kind' "$fault"
     has '.diagnosis.gaps | length' 0
     matches "the cause" "$(report '.diagnosis.causes[0].text')" "$place"
-  done 3< <(jq -r '.names | to_entries[] | "\(.key) \(.value)"' "$work/SlowShop/faults.json")
+  done 3<<<"$faults"
 
   in_redis config set rdbcompression no >/dev/null
   in_redis --rdb "$logs/redis.rdb" >/dev/null 2>&1
-  same "what Redis keeps of the causes" "$(grep -acE 'SELECT|Stock\.Reserve|Pricing\.|:batch' "$logs/redis.rdb")" 0
+  expect "what Redis keeps of the causes" "$(grep -acE 'SELECT|Stock\.Reserve|Pricing\.|:batch' "$logs/redis.rdb")" 0
 }
 
 case_watcher_cut_off() {
@@ -83,5 +84,5 @@ case_published_port() {
   shows 'are forwarded'
   shows 'diagnose-process'
   shows 'orca watch'
-  same "the advice to start it" "$(grep -c 'Start the service first' "$reports/$name/output.txt")" 0
+  expect "the advice to start it" "$(grep -c 'Start the service first' "$reports/$name/output.txt")" 0
 }

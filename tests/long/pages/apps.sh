@@ -20,6 +20,16 @@ start_app() {
   popd >/dev/null || return
 }
 
+# count NAME COMMAND…: begins a run of $app. Sets $code, and how many things were $added to the store, by which $owners.
+count() {
+  begin "${app:?}-$1"
+  stored "$app" | sort >../before
+  code=0
+  "${@:2}" >"${reports:?}/${name:?}/output.txt" 2>&1 || code=$?
+  stored "$app" | sort | comm -13 ../before - >../added
+  added="$(wc -l <../added)" owners="$(sed 's/[@|].*//' ../added | sort -u | xargs)"
+}
+
 stored() {
   if declare -F "stored_$1" >/dev/null; then (cd "$work/$1" && "stored_$1"); return; fi
   case "$1" in
@@ -68,7 +78,7 @@ start_identity() {
   dotnet new webapp --auth Individual --name Notes --output app --no-restore --no-update-check >>log
   cp -r "$sources/identity/app" .
   /usr/bin/python3 "$sources/identity/accounts.py" app/app.db users.csv
-  env -u NUGET_PACKAGES dotnet build app --output built --verbosity quiet -p:RunAnalyzers=false >>log || { cat log; return 1; }
+  quietly env -u NUGET_PACKAGES dotnet build app --output built --verbosity quiet -p:RunAnalyzers=false
   serve log "$1" env --chdir app ../built/Notes --urls "http://127.0.0.1:$1" --environment Development
 }
 
@@ -86,6 +96,6 @@ start_webforms() {
 
 start_openiddict() {
   cp "$sources/openiddict/app/notes.cs" .
-  env -u NUGET_PACKAGES dotnet build notes.cs --output built --verbosity quiet -p:RunAnalyzers=false >>log || { cat log; return 1; }
+  quietly env -u NUGET_PACKAGES dotnet build notes.cs --output built --verbosity quiet -p:RunAnalyzers=false
   serve log "$1" built/notes "http://127.0.0.1:$1" "http://127.0.0.1:$(free_ports 1)"
 }

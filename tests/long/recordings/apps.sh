@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Further applications for tests/long/pages/apps.sh, whose pages need scripts. Source that first. $work/kit is tests/long/recordings with its packages.
+# Further applications for tests/long/pages/apps.sh, whose pages need scripts. Source that first. $kit is a copy of this folder.
 apps+=(wordpress spa dokuwiki fossil radicale mediawiki adminer nodered)
 kit="${work:?}/kit"
 
@@ -121,7 +121,7 @@ start_adminer() {
 stored_adminer() { sql "select concat(owner, '|', title) from shop.notes"; }
 
 start_nodered() {
-  npm install --prefix . --no-audit --no-fund --ignore-scripts --loglevel error node-red@4.0.9 >>log
+  install_npm . node-red@4.0.9
   serve log "$1" env "PASSWORD=$password" node_modules/.bin/node-red --settings "$kit/nodered.cjs" --userDir "$PWD/notes" --port "$1"
 }
 
