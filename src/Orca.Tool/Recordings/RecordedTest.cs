@@ -59,10 +59,9 @@ internal static partial class RecordedTest
             return problems;
         }
 
-        var files = new TestFiles(file, FreePath("users", "csv"), FreePath("calls", "jsonl"));
+        var files = new TestFiles(file, FreePath("users", "csv"));
         var test = TestWriter.Write(script, plan, files);
-        (string Path, List<string> Lines)[] contents =
-            [(file, test.Code), (files.Accounts, CsvOf(script.Journey.Account)), (files.Calls, test.Calls)];
+        (string Path, List<string> Lines)[] contents = [(file, test), (files.Accounts, CsvOf(script.Journey.Account))];
         List<string> written = [];
         foreach (var (path, lines) in contents.Where(content => content.Lines.Count > 0))
         {

@@ -152,16 +152,14 @@ public sealed class ConversionTests
         new Har().Page("GET /", "<a href=/b>Go</a>").Wait(2).Page("GET /b", "Hi").Test);
 
     [Fact]
-    public void Visit_WithManyCalls_KeepsTheTaskInTheCodeAndTheTimingInTheFile()
+    public void Visit_WithManyCalls_HasThemAllInTheCode()
     {
         var har = new Har().Call("GET /best/products", """{"id":7}""").Wait(4).Call("GET /a").Wait(-0.09).Call("GET /b");
         har = Enumerable.Range(1, 40).Aggregate(har, (rest, page) => rest.Call($"GET /c?page={page}"));
         var test = har.Call("""POST /cart {"productId":7}""").Wait(-0.09).Call("GET /products/7").Test;
 
-        Assert.Matches(@"(?s)/best/products.*part: 1.*WhenAll.*/cart.*part: 2, new \{ productId \}.*RunAsync", test);
-        Assert.Contains("""{"part":1,"think":4,"address":"/a"}""", test);
-        Assert.Contains("""{"part":1,"together":true,"address":"/b"}""", test);
-        Assert.Contains("Sent from data/calls.jsonl: 43 calls", test);
+        Assert.Matches(@"(?s)/best/products.*FromSeconds\(4\).*WhenAll.*""/a"".*""/b"".*WhenAll.*/cart.*/products/\{productId\}", test);
+        Assert.All(Enumerable.Range(1, 40), page => Assert.Contains($"""await user.Call().GetAsync("/c?page={page}", ct);""", test));
     }
 
     [Fact]

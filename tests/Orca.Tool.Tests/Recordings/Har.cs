@@ -23,7 +23,7 @@ internal sealed class Har(string origin = "http://shop.test")
     public string Text => JsonSerializer.Serialize(
         new { log = new { entries = Entries, _typed = Typed?.Select(value => new { name = "text", value }) } });
 
-    /// <summary>Gets the test, followed by its file of calls and the console's lines, or else the problem.</summary>
+    /// <summary>Gets the test, followed by the console's lines, or else the problem.</summary>
     public string Test => Convert(Encoding.UTF8.GetBytes(Text));
 
     public static string Convert(byte[] file)
@@ -34,9 +34,9 @@ internal sealed class Har(string origin = "http://shop.test")
             return $"// Refused: {Assert.Single(problems)}";
         }
 
-        var files = new TestFiles("load.cs", "data/users.csv", "data/calls.jsonl");
+        var files = new TestFiles("load.cs", "data/users.csv");
         var test = TestWriter.Write(script, plan, files);
-        return string.Join('\n', [.. test.Code, .. test.Calls.Concat(Summary.Write(script, test, files)).Select(line => $"// {line}")]);
+        return string.Join('\n', [.. test, .. Summary.Write(script, test, files).Select(line => $"// {line}")]);
     }
 
     public static Har LoggedIn(string home, string name = "ann", string password = Password) => new Har()

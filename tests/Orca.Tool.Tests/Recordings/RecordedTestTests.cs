@@ -10,11 +10,9 @@ public sealed class RecordedTestTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(40)]
+    [Fact]
     [Trait("Duration", "Slow")]
-    public async Task New_TextThatLooksLikeCode_IsSentAsRecordedWithTheValuesOfAnotherUser(int furtherCalls)
+    public async Task New_TextThatLooksLikeCode_IsSentAsRecordedWithTheValuesOfAnotherUser()
     {
         const string Odd = "\"); Environment.Exit(9); // {name} {{0}} \\ \"\"\" \u2028\u0001\n#:package Other */";
         await using var target = await RecordingTarget.StartAsync();
@@ -26,20 +24,18 @@ public sealed class RecordedTestTests : IDisposable
             .Call($"POST /settings {Body("ann")}")
             .Call("""POST /settings/ann {"by":"ann","all":[null,1.50,true,{}]}""", "{}", $"Authorization: Bearer {Har.Token}")
             .Call("POST /ping a%5B%5D=b%26c&user=ann");
-        var further = Enumerable.Range(1, furtherCalls).Select(page => $"GET /notes?page={page}").ToList();
+        var further = Enumerable.Range(1, 40).Select(page => $"GET /notes?page={page}").ToList();
         further.ForEach(request => har.Call(request));
         _folder.Write("visit.har", har.Text);
 
         Assert.Equal(0, (await OrcaHere.RunAsync(_folder.Path, "new", "--from", "visit.har")).ExitCode);
         Assert.Equal($"name,password\nann,{Har.Password}\n", File.ReadAllText(_folder.At("data/users.csv")));
         var code = File.ReadAllText(_folder.At("load.cs"));
-        var calls = furtherCalls > 0 ? File.ReadAllText(_folder.At("data/calls.jsonl")) : "";
-        Assert.DoesNotMatch("S3cret|k3J9x", code + calls);
-        Assert.InRange(code.Count('\n'), 1, 40);
+        Assert.DoesNotMatch("S3cret|k3J9x", code);
+        Assert.Single(Directory.GetFiles(_folder.At("data")));
         var program = CompiledProgram.Create(_folder, code);
         File.Delete(_folder.At("data/users.csv"));
         _folder.Write("program/bin/Debug/data/users.csv", "name,password\nbob,other\n");
-        _folder.Write("program/bin/Debug/data/calls.jsonl", calls);
         var run = await OrcaProcess.RunProgramAsync(program, _folder.Path, ["--once"]);
 
         Assert.True(run.ExitCode == 0, run.ToString());

@@ -60,7 +60,7 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
 
         if (Guid.TryParseExact(wanted.Text, "D", out _))
         {
-            return new("Guid.NewGuid().ToString()") { Placeholder = "$guid" };
+            return new("Guid.NewGuid().ToString()");
         }
 
         var isRandom = Shapes.IsRandom(wanted.Text) && wanted.Text.Any(char.IsLetter) && !wanted.Text.AsSpan().ContainsAny("./:");
@@ -71,8 +71,8 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
     {
         if (request.IsItsTimestamp(text))
         {
-            var (unit, placeholder) = text.Length == 10 ? ("Seconds", "$timestamp") : ("Milliseconds", "$milliseconds");
-            return new Code($"DateTimeOffset.UtcNow.ToUnixTime{unit}().ToString()") { Placeholder = placeholder };
+            var unit = text.Length == 10 ? "Seconds" : "Milliseconds";
+            return new Code($"DateTimeOffset.UtcNow.ToUnixTime{unit}().ToString()");
         }
 
         if (!IsoTime().IsMatch(text) || !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time)
@@ -82,7 +82,7 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
         }
 
         Code now = text.Contains('.')
-            ? new("DateTime.UtcNow.ToString(\"O\")[..23]") { Placeholder = "$now" }
+            ? new("DateTime.UtcNow.ToString(\"O\")[..23]")
             : new("DateTime.UtcNow.ToString(\"s\")");
         return Value.Join(now, "Z");
     }

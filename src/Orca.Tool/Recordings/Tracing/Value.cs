@@ -66,9 +66,6 @@ internal sealed class Code(string format, params IEnumerable<Value> parts) : Val
 
     /// <summary>Gets the same as JSON, if it is a constant.</summary>
     public string? Json { get; init; }
-
-    /// <summary>Gets its name in a file of calls, if it has one.</summary>
-    public string? Placeholder { get; init; }
 }
 
 internal sealed class Invocation(Value target, string method, IEnumerable<Value> arguments) : Value([target, .. arguments])

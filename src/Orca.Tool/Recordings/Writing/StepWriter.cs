@@ -3,7 +3,7 @@ using Orca.Tool.Recordings.Tracing;
 namespace Orca.Tool.Recordings.Writing;
 
 /// <summary>Writes the statements of a user's start, or of an iteration.</summary>
-internal sealed class StepWriter(Script script, ValueWriter values, CallFile? file)
+internal sealed class StepWriter(Script script, ValueWriter values)
 {
     public const string NoSource = "// No source: ";
 
@@ -14,30 +14,14 @@ internal sealed class StepWriter(Script script, ValueWriter values, CallFile? fi
 
     public List<string> Write(List<ScriptStep> steps, bool thinks)
     {
-        var inFile = steps.Where(step => file?.Takes(step) == true).ToHashSet();
-        var headers = new SharedHeaders([.. steps.Except(inFile)]);
-        var batches = Batch.Of(steps, thinks);
-        while (batches.Count > 0)
-        {
-            var listed = batches.TakeWhile(batch => batch.Steps.TrueForAll(inFile.Contains)).ToList();
-            if (listed.Count > 0)
-            {
-                Send([], [file!.Add(listed, values)]);
-            }
-            else
-            {
-                Write(batches[0], batches[0].Steps.FindAll(inFile.Contains), headers);
-            }
-
-            batches.RemoveRange(0, Math.Max(1, listed.Count));
-        }
-
+        var headers = new SharedHeaders(steps);
+        Batch.Of(steps, thinks).ForEach(batch => Write(batch, headers));
         return _lines;
     }
 
-    private void Write(Batch batch, List<ScriptStep> inFile, SharedHeaders headers)
+    private void Write(Batch batch, SharedHeaders headers)
     {
-        var steps = batch.Steps.Except(inFile).ToList();
+        var steps = batch.Steps;
         var thinksInLine = batch is { Pause: > 0, Steps: [var only] } && only.Action.Root != Code.User;
         if (batch.Pause > 0 && !thinksInLine)
         {
@@ -45,8 +29,7 @@ internal sealed class StepWriter(Script script, ValueWriter values, CallFile? fi
         }
 
         steps.ForEach(Prepare);
-        var actions = steps.ConvertAll(ActionOf);
-        Send(steps, inFile is [] ? actions : [.. actions, file!.Add([new(inFile, Pause: 0)], values)]);
+        Send(steps, steps.ConvertAll(ActionOf));
         steps.ForEach(Read);
 
         Value ActionOf(ScriptStep step)

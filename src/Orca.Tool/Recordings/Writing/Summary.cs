@@ -5,7 +5,7 @@ namespace Orca.Tool.Recordings.Writing;
 /// <summary>Tells what a written test has, and what is left to do.</summary>
 internal static class Summary
 {
-    public static IEnumerable<string> Write(Script script, WrittenTest test, TestFiles files)
+    public static IEnumerable<string> Write(Script script, List<string> code, TestFiles files)
     {
         var (journey, logsIn, file) = (script.Journey, script.Journey.Account is not null, files.Program);
         var steps = journey.Steps[journey.StartCount..].ToLookup(step => step.IsPage);
@@ -13,15 +13,13 @@ internal static class Summary
         var followed = from variable in script.Values.OfType<Variable>()
                        where variable.Source is not null
                        select $"{variable.JsonPath ?? variable.Hint} from {variable.Source}";
-        var withoutSource = from line in test.Code.Select(line => line.TrimStart()).Index()
+        var withoutSource = from line in code.Select(line => line.TrimStart()).Index()
                             where line.Item.StartsWith(StepWriter.NoSource, StringComparison.Ordinal)
                             select $"{line.Item[StepWriter.NoSource.Length..]} (line {line.Index + 1})";
         var secrets = script.Values.OfType<Secret>().Select(secret => $"Orca__Secrets__{secret.Name}");
-        string[] listed = test.Calls is [] ? [] : [$"{Sentences.Count(test.Calls.Count, "call")} that no other step depends on"];
         return
         [
             logsIn ? $"Wrote {file}: a log-in, {counts}. The account is in {files.Accounts}." : $"Wrote {file}: {counts}.",
-            .. Sentences.Listing($"Sent from {files.Calls}", listed),
             .. script.Notes,
             .. Sentences.Listing("Followed", followed),
             .. Sentences.Listing("No source", withoutSource, "It is sent as recorded, and may be refused."),

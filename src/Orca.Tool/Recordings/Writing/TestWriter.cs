@@ -8,20 +8,10 @@ namespace Orca.Tool.Recordings.Writing;
 /// <summary>The last stage: writes a script as a program.</summary>
 internal static class TestWriter
 {
-    private const int MostLines = 40;
     private const int Width = 135;
     private const string TakeAccount = "var (name, password) = users.Next(user);";
 
-    /// <summary>Writes a test. A long one keeps the calls that would hide its task in a data file.</summary>
-    public static WrittenTest Write(Script script, RunPlan plan, TestFiles files)
-    {
-        var (whole, calls) = (Write(script, plan, files, calls: null), new CallFile(script));
-        return whole.Count > MostLines && Write(script, plan, files, calls) is var shorter && shorter.Count < whole.Count
-            ? new(shorter, calls.Lines)
-            : new(whole, []);
-    }
-
-    private static List<string> Write(Script script, RunPlan plan, TestFiles files, CallFile? calls)
+    public static List<string> Write(Script script, RunPlan plan, TestFiles files)
     {
         var target = plan.Target ?? script.Journey.Target;
         List<string> lines = [$"var test = LoadTest.Create(args).Target({Quote(target.AbsoluteUri)});"];
@@ -37,13 +27,8 @@ internal static class TestWriter
             lines.Add($"var users = DataFeed.Circular(test.Data({Quote(Path.GetFileName(files.Accounts))}).ReadCsv({Row}));");
         }
 
-        if (calls is not null)
-        {
-            lines.Add($"var calls = test.Data({Quote(Path.GetFileName(files.Calls))}).ReadCalls(); // No other step depends on these.");
-        }
-
         lines.AddRange("", $"await test.Scenario({Quote(plan.Scenarios[0].Name)}, {ProgramWriter.WriteLoad(plan)}, async (user, ct) =>");
-        lines.AddRange(script.Journey.StartCount > 0 ? WriteWithStart(script, calls) : WriteWhole(script, calls));
+        lines.AddRange(script.Journey.StartCount > 0 ? WriteWithStart(script) : WriteWhole(script));
         var code = string.Join(' ', script.Values.OfType<Code>().Select(value => value.Format));
         return
         [
@@ -52,17 +37,17 @@ internal static class TestWriter
         ];
     }
 
-    private static IEnumerable<string> WriteWhole(Script script, CallFile? calls)
+    private static IEnumerable<string> WriteWhole(Script script)
     {
         string[] beginning = script.Journey.Account is null ? [] : [TakeAccount, "user.Cookies.Clear();"];
-        return Body([.. beginning, .. new StepWriter(script, new(), calls).Write(script.Steps, thinks: true)], "}).RunAsync();");
+        return Body([.. beginning, .. new StepWriter(script, new()).Write(script.Steps, thinks: true)], "}).RunAsync();");
     }
 
-    private static IEnumerable<string> WriteWithStart(Script script, CallFile? calls)
+    private static IEnumerable<string> WriteWithStart(Script script)
     {
         var (ofStart, ofIteration) = (new ValueWriter(), new ValueWriter());
         var (start, iteration) = (script.Steps[..script.Journey.StartCount], script.Steps[script.Journey.StartCount..]);
-        var login = new StepWriter(script, ofStart, calls).Write(start, thinks: false);
+        var login = new StepWriter(script, ofStart).Write(start, thinks: false);
         var kept = iteration.SelectMany(step => step.Values).OfType<Variable>().Intersect(ofStart.Declared).DefaultIfEmpty(Variable.Name)
             .ToList();
         var (state, parameter, read) = StateOf(kept.ConvertAll(ofStart.NameOf), changes: iteration.Exists(step => step.Renews.Count > 0));
@@ -70,7 +55,7 @@ internal static class TestWriter
         return
         [
             .. Body([TakeAccount, .. Returning(login, state)], $"}}, async (user, {parameter}, ct) =>"),
-            .. Body(new StepWriter(script, ofIteration, calls).Write(iteration, thinks: true), "}).RunAsync();"),
+            .. Body(new StepWriter(script, ofIteration).Write(iteration, thinks: true), "}).RunAsync();"),
         ];
     }
 
@@ -121,7 +106,4 @@ internal static class TestWriter
 }
 
 /// <summary>The paths of a test and of its data.</summary>
-internal sealed record TestFiles(string Program, string Accounts, string Calls);
-
-/// <summary>The lines of a test, and of its file of calls.</summary>
-internal sealed record WrittenTest(List<string> Code, List<string> Calls);
+internal sealed record TestFiles(string Program, string Accounts);

@@ -23,7 +23,7 @@ internal sealed class ValueWriter
     ];
 
     private readonly HashSet<string> _taken =
-        ["args", "test", "users", "calls", "user", "ct", "page", "session", "name", "password", .. Keywords];
+        ["args", "test", "users", "user", "ct", "page", "session", "name", "password", .. Keywords];
 
     private readonly Dictionary<Variable, string> _inSession = [];
     private readonly Dictionary<Variable, string> _names = new() { [Variable.Name] = "name", [Variable.Password] = "password" };
