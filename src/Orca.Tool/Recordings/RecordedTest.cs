@@ -9,6 +9,7 @@ using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Tracing;
+using Orca.Tool.Recordings.Words;
 using Orca.Tool.Recordings.Writing;
 
 namespace Orca.Tool.Recordings;

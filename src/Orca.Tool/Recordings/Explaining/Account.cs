@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Text;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Explaining;
 

@@ -3,6 +3,7 @@ using Orca.Pages.Forms;
 using Orca.Pages.Html;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Explaining;
 

@@ -1,5 +1,6 @@
 using AngleSharp.Dom;
 using Orca.Pages.Html;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Explaining;
 

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Orca.Pages.Html;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Reading;
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Orca.Pages.Values;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Reading;
 

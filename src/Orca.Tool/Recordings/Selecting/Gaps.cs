@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Selecting;
 

@@ -1,5 +1,6 @@
 using Orca.Pages.Html;
 using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Selecting;
 

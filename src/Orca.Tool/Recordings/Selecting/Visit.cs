@@ -1,6 +1,7 @@
 using System.Text;
 using Orca.Pages.Html;
 using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Selecting;
 

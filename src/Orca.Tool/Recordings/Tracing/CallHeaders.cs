@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Tracing;
 

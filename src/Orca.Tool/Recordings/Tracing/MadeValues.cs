@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Tracing;
 

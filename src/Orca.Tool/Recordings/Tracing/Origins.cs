@@ -1,5 +1,6 @@
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Tracing;
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Orca.Pages.Values;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Tracing;
 

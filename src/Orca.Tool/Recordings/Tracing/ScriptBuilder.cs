@@ -3,6 +3,7 @@ using Orca.Pages.Values;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Tracing;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Tracing;
 

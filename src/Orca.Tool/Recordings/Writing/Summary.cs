@@ -1,4 +1,5 @@
 using Orca.Tool.Recordings.Tracing;
+using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Writing;
 

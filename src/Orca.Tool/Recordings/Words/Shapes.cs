@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Orca.Tool.Recordings;
+namespace Orca.Tool.Recordings.Words;
 
 /// <summary>Judges names and values by how they look.</summary>
 internal static partial class Shapes

@@ -1,6 +1,6 @@
 using Orca.Pages.Html;
 
-namespace Orca.Tool.Recordings;
+namespace Orca.Tool.Recordings.Words;
 
 /// <summary>Writes the lines that tell what became of a recording.</summary>
 internal static class Sentences
