@@ -64,7 +64,7 @@ internal sealed class RecordCommand : ToolCommand
 
         if (!RecordedTest.ReadPlan(parsed).TryGet(out var plan, out var problems)
             || !InstalledBrowser.Find(parsed.Get(Browser)).TryGet(out var browser, out problems)
-            || !(await Recorder.RecordAsync(browser, address, Opened, ct)).TryGet(out var har, out problems))
+            || !(await VisitRecorder.RecordAsync(browser, address, Opened, ct)).TryGet(out var har, out problems))
         {
             return problems;
         }

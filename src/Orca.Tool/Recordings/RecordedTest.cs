@@ -107,7 +107,7 @@ internal static partial class RecordedTest
         }
     }
 
-    private static List<string> CsvOf(Account? account)
+    private static List<string> CsvOf(RecordedAccount? account)
     {
         return account is null ? [] : ["name,password", $"{Cell(account.Name.Value)},{Cell(account.Password.Value)}"];
 

@@ -10,7 +10,7 @@ internal static partial class Explainer
 {
     public static Journey Explain(Visit visit, List<Field>? typed)
     {
-        var account = Account.Find(visit.Steps, typed ?? []);
+        var account = RecordedAccount.Find(visit.Steps, typed ?? []);
         var steps = visit.Steps.Except(account?.Mistakes ?? []).ToList();
         var texts = StoredText.Find(steps, typed, account);
         Dictionary<VisitStep, PageAction> actions = [];
@@ -41,7 +41,7 @@ internal static partial class Explainer
     }
 
     /// <summary>Returns how many steps a user takes only once. None, if the visit logs out, or does its work before the log-in.</summary>
-    private static int CountStart(List<VisitStep> steps, Account account, List<StoredText> texts)
+    private static int CountStart(List<VisitStep> steps, RecordedAccount account, List<StoredText> texts)
     {
         var login = steps.IndexOf(account.Login);
         var beforeWork = steps.TakeWhile(step => !texts.Exists(text => step != account.Login && text.IsSentBy(step))).ToList();
@@ -61,7 +61,8 @@ internal static partial class Explainer
 
 /// <summary>A visit as a person would tell it. The first <paramref name="StartCount"/> steps are the log-in, for a user's start.</summary>
 internal sealed record Journey(
-    Uri Target, List<VisitStep> Steps, int StartCount, Account? Account, List<StoredText> Texts, Dictionary<VisitStep, PageAction> Actions)
+    Uri Target, List<VisitStep> Steps, int StartCount, RecordedAccount? Account, List<StoredText> Texts,
+    Dictionary<VisitStep, PageAction> Actions)
 {
     public bool IsInStart(VisitStep step) => Steps.IndexOf(step) < StartCount;
 

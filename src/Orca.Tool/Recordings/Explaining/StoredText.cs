@@ -19,7 +19,7 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
     /// <summary>Gets the text as addresses usually have it.</summary>
     public string Slug => Text.ToLowerInvariant().Replace(' ', '-');
 
-    public static List<StoredText> Find(List<VisitStep> steps, List<Field>? typed, Account? account)
+    public static List<StoredText> Find(List<VisitStep> steps, List<Field>? typed, RecordedAccount? account)
     {
         List<StoredText> found = [];
         var typedLines = typed?.Where(text => text.Name is "text" or "textarea" or "editor").SelectMany(text => LinesOf(text.Value))
@@ -91,7 +91,7 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
         return creates && typed?.Exists(text => text == last || text == stem) == true ? [new(InPath, stem)] : [];
     }
 
-    private static bool MayBeStored(Field field, Account? account) => !field.IsUpload
+    private static bool MayBeStored(Field field, RecordedAccount? account) => !field.IsUpload
         && field.Value != account?.Name.Value && field.Value != account?.Password.Value && !Credentials.IsName(field.Name)
         && !Shapes.WordsOf(field.Name).TakeLast(2).Any(FixedName().IsMatch);
 

@@ -107,7 +107,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
     /// <summary>Traces the parts of a value that has a structure: an authorization, JSON, or an address.</summary>
     private Value? Unwrap(string name, string text)
     {
-        if (Account.OfBasic(text) is [var user, var password])
+        if (RecordedAccount.OfBasic(text) is [var user, var password])
         {
             return Value.Join("Basic ", AsBase64(Value.Join(Trace("user", user), ":", Trace("password", password))));
         }

@@ -7,18 +7,18 @@ using Orca.Tool.Recordings.Words;
 namespace Orca.Tool.Recordings.Explaining;
 
 /// <summary>The account with which the person logged in, and the step that sent its password. Its name can be empty.</summary>
-internal sealed record Account(Field Name, Field Password, VisitStep Login)
+internal sealed record RecordedAccount(Field Name, Field Password, VisitStep Login)
 {
     /// <summary>Gets the attempts before the one that worked.</summary>
     public List<VisitStep> Mistakes { get; private init; } = [];
 
-    public static Account? Find(List<VisitStep> steps, List<Field> typed)
+    public static RecordedAccount? Find(List<VisitStep> steps, List<Field> typed)
     {
-        var attempts = steps.Select((_, index) => SentBy(steps, index, typed)).OfType<Account>().ToList();
+        var attempts = steps.Select((_, index) => SentBy(steps, index, typed)).OfType<RecordedAccount>().ToList();
         var failed = attempts.Zip(attempts.Skip(1)).TakeWhile(pair => IsRetry(pair.First, pair.Second)).Count();
         return attempts is [] ? null : attempts[failed] with { Mistakes = attempts[..failed].ConvertAll(attempt => attempt.Login) };
 
-        bool IsRetry(Account first, Account second) =>
+        bool IsRetry(RecordedAccount first, RecordedAccount second) =>
             first.Login.Request.Address.AbsolutePath == second.Login.Request.Address.AbsolutePath
             && (first.Name, first.Password) != (second.Name, second.Password)
             && !steps[(steps.IndexOf(first.Login) + 1)..steps.IndexOf(second.Login)].Exists(step => step.Request.Writes || step.IsPage);
@@ -29,7 +29,7 @@ internal sealed record Account(Field Name, Field Password, VisitStep Login)
         ? Encoding.UTF8.GetString(Convert.FromBase64String(pair)).Split(':', 2)
         : null;
 
-    private static Account? SentBy(List<VisitStep> steps, int index, List<Field> typed)
+    private static RecordedAccount? SentBy(List<VisitStep> steps, int index, List<Field> typed)
     {
         var step = steps[index];
         if (!step.IsPage && OfBasic(step.Request.Headers.ValueOf("Authorization")) is [var user, var secret]

@@ -10,7 +10,7 @@ namespace Orca.Tool.Recordings.Browser;
 
 /// <summary>Opens a browser with an empty profile, and logs what it sends and receives until its last window closes.</summary>
 /// <remarks>It holds each response until it has the body, because a browser forgets bodies when it leaves a page.</remarks>
-internal sealed partial class Recorder(IBrowser browser, ICDPSession session)
+internal sealed partial class VisitRecorder(IBrowser browser, ICDPSession session)
 {
     // While requests are held, a page that leaves its shared worker can crash the browser.
     private const string NoSharedWorkers = "--disable-shared-workers";
@@ -40,7 +40,7 @@ internal sealed partial class Recorder(IBrowser browser, ICDPSession session)
                     ? [NoSharedWorkers, "--no-sandbox"]
                     : [NoSharedWorkers],
             });
-            return await new Recorder(browser, await browser.CreateCDPSessionAsync()).WatchAsync(address, opened, ct);
+            return await new VisitRecorder(browser, await browser.CreateCDPSessionAsync()).WatchAsync(address, opened, ct);
         }
         catch (Exception e) when (e is PuppeteerException or Win32Exception or TimeoutException)
         {
@@ -124,7 +124,7 @@ internal sealed partial class Recorder(IBrowser browser, ICDPSession session)
             return;
         }
 
-        using var script = new StreamReader(typeof(Recorder).Assembly.GetManifestResourceStream("typing.js")!);
+        using var script = new StreamReader(typeof(VisitRecorder).Assembly.GetManifestResourceStream("typing.js")!);
         var source = await script.ReadToEndAsync();
         var watcher = await tab.CreateCDPSessionAsync();
         watcher.MessageReceived += Receive;
