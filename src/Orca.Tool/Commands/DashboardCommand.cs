@@ -7,7 +7,7 @@ using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.HttpFiles;
 using Orca.Hosting.Sources;
-using Orca.Tool.Requests;
+using Orca.Tool.Translating;
 
 namespace Orca.Tool.Commands;
 

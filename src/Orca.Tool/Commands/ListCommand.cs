@@ -4,7 +4,7 @@ using Orca.Hosting.Configuration;
 using Orca.Hosting.Sources;
 using Orca.Results.Views;
 using Orca.Tool.Output;
-using Orca.Tool.Requests;
+using Orca.Tool.Translating;
 
 namespace Orca.Tool.Commands;
 

@@ -4,7 +4,8 @@ using Orca.Hosting.Commands;
 using Orca.Hosting.Sources;
 using Orca.Tool.Output;
 using Orca.Tool.Recordings;
-using Orca.Tool.Requests;
+using Orca.Tool.Translating;
+using Orca.Tool.Writing;
 
 namespace Orca.Tool.Commands;
 

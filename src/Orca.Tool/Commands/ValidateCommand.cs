@@ -5,7 +5,7 @@ using Orca.Hosting.Sources;
 using Orca.Plans;
 using Orca.Results.Text;
 using Orca.Tool.Output;
-using Orca.Tool.Requests;
+using Orca.Tool.Translating;
 
 namespace Orca.Tool.Commands;
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orca.Execution.Requests;
 using Orca.TestKit;
-using Orca.Tool.Requests;
+using Orca.Tool.Translating;
 
 namespace Orca.Tests.Tool;
 

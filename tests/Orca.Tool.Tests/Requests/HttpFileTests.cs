@@ -7,7 +7,8 @@ using Orca.Hosting.HttpFiles;
 using Orca.Hosting.Sources;
 using Orca.Plans;
 using Orca.TestKit;
-using Orca.Tool.Requests;
+using Orca.Tool.Translating;
+using Orca.Tool.Writing;
 
 namespace Orca.Tests.Tool;
 

@@ -1,7 +1,7 @@
 using Orca.Plans;
 using Orca.Tool.Recordings.Tracing;
-using Orca.Tool.Requests;
-using static Orca.Tool.Requests.ProgramText;
+using Orca.Tool.Writing;
+using static Orca.Tool.Writing.ProgramText;
 
 namespace Orca.Tool.Recordings.Writing;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Tracing;
 using Orca.Tool.Recordings.Words;
-using static Orca.Tool.Requests.ProgramText;
+using static Orca.Tool.Writing.ProgramText;
 
 namespace Orca.Tool.Recordings.Writing;
 

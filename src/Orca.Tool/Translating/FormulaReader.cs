@@ -5,7 +5,7 @@ using Orca.Execution.Requests;
 using Orca.Hosting.HttpFiles;
 using static Orca.Execution.Requests.Formula;
 
-namespace Orca.Tool.Requests;
+namespace Orca.Tool.Translating;
 
 /// <summary>Translates an expression of a script, or throws an <see cref="UnsupportedScriptException"/>.</summary>
 internal sealed class FormulaReader

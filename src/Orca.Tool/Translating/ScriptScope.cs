@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Acornima.Ast;
 using Orca.Execution.Requests;
 
-namespace Orca.Tool.Requests;
+namespace Orca.Tool.Translating;
 
 /// <summary>The names of a function or a block, with their values at the statement that is being read.</summary>
 internal sealed class ScriptScope

@@ -4,7 +4,7 @@ using Acornima.Ast;
 using Orca.Execution.Requests;
 using Orca.Plans;
 
-namespace Orca.Tool.Requests;
+namespace Orca.Tool.Translating;
 
 /// <summary>Translates the statements of a response handler of Rider into actions. The script is only parsed, and never runs.</summary>
 internal sealed class HandlerReader

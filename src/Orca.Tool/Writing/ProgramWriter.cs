@@ -5,9 +5,9 @@ using Orca.Execution.Connections;
 using Orca.Execution.Requests;
 using Orca.Hosting.Sources;
 using Orca.Plans;
-using static Orca.Tool.Requests.ProgramText;
+using static Orca.Tool.Writing.ProgramText;
 
-namespace Orca.Tool.Requests;
+namespace Orca.Tool.Writing;
 
 /// <summary>Writes a load.cs that sends the same requests as <see cref="RequestsTest"/>. Private values become secrets, so the file doesn't contain them.</summary>
 internal sealed class ProgramWriter(IReadOnlyList<RequestTemplate> requests, RunPlan plan)

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Orca.Execution.Requests;
-using static Orca.Tool.Requests.ProgramText;
+using static Orca.Tool.Writing.ProgramText;
 
-namespace Orca.Tool.Requests;
+namespace Orca.Tool.Writing;
 
 /// <summary>Writes the C# that does what <see cref="HandlerRun"/> does with a step's request and response.</summary>
 internal sealed class HandlerWriter(ProgramText code)

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Orca.Execution.Requests;
 
-namespace Orca.Tool.Requests;
+namespace Orca.Tool.Writing;
 
 /// <summary>Writes pieces of C#, and collects the functions of <see cref="RequestValues"/> and the namespaces that they need.</summary>
 internal sealed partial class ProgramText
