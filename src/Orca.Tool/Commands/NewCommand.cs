@@ -68,13 +68,13 @@ internal sealed class NewCommand : ToolCommand
             return problems;
         }
 
-        var writer = new ProgramWriter(run.List.Requests, plan);
-        if (NewFile.Write(file, Encoding.UTF8.GetBytes(writer.Write())) is { } unwritten)
+        var script = new RequestTranslator(run.List.Requests).Translate(plan);
+        if (NewFile.Write(file, Encoding.UTF8.GetBytes(new ProgramWriter(script).Write().Text)) is { } unwritten)
         {
             return unwritten;
         }
 
-        var secrets = string.Join(", ", writer.Secrets.Select(name => $"Orca__Secrets__{name}"));
+        var secrets = string.Join(", ", script.Secrets.Select(name => $"Orca__Secrets__{name}"));
         return $"Created {file}. {(secrets.Length > 0 ? $"It reads private values from the environment: set {secrets}. " : "")}Try it with 'orca run {file} --once'.";
     }
 }

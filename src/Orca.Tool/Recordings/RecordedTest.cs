@@ -10,7 +10,7 @@ using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Tracing;
 using Orca.Tool.Recordings.Words;
-using Orca.Tool.Recordings.Writing;
+using Orca.Tool.Writing;
 
 namespace Orca.Tool.Recordings;
 
@@ -55,38 +55,34 @@ internal static partial class RecordedTest
     /// <summary>Writes the test and its data, and returns what to tell the user.</summary>
     public static Outcome<string> Create(byte[] har, string file, RunPlan plan)
     {
-        if (!Convert(har, plan.Target).TryGet(out var script, out var problems))
+        var accounts = Enumerable.InfiniteSequence(2, 1).Select(number => $"users{number}").Prepend("users")
+            .Select(name => Path.Join(Path.GetDirectoryName(file), "data", $"{name}.csv")).First(path => !Path.Exists(path));
+        if (!Convert(har, plan, Path.GetFileName(accounts)).TryGet(out var visit, out var problems))
         {
             return problems;
         }
 
-        var files = new TestFiles(file, FreePath("users", "csv"));
-        var test = TestWriter.Write(script, plan, files);
-        (string Path, List<string> Lines)[] contents = [(file, test), (files.Accounts, CsvOf(script.Journey.Account))];
-        List<string> written = [];
-        foreach (var (path, lines) in contents.Where(content => content.Lines.Count > 0))
+        var program = new ProgramWriter(visit.Script).Write();
+        if (NewFile.Write(file, Encoding.UTF8.GetBytes(program.Text)) is { } unwritten)
         {
-            if (NewFile.Write(path, Encoding.UTF8.GetBytes(string.Join('\n', lines) + '\n'), path == files.Accounts) is { } unwritten)
-            {
-                written.ForEach(File.Delete);
-                return unwritten;
-            }
-
-            written.Add(path);
+            return unwritten;
         }
 
-        return string.Join(Environment.NewLine, Summary.Write(script, test, files));
+        if (visit.Journey.Account is { } account && NewFile.Write(accounts, CsvOf(account), isPrivate: true) is { } unsaved)
+        {
+            File.Delete(file);
+            return unsaved;
+        }
 
-        string FreePath(string stem, string extension) => Enumerable.InfiniteSequence(2, 1).Select(number => stem + number).Prepend(stem)
-            .Select(name => Path.Join(Path.GetDirectoryName(file), "data", $"{name}.{extension}")).First(path => !Path.Exists(path));
+        return string.Join(Environment.NewLine, Summary.Write(visit, program, file, accounts));
     }
 
-    public static Outcome<Script> Convert(byte[] har, Uri? target)
+    public static Outcome<TracedVisit> Convert(byte[] har, RunPlan plan, string accounts)
     {
         try
         {
             if (!HarReader.Read(har).TryGet(out var recording, out var problems)
-                || !Selector.Select(recording, target).TryGet(out var visit, out problems))
+                || !Selector.Select(recording, plan.Target).TryGet(out var visit, out problems))
             {
                 return problems;
             }
@@ -97,9 +93,10 @@ internal static partial class RecordedTest
             }
 
             var journey = Explainer.Explain(visit, recording.Typed);
-            var script = ScriptBuilder.Build(journey, recording);
+            var traced = ScriptBuilder.Build(journey, recording, plan);
             var gaps = Gaps.Describe(recording, visit, logsIn: journey.Account is not null);
-            return script with { Notes = [.. visit.Notes, .. gaps, .. script.Notes] };
+            var script = traced.Script with { Accounts = journey.Account is null ? null : accounts };
+            return traced with { Script = script, Notes = [.. visit.Notes, .. gaps, .. traced.Notes] };
         }
         catch (PageException e)
         {
@@ -107,9 +104,9 @@ internal static partial class RecordedTest
         }
     }
 
-    private static List<string> CsvOf(RecordedAccount? account)
+    private static byte[] CsvOf(RecordedAccount account)
     {
-        return account is null ? [] : ["name,password", $"{Cell(account.Name.Value)},{Cell(account.Password.Value)}"];
+        return Encoding.UTF8.GetBytes($"name,password\n{Cell(account.Name.Value)},{Cell(account.Password.Value)}\n");
 
         static string Cell(string text) => text.AsSpan().ContainsAny(",\"\r\n ") ? $"\"{text.Replace("\"", "\"\"")}\"" : text;
     }

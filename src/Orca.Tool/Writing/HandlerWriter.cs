@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Orca.Execution.Requests;
 using static Orca.Tool.Writing.ProgramText;
 
@@ -10,6 +11,8 @@ internal sealed class HandlerWriter(ProgramText code)
     private const string MediaType = "response.Content.Headers.ContentType?.MediaType";
 
     private int _tests;
+
+    private string Node => code.Import(typeof(JsonNode));
 
     public IEnumerable<string> Write(RequestTemplate request)
     {
@@ -26,7 +29,7 @@ internal sealed class HandlerWriter(ProgramText code)
         // Several handlers of a request can use the same names.
         var assigned = HandlerAction.Flatten(request.Handler).Where(action => action.Kind == ActionKind.Assign)
             .Select(action => action.Text);
-        foreach (var line in assigned.Distinct().Select(name => $"JsonNode? {name} = null;").Concat(Write(request.Handler)))
+        foreach (var line in assigned.Distinct().Select(name => $"{Node}? {name} = null;").Concat(Write(request.Handler)))
         {
             yield return line;
         }
@@ -74,7 +77,7 @@ internal sealed class HandlerWriter(ProgramText code)
         Operation.Json when formula.Text is "true" or "false" or "null"
             || int.TryParse(formula.Text, CultureInfo.InvariantCulture, out _) =>
             formula.Text,
-        Operation.Json => $"JsonNode.Parse({Quote(formula.Text)})",
+        Operation.Json => $"{Node}.Parse({Quote(formula.Text)})",
         Operation.Captured => $"values.GetValueOrDefault({Quote(formula.Text)})",
         Operation.Variable => formula.Text,
         Operation.Status => "(int)response.StatusCode",

@@ -3,16 +3,22 @@ using Orca.Execution.Requests;
 
 namespace Orca.Tool.Writing;
 
-/// <summary>Writes pieces of C#, and collects the functions of <see cref="RequestValues"/> and the namespaces that they need.</summary>
+/// <summary>Collects the lines of a program, with the namespaces and the functions of <see cref="RequestValues"/> that they need.</summary>
 internal sealed partial class ProgramText
 {
-    private const string Start = "    public static ";
+    /// <summary>Marks where a long line may break. No quoted text has it, because that escapes control characters.</summary>
+    public const string Break = "\u0001";
 
+    public const string Comma = $", {Break}";
+
+    private const string Start = "    public static ";
+    private const int Width = 135;
+
+    // By which words the source of RequestValues uses a namespace.
     private static readonly (string Name, string[] Words)[] Namespaces =
     [
         ("System.Globalization", ["CultureInfo"]),
         ("System.Net.Http.Headers", ["HttpHeaders"]),
-        ("System.Security.Cryptography", ["RandomNumberGenerator"]),
         ("System.Text", ["Encoding.UTF8"]),
         ("System.Text.Encodings.Web", ["JavaScriptEncoder"]),
         ("System.Text.Json", ["JsonElement", "JsonValueKind", "JsonException", "JsonSerializer."]),
@@ -22,16 +28,23 @@ internal sealed partial class ProgramText
 
     private readonly OrderedDictionary<string, string> _sources = ReadSources();
     private readonly HashSet<string> _used = [];
+    private readonly SortedSet<string> _imports = new(StringComparer.Ordinal);
+    private readonly List<string> _lines = [];
+    private readonly Dictionary<int, int> _comments = [];
 
-    /// <summary>Gets the source of each function that was called.</summary>
-    public IEnumerable<string> Functions => _sources.Where(source => _used.Contains(source.Key)).Select(source => source.Value);
+    /// <summary>Gets or sets how far new lines are indented.</summary>
+    public int Depth { get; set; }
 
-    public static IEnumerable<string> FindNamespaces(string code) =>
-        Namespaces.Where(space => space.Words.Any(word => code.Contains(word, StringComparison.Ordinal))).Select(space => space.Name);
+    public int Count => _lines.Count;
 
-    public static IEnumerable<string> Indent(IEnumerable<string> lines) => lines.Select(line => line.Length == 0 ? "" : $"    {line}");
+    /// <summary>Gets the sources of the types at the end of the program.</summary>
+    public HashSet<string> Types { get; } = [];
 
-    public static IEnumerable<string> Block(IEnumerable<string> lines, string end = "}") => ["{", .. Indent(lines), end];
+    /// <summary>Writes invocations in a row, each of which begins with its dot.</summary>
+    public static string Chain(string start, IEnumerable<string> links) => start + string.Join(Break, links);
+
+    public static IEnumerable<string> Block(IEnumerable<string> lines, string end = "}") =>
+        ["{", .. lines.Select(line => $"    {line}"), end];
 
     public static string Quote(string text) => '"' + string.Concat(text.Select(c => c switch
     {
@@ -41,6 +54,36 @@ internal sealed partial class ProgramText
         _ => char.IsControl(c) || c is '\u2028' or '\u2029' or '\uFEFF' ? $"\\u{(int)c:X4}" : $"{c}",
     })) + '"';
 
+    public void Add(params IEnumerable<string> statements) =>
+        _lines.AddRange(statements.SelectMany(Wrap).Select(line => line is "" ? "" : new string(' ', 4 * Depth) + line));
+
+    public void RemoveFrom(int line) => _lines.RemoveRange(line, Count - line);
+
+    public void Open(string head)
+    {
+        Add(head, "{");
+        Depth++;
+    }
+
+    public void Close(string end)
+    {
+        Depth--;
+        Add(end);
+    }
+
+    public void Comment(int step, string text)
+    {
+        _comments[step] = Count;
+        Add($"// {text.Replace(Break, "")}");
+    }
+
+    /// <summary>Returns the name of a type, whose namespace the program then uses.</summary>
+    public string Import(Type type)
+    {
+        _imports.Add(type.Namespace!);
+        return type.Name;
+    }
+
     /// <summary>Writes a call to a function of <see cref="RequestValues"/>.</summary>
     public string Call(string function, params string[] arguments)
     {
@@ -48,11 +91,38 @@ internal sealed partial class ProgramText
         return $"{function}({string.Join(", ", arguments)})";
     }
 
+    public WrittenProgram Finish(params string[] packages)
+    {
+        string[] head = [$"#:sdk Orca.Sdk@{OrcaVersion.Number}", .. packages, .. _imports.Select(name => $"using {name};"), ""];
+        var members = _sources.Where(source => _used.Contains(source.Key)).Select(source => source.Value).Concat(Types);
+        var text = string.Join('\n', [.. head, .. _lines, .. members.Select(member => $"\n{member.ReplaceLineEndings("\n")}"), ""]);
+        return new(text, _comments.ToDictionary(comment => comment.Key, comment => head.Length + comment.Value + 1));
+    }
+
+    private static IEnumerable<string> Wrap(string statement)
+    {
+        var line = "";
+        foreach (var piece in statement.Split(Break))
+        {
+            if (line.Length > 0 && line.Length + piece.Length > Width)
+            {
+                yield return line.TrimEnd();
+                line = new(' ', 4 + statement.AsSpan().IndexOfAnyExcept(' '));
+            }
+
+            line += piece;
+        }
+
+        yield return line;
+    }
+
     private void Use(string function)
     {
         if (_used.Add(function))
         {
-            Called().Matches(_sources[function]).Select(call => call.Value).Where(_sources.ContainsKey).ToList().ForEach(Use);
+            var source = _sources[function];
+            _imports.UnionWith(Namespaces.Where(space => space.Words.Any(source.Contains)).Select(space => space.Name));
+            Called().Matches(source).Select(call => call.Value).Where(_sources.ContainsKey).ToList().ForEach(Use);
         }
     }
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orca.Tool.Commands;
 using Orca.Tool.Recordings;
-using Orca.Tool.Recordings.Writing;
+using Orca.Tool.Writing;
 
 namespace Orca.Tests.Tool.Recordings;
 
@@ -29,14 +29,13 @@ internal sealed class Har(string origin = "http://shop.test")
     public static string Convert(byte[] file)
     {
         Assert.True(RecordedTest.ReadPlan(OrcaCommand.Parse(["new"])).TryGet(out var plan, out _));
-        if (!RecordedTest.Convert(file, target: null).TryGet(out var script, out var problems))
+        if (!RecordedTest.Convert(file, plan, "users.csv").TryGet(out var visit, out var problems))
         {
             return $"// Refused: {Assert.Single(problems)}";
         }
 
-        var files = new TestFiles("load.cs", "data/users.csv");
-        var test = TestWriter.Write(script, plan, files);
-        return string.Join('\n', [.. test, .. Summary.Write(script, test, files).Select(line => $"// {line}")]);
+        var program = new ProgramWriter(visit.Script).Write();
+        return program.Text + string.Join('\n', Summary.Write(visit, program, "load.cs", "data/users.csv").Select(line => $"// {line}"));
     }
 
     public static Har LoggedIn(string home, string name = "ann", string password = Password) => new Har()

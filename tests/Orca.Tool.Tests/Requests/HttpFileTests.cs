@@ -380,7 +380,7 @@ public sealed class HttpFileTests : IDisposable
             var parameters = plan.Parameters.Select(parameter => KeyValuePair.Create(parameter.Key, parameter.Value.Text));
             var received = RequestParameters.Read(new ConfigurationBuilder().AddInMemoryCollection(parameters).Build());
             Assert.Equal(JsonSerializer.Serialize(list.Requests), JsonSerializer.Serialize(received));
-            var program = new ProgramWriter(list.Requests, plan).Write().Replace("#:sdk", "//");
+            var program = new ProgramWriter(new RequestTranslator(list.Requests).Translate(plan)).Write().Text.Replace("#:sdk", "//");
             Assert.Empty(Microsoft.CodeAnalysis.CSharp.SyntaxFactory.ParseCompilationUnit(program).GetDiagnostics());
         }
     });

@@ -3,6 +3,7 @@ using Orca.Pages.Forms;
 using Orca.Pages.Html;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
+using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Recordings.Tracing;
 
@@ -11,51 +12,46 @@ internal sealed class CallBodies
 {
     public List<string> Uploads { get; } = [];
 
-    public Value Add(Value call, RequestBody body, VisitStep step, Tracer tracer)
+    public CallBody Trace(RequestBody body, VisitStep step, Tracer tracer)
     {
         if (body is { IsMultipart: true, Form: { } parts })
         {
-            return parts.Aggregate(call, AddPart);
+            return new(BodyKind.Multipart, Type: null, [.. parts.Select(part => new NamedValue(part.Name, TracePart(part)))]);
         }
 
         if (body.Form is { } form)
         {
+            var fields = form.Select(field => new NamedValue(field.Name, tracer.Trace(field.Name, field.Value)));
             var isUsual = Charset.OfContentType(body.ContentType) is null or UTF8Encoding;
-            return (isUsual ? call : call.Then("Header", "Content-Type", body.ContentType)).Then("Form", form.Select(Pair));
+            return new(BodyKind.Form, isUsual ? null : body.ContentType, [.. fields]);
         }
 
         if (body.IsBinary)
         {
-            return call.Then("Body", FileOf(new("", $"body{Uploads.Count + 1}.bin", body.ContentType), step)[1..]);
+            var file = FileOf(new("", $"body{Uploads.Count + 1}.bin", body.ContentType), step);
+            return Whole(BodyKind.Raw, file.Type, file.Bytes);
         }
 
-        if (LooseJson.Parse(body.Text) is not { } json)
+        return LooseJson.Parse(body.Text) is { } json
+            ? Whole(BodyKind.Json, body.ContentType.Split(';')[0] is "application/json" ? null : body.ContentType, tracer.TraceJson(json))
+            : Whole(BodyKind.Raw, body.ContentType, tracer.Trace("", body.Text));
+
+        static CallBody Whole(BodyKind kind, string? type, Value content) => new(kind, type, new NamedValue("", content));
+
+        Value TracePart(Field part) => part switch
         {
-            return call.Then("Body", tracer.Trace("", body.Text), body.ContentType);
-        }
-
-        call = call.Then("Json", tracer.TraceJson(json));
-        return body.ContentType.Split(';')[0] is "application/json" ? call : call.Then("Header", "Content-Type", body.ContentType);
-
-        Value Pair(Field field) => new Code("({0}, {1})", field.Name, tracer.Trace(field.Name, field.Value));
-
-        Value AddPart(Value rest, Field part) => part switch
-        {
-            { IsUpload: true } => rest.Then("File", [part.Name, .. FileOf(part, step)]),
-            { PartType: not null } => rest.Then(
-                "File", part.Name, part.FileName is null ? new Code("null") : (Value)part.FileName,
-                new Code("Encoding.UTF8.GetBytes({0})", tracer.Trace(part.Name, part.Value)), TypeOf(part)),
-            _ when rest is Invocation { Method: "Multipart" } => rest.Parts[0].Then("Multipart", [.. rest.Parts[1..], Pair(part)]),
-            _ => rest.Then("Multipart", Pair(part)),
+            { IsUpload: true } => FileOf(part, step),
+            { PartType: null } => tracer.Trace(part.Name, part.Value),
+            _ => new SentFile(part.FileName, new Computed(Function.ToBytes, tracer.Trace(part.Name, part.Value)), TypeOf(part)),
         };
     }
 
-    /// <summary>Returns the name, the content, and the type of a file in the folder <c>data</c>.</summary>
-    public Value[] FileOf(Field file, VisitStep step)
+    /// <summary>Returns the file of that name in the folder <c>data</c>.</summary>
+    public SentFile FileOf(Field file, VisitStep step)
     {
         var name = file.Value.Split('/', '\\')[^1];
         Uploads.Add($"{name} for {step}");
-        return [name, new Code("await File.ReadAllBytesAsync(test.Data({0}).Path, ct)", name), TypeOf(file)];
+        return new(name, new Computed(Function.DataFile, name), TypeOf(file));
     }
 
     private static string TypeOf(Field part) => part.PartType is [_, ..] type ? type : Upload.AnyType;

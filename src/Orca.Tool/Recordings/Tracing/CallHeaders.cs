@@ -3,6 +3,7 @@ using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Words;
+using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Recordings.Tracing;
 
@@ -11,7 +12,7 @@ internal sealed partial class CallHeaders
 {
     private readonly Journey _journey;
     private readonly Dictionary<VisitStep, List<Field>> _headers = [];
-    private readonly Dictionary<(bool IsInStart, Field Recorded), Header> _traced = [];
+    private readonly Dictionary<(bool IsInStart, Field Recorded), NamedValue> _traced = [];
 
     public CallHeaders(Journey journey, bool lacksAuthorization)
     {
@@ -35,7 +36,7 @@ internal sealed partial class CallHeaders
     }
 
     /// <summary>Returns the headers of a call. Those that were equal in the recording are equal here.</summary>
-    public List<Header> Trace(VisitStep step, Tracer tracer) => _headers[step].ConvertAll(header =>
+    public List<NamedValue> Trace(VisitStep step, Tracer tracer) => _headers[step].ConvertAll(header =>
     {
         var key = (_journey.IsInStart(step), header);
         return _traced[key] = _traced.GetValueOrDefault(key)

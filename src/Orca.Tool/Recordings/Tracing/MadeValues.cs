@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Words;
+using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Recordings.Tracing;
 
@@ -19,10 +20,11 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
         var (name, text) = (wanted.Name.ToLowerInvariant(), wanted.Text);
         if (name == "code_challenge")
         {
-            var pkce = new Variable("pkce", Code.User.Then("NewPkce"));
-            var verifier = _made[_verifiers.Find(each => PageUsers.ChallengeOf(each) == text) ?? text] = new Code("{0}.Verifier", pkce);
+            var pkce = new Variable("pkce", new Computed(Function.NewPkce));
+            var verifier = new Computed(Function.Verifier, pkce);
+            _made[_verifiers.Find(each => PageUsers.ChallengeOf(each) == text) ?? text] = verifier;
             var isHashed = request.Values.ValueOf("code_challenge_method") == "S256";
-            return isHashed ? new Code("{0}.Challenge", pkce) { IsUrlSafe = true } : verifier;
+            return isHashed ? new Computed(Function.Challenge, pkce) : verifier;
         }
 
         if (name is "state" or "nonce" && request.Values.ValueOf("response_type") is not "")
@@ -39,18 +41,17 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
     }
 
     // A value that is sent once needs no name.
-    private Value Keep(Wanted wanted, Code made)
+    private Value Keep(Wanted wanted, Value made)
     {
         var texts = requests.SelectMany(request => request.Values.Concat(request.Headers).Append(new("", request.Address.AbsolutePath)))
             .Where(field => field.Name is not ("Referer" or "referer")).Select(field => field.Value);
         return texts.Count(text => text.Contains(wanted.Text)) == 1 ? made : _made[wanted.Text] = new Variable(wanted.Hint, made);
     }
 
-    private static Code Hex(int length) =>
-        new(length == 32 ? "Guid.NewGuid().ToString(\"N\")" : $"RandomNumberGenerator.GetHexString({length}, true)") { IsUrlSafe = true };
+    private static Computed Hex(int length) => length == 32 ? new(Function.NewGuidDigits) : new(Function.NewHex, length);
 
     // An ID that only reads, or that names the application, is a constant of a script.
-    private static Code? NewId(Exchange request, Wanted wanted)
+    private static Computed? NewId(Exchange request, Wanted wanted)
     {
         var isOfRequest = OfRequest().IsMatch(wanted.Name);
         var isInsidePath = request.Address.AbsolutePath.TrimEnd('/').Contains($"/{wanted.Text}/");
@@ -61,7 +62,7 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
 
         if (Guid.TryParseExact(wanted.Text, "D", out _))
         {
-            return new("Guid.NewGuid().ToString()");
+            return new(Function.NewGuid);
         }
 
         var isRandom = Shapes.IsRandom(wanted.Text) && wanted.Text.Any(char.IsLetter) && !wanted.Text.AsSpan().ContainsAny("./:");
@@ -72,8 +73,7 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
     {
         if (request.IsItsTimestamp(text))
         {
-            var unit = text.Length == 10 ? "Seconds" : "Milliseconds";
-            return new Code($"DateTimeOffset.UtcNow.ToUnixTime{unit}().ToString()");
+            return new Computed(text.Length == 10 ? Function.UnixSeconds : Function.UnixMilliseconds);
         }
 
         if (!IsoTime().IsMatch(text) || !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time)
@@ -82,10 +82,7 @@ internal sealed partial class MadeValues(IEnumerable<Exchange> requests)
             return null;
         }
 
-        Code now = text.Contains('.')
-            ? new("DateTime.UtcNow.ToString(\"O\")[..23]")
-            : new("DateTime.UtcNow.ToString(\"s\")");
-        return Value.Join(now, "Z");
+        return Value.Join(new Computed(text.Contains('.') ? Function.IsoMilliseconds : Function.IsoSeconds), "Z");
     }
 
     [GeneratedRegex(@"idempoten|(request|correlation|trace|operation|mutation)[-_]?id", Shapes.AnyCase)]

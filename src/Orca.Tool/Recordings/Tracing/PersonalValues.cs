@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Words;
+using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Recordings.Tracing;
 
@@ -11,7 +12,7 @@ internal sealed partial class PersonalValues(Journey journey)
 {
     private readonly Dictionary<StoredText, Variable> _texts = journey.Texts.ToDictionary(
         text => text,
-        text => new Variable(text.Field is "" ? "text" : text.Field.Split('.', '$')[^1], Code.User.Then("Unique", text.Start)));
+        text => new Variable(text.Field is "" ? "text" : text.Field.Split('.', '$')[^1], new Computed(Function.Unique, text.Start)));
 
     public Value Of(StoredText text) => _texts[text];
 
@@ -61,10 +62,10 @@ internal sealed partial class PersonalValues(Journey journey)
         foreach (var stored in TextsFor(step, name))
         {
             yield return (stored.Text, Of(stored));
-            yield return (WebUtility.HtmlEncode(stored.Text), new Code("System.Net.WebUtility.HtmlEncode({0})", Of(stored)));
+            yield return (WebUtility.HtmlEncode(stored.Text), new Computed(Function.ToHtml, Of(stored)));
             if (!IsWordOfApplication(stored.Slug, stored))
             {
-                yield return (stored.Slug, new Code("{0}.ToLowerInvariant().Replace(' ', '-')", Of(stored)));
+                yield return (stored.Slug, new Computed(Function.ToSlug, Of(stored)));
             }
         }
 

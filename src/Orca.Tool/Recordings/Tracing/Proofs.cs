@@ -5,6 +5,7 @@ using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Words;
+using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Recordings.Tracing;
 
@@ -18,10 +19,10 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
     /// <summary>Gets the steps of whose texts none came back.</summary>
     public IEnumerable<VisitStep> Unproven => _awaited.Values.Except(_proven);
 
-    /// <summary>Returns the checks of a step's response, or null if a status below 400 is all that it shows.</summary>
-    public Value? For(VisitStep step)
+    /// <summary>Returns the checks of a step's response. There are none if a status below 400 is all that it shows.</summary>
+    public List<Check> For(VisitStep step)
     {
-        Value proof = new Reply(step);
+        List<Check> checks = [];
         var writes = step.Request.Writes && !step.Reopens;
 
         // An error status that an earlier page had is expected from then on.
@@ -29,33 +30,39 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
             .Any(each => each.Response.Status >= 400 && journey.IsInStart(each) == journey.IsInStart(step));
         if (writes && step.Response.Status < 300 && (step.Response.Status > 200 || passesErrors))
         {
-            proof = proof.Then("EnsureStatus", new Code($"{step.Response.Status}"));
+            checks.Add(new(CheckKind.Status, step.Response.Status));
         }
 
         // The path of the last page proves that the user is still logged in.
         var isLastPage = step == journey.Steps.SkipWhile(each => each != journey.Account?.Login).LastOrDefault(each => each.ShowsPage);
         if (step.Response.RedirectsTo is null && (writes ? step.Hops.Count > 1 || step.ShowsPage : isLastPage))
         {
-            proof = proof.Then("EnsurePath", string.Join('/', step.Response.Address.AbsolutePath.Split('/').Select(Fold)));
+            checks.Add(new(CheckKind.Path, string.Join('/', step.Response.Address.AbsolutePath.Split('/').Select(Fold))));
         }
 
         journey.Texts.FindAll(text => writes && !journey.IsInStart(step) && text.IsSentBy(step)).ForEach(text => _awaited[text] = step);
-        var before = proof;
+        var ofTexts = CheckTexts(step);
+        var ofAnswer = writes ? OfAnswer(step, needsAny: ofTexts is []) : null;
+        return ofAnswer is null ? [.. checks, .. ofTexts] : [.. checks, .. ofTexts, ofAnswer];
+    }
+
+    private List<Check> CheckTexts(VisitStep step)
+    {
+        List<Check> checks = [];
         foreach (var (text, sender) in _awaited.ToList())
         {
-            if (CheckFor(step, text.Text) is { } check)
+            if (CheckFor(step, text.Text) is { } kind)
             {
-                proof = proof.Then(check, personal.Of(text));
+                checks.Add(new(kind, personal.Of(text)));
                 _awaited.Remove(text);
                 _proven.Add(sender);
             }
         }
 
-        proof = writes ? OfAnswer(step, proof, needsAny: proof == before) : proof;
-        return proof is Reply ? null : proof;
+        return checks;
     }
 
-    private static string? CheckFor(VisitStep step, string text)
+    private static CheckKind? CheckFor(VisitStep step, string text)
     {
         if (!step.Content.Contains(Patterns.CoreOf(text)))
         {
@@ -64,25 +71,25 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
 
         if (step.Html is { } page && ShownText.Of(page.Tree.Document).HasWord(ShownText.Collapse(text)))
         {
-            return "EnsureText";
+            return CheckKind.Text;
         }
 
         // A refused form repeats what was typed.
         var mayBeRefusal = step.Response.Writes && step.Html is { Outline.HasForm: true };
-        return !mayBeRefusal && Escapes.Contains(step.Content, text) ? "EnsureContent" : null;
+        return !mayBeRefusal && Escapes.Contains(step.Content, text) ? CheckKind.Content : null;
     }
 
     // Many APIs refuse with the status 200, and say so in the body.
-    private Value OfAnswer(VisitStep step, Value proof, bool needsAny)
+    private Check? OfAnswer(VisitStep step, bool needsAny)
     {
         if (needsAny && MessageOf(step) is { } message)
         {
-            return proof.Then("EnsureText", message);
+            return new(CheckKind.Text, message);
         }
 
         if (LooseJson.Parse(step.Content) is not { } json)
         {
-            return Success().IsMatch(step.Content) ? proof.Then("EnsureContent", step.Content.Trim()) : proof;
+            return Success().IsMatch(step.Content) ? new(CheckKind.Content, step.Content.Trim()) : null;
         }
 
         var leaves = json.Leaves().Where(leaf => !leaf.Path.Contains('[') && Fold(leaf.Path) == leaf.Path).Take(100)
@@ -92,11 +99,11 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
                 && step.Request.Values.Contains(new(leaf.Name, leaf.Value)));
         if (verdict is not null && !IsPersonal(verdict.Value))
         {
-            return proof.Then("EnsureJson", verdict.Path, verdict.Value);
+            return new(CheckKind.Json, verdict.Path, verdict.Value);
         }
 
         var telling = leaves.Find(leaf => Credentials.IsName(leaf.Name) || Wanted.IsId(leaf.Name)) ?? leaves.FirstOrDefault();
-        return needsAny && telling is not null ? proof.Then("EnsureJson", telling.Path) : proof;
+        return needsAny && telling is not null ? new(CheckKind.Json, telling.Path) : null;
     }
 
     /// <summary>Returns a message such as "Saved" that the page before didn't show. After a log-in, it could greet one user.</summary>

@@ -1,9 +1,11 @@
 using System.Text.RegularExpressions;
 using Orca.Pages.Values;
+using Orca.Plans;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Words;
+using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Recordings.Tracing;
 
@@ -22,24 +24,20 @@ internal sealed partial class ScriptBuilder
         _knownCookies = [.. recording.Exchanges.SelectMany(exchange => exchange.SetCookies), .. journey.Steps[0].Request.Cookies];
     }
 
-    public static Script Build(Journey journey, Recording recording) => new ScriptBuilder(journey, recording).Build();
+    public static TracedVisit Build(Journey journey, Recording recording, RunPlan plan) =>
+        new ScriptBuilder(journey, recording).Build(plan with { Target = plan.Target ?? journey.Target });
 
     private static bool OnlyOpens(VisitStep step) => step.IsPage && (!step.Request.Writes || step.Reopens);
 
-    private Script Build()
+    private TracedVisit Build(RunPlan plan)
     {
         var proofs = new Proofs(_journey, _origins.Personal);
-        List<ScriptStep> steps = [];
-        foreach (var step in _journey.Steps)
-        {
-            var tracer = new Tracer(_journey, step, _origins);
-            var headers = _journey.Actions.ContainsKey(step) || OnlyOpens(step) ? [] : _headers.Trace(step, tracer);
-            steps.Add(new(step, [.. Prepare(step)], headers, Act(step, tracer), proofs.For(step), tracer.WithoutSource));
-        }
-
-        FindRenewals(steps[_journey.StartCount..]);
+        var steps = _journey.Steps.Select((step, number) => Trace(step) with { Number = number, Checks = proofs.For(step) }).ToList();
+        var (start, iteration, pacing) = (steps[.._journey.StartCount], steps[_journey.StartCount..], new Pacing(_journey.Steps));
+        FindRenewals(iteration);
+        var script = new TestScript(plan, pacing.Apply(start, thinks: false), pacing.Apply(iteration, thinks: true));
         var changes = _journey.Steps[_journey.StartCount..].Where(step => step.Request.Writes && step != _journey.Account?.Login);
-        return new(_journey, steps,
+        return new(_journey, script,
         [
             .. Sentences.Listing("Uploads", _bodies.Uploads, "Put a file of that name into the folder data."),
             .. Sentences.Listing(
@@ -51,45 +49,53 @@ internal sealed partial class ScriptBuilder
         ]);
     }
 
-    private IEnumerable<Value> Prepare(VisitStep step)
+    private ScriptStep Trace(VisitStep step)
     {
-        if (step.Response.Status >= 400)
+        var tracer = new Tracer(_journey, step, _origins);
+        var action = _journey.Actions.GetValueOrDefault(step);
+        var headers = action is not null || OnlyOpens(step) ? [] : _headers.Trace(step, tracer);
+        List<NamedValue> cookies = [.. FindCookies(step)];
+        var traced = action is null ? Send(step, tracer) : Click(action, step, tracer);
+        var withoutSource = tracer.WithoutSource.ConvertAll(name => name is "" ? "a value" : name);
+        return traced with
         {
-            yield return Code.User.Then("Expect", new Code($"{step.Response.Status}"));
-        }
+            Expected = step.Response.Status >= 400 ? step.Response.Status : null,
+            Cookies = cookies,
+            Headers = headers,
+            WithoutSource = withoutSource is [] ? null : $"{Sentences.List(withoutSource)} in {step}",
+        };
+    }
 
-        // A script can keep a token in a cookie.
+    // A script can keep a token in a cookie.
+    private IEnumerable<NamedValue> FindCookies(VisitStep step)
+    {
         foreach (var cookie in step.Request.Cookies.Where(_knownCookies.Add).Where(each => _origins.IsPrivate(each.Name, each.Value)))
         {
             if (_origins.Sources.Find(step, new(cookie.Name, cookie.Value, "", IsDistinct: true)) is { JsonPath: not null } token)
             {
-                yield return new Code("user.Cookies").Then("Set", cookie.Name, token);
+                yield return new(cookie.Name, token);
             }
         }
     }
 
-    private Value Act(VisitStep step, Tracer tracer)
+    private ScriptStep Send(VisitStep step, Tracer tracer)
     {
-        if (_journey.Actions.TryGetValue(step, out var action))
-        {
-            var filled = action.Fills.Aggregate<Filling, Value>(Code.Page, (page, filling) => Fill(page, filling, step, tracer));
-            return action.Click is null
-                ? filled.Then("SubmitAsync", Code.Token)
-                : _origins.Sources.Within(filled, action.Scope).Then("ClickAsync", Shown(step, action.Click), Code.Token);
-        }
-
         var (request, address) = (step.Request, tracer.TraceAddress());
         if (OnlyOpens(step))
         {
             var hasTab = _journey.LatestBefore(step).Any(each => each.IsPage && _journey.IsInStart(each) == _journey.IsInStart(step));
-            return hasTab ? Code.Page.Then("GotoAsync", address, Code.Token) : Code.User.Then("OpenPageAsync", address, Code.Token);
+            return new OpenStep(address, InNewTab: !hasTab);
         }
 
-        var call = request.Body is { } body ? _bodies.Add(Code.Call, body, step, tracer) : Code.Call;
-        return request.Method == "GET"
-            ? call.Then("GetAsync", address, Code.Token)
-            : call.Then(step.IsPage ? "OpenAsync" : "SendAsync", request.Method, address, Code.Token);
+        var body = request.Body is null ? null : _bodies.Trace(request.Body, step, tracer);
+        var topic = request.Route.Split('/').LastOrDefault(part => part is not "" && part.All(char.IsAsciiLetterLower));
+        return new CallStep(request.Method, address, body, step.IsPage, topic);
     }
+
+    private ClickStep Click(PageAction action, VisitStep step, Tracer tracer) => new(
+        [.. action.Fills.SelectMany(filling => Fill(filling, step, tracer))],
+        _origins.Sources.SelectorOf(action.Scope),
+        action.Click is null ? null : Shown(step, action.Click));
 
     // What a page showed before a text was stored can't be that text.
     private Value Shown(VisitStep step, string text) =>
@@ -97,44 +103,47 @@ internal sealed partial class ScriptBuilder
             ? text
             : _origins.Personal.Find(step, "", text) ?? _origins.Personal.Replace(step, "", text, piece => piece);
 
-    private Value Fill(Value page, Filling filling, VisitStep step, Tracer tracer)
+    private IEnumerable<Input> Fill(Filling filling, VisitStep step, Tracer tracer)
     {
+        var within = _origins.Sources.SelectorOf(filling.Scope);
         if (filling.Type == "file")
         {
-            return filling.Values.Aggregate(
-                page, (filled, file) => _origins.Sources.Within(filled, filling.Scope)
-                    .Then("SetInputFile", [filling.Label, .. _bodies.FileOf(file, step)]));
+            return filling.Values.Select(file => new Input(within, filling.Label, _bodies.FileOf(file, step)));
         }
 
         var values = filling.Values.ConvertAll(field => filling.Type switch
         {
-            "switch" => new Code(field.Value == "true" ? "true" : "false"),
+            "switch" => new Constant(field.Value),
             "hidden" => tracer.Trace(field.Name, field.Value),
             "password" => tracer.Trace("password", field.Value),
             _ when _origins.IsPrivate(field.Name, field.Value) => tracer.Trace(field.Name, field.Value),
             _ => _origins.Personal.Find(step, field.Name, field.Value)
                 ?? _origins.Personal.Replace(step, field.Name, field.Value, text => text),
         });
-        var list = new Code($"[{string.Join(", ", values.Select((_, index) => $"{{{index}}}"))}]", values);
-        return _origins.Sources.Within(page, filling.Scope).Then("Fill", filling.Label, values is [var only] ? only : list);
+        return [new(within, filling.Label, [.. values])];
     }
 
     private void FindRenewals(List<ScriptStep> iteration)
     {
         foreach (var token in iteration.SelectMany(step => step.Values).OfType<Variable>().Distinct())
         {
-            if (token is { Source: { } source, JsonPath: { } path } && _journey.IsInStart(source)
-                && Shapes.IsToken(path, Read(source, path)!))
+            if (token is { Source: { } number, JsonPath: { } path } && number < _journey.StartCount
+                && Shapes.IsToken(path, Read(number, path)!))
             {
-                iteration.FindLast(step => IsOfSession(step.Recorded, source) && Read(step.Recorded, path) is not null)?.Renews.Add(token);
+                iteration.FindLast(step => IsOfSession(step.Number, number) && Read(step.Number, path) is not null)?.Renews.Add(token);
             }
         }
 
-        static string? Read(VisitStep step, string path) => LooseJson.Parse(step.Content) is { } json ? JsonPath.Read(json, path) : null;
+        string? Read(int step, string path) => LooseJson.Parse(_journey.Steps[step].Content) is { } json ? JsonPath.Read(json, path) : null;
 
-        static bool IsOfSession(VisitStep step, VisitStep login) => $"{step}" == $"{login}" || Renewal().IsMatch($"{step}");
+        bool IsOfSession(int step, int login) => NameOf(step) == NameOf(login) || Renewal().IsMatch(NameOf(step));
+
+        string NameOf(int step) => $"{_journey.Steps[step]}";
     }
 
     [GeneratedRegex("refresh|renew", Shapes.AnyCase)]
     private static partial Regex Renewal();
 }
+
+/// <summary>A journey, its script, and sentences for the user. The number of a step in the script is its index in the journey.</summary>
+internal sealed record TracedVisit(Journey Journey, TestScript Script, List<string> Notes);

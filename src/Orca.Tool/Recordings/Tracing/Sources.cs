@@ -8,6 +8,7 @@ using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Words;
+using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Recordings.Tracing;
 
@@ -44,17 +45,20 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         return weak is null ? null : _found[key] = weak;
     }
 
-    /// <summary>Narrows a page to a scope. A text that CSS would have to escape is found by its suffix.</summary>
-    public Value Within(Value page, Scope? scope)
+    public Extraction In(VisitStep source, ExtractionKind kind, params Value[] arguments) =>
+        new(journey.Steps.IndexOf(source), kind, arguments);
+
+    /// <summary>Returns the selector of a scope. A text that CSS would have to escape is found by its suffix.</summary>
+    public Value? SelectorOf(Scope? scope)
     {
         if (scope?.Text is not { } stored)
         {
-            return scope is null ? page : page.Then("Within", scope.Selector);
+            return scope is null ? null : new Literal(scope.Selector);
         }
 
         var needsEscapes = stored.Text.AsSpan().ContainsAny(@"'\");
-        var text = needsEscapes ? new Code($"{{0}}[^{StoredText.SuffixLength}..]", textOf(stored)) : textOf(stored);
-        return page.Then("Within", Value.Join($"{scope.Selector}:contains('", text, "')"));
+        var text = needsEscapes ? new Computed(Function.Suffix, textOf(stored), StoredText.SuffixLength) : textOf(stored);
+        return Value.Join([$"{scope.Selector}:contains('", text, "')"]);
     }
 
     private IEnumerable<Place> PlacesIn(VisitStep source, Wanted wanted)
@@ -90,14 +94,13 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         {
             var isOnlyOne = Regex.Matches(source.Content, pattern).DistinctBy(match => match.Groups[1].Value).Count() == 1;
             var isFirm = isOnlyOne && (source.IsPage || source.Request.Writes || Shapes.IsToken(wanted.Name, wanted.Text));
-            yield return new(new(wanted.Hint, new Reply(source).Then("Match", pattern), source), isFirm);
+            yield return new(new(wanted.Hint, In(source, ExtractionKind.Match, pattern)), isFirm);
         }
     }
 
     private IEnumerable<Place> InAddresses(VisitStep source, Wanted wanted)
     {
         // Only what the application chose: the address of a link, or of a redirect.
-        var reply = new Reply(source);
         var addresses = source.Hops.Select(hop => hop.RedirectsTo)
             .Prepend(journey.Actions.ContainsKey(source) ? source.Request.Address : null)
             .OfType<Uri>().ToList();
@@ -106,27 +109,26 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         var latest = fields.Reverse().DistinctBy(each => each.Name);
         if (latest.FirstOrDefault(each => each.Value == wanted.Text && wanted.Fits(each.Name, path)) is { } field)
         {
-            yield return new(new(wanted.Hint, reply.Then("Query", field.Name), source));
+            yield return new(new(wanted.Hint, In(source, ExtractionKind.Query, field.Name)));
         }
 
         if (addresses.Count > 0 && PatternFor(path, source, wanted) is { } pattern)
         {
-            yield return new(new(wanted.Hint, reply.Then("Match", pattern, new Code("{0}.Address.AbsolutePath", reply)), source));
+            yield return new(new(wanted.Hint, In(source, ExtractionKind.MatchInPath, pattern)));
         }
     }
 
     private IEnumerable<Place> InHeaders(VisitStep source, Wanted wanted)
     {
-        var reply = new Reply(source);
         foreach (var (name, text, _) in source.Response.ResponseHeaders.Where(header => !PlainHeader().IsMatch(header.Name)))
         {
             if (text == wanted.Text && (wanted.Fits(name) || wanted.Name.Equals("If-Match", StringComparison.OrdinalIgnoreCase)))
             {
-                yield return new(new(name, reply.Then("Header", name), source));
+                yield return new(new(name, In(source, ExtractionKind.Header, name)));
             }
             else if (PatternFor(text, source, wanted) is { } pattern)
             {
-                yield return new(new(wanted.Hint, reply.Then("Match", pattern, reply.Then("Header", name)), source));
+                yield return new(new(wanted.Hint, In(source, ExtractionKind.MatchInHeader, pattern, name)));
             }
         }
     }
@@ -144,8 +146,8 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
                 && (stored is not null || (source.Request.Writes && anyItem == path));
             if ((fits || isNewId) && JsonPath.Read(json, path) == wanted.Text && !path.Split('.').Any(Shapes.IsRandom))
             {
-                var read = stored is null ? new Reply(source).Then("Json", path) : new Reply(source).Then("Json", anyItem, textOf(stored));
-                var variable = new Variable(name is "" || Wanted.IsId(name) ? wanted.Hint : name, read, source) { JsonPath = path };
+                var read = In(source, ExtractionKind.Json, stored is null ? [path] : [anyItem, textOf(stored)]);
+                var variable = new Variable(name is "" || Wanted.IsId(name) ? wanted.Hint : name, read) { JsonPath = path };
                 yield return new(variable, IsFirm: fits && (anyItem == path || stored is not null));
             }
         }
@@ -169,17 +171,17 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         foreach (var (element, attribute) in holders.Take(MostLatest))
         {
             var row = Scope.RowOf(element, stored);
-            var (finder, part) = (new Finder(page, new(), row?.Recorded), Within(new Reply(source), row));
+            var (finder, within) = (new Finder(page, new(), row?.Recorded), SelectorOf(row));
             var (name, selector) = Describe(element, attribute.Name);
             if (attribute.Value == wanted.Text && selector is not null
                 && (wanted.Fits(name, page.Address.AbsolutePath) || name == wanted.Name || (row is not null && Wanted.IsId(name)))
                 && finder.Elements(selector).Select(each => each.GetAttribute(attribute.Name)).FirstOrDefault() == wanted.Text)
             {
-                yield return new(new(wanted.Hint, part.Then("Read", selector, attribute.Name), source));
+                yield return new(new(wanted.Hint, In(source, ExtractionKind.Attribute, selector, attribute.Name) with { Within = within }));
             }
             else if (row is not null && PatternFor(finder.Source(), source, wanted) is { } pattern)
             {
-                yield return new(new(wanted.Hint, part.Then("Match", pattern), source));
+                yield return new(new(wanted.Hint, In(source, ExtractionKind.Match, pattern) with { Within = within }));
             }
         }
     }

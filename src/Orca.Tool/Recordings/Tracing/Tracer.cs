@@ -3,12 +3,14 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Orca.Execution.Requests;
 using Orca.Pages.Html;
 using Orca.Pages.Values;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Words;
+using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Recordings.Tracing;
 
@@ -42,21 +44,19 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             case JsonValueKind.Object:
                 var members = json.EnumerateObject().DistinctBy(member => member.Name).ToList();
                 return new Structure(
-                    members.Select(member => TraceJson(member.Value, member.Name == "id" ? $"{name} id".Trim() : member.Name)),
+                    [.. members.Select(member => TraceJson(member.Value, member.Name == "id" ? $"{name} id".Trim() : member.Name))],
                     members.ConvertAll(member => member.Name));
             case JsonValueKind.Array:
-                return new Structure(json.EnumerateArray().Select(item => TraceJson(item, name)));
+                return new Structure([.. json.EnumerateArray().Select(item => TraceJson(item, name))]);
             case JsonValueKind.String:
                 return Trace(name, text);
             case JsonValueKind.Number when long.TryParse(text, CultureInfo.InvariantCulture, out _):
-                return Trace(name, text) is not Literal and var traced ? new Code("long.Parse({0})", traced) : Constant(text);
+                return Trace(name, text) is not Literal and var traced ? new Computed(Function.ToInteger, traced) : new Constant(text);
             case JsonValueKind.Number:
-                return text.Length < 20 && text.All(c => !char.IsLetter(c)) ? Constant(text + "m") : new("JsonElement.Parse({0})", text);
+                return text.Length < 20 && text.All(c => !char.IsLetter(c)) ? new Constant(text) : new Computed(Function.FromJson, text);
             default:
-                return Constant(text is "" ? "(object?)null" : text);
+                return new Constant(text is "" ? "null" : text);
         }
-
-        Code Constant(string code) => new(code) { Json = json.GetRawText() };
     }
 
     private static string TopicOf(IEnumerable<string> segments) =>
@@ -109,7 +109,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
     {
         if (RecordedAccount.OfBasic(text) is [var user, var password])
         {
-            return Value.Join("Basic ", AsBase64(Value.Join(Trace("user", user), ":", Trace("password", password))));
+            return Value.Join("Basic ", new Computed(Function.ToBase64, Value.Join(Trace("user", user), ":", Trace("password", password))));
         }
 
         if (text.Split(' ') is [var scheme, var token]
@@ -121,13 +121,13 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         if (LooseJson.Parse(text) is { } json)
         {
             var traced = TraceJson(json);
-            var varies = traced.AndParts().Any(part => part is not (Literal or Structure or Code { Json: not null }));
-            return varies ? new Code("JsonSerializer.Serialize({0})", traced) : text;
+            var varies = traced.AndParts().Any(part => part is not (Literal or Structure or Constant));
+            return varies ? new Computed(Function.ToJson, traced) : text;
         }
 
         if (text.StartsWith(journey.Target.AbsoluteUri, StringComparison.Ordinal))
         {
-            return Value.Join(new Code("user.Context.Target!.AbsoluteUri"), TracePath(text[journey.Target.AbsoluteUri.Length..]));
+            return Value.Join(new Computed(Function.Target), TracePath(text[journey.Target.AbsoluteUri.Length..]));
         }
 
         return text[0] == '/' && !text.Contains(' ') && !Shapes.IsRandom(text) && !Shapes.IsToken(name, text) && text.Count('/') < 20
@@ -158,7 +158,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         static Value Escape(string written, Value traced) => traced switch
         {
             Literal => written,
-            Code { IsUrlSafe: true } => traced,
+            Computed { Function: Function.Challenge or Function.NewHex or Function.NewGuidDigits } => traced,
             _ when written.All(char.IsAsciiDigit) || Guid.TryParse(written, out _) => traced,
             _ => EscapeAll(traced),
         };
@@ -166,8 +166,8 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         static Value EscapeAll(Value value) => value switch
         {
             Literal { Text: var text } => Uri.EscapeDataString(text),
-            Joined => Value.Join(value.Parts.Select(EscapeAll)),
-            _ => new Code(Code.Escape, value),
+            Joined => Value.Join(value.Pieces.Select(EscapeAll)),
+            _ => new Encoded(value, PartEncoding.Percent),
         };
     }
 
@@ -186,10 +186,10 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             .SelectMany(form => LooseJson.Parse(source.Content)?.Leaves(form) ?? []).FirstOrDefault(each => !each.Path.Contains('['));
         if (header is not null)
         {
-            return new(header.Name, new Reply(source).Then("Header", header.Name), source);
+            return new(header.Name, origins.Sources.In(source, ExtractionKind.Header, header.Name));
         }
 
-        return leaf is null ? null : new(leaf.Name, new Reply(source).Then("Json", leaf.Path), source);
+        return leaf is null ? null : new(leaf.Name, origins.Sources.In(source, ExtractionKind.Json, leaf.Path));
     }
 
     /// <summary>Traces the named values and the tokens in a text of any format, such as XML or GraphQL.</summary>
@@ -228,7 +228,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             .FirstOrDefault(each => each.StartsWith(name, StringComparison.Ordinal), "");
         var path = CookiePath().Match(line) is { Success: true } given ? given.Groups[1].Value : setter.Address.AbsolutePath;
         var address = (setter.Address.Host == journey.Target.Host ? "" : setter.Address.Origin()) + path;
-        return address == "/" ? Code.User.Then("ReadCookie", name) : Code.User.Then("ReadCookie", name, address);
+        return address == "/" ? new Computed(Function.Cookie, name) : new Computed(Function.Cookie, name, address);
 
         bool HasText(Field cookie) => cookie.Value == text;
     }
@@ -240,26 +240,25 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             && !Shapes.PasswordName().IsMatch(wanted.Name) && LastPage() is { Response.Content: null } page
             && Request.Body?.Form?.ValueOf(wanted.Name) == wanted.Text && Request.Values.ValueOf("grant_type") is "")
         {
-            return new Variable(wanted.Name, new Reply(page).Then("Read", $"[name={Scope.Quote(wanted.Name)}]", "value"), page);
+            var selector = $"[name={Scope.Quote(wanted.Name)}]";
+            return new Variable(wanted.Name, origins.Sources.In(page, ExtractionKind.Attribute, selector, "value"));
         }
 
         return wanted.Name.ToUpperInvariant() switch
         {
-            "X-XSRF-TOKEN" when Request.Cookies is [] => Code.User.Then("ReadCookie", "XSRF-TOKEN"),
-            "X-CSRFTOKEN" when Request.Cookies is [] => Code.User.Then("ReadCookie", "csrftoken"),
+            "X-XSRF-TOKEN" when Request.Cookies is [] => new Computed(Function.Cookie, "XSRF-TOKEN"),
+            "X-CSRFTOKEN" when Request.Cookies is [] => new Computed(Function.Cookie, "csrftoken"),
             _ => null,
         };
     }
 
-    private Code? FromBase64(string name, string text)
+    private Computed? FromBase64(string name, string text)
     {
         var decoded = text.Length >= 8 && Base64.IsValid(text) ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : "";
         return decoded.All(c => c is >= ' ' and <= '~') && Trace(name, decoded) is not (Literal or Secret) and var inner
-            ? AsBase64(inner)
+            ? new Computed(Function.ToBase64, inner)
             : null;
     }
-
-    private static Code AsBase64(Value text) => new("Convert.ToBase64String(Encoding.UTF8.GetBytes({0}))", text);
 
     // A word with a digit that is no date or version, a very long word, or a time.
     [GeneratedRegex(@"^(?![\d./-]{8,10}$)(?=.*\d)[^\s,;]{8,}$|^[A-Za-z]{24,}$|^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d")]

@@ -1,0 +1,24 @@
+using Orca.Execution.Connections;
+using Orca.Plans;
+
+namespace Orca.Tool.Scripts;
+
+/// <summary>All that a test does, as data: the steps of a user's start, and those of each iteration.</summary>
+internal sealed record TestScript(RunPlan Plan, List<ScriptStep> Start, List<ScriptStep> Iteration)
+{
+    public const string PasswordSecret = "accountPassword";
+
+    /// <summary>Gets the data file that has <see cref="Variable.Name"/> and <see cref="Variable.Password"/>, or null.</summary>
+    public string? Accounts { get; init; }
+
+    public IEnumerable<ScriptStep> Steps => Start.Concat(Iteration);
+
+    public IEnumerable<Value> Values => Steps.SelectMany(step => step.Values).Distinct();
+
+    /// <summary>Gets the parameters whose values are secrets of the same name.</summary>
+    public IEnumerable<string> Parameters => Values.OfType<Secret>().Select(secret => secret.Name)
+        .Union(Plan.Parameters.Keys.Where(key => key == TlsFiles.PasswordParameter));
+
+    /// <summary>Gets the names of all secrets that the test needs.</summary>
+    public IEnumerable<string> Secrets => Plan.Scenarios[0].Http.Auth?.Password is null ? Parameters : Parameters.Append(PasswordSecret);
+}

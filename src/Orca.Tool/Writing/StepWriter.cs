@@ -1,0 +1,161 @@
+using Orca.Tool.Scripts;
+using static Orca.Tool.Writing.ProgramText;
+
+namespace Orca.Tool.Writing;
+
+/// <summary>Writes the statements of a user's start, or of an iteration.</summary>
+internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, ProgramText code, ValueWriter values)
+{
+    private const int ShortLine = 90;
+
+    private readonly ILookup<int?, Variable> _readFrom = script.Values.OfType<Variable>().ToLookup(variable => variable.Source);
+    private readonly SharedHeaders _headers = new(steps, code, values);
+    private bool _hasPage;
+
+    public void Write()
+    {
+        foreach (var (index, step) in steps.Index().Where(each => !each.Item.IsAlongside))
+        {
+            if (step is RequestStep request)
+            {
+                code.Add(index > 0 ? [""] : []);
+                new RequestWriter(request, code, values).Write([.. _readFrom[step.Number]]);
+            }
+            else
+            {
+                Write([step, .. steps.Skip(index + 1).TakeWhile(next => next.IsAlongside)]);
+            }
+        }
+    }
+
+    private void Write(List<ScriptStep> together)
+    {
+        var pause = together[0].Pause;
+        var thinksInLine = pause > 0 && together is [not OpenStep { InNewTab: true }];
+        if (pause > 0 && !thinksInLine)
+        {
+            code.Add($"await user.ThinkAsync(TimeSpan.FromSeconds({pause}));");
+        }
+
+        together.ForEach(Prepare);
+        var actions = together.ConvertAll(step => WriteAction(step, thinksInLine ? [$".Think(seconds: {pause})"] : []));
+        Send(ReceiverOf(together), actions);
+        together.ForEach(Read);
+    }
+
+    private void Prepare(ScriptStep step)
+    {
+        code.Add(step.Expected is { } status ? [$"user.Expect({status});"] : []);
+        code.Add(step.Cookies.Select(cookie => $"user.Cookies{values.Link("Set", cookie.Name, cookie.Value)};"));
+        if (step.WithoutSource is { } names)
+        {
+            code.Comment(step.Number, $"No source: {names}");
+        }
+    }
+
+    private string WriteAction(ScriptStep step, string[] think)
+    {
+        var (start, headers) = step is CallStep ? _headers.Begin(step) : ("page", []);
+        values.Declare(step.Sent);
+        return step switch
+        {
+            OpenStep { InNewTab: true } open => $"user{Last("OpenPageAsync", open.Address)}",
+            OpenStep open => Chain(start, [.. think, Last("GotoAsync", open.Address)]),
+            ClickStep click => Chain(start, [.. think, .. click.Inputs.SelectMany(WriteInput), .. WriteClick(click)]),
+            _ => Chain(start, [.. think, .. headers.Select(values.WriteHeader), .. WriteCall((CallStep)step)]),
+        };
+    }
+
+    private string Last(string method, params Value[] arguments) => $".{method}({values.Write(arguments)}, ct)";
+
+    private IEnumerable<string> WriteClick(ClickStep click) =>
+        click.Text is null ? [".SubmitAsync(ct)"] : [.. values.Within(click.Within), Last("ClickAsync", click.Text)];
+
+    private IEnumerable<string> WriteInput(Input input) => values.Within(input.Within).Append(input.Values switch
+    {
+        [SentFile file] => values.Link("SetInputFile", input.Label, file),
+        [var only] => values.Link("Fill", input.Label, only),
+        var choices => $".Fill({values.Write(input.Label)}, [{values.Write(choices)}])",
+    });
+
+    private IEnumerable<string> WriteCall(CallStep call) => (call.Body is null ? [] : WriteBody(call.Body)).Append(call.Method == "GET"
+        ? Last("GetAsync", call.Address)
+        : Last(call.OpensPage ? "OpenAsync" : "SendAsync", call.Method, call.Address));
+
+    // A form is encoded in the character set of the header before it.
+    private IEnumerable<string> WriteBody(CallBody body)
+    {
+        string[] type = body.Type is null ? [] : [values.Link("Header", "Content-Type", body.Type)];
+        return body.Kind switch
+        {
+            BodyKind.Form => [.. type, WriteFields("Form", body.Parts)],
+            BodyKind.Multipart => WriteParts(body.Parts),
+            BodyKind.Json => [values.Link("Json", body.Parts[0].Value), .. type],
+            _ => [values.Link("Body", body.Parts[0].Value, body.Type!)],
+        };
+    }
+
+    private IEnumerable<string> WriteParts(NamedValue[] parts)
+    {
+        while (parts is [var first, ..])
+        {
+            NamedValue[] fields = [.. parts.TakeWhile(part => part.Value is not SentFile)];
+            yield return fields is [] ? values.Link("File", first.Name, first.Value) : WriteFields("Multipart", fields);
+            parts = parts[Math.Max(1, fields.Length)..];
+        }
+    }
+
+    private string WriteFields(string method, NamedValue[] fields) =>
+        $".{method}({string.Join(Comma, fields.Select(field => $"({values.Write(field.Name, field.Value)})"))})";
+
+    private void Send(string receiver, List<string> actions)
+    {
+        if (actions.Count == 1 || actions.Sum(action => action.Length) < ShortLine)
+        {
+            code.Add($"{receiver}await {(actions is [var only] ? only : $"Task.WhenAll({string.Join(", ", actions)})")};");
+            return;
+        }
+
+        code.Add([$"{receiver}await Task.WhenAll(", .. actions[..^1].Select(action => $"    {action},"), $"    {actions[^1]});"]);
+    }
+
+    /// <summary>Names the responses that are needed later, and returns the start of their statement.</summary>
+    private string ReceiverOf(List<ScriptStep> together)
+    {
+        var first = together[0];
+        if (first is not CallStep { OpensPage: false } call)
+        {
+            var ofNewTab = _hasPage ? "page = " : "var page = ";
+            (values.Replies[first.Number], _hasPage) = ("page", true);
+            return first is ClickStep or OpenStep { InNewTab: false } ? "" : ofNewTab;
+        }
+
+        if (!together.Exists(step => step.Checks.Count > 0 || step.Renews.Count > 0 || _readFrom.Contains(step.Number)))
+        {
+            return "";
+        }
+
+        var name = values.NewName(together.Count > 1 ? "replies" : $"{call.Topic} reply");
+        foreach (var (index, step) in together.Index())
+        {
+            values.Replies[step.Number] = together.Count > 1 ? $"{name}[{index}]" : name;
+        }
+
+        return $"var {name} = ";
+    }
+
+    private void Read(ScriptStep step)
+    {
+        // Reading a value proves as much as checking that one exists.
+        var isImplied = step.Checks is [{ Kind: CheckKind.Json, Arguments: [_] }] && _readFrom.Contains(step.Number);
+        var reply = values.Replies.GetValueOrDefault(step.Number, "");
+        if (step.Checks.Count > 0 && !isImplied)
+        {
+            values.Declare(step.Values);
+            code.Add($"{Chain(reply, step.Checks.Select(check => values.Link($"Ensure{check.Kind}", check.Arguments)))};");
+        }
+
+        values.Declare(_readFrom[step.Number].SelectMany(variable => variable.AndParts()));
+        code.Add(step.Renews.Select(token => $"{values.Write(token)} = {reply}{values.Link("Json", token.JsonPath!)};"));
+    }
+}
