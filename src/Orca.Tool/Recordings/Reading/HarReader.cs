@@ -74,26 +74,17 @@ internal static partial class HarReader
             return null;
         }
 
-        var (headers, responseHeaders, status) = (request.Fields("headers"), response.Fields("headers"), (int)response.Number("status"));
-        if (address.UserInfo is not "" && headers.ValueOf("Authorization") is "")
-        {
-            var account = Encoding.UTF8.GetBytes(Uri.UnescapeDataString(address.UserInfo));
-            headers.Add(new("Authorization", $"Basic {Convert.ToBase64String(account)}"));
-        }
-
+        var headers = ReadHeaders(request, address);
+        var (responseHeaders, status) = (response.Fields("headers"), (int)response.Number("status"));
         var type = Either(responseHeaders.ValueOf("Content-Type"), response.Member("content").Text("mimeType")).ToLowerInvariant();
         var location = Either(responseHeaders.ValueOf("Location"), response.Text("redirectURL"));
         var redirectsTo = status is >= 300 and < 400 && location is not "" ? Resolve(address, location) : null;
-        var kind = status == 101 || address.Scheme is "ws" or "wss" || type.Contains("event-stream")
-            ? ExchangeKind.Stream
-            : KindOf(Either(headers.ValueOf("Sec-Fetch-Dest"), entry.Text("_resourceType")), method) ?? GuessKind();
-        var hasNoText = kind is ExchangeKind.Asset || redirectsTo is not null || status == 204 || method == "HEAD"
-            || responseHeaders.ValueOf("Content-Length") == "0" || !TextType().IsMatch(type);
-        var hasDate = DateTimeOffset.TryParse(
-            entry.Text("startedDateTime"), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var began);
+        var isStream = status == 101 || address.Scheme is "ws" or "wss" || type.Contains("event-stream");
+        var declared = KindOf(Either(headers.ValueOf("Sec-Fetch-Dest"), entry.Text("_resourceType")), method);
+        var kind = isStream ? ExchangeKind.Stream : declared ?? GuessKind(method, address, headers, type, redirectsTo is not null);
         return new()
         {
-            Began = hasDate && began.Year < 3000 ? began : lastEnd,
+            Began = ReadTime(entry.Text("startedDateTime")) ?? lastEnd,
             Took = TimeSpan.FromMilliseconds(Math.Clamp(entry.Number("time"), 0, TimeSpan.MillisecondsPerHour)),
             Method = method,
             Address = address,
@@ -104,22 +95,47 @@ internal static partial class HarReader
             Status = status,
             ResponseHeaders = responseHeaders,
             ContentType = type,
-            Content = hasNoText ? "" : ReadContent(response.Member("content"), type),
+            Content = kind is ExchangeKind.Asset || HasNoText() ? "" : ReadContent(response.Member("content"), type),
             RedirectsTo = redirectsTo,
         };
 
-        ExchangeKind GuessKind()
-        {
-            var (accept, isOfScript) = (headers.ValueOf("Accept"), headers.ValueOf("X-Requested-With") is not "");
-            if (method == "GET" && !isOfScript && (AssetType().IsMatch(type) || accept.StartsWith("image/", StringComparison.Ordinal)
-                || AssetPath().IsMatch(address.AbsolutePath)))
-            {
-                return ExchangeKind.Asset;
-            }
+        bool HasNoText() => redirectsTo is not null || status == 204 || method == "HEAD"
+            || responseHeaders.ValueOf("Content-Length") == "0" || !TextType().IsMatch(type);
+    }
 
-            var wantsPage = accept is "" ? type.Contains("html") || redirectsTo is not null : accept.Contains("xhtml");
-            return wantsPage && !isOfScript ? ExchangeKind.Page : ExchangeKind.Call;
+    private static List<Field> ReadHeaders(JsonElement request, Uri address)
+    {
+        var headers = request.Fields("headers");
+        if (address.UserInfo is not "" && headers.ValueOf("Authorization") is "")
+        {
+            var account = Encoding.UTF8.GetBytes(Uri.UnescapeDataString(address.UserInfo));
+            headers.Add(new("Authorization", $"Basic {Convert.ToBase64String(account)}"));
         }
+
+        return headers;
+    }
+
+    private static DateTimeOffset? ReadTime(string text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) && time.Year < 3000
+            ? time
+            : null;
+
+    private static ExchangeKind GuessKind(string method, Uri address, List<Field> headers, string type, bool redirects)
+    {
+        if (headers.ValueOf("X-Requested-With") is not "")
+        {
+            return ExchangeKind.Call;
+        }
+
+        var accept = headers.ValueOf("Accept");
+        var wantsImage = accept.StartsWith("image/", StringComparison.Ordinal);
+        if (method == "GET" && (wantsImage || AssetType().IsMatch(type) || AssetPath().IsMatch(address.AbsolutePath)))
+        {
+            return ExchangeKind.Asset;
+        }
+
+        var wantsPage = accept is "" ? type.Contains("html") || redirects : accept.Contains("xhtml");
+        return wantsPage ? ExchangeKind.Page : ExchangeKind.Call;
     }
 
     private static ExchangeKind? KindOf(string declared, string method) => declared.ToLowerInvariant() switch
