@@ -37,14 +37,19 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
 
         if ((isListed || body.ContentType.Contains("urlencoded", StringComparison.OrdinalIgnoreCase)) && LooseJson.Parse(text) is null)
         {
-            var encoding = Utf8.IsValid(HttpUtility.UrlDecodeToBytes(text)) ? Encoding.UTF8 : declared ?? ofPage;
-            var type = declared is null ? $"{body.ContentType}; charset={encoding.WebName}" : body.ContentType;
-            return new(type, Form: FieldList.OfForm(text, encoding));
+            return AsForm(text, body.ContentType, ofPage);
         }
 
         // Some programs write one character for each byte.
         var isBinary = bytes is null ? size == text.Length && !Ascii.IsValid(text) && LooseJson.Parse(text) is null : !Utf8.IsValid(bytes);
         return isBinary && declared is null ? body with { IsBinary = true } : body with { Text = text };
+    }
+
+    private static RequestBody AsForm(string text, string type, Encoding ofPage)
+    {
+        var declared = Charset.OfContentType(type);
+        var encoding = Utf8.IsValid(HttpUtility.UrlDecodeToBytes(text)) ? Encoding.UTF8 : declared ?? ofPage;
+        return new(declared is null ? $"{type}; charset={encoding.WebName}" : type, Form: FieldList.OfForm(text, encoding));
     }
 
     // Some programs list the fields as they were sent, and others decoded.
