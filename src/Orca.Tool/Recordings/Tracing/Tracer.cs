@@ -77,13 +77,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
 
         // 2. Look for the whole value in cookies and responses, or see whether the browser made it.
         var isToken = Shapes.IsToken(name, text);
-        var isDistinct = isToken || Shapes.IsRandom(text) || Distinct().IsMatch(text)
-            || (!text.Contains(' ') && journey.MentionsStored(text));
-        var wanted = new Wanted(name, text, topic, isDistinct);
-        var isWorthSearch = (isDistinct || wanted.IsKey || IsHiddenNumber(name, text)) && text is not ("0" or "-1");
-        var found = (isDistinct ? FromCookie(text) : null) ?? (isWorthSearch ? origins.Sources.Find(step, wanted) : null)
-            ?? Guess(wanted) ?? origins.Made.Make(Request, wanted) ?? FromBase64(name, text);
-        if (found is not null)
+        if (Search(new(name, text, topic, IsDistinct: isToken || IsDistinct(text))) is { } found)
         {
             return found;
         }
@@ -102,6 +96,17 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         }
 
         return traced;
+    }
+
+    private bool IsDistinct(string text) =>
+        Shapes.IsRandom(text) || Distinct().IsMatch(text) || (!text.Contains(' ') && journey.MentionsStored(text));
+
+    private Value? Search(Wanted wanted)
+    {
+        var (name, text, _, isDistinct) = wanted;
+        var isWorthSearch = (isDistinct || wanted.IsKey || IsHiddenNumber(name, text)) && text is not ("0" or "-1");
+        return (isDistinct ? FromCookie(text) : null) ?? (isWorthSearch ? origins.Sources.Find(step, wanted) : null)
+            ?? Guess(wanted) ?? origins.Made.Make(Request, wanted) ?? FromBase64(name, text);
     }
 
     /// <summary>Traces the parts of a value that has a structure: an authorization, JSON, or an address.</summary>
