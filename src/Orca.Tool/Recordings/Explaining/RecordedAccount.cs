@@ -14,7 +14,8 @@ internal sealed record RecordedAccount(Field Name, Field Password, VisitStep Log
 
     public static RecordedAccount? Find(List<VisitStep> steps, List<Field> typed)
     {
-        var attempts = steps.Select((_, index) => SentBy(steps, index, typed)).OfType<RecordedAccount>().ToList();
+        var attempts = steps.Select((step, index) => SentAsBasic(step) ?? SentInFields(steps, index, typed)).OfType<RecordedAccount>()
+            .ToList();
         var failed = attempts.Zip(attempts.Skip(1)).TakeWhile(pair => IsRetry(pair.First, pair.Second)).Count();
         return attempts is [] ? null : attempts[failed] with { Mistakes = attempts[..failed].ConvertAll(attempt => attempt.Login) };
 
@@ -29,15 +30,15 @@ internal sealed record RecordedAccount(Field Name, Field Password, VisitStep Log
         ? Encoding.UTF8.GetString(Convert.FromBase64String(pair)).Split(':', 2)
         : null;
 
-    private static RecordedAccount? SentBy(List<VisitStep> steps, int index, List<Field> typed)
+    private static RecordedAccount? SentAsBasic(VisitStep step) =>
+        !step.IsPage && step.Request.Values.ValueOf("grant_type") is ""
+        && OfBasic(step.Request.Headers.ValueOf("Authorization")) is [var user, var password]
+            ? new(new("name", user), new("password", password), step)
+            : null;
+
+    private static RecordedAccount? SentInFields(List<VisitStep> steps, int index, List<Field> typed)
     {
         var step = steps[index];
-        if (!step.IsPage && OfBasic(step.Request.Headers.ValueOf("Authorization")) is [var user, var secret]
-            && step.Request.Values.ValueOf("grant_type") is "")
-        {
-            return new(new("name", user), new("password", secret), step);
-        }
-
         var values = step.Request.Values.FindAll(field => field.Value is not ("" or "true" or "false"));
         var page = steps[..index].FindLast(each => each.ShowsPage)?.Html;
         var controls = step.Request.Writes && page is { Outline.HasPassword: true } ? page.FormTree.Controls : [];
@@ -59,11 +60,18 @@ internal sealed record RecordedAccount(Field Name, Field Password, VisitStep Log
 
         int Likelihood(Field field)
         {
-            var wasTyped = IsOfType(field, "text") || IsOfType(field, "email")
-                || typed.Exists(text => text.Name is "text" or "email" or "tel" && text.Value == field.Value);
+            var wasTyped = IsOfType(field, "text") || IsOfType(field, "email") || IsTypedName(field, typed);
             var standsBefore = controls is [] && typed is [] && values.ElementAtOrDefault(values.IndexOf(password) - 1) == field;
-            var points = (wasTyped ? 4 : 0) + (Shapes.UserName().IsMatch(field.Name) ? 2 : 0) + (standsBefore ? 1 : 0);
-            return Shapes.IsToken(field.Name, field.Value) ? 0 : points;
+            return Rank(field, wasTyped, standsBefore);
         }
+    }
+
+    private static bool IsTypedName(Field field, List<Field> typed) =>
+        typed.Exists(text => text.Name is "text" or "email" or "tel" && text.Value == field.Value);
+
+    private static int Rank(Field name, bool wasTyped, bool standsBefore)
+    {
+        var points = (wasTyped ? 4 : 0) + (Shapes.UserName().IsMatch(name.Name) ? 2 : 0) + (standsBefore ? 1 : 0);
+        return Shapes.IsToken(name.Name, name.Value) ? 0 : points;
     }
 }
