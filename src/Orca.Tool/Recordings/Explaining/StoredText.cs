@@ -41,8 +41,7 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
                     _ => lines.SelectMany(line => typedLines.FindAll(IsIn(line))),
                 };
                 var text = texts.FirstOrDefault();
-                var room = int.TryParse(control?["maxlength"] ?? control?["data-val-length-max"], out var most) ? most : int.MaxValue;
-                room -= Math.Min(room, SuffixLength);
+                var room = RoomIn(control);
                 if (text is not null && room > 0 && !found.Exists(known => known.Text == text))
                 {
                     found.Add(new(step, field.Name, text, text[..Math.Min(text.Length, room)]));
@@ -94,6 +93,13 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
     private static bool MayBeStored(Field field, RecordedAccount? account) => !field.IsUpload
         && field.Value != account?.Name.Value && field.Value != account?.Password.Value && !Credentials.IsName(field.Name)
         && !Shapes.WordsOf(field.Name).TakeLast(2).Any(FixedName().IsMatch);
+
+    /// <summary>Returns how many characters a field takes before the suffix.</summary>
+    private static int RoomIn(Control? control)
+    {
+        var length = int.TryParse(control?["maxlength"] ?? control?["data-val-length-max"], out var most) ? most : int.MaxValue;
+        return length - Math.Min(length, SuffixLength);
+    }
 
     private static bool TakesAnyText(Control control) =>
         control.Type is "text" or "textarea" && !control.Has("list") && !control.Has("readonly");
