@@ -44,12 +44,25 @@ internal sealed class ActionSearch(PageSource page, List<StoredText> texts)
             return navigation is not null && !request.Writes && navigation.Address.IsSameAs(request.Address);
         }
 
-        // Scripts remove hidden and empty fields, and an image button sends where it was hit.
-        var sent = request.Writes ? request.Body?.Form ?? [] : request.Query;
-        var address = request.Writes ? navigation.Address : new(navigation.Address.AbsoluteUri.Split('?')[0] + request.Address.Query);
-        return request.Method == (navigation.Body is null ? "GET" : "POST") && address.IsSameAs(request.Address)
-            && (request.Writes ? request.Body is null or { Form: not null } : sent.Count > 0)
-            && sent.TrueForAll(field => field.Value is "" || fields.Exists(entry => AreSame(entry, field)))
+        if (request.Method != (navigation.Body is null ? "GET" : "POST"))
+        {
+            return false;
+        }
+
+        if (request.Writes)
+        {
+            var isForm = request.Body is null or { Form: not null };
+            return isForm && navigation.Address.IsSameAs(request.Address) && AreSent(fields, request.Body?.Form ?? []);
+        }
+
+        var address = new Uri(navigation.Address.AbsoluteUri.Split('?')[0] + request.Address.Query);
+        return request.Query.Count > 0 && address.IsSameAs(request.Address) && AreSent(fields, request.Query);
+    }
+
+    // Scripts remove hidden and empty fields, and an image button sends where it was hit.
+    private static bool AreSent(List<Entry> fields, List<Field> sent)
+    {
+        return sent.TrueForAll(field => field.Value is "" || fields.Exists(entry => AreSame(entry, field)))
             && fields.TrueForAll(entry => entry.Type is not ("submit" or "image") || sent.Exists(field => AreSame(entry, field)));
 
         static bool AreSame(Entry entry, Field field) =>
