@@ -20,8 +20,8 @@ unpack() {
 start_mariadb() {
   local port
   port="$(free_ports 1)"
-  install_missing php=php-cli '/usr/lib/php/*/mysqli.so=php-mysql' mariadbd=mariadb-server
-  mariadb-install-db --no-defaults --datadir="$PWD/data" --auth-root-authentication-method=normal >>log 2>&1
+  install_missing php=php-cli '/usr/lib/php/*/mysqli.so=php-mysql' mariadbd-safe=mariadb-server # The part 'causes' installs only the core.
+  quietly mariadb-install-db --no-defaults --datadir="$PWD/data" --auth-root-authentication-method=normal
   serve log "$port" mariadbd --no-defaults --datadir="$PWD/data" --socket="$PWD/socket" --user="$(id -un)" \
     --bind-address=127.0.0.1 --port="$port"
 }
