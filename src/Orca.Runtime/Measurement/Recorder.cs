@@ -18,13 +18,11 @@ internal sealed class Recorder
     /// <param name="hasTranscript">Whether to keep each request, step, and check.</param>
     public Recorder(int precision, IReadOnlyList<string> scenarios, Func<string, string>? mask = null, bool hasTranscript = false)
     {
-        (Precision, Scenarios) = (precision, scenarios);
+        Precision = precision;
         _scenarios = [.. scenarios.Select(name => new ScenarioRecorder(name, precision, mask, hasTranscript))];
     }
 
     public int Precision { get; }
-
-    public IReadOnlyList<string> Scenarios { get; }
 
     /// <summary>Gets the recorder of a scenario, by index.</summary>
     public ScenarioRecorder this[int scenario] => _scenarios[scenario];
