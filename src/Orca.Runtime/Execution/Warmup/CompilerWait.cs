@@ -1,5 +1,5 @@
 using System.Reflection;
-using System.Reflection.Metadata;
+using Orca.Execution.Platform;
 using Orca.Plans;
 
 namespace Orca.Execution.Warmup;
@@ -47,15 +47,5 @@ internal static class CompilerWait
     /// <summary>Returns whether code of an assembly opens a gRPC channel, which speaks HTTP/2 whatever the plan says.</summary>
     public static bool HasGrpc(Assembly assembly) => Calls(assembly, ["ForAddress"]);
 
-    private static unsafe bool Calls(Assembly assembly, string[] methods)
-    {
-        if (!assembly.TryGetRawMetadata(out var bytes, out var length))
-        {
-            return false;
-        }
-
-        var metadata = new MetadataReader(bytes, length);
-        return metadata.MemberReferences.Select(metadata.GetMemberReference)
-            .Any(member => Array.Exists(methods, name => metadata.StringComparer.Equals(member.Name, name)));
-    }
+    private static bool Calls(Assembly assembly, string[] methods) => CompiledCode.FindUses(assembly, methods).Count > 0;
 }

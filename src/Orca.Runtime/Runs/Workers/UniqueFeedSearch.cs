@@ -1,6 +1,6 @@
 using System.Reflection;
-using System.Reflection.Metadata;
 using System.Runtime.Loader;
+using Orca.Execution.Platform;
 
 namespace Orca.Runs.Workers;
 
@@ -15,20 +15,8 @@ internal static class UniqueFeedSearch
         .Any(assembly => Uses(assembly, nameof(DroneInfo), $"get_{nameof(DroneInfo.Index)}", nameof(DroneInfo.Deconstruct)));
 
     // The feeds of Orca 1.0 come from a generic type, whose name is hidden in a signature.
-    private static unsafe bool Uses(Assembly assembly, string type, params string[] members)
-    {
-        if (!assembly.TryGetRawMetadata(out var bytes, out var length))
-        {
-            return false;
-        }
-
-        var metadata = new MetadataReader(bytes, length);
-        return metadata.MemberReferences.Select(metadata.GetMemberReference)
-            .Where(member => Array.Exists(members, name => metadata.StringComparer.Equals(member.Name, name)))
-            .Any(member => member.Parent.Kind == HandleKind.TypeReference
-                ? metadata.StringComparer.Equals(metadata.GetTypeReference((TypeReferenceHandle)member.Parent).Name, type)
-                : type == nameof(DataFeed));
-    }
+    private static bool Uses(Assembly assembly, string type, params string[] members) =>
+        CompiledCode.FindUses(assembly, members).Exists(owner => (owner ?? nameof(DataFeed)) == type);
 
     /// <summary>Lists an assembly, those that are loaded beside it, and its libraries.</summary>
     private static IEnumerable<Assembly> ListCode(Assembly code)
