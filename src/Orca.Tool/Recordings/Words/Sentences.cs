@@ -1,4 +1,5 @@
 using Orca.Pages.Html;
+using Orca.Results.Text;
 
 namespace Orca.Tool.Recordings.Words;
 
@@ -7,14 +8,9 @@ internal static class Sentences
 {
     private const int MostListed = 8;
 
-    public static string Count(int count, string thing) => $"{count} {thing}{(count == 1 ? "" : "s")}";
+    public static string Count(int count, string thing) => Figures.Count($"{count}", thing);
 
-    public static string List(IEnumerable<string> items)
-    {
-        List<string> all = [.. items.Select(ShownText.Collapse).Distinct()];
-        all = all.Count > MostListed ? [.. all[..MostListed], $"{all.Count - MostListed} more"] : all;
-        return all.Count <= 2 ? string.Join(" and ", all) : $"{string.Join(", ", all[..^1])}, and {all[^1]}";
-    }
+    public static string List(IEnumerable<string> items) => Phrases.List(items.Select(ShownText.Collapse).Distinct(), MostListed);
 
     /// <summary>Returns a line such as "Left out: this and that.", or none if there are no items.</summary>
     public static IEnumerable<string> Listing(string title, IEnumerable<string> items, string advice = "") =>
