@@ -52,11 +52,22 @@ internal static partial class NumberText
             return isWhole ? "isn't a whole number." : "isn't a number. Write it as 1234.5.";
         }
 
-        // Whole numbers and decimals don't read 1e3 or 3.0 by themselves.
+        return ReadAsDecimal(plain, isWhole, out value);
+    }
+
+    // Whole numbers and decimals don't read 1e3 or 3.0 by themselves.
+    private static string? ReadAsDecimal<T>(string plain, bool isWhole, out T value)
+        where T : IParsable<T>
+    {
+        value = default!;
         var fits = decimal.TryParse(plain, NumberStyles.Float, CultureInfo.InvariantCulture, out var number);
-        return fits && isWhole && !decimal.IsInteger(number) ? "isn't a whole number."
-            : fits && T.TryParse(number.ToString(isWhole ? "0" : null, CultureInfo.InvariantCulture), CultureInfo.InvariantCulture, out value!) ? null
-            : $"is out of range for {typeof(T).Name}.";
+        if (fits && isWhole && !decimal.IsInteger(number))
+        {
+            return "isn't a whole number.";
+        }
+
+        var text = number.ToString(isWhole ? "0" : null, CultureInfo.InvariantCulture);
+        return fits && T.TryParse(text, CultureInfo.InvariantCulture, out value!) ? null : $"is out of range for {typeof(T).Name}.";
     }
 
     // Most numbers of a large file are like 12 or 19.99, and need no pattern.
