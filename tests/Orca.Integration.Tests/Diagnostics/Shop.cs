@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Orca.TestKit;
+using Orca.TestKit.Servers;
 using Orca.Tests.Tool;
 
 namespace Orca.Tests.Diagnostics;

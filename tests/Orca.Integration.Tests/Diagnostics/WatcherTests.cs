@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Hosting;
-using Orca.Diagnostics.Processes;
 using Orca.Hosting;
 using Orca.Measurement;
 using Orca.Results;
