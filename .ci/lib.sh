@@ -27,7 +27,8 @@ clean_up() {
 }
 
 stop_jobs() {
-  jobs -pr | xargs --no-run-if-empty kill 2>/dev/null || :
+  local job
+  for job in $(jobs -pr); do kill "$job" 2>/dev/null || :; done
   wait
 }
 
