@@ -8,16 +8,13 @@ using static Orca.Execution.Requests.Formula;
 namespace Orca.Tool.Translating;
 
 /// <summary>Translates an expression of a script, or throws an <see cref="UnsupportedScriptException"/>.</summary>
-internal sealed class FormulaReader
+internal sealed class FormulaReader(ScriptScope scope)
 {
     private const int MaxTerms = 100;
     private const int MaxDepth = 150;
 
-    private readonly ScriptScope _scope;
     private int _terms;
     private int _depth;
-
-    private FormulaReader(ScriptScope scope) => _scope = scope;
 
     public static Formula Null { get; } = new(Operation.Json, "null");
 
@@ -64,7 +61,7 @@ internal sealed class FormulaReader
             Number(-number.Value),
         BooleanLiteral truth => new(Operation.Json, truth.Value ? "true" : "false"),
         NullLiteral or Identifier { Name: "undefined" } => Null,
-        Identifier name when _scope.Find(name.Name) is { } value => value,
+        Identifier name when scope.Find(name.Name) is { } value => value,
         TemplateLiteral template => ReadTemplate(template),
         ChainExpression chain => Read(chain.Expression),
         MemberExpression member => ReadMember(member),
@@ -106,7 +103,7 @@ internal sealed class FormulaReader
         "response.contentType.mimeType" => new(Operation.MediaType),
         _ when member is { Computed: true, Property: NumericLiteral { Value: 0 }, Object: CallExpression { Arguments: [var name] } call }
             && GetPath(call.Callee) == "response.headers.valuesOf" => new(Operation.FirstHeader, ReadName(name)),
-        not null when member.Object is Identifier owner && _scope.Find(owner.Name) is null => throw new UnsupportedScriptException(member),
+        not null when member.Object is Identifier owner && scope.Find(owner.Name) is null => throw new UnsupportedScriptException(member),
         _ => Call(
             Operation.Member,
             Read(member.Object),

@@ -7,7 +7,7 @@ using Orca.Plans;
 namespace Orca.Tool.Translating;
 
 /// <summary>Translates the statements of a response handler of Rider into actions. The script is only parsed, and never runs.</summary>
-internal sealed class HandlerReader
+internal sealed class HandlerReader(string source, bool isBeforeRequest)
 {
     private const int MaxNesting = 20;
     private const int MaxConditions = 100;
@@ -18,13 +18,9 @@ internal sealed class HandlerReader
 
     private readonly ImmutableArray<Problem>.Builder _problems = ImmutableArray.CreateBuilder<Problem>();
     private readonly Queue<PendingTest> _tests = [];
-    private readonly string _script;
-    private readonly string _setter;
+    private readonly string _setter = isBeforeRequest ? "request.variables.set" : "client.global.set";
     private int _variables;
     private int _tokens;
-
-    private HandlerReader(string script, bool isBeforeRequest) =>
-        (_script, _setter) = (script, isBeforeRequest ? "request.variables.set" : "client.global.set");
 
     /// <summary>Returns the actions of a script, or problems whose lines count from its start.</summary>
     public static Outcome<HandlerAction[]> Read(string script, bool isBeforeRequest)
@@ -236,17 +232,13 @@ internal sealed class HandlerReader
         {
             read();
         }
-        catch (UnsupportedScriptException e) when (e.Limit is not null)
-        {
-            _problems.Add(new($"{e.Limit} Simplify it.") { Line = FindLine(e.Node.Start) });
-        }
         catch (UnsupportedScriptException e)
         {
-            _problems.Add(new($"Orca runs no scripts, and can't translate '{Redaction.ForDisplay(Describe(e.Node))}'. "
-                + $"Use {_setter}, and in a response handler also client.test, client.assert, const, and if.")
-            {
-                Line = FindLine(e.Node.Start),
-            });
+            var what = e.Limit is { } limit
+                ? $"{limit} Simplify it."
+                : $"Orca runs no scripts, and can't translate '{Redaction.ForDisplay(Describe(e.Node))}'. "
+                    + $"Use {_setter}, and in a response handler also client.test, client.assert, const, and if.";
+            _problems.Add(new(what) { Line = FindLine(e.Node.Start) });
         }
     }
 
@@ -254,11 +246,11 @@ internal sealed class HandlerReader
     private string Describe(Node node)
     {
         var text =
-            node is StringLiteral literal && !string.IsNullOrWhiteSpace(literal.Value) ? literal.Value : _script[node.Start..node.End];
+            node is StringLiteral literal && !string.IsNullOrWhiteSpace(literal.Value) ? literal.Value : source[node.Start..node.End];
         return string.Concat(PlainText.OneLine(text).EnumerateRunes().Take(MaxNameLength));
     }
 
-    private int FindLine(int index) => _script.AsSpan(0, Math.Clamp(index, 0, _script.Length)).Count('\n') + 1;
+    private int FindLine(int index) => source.AsSpan(0, Math.Clamp(index, 0, source.Length)).Count('\n') + 1;
 
     /// <summary>Where a statement stands. A statement with its braces is one level, and so is a chain of <c>else if</c>.</summary>
     private sealed record Place(ScriptScope Scope, int Depth = 0, int Conditions = 0, bool IsInTest = false)

@@ -5,22 +5,14 @@ using Orca.Execution.Requests;
 namespace Orca.Tool.Translating;
 
 /// <summary>The names of a function or a block, with their values at the statement that is being read.</summary>
-internal sealed class ScriptScope
+internal sealed class ScriptScope(ScriptScope? outer, ScriptScope? function, IEnumerable<VariableDeclaration> declarations, Formula? unset)
 {
-    private readonly ScriptScope? _outer;
-
-    private ScriptScope(ScriptScope? outer, ScriptScope? function, IEnumerable<VariableDeclaration> declarations, Formula? value)
-    {
-        (_outer, Function) = (outer, function ?? this);
-        Values = declarations.SelectMany(declaration => declaration.Declarations).SelectMany(GetNames).Distinct()
-            .ToImmutableDictionary(name => name, _ => value);
-    }
-
     /// <summary>Gets the scope that a <c>var</c> belongs to.</summary>
-    public ScriptScope Function { get; }
+    public ScriptScope Function => function ?? this;
 
     /// <summary>Gets or sets the values. Above its declaration, a <c>let</c> or <c>const</c> has none.</summary>
-    public ImmutableDictionary<string, Formula?> Values { get; set; }
+    public ImmutableDictionary<string, Formula?> Values { get; set; } =
+        declarations.SelectMany(each => each.Declarations).SelectMany(GetNames).Distinct().ToImmutableDictionary(name => name, _ => unset);
 
     /// <summary>Gets the names that were set, in order.</summary>
     public List<string> Changes { get; } = [];
@@ -37,7 +29,7 @@ internal sealed class ScriptScope
     public ScriptScope Enter(IEnumerable<Node> block) =>
         new(this, Function, block.OfType<VariableDeclaration>().Where(each => each.Kind != VariableDeclarationKind.Var), null);
 
-    public Formula? Find(string name) => Values.TryGetValue(name, out var value) ? value : _outer?.Find(name);
+    public Formula? Find(string name) => Values.TryGetValue(name, out var value) ? value : outer?.Find(name);
 
     public void Set(string name, Formula value)
     {
