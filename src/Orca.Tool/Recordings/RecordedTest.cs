@@ -10,6 +10,7 @@ using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Tracing;
 using Orca.Tool.Recordings.Words;
+using Orca.Tool.Scripts;
 using Orca.Tool.Writing;
 
 namespace Orca.Tool.Recordings;
@@ -93,7 +94,7 @@ internal static partial class RecordedTest
             }
 
             var journey = Explainer.Explain(visit, recording.Typed);
-            var traced = ScriptBuilder.Build(journey, recording, plan);
+            var traced = new ScriptBuilder(journey, recording).Build(plan with { Target = plan.Target ?? journey.Target });
             var gaps = Gaps.Describe(recording, visit, logsIn: journey.Account is not null);
             var script = traced.Script with { Accounts = journey.Account is null ? null : accounts };
             return traced with { Script = script, Notes = [.. visit.Notes, .. gaps, .. traced.Notes] };
@@ -113,4 +114,31 @@ internal static partial class RecordedTest
 
     [GeneratedRegex(@"\.(har(\.json)?|zip|gz)$", Shapes.AnyCase)]
     private static partial Regex RecordingName();
+}
+
+/// <summary>Tells what a written test has, and what is left to do.</summary>
+internal static class Summary
+{
+    public static IEnumerable<string> Write(TracedVisit visit, WrittenProgram program, string file, string accounts)
+    {
+        var (journey, script, logsIn) = (visit.Journey, visit.Script, visit.Journey.Account is not null);
+        var steps = journey.Steps[journey.StartCount..].ToLookup(step => step.IsPage);
+        var counts = $"{Sentences.Count(steps[true].Count(), "page")}, {Sentences.Count(steps[false].Count(), "call")}";
+        var followed = from variable in script.Values.OfType<Variable>()
+                       where variable.Source is not null
+                       select $"{variable.JsonPath ?? variable.Hint} from {journey.Steps[variable.Source!.Value]}";
+        var withoutSource = from step in script.Steps
+                            where step.WithoutSource is not null
+                            select $"{step.WithoutSource} (line {program.CommentLines[step.Number]})";
+        var secrets = script.Secrets.Select(name => $"Orca__Secrets__{name}");
+        return
+        [
+            logsIn ? $"Wrote {file}: a log-in, {counts}. The account is in {accounts}." : $"Wrote {file}: {counts}.",
+            .. visit.Notes,
+            .. Sentences.Listing("Followed", followed),
+            .. Sentences.Listing("No source", withoutSource, "It is sent as recorded, and may be refused."),
+            .. Sentences.Listing("Credentials without a source", secrets, "Set them in the environment."),
+            $"Try it{(logsIn ? " with another account" : "")}: orca run {(file.Contains(' ') ? $"\"{file}\"" : file)} --once",
+        ];
+    }
 }

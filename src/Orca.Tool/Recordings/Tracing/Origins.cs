@@ -6,27 +6,22 @@ using Orca.Tool.Scripts;
 namespace Orca.Tool.Recordings.Tracing;
 
 /// <summary>Where the values of a visit can come from: the person, the browser, a response, or the test's environment.</summary>
-internal sealed class Origins
+internal sealed class Origins(Journey journey, Recording recording)
 {
     private readonly Dictionary<string, Secret> _secrets = [];
-    private readonly HashSet<string> _private;
 
-    public Origins(Journey journey, Recording recording)
-    {
-        Personal = new(journey);
-        Made = new(journey.Steps.Select(step => step.Request));
-        Sources = new(journey, Personal.Of);
-        var cookies = recording.Exchanges.SelectMany(exchange => exchange.Cookies.Concat(exchange.SetCookies))
-            .Select(cookie => cookie.Value);
-        var passwords = recording.Typed?.ValuesOf("password").Where(password => !PersonalValues.IsOrdinary(password));
-        _private = [.. cookies.Distinct().Where(cookie => cookie.Length >= 16 && Shapes.IsRandom(cookie)), .. passwords ?? []];
-    }
+    private readonly HashSet<string> _private =
+    [
+        .. recording.Exchanges.SelectMany(exchange => exchange.Cookies.Concat(exchange.SetCookies)).Select(cookie => cookie.Value)
+            .Distinct().Where(cookie => cookie.Length >= 16 && Shapes.IsRandom(cookie)),
+        .. (recording.Typed ?? []).ValuesOf("password").Where(password => !PersonalValues.IsOrdinary(password)),
+    ];
 
-    public PersonalValues Personal { get; }
+    public PersonalValues Personal { get; } = new(journey);
 
-    public MadeValues Made { get; }
+    public MadeValues Made { get; } = new(journey.Steps.Select(step => step.Request));
 
-    public Sources Sources { get; }
+    public Sources Sources => field ??= new(journey, Personal.Of);
 
     /// <summary>Returns whether a value is a password or a session's cookie, which no test may contain.</summary>
     public bool IsPrivate(string name, string text) => _private.Contains(text) || Shapes.PasswordName().IsMatch(name)

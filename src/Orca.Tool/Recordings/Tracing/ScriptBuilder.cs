@@ -10,49 +10,41 @@ using Orca.Tool.Scripts;
 namespace Orca.Tool.Recordings.Tracing;
 
 /// <summary>The fourth stage: makes each step an action on a page or a call, with traced values in place of the recorded ones.</summary>
-internal sealed partial class ScriptBuilder
+internal sealed partial class ScriptBuilder(Journey journey, Recording recording)
 {
-    private readonly Journey _journey;
-    private readonly Origins _origins;
-    private readonly CallHeaders _headers;
-    private readonly HashSet<Field> _knownCookies;
+    private readonly Origins _origins = new(journey, recording);
+    private readonly CallHeaders _headers = new(journey, Gaps.LacksCredentials(recording));
     private readonly CallBodies _bodies = new();
 
-    private ScriptBuilder(Journey journey, Recording recording)
+    private readonly HashSet<Field> _knownCookies =
+        [.. recording.Exchanges.SelectMany(exchange => exchange.SetCookies), .. journey.Steps[0].Request.Cookies];
+
+    public TracedVisit Build(RunPlan plan)
     {
-        (_journey, _origins, _headers) = (journey, new(journey, recording), new(journey, Gaps.LacksCredentials(recording)));
-        _knownCookies = [.. recording.Exchanges.SelectMany(exchange => exchange.SetCookies), .. journey.Steps[0].Request.Cookies];
-    }
-
-    public static TracedVisit Build(Journey journey, Recording recording, RunPlan plan) =>
-        new ScriptBuilder(journey, recording).Build(plan with { Target = plan.Target ?? journey.Target });
-
-    private static bool OnlyOpens(VisitStep step) => step.IsPage && (!step.Request.Writes || step.Reopens);
-
-    private TracedVisit Build(RunPlan plan)
-    {
-        var proofs = new Proofs(_journey, _origins.Personal);
-        var steps = _journey.Steps.Select((step, number) => Trace(step) with { Number = number, Checks = proofs.For(step) }).ToList();
-        var (start, iteration, pacing) = (steps[.._journey.StartCount], steps[_journey.StartCount..], new Pacing(_journey.Steps));
+        var proofs = new Proofs(journey, _origins.Personal);
+        var steps = journey.Steps.Select((step, number) => Trace(step) with { Number = number, Checks = proofs.For(step) }).ToList();
+        var (start, iteration, pacing) = (steps[..journey.StartCount], steps[journey.StartCount..], new Pacing(journey.Steps));
         FindRenewals(iteration);
         var script = new TestScript(plan, pacing.Apply(start, thinks: false), pacing.Apply(iteration, thinks: true));
-        var changes = _journey.Steps[_journey.StartCount..].Where(step => step.Request.Writes && step != _journey.Account?.Login);
-        return new(_journey, script,
+        var changes = journey.Steps[journey.StartCount..].Where(step => step.Request.Writes && step != journey.Account?.Login);
+        return new(journey, script,
         [
             .. Sentences.Listing("Uploads", _bodies.Uploads, "Put a file of that name into the folder data."),
             .. Sentences.Listing(
                 "No proof", proofs.Unproven.Select(step => $"{step}"),
                 "No response shows what it stored. Record a look at the result too."),
             .. Sentences.Listing(
-                "No unique text", _journey.Texts is [] ? changes.Select(step => $"{step}") : [],
+                "No unique text", journey.Texts is [] ? changes.Select(step => $"{step}") : [],
                 "The test can't tell whether an iteration stores something new."),
         ]);
     }
 
+    private static bool OnlyOpens(VisitStep step) => step.IsPage && (!step.Request.Writes || step.Reopens);
+
     private ScriptStep Trace(VisitStep step)
     {
-        var tracer = new Tracer(_journey, step, _origins);
-        var action = _journey.Actions.GetValueOrDefault(step);
+        var tracer = new Tracer(journey, step, _origins);
+        var action = journey.Actions.GetValueOrDefault(step);
         var headers = action is not null || OnlyOpens(step) ? [] : _headers.Trace(step, tracer);
         List<NamedValue> cookies = [.. FindCookies(step)];
         var traced = action is null ? Send(step, tracer) : Click(action, step, tracer);
@@ -83,7 +75,7 @@ internal sealed partial class ScriptBuilder
         var (request, address) = (step.Request, tracer.TraceAddress());
         if (OnlyOpens(step))
         {
-            var hasTab = _journey.LatestBefore(step).Any(each => each.IsPage && _journey.IsInStart(each) == _journey.IsInStart(step));
+            var hasTab = journey.LatestBefore(step).Any(each => each.IsPage && journey.IsInStart(each) == journey.IsInStart(step));
             return new OpenStep(address, InNewTab: !hasTab);
         }
 
@@ -99,7 +91,7 @@ internal sealed partial class ScriptBuilder
 
     // What a page showed before a text was stored can't be that text.
     private Value Shown(VisitStep step, string text) =>
-        _journey.Texts.Exists(stored => text.HasWord(stored.Text) && !_journey.LatestBefore(step).Contains(stored.Step))
+        journey.Texts.Exists(stored => text.HasWord(stored.Text) && !journey.LatestBefore(step).Contains(stored.Step))
             ? text
             : _origins.Personal.Find(step, "", text) ?? _origins.Personal.Replace(step, "", text, piece => piece);
 
@@ -127,18 +119,18 @@ internal sealed partial class ScriptBuilder
     {
         foreach (var token in iteration.SelectMany(step => step.Values).OfType<Variable>().Distinct())
         {
-            if (token is { Source: { } number, JsonPath: { } path } && number < _journey.StartCount
+            if (token is { Source: { } number, JsonPath: { } path } && number < journey.StartCount
                 && Shapes.IsToken(path, Read(number, path)!))
             {
                 iteration.FindLast(step => IsOfSession(step.Number, number) && Read(step.Number, path) is not null)?.Renews.Add(token);
             }
         }
 
-        string? Read(int step, string path) => LooseJson.Parse(_journey.Steps[step].Content) is { } json ? JsonPath.Read(json, path) : null;
+        string? Read(int step, string path) => LooseJson.Parse(journey.Steps[step].Content) is { } json ? JsonPath.Read(json, path) : null;
 
         bool IsOfSession(int step, int login) => NameOf(step) == NameOf(login) || Renewal().IsMatch(NameOf(step));
 
-        string NameOf(int step) => $"{_journey.Steps[step]}";
+        string NameOf(int step) => $"{journey.Steps[step]}";
     }
 
     [GeneratedRegex("refresh|renew", Shapes.AnyCase)]
