@@ -63,7 +63,7 @@ internal sealed class Routes
 
     /// <summary>Returns a proxy that leaves out the addresses for which the plan has a route. Null stands for .NET's own.</summary>
     public IWebProxy? Around(IWebProxy? proxy) =>
-        _socket is null && _resolved.Count == 0 ? proxy : new RoutedProxy(proxy ?? HttpClient.DefaultProxy, this);
+        _socket is null && _resolved.Count == 0 ? proxy : new ProxyBypass(proxy ?? HttpClient.DefaultProxy, Leads);
 
     private static bool IsOwn(IPAddress address)
     {
@@ -77,18 +77,5 @@ internal sealed class Routes
         {
             return false;
         }
-    }
-
-    private sealed class RoutedProxy(IWebProxy proxy, Routes routes) : IWebProxy
-    {
-        public ICredentials? Credentials
-        {
-            get => proxy.Credentials;
-            set => proxy.Credentials = value;
-        }
-
-        public Uri? GetProxy(Uri destination) => routes.Leads(destination) ? null : proxy.GetProxy(destination);
-
-        public bool IsBypassed(Uri host) => routes.Leads(host) || proxy.IsBypassed(host);
     }
 }
