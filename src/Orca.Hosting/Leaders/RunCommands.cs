@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orca.Measurement;
 
 namespace Orca.Hosting.Leaders;
 
@@ -39,16 +40,7 @@ internal static class RunCommands
     private static int? GetParent(int process) =>
         Read(process, "stat")?.Split(')')[^1].Split(' ') is [_, _, var parent, ..] ? int.Parse(parent, CultureInfo.InvariantCulture) : null;
 
-    private static string? Read(int process, string file)
-    {
-        try
-        {
-            return OperatingSystem.IsLinux() ? File.ReadAllText($"/proc/{process}/{file}") : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // It has ended or is hidden, or the load has used up all file handles.
-            return null;
-        }
-    }
+    // Null if the process has ended or is hidden, or if the load has used up all file handles.
+    private static string? Read(int process, string file) =>
+        OperatingSystem.IsLinux() ? KernelFiles.Read($"/proc/{process}/{file}") : null;
 }

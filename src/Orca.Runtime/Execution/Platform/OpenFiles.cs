@@ -84,10 +84,10 @@ internal static partial class OpenFiles
     }
 
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Open(string path, int flags);
+    public static partial int Open(string path, int flags);
 
     [LibraryImport("libc", EntryPoint = "close")]
-    private static partial int Close(int file);
+    public static partial int Close(int file);
 }
 
 /// <summary>Orca has refused to open a connection, while the process still has descriptors for other work.</summary>

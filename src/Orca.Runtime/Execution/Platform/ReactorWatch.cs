@@ -69,7 +69,7 @@ internal sealed partial class ReactorWatch
     private static bool IsRunnable(int thread)
     {
         // File's methods would make three more system calls, and give the compiler work during the load.
-        var file = Open($"/proc/self/task/{thread}/stat", Epoll.CloseOnExec);
+        var file = OpenFiles.Open($"/proc/self/task/{thread}/stat", Epoll.CloseOnExec);
         if (file < 0)
         {
             // The process is out of descriptors. Taking each thread for blocked would use up its threads too.
@@ -78,7 +78,7 @@ internal sealed partial class ReactorWatch
 
         Span<byte> start = stackalloc byte[64];
         var length = (int)Math.Max(0, Read(file, start, start.Length));
-        _ = Close(file);
+        _ = OpenFiles.Close(file);
         return start[..length].IndexOf(") R "u8) >= 0;
     }
 
@@ -92,12 +92,6 @@ internal sealed partial class ReactorWatch
     [LibraryImport("libc", EntryPoint = "timerfd_settime")]
     private static partial int SetTimer(int timer, int flags, ReadOnlySpan<long> times, nint before);
 
-    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Open(string path, int flags);
-
     [LibraryImport("libc", EntryPoint = "read")]
     private static partial nint Read(int file, Span<byte> buffer, nint length);
-
-    [LibraryImport("libc", EntryPoint = "close")]
-    private static partial int Close(int file);
 }

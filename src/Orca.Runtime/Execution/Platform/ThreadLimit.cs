@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Win32.SafeHandles;
+using Orca.Measurement;
 
 namespace Orca.Execution.Platform;
 
@@ -79,20 +80,13 @@ internal sealed class ThreadLimit : IDisposable
 
     private static (long User, long Threads) ReadProcess(string folder)
     {
-        try
-        {
-            var lines = File.ReadAllLines(Path.Combine(folder, "status"));
-            return (Field("Uid:"), Field("Threads:"));
+        // There are no lines if the process has ended, or belongs to another user.
+        var lines = KernelFiles.Read(Path.Combine(folder, "status"))?.Split('\n') ?? [];
+        return (Field("Uid:"), Field("Threads:"));
 
-            long Field(string name) => Array.Find(lines, line => line.StartsWith(name, StringComparison.Ordinal)) is { } found
-                ? long.Parse(found.Split('\t')[1], CultureInfo.InvariantCulture)
-                : 0;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The process has ended, or belongs to another user.
-            return default;
-        }
+        long Field(string name) => Array.Find(lines, line => line.StartsWith(name, StringComparison.Ordinal)) is { } found
+            ? long.Parse(found.Split('\t')[1], CultureInfo.InvariantCulture)
+            : 0;
     }
 
     // The number of threads is the 18th field after the name, which is in parentheses: see proc_pid_stat(5).
