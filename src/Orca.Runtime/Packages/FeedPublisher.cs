@@ -9,17 +9,13 @@ using Orca.Plans;
 namespace Orca.Packages;
 
 /// <summary>Pushes packages to one feed. It uses NuGet's library, so the version and language of the SDK don't matter, and no command line shows the key.</summary>
-internal sealed class FeedPublisher
+internal sealed class FeedPublisher(PackageSource source, ISettings settings, string? key)
 {
     public const string KeyVariable = "NUGET_API_KEY";
 
     private const int TimeoutSeconds = 300;
 
-    private readonly PackageFeed _feed;
-    private readonly ISettings _settings;
-    private readonly string? _key;
-
-    private FeedPublisher(PackageSource source, ISettings settings, string? key) => (_feed, _settings, _key) = (new(source), settings, key);
+    private readonly PackageFeed _feed = new(source);
 
     /// <summary>Whether <c>nuget.config</c> names a feed to push to. If it can't be read, resolving the package reports that.</summary>
     public static bool HasDefaultPushSource(string folder)
@@ -127,13 +123,15 @@ internal sealed class FeedPublisher
     }
 
     // Only Windows can decrypt the keys in nuget.config.
-    private string? FindKey(string endpoint) => _key ?? (OperatingSystem.IsWindows() ? FindSavedKey(endpoint) ?? FindSavedKey(_feed.Source.Source) : null);
+    private string? FindKey(string endpoint) =>
+        key ?? (OperatingSystem.IsWindows() ? FindSavedKey(endpoint) ?? FindSavedKey(_feed.Source.Source) : null);
 
-    private string? FindSavedKey(string address) => SettingsUtility.GetDecryptedValueForAddItem(_settings, ConfigurationConstants.ApiKeys, address);
+    private string? FindSavedKey(string address) =>
+        SettingsUtility.GetDecryptedValueForAddItem(settings, ConfigurationConstants.ApiKeys, address);
 
     private string? Advise(HttpStatusCode status) => status switch
     {
-        HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => _key is null
+        HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => key is null
             ? $"Set {KeyVariable} to the feed's API key, or add credentials to <packageSourceCredentials> in nuget.config."
             : $"Check that the key in {KeyVariable}, and any <packageSourceCredentials> in nuget.config, may push this package.",
         HttpStatusCode.Conflict or HttpStatusCode.BadRequest => "The feed doesn't list this version. Use a package ID that you own there, or, if you have just pushed it, wait until it's indexed.",
@@ -141,8 +139,8 @@ internal sealed class FeedPublisher
     };
 
     // A feed may quote the key. A short one is a placeholder, and would match ordinary words.
-    private string Hide(string text) =>
-        PlainText.OneLine(Redaction.HideCredentials(_key is { Length: >= 8 } ? text.Replace(_key, Credentials.Hidden, StringComparison.Ordinal) : text));
+    private string Hide(string text) => PlainText.OneLine(Redaction.HideCredentials(
+        key is { Length: >= 8 } ? text.Replace(key, Credentials.Hidden, StringComparison.Ordinal) : text));
 
     /// <summary>Passes on NuGet's warnings, in which some feeds give the reason for a refusal.</summary>
     private sealed class Warnings(Action<string> report) : LoggerBase(LogLevel.Warning)

@@ -4,19 +4,15 @@ using Orca.Execution.Platform;
 namespace Orca.Execution.Http;
 
 /// <summary>Removes one content encoding from a body. .NET could do this too, but it doesn't say how many bytes arrived. Reads only asynchronously.</summary>
-internal sealed class DecodingStream : ForwardStream
+internal sealed class DecodingStream(Stream encoded, string encoding) : ForwardStream(new Source(encoded))
 {
     /// <summary>The value of the header <c>Accept-Encoding</c> that asks for compression.</summary>
     public const string Accepted = "gzip, br";
 
     private const int MaxEncodings = 5;
 
-    private readonly string _encoding;
     private Stream? _decoder;
     private bool _hasEnded;
-
-    public DecodingStream(Stream encoded, string encoding)
-        : base(new Source(encoded)) => _encoding = encoding;
 
     /// <summary>Gets how many encoded bytes were read.</summary>
     public long EncodedBytes => Encoded.Bytes;
@@ -63,7 +59,7 @@ internal sealed class DecodingStream : ForwardStream
             return 0;
         }
 
-        _decoder ??= _encoding switch
+        _decoder ??= encoding switch
         {
             "br" => new BrotliStream(Encoded, CompressionMode.Decompress),
 
@@ -80,7 +76,7 @@ internal sealed class DecodingStream : ForwardStream
         }
         catch (Exception e) when (e is InvalidDataException or (InvalidOperationException and not ObjectDisposedException))
         {
-            throw new InvalidDataException($"The body isn't valid {_encoding}, although its header Content-Encoding says so.");
+            throw new InvalidDataException($"The body isn't valid {encoding}, although its header Content-Encoding says so.");
         }
 
         if (read > 0 || buffer.IsEmpty)
@@ -91,7 +87,7 @@ internal sealed class DecodingStream : ForwardStream
         // .NET's decoders end silently when they ask for more and get nothing.
         if (Encoded is { HasRunOut: true, Bytes: > 0 } && !IsRange && !(_decoder is GZipStream gzip && await IsCompleteAsync(gzip, buffer, ct)))
         {
-            throw new InvalidDataException($"The body ends in the middle of its {_encoding} data.");
+            throw new InvalidDataException($"The body ends in the middle of its {encoding} data.");
         }
 
         while (await Encoded.ReadAsync(buffer, ct) > 0)

@@ -4,14 +4,10 @@ using Orca.Plans;
 namespace Orca.Execution.Logins;
 
 /// <summary>The accounts that a plan gives to the users of a scenario. Thread-safe.</summary>
-internal sealed class Accounts
+internal sealed class Accounts(IReadOnlyList<Account> all)
 {
     // .NET reads it once in a process.
     private const string ManagedNtlm = "System.Net.Security.UseManagedNtlm";
-
-    private readonly IReadOnlyList<Account> _all;
-
-    private Accounts(IReadOnlyList<Account> all) => _all = all;
 
     public static Accounts None { get; } = new([]);
 
@@ -39,7 +35,7 @@ internal sealed class Accounts
     }
 
     /// <summary>Returns the account of a user, or null. After the last one, they repeat.</summary>
-    public Account? Of(long user) => _all.Count == 0 ? null : _all[(int)(user % _all.Count)];
+    public Account? Of(long user) => all.Count == 0 ? null : all[(int)(user % all.Count)];
 
     private static Outcome<Accounts> ReadFile(string folder, string file, string? columns)
     {

@@ -5,26 +5,18 @@ using Orca.Plans;
 namespace Orca.Execution.Scenarios;
 
 /// <summary>Gives the grace to users that the plan no longer wants while the run goes on, and then cancels them. Called by the dispatcher.</summary>
-internal sealed class Dismissals
+internal sealed class Dismissals(RunPlan plan, Scenario scenario, RunClock clock)
 {
     private readonly Queue<(SimulatedUser User, long At)> _order = new();
     private readonly Dictionary<SimulatedUser, long> _deadlines = [];
-    private readonly RunClock _clock;
-    private readonly RunPlan _plan;
-    private readonly TimeSpan _runEnd;
-
-    public Dismissals(RunPlan plan, Scenario scenario, RunClock clock)
-    {
-        (_plan, _clock, _runEnd) = (plan, clock, plan.Duration);
-        EndsEarly = scenario.End < _runEnd;
-        ArePossible = EndsEarly || scenario.Load.Any(stage => stage is UsersStage) || scenario.Load.SkipLast(1).Any(stage => stage is IterationsStage);
-    }
+    private readonly TimeSpan _runEnd = plan.Duration;
 
     /// <summary>Gets or sets whether the scenario ends before the run's planned end.</summary>
-    public bool EndsEarly { get; set; }
+    public bool EndsEarly { get; set; } = scenario.End < plan.Duration;
 
     /// <summary>Gets whether a user can leave before the run ends, as planned or by a change of the load. Only then does each user need a separate token.</summary>
-    public bool ArePossible { get; }
+    public bool ArePossible { get; } = scenario.End < plan.Duration
+        || scenario.Load.Any(stage => stage is UsersStage) || scenario.Load.SkipLast(1).Any(stage => stage is IterationsStage);
 
     /// <summary>Begins a user's grace, if it is at work. From the end of the run on, <see cref="LoadDrain"/> does that for all.</summary>
     public void Add(SimulatedUser user)
@@ -34,9 +26,9 @@ internal sealed class Dismissals
             return;
         }
 
-        var now = _clock.Now;
-        var at = now + _clock.Units(_plan.Grace);
-        if (_clock.At(now) < _runEnd && _deadlines.TryAdd(user, at))
+        var now = clock.Now;
+        var at = now + clock.Units(plan.Grace);
+        if (clock.At(now) < _runEnd && _deadlines.TryAdd(user, at))
         {
             _order.Enqueue((user, at));
         }

@@ -2,31 +2,21 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Orca.Execution.Users;
-using Orca.Measurement;
 using Orca.Plans;
 
 namespace Orca.Execution.Scenarios;
 
 /// <summary>Chooses the rows of a scenario's circular feeds, and notes for a series how far its feeds came. Thread-safe.</summary>
-internal sealed class ScenarioRows
+/// <param name="options">The run.</param>
+/// <param name="scenario">The scenario's index in the plan.</param>
+/// <param name="users">The most users that its closed load has at a time.</param>
+internal sealed class ScenarioRows(LoadEngineOptions options, int scenario, int users)
 {
     private readonly ConcurrentDictionary<object, StrongBox<long>> _taken = new(ReferenceEqualityComparer.Instance);
-    private readonly Recorder _recorder;
-    private readonly string _scenario;
-    private readonly bool _isInSeries;
-    private readonly long _first;
-    private readonly int _users;
+    private readonly bool _isInSeries = FeedPositions.Of(options.Plan) is not null;
+    private readonly long _first = FeedPositions.Of(options.Plan)?.Circular.ElementAtOrDefault(scenario) ?? 0;
+    private readonly int _users = users;
     private long _next;
-
-    /// <param name="options">The run.</param>
-    /// <param name="scenario">The scenario's index in the plan.</param>
-    /// <param name="users">The most users that its closed load has at a time.</param>
-    public ScenarioRows(LoadEngineOptions options, int scenario, int users)
-    {
-        var positions = FeedPositions.Of(options.Plan);
-        (_recorder, _scenario) = (options.Recorder, options.Tests[scenario].Scenario.Name);
-        (_isInSeries, _first, _users) = (positions is not null, positions?.Circular.ElementAtOrDefault(scenario) ?? 0, users);
-    }
 
     /// <summary>Gets the place of an iteration under a users stage. Of n users, each owns every n-th row.</summary>
     public long PlaceOf(long user, long iteration)
@@ -67,7 +57,8 @@ internal sealed class ScenarioRows
         var (next, taken) = (Volatile.Read(ref _next), _taken.Values.Select(count => count.Value).DefaultIfEmpty().Max());
         if (next > 0 || taken > 0)
         {
-            _recorder.Attach(_scenario, FeedPositions.Name, new JsonObject { ["circular"] = next, ["unique"] = taken }.ToJsonString());
+            var positions = new JsonObject { ["circular"] = next, ["unique"] = taken };
+            options.Recorder.Attach(options.Tests[scenario].Scenario.Name, FeedPositions.Name, positions.ToJsonString());
         }
     }
 }

@@ -12,15 +12,10 @@ namespace Orca.Execution.Streams;
 /// A unary gRPC call looks like the beginning of a stream. So a call's bytes and messages are held back until it does what no unary call
 /// does: it has a second message in one direction, stays open beyond its iteration, or ends otherwise than with one message and OK.
 /// </remarks>
-internal sealed class HttpStream
+internal sealed class HttpStream(SimulatedUser user, int endpoint, long began, MessageReader incoming, MessageReader? outgoing)
 {
     private const string GrpcType = "application/grpc";
 
-    private readonly SimulatedUser _user;
-    private readonly int _endpoint;
-    private readonly long _began;
-    private readonly MessageReader _incoming;
-    private readonly MessageReader? _outgoing;
     private volatile MeasuredStream? _stream;
     private HttpResponseMessage? _response;
     private StatusSet _expected;
@@ -29,16 +24,13 @@ internal sealed class HttpStream
     private Held _received;
     private bool _wasUnary;
 
-    private HttpStream(SimulatedUser user, int endpoint, long began, MessageReader incoming, MessageReader? outgoing) =>
-        (_user, _endpoint, _began, _incoming, _outgoing) = (user, endpoint, began, incoming, outgoing);
-
     /// <summary>Gets what records the stream, or null for a gRPC call that may be unary.</summary>
     public MeasuredStream? Measured => _stream;
 
     /// <summary>Gets whether a gRPC call that may be unary has its message.</summary>
     public bool HasReply => _received.Messages > 0;
 
-    private long Now => _user.Load.Run.Clock.Now;
+    private long Now => user.Load.Run.Clock.Now;
 
     public static bool IsGrpcCall(HttpRequestMessage request) =>
         request.Version.Major > 1 && request.Headers.NonValidated.Contains("TE")
@@ -76,11 +68,11 @@ internal sealed class HttpStream
         {
             if (_stream is null && !_wasUnary)
             {
-                var recorder = _user.Load.Recorder;
-                var number = recorder.Streams.NumberOf(recorder.Endpoints.NameOf(_endpoint));
-                var stream = new MeasuredStream(_user, number, StreamMeasurement.Connection, _began).Open();
-                stream.AddSent(_sent.Messages, _sent.Bytes, _sent.Messages > 0 ? _sent.At : _began);
-                stream.AddReceived(_received.Messages, _received.Bytes, _received.Messages > 0 ? _received.At : _began);
+                var recorder = user.Load.Recorder;
+                var number = recorder.Streams.NumberOf(recorder.Endpoints.NameOf(endpoint));
+                var stream = new MeasuredStream(user, number, StreamMeasurement.Connection, began).Open();
+                stream.AddSent(_sent.Messages, _sent.Bytes, _sent.Messages > 0 ? _sent.At : began);
+                stream.AddReceived(_received.Messages, _received.Bytes, _received.Messages > 0 ? _received.At : began);
                 _stream = stream;
             }
         }
@@ -95,10 +87,10 @@ internal sealed class HttpStream
     /// <summary>Takes bytes before they are written, so that a close frame counts before the answer to it.</summary>
     public void Sending(ReadOnlySpan<byte> bytes)
     {
-        var (messages, now) = (_outgoing?.Read(bytes) ?? 0, Now);
+        var (messages, now) = (outgoing?.Read(bytes) ?? 0, Now);
         var stream = _stream ?? Hold(ref _sent, messages, bytes.Length, now);
         stream?.AddSent(messages, bytes.Length, now);
-        if (_outgoing is WebSocketReader { CloseCode: { } code })
+        if (outgoing is WebSocketReader { CloseCode: { } code })
         {
             stream!.EndByClient(code);
         }
@@ -106,10 +98,10 @@ internal sealed class HttpStream
 
     public void Received(ReadOnlySpan<byte> bytes, long? timestamp)
     {
-        var (messages, now) = (_incoming.Read(bytes), timestamp ?? Now);
+        var (messages, now) = (incoming.Read(bytes), timestamp ?? Now);
         var stream = _stream ?? Hold(ref _received, messages, bytes.Length, now);
         stream?.AddReceived(messages, bytes.Length, now);
-        if (_incoming is WebSocketReader { CloseCode: { } code } && !stream!.HasEnded)
+        if (incoming is WebSocketReader { CloseCode: { } code } && !stream!.HasEnded)
         {
             stream.EndByServer($"{code}", isError: code is not (1000 or 1001 or WebSocketReader.NoCode));
         }
@@ -118,7 +110,7 @@ internal sealed class HttpStream
     /// <summary>Notes that the response has no more bytes.</summary>
     public void Ended()
     {
-        switch (_incoming)
+        switch (incoming)
         {
             case WebSocketReader:
                 _stream!.Fail(MeasuredStream.Broken, "no close frame");
