@@ -238,3 +238,17 @@ internal interface ITestSource
     /// <summary>Prepares a run for a number of drones in this process, or for a swarm if that is null.</summary>
     Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct);
 }
+
+/// <summary>Shows the runs that this process leads. Orca.Dashboard implements it.</summary>
+internal interface IRunWatcher
+{
+    /// <summary>Calls <paramref name="lead"/> once, and returns its result.</summary>
+    Task<LoadTestResult> WatchAsync(LeaderOptions run, Func<Task<LoadTestResult>> lead);
+}
+
+/// <summary>Runs exactly what was prepared, even if a feed has a later version by now.</summary>
+internal sealed record PreparedSource(PreparedRun Run, IReadOnlyDictionary<string, TestRegistration>? Tests = null) : ITestSource
+{
+    public Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) =>
+        Task.FromResult<Outcome<PreparedRun>>(Run);
+}
