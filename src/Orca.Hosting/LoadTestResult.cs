@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orca.Hosting;
 using Orca.Results;
 using Orca.Results.Text;
 

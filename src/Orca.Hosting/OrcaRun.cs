@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Runs;

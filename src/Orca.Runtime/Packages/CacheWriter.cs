@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using NuGet.Common;
 using NuGet.Packaging;
 using NuGet.Packaging.Core;
