@@ -7,9 +7,7 @@ namespace Orca.Results.Findings;
 internal sealed class Blame(RunOutcome run)
 {
     private readonly DroneDelays _delays = run.Judged.Delays;
-    private readonly RedisOutages _outages = new(run);
-
-    private RedisAway Outage => new(_outages);
+    private readonly RedisAway _outage = RedisAway.Of(run);
 
     private LostDrones Lost => LostDrones.Of(run);
 
@@ -34,12 +32,12 @@ internal sealed class Blame(RunOutcome run)
     {
         Shortfall or Undelivered or NothingMeasured or UndecidedThreshold { Advice: null } when run.Ending.GaveUp.Count > 0 =>
             new NoLeader(),
-        Shortfall or Undelivered when _outages.Explain(run.IndexOf(finding.Scenario!)) => Outage,
+        Shortfall or Undelivered when _outage.AccountsFor(run.IndexOf(finding.Scenario!)) => _outage,
         Shortfall or NothingMeasured when _delays.LostDrone => Lost,
         Shortfall when WereLate(run.IndexOf(finding.Scenario!)) => Late,
         Undelivered load => _delays.LostDrone && !load.WasMostlyMissed ? Lost : Late,
         LostRows => Lost,
-        UndecidedThreshold { Advice: null } threshold when IsByOutage(threshold) => Outage,
+        UndecidedThreshold { Advice: null } threshold when IsByOutage(threshold) => _outage,
         UndecidedThreshold { Advice: null } threshold => run.Judged.For(threshold.Planned).Delays.LostDrone ? Lost : Late,
         { UnansweredIn: { } scenario } when _delays.WereSwamped(run.Totals.Measured[run.IndexOf(scenario)]) => Late,
         _ => null,
@@ -55,5 +53,5 @@ internal sealed class Blame(RunOutcome run)
     // An outage takes load away, but adds to no time.
     private bool IsByOutage(UndecidedThreshold threshold) =>
         (threshold.Result.Unknown || !StatisticText.IsTime(threshold.Planned.Statistic))
-        && run.Plan.Scenarios.Index().Any(scenario => threshold.Planned.IsAbout(scenario.Item.Name) && _outages.Explain(scenario.Index));
+        && run.Plan.Scenarios.Index().Any(one => threshold.Planned.IsAbout(one.Item.Name) && _outage.AccountsFor(one.Index));
 }

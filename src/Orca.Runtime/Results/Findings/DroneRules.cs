@@ -81,6 +81,12 @@ internal static class DroneRules
             : [new DroneLoss { Drones = lost, Mention = Mention.Aside, Advice = LostDrones.Of(run).Advice }];
     }
 
+    /// <summary>Warns if the load didn't come from the locations as the plan says. The leader's events have the details.</summary>
+    public static IEnumerable<RunFinding> LocationsShouldKeepTheirShares(RunOutcome run) =>
+        from happened in run.Events
+        where happened.Code is "location-lost" or "shares-rounded"
+        select new PlainFinding(happened.Code!, Severity.Warning, happened.Text) { Mention = Mention.Aside };
+
     /// <summary>A proxy can answer in place of the target, for example with a page that says that it is blocked.</summary>
     public static IEnumerable<RunFinding> DronesShouldTakeOneWay(RunOutcome run)
     {

@@ -15,12 +15,6 @@ internal abstract record SwarmFault(string Code, InvalidCause Cause, Advice Advi
     public virtual (string Text, string? Effect) MayExplain(string effect) => ($"{Describe()}, which may be why {effect}", null);
 }
 
-internal sealed record RedisAway(RedisOutages Outages)
-    : SwarmFault("redis-away", InvalidCause.Medium, new("check-redis", RedisOutages.Advice), Outages.Drones)
-{
-    public override string Describe() => Outages.Describe();
-}
-
 internal sealed record LostDrones(ImmutableArray<string> Drones, Advice Advice)
     : SwarmFault("drone-lost", InvalidCause.DroneLost, Advice, Drones)
 {

@@ -30,7 +30,7 @@ internal static class VerdictJudge
         DroneRules.AllDronesShouldConnect,
         DroneRules.DronesShouldTakeOneWay,
         DroneRules.NameLostDrones,
-        ShareRules.LocationsShouldKeepTheirShares,
+        DroneRules.LocationsShouldKeepTheirShares,
         PageRules.UsersShouldLogIn,
         BacklogRules.TargetShouldKeepUp,
         ScheduleRules.StagesShouldRunAsPlanned,
