@@ -4,33 +4,26 @@ using Orca.Results.Text;
 namespace Orca.Results.Diagnosing;
 
 /// <summary>How one scenario went after the warm-up, interval by interval. Times are in milliseconds.</summary>
-internal sealed class Course
+internal sealed class Course(RunReport report, int index)
 {
     private const int MostSteps = 20;
 
-    public Course(RunReport report, int index)
-    {
-        (Report, Index, Scenario) = (report, index, report.Scenarios[index]);
-        Moments =
-        [
-            .. report.Intervals
-                .Where(interval => !interval.Correction && interval.From >= report.WarmUp && index < interval.Scenarios.Length)
-                .Select(interval => new Moment(interval, interval.Scenarios[index])),
-        ];
-        Iterations = new(null,
-            [.. Moments.Where(moment => moment.IsWhole && moment.Times is not null).Select(one => new Point(one, one.Times!))]);
-    }
+    public RunReport Report => report;
 
-    public RunReport Report { get; }
+    public int Index => index;
 
-    public int Index { get; }
+    public ScenarioReport Scenario => report.Scenarios[index];
 
-    public ScenarioReport Scenario { get; }
-
-    public List<Moment> Moments { get; }
+    public List<Moment> Moments => field ??=
+    [
+        .. report.Intervals
+            .Where(interval => !interval.Correction && interval.From >= report.WarmUp && index < interval.Scenarios.Length)
+            .Select(interval => new Moment(interval, interval.Scenarios[index])),
+    ];
 
     /// <summary>Gets the times of iterations, without think time.</summary>
-    public Track Iterations { get; }
+    public Track Iterations => field ??=
+        new(null, [.. Moments.Where(moment => moment.IsWhole && moment.Times is not null).Select(one => new Point(one, one.Times!))]);
 
     /// <summary>Gets the round trip of the farthest drone.</summary>
     public double Farthest => Report.Drones.Max(drone => drone.ConnectTime) ?? 0;
@@ -76,8 +69,7 @@ internal sealed class Course
     /// <summary>Returns the value below which a share of some values lies.</summary>
     public static double Quantile(IEnumerable<double> values, double share)
     {
-        var sorted = values.ToArray();
-        Array.Sort(sorted);
+        var sorted = values.Order().ToArray();
         return sorted[Math.Min(sorted.Length - 1, (int)(share * sorted.Length))];
     }
 

@@ -21,38 +21,29 @@ internal static class Patterns
             return [];
         }
 
-        List<DiagnosisFinding> queues = [], stalls = [], drifts = [], outliers = [], coldStarts = [];
-
         // The iterations of listeners end with the load, which looks like a stall.
-        var courses = report.Scenarios.Select((_, index) => new Course(report, index));
-        foreach (var course in courses.Where(course => course.Scenario.Measured.Listeners is null))
-        {
-            var (queue, stall) = (QueuePattern.Find(course), StallPattern.Find(course));
-            Add(queues, queue);
-            Add(stalls, stall);
-            if (queue is null)
-            {
-                Add(drifts, DriftPattern.Find(course, plan));
-                outliers.AddRange(OutliersPattern.Find(course, stall, areOfSomeDrones));
-                Add(coldStarts, stall is null ? ColdStartPattern.Find(course) : null);
-            }
-        }
-
+        var found = report.Scenarios.Select((_, index) => new Course(report, index))
+            .Where(course => course.Scenario.Measured.Listeners is null)
+            .SelectMany(FindIn).OfType<DiagnosisFinding>().ToLookup(finding => finding.Kind);
         return
         [
-            .. queues.Take(MostOfKind),
-            .. stalls.DistinctBy(stall => (stall.Scenario, stall.From, stall.To)).Take(MostOfKind),
-            .. drifts.Take(MostOfKind),
-            .. outliers.Take(MostOfKind),
-            .. coldStarts.OrderByDescending(start => start.To).Take(1),
+            .. found[QueuePattern.Kind].Take(MostOfKind),
+            .. found[StallPattern.Kind].DistinctBy(stall => (stall.Scenario, stall.From, stall.To)).Take(MostOfKind),
+            .. found[DriftPattern.Kind].Take(MostOfKind),
+            .. found[OutliersPattern.Kind].Take(MostOfKind),
+            .. found[ColdStartPattern.Kind].OrderByDescending(start => start.To).Take(1),
         ];
-    }
 
-    private static void Add(List<DiagnosisFinding> findings, DiagnosisFinding? finding)
-    {
-        if (finding is not null)
+        IEnumerable<DiagnosisFinding?> FindIn(Course course)
         {
-            findings.Add(finding);
+            var (queue, stall) = (QueuePattern.Find(course), StallPattern.Find(course));
+            if (queue is not null)
+            {
+                return [queue, stall];
+            }
+
+            var coldStart = stall is null ? ColdStartPattern.Find(course) : null;
+            return [stall, DriftPattern.Find(course, plan), .. OutliersPattern.Find(course, stall, areOfSomeDrones), coldStart];
         }
     }
 }
