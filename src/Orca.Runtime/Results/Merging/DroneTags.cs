@@ -10,37 +10,25 @@ internal static class DroneTags
     public static void AddTo(Snapshot snapshot)
     {
         var drone = snapshot.Header.Drone;
-        foreach (var scenario in snapshot.Scenarios)
+        foreach (var work in snapshot.Scenarios.SelectMany(scenario => new[] { scenario.Measured, scenario.WarmUp }))
         {
-            AddTo(scenario.Measured, drone);
-            AddTo(scenario.WarmUp, drone);
-        }
-    }
+            foreach (var error in ListErrors(work).SelectMany(errors => errors.Values))
+            {
+                error.Drone = error.Sample is null ? null : drone;
+            }
 
-    private static void AddTo(ScenarioMeasurement work, string drone)
-    {
-        AddTo(work.Errors, drone);
-        foreach (var step in work.Steps.Values)
-        {
-            AddTo(step.Errors, drone);
-            AddTo(step.Http?.Errors, drone);
-        }
-
-        foreach (var endpoint in work.Endpoints.Values)
-        {
-            AddTo(endpoint.Http.Errors, drone);
-            foreach (var request in endpoint.Slowest)
+            foreach (var request in work.Endpoints.Values.SelectMany(endpoint => endpoint.Slowest))
             {
                 request.Drone = drone;
             }
         }
     }
 
-    private static void AddTo(Dictionary<string, ErrorCount>? errors, string drone)
-    {
-        foreach (var error in errors?.Values ?? Enumerable.Empty<ErrorCount>())
-        {
-            error.Drone = error.Sample is null ? null : drone;
-        }
-    }
+    private static IEnumerable<Dictionary<string, ErrorCount>> ListErrors(ScenarioMeasurement work) =>
+    [
+        work.Errors,
+        .. work.Steps.Values.Select(step => step.Errors),
+        .. work.Requests.Select(http => http.Errors),
+        .. work.Endpoints.Values.Select(endpoint => endpoint.Http.Errors),
+    ];
 }

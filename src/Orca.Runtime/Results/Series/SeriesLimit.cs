@@ -31,17 +31,13 @@ internal sealed class SeriesLimit
             _groups.Add(value.Group, admitted = []);
         }
 
-        if (admitted.Count < MaxIn(value.Group))
-        {
-            admitted.Add(value.Key);
-        }
-
-        if (!admitted.Contains(value.Key))
+        if (admitted.Count >= MaxIn(value.Group) && !admitted.Contains(value.Key))
         {
             _full.Add(value.Group);
             return false;
         }
 
+        admitted.Add(value.Key);
         return true;
     }
 

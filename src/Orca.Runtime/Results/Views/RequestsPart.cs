@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Orca.Measurement;
 using Orca.Results.Text;
 
@@ -11,16 +10,9 @@ internal static class RequestsPart
     public static bool HasAny(RunReport report) => RequestText.OfSteps(report).Any();
 
     /// <summary>Lists how often each status, and each error without a response, occurred.</summary>
-    public static Trusted ListResponses(IEnumerable<HttpStatistics> all)
-    {
-        var text = new StringBuilder();
-        foreach (var (kind, count) in RequestText.CountResponses(all))
-        {
-            text.Append(CultureInfo.InvariantCulture, $"<span class=\"code {Class(kind)}\"><b>{Figures.Count(count)}</b> × {Markup.Escape(kind)}</span>");
-        }
-
-        return new(text.ToString());
-    }
+    public static Trusted ListResponses(IEnumerable<HttpStatistics> all) => new(string.Concat(
+        from some in RequestText.CountResponses(all)
+        select $"<span class=\"code {Class(some.Kind)}\"><b>{Figures.Count(some.Count)}</b> × {Markup.Escape(some.Kind)}</span>"));
 
     /// <summary>Draws the shares of the responses as a bar, above their list.</summary>
     public static Trusted DrawResponses(HttpStatistics http)

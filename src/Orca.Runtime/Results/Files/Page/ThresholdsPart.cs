@@ -90,27 +90,14 @@ internal static class ThresholdsPart
 
     private static IEnumerable<string> Notes(ThresholdResult threshold, bool isLive)
     {
-        if (threshold.Unknown)
+        var state = threshold switch
         {
-            yield return "unknown: too much work was dropped, missed, or interrupted";
-        }
-        else if (threshold.Value is null)
-        {
-            yield return isLive ? "not measured yet" : "never occurred";
-        }
-        else if (threshold.Undecided)
-        {
-            yield return "undecided";
-        }
-
-        if (threshold.Few)
-        {
-            yield return "few samples";
-        }
-
-        if (threshold.EndedRun)
-        {
-            yield return "ended the run";
-        }
+            { Unknown: true } => "unknown: too much work was dropped, missed, or interrupted",
+            { Value: null } => isLive ? "not measured yet" : "never occurred",
+            { Undecided: true } => "undecided",
+            _ => null,
+        };
+        string?[] notes = [state, threshold.Few ? "few samples" : null, threshold.EndedRun ? "ended the run" : null];
+        return notes.OfType<string>();
     }
 }
