@@ -14,12 +14,7 @@ internal interface IRule
     /// <summary>Returns whether what another kind claims in this instance is only an effect of this one.</summary>
     bool Causes(string kind) => false;
 
-    IFigures Measure(Claim claim);
-}
-
-internal interface IFigures
-{
-    Wording Word(string service);
+    Wording Word(Claim claim, string service);
 }
 
 /// <summary>What one rule explains in one instance, and the claims of other rules that only follow from that.</summary>
@@ -42,5 +37,5 @@ internal sealed record Claim(string Kind, Instance At, IRule Rule, List<Piece> P
         other.Effects.Clear();
     }
 
-    public Wording Word() => Rule.Measure(this).Word(At.View.Service);
+    public Wording Word() => Rule.Word(this, At.View.Service);
 }
