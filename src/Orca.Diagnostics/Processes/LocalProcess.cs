@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Globalization;
 using Orca.Diagnostics.Model;
 using Orca.Measurement;
 
@@ -70,6 +71,12 @@ internal sealed record LocalProcess(int Id, string Name)
 
         static bool IsAssembly(string argument) => argument.EndsWith(".dll", StringComparison.Ordinal);
     }
+
+    /// <summary>Returns the IDs of all processes in Linux's /proc.</summary>
+    public static IEnumerable<int> ListProc() => (OperatingSystem.IsLinux() ? Directory.GetDirectories("/proc") : [])
+        .Select(folder => ReadId(Path.GetFileName(folder))).OfType<int>();
+
+    public static int? ReadId(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var id) && id > 0 ? id : null;
 
     /// <summary>Reads a file of Linux's /proc. Returns null if it can't.</summary>
     public static string? ReadProc(string path) => OperatingSystem.IsLinux() ? KernelFiles.Read($"/proc/{path}") : null;

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
 
@@ -53,7 +52,7 @@ internal static class PortOwners
         // Each process has a line such as p17, and then one such as n127.0.0.1:80 or n*:80 for each socket.
         var output = await RunAsync("lsof", ["-nP", "-Fpn", $"-iTCP:{port}", "-sTCP:LISTEN"], clock, ct).ConfigureAwait(false);
         var processes = $"\n{output}".Split("\np").Select(process => process.Split('\n'));
-        return [.. processes.Where(lines => lines.Any(IsAccepted)).Select(lines => ReadId(lines[0])).OfType<int>()];
+        return [.. processes.Where(lines => lines.Any(IsAccepted)).Select(lines => LocalProcess.ReadId(lines[0])).OfType<int>()];
 
         bool IsAccepted(string line) => line is ['n', .. var name]
             && IPEndPoint.TryParse(name.Replace("*", "0.0.0.0", StringComparison.Ordinal), out var listener) && accepts(listener);
@@ -65,7 +64,8 @@ internal static class PortOwners
     public static int[] ReadNetstat(string output, Func<IPEndPoint, bool> accepts) =>
     [
         .. output.Split('\n').Select(line => Words(line) is ["TCP", var local, "0.0.0.0:0" or "[::]:0", .., var id]
-            && IPEndPoint.TryParse(local, out var listener) && accepts(listener) ? ReadId(id) : null).OfType<int>().Distinct(),
+            && IPEndPoint.TryParse(local, out var listener) && accepts(listener) ? LocalProcess.ReadId(id) : null)
+            .OfType<int>().Distinct(),
     ];
 
     private static int[] FindInProc(Func<IPEndPoint, bool> accepts)
@@ -79,8 +79,7 @@ internal static class PortOwners
     private static int[] FindOwners(IEnumerable<string> inodes)
     {
         var sockets = inodes.Select(inode => $"socket:[{inode}]").ToHashSet(StringComparer.Ordinal);
-        var folders = sockets.Count == 0 ? [] : Directory.GetDirectories("/proc");
-        return [.. folders.Select(folder => ReadId(Path.GetFileName(folder))).OfType<int>().Where(Owns)];
+        return sockets.Count == 0 ? [] : [.. LocalProcess.ListProc().Where(Owns)];
 
         bool Owns(int id)
         {
@@ -104,8 +103,6 @@ internal static class PortOwners
     }
 
     private static string[] Words(string line) => line.Split(' ', Trimmed);
-
-    private static int? ReadId(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var id) && id > 0 ? id : null;
 
     private static async Task<string> RunAsync(string program, string[] arguments, TimeProvider clock, CancellationToken ct)
     {

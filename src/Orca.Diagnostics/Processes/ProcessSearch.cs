@@ -172,11 +172,7 @@ internal static class ProcessSearch
         FindAll(DiagnosticsClient.GetPublishedProcesses().Union(FindInProc())).Where(process => !process.LacksDiagnostics);
 
     // In another container, a process has its socket in another temporary folder.
-    private static IEnumerable<int> FindInProc() =>
-        from folder in OperatingSystem.IsLinux() ? Directory.GetDirectories("/proc") : []
-        let id = int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var number) ? number : 0
-        where id > 0 && new LocalProcess(id, "").HasRuntime
-        select id;
+    private static IEnumerable<int> FindInProc() => LocalProcess.ListProc().Where(id => new LocalProcess(id, "").HasRuntime);
 
     private static string List(IEnumerable<LocalProcess> dotnet) => dotnet.Where(one => !one.IsOrca).Take(10).ToList() is [_, ..] running
         ? $"These .NET processes run: {string.Join(", ", running.Select(one => one.Id == 0 ? one.Name : $"{one.Name} ({one.Id})"))}."

@@ -22,10 +22,8 @@ internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
             return 0;
         }
 
-        var next = new Reading(now, time.TotalSeconds, Environment.CpuUsage.TotalTime.TotalSeconds, ReadMachine(), ReadWaits())
-        {
-            Periods = _group.ReadPeriods(),
-        };
+        var next = new Reading(
+            now, time.TotalSeconds, Environment.CpuUsage.TotalTime.TotalSeconds, ReadMachine(), ReadWaits(), _group.ReadPeriods());
         (var last, _last) = (_last, next);
         if (last is null || now <= last.At)
         {
@@ -93,8 +91,8 @@ internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
 
         return times;
 
-        static IEnumerable<int> FindInProc() => Directory.GetDirectories("/proc").SelectMany(folder => Numbers(Path.GetFileName(folder)))
-            .Select(id => (int)id).Where(id => Databases.Contains(LocalProcess.ReadProc($"{id}/comm")?.Trim()));
+        static IEnumerable<int> FindInProc() =>
+            LocalProcess.ListProc().Where(id => Databases.Contains(LocalProcess.ReadProc($"{id}/comm")?.Trim()));
 
         static int IdOf(Process found)
         {
@@ -135,8 +133,6 @@ internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
     }
 
     private sealed record Reading(
-        DateTimeOffset At, double Used, double Orca, (double Busy, double Total) Machine, Dictionary<string, double> Waits)
-    {
-        public (double All, double Throttled) Periods { get; init; }
-    }
+        DateTimeOffset At, double Used, double Orca, (double Busy, double Total) Machine, Dictionary<string, double> Waits,
+        (double All, double Throttled) Periods);
 }
