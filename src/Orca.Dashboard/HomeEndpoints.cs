@@ -6,7 +6,6 @@ using Orca.Dashboard.Pages;
 using Orca.Dashboard.Runs;
 using Orca.Dashboard.Starting;
 using Orca.Results;
-using Orca.Results.Text;
 
 namespace Orca.Dashboard;
 
@@ -47,12 +46,8 @@ internal sealed class HomeEndpoints(
         return new(visit, [.. going], swarm, await history.ListRowsAsync(visit.Aborted), clock.GetUtcNow());
     }
 
-    private async Task<IResult> ShowOverviewAsync(Visit visit)
-    {
-        var page = new Markup();
-        (await CreateHomeAsync(visit)).Write(page);
-        return TypedResults.Text(page.ToString());
-    }
+    private async Task<IResult> ShowOverviewAsync(Visit visit) =>
+        TypedResults.Text(PageFrame.Part((await CreateHomeAsync(visit)).Write).Markup);
 
     private async Task<IResult> ShowReportAsync(Visit visit)
     {

@@ -92,7 +92,7 @@ internal sealed class TargetModel : ObservationSink
     {
         lock (_lock)
         {
-            return _traces.Thinning = Thinning.Max(_traces.Thinning, thinning);
+            return _traces.Thinning = new(Math.Max(_traces.Thinning.Steps, thinning.Steps));
         }
     }
 

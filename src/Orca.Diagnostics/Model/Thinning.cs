@@ -10,8 +10,6 @@ internal readonly record struct Thinning(int Steps)
     /// <summary>Gets how many traces each kept one stands for.</summary>
     public int Factor => 1 << Math.Clamp(Steps, 0, MaxSteps);
 
-    public static Thinning Max(Thinning one, Thinning other) => new(Math.Max(one.Steps, other.Steps));
-
     public bool Keeps(string traceId) => Factor == 1 || (traceId.Length == 32
         && uint.TryParse(traceId.AsSpan(^8), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var end)
         && end % Factor == 0);

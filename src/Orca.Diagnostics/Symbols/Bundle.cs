@@ -6,7 +6,7 @@ using Orca.Diagnostics.Processes;
 namespace Orca.Diagnostics.Symbols;
 
 /// <summary>The files inside a program that is published as a single file.</summary>
-internal sealed class Bundle
+internal sealed class Bundle(string path)
 {
     // The host comes first in the file. It has about 12 MB if it includes the runtime.
     private const int MaxHostBytes = 24 << 20, MaxFiles = 10_000, Format = 6;
@@ -15,9 +15,6 @@ internal sealed class Bundle
     public static readonly byte[] Marker = Convert.FromHexString("8b1202b96a612038727b930214d7a03213f5b9e6efae3318ee3b2dce24b36aae");
 
     private readonly Dictionary<string, (long Start, long Size, bool IsCompressed)> _files = [];
-    private readonly string _program;
-
-    private Bundle(string program) => _program = program;
 
     public IEnumerable<string> Names => _files.Keys;
 
@@ -52,7 +49,7 @@ internal sealed class Bundle
             return null;
         }
 
-        using var program = File.OpenRead(_program);
+        using var program = File.OpenRead(path);
         program.Position = file.Start;
         using Stream content = file.IsCompressed ? new DeflateStream(program, CompressionMode.Decompress) : program;
         var bytes = new byte[file.Size];

@@ -7,13 +7,9 @@ using Orca.Diagnostics.Model;
 namespace Orca.Diagnostics.Symbols;
 
 /// <summary>The portable PDB of one module. A PDB with another ID is of another build, and so is a file that was replaced.</summary>
-internal sealed class SourceLines
+/// <param name="provider">It owns the memory that its reader points into.</param>
+internal sealed class SourceLines(MetadataReaderProvider provider)
 {
-    // It owns the memory that its reader points into.
-    private readonly MetadataReaderProvider _pdb;
-
-    private SourceLines(MetadataReaderProvider pdb) => _pdb = pdb;
-
     public static SourceLines? FromPdb(byte[]? file, Guid id) => file is null
         ? null
         : Try(() => Check(MetadataReaderProvider.FromPortablePdbImage(ImmutableCollectionsMarshal.AsImmutableArray(file)), id));
@@ -31,7 +27,7 @@ internal sealed class SourceLines
     public string? Find(int token, int? offset) => Try(() =>
     {
         // What the compiler adds, such as the suspension at an await, is hidden, and follows its statement.
-        var reader = _pdb.GetMetadataReader();
+        var reader = provider.GetMetadataReader();
         var points = reader.GetMethodDebugInformation(MetadataTokens.MethodDefinitionHandle(token)).GetSequencePoints()
             .Where(point => !point.IsHidden && (offset is null || point.Offset <= offset)).ToList();
         if (points is not [.., var last] || (offset is null && points.Exists(point => point.StartLine != last.StartLine)))
