@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -7,25 +6,10 @@ namespace Orca.Analyzers;
 
 /// <summary>Reports asynchronous lambdas and methods that return void and can throw, anywhere in a project.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-public sealed class AsyncWithoutTaskAnalyzer : DiagnosticAnalyzer
+public sealed class AsyncWithoutTaskAnalyzer() : OrcaAnalyzer(Rules.AsyncWithoutTask)
 {
-    /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.AsyncWithoutTask];
-
-    /// <inheritdoc/>
-    public override void Initialize(AnalysisContext context)
-    {
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.EnableConcurrentExecution();
-        context.RegisterCompilationStartAction(start =>
-        {
-            if (ContractTypes.In(start.Compilation) is not null)
-            {
-                start.RegisterOperationAction(
-                    Examine, OperationKind.AnonymousFunction, OperationKind.LocalFunction, OperationKind.MethodBody);
-            }
-        });
-    }
+    private protected override void Register(CompilationStartAnalysisContext start, ContractTypes contract) =>
+        start.RegisterOperationAction(Examine, OperationKind.AnonymousFunction, OperationKind.LocalFunction, OperationKind.MethodBody);
 
     private static void Examine(OperationAnalysisContext context)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -6,47 +5,32 @@ namespace Orca.Analyzers;
 
 /// <summary>Reports code in a load test that distorts its measurements.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-public sealed class LoadTestAnalyzer : DiagnosticAnalyzer
+public sealed class LoadTestAnalyzer() : OrcaAnalyzer(Rules.BlockingCall, Rules.ClientPerIteration, Rules.TokenNotPassed, Rules.SharedState)
 {
-    /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-        [Rules.BlockingCall, Rules.ClientPerIteration, Rules.TokenNotPassed, Rules.SharedState];
-
-    /// <inheritdoc/>
-    public override void Initialize(AnalysisContext context)
+    private protected override void Register(CompilationStartAnalysisContext start, ContractTypes contract)
     {
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.EnableConcurrentExecution();
-        context.RegisterCompilationStartAction(start =>
+        IIterationRule[] rules =
+        [
+            new BlockingCallRule(start.Compilation),
+            new ClientPerIterationRule(start.Compilation),
+            new TokenNotPassedRule(start.Compilation),
+            new SharedStateRule(start.Compilation),
+        ];
+        if (start.Compilation.GetTypeByMetadataName("Orca.LoadTest") is { } loadTest)
         {
-            if (ContractTypes.In(start.Compilation) is not { } contract)
-            {
-                return;
-            }
+            start.RegisterOperationAction(new ScenarioLambdas(loadTest, rules).Examine, OperationKind.Invocation);
+        }
 
-            IIterationRule[] rules =
-            [
-                new BlockingCallRule(start.Compilation),
-                new ClientPerIterationRule(start.Compilation),
-                new TokenNotPassedRule(start.Compilation),
-                new SharedStateRule(start.Compilation),
-            ];
-            if (start.Compilation.GetTypeByMetadataName("Orca.LoadTest") is { } loadTest)
+        start.RegisterSymbolStartAction(
+            symbol =>
             {
-                start.RegisterOperationAction(new ScenarioLambdas(loadTest, rules).Examine, OperationKind.Invocation);
-            }
-
-            start.RegisterSymbolStartAction(
-                symbol =>
+                if (symbol.Symbol is INamedTypeSymbol type && contract.IsLoadTest(type))
                 {
-                    if (symbol.Symbol is INamedTypeSymbol type && contract.IsLoadTest(type))
-                    {
-                        var code = new IterationCode(type, contract, rules);
-                        symbol.RegisterOperationBlockAction(code.Read);
-                        symbol.RegisterSymbolEndAction(code.Report);
-                    }
-                },
-                SymbolKind.NamedType);
-        });
+                    var code = new IterationCode(type, contract, rules);
+                    symbol.RegisterOperationBlockAction(code.Read);
+                    symbol.RegisterSymbolEndAction(code.Report);
+                }
+            },
+            SymbolKind.NamedType);
     }
 }

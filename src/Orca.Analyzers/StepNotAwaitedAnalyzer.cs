@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -7,24 +6,10 @@ namespace Orca.Analyzers;
 
 /// <summary>Reports steps and pauses that are not awaited, anywhere in a project.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-public sealed class StepNotAwaitedAnalyzer : DiagnosticAnalyzer
+public sealed class StepNotAwaitedAnalyzer() : OrcaAnalyzer(Rules.StepNotAwaited)
 {
-    /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.StepNotAwaited];
-
-    /// <inheritdoc/>
-    public override void Initialize(AnalysisContext context)
-    {
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.EnableConcurrentExecution();
-        context.RegisterCompilationStartAction(start =>
-        {
-            if (ContractTypes.In(start.Compilation) is { } contract)
-            {
-                start.RegisterOperationAction(operation => Examine(operation, contract), OperationKind.Invocation);
-            }
-        });
-    }
+    private protected override void Register(CompilationStartAnalysisContext start, ContractTypes contract) =>
+        start.RegisterOperationAction(operation => Examine(operation, contract), OperationKind.Invocation);
 
     private static void Examine(OperationAnalysisContext context, ContractTypes contract)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
@@ -8,18 +7,10 @@ namespace Orca.Analyzers;
 
 /// <summary>Reports a call such as <c>For(30)</c>, which looks like seconds and means hours.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-public sealed class TimeWithoutUnitAnalyzer : DiagnosticAnalyzer
+public sealed class TimeWithoutUnitAnalyzer() : OrcaAnalyzer(Rules.TimeWithoutUnit)
 {
-    /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.TimeWithoutUnit];
-
-    /// <inheritdoc/>
-    public override void Initialize(AnalysisContext context)
-    {
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.EnableConcurrentExecution();
-        context.RegisterOperationAction(Examine, OperationKind.Invocation);
-    }
+    private protected override void Register(CompilationStartAnalysisContext start, ContractTypes contract) =>
+        start.RegisterOperationAction(Examine, OperationKind.Invocation);
 
     private static void Examine(OperationAnalysisContext context)
     {
