@@ -61,6 +61,13 @@ internal sealed partial record PackedProject(string Id, string Version, string F
         return outcome;
     }
 
+    /// <summary>Pushes the package to a feed. Default: the <c>defaultPushSource</c> of <c>nuget.config</c>.</summary>
+    public async Task<Problem?> PushAsync(string? feed, CancellationToken ct) =>
+        FeedPublisher.Open(feed, Environment.CurrentDirectory, Environment.GetEnvironmentVariable(FeedPublisher.KeyVariable))
+            .TryGet(out var publisher, out var problems)
+            ? await publisher.PushAsync(Package, Console.Error.WriteLine, ct).ConfigureAwait(false)
+            : problems[0];
+
     private static async Task<Outcome<PackedProject>> FindOrPackAsync(string project, bool isRelease, CancellationToken ct)
     {
         var feed = GetFeed(Path.GetFileNameWithoutExtension(project), isRelease ? "release" : "debug", project);
