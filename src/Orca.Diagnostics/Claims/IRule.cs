@@ -14,7 +14,12 @@ internal interface IRule
     /// <summary>Returns whether what another kind claims in this instance is only an effect of this one.</summary>
     bool Causes(string kind) => false;
 
-    Wording Word(Claim claim, string service);
+    IFigures Measure(Claim claim);
+}
+
+internal interface IFigures
+{
+    Wording Word(string service);
 }
 
 /// <summary>What one rule explains in one instance, and the claims of other rules that only follow from that.</summary>
@@ -37,5 +42,5 @@ internal sealed record Claim(string Kind, Instance At, IRule Rule, List<Piece> P
         other.Effects.Clear();
     }
 
-    public Wording Word() => Rule.Word(this, At.View.Service);
+    public Wording Word() => Rule.Measure(this).Word(At.View.Service);
 }

@@ -52,21 +52,11 @@ internal sealed class CpuRule(Instance at) : IRule
         && (at.Mean(Signal.Cpu) >= ParallelUse || at.Stacks.Busiest(ThreadActivity.Locked) is { IsOfLibrary: true })
         && at.Excess.Whole.Where(at.Has).Where(IsOutOfCpu).Size() >= MostShare * at.Excess.Whole.Where(at.Has).Size();
 
-    public Wording Word(Claim claim, string service)
+    public IFigures Measure(Claim claim)
     {
-        var (used, loop, busy) = (claim.Mean(Signal.Cpu), claim.Mean(Signal.EventLoop), at.Stacks.Busiest(ThreadActivity.Running));
+        var busy = at.Stacks.Busiest(ThreadActivity.Running);
         var garbage = claim.Mean(Signal.GcPause) >= Excess.SmallShare ? GcRule.MeasureGarbage(claim) : null;
-        var share = used > 0 && _processors > 0 ? $", with {Share(used / _processors)} of its {Count(_processors, "processor")}" : "";
-        string?[] text =
-        [
-            loop > 0 ? $"The event loop of {service} was busy {Share(loop)} of the time." : $"{service} spent the time computing{share}.",
-            busy is null ? null : $"Its busiest method is {Code(busy.Method, busy.Call)}.",
-            Longest(at.FindEndpoint(busy)),
-            garbage is null ? null : Join($"Garbage collection paused it for {Share(garbage.Paused)} of the time.", garbage.Word()),
-            loop > 0 && used == 0 ? "That includes any wait for a processor. Send the metric process.cpu.time to tell." : null,
-        ];
-        var threads = busy is null ? null : $"On average, {Count(busy.Count, "thread")} ran in that method.";
-        return new(text, [threads], loop > 0 ? Signal.EventLoop : Signal.Cpu) { StartsWithName = loop == 0 };
+        return new Figures(claim.Mean(Signal.Cpu), _processors, claim.Mean(Signal.EventLoop), busy, at.FindEndpoint(busy), garbage);
     }
 
     // At a low rate, stacks meet few requests. The processor time then has to cover most of their own time.
@@ -106,4 +96,23 @@ internal sealed class CpuRule(Instance at) : IRule
     private bool IsLoopFull(Piece piece) => at.Mean(Signal.EventLoop, piece) >= FullLoop;
 
     private bool LacksProcessors(Piece piece) => at.IsFull(piece) && at.Mean(Signal.CpuWait, piece) is null or >= LackingThreads;
+
+    private sealed record Figures(double Used, double Of, double Loop, BusyThreads? Busy, string? Endpoint, Garbage? Garbage) : IFigures
+    {
+        public Wording Word(string service)
+        {
+            var share = Used > 0 && Of > 0 ? $", with {Share(Used / Of)} of its {Count(Of, "processor")}" : "";
+            var loop = $"The event loop of {service} was busy {Share(Loop)} of the time.";
+            string?[] text =
+            [
+                Loop > 0 ? loop : $"{service} spent the time computing{share}.",
+                Busy is null ? null : $"Its busiest method is {Code(Busy.Method, Busy.Call)}.",
+                Longest(Endpoint),
+                Garbage is null ? null : Join($"Garbage collection paused it for {Share(Garbage.Paused)} of the time.", Garbage.Word()),
+                Loop > 0 && Used == 0 ? "That includes any wait for a processor. Send the metric process.cpu.time to tell." : null,
+            ];
+            var threads = Busy is null ? null : $"On average, {Count(Busy.Count, "thread")} ran in that method.";
+            return new(text, [threads], Loop > 0 ? Signal.EventLoop : Signal.Cpu) { StartsWithName = Loop == 0 };
+        }
+    }
 }

@@ -22,31 +22,10 @@ internal sealed class DatabasePoolRule(Instance at) : IRule
         _ => _share >= LeastShare ? _share * piece.Time : 0,
     };
 
-    public Wording Word(Claim claim, string service)
-    {
-        var (used, waiters) = (claim.Max(Signal.DatabaseUsed), claim.Max(Signal.DatabaseWaiters));
-        var size = claim.Max(Signal.DatabaseSize) > used ? 0 : Math.Round(used);
-        var inUse = size switch
-        {
-            0 => "",
-            1 => ": its only connection was in use",
-            2 => ": both connections were in use",
-            _ => $": all {Number(size)} connections were in use",
-        };
-        var waiting = waiters > 0 ? $", and up to {Count(waiters, "request")} waited" : "";
-        var main = FindHolder(used);
-        var holder = main is { HeldIn: { } step }
-            ? $"{main.Endpoint} holds one for {Time(main.Held)}, {Time(step.Time)} of that {Where(step.Place)}."
-            : null;
-        var caller = at.View.Callers.GetValueOrDefault(main?.HeldIn?.Place.Name ?? "");
-        string?[] text = [$"The database pool of {service} was exhausted{inUse}{waiting}.", holder, Caller(caller)];
-        var longest = claim.Pieces.Max(piece => piece.Time);
-        return new(text, [$"A request waited up to {Time(longest)} for a connection."], Signal.DatabaseWaiters);
-    }
-
     // An endpoint that seems to hold far more connections than there are returns them between its queries.
-    private RequestPath? FindHolder(double used)
+    public IFigures Measure(Claim claim)
     {
+        var used = claim.Max(Signal.DatabaseUsed);
         var holders =
             from request in at.Requests
             where request.HeldIn is not null
@@ -60,6 +39,28 @@ internal sealed class DatabasePoolRule(Instance at) : IRule
             where rate * holder.Held >= LeastHeldShare * used
             orderby rate * holder.Held descending
             select holder;
-        return holders.FirstOrDefault();
+        var (main, size) = (holders.FirstOrDefault(), claim.Max(Signal.DatabaseSize) > used ? 0 : Math.Round(used));
+        var caller = at.View.Callers.GetValueOrDefault(main?.HeldIn?.Place.Name ?? "");
+        return new Figures(size, claim.Max(Signal.DatabaseWaiters), claim.Pieces.Max(piece => piece.Time), main, caller);
+    }
+
+    private sealed record Figures(double Size, double Waiters, double Most, RequestPath? Holder, string? Method) : IFigures
+    {
+        public Wording Word(string service)
+        {
+            var inUse = Size switch
+            {
+                0 => "",
+                1 => ": its only connection was in use",
+                2 => ": both connections were in use",
+                _ => $": all {Number(Size)} connections were in use",
+            };
+            var waiting = Waiters > 0 ? $", and up to {Count(Waiters, "request")} waited" : "";
+            var holder = Holder is { HeldIn: { } step }
+                ? $"{Holder.Endpoint} holds one for {Time(Holder.Held)}, {Time(step.Time)} of that {Where(step.Place)}."
+                : null;
+            string?[] text = [$"The database pool of {service} was exhausted{inUse}{waiting}.", holder, Caller(Method)];
+            return new(text, [$"A request waited up to {Time(Most)} for a connection."], Signal.DatabaseWaiters);
+        }
     }
 }

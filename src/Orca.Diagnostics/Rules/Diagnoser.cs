@@ -28,7 +28,7 @@ internal static class Diagnoser
         string[] Others(bool isInnocent) => [.. causes?.Innocence[isInnocent].Except(found.Select(cause => cause.Kind)) ?? []];
 
         var (ruledOut, open) = (Others(isInnocent: true), Others(isInnocent: false));
-        var limits = seen.Services.Select(service => Container.Word(service, trouble.From, run.RunTime));
+        var limits = seen.Services.Select(service => Container.Measure(service, trouble.From, run.RunTime).Word());
         var note = (trouble.Exists, excess, run.Limits) switch
         {
             (false, _, []) => "Orca looked for no cause, because it saw no pattern, and no time or rate failed.",

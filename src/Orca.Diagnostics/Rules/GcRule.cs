@@ -37,20 +37,26 @@ internal sealed class GcRule(Instance at) : IRule
         return at.Has(piece) && CanMatter(at, piece) ? Math.Max(queued, paused * piece.Step.Time) : 0;
     }
 
-    public Wording Word(Claim claim, string service)
-    {
-        var (garbage, allocated) = (MeasureGarbage(claim), claim.Mean(Signal.Allocated));
-        var pause = at.View.PausesIn(claim.From, claim.To).Max(one => (double?)one.Length);
-        var once = pause is { } longest ? $", up to {Time(longest)} at once" : "";
-        var heap = (From: at.View.Min(Signal.Heap, 0, claim.From + Instance.Tick) ?? 0, To: claim.Max(Signal.Heap));
-        var growth = heap.To > NotableGrowth * heap.From ? $"The heap grew from {Bytes(heap.From)} to {Bytes(heap.To)}." : null;
-        string?[] text = [$"Garbage collection paused {service} for {Share(garbage.Paused)} of the time{once}.", garbage.Word()];
-        return new(text, [growth, allocated > 0 ? $"It allocated {Bytes(allocated)} a second." : null], Signal.GcPause, Signal.Heap);
-    }
+    public IFigures Measure(Claim claim) => new Figures(
+        MeasureGarbage(claim),
+        at.View.PausesIn(claim.From, claim.To).Max(pause => (double?)pause.Length),
+        (at.View.Min(Signal.Heap, 0, claim.From + Instance.Tick) ?? 0, claim.Max(Signal.Heap)),
+        claim.Mean(Signal.Allocated));
 
     // On a full machine, even a small collection takes long, because it needs all threads to stop.
     private static bool CanMatter(Instance at, Piece piece) => IsInduced(at) || !at.IsFull(piece)
         || at.Near(Signal.Allocated, piece) >= LeastBytesPerSecond || at.Near(Signal.Heap, piece) >= LeastHeapBytes;
+
+    private sealed record Figures(Garbage Garbage, double? Pause, (double From, double To) Heap, double Allocated) : IFigures
+    {
+        public Wording Word(string service)
+        {
+            var once = Pause is { } longest ? $", up to {Time(longest)} at once" : "";
+            var growth = Heap.To > NotableGrowth * Heap.From ? $"The heap grew from {Bytes(Heap.From)} to {Bytes(Heap.To)}." : null;
+            string?[] text = [$"Garbage collection paused {service} for {Share(Garbage.Paused)} of the time{once}.", Garbage.Word()];
+            return new(text, [growth, Allocated > 0 ? $"It allocated {Bytes(Allocated)} a second." : null], Signal.GcPause, Signal.Heap);
+        }
+    }
 }
 
 /// <summary>The share of the time in pauses, the runtime's reason for them, and the code that sets them off.</summary>

@@ -25,18 +25,26 @@ internal sealed class HttpPoolRule(Instance at) : IRule
         _ => 0,
     };
 
-    public Wording Word(Claim claim, string service)
+    public IFigures Measure(Claim claim)
     {
-        var pieces = claim.Pieces.Largest(piece => piece.Place);
-        var (call, most) = (SlowStep.Measure(at, pieces), pieces.Max(piece => piece.Time));
+        var call = claim.Pieces.Largest(piece => piece.Place);
         var opened = claim.Max(Signal.Sockets) - at.View.Min(Signal.Sockets, claim.From - Instance.Tick, claim.To);
+        var opensAlways = opened >= MostCalls * call.Sum(piece => piece.Request.Weight * piece.Step.Count);
         var used = Math.Round(claim.Mean(Signal.HttpCalls) - claim.Mean(Signal.HttpWaiters));
-        var (what, evidence) = opened >= MostCalls * pieces.Sum(piece => piece.Request.Weight * piece.Step.Count)
-            ? ($"took up to {Time(most)} to open a new connection",
-                $"{service} opened {Count(opened.Value, "connection")}. Check that it reuses its HttpClient.")
-            : ($"waited up to {Time(most)} for a connection",
-                $"On average, {Count(Math.Max(1, used), "connection")} served them. In .NET, MaxConnectionsPerServer limits that.");
-        var endpoint = $"Most of these calls come from {call.Typical.Request.Endpoint}.";
-        return new([$"Calls to {call.Place.Name} {what}.", Caller(call.Caller)], [evidence, endpoint], Signal.HttpWaiters);
+        return new Figures(SlowStep.Measure(at, call), call.Max(piece => piece.Time), opensAlways ? opened : null, used);
+    }
+
+    private sealed record Figures(SlowStep Call, double Most, double? Opened, double Used) : IFigures
+    {
+        public Wording Word(string service)
+        {
+            var (what, evidence) = Opened is { } opened
+                ? ($"took up to {Time(Most)} to open a new connection",
+                    $"{service} opened {Count(opened, "connection")}. Check that it reuses its HttpClient.")
+                : ($"waited up to {Time(Most)} for a connection",
+                    $"On average, {Count(Math.Max(1, Used), "connection")} served them. In .NET, MaxConnectionsPerServer limits that.");
+            var endpoint = $"Most of these calls come from {Call.Typical.Request.Endpoint}.";
+            return new([$"Calls to {Call.Place.Name} {what}.", Caller(Call.Caller)], [evidence, endpoint], Signal.HttpWaiters);
+        }
     }
 }

@@ -22,14 +22,22 @@ internal sealed class LockRule(Instance at) : IRule
     public double Explain(Piece piece) =>
         Math.Max(at.IsOwn(piece) && _share >= LeastShare ? WithHolder * _share * piece.Time : 0, _holdsPool ? at.Queueing(piece) : 0);
 
-    public Wording Word(Claim claim, string service)
+    public IFigures Measure(Claim claim)
     {
         var (busy, blocked) = (at.Stacks.Busiest(ThreadActivity.Locked), at.Stacks.Busiest(ThreadActivity.Blocked));
         var heldIn = Stacks.WithoutLine(blocked) == Stacks.WithoutLine(busy) ? blocked?.Call : null;
-        var most = claim.Pieces.Where(at.IsOwn).Max(piece => (double?)piece.Time) is { } time ? $", for up to {Time(time)}" : "";
-        var text = $"Requests waited for a lock in {busy?.Method ?? service}: {Count(CountWaiters(at), "thread")} on average{most}.";
-        var held = heldIn is [_, ..] ? $"That method also waits in {heldIn}." : null;
-        var pool = _holdsPool ? Pool.Measure(at).Word() : null;
-        return new([text, Longest(at.FindEndpoint(busy))], [held, pool], Signal.LockWait, Signal.Threads);
+        var longest = claim.Pieces.Where(at.IsOwn).Max(piece => (double?)piece.Time);
+        return new Figures(busy?.Method, CountWaiters(at), longest, at.FindEndpoint(busy), heldIn, _holdsPool ? Pool.Measure(at) : null);
+    }
+
+    private sealed record Figures(string? Method, double Waiters, double? Most, string? Endpoint, string? HeldIn, Pool? Pool) : IFigures
+    {
+        public Wording Word(string service)
+        {
+            var most = Most is { } time ? $", for up to {Time(time)}" : "";
+            var text = $"Requests waited for a lock in {Method ?? service}: {Count(Waiters, "thread")} on average{most}.";
+            var held = HeldIn is [_, ..] ? $"That method also waits in {HeldIn}." : null;
+            return new([text, Longest(Endpoint)], [held, Pool?.Word()], Signal.LockWait, Signal.Threads);
+        }
     }
 }

@@ -23,15 +23,20 @@ internal sealed class MachineRule(Instance at) : IRule
         : Math.Max(_cpu.Queueing(piece), _isStarved || (_computes && at.IsOwn(piece)) ? piece.Time : 0);
 
     // Orca is whichever of its processes watches on that machine: the leader, or a watcher.
-    public Wording Word(Claim claim, string service)
+    public IFigures Measure(Claim claim) => new Figures(
+        claim.Mean(Signal.Cpu), claim.Mean(Signal.OrcaCpu), claim.Mean(Signal.OthersCpu), CpuRule.FindBusyMethod(at));
+
+    private sealed record Figures(double Own, double Orca, double Others, string? Method) : IFigures
     {
-        var (own, orca, others) = (claim.Mean(Signal.Cpu), claim.Mean(Signal.OrcaCpu), claim.Mean(Signal.OthersCpu));
-        var all = own + Math.Max(orca, others);
-        var text = others == 0
-            ? $"The event loop of {service} was full, but got only {Share(own)} of a processor. "
-                + "Other processes or a limit took the rest, unless it blocks in synchronous I/O."
-            : $"The machine was full, so these times say little about {service}. Of the processor time, "
-                + $"it got {Share(own / all)}, Orca {Share(orca / all)}, and other processes {Share((others - orca) / all)}.";
-        return new([text], [CpuRule.FindBusyMethod(at) is { } method ? $"Its busiest method is {method}." : null], Signal.Cpu);
+        public Wording Word(string service)
+        {
+            var all = Own + Math.Max(Orca, Others);
+            var text = Others == 0
+                ? $"The event loop of {service} was full, but got only {Share(Own)} of a processor. "
+                    + "Other processes or a limit took the rest, unless it blocks in synchronous I/O."
+                : $"The machine was full, so these times say little about {service}. Of the processor time, "
+                    + $"it got {Share(Own / all)}, Orca {Share(Orca / all)}, and other processes {Share((Others - Orca) / all)}.";
+            return new([text], [Method is null ? null : $"Its busiest method is {Method}."], Signal.Cpu);
+        }
     }
 }

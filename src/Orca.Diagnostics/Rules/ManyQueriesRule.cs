@@ -31,15 +31,21 @@ internal sealed class ManyQueriesRule(Instance at) : IRule
     }
 
     // A request that didn't end has run only some of them.
-    public Wording Word(Claim claim, string service)
+    public IFigures Measure(Claim claim)
     {
         var query = _loops.SelectMany(loop => loop).Largest(piece => (piece.Request.Endpoint, piece.Place.Name));
         var ended = query.Where(piece => piece.Request.HasSpans).DefaultIfEmpty(query.MaxBy(piece => piece.Step.Count)!);
         var typical = ended.Median(piece => piece.Step.Count, piece => piece.Request.Weight);
-        var (step, caller) = (typical.Step, at.View.Callers.GetValueOrDefault(query.Key.Name));
-        var times = $"{(typical.Request.HasSpans ? "" : "at least ")}{Number(step.Count)} times";
-        var text = $"A slow {query.Key.Endpoint} runs the same query {times}: \"{step.Place.Name}\".";
-        var each = $"Each takes {Time(step.Time / step.Count)}, and all together {Time(step.Time)}, plus the work between them.";
-        return new([text, Caller(caller)], [each, "Try to replace them with one query."]);
+        return new Figures(query.Key.Endpoint, typical.Step, typical.Request.HasSpans, at.View.Callers.GetValueOrDefault(query.Key.Name));
+    }
+
+    private sealed record Figures(string Endpoint, PathStep Query, bool HasEnded, string? Method) : IFigures
+    {
+        public Wording Word(string service)
+        {
+            var text = $"A slow {Endpoint} runs the same query {(HasEnded ? "" : "at least ")}{Number(Query.Count)} times";
+            var each = $"Each takes {Time(Query.Time / Query.Count)}, and all together {Time(Query.Time)}, plus the work between them.";
+            return new([$"{text}: \"{Query.Place.Name}\".", Caller(Method)], [each, "Try to replace them with one query."]);
+        }
     }
 }

@@ -42,19 +42,11 @@ internal sealed class SlowQueryRule : IRule
     public bool Causes(string kind) =>
         _main is not null && (_isDatabaseBusy || _isServiceBusy ? CanFill(_at, kind) : kind == Kinds.Gc && _makesGarbage);
 
-    public Wording Word(Claim claim, string service)
+    public IFigures Measure(Claim claim)
     {
         var query = SlowStep.Measure(_at, _main ?? claim.Pieces.Largest(piece => piece.Place));
-        var text = $"{(_main is null ? "Several queries were slow, most of all" : "A query was slow")}: \"{query.Place.Name}\".";
-        var used = (Database: _isDatabaseBusy ? _at.Mean(Signal.DatabaseCpu) : 0, Service: _isServiceBusy ? _at.Mean(Signal.Cpu) : 0);
-        var heavy = used switch
-        {
-            { Database: > 0 } => $"The database took {Count(used.Database, "processor")} of this machine.",
-            { Service: > 0 } => $"{service} itself computed for it, with {Count(used.Service, "processor")}.",
-            _ => null,
-        };
-        var rows = query.Typical.Step.Rows > 0 ? "If the service works on each row while it reads them, that is included." : null;
-        return new([text, query.Took, Caller(query.Caller), heavy], [query.Usual, rows], heavy is null ? [] : [Signal.Cpu]);
+        var (database, service) = (_isDatabaseBusy ? _at.Mean(Signal.DatabaseCpu) : 0, _isServiceBusy ? _at.Mean(Signal.Cpu) : 0);
+        return new Figures(query, _main is not null, database, service);
     }
 
     // A light query that runs more often can add up to more, only by waiting behind the heavy one.
@@ -67,5 +59,21 @@ internal sealed class SlowQueryRule : IRule
         var most = queries.Max(query => (double?)query.Size());
         return queries.Where(query => most >= LargeShare * work.Size() && query.Size() >= LargeShare * most)
             .MaxBy(query => query.Average(piece => piece.Step.Time / piece.Step.Count));
+    }
+
+    private sealed record Figures(SlowStep Query, bool IsAlone, double DatabaseCpu, double ServiceCpu) : IFigures
+    {
+        public Wording Word(string service)
+        {
+            var text = $"{(IsAlone ? "A query was slow" : "Several queries were slow, most of all")}: \"{Query.Place.Name}\".";
+            var heavy = this switch
+            {
+                { DatabaseCpu: > 0 } => $"The database took {Count(DatabaseCpu, "processor")} of this machine.",
+                { ServiceCpu: > 0 } => $"{service} itself computed for it, with {Count(ServiceCpu, "processor")}.",
+                _ => null,
+            };
+            var rows = Query.Typical.Step.Rows > 0 ? "If the service works on each row while it reads them, that is included." : null;
+            return new([text, Query.Took, Caller(Query.Caller), heavy], [Query.Usual, rows], heavy is null ? [] : [Signal.Cpu]);
+        }
     }
 }

@@ -25,23 +25,27 @@ internal sealed class Suspect(string kind, List<Claim> claims)
         var share = $"This explains {Share(Size / main.At.Excess.Total)} of the time by which slow requests were too slow";
         var wording = own with
         {
-            Text = [.. own.Text, Container.Word(view, from, to), claims.Count > 1 ? CompareReplicas(main, view.Service) : null],
+            Text = [.. own.Text, Container.Measure(view, from, to).Word(), claims.Count > 1 ? Compare(main).Word(view.Service) : null],
             Evidence = [.. effects.Select(one => $"One effect: {one.Word().Text[0]}"), .. own.Evidence, $"{share}, {Period(from, to)}."],
         };
         return wording.ToFinding(kind, from, to);
     }
 
-    private string CompareReplicas(Claim main, string service)
+    private Replicas Compare(Claim main)
     {
-        var troubled = claims.Where(claim => claim.WithEffects.Size() >= NotableShare * main.WithEffects.Size())
-            .Select(claim => claim.At.View.Name).ToList();
+        var troubled = claims.Where(claim => claim.WithEffects.Size() >= NotableShare * main.WithEffects.Size());
         var loads = claims.Select(claim => (claim.At.View.Name, Count: claim.At.Requests.Sum(one => one.HasSpans ? one.Weight : 0)))
             .OrderByDescending(load => load.Count).ToList();
-        var isUneven = loads[0].Count > UnevenFactor * loads[1].Count;
-        return Join(
-            troubled.Count == claims.Count
-                ? $"That happened on all {claims.Count} instances of {service}."
-                : $"That happened on {troubled.Count} of {claims.Count} instances: {string.Join(", ", troubled)}.",
-            isUneven ? $"{loads[0].Name} got {Share(loads[0].Count / loads.Sum(one => one.Count))} of the requests." : null);
+        var busiest = loads[0].Count > UnevenFactor * loads[1].Count ? loads[0].Name : null;
+        return new(claims.Count, [.. troubled.Select(claim => claim.At.View.Name)], busiest, loads[0].Count / loads.Sum(one => one.Count));
+    }
+
+    private sealed record Replicas(int All, string[] Troubled, string? Busiest, double ShareOfRequests)
+    {
+        public string Word(string service) => Join(
+            Troubled.Length == All
+                ? $"That happened on all {All} instances of {service}."
+                : $"That happened on {Troubled.Length} of {All} instances: {string.Join(", ", Troubled)}.",
+            Busiest is null ? null : $"{Busiest} got {Share(ShareOfRequests)} of the requests.");
     }
 }

@@ -39,14 +39,21 @@ internal sealed class ThreadsRule(Instance at) : IRule
         return Math.Max(isBlocked ? WithUnsampled * _share * piece.Time : 0, _holdsPool ? at.Queueing(piece) : 0);
     }
 
-    public Wording Word(Claim claim, string service)
+    public IFigures Measure(Claim claim)
     {
         var busy = at.Stacks.Busiest(ThreadActivity.Blocked);
-        var text = busy is var (_, method, call, threads)
-            ? $"{method} blocks {Count(threads, "thread")} of the thread pool in {(call is [] ? "native code" : call)}."
-            : $"The thread pool of {service} was starved.";
-        var pool = Pool.Measure(at).Word();
-        return new([text, Longest(at.FindEndpoint(busy)), pool], [], Signal.Threads) { StartsWithName = busy is not null };
+        return new Figures(busy, at.FindEndpoint(busy), Pool.Measure(at));
+    }
+
+    private sealed record Figures(BusyThreads? Busy, string? Endpoint, Pool Pool) : IFigures
+    {
+        public Wording Word(string service)
+        {
+            var text = Busy is var (_, method, call, threads)
+                ? $"{method} blocks {Count(threads, "thread")} of the thread pool in {(call is [] ? "native code" : call)}."
+                : $"The thread pool of {service} was starved.";
+            return new([text, Longest(Endpoint), Pool.Word()], [], Signal.Threads) { StartsWithName = Busy is not null };
+        }
     }
 }
 

@@ -20,31 +20,20 @@ internal sealed class WaitRule(Instance at) : IRule
         && at.Excess.Whole.FindAll(piece => at.Has(piece) && piece.Place is { Kind: StepKind.Query, IsQuery: false }) is var opening
         && opening.Size() >= LeastOpeningShare * at.Excess.Total && opening.Count >= OpenedBeyondPool * at.Max(Signal.DatabaseUsed);
 
-    public Wording Word(Claim claim, string service)
+    public IFigures Measure(Claim claim)
     {
         var endpoint = claim.WithEffects.Largest(piece => piece.Place).Largest(piece => piece.Request.Endpoint);
         var step = endpoint.Median(piece => piece.Step.Time, piece => piece.Request.Weight).Step;
         var opens = step.Place.Kind == StepKind.Query
             || (step.Place.Kind == StepKind.Connection && 2 * at.Total(Signal.DatabaseOpened) >= claim.Pieces.Count);
         var isLimited = at.Total(Signal.LimiterQueue) > LeastQueuedShare * claim.Pieces.Size();
-        var limiter = at.View.Reasons.GetValueOrDefault(Signal.LimiterQueue, "");
+        var limiter = isLimited ? at.View.Reasons.GetValueOrDefault(Signal.LimiterQueue, "") : null;
 
         // Awaits have no trace ID, so each slow request votes for one. In a long queue, those that began during a capture never end.
         var unfinished = at.Excess.Whole.Where(piece => piece.Kind == StepKind.Unknown && piece.Request.Endpoint == endpoint.Key);
         var votes = endpoint.Concat(unfinished).SelectMany(_ => at.View.Awaits, Match).OfType<Awaited>();
         var awaiter = votes.GroupBy(wait => (wait.Method, wait.Call)).MaxBy(same => same.Sum(wait => wait.Time))?.First();
-        var (where, evidence) = step.Place switch
-        {
-            _ when opens =>
-                ("in opening a connection to the database", "Check that pooling is on, and that requests share a data source."),
-            { Kind: StepKind.BeforeServer } =>
-                (Where(step.Place), "That time is in the network, in a proxy, or in a queue for connections."),
-            { IsOwn: false } => (Where(step.Place), null),
-            _ when isLimited => ($"in the queue of {(limiter is [] ? "a limiter" : $"the limiter \"{limiter}\"")}", null),
-            _ when awaiter is { } wait => ($"at an await in {wait.Method}{(wait.Call is [] ? "" : $", which calls {wait.Call}")}", null),
-            _ => (Where(step.Place), "No span covers that time, and Orca didn't see which method waits."),
-        };
-        return new([$"Slow requests to {endpoint.Key} spent {Time(step.Time)} {where}."], [evidence]);
+        return new Figures(endpoint.Key, step, opens, limiter, awaiter);
     }
 
     private static bool CanWait(Instance at, Piece piece) => piece.Kind != StepKind.Unknown && at.StandsOut(piece)
@@ -60,5 +49,24 @@ internal sealed class WaitRule(Instance at) : IRule
             .Where(wait => wait.Time >= LeastAwaitedShare * Math.Min(piece.Time, wait.IsOpen ? left : piece.Time))
             .Where(wait => wait.Time <= MostAwaitedShare * piece.Request.OwnTime)
             .MinBy(wait => (Math.Abs(wait.Began - began), -wait.Time));
+    }
+
+    private sealed record Figures(string Endpoint, PathStep Step, bool Opens, string? Limiter, Awaited? Awaiter) : IFigures
+    {
+        public Wording Word(string service)
+        {
+            var (where, evidence) = this switch
+            {
+                { Opens: true } =>
+                    ("in opening a connection to the database", "Check that pooling is on, and that requests share a data source."),
+                { Step.Place.Kind: StepKind.BeforeServer } =>
+                    (Where(Step.Place), "That time is in the network, in a proxy, or in a queue for connections."),
+                { Step.Place.IsOwn: false } => (Where(Step.Place), null),
+                { Limiter: { } name } => ($"in the queue of {(name is [] ? "a limiter" : $"the limiter \"{name}\"")}", null),
+                { Awaiter: { } wait } => ($"at an await in {wait.Method}{(wait.Call is [] ? "" : $", which calls {wait.Call}")}", null),
+                _ => (Where(Step.Place), "No span covers that time, and Orca didn't see which method waits."),
+            };
+            return new([$"Slow requests to {Endpoint} spent {Time(Step.Time)} {where}."], [evidence]);
+        }
     }
 }
