@@ -13,9 +13,9 @@ internal sealed record StoredRun(int Version, Observations Seen, RunFigures Figu
 
     public const string Extension = ".json.br";
 
-    private const int CurrentVersion = 1;
+    public const int CurrentVersion = 1;
 
-    private static readonly JsonSerializerOptions Json = new()
+    public static readonly JsonSerializerOptions Json = new()
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
         IgnoreReadOnlyProperties = true,
@@ -29,14 +29,6 @@ internal sealed record StoredRun(int Version, Observations Seen, RunFigures Figu
         var run = new StoredRun(CurrentVersion, seen with { Requests = [.. requests], Slowest = null }, figures);
         using var file = new BrotliStream(File.Create(path), new BrotliCompressionOptions { Quality = 10 });
         file.Write(JsonSerializer.SerializeToUtf8Bytes(run, Json));
-    }
-
-    public static StoredRun Read(string path)
-    {
-        using var file = new BrotliStream(File.OpenRead(path), CompressionMode.Decompress);
-        return JsonSerializer.Deserialize<StoredRun>(file, Json) is { Version: CurrentVersion } run
-            ? run
-            : throw new InvalidDataException($"{path} isn't a stored run of version {CurrentVersion}. Record it again.");
     }
 
     /// <summary>Keeps a tenth of a millisecond, and a hundredth in short times.</summary>

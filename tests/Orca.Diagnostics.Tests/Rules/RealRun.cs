@@ -1,5 +1,7 @@
+using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Orca.Diagnostics.Model;
 using Orca.Results;
@@ -23,8 +25,16 @@ internal sealed record RealRun(string Name, string Kind, string Text, StoredRun 
     [
         .. File.ReadLines(Path.Combine(folder, "answers.tsv")).Order(StringComparer.Ordinal).Select(line => line.Split('\t'))
             .AsParallel().AsOrdered()
-            .Select(line => new RealRun(line[0], line[1], line[2], StoredRun.Read(Path.Combine(folder, line[0] + StoredRun.Extension)))),
+            .Select(line => new RealRun(line[0], line[1], line[2], Read(Path.Combine(folder, line[0] + StoredRun.Extension)))),
     ];
+
+    public static StoredRun Read(string path)
+    {
+        using var file = new BrotliStream(File.OpenRead(path), CompressionMode.Decompress);
+        return JsonSerializer.Deserialize<StoredRun>(file, StoredRun.Json) is { Version: StoredRun.CurrentVersion } run
+            ? run
+            : throw new InvalidDataException($"{path} isn't a stored run of version {StoredRun.CurrentVersion}. Record it again.");
+    }
 
     /// <summary>Judges the first cause as bench/causes/score does: a full machine counts as no cause.</summary>
     public string Judge(Diagnosis diagnosis) => diagnosis.Causes switch

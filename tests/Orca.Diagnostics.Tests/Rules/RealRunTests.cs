@@ -30,7 +30,7 @@ public sealed class RealRunTests
 
         StoredRun.Write(path, run.Seen, run.Figures);
 
-        Assert.Equal(Diagnose(run).Causes.Select(cause => cause.Text), Diagnose(StoredRun.Read(path)).Causes.Select(cause => cause.Text));
+        Assert.Equal(Diagnose(run).Causes.Select(cause => cause.Text), Diagnose(RealRun.Read(path)).Causes.Select(cause => cause.Text));
     }
 
     [Theory]
