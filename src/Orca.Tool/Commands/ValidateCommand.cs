@@ -2,7 +2,6 @@ using System.CommandLine;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Sources;
-using Orca.Plans;
 using Orca.Results.Text;
 using Orca.Tool.Output;
 using Orca.Tool.Translating;
