@@ -59,9 +59,12 @@ internal sealed class CommandOutput
 
     public void Text(string text) => _output.WriteLine(text);
 
-    /// <summary>Writes a table with all its rows and columns, however wide it is.</summary>
-    public void List(Table table) =>
-        Text(string.Join(Environment.NewLine, ConsoleTable.Write(table with { MostRows = int.MaxValue }, new(false), int.MaxValue)));
+    /// <summary>Writes a command's result, as JSON or as text, and returns the exit code.</summary>
+    public int Result<T>(T value, JsonTypeInfo<T> type, string text) => Text(outcome: Json ? JsonSerializer.Serialize(value, type) : text);
+
+    /// <summary>Lays out a table with all its rows and columns, however wide it is.</summary>
+    public static string Format(Table table) =>
+        string.Join(Environment.NewLine, ConsoleTable.Write(table with { MostRows = int.MaxValue }, new(false), int.MaxValue));
 
     /// <summary>Copies a text of any size, and ends its last line.</summary>
     public void Text(TextReader text)

@@ -44,17 +44,11 @@ internal sealed class ListCommand : ToolCommand
             return output.Problems(problems);
         }
 
-        if (output.Json)
-        {
-            output.Value([.. tests.Select(test => new TestDocument(test.Name, test.TypeName, test.Assembly, test.Description))], ToolJsonContext.Default.IReadOnlyListTestDocument);
-        }
-        else
-        {
-            output.List(Table.Of("Tests", tests,
-                [new("test", test => test.Name), new("class", test => test.TypeName),
-                    new("description", test => test.Description ?? "")]));
-        }
-
-        return ExitCode.Passed;
+        var table = Table.Of("Tests", tests,
+            [new("test", test => test.Name), new("class", test => test.TypeName), new("description", test => test.Description ?? "")]);
+        return output.Result(
+            [.. tests.Select(test => new TestDocument(test.Name, test.TypeName, test.Assembly, test.Description))],
+            ToolJsonContext.Default.IReadOnlyListTestDocument,
+            CommandOutput.Format(table));
     }
 }

@@ -41,15 +41,7 @@ internal sealed class LoadCommand : RunRequestCommand
             return output.Problems(problems);
         }
 
-        if (output.Json)
-        {
-            output.Value(new(change.Scenario, change.Load, change.From.TotalMilliseconds), ToolJsonContext.Default.ChangeDocument);
-        }
-        else
-        {
-            output.Text(change.ToString());
-        }
-
-        return ExitCode.Passed;
+        var document = new ChangeDocument(change.Scenario, change.Load, change.From.TotalMilliseconds);
+        return output.Result(document, ToolJsonContext.Default.ChangeDocument, change.ToString());
     }
 }

@@ -48,15 +48,7 @@ internal sealed class LockCommand : ToolCommand
         }
 
         var file = PackageLockFile.Beside(source.Name);
-        if (output.Json)
-        {
-            output.Value(new LockDocument(file), ToolJsonContext.Default.LockDocument);
-        }
-        else
-        {
-            output.Text($"Locked: {file}. Commit this file. Delete it to resolve the package again.");
-        }
-
-        return ExitCode.Passed;
+        var text = $"Locked: {file}. Commit this file. Delete it to resolve the package again.";
+        return output.Result(new(file), ToolJsonContext.Default.LockDocument, text);
     }
 }

@@ -83,8 +83,7 @@ internal sealed class DronesCommand : SwarmCommand
 
         if (parsed.Has(OnlyWatchers))
         {
-            ShowWatchers(watchers, output);
-            return ExitCode.Passed;
+            return ShowWatchers(watchers, output);
         }
 
         if (!(await swarm.GetDronesAsync(TimeProvider.System, ct).ConfigureAwait(false)).TryGet(out var drones, out problems))
@@ -102,14 +101,14 @@ internal sealed class DronesCommand : SwarmCommand
         }
         else
         {
-            output.List(Table.Of("Drones", drones,
+            output.Text(CommandOutput.Format(Table.Of("Drones", drones,
             [
                 new("drone", drone => drone.Drone),
                 new("host", drone => drone.Host),
                 new("location", drone => drone.Location is { } location ? new Cell(location) : null),
                 new("version", drone => drone.Version),
                 new("run", drone => drone.Run ?? "idle"),
-            ]));
+            ])));
             if (drones.Select(drone => drone.Mismatch).OfType<string>().ToList() is [_, ..] mismatches)
             {
                 mismatches.ForEach(mismatch => output.Text(PlainText.OneLine(mismatch)));
@@ -126,30 +125,17 @@ internal sealed class DronesCommand : SwarmCommand
         return ExitCode.Passed;
     }
 
-    private static void ShowWatchers(ListedWatcher[] watchers, CommandOutput output)
-    {
-        if (output.Json)
-        {
-            output.Value(
-                [.. watchers.Select(one => new WatcherDocument(one.Name, one.Host, one.Version, one.Processes, one.IsWatching))],
-                ToolJsonContext.Default.IReadOnlyListWatcherDocument);
-        }
-        else if (watchers.Length == 0)
-        {
-            output.Text("No watchers found. Start one with 'orca watch'.");
-        }
-        else
-        {
-            output.List(Table.Of("Watchers", watchers,
-            [
-                new("watcher", watcher => watcher.Name),
-                new("host", watcher => watcher.Host),
-                new("version", watcher => watcher.Version),
-                new("processes", watcher => string.Join(", ", watcher.Processes)),
-                new("state", watcher => watcher.IsWatching ? "watching" : "idle"),
-            ]));
-        }
-    }
+    private static int ShowWatchers(ListedWatcher[] watchers, CommandOutput output) => output.Result(
+        [.. watchers.Select(one => new WatcherDocument(one.Name, one.Host, one.Version, one.Processes, one.IsWatching))],
+        ToolJsonContext.Default.IReadOnlyListWatcherDocument,
+        watchers.Length == 0 ? "No watchers found. Start one with 'orca watch'." : CommandOutput.Format(Table.Of("Watchers", watchers,
+        [
+            new("watcher", watcher => watcher.Name),
+            new("host", watcher => watcher.Host),
+            new("version", watcher => watcher.Version),
+            new("processes", watcher => string.Join(", ", watcher.Processes)),
+            new("state", watcher => watcher.IsWatching ? "watching" : "idle"),
+        ])));
 }
 
 /// <summary><c>orca runs</c>: lists a swarm's recent runs.</summary>
@@ -166,17 +152,10 @@ internal sealed class RunsCommand() : SwarmCommand(
             return output.Problems(problems);
         }
 
-        if (output.Json)
-        {
-            output.Value([.. runs.Select(run => new RunDocument(run.Run, run.Name, GetPhase(run), run.Verdict, run.Leader, run.Announced, run.Changed))], ToolJsonContext.Default.IReadOnlyListRunDocument);
-        }
-        else if (runs.Length == 0)
-        {
-            output.Text("No recent runs found.");
-        }
-        else
-        {
-            output.List(Table.Of("Runs", runs,
+        return output.Result(
+            [.. runs.Select(run => new RunDocument(run.Run, run.Name, GetPhase(run), run.Verdict, run.Leader, run.Announced, run.Changed))],
+            ToolJsonContext.Default.IReadOnlyListRunDocument,
+            runs.Length == 0 ? "No recent runs found." : CommandOutput.Format(Table.Of("Runs", runs,
             [
                 new("run", run => run.Run),
                 new("phase", run => GetPhase(run)),
@@ -185,10 +164,7 @@ internal sealed class RunsCommand() : SwarmCommand(
                 new("changed", run => run.Changed.ToString("u", CultureInfo.InvariantCulture)),
                 new("leader", run => run.Leader),
                 new("plan", run => run.Name),
-            ]));
-        }
-
-        return ExitCode.Passed;
+            ])));
     }
 
     private static string GetPhase(RunEntry run) => run.Phase.ToString().ToLowerInvariant();

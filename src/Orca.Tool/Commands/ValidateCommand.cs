@@ -40,17 +40,11 @@ internal sealed class ValidateCommand : ToolCommand
             return output.Problems(problems);
         }
 
-        if (output.Json)
-        {
-            output.Value(
-                new ValidDocument(plan.Name, plan.Package?.ToString(), [.. plan.Scenarios.Select(scenario => scenario.Name)], plan.Quorum.Min, plan.Duration.TotalMilliseconds),
-                ToolJsonContext.Default.ValidDocument);
-        }
-        else
-        {
-            output.Text($"The plan '{plan.Name}' is valid: {Figures.Count(plan.Scenarios.Length, "scenario")} ({string.Join(", ", plan.Scenarios.Select(scenario => scenario.Name))}), {DurationText.Format(plan.Duration)}, {Figures.Count(plan.Quorum.Min, "drone")}.");
-        }
-
-        return ExitCode.Passed;
+        string[] scenarios = [.. plan.Scenarios.Select(scenario => scenario.Name)];
+        return output.Result(
+            new(plan.Name, plan.Package?.ToString(), scenarios, plan.Quorum.Min, plan.Duration.TotalMilliseconds),
+            ToolJsonContext.Default.ValidDocument,
+            $"The plan '{plan.Name}' is valid: {Figures.Count(scenarios.Length, "scenario")} ({string.Join(", ", scenarios)}), "
+            + $"{DurationText.Format(plan.Duration)}, {Figures.Count(plan.Quorum.Min, "drone")}.");
     }
 }
