@@ -96,9 +96,9 @@ internal static class CommandHost
     /// <summary>Opens the page and writes the JSON, if the options ask for that.</summary>
     public static LoadTestResult Show(LoadTestResult result, ParseResult? parsed, CommandOutput output)
     {
-        if (parsed?.Has(RunOptions.Open) == true)
+        if (parsed?.Has(RunOptions.Open) == true && result.Folder is { } folder)
         {
-            ReportPage.Open(result.Folder);
+            ReportPage.Browse(Path.Combine(folder, "report.html"));
         }
 
         if (output.Json && (result.Report is { } report ? RunReportJson.Write(report) : result.Answer?.ToJson()) is { } json)

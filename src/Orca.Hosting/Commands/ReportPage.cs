@@ -6,17 +6,6 @@ namespace Orca.Hosting.Commands;
 /// <summary>The page of a report.</summary>
 internal static class ReportPage
 {
-    /// <summary>Opens the page in the browser if the run has a report on disk.</summary>
-    public static void Open(string? folder)
-    {
-        if (folder is null)
-        {
-            return;
-        }
-
-        Browse(Path.Combine(folder, "report.html"));
-    }
-
     /// <summary>Opens a file or an address in the browser.</summary>
     public static void Browse(string page)
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Orca.Execution.Requests;
 
 namespace Orca.Hosting.HttpFiles;
@@ -63,4 +64,16 @@ internal static class RequestParts
         { Secret: null } => Text(RequestPart.Encode(part.Text, encoding)),
         _ => part with { Text = RequestPart.Encode(part.Text, encoding), Encoding = encoding, Unencoded = part.Text },
     };
+}
+
+internal static class RegexScan
+{
+    /// <summary>Returns one match after the other. <see cref="Regex.Matches(string)"/> keeps all, with hundreds of bytes each.</summary>
+    public static IEnumerable<Match> Scan(this Regex pattern, string text)
+    {
+        for (var match = pattern.Match(text); match.Success; match = match.NextMatch())
+        {
+            yield return match;
+        }
+    }
 }
