@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
@@ -48,7 +49,7 @@ internal sealed class DroneCommand : ToolCommand
         Check = CommandOption.Between(16, int.MaxValue, "isn't a number of MiB. Write a whole number, 16 or more."),
     };
 
-    private static readonly CommandOption Quiet = new("--quiet", null, "Log warnings only.");
+    public static readonly CommandOption Quiet = new("--quiet", null, "Log warnings only.");
 
     public DroneCommand()
         : base(
@@ -63,17 +64,20 @@ internal sealed class DroneCommand : ToolCommand
             DroneName, Location, RunOptions.Drones, .. RunOptions.Packages, Quiet]);
     }
 
-    protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
+    protected override Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) =>
+        ServeAsync(parsed, builder => builder.AddOrcaDrone(options => parsed.Apply(options)), ct);
+
+    /// <summary>Runs a host with a role in the swarm, until it is stopped.</summary>
+    public static async Task<int> ServeAsync(ParseResult parsed, Func<HostApplicationBuilder, OrcaBuilder> addRole, CancellationToken ct)
     {
-        var output = new CommandOutput(json: false);
         // A service, which reads the address from its environment, may start before its server, and waits for it.
         if (parsed.Has(RunOptions.Redis) && await CommandHost.ReachAsync(parsed, ct).ConfigureAwait(false) is { } unreachable)
         {
-            return output.Problem(unreachable);
+            return new CommandOutput(json: false).Problem(unreachable);
         }
 
         var builder = CommandHost.Create(parsed.Has(Quiet) ? LogLevel.Warning : LogLevel.Information);
-        builder.AddOrcaDrone(options => parsed.Apply(options)).UseRedis(redis => CommandHost.Apply(parsed, redis));
+        addRole(builder).UseRedis(redis => CommandHost.Apply(parsed, redis));
         return (await builder.Build().RunOrcaAsync(ct).ConfigureAwait(false)).ExitCode;
     }
 }

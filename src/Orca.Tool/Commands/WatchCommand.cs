@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Microsoft.Extensions.Logging;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
 
@@ -17,8 +16,6 @@ internal sealed class WatchCommand : ToolCommand
     private static readonly CommandOption WatcherName = new(
         "--name -n", "name", "The name of this replica in reports. Default: the machine's.", (options, text) => options.Name = text);
 
-    private static readonly CommandOption Quiet = new("--quiet", null, "Log warnings only.");
-
     public WatchCommand()
         : base(
             "watch",
@@ -26,19 +23,9 @@ internal sealed class WatchCommand : ToolCommand
             "orca watch --redis redis.internal:6379 --process Shop",
             "orca watch --redis redis.internal:6379 --swarm staging --process Shop --process Payments")
     {
-        this.AddOptions([Process, .. RunOptions.Connection, WatcherName, Quiet]);
+        this.AddOptions([Process, .. RunOptions.Connection, WatcherName, DroneCommand.Quiet]);
     }
 
-    protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
-    {
-        // As for a drone: with the address in its environment, it may start before Redis.
-        if (parsed.Has(RunOptions.Redis) && await CommandHost.ReachAsync(parsed, ct).ConfigureAwait(false) is { } unreachable)
-        {
-            return new CommandOutput(json: false).Problem(unreachable);
-        }
-
-        var builder = CommandHost.Create(parsed.Has(Quiet) ? LogLevel.Warning : LogLevel.Information);
-        builder.AddOrcaWatcher(options => parsed.Apply(options).OwnsProcess = true).UseRedis(redis => CommandHost.Apply(parsed, redis));
-        return (await builder.Build().RunOrcaAsync(ct).ConfigureAwait(false)).ExitCode;
-    }
+    protected override Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) =>
+        DroneCommand.ServeAsync(parsed, builder => builder.AddOrcaWatcher(options => parsed.Apply(options).OwnsProcess = true), ct);
 }
