@@ -9,6 +9,9 @@ namespace Orca.Results.Findings;
 /// <summary>The rules about drones that differ from the others. <see cref="DroneBlame"/> decides what their trouble explains.</summary>
 internal static class DroneRules
 {
+    public const string LocationLost = "location-lost";
+    public const string SharesRounded = "shares-rounded";
+
     private static readonly Advice CheckDrone = new(
         "check-drone", "Check what differs on that drone: its secrets, its network, or the replica that a balancer sends it to.");
 
@@ -84,7 +87,7 @@ internal static class DroneRules
     /// <summary>Warns if the load didn't come from the locations as the plan says. The leader's events have the details.</summary>
     public static IEnumerable<RunFinding> LocationsShouldKeepTheirShares(RunOutcome run) =>
         from happened in run.Events
-        where happened.Code is "location-lost" or "shares-rounded"
+        where happened.Code is LocationLost or SharesRounded
         select new PlainFinding(happened.Code!, Severity.Warning, happened.Text) { Mention = Mention.Aside };
 
     /// <summary>A proxy can answer in place of the target, for example with a page that says that it is blocked.</summary>

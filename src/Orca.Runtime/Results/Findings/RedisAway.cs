@@ -5,8 +5,9 @@ using Orca.Results.Text;
 namespace Orca.Results.Findings;
 
 /// <summary>Decides whether outages of Redis explain the missing load of a run, and describes them.</summary>
-internal sealed record RedisAway(RunOutcome Run, List<Outage> Outages) : SwarmFault(
-    "redis-away", InvalidCause.Medium, CheckRedis, [.. Outages.Select(outage => outage.Drone).Distinct().Order(StringComparer.Ordinal)])
+internal sealed record RedisAway(RunOutcome Run, List<Outage> Outages)
+    : SwarmFault("redis-away", InvalidCause.Medium, CheckRedis,
+        [.. Outages.Select(outage => outage.Drone).Distinct().Order(StringComparer.Ordinal)])
 {
     private static readonly Advice CheckRedis = new("check-redis", "Check Redis and the network. The drones' logs say why it was away.");
 
