@@ -79,6 +79,7 @@ public sealed class PackageTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task RunOnce_OfAPackage_ShowsStepsAndChecks()
     {
         var passed = await RunAsync("run", "Acme.Sample", "--once");
@@ -119,6 +120,7 @@ public sealed class PackageTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_WhoseThresholdFails_EndsWithOne()
     {
         var run = await RunAsync("run", "Acme.Sample", "--quiet", "--set", "thresholds=[\"sample count > 1000000\"]");

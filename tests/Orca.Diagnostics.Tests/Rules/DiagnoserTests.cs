@@ -205,6 +205,7 @@ public sealed class DiagnoserTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Diagnose_HealthyServiceOnAFullMachine_NeverBlamesIt() => Fuzz.Run(Seeds.Count(30, 1_000), random =>
     {
         // Each step waits for a processor up to three times.

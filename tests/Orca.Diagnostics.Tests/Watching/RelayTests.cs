@@ -105,6 +105,7 @@ public sealed class RelayTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Pack_MoreThanTheBudget_SendsAGapInstead()
     {
         var texts = Enumerable.Range(0, 12_000).Select(_ => new Observation.Caller("a", "b", _random.GetHexString(900)));

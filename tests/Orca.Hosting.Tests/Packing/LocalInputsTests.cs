@@ -50,6 +50,7 @@ public sealed class LocalInputsTests : IDisposable
     [InlineData("""new[] { "REGION", "payloads", "home", "/", "" }""")]
     [InlineData("""(test.Data("users.csv"), File.ReadAllText("data/users.csv"), ".", "/", "")""")]
     [InlineData("""(test.Parameter("n", 1), DateTime.UtcNow, Console.BufferWidth switch { 1 => 2L, 2 => 3.5, 3 => 4, _ => 5 })""")]
+    [Trait("Duration", "Slow")]
     public void List_ProgramInAnyForm_NamesWhatDronesDoNotGet(string input, params string[] expected)
     {
         var start = $"var test = LoadTest.Create(args); GC.KeepAlive({input});";

@@ -12,6 +12,7 @@ public sealed class SeriesOracleTests(ITestOutputHelper output)
         Check(ComparisonCase.Kinds * Seeds.Count(few: 1, many: 20), seed => ComparisonCase.Draw(seed).FindFault(seed));
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Searches_KnownCapacity_FindItOrNameTheLimitOfTheTest() =>
         Check(SearchCase.Kinds * Seeds.Count(few: 1, many: 20), seed => SearchCase.Draw(seed).FindFault(seed));
 

@@ -155,6 +155,7 @@ public sealed class StreamOracleTests
     [InlineData(0.05, 0, 99, Finding.Slower)]
     [InlineData(0.02, 0.05, 99, Finding.MoreFailures)]
     [InlineData(0.02, 0, 0, Finding.MoreFailures)]
+    [Trait("Duration", "Slow")]
     public void Comparison_OfRooms_FindsSlowerLossyAndSilentOnes(double delay, double faults, double silentFrom, Finding finding)
     {
         var rooms = Enumerable.Range(1, 4).Select(seed => new SimulatedRoom(seed) { Length = 5 }).ToList();

@@ -86,6 +86,7 @@ public sealed class SecretMaskTests
     [InlineData("token\":\"\\")]
     [InlineData("<token>%25…")]
     [InlineData(" ")]
+    [Trait("Duration", "Slow")]
     public void Hide_LongRepeatedText_Ends(string part) =>
         Assert.EndsWith("***", new SecretMask(["S3cret"]).Hide(string.Concat(Enumerable.Repeat(part, 20_000)) + "\nS3cret"), StringComparison.Ordinal);
 

@@ -14,6 +14,7 @@ public class ExactMergeTests
         FakeRun.Plan(FakeRun.Open("pay", 20, RunSeconds), FakeRun.Closed("browse", 3, RunSeconds)) with { WarmUp = TimeSpan.FromSeconds(2.5) };
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Complete_LostLateDuplicateAndReorderedSnapshots_AddsUpExactly()
     {
         for (var seed = 1; seed <= Seeds; seed++)

@@ -60,6 +60,7 @@ public sealed class LocationOutputTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Shorten_LongRun_ComputesThePercentilesOfMergedIntervalsAgain()
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Closed("shop", 1, 3_700)) with { Precision = 2 }, locations: ["eu"]);

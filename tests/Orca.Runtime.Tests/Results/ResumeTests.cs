@@ -27,6 +27,7 @@ public class ResumeTests
         };
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Restore_LeaderChangesAtAnyTime_KeepsTotalsThresholdsAndVerdict() => ForSeeds(Seeds.Count(few: 10, many: 250), random => new ResumedRun(Plan, RunSeconds, random).Run());
 
     [Fact]

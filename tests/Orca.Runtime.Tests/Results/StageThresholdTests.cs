@@ -169,6 +169,7 @@ public sealed class StageThresholdTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Parse_AnyWordsAfterTheLimit_NeverDropsThem()
     {
         var random = new Random(4);

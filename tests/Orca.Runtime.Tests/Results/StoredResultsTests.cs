@@ -66,6 +66,7 @@ public class StoredResultsTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Restore_ForgedBytes_KeepsTotals()
     {
         var (run, interval) = Closed(steps: 3, iterations: 20);

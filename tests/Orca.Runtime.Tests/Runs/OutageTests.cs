@@ -26,6 +26,7 @@ public sealed class OutageTests
 
     [Theory]
     [MemberData(nameof(Outages))]
+    [Trait("Duration", "Slow")]
     public async Task Redis_AwayOrFull_IsTheCauseAndNoDroneIsLost(double seconds, bool isFull)
     {
         (_swarm.IsAway, _swarm.IsFull) = (!isFull, isFull);

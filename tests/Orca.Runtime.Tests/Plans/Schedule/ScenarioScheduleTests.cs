@@ -86,6 +86,7 @@ public sealed class ScenarioScheduleTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Duration", "Slow")]
     public void Arrivals_WholeStageAmongRandomOnes_AreItsNumber(int seed)
     {
         var random = new Random(seed);
