@@ -153,7 +153,8 @@ internal sealed partial class ValueWriter(ProgramText code)
             return $"new object?[] {Braces(structure.Items.Select(WriteOne))}";
         }
 
-        return names.TrueForAll(IsIdentifier)
+        // The serializer refuses an object with members that differ only in case.
+        return names.TrueForAll(IsIdentifier) && names.Distinct(StringComparer.OrdinalIgnoreCase).Count() == names.Count
             ? $"new {Braces(names.Zip(structure.Items, WriteMember))}"
             : $"new Dictionary<string, object?> {Braces(names.Zip(structure.Items, (name, item) => $"[{Quote(name)}] = {Write(item)}"))}";
     }

@@ -19,6 +19,15 @@ public sealed class ConversionTests
         Assert.DoesNotContain("k3J9x", test);
     }
 
+    [Theory]
+    [InlineData("""POST /save {"id":1,"Id":2}""", """new Dictionary<string, object?> { ["id"] = 1, ["Id"] = 2 }""")]
+    [InlineData("""POST /save {"size":1,"size":2}""", "Json(new { size = 2 })")]
+    [InlineData("POST /save abc", """Body("abc", "application/x-www-form-urlencoded")""")]
+    [InlineData("POST /save", """Body("", "application/json")""", "Content-Type: application/json")]
+    [InlineData("GET /list", """Call().Header("X-Tag", "one, two").GetAsync""", "X-Tag: one", "x-tag: two")]
+    public void Call_WithAnUnusualBodyOrHeader_MeansTheSame(string request, string written, params string[] headers) =>
+        Assert.Contains(written, new Har().Call(request, "{}", headers).Test);
+
     [Fact]
     public void ShortValue_WithoutFittingName_StaysAsRecorded() => Assert.Contains(
         "new { productId = long.Parse(productId), shopId = 2, amount = 2 }",

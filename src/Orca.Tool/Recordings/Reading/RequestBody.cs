@@ -35,7 +35,8 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
             return size > 0 ? body : null;
         }
 
-        if ((isListed || body.ContentType.Contains("urlencoded", StringComparison.OrdinalIgnoreCase)) && LooseJson.Parse(text) is null)
+        var hasFields = isListed || (body.ContentType.Contains("urlencoded", StringComparison.OrdinalIgnoreCase) && text.Contains('='));
+        if (hasFields && LooseJson.Parse(text) is null)
         {
             return AsForm(text, body.ContentType, ofPage);
         }

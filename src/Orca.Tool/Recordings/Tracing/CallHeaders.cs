@@ -20,8 +20,10 @@ internal sealed partial class CallHeaders
         string? token = null;
         foreach (var step in journey.Steps)
         {
-            var headers = _headers[step] =
-                step.Request.Headers.FindAll(header => IsOfScript(header, step) && !Gaps.IsLoginOfBrowser(header, step));
+            var headers = _headers[step] = [.. step.Request.Headers
+                .Where(header => IsOfScript(header, step) && !Gaps.IsLoginOfBrowser(header, step))
+                .GroupBy(header => header.Name, StringComparer.OrdinalIgnoreCase)
+                .Select(same => new Field(same.Key, string.Join(", ", same.Select(header => header.Value))))];
             if (token is not null && !step.IsPage && !headers.Exists(header => header.Value.Contains(token)))
             {
                 headers.Add(new("Authorization", $"Bearer {token}"));

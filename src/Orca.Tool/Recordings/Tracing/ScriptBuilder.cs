@@ -79,7 +79,8 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
             return new OpenStep(address, InNewTab: !hasTab);
         }
 
-        var body = request.Body is null ? null : _bodies.Trace(request.Body, step, tracer);
+        var empty = request.Method != "GET" && request.Headers.ValueOf("Content-Type") is [_, ..] type ? new RequestBody(type) : null;
+        var body = (request.Body ?? empty) is { } sent ? _bodies.Trace(sent, step, tracer) : null;
         var topic = request.Route.Split('/').LastOrDefault(part => part is not "" && part.All(char.IsAsciiLetterLower));
         return new CallStep(request.Method, address, body, step.IsPage, topic);
     }

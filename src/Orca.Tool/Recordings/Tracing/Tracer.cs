@@ -42,7 +42,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         switch (json.ValueKind)
         {
             case JsonValueKind.Object:
-                var members = json.EnumerateObject().DistinctBy(member => member.Name).ToList();
+                var members = json.EnumerateObject().GroupBy(member => member.Name, (_, same) => same.Last()).ToList();
                 return new Structure(
                     [.. members.Select(member => TraceJson(member.Value, member.Name == "id" ? $"{name} id".Trim() : member.Name))],
                     members.ConvertAll(member => member.Name));
