@@ -21,10 +21,8 @@ internal sealed class WatchCommand : ToolCommand
             "watch",
             "Starts a watcher beside a service. During a run with --diagnose, it tells the leader why the service is slow.",
             "orca watch --redis redis.internal:6379 --process Shop",
-            "orca watch --redis redis.internal:6379 --swarm staging --process Shop --process Payments")
-    {
+            "orca watch --redis redis.internal:6379 --swarm staging --process Shop --process Payments") =>
         this.AddOptions([Process, .. RunOptions.Connection, WatcherName, DroneCommand.Quiet]);
-    }
 
     protected override Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) =>
         DroneCommand.ServeAsync(parsed, builder => builder.AddOrcaWatcher(options => parsed.Apply(options).OwnsProcess = true), ct);

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using AngleSharp.Dom;
 using Orca.Pages.Forms;
-using Orca.Pages.Html;
 using Orca.Pages.Values;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
