@@ -114,6 +114,7 @@ public sealed class ElasticsearchSinkTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_ConnectionBreaksLateInARequest_TriesAgain()
     {
         await using var server = await FakeElasticsearch.StartAsync();
@@ -133,6 +134,7 @@ public sealed class ElasticsearchSinkTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_OneDocumentNeverAccepted_KeepsItWithReasonAndStoresOthers(bool spoilsRequest)
     {
         await using var server = await FakeElasticsearch.StartAsync();
@@ -188,6 +190,7 @@ public sealed class ElasticsearchSinkTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_NobodyListens_EndsSoonAndSaysHowToStoreTheRest()
     {
         var url = $"http://127.0.0.1:{Ports.Free()}";

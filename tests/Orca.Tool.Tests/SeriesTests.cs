@@ -16,6 +16,7 @@ public sealed class SeriesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Against_InATest_GivesEachRunNewSinksAndFailsWithTheSentence()
     {
         ConcurrentBag<CountingSink> sinks = [];
@@ -29,6 +30,7 @@ public sealed class SeriesTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Against_Stopped_ComparesTheRunsSoFar()
     {
         using var stop = new CancellationTokenSource();
@@ -53,6 +55,7 @@ public sealed class SeriesTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Find_InATestWhoseTargetStaysDown_SaysSo()
     {
         var count = 0;

@@ -25,6 +25,7 @@ public sealed class ProgramLifecycleTests : IDisposable
     [InlineData("drone hangs", "teardown-failed")]
     [InlineData("swarm throws", "teardown-failed")]
     [InlineData("stop throws", "stop-failed")]
+    [Trait("Duration", "Slow")]
     public async Task Run_APartFails_TheFirstSentenceSaysSo(string fault, string code)
     {
         var hangs = fault.EndsWith("hangs", StringComparison.Ordinal);
@@ -48,6 +49,7 @@ public sealed class ProgramLifecycleTests : IDisposable
     [Theory]
     [InlineData("program throws", ExitCode.Failed)]
     [InlineData("drone throws", ExitCode.Invalid)]
+    [Trait("Duration", "Slow")]
     public async Task Against_ATearDownFails_DoesNotPass(string fault, int expected)
     {
         var result = await Faulty(fault).Against("http://old.test/", rounds: 1).RunAsync(Ct);
@@ -113,6 +115,7 @@ public sealed class ProgramLifecycleTests : IDisposable
     [InlineData(true, "expects", "count > 9", ExitCode.Passed)]
     [InlineData(true, "checks", "count > 9", ExitCode.Passed)]
     [InlineData(false, "", "count > 0", ExitCode.Passed)]
+    [Trait("Duration", "Slow")]
     public async Task Once_ARequestIsRejected_FailsUnlessTheTestAllowsIt(bool isOnce, string test, string threshold, int expected)
     {
         var result = await Create().HttpTransport(() => new StatusHandler()).Threshold(threshold)

@@ -41,6 +41,7 @@ public sealed class BadInputTests : IDisposable
         await AssertBadInputAsync(options => options.Plan = Path.Combine(_shop.Folder, "nowhere.json"), "nowhere.json", "Reading the plan file");
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_UnavailableFeed_ReturnsOneProblem()
     {
         var address = $"http://127.0.0.1:{Ports.Free()}/{Guid.NewGuid():n}/index.json";

@@ -9,6 +9,7 @@ namespace Orca.Tests.Oracles;
 public sealed class OracleTests
 {
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Seeds_OneAfterAnother_BreakNoLaw()
     {
         // ORCA_SEED is one seed or a range, such as 17 or 1-500.

@@ -86,6 +86,7 @@ public class ResponseBodyTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Timeout_EachKindOfResponse_LimitsWhatItShould()
     {
         await using var server = await KestrelAsync(async context =>

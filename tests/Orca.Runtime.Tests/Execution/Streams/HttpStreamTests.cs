@@ -291,6 +291,7 @@ public class HttpStreamTests
     [InlineData(3, false, "TimeoutException×1")]
     [InlineData(0, true, "")]
     [InlineData(10, false, "")]
+    [Trait("Duration", "Slow")]
     public async Task Grpc_DeadlineAfterTheHeaders_FailsACallWithoutAReply(int bytes, bool isExpected, string errors)
     {
         await using var server = await KestrelAsync(
