@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Orca.Tool.Recordings.Reading;
 using PuppeteerSharp;
 
@@ -10,10 +9,13 @@ namespace Orca.Tool.Recordings.Browser;
 
 /// <summary>Opens a browser with an empty profile, and logs what it sends and receives until its last window closes.</summary>
 /// <remarks>It holds each response until it has the body, because a browser forgets bodies when it leaves a page.</remarks>
-internal sealed partial class VisitRecorder(IBrowser browser, ICDPSession session)
+internal sealed class VisitRecorder(IBrowser browser, ICDPSession session)
 {
     // While requests are held, a page that leaves its shared worker can crash the browser.
     private const string NoSharedWorkers = "--disable-shared-workers";
+
+    // Under a compatibility layer of Windows, Edge would start itself again, and Orca would lose it.
+    private const string NoRelaunch = "--edge-skip-compat-layer-relaunch";
 
     private readonly HarLog _log = new(TimeProvider.System);
     private readonly HashSet<string> _tabs = [];
@@ -24,57 +26,33 @@ internal sealed partial class VisitRecorder(IBrowser browser, ICDPSession sessio
     /// <summary>Returns the HAR file of a visit. Cancellation ends the visit, as closing the window does.</summary>
     public static async Task<Outcome<byte[]>> RecordAsync(string program, Uri address, Action opened, CancellationToken ct)
     {
-        var profile = Directory.CreateTempSubdirectory("orca-record-");
         try
         {
+            var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+            await using var profile = BrowserProfile.Create(program, home, Console.Error);
             await using var browser = await Puppeteer.LaunchAsync(new()
             {
                 ExecutablePath = program,
-                UserDataDir = profile.FullName,
+                UserDataDir = profile.Folder,
                 Headless = false,
                 DefaultViewport = null,
                 NetworkEnabled = false,
 
                 // Chromium doesn't start as root with its sandbox.
                 Args = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess
-                    ? [NoSharedWorkers, "--no-sandbox"]
-                    : [NoSharedWorkers],
+                    ? [NoSharedWorkers, NoRelaunch, "--no-sandbox"]
+                    : [NoSharedWorkers, NoRelaunch],
             });
+            profile.CheckUse();
             return await new VisitRecorder(browser, await browser.CreateCDPSessionAsync()).WatchAsync(address, opened, ct);
         }
-        catch (Exception e) when (e is PuppeteerException or Win32Exception or TimeoutException)
+        catch (Exception e) when (e is PuppeteerException or ProcessException or Win32Exception or TimeoutException
+            or IOException or UnauthorizedAccessException)
         {
             return new Problem($"{program} didn't open a window: {e.Message.Trim().Split('\n')[^1].TrimEnd('.')}.")
             {
                 Advice = $"Check the display, name another browser with --browser, or {InstalledBrowser.Instead}",
             };
-        }
-        finally
-        {
-            await DeleteAsync(profile.FullName);
-        }
-    }
-
-    // The browser's other processes can write for a moment after it has ended.
-    private static async Task DeleteAsync(string profile)
-    {
-        for (var attempt = 0; attempt < 25 && Directory.Exists(profile); attempt++)
-        {
-            try
-            {
-                Directory.Delete(profile, recursive: true);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // The next attempt follows.
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System);
-        }
-
-        if (Directory.Exists(profile))
-        {
-            await Console.Error.WriteLineAsync($"Can't delete the browser's profile, which has your session. Delete {profile} yourself.");
         }
     }
 
@@ -174,8 +152,10 @@ internal sealed partial class VisitRecorder(IBrowser browser, ICDPSession sessio
     {
         var request = new { requestId = paused.Text("requestId") };
         byte[]? body = null;
-        if (paused.Text("resourceType") is "Document" or "XHR" or "Fetch"
-            && FiniteText().IsMatch(paused.Fields("responseHeaders").ValueOf("Content-Type")))
+        var type = paused.Fields("responseHeaders").ValueOf("Content-Type");
+
+        // Waiting for the end of a stream would stop the application.
+        if (paused.Text("resourceType") is "Document" or "XHR" or "Fetch" && MediaType.IsText(type) && !MediaType.IsEndless(type))
         {
             await UnlessClosedAsync(async () =>
             {
@@ -192,8 +172,4 @@ internal sealed partial class VisitRecorder(IBrowser browser, ICDPSession sessio
 
         await session.SendAsync("Fetch.continueRequest", request);
     }
-
-    // Waiting for the end of a stream would stop the application.
-    [GeneratedRegex(@"^$|^text/(?!event-stream)|(?<!stream)[/+](json|xml|javascript)\s*(;|$)", RegexOptions.IgnoreCase)]
-    private static partial Regex FiniteText();
 }
