@@ -15,7 +15,7 @@ internal sealed class Exchange
 
     public required List<Field> Headers { get; init; }
 
-    public required RequestBody? Body { get; init; }
+    public required RequestBody? Body { get; set; }
 
     public required ExchangeKind Kind { get; init; }
 
@@ -29,6 +29,9 @@ internal sealed class Exchange
 
     /// <summary>Gets the response's text, or null if the file lacks it. It is empty for an asset.</summary>
     public required string? Content { get; init; }
+
+    /// <summary>Gets whether the file has only the beginning of the response. That is kept of a page, but of nothing else.</summary>
+    public bool IsCut { get; init; }
 
     public required Uri? RedirectsTo { get; init; }
 
@@ -50,7 +53,7 @@ internal sealed class Exchange
         ResponseHeaders.ValuesOf("Set-Cookie").SelectMany(lines => lines.Split('\n')).Select(line => line.Split(';')[0]));
 
     /// <summary>Gets the single values of the query and the body, also those inside JSON.</summary>
-    public List<Field> Values => field ??= [.. Query.Concat(Body is null ? [] : Body.Form ?? [new("", Body.Text)]).SelectMany(Flatten)];
+    public List<Field> Values => field ??= [.. Query.Concat(Body?.Fields ?? []).SelectMany(Flatten)];
 
     public bool IsNear(DateTimeOffset moment) => (moment - Began).Duration() < TimeSpan.FromMinutes(5);
 

@@ -28,13 +28,13 @@ internal static partial class HarReader
                 return new Problem("The file isn't a HAR file: it has no 'log.entries'.") { Advice = Advice };
             }
 
-            List<Exchange> exchanges = [];
+            List<HarEntry> entries = [];
             var charset = Charset.Default;
             foreach (var entry in log.Items("entries"))
             {
-                if (ReadEntry(entry, exchanges.LastOrDefault()?.Ended ?? DateTimeOffset.UnixEpoch, charset) is { } exchange)
+                if (ReadEntry(entry, entries.LastOrDefault()?.Exchange.Ended ?? DateTimeOffset.UnixEpoch, charset) is { } exchange)
                 {
-                    exchanges.Add(exchange);
+                    entries.Add(new(entry, exchange, charset));
 
                     // The forms of a page are sent in its character set.
                     var ofPage = exchange is { IsHtml: true, Content: [_, ..] html } ? CharsetOf(exchange.ContentType, html) : null;
@@ -42,8 +42,11 @@ internal static partial class HarReader
                 }
             }
 
+            entries = [.. entries.OrderBy(entry => entry.Exchange.Began)];
+            HarQuirks.RemoveDoubles(entries);
+            HarQuirks.RestoreBodies(entries);
             var typed = log.Member("_typed").ValueKind == JsonValueKind.Array ? log.Fields("_typed") : null;
-            return new Recording([.. exchanges.OrderBy(exchange => exchange.Began)], typed);
+            return new Recording(entries.ConvertAll(entry => entry.Exchange), typed);
         }
         catch (JsonException e)
         {
@@ -82,6 +85,8 @@ internal static partial class HarReader
         var isStream = status == 101 || address.Scheme is "ws" or "wss" || type.Contains("event-stream");
         var declared = KindOf(Either(headers.ValueOf("Sec-Fetch-Dest"), entry.Text("_resourceType")), method);
         var kind = isStream ? ExchangeKind.Stream : declared ?? GuessKind(method, address, headers, type, redirectsTo is not null);
+        var content = kind is ExchangeKind.Asset || HasNoText() ? "" : ReadContent(response.Member("content"), type);
+        var isCut = HarQuirks.IsCut(content ?? "", response.Member("content").Number("size"), type);
         return new()
         {
             Began = ReadTime(entry.Text("startedDateTime")) ?? lastEnd,
@@ -91,16 +96,17 @@ internal static partial class HarReader
             Headers = headers,
             Body = RequestBody.Read(request, headers, charset),
             Kind = kind,
-            IsCached = entry.Text("_fromCache") is "disk" or "memory" || entry.Text("_fetchType").Contains("Cache"),
+            IsCached = HarQuirks.IsCached(entry, method),
             Status = status,
             ResponseHeaders = responseHeaders,
             ContentType = type,
-            Content = kind is ExchangeKind.Asset || HasNoText() ? "" : ReadContent(response.Member("content"), type),
+            Content = isCut && !type.Contains("html") && LooseJson.Parse(content!) is null ? null : content,
+            IsCut = isCut,
             RedirectsTo = redirectsTo,
         };
 
         bool HasNoText() => redirectsTo is not null || status == 204 || method == "HEAD"
-            || responseHeaders.ValueOf("Content-Length") == "0" || !TextType().IsMatch(type);
+            || responseHeaders.ValueOf("Content-Length") == "0" || !MediaType.IsText(type);
     }
 
     private static List<Field> ReadHeaders(JsonElement request, Uri address)
@@ -167,9 +173,6 @@ internal static partial class HarReader
 
     [GeneratedRegex("""<meta[^<>]+charset=["']?([\w-]+)""", Shapes.AnyCase)]
     private static partial Regex MetaCharset();
-
-    [GeneratedRegex("^$|^text/|json|[/+]xml|javascript")]
-    private static partial Regex TextType();
 
     [GeneratedRegex("^(image|font|audio|video)/|css|javascript|wasm|font-|manifest|opensearch")]
     private static partial Regex AssetType();

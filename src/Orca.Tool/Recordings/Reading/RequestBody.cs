@@ -11,8 +11,13 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
 {
     public bool IsMultipart => ContentType.StartsWith("multipart/form-data", StringComparison.OrdinalIgnoreCase);
 
-    public bool IsMissing => this is { Text: "", Form: null or [], IsBinary: false };
+    /// <summary>Gets whether the request had a body that the file lacks, or has only a part of.</summary>
+    public bool IsMissing { get; private init; }
 
+    /// <summary>Gets the fields of a form, or else the text as a field without a name.</summary>
+    public List<Field> Fields => Form ?? (Text is "" ? [] : [new("", Text)]);
+
+    /// <summary>Returns the body, which is empty if the request has only its type, or null if it has neither.</summary>
     public static RequestBody? Read(JsonElement request, List<Field> headers, Encoding ofPage)
     {
         var data = request.Member("postData");
@@ -25,14 +30,20 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
             : new Field(each.Text("name"), each.Text("value")))];
         if (body.IsMultipart)
         {
-            return body with { Form = FieldList.OfMultipart(text) is [_, ..] parts ? parts : listed };
+            var parts = FieldList.OfMultipart(text) is [_, ..] found ? found : listed;
+            return body with { Form = parts, IsMissing = parts is [] && !text.TrimEnd().EndsWith("--", StringComparison.Ordinal) };
+        }
+
+        if (HarQuirks.IsCut(text, size, body.ContentType) && !text.Contains('\uFFFD') && LooseJson.Parse(text) is null)
+        {
+            return body with { IsMissing = true };
         }
 
         var isListed = text is "";
         text = isListed ? TextOf(listed, size) : text;
         if (text is "")
         {
-            return size > 0 ? body : null;
+            return size > 0 ? body with { IsMissing = true } : Empty(request, headers);
         }
 
         var hasFields = isListed || (body.ContentType.Contains("urlencoded", StringComparison.OrdinalIgnoreCase) && text.Contains('='));
@@ -41,9 +52,30 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
             return AsForm(text, body.ContentType, ofPage);
         }
 
-        // Some programs write one character for each byte.
-        var isBinary = bytes is null ? size == text.Length && !Ascii.IsValid(text) && LooseJson.Parse(text) is null : !Utf8.IsValid(bytes);
-        return isBinary && declared is null ? body with { IsBinary = true } : body with { Text = text };
+        var isBinary = bytes is null ? StandsForBytes(text, size, declared) : declared is null && !Utf8.IsValid(bytes);
+        return isBinary ? body with { IsBinary = true } : body with { Text = text };
+    }
+
+    private static RequestBody? Empty(JsonElement request, List<Field> headers)
+    {
+        var type = headers.ValueOf("Content-Type");
+        if (type is "" || request.Text("method").Trim().Equals("GET", StringComparison.OrdinalIgnoreCase))
+        {
+            return null;
+        }
+
+        return new(type, Form: type.Contains("urlencoded", StringComparison.OrdinalIgnoreCase) ? [] : null);
+    }
+
+    // Some programs write one character for each byte. Others decode any bytes as UTF-8, and replace those that don't fit.
+    private static bool StandsForBytes(string text, double size, Encoding? declared)
+    {
+        if (Ascii.IsValid(text) || LooseJson.Parse(text) is not null)
+        {
+            return false;
+        }
+
+        return text.Contains('\uFFFD') ? size != Encoding.UTF8.GetByteCount(text) : declared is null && size == text.Length;
     }
 
     private static RequestBody AsForm(string text, string type, Encoding ofPage)

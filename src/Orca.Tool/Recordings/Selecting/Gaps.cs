@@ -8,6 +8,7 @@ namespace Orca.Tool.Recordings.Selecting;
 internal static partial class Gaps
 {
     private const string Circuit = "The application uses an interactive Blazor circuit, whose clicks can't be replayed.";
+    private const string Incomplete = "Values and proofs may be missing. Use 'orca record'.";
 
     /// <summary>Returns whether a request belongs to a lasting connection, also to one that falls back to polling.</summary>
     public static bool IsOfStream(Exchange exchange) =>
@@ -29,7 +30,8 @@ internal static partial class Gaps
             return new(Circuit) { Advice = "Record pages with static rendering, or test the API behind it." };
         }
 
-        return writes && visit.Steps.TrueForAll(step => step.Content is "") && visit.Steps.Exists(step => step.Response.Content is null)
+        var lacksBodies = visit.Steps.Exists(step => step.Response is { Content: null, IsCut: false });
+        return writes && visit.Steps.TrueForAll(step => step.Content is "") && lacksBodies
             ? new("The recording has no response bodies, so Orca can't find forms and tokens.")
             {
                 Advice = "Export it with content (in Playwright, content: 'embed'), or use 'orca record'.",
@@ -44,7 +46,8 @@ internal static partial class Gaps
         List<string> notes =
         [
             .. Sentences.Listing("WebSockets and events, left out", streams, "docs/guide/streams.md shows how to add them."),
-            .. About("No response body", step => step.Response.Content is null, "Values and proofs may be missing. Use 'orca record'."),
+            .. About("No response body", step => step.Response is { Content: null, IsCut: false }, Incomplete),
+            .. About("A response that the browser cut short", step => step.Response.IsCut, Incomplete),
             .. About("No request body", step => step.Request.Body is { IsMissing: true }, "Add it to the test."),
             .. About("A CAPTCHA", step => Sends(step, Captcha()), "It can't be replayed. Turn it off for the test."),
             .. About("A second factor", step => Sends(step, SecondFactor()), "It can't be replayed. Use accounts without one."),

@@ -35,7 +35,9 @@ internal static partial class Selector
         var own = Hosts.FindOwn(steps, target);
         var foreign = steps.Select(step => step.Request.Address).Where(address => !own.Contains(address.Origin())).ToList();
         steps.RemoveAll(step => !own.Contains(step.Request.Address.Origin()));
-        var repeats = steps.RemoveAll(step => !step.IsPage && step.Request.IsCached) + steps.RemoveAll(FindRepeats(steps).Contains);
+        var prefetches = steps.RemoveAll(Prefetches.FindUnopened(steps, recording).Contains);
+        var cached = steps.RemoveAll(step => !step.IsPage && step.Request.IsCached);
+        var repeats = steps.RemoveAll(Polling.FindRepeats(steps).Contains);
         if (steps.Count is 0 or > MaxSteps)
         {
             return new Problem($"The recording has {steps.Count} pages and calls, but a test takes 1 to {MaxSteps}.")
@@ -46,7 +48,8 @@ internal static partial class Selector
 
         (int Count, string What)[] leftOut =
         [
-            (assets, "asset"), (preflights, "preflight"), (failed, "failed request"), (repeats, "repeated call"),
+            (assets, "asset"), (preflights, "preflight"), (failed, "failed request"),
+            (prefetches, "prefetched page"), (cached, "cached call"), (repeats, "repeated call"),
         ];
         var parts = leftOut.Where(part => part.Count > 0).Select(part => Sentences.Count(part.Count, part.What)).ToList();
         if (foreign.Count > 0)
@@ -107,47 +110,13 @@ internal static partial class Selector
         && page.Tree.Document.QuerySelectorAll("iframe").Any(
             frame => frame.GetAttribute("src") is [not '#', ..] source && page.Resolve(source)?.IsSameAs(request.Address) == true);
 
-    // Some frameworks fetch the whole page that a link or a form leads to. A frame asks as a browser does, with 'Upgrade-…'.
+    // Some frameworks fetch the whole page that a link or a form leads to. A frame asks as a browser does, with 'Upgrade-…',
+    // and one of Turbo can get a whole page, of which it shows only a part.
     private static bool IsEnhancedNavigation(Exchange request, Exchange response) =>
         request.Headers.ValueOf("Accept").Contains("text/html") && WholePage().IsMatch(response.Content ?? "")
-        && request.Headers.ValueOf("X-Requested-With") is "" && request.Headers.ValueOf("Upgrade-Insecure-Requests") is "";
-
-    /// <summary>Finds polling: calls that were already sent since the last page or change.</summary>
-    private static HashSet<VisitStep> FindRepeats(List<VisitStep> steps)
-    {
-        HashSet<VisitStep> repeats = [];
-        Dictionary<string, VisitStep> sent = [];
-        foreach (var step in steps)
-        {
-            var request = step.Request;
-            var values = string.Concat(request.Values.Select(field => $"&{field.Name}={field.Value}"));
-            var key = CacheBuster().Replace(
-                $"{request.Method} {request.Address} {request.Headers.ValueOf("Accept")} {values}",
-                number => number.Groups["time"].Success && !request.IsItsTimestamp(number.Value) ? number.Value : "");
-            if (!step.IsPage && sent.TryGetValue(key, out var earlier) && (!request.Writes || earlier.Content == step.Content))
-            {
-                repeats.Add(step);
-                continue;
-            }
-
-            if (step.IsPage || request.Writes)
-            {
-                sent.Clear();
-            }
-
-            // Bodies that Orca doesn't have can't be compared.
-            if (!step.IsPage && request.Body is not ({ IsBinary: true } or { IsMissing: true }))
-            {
-                sent[key] = step;
-            }
-        }
-
-        return repeats;
-    }
+        && request.Headers.ValueOf("X-Requested-With") is "" && request.Headers.ValueOf("Upgrade-Insecure-Requests") is ""
+        && request.Headers.ValueOf("Turbo-Frame") is "";
 
     [GeneratedRegex(@"^\s*<(!doctype|html)", Shapes.AnyCase)]
     private static partial Regex WholePage();
-
-    [GeneratedRegex(@"(?<=[?&]_=)\d+|(?<=[=?&])((?<time>\d{10,13})|0\.\d{10,})\b")]
-    private static partial Regex CacheBuster();
 }

@@ -18,6 +18,9 @@ internal sealed class VisitStep(List<Exchange> hops, bool isPage)
     /// <summary>Gets whether it only opens the page after the log-in again, for an iteration to begin on.</summary>
     public bool Reopens { get; init; }
 
+    /// <summary>Gets the earlier responses to the same call, which a script repeated until it got this one.</summary>
+    public List<Exchange> Polls { get; } = [];
+
     public Exchange Request => hops[0];
 
     public Exchange Response => hops[^1];
