@@ -14,11 +14,20 @@ public sealed class WebCall
     private readonly Settings _call;
 
     internal WebCall(VirtualUser user)
-        : this(user, new([], Body: null, [], Pause: 0))
+        : this(user, new Settings([], Body: null, [], Pause: 0))
+    {
+    }
+
+    internal WebCall(VirtualUser user, Referrer from)
+        : this(user, new Settings([], Body: null, [], Pause: 0) { From = from })
     {
     }
 
     private WebCall(VirtualUser user, Settings call) => (_user, _call) = (user, call);
+
+    /// <summary>Returns the call with another calling page, which decides its <c>Origin</c> and <c>Referer</c>.</summary>
+    /// <param name="address">The address of the calling page, which may be relative to the target.</param>
+    public WebCall From(string address) => new(_user, _call with { From = new(WebPage.Resolve(_user, address)) });
 
     /// <summary>Returns the call with think time before it, which isn't a part of its step.</summary>
     /// <inheritdoc cref="WebPage.Think" path="/param"/>
@@ -66,7 +75,7 @@ public sealed class WebCall
     /// <inheritdoc cref="SendAsync"/>
     public Task<WebPage> GetAsync(string address, CancellationToken ct) => SendAsync("GET", address, ct);
 
-    /// <summary>Sends the call, with the target as its <c>Origin</c> and <c>Referer</c>.</summary>
+    /// <summary>Sends the call. Unless it names a calling page, it comes from the target.</summary>
     /// <param name="method">The method, such as <c>POST</c>.</param>
     /// <param name="address">The address, which may be relative to the target.</param>
     /// <param name="ct">The token of the start or the iteration.</param>
@@ -81,8 +90,8 @@ public sealed class WebCall
     private async Task<WebPage> RunAsync(string method, string address, bool isCall, CancellationToken ct)
     {
         var reply = new WebPage(_user).Think(_call.Pause);
-        var to = reply.Resolve(address);
-        var from = new Referrer(_user.Http.BaseAddress ?? to);
+        var to = WebPage.Resolve(_user, address);
+        var from = _call.From ?? new Referrer(_user.Http.BaseAddress ?? to);
         var call = new Navigation(to, from) { Body = _call.Body, Script = new(HttpMethod.Parse(method), _call.Headers), IsCall = isCall };
         await reply.NavigateAsync($"{call.Script.Method} {_user.PageMeter.NameOf(to)}", "call", call, ct);
         return reply;
@@ -97,5 +106,8 @@ public sealed class WebCall
 
     private WebCall With(FormBody body, List<Entry> parts) => new(_user, _call with { Body = body, Parts = parts });
 
-    private sealed record Settings(ImmutableList<(string Name, string Value)> Headers, FormBody? Body, List<Entry> Parts, double Pause);
+    private sealed record Settings(ImmutableList<(string Name, string Value)> Headers, FormBody? Body, List<Entry> Parts, double Pause)
+    {
+        public Referrer? From { get; init; }
+    }
 }

@@ -41,7 +41,7 @@ public sealed partial class WebPage
     /// <exception cref="HttpRequestException">The page has an error status that the test doesn't expect.</exception>
     public Task GotoAsync(string address, CancellationToken ct)
     {
-        var to = Resolve(address);
+        var to = Resolve(_user, address);
         return NavigateAsync(_user.PageMeter.NameOf(to), "open", new(to), ct);
     }
 
@@ -112,6 +112,10 @@ public sealed partial class WebPage
         var navigation = new Actions(tree, _tab.Input).Enter(form);
         return NavigateAsync($"Submit {_user.PageMeter.NameOf(navigation.Address)}", verb: null, navigation, ct);
     }
+
+    /// <summary>Begins a request that a script of this page would send, with the page's <c>Origin</c> and <c>Referer</c>.</summary>
+    /// <remarks>Its address is still relative to the target, and its response doesn't change this page.</remarks>
+    public WebCall Call() => new(_user, _tab.Page.Referrer);
 
     /// <summary>Lets the page refuse the next form without failing, also with a status of 4xx. See <see cref="Refusal"/>.</summary>
     public WebPage ExpectRefusal()
@@ -184,10 +188,10 @@ public sealed partial class WebPage
     internal static ValueTask ThinkAsync(VirtualUser user, double seconds) =>
         seconds == 0 ? default : user.ThinkAsync(TimeSpan.FromSeconds(seconds));
 
-    internal Uri Resolve(string address)
+    internal static Uri Resolve(VirtualUser user, string address)
     {
         ArgumentNullException.ThrowIfNull(address);
-        return Addresses.Resolve(_user.Http.BaseAddress, address)
+        return Addresses.Resolve(user.Http.BaseAddress, address)
             ?? throw new PageException($"{Quotes.Of(address)} isn't an HTTP address. Pass one such as '/login'.");
     }
 

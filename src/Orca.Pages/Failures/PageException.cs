@@ -23,4 +23,6 @@ internal sealed class FormRefusedException(string message) : PageException(messa
 
 internal sealed class MissingTextException(string message) : PageException(message);
 
+internal sealed class StreamedPageException(string message) : PageException(message);
+
 internal sealed class PageLimitException(string message) : PageException(message);

@@ -21,7 +21,7 @@ internal sealed partial class Actions(PageTree tree, FormInput input)
         var asksNothing = !tree.Controls.Exists(control => control.IsField) && tree.Controls.Count(control => control.IsButton) <= 1;
         var hasMessage = tree.Controls.Exists(
             control => control.Name is "code" or "id_token" or "error" or "response_type" or "SAMLRequest" or "SAMLResponse" or "wresult");
-        return asksNothing && hasMessage ? new Actions(tree, new()).Submit(form, button: null) : null;
+        return asksNothing && hasMessage ? new Actions(tree, new()).Submit(form, button: null) with { IsAutomatic = true } : null;
     }
 
     /// <summary>Returns the request of a link or a button, or null for a link to a place on the same page.</summary>
@@ -44,9 +44,12 @@ internal sealed partial class Actions(PageTree tree, FormInput input)
             return null;
         }
 
-        return button is null && href is not (null or ['#', ..]) && Page.Resolve(href) is { } address
-            ? new(address, ReferrerOf(element))
-            : throw NeedsScript(Quotes.Of(text));
+        if (button is not null || href is null or ['#', ..] || Page.Resolve(href) is not { } address)
+        {
+            throw NeedsScript(Quotes.Of(text));
+        }
+
+        return BlazorEnhancement.Takes(Page, element, address) ? BlazorEnhancement.Get(Page, address) : new(address, ReferrerOf(element));
     }
 
     /// <summary>Returns the request of the Enter key, which presses a form's first button.</summary>
@@ -78,6 +81,13 @@ internal sealed partial class Actions(PageTree tree, FormInput input)
         if (method == "dialog" || (string.IsNullOrWhiteSpace(action) ? Page.Address : Page.Resolve(action)) is not { } address)
         {
             throw NeedsScript("The form");
+        }
+
+        if (BlazorEnhancement.Takes(Page, form, button))
+        {
+            var fields = input.EntriesOf(tree, form, button: null, "UTF-8");
+            var enhanced = BlazorEnhancement.Submit(Page, address, fields, button, method == "post", Setting("enctype"));
+            return enhanced with { Posted = method == "post" ? new(tree, form, input) : null };
         }
 
         var accepted = form.GetAttribute("accept-charset")?.Split(' ', ',').Select(Charset.Find).FirstOrDefault(found => found is not null);

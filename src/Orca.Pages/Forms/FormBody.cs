@@ -13,16 +13,27 @@ internal sealed record FormBody(string ContentType, ReadOnlyMemory<byte> Bytes)
         "multipart/form-data" => Multipart(entries, encoding),
         "text/plain" => new(
             "text/plain", Charset.Encode(string.Concat(entries.Select(entry => $"{Crlf(entry.Name)}={Crlf(entry.Value)}\r\n")), encoding)),
-        _ => new("application/x-www-form-urlencoded", Encoding.ASCII.GetBytes(Query(entries, encoding))),
+        _ => OfQuery(Query(entries, encoding)),
     };
+
+    public static FormBody OfQuery(string query, string parameters = "") =>
+        new("application/x-www-form-urlencoded" + parameters, Encoding.ASCII.GetBytes(query));
+
+    public static bool IsMultipart(string? enctype) => "multipart/form-data".Equals(enctype, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns entries as a script's <c>URLSearchParams</c> writes them, which leaves line breaks as they are.</summary>
+    public static string SearchParams(IEnumerable<Entry> entries) => string.Join('&', entries.Select(
+        entry => $"{Percent(entry.Name, Encoding.UTF8)}={Percent(entry.File is null ? entry.Value : "[object File]", Encoding.UTF8)}"));
 
     public static string Query(List<Entry> entries, Encoding encoding) =>
         string.Join('&', entries.Select(entry => $"{Escape(entry.Name, encoding)}={Escape(entry.Value, encoding)}"));
 
-    public static string Escape(string text, Encoding encoding)
+    public static string Escape(string text, Encoding encoding) => Percent(Crlf(text), encoding);
+
+    private static string Percent(string text, Encoding encoding)
     {
         var escaped = new StringBuilder(text.Length);
-        foreach (var code in Charset.Encode(Crlf(text), encoding))
+        foreach (var code in Charset.Encode(text, encoding))
         {
             var isPlain = char.IsAsciiLetterOrDigit((char)code) || (char)code is '*' or '-' or '.' or '_' or ' ';
             escaped.AppendByte(code == ' ' ? (byte)'+' : code, isEscaped: !isPlain);

@@ -16,6 +16,12 @@ internal sealed record Navigation(Uri Address, Referrer? From = null)
 
     /// <summary>Gets whether a script reads the response, so that nothing more is loaded.</summary>
     public bool IsCall { get; init; }
+
+    /// <summary>Gets whether blazor.web.js fetches it, and merges the response into the tab's document.</summary>
+    public bool IsEnhanced { get; init; }
+
+    /// <summary>Gets whether a page causes it without a person's action.</summary>
+    public bool IsAutomatic { get; init; }
 }
 
 /// <summary>What a script chooses for its request, and a link or a form can't.</summary>

@@ -8,6 +8,7 @@ internal sealed class Outline
 {
     private bool _isInPicture;
     private string? _pictureSource;
+    private bool _hasBlazor;
 
     public Outline(ReadOnlySpan<byte> html, Uri address)
     {
@@ -36,10 +37,13 @@ internal sealed class Outline
                 Add(tag);
             }
         }
+
+        HasCircuit = _hasBlazor && html.IndexOf("<!--Blazor:"u8) >= 0
+            && (html.IndexOf("\"type\":\"server\""u8) >= 0 || html.IndexOf("\"type\":\"auto\""u8) >= 0);
     }
 
     /// <summary>Gets the addresses of style sheets, scripts, and images as they are written, up to one more than the limit.</summary>
-    public HashSet<string> Assets { get; } = [];
+    public Dictionary<string, AssetKind> Assets { get; } = [];
 
     public string? Base { get; private set; }
 
@@ -55,15 +59,31 @@ internal sealed class Outline
 
     public bool HasPassword { get; private set; }
 
+    /// <summary>Gets whether the page loads blazor.web.js, which enhances its links and forms.</summary>
+    public bool HasBlazorWeb { get; private set; }
+
+    /// <summary>Gets whether the page has a component for which a browser opens a circuit of Blazor Server.</summary>
+    public bool HasCircuit { get; }
+
+    public bool HasStreamedParts { get; private set; }
+
     /// <summary>Gets whether many tags lack their end. Only the tree shows whether they are nested.</summary>
     public bool MayBeTooDeep { get; }
 
-    private static bool LoadsLink(in TagReader tag)
+    private static string? DestinationOfLink(in TagReader tag)
     {
         var kinds = tag.Keyword("rel").Split(' ', '\t', '\n');
-        return (kinds.Contains("stylesheet") && tag.Get("disabled") is null && tag.Keyword("type").Split(';')[0] is "" or "text/css")
-            || kinds.Contains("modulepreload")
-            || (kinds.Contains("preload") && tag.Keyword("as") is "style" or "script" or "image");
+        if (kinds.Contains("stylesheet") && tag.Get("disabled") is null && tag.Keyword("type").Split(';')[0] is "" or "text/css")
+        {
+            return "style";
+        }
+
+        if (kinds.Contains("modulepreload"))
+        {
+            return "module";
+        }
+
+        return kinds.Contains("preload") && tag.Keyword("as") is ("style" or "script" or "image") and var named ? named : null;
     }
 
     private static bool IsScript(string type) => type is "" or "module" || type.EndsWith("javascript", StringComparison.Ordinal);
@@ -78,6 +98,9 @@ internal sealed class Outline
             case "form":
                 HasForm = true;
                 break;
+            case "blazor-ssr":
+                HasStreamedParts = true;
+                break;
             case "base":
                 Base ??= tag.Get("href");
                 break;
@@ -87,22 +110,22 @@ internal sealed class Outline
             case "input":
                 var type = tag.Keyword("type");
                 HasPassword |= type == "password";
-                AddAsset(type == "image" ? tag.Get("src") : null);
+                AddAsset(tag, type == "image" ? tag.Get("src") : null);
                 break;
-            case "link" when LoadsLink(tag):
-                AddAsset(tag.Get("href"));
+            case "link" when DestinationOfLink(tag) is { } destination:
+                AddAsset(tag, tag.Get("href"), destination);
                 break;
             case "script" when IsScript(tag.Keyword("type")) && tag.Get("nomodule") is null:
-                AddAsset(tag.Get("src"));
+                AddScript(tag);
                 break;
             case "source" when _isInPicture && ImageChoice.Fits(tag.Keyword("media")):
                 _pictureSource ??= ImageChoice.Of(tag.Get("srcset"), tag.Get("sizes"), src: null);
                 break;
             case "img":
-                AddAsset(_pictureSource ?? ImageChoice.Of(tag.Get("srcset"), tag.Get("sizes"), tag.Get("src")));
+                AddAsset(tag, _pictureSource ?? ImageChoice.Of(tag.Get("srcset"), tag.Get("sizes"), tag.Get("src")));
                 break;
             case "video":
-                AddAsset(tag.Get("poster"));
+                AddAsset(tag, tag.Get("poster"));
                 break;
             default:
                 break;
@@ -117,11 +140,23 @@ internal sealed class Outline
         ReferrerPolicy = tag.Keyword("name") == "referrer" ? tag.Get("content") : ReferrerPolicy;
     }
 
-    private void AddAsset(string? address)
+    private void AddScript(in TagReader tag)
+    {
+        var address = tag.Get("src") ?? "";
+        HasBlazorWeb |= address.Contains("blazor.web.", StringComparison.Ordinal);
+        _hasBlazor |= HasBlazorWeb || address.Contains("blazor.server.", StringComparison.Ordinal);
+        AddAsset(tag, address, tag.Keyword("type") == "module" ? "module" : "script");
+    }
+
+    private void AddAsset(in TagReader tag, string? address, string destination = "image")
     {
         if (!string.IsNullOrWhiteSpace(address) && !address.StartsWith("data:", StringComparison.Ordinal) && Assets.Count <= Limits.Assets)
         {
-            Assets.Add(address);
+            var isModule = destination == "module";
+            Assets.TryAdd(address, new(isModule ? "script" : destination, isModule || tag.Get("crossorigin") is not null));
         }
     }
 }
+
+/// <summary>What a browser tells the server about an asset that it requests.</summary>
+internal readonly record struct AssetKind(string Destination, bool IsCors);

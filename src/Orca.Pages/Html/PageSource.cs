@@ -34,6 +34,12 @@ internal sealed class PageSource
         }
 
         (Encoding, Outline) = (encoding.AsciiCompatible(), outline ?? new(_isHtml ? _utf8.Span : [], address));
+        if (Outline.HasStreamedParts)
+        {
+            (_utf8, StreamEnd) = StreamedParts.Merge(_utf8.Span, address);
+            Outline = new(_utf8.Span, address);
+        }
+
         Referrer = new Referrer(address).With(referrerPolicy).With(Outline.ReferrerPolicy);
         _base = Addresses.Resolve(address, Outline.Base ?? "", Encoding) ?? address;
         if (Outline.MayBeTooDeep)
@@ -51,6 +57,9 @@ internal sealed class PageSource
     public Encoding Encoding { get; }
 
     public Outline Outline { get; }
+
+    /// <summary>Gets the redirect or the error with which Blazor has ended the streamed page, or null.</summary>
+    public StreamEnd? StreamEnd { get; }
 
     public Referrer Referrer { get; }
 
@@ -70,6 +79,10 @@ internal sealed class PageSource
     public bool Contains(ReadOnlySpan<byte> text) => _utf8.Span.IndexOf(text) >= 0;
 
     public Uri? Resolve(string address) => Addresses.Resolve(_base, address, Encoding);
+
+    /// <summary>Returns whether an address is in the folder of the page's base address, or below it.</summary>
+    public bool IsWithinBase(Uri address) =>
+        address.HasOriginOf(_base) && $"{address.AbsolutePath}/".StartsWith(new Uri(_base, ".").AbsolutePath, StringComparison.Ordinal);
 
     private static PageTree? Alive(WeakReference<PageTree>? kept) => kept is not null && kept.TryGetTarget(out var tree) ? tree : null;
 

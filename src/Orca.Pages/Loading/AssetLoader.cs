@@ -5,7 +5,7 @@ using Orca.Pages.Html;
 namespace Orca.Pages.Loading;
 
 /// <summary>Loads the style sheets, scripts, and images of one page, unless the visitor's cache has them.</summary>
-internal sealed class AssetLoader(VirtualUser user, PageSource page)
+internal sealed class AssetLoader(VirtualUser user, PageSource page, PageSource? kept)
 {
     private const int AtOnce = 6;
     private const int MostCached = 2 * Limits.Assets;
@@ -18,8 +18,11 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page)
 
     private ImmutableDictionary<string, CachedAsset> Cache => _meter.Cache as ImmutableDictionary<string, CachedAsset> ?? [];
 
-    public static Task LoadAsync(VirtualUser user, PageSource page, CancellationToken ct) =>
-        page.Outline.Assets.Count > 0 && user.PageMeter.LoadsAssets ? new AssetLoader(user, page).LoadAllAsync(ct) : Task.CompletedTask;
+    /// <summary>Loads a page's assets. If a script has made the page out of a kept one, it leaves out those of that page.</summary>
+    public static Task LoadAsync(VirtualUser user, PageSource page, PageSource? kept, CancellationToken ct) =>
+        page.Outline.Assets.Count > 0 && user.PageMeter.LoadsAssets
+            ? new AssetLoader(user, page, kept).LoadAllAsync(ct)
+            : Task.CompletedTask;
 
     private async Task LoadAllAsync(CancellationToken ct)
     {
@@ -28,7 +31,16 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page)
             throw Limits.Exceeded(page.Address, Limits.Assets, "assets", "Set http.assets to false.");
         }
 
-        var assets = page.Outline.Assets.Select(page.Resolve).OfType<Uri>().Where(IsOfTarget).DistinctBy(each => each.AbsoluteUri).ToList();
+        var known = kept?.Outline.Assets.Keys.Select(text => kept.Resolve(text)?.AbsoluteUri).ToHashSet() ?? [];
+        List<(Uri, AssetKind)> assets = [];
+        foreach (var (text, kind) in page.Outline.Assets)
+        {
+            if (page.Resolve(text) is { } address && IsOfTarget(address) && known.Add(address.AbsoluteUri))
+            {
+                assets.Add((address, kind));
+            }
+        }
+
         await Task.WhenAll(Enumerable.Range(0, AtOnce).Select(_ => LoadInTurnAsync(assets, ct)));
         _meter.Transcribe(() => $"assets: {_requested} of {assets.Count} requested");
     }
@@ -40,19 +52,19 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page)
         return asset.HasOriginOf(target) || (asset.HasOriginOf(page.Address) && asset.IdnHost == target.IdnHost);
     }
 
-    private async Task LoadInTurnAsync(List<Uri> assets, CancellationToken ct)
+    private async Task LoadInTurnAsync(List<(Uri, AssetKind)> assets, CancellationToken ct)
     {
         while (!_hasFailed && Interlocked.Increment(ref _taken) is var index && index < assets.Count)
         {
             // Redirects are followed here, because each has its place in the cache, and none may lead to another host.
-            var address = assets[index];
+            (Uri? address, var kind) = assets[index];
             var isRequested = false;
             for (var redirects = 0; address is not null && IsOfTarget(address) && redirects <= Limits.Forwards; redirects++)
             {
                 var cached = Cache.GetValueOrDefault(address.AbsoluteUri);
                 var isFresh = cached?.FreshUntil > user.Context.Clock.GetUtcNow();
                 isRequested |= !isFresh;
-                address = isFresh ? cached?.Location : await RequestAsync(address, cached, ct);
+                address = isFresh ? cached?.Location : await RequestAsync(address, kind, cached, ct);
             }
 
             Interlocked.Add(ref _requested, isRequested ? 1 : 0);
@@ -60,7 +72,7 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page)
     }
 
     /// <summary>Requests an asset, and returns where it redirects, or null.</summary>
-    private async Task<Uri?> RequestAsync(Uri address, CachedAsset? stale, CancellationToken ct)
+    private async Task<Uri?> RequestAsync(Uri address, AssetKind kind, CachedAsset? stale, CancellationToken ct)
     {
         using var request = new UserRequest(HttpMethod.Get, "")
         {
@@ -71,6 +83,7 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page)
             FollowsRedirects = false,
         };
         request.Headers.Set("Referer", page.Referrer.RefererFor(address));
+        new FetchMetadata(kind.IsCors ? "cors" : "no-cors", kind.Destination).WriteTo(request.Headers, page.Address, [address]);
         request.Headers.Set("If-None-Match", stale?.ETag);
         request.Headers.Set("If-Modified-Since", stale?.LastModified);
         try

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net.Http.Headers;
+using System.Runtime.InteropServices;
 using Orca.Pages.Failures;
 using Orca.Pages.Forms;
 using Orca.Pages.Html;
@@ -12,6 +13,30 @@ internal static class PageRequest
     private const int MaxBytes = Limits.Megabytes * Limits.Megabyte;
 
     public static async Task<Answer> SendAsync(
+        VirtualUser user, Navigation navigation, Uri requested, bool mayBeRefused, CancellationToken ct)
+    {
+        var answer = await SendOnceAsync(user, navigation, requested, mayBeRefused, ct);
+        if (!navigation.IsEnhanced)
+        {
+            return answer;
+        }
+
+        // Blazor's script can't read what another origin sends, and merges only its own pages and errors.
+        var (headers, from) = (answer.Headers[0], navigation.From!);
+        var isMerged = answer.Addresses.TrueForAll(from.Page.HasOriginOf)
+            && (answer.Status >= 300 || headers.Text("blazor-enhanced-nav") == "allow");
+        if (isMerged && headers.Text("blazor-enhanced-nav-redirect-location") is { } away)
+        {
+            var to = Addresses.Resolve(answer.Addresses[^1], away) ?? throw new PageException($"{Quotes.Of(away)} isn't an HTTP address.");
+            return await SendOnceAsync(user, new(to, from), requested, mayBeRefused, ct);
+        }
+
+        return (isMerged && answer.Page is not null) || navigation.Body is not null
+            ? answer with { IsEnhanced = isMerged }
+            : await SendOnceAsync(user, navigation with { IsEnhanced = false }, requested, mayBeRefused, ct);
+    }
+
+    private static async Task<Answer> SendOnceAsync(
         VirtualUser user, Navigation navigation, Uri requested, bool mayBeRefused, CancellationToken ct)
     {
         var began = user.Context.Clock.GetTimestamp();
@@ -44,6 +69,20 @@ internal static class PageRequest
         headers.Text("Content-Disposition")?.StartsWith("attachment", StringComparison.OrdinalIgnoreCase) == true
         || type?.ToLowerInvariant().Split('/', '+', ';').Any(part => part is "text" or "xml" or "json" or "javascript") == false;
 
+    private static FetchMetadata MetadataOf(Navigation navigation) => navigation switch
+    {
+        { IsEnhanced: true } => new("no-cors", "empty"),
+        { IsCall: true } => new("cors", "empty"),
+        _ => new("navigate", "document", IsByUser: !navigation.IsAutomatic),
+    };
+
+    private static string? AcceptOf(Navigation navigation) => navigation switch
+    {
+        { IsEnhanced: true } => "text/html; blazor-enhanced-nav=on",
+        { IsCall: true } => null,
+        _ => "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8",
+    };
+
     private static UserRequest Create(Navigation navigation, bool mayBeRefused, List<Uri> addresses)
     {
         var (from, script) = (navigation.From, navigation.Script);
@@ -51,9 +90,9 @@ internal static class PageRequest
         {
             RequestUri = navigation.Address,
             MayBeRejected = mayBeRefused,
-            OnRedirect = next => Redirect(next, from, addresses),
+            OnRedirect = next => Redirect(next, navigation, addresses),
         };
-        request.Headers.Set("Accept", navigation.IsCall ? null : "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8");
+        request.Headers.Set("Accept", AcceptOf(navigation));
         request.Headers.Set("Referer", from?.RefererFor(navigation.Address));
         if (navigation.Body is { } body)
         {
@@ -61,11 +100,13 @@ internal static class PageRequest
             request.Content.Headers.Set("Content-Type", body.ContentType);
         }
 
-        if (request.Method != HttpMethod.Get)
+        var writes = request.Method != HttpMethod.Get && request.Method != HttpMethod.Head;
+        if (from is not null && (writes || (navigation.IsCall && !navigation.Address.HasOriginOf(from.Page))))
         {
-            request.Headers.Set("Origin", from?.OriginFor(navigation.Address));
+            request.Headers.Set("Origin", navigation.IsCall ? from.Page.Origin() : from.OriginFor(navigation.Address));
         }
 
+        MetadataOf(navigation).WriteTo(request.Headers, from?.Page, [navigation.Address]);
         foreach (var (name, value) in script?.Headers ?? [])
         {
             // A request's own headers refuse those of a body.
@@ -77,9 +118,9 @@ internal static class PageRequest
     }
 
     // What one request of a chain has left out, the later ones leave out too.
-    private static void Redirect(UserRequest next, Referrer? from, List<Uri> addresses)
+    private static void Redirect(UserRequest next, Navigation navigation, List<Uri> addresses)
     {
-        var (to, headers) = (next.RequestUri!, next.Headers);
+        var (from, to, headers) = (navigation.From, next.RequestUri!, next.Headers);
         var referer = from?.RefererFor(to);
         if (from is not null && (referer?.Length ?? 0) < headers.Text("Referer")?.Length)
         {
@@ -92,6 +133,7 @@ internal static class PageRequest
         }
 
         addresses.Add(to);
+        MetadataOf(navigation).WriteTo(headers, from?.Page, CollectionsMarshal.AsSpan(addresses));
     }
 
     /// <summary>Reads a body to its end, within the client's timeout. It keeps only that of a page.</summary>
@@ -133,5 +175,8 @@ internal static class PageRequest
 /// <summary>The response to a navigation. After a download or a response without content, it has no page.</summary>
 internal sealed record Answer(int Status, PageSource? Page, HttpHeaders[] Headers, List<Uri> Addresses)
 {
+    /// <summary>Gets whether the browser has kept its document, and with it a circuit of Blazor.</summary>
+    public bool IsEnhanced { get; init; }
+
     public string? Refresh => Headers[0].Text("Refresh");
 }

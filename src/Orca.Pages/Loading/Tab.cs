@@ -28,7 +28,7 @@ internal sealed partial class Tab(VirtualUser user)
     public async Task NavigateAsync(Navigation first, bool mayBeRefused, CancellationToken ct)
     {
         (var isRetry, Refusal) = (Refusal is not null, null);
-        var next = first;
+        var (next, keepsDocument) = (first, true);
         for (var forwards = 0; next is not null; forwards++)
         {
             if (forwards > Limits.Forwards)
@@ -37,7 +37,9 @@ internal sealed partial class Tab(VirtualUser user)
             }
 
             var answer = await PageRequest.SendAsync(user, next, first.Address, mayBeRefused, ct);
-            Answer = answer;
+            var before = _page;
+            keepsDocument &= answer.IsEnhanced;
+            Answer = answer with { IsEnhanced = keepsDocument };
             if (answer.Page is not null || _page is null)
             {
                 (_page, Input) = (answer.Page ?? new(next.Address, default), new());
@@ -50,13 +52,29 @@ internal sealed partial class Tab(VirtualUser user)
                 return;
             }
 
-            await AssetLoader.LoadAsync(user, Page, ct);
-            next = Refusal is null ? Actions.PostItself(Page) ?? Refresh(Page, answer.Refresh) : null;
+            await AssetLoader.LoadAsync(user, Page, answer.IsEnhanced ? before : null, ct);
+            next = FollowStream() ?? (Refusal is null ? Actions.PostItself(Page) ?? Refresh(Page, answer.Refresh) : null);
         }
 
         if (first.Body is null && Page.Outline.HasPassword && WasSentToLogin(first.Address))
         {
             user.PageMeter.SentToLogin(Page.Address);
+        }
+    }
+
+    /// <summary>Returns where a streamed page redirects to. Its status is 200 even if it has failed, so this throws then.</summary>
+    private Navigation? FollowStream()
+    {
+        switch (Page.StreamEnd)
+        {
+            case { Type: StreamEnd.Error, Text: var message } when !user.PageMeter.Expects(500):
+                throw new StreamedPageException($"{Page.Address.AbsolutePath} failed while it was streamed: {Quotes.Of(message, 200)}.");
+            case { Type: StreamEnd.NotFound } when !user.PageMeter.Expects(404):
+                throw new StreamedPageException($"{Page.Address.AbsolutePath} was streamed, and ended as not found.");
+            case { Type: not StreamEnd.Error } end when Page.Resolve(end.Text) is { } to:
+                return new(to, Page.Referrer) { IsEnhanced = end.IsEnhanced && Page.IsWithinBase(to), IsAutomatic = true };
+            default:
+                return null;
         }
     }
 
@@ -99,7 +117,9 @@ internal sealed partial class Tab(VirtualUser user)
 
         var (seconds, text) = (int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture), match.Groups[2].Value.Trim(' ', '\'', '"'));
         var to = text.Length == 0 ? page.Address : page.Resolve(text);
-        return to is not null && seconds <= (to == page.Address ? 0 : MaxRefreshSeconds) ? new(to, page.Referrer) : null;
+        return to is not null && seconds <= (to == page.Address ? 0 : MaxRefreshSeconds)
+            ? new(to, page.Referrer) { IsAutomatic = true }
+            : null;
     }
 
     // A password field alone could be a box in the header of any page.
