@@ -38,4 +38,32 @@ public abstract class PageMeter
     /// <summary>Counts that the user got a log-in page in place of the page that it wanted.</summary>
     /// <param name="address">The address of the log-in page.</param>
     public abstract void SentToLogin(Uri address);
+
+    /// <summary>Gets or sets the visitor's local storage: an immutable value that is kept, restored, and cleared with its cookies.</summary>
+    public virtual object? Storage { get; set; }
+
+    /// <summary>Counts that a page has interactive parts, for which the test has opened no circuit.</summary>
+    /// <param name="address">The page's address.</param>
+    public virtual void LeftCircuit(Uri address)
+    {
+    }
+
+    /// <summary>Turns the last moments of the caller's step into think time, because they have only shown that it was over.</summary>
+    /// <param name="time">Their length.</param>
+    public virtual void Discount(TimeSpan time)
+    {
+    }
+
+    /// <summary>Counts that a page was watched after a step that had ended by a silence.</summary>
+    /// <param name="stepName">The step's name.</param>
+    /// <param name="wasLate">Whether the page has changed afterwards.</param>
+    public virtual void Watched(string stepName, bool wasLate)
+    {
+    }
+
+    /// <summary>Has a tab closed when the iteration ends, as think time. Outside an iteration, it does nothing.</summary>
+    /// <param name="close">Closes the tab. What it throws fails the iteration.</param>
+    public virtual void CloseAfterIteration(Func<ValueTask> close)
+    {
+    }
 }

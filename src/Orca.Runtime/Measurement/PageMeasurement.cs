@@ -6,6 +6,9 @@ internal sealed record PageMeasurement : IMeasured<PageMeasurement>
     /// <summary>The most missing assets that a drone names.</summary>
     public const int MostMissing = 20;
 
+    /// <summary>The most watched steps that a drone names.</summary>
+    public const int MostWatched = 100;
+
     public const int MaxAddress = 100;
 
     public long FilledPasswords;
@@ -16,14 +19,39 @@ internal sealed record PageMeasurement : IMeasured<PageMeasurement>
     /// <summary>The first such log-in page.</summary>
     public string? LoginPage;
 
+    /// <summary>How often a page was opened without the circuit that it asks for.</summary>
+    public long LeftCircuits;
+
+    /// <summary>The first such page.</summary>
+    public string? CircuitPage;
+
     public static FigureList<PageMeasurement> Figures { get; } = new FigureList<PageMeasurement>()
         .Count(2, static pages => ref pages.FilledPasswords)
         .Count(3, static pages => ref pages.SentToLogin)
         .Text(4, static pages => ref pages.LoginPage)
-        .Parts(5, static pages => pages.MissingAssets);
+        .Parts(5, static pages => pages.MissingAssets)
+        .Count(6, static pages => ref pages.LeftCircuits)
+        .Text(7, static pages => ref pages.CircuitPage)
+        .Parts(8, static pages => pages.Watched);
 
     /// <summary>The assets that answered 4xx, by address, with the status as the sample.</summary>
     public Dictionary<string, ErrorCount> MissingAssets { get; init; } = new(StringComparer.Ordinal);
 
+    /// <summary>The steps on interactive pages that have ended by a silence, by name.</summary>
+    public Dictionary<string, WatchedStep> Watched { get; init; } = new(StringComparer.Ordinal);
+
     public static PageMeasurement Create(int precision) => new();
+}
+
+/// <summary>How often a page was watched after a step, and how often it has changed then.</summary>
+internal sealed record WatchedStep : IMeasured<WatchedStep>
+{
+    public long Count;
+    public long Late;
+
+    public static FigureList<WatchedStep> Figures { get; } = new FigureList<WatchedStep>()
+        .Count(2, static step => ref step.Count)
+        .Count(3, static step => ref step.Late);
+
+    public static WatchedStep Create(int precision) => new();
 }

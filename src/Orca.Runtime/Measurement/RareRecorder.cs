@@ -109,6 +109,31 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
+    public void LeftCircuit(string page)
+    {
+        lock (_lock)
+        {
+            Pages.LeftCircuits++;
+            Pages.CircuitPage ??= NameTable.Shorten(mask(page), PageMeasurement.MaxAddress);
+        }
+    }
+
+    public void Watched(string step, bool wasLate)
+    {
+        lock (_lock)
+        {
+            var name = NameTable.Shorten(mask(step), NameTable.MostCharacters);
+            if (!Pages.Watched.TryGetValue(name, out var watched))
+            {
+                name = Pages.Watched.Count < PageMeasurement.MostWatched ? name : NameTable.OtherName;
+                watched = Pages.Watched[name] = Pages.Watched.GetValueOrDefault(name) ?? new();
+            }
+
+            watched.Count++;
+            watched.Late += wasLate ? 1 : 0;
+        }
+    }
+
     public void AssetMissing(string address, int status)
     {
         lock (_lock)

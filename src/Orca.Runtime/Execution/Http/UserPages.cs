@@ -27,6 +27,12 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
         set => http.Cookies.Cache = value;
     }
 
+    public override object? Storage
+    {
+        get => http.Cookies.Storage;
+        set => http.Cookies.Storage = value;
+    }
+
     public override string NameOf(Uri address) => EndpointTable.Name("", address, user.Load.Http.Target).TrimStart();
 
     public override bool Expects(int status) =>
@@ -53,6 +59,22 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
         using var secrets = http.Recent.HideInEndpoint();
         user.Load.Recorder.Rare.SentToLogin(NameOf(address));
     }
+
+    public override void LeftCircuit(Uri address)
+    {
+        using var secrets = http.Recent.HideInEndpoint();
+        user.Load.Recorder.Rare.LeftCircuit(NameOf(address));
+    }
+
+    public override void Discount(TimeSpan time) => user.Activity.Discount(new(user.CurrentStep), user.Load.Run.Clock.Units(time));
+
+    public override void Watched(string stepName, bool wasLate)
+    {
+        using var secrets = user.HideSecrets();
+        user.Load.Recorder.Rare.Watched(stepName, wasLate);
+    }
+
+    public override void CloseAfterIteration(Func<ValueTask> close) => user.CloseAfterIteration(close);
 
     public void AssetMissing(Uri address, int status) => user.Load.Recorder.Rare.AssetMissing(NameOf(address), status);
 }

@@ -19,10 +19,14 @@ internal sealed class CookieJar(TimeProvider time, Uri target) : UserCookies
     private ImmutableArray<Entry> _entries = [];
     private ImmutableArray<Entry> _saved = [];
     private object? _savedCache;
+    private object? _savedStorage;
     private long _changes;
 
     /// <summary>Gets or sets the visitor's cache of assets, which is immutable, and ends with its cookies.</summary>
     public object? Cache { get; set; }
+
+    /// <summary>Gets or sets the visitor's local storage, of which the same holds.</summary>
+    public object? Storage { get; set; }
 
     public IEnumerable<StoredCookie> All => _entries.Select(entry => entry.Cookie);
 
@@ -76,13 +80,13 @@ internal sealed class CookieJar(TimeProvider time, Uri target) : UserCookies
     }
 
     /// <summary>Remembers the cookies for <see cref="Restore"/>.</summary>
-    public void Save() => (_saved, _savedCache) = (_entries, Cache);
+    public void Save() => (_saved, _savedCache, _savedStorage) = (_entries, Cache, Storage);
 
     public void Restore()
     {
         lock (_lock)
         {
-            (_entries, Cache) = (_saved, _savedCache);
+            (_entries, Cache, Storage) = (_saved, _savedCache, _savedStorage);
         }
     }
 
@@ -118,7 +122,7 @@ internal sealed class CookieJar(TimeProvider time, Uri target) : UserCookies
     public override void Clear()
     {
         RemoveAll(static _ => true);
-        Cache = null;
+        (Cache, Storage) = (null, null);
     }
 
     private void RemoveAll(Func<StoredCookie, bool> matches)

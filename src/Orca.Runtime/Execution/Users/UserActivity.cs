@@ -71,6 +71,28 @@ internal sealed class UserActivity(UserLoop user)
         Change(scope, thinking: -1, working: 0);
     }
 
+    /// <summary>Turns the latest time of a step into think time, and of those around it that have done nothing else.</summary>
+    public void Discount(StepUse scope, long time)
+    {
+        _gate.Enter();
+        for (var inner = 0; !scope.HasEnded; (scope, inner) = (scope.Step.Parent, 1))
+        {
+            ref var activity = ref scope.Step is null ? ref _own : ref scope.Step.Activity;
+            if (activity.Working != inner)
+            {
+                break;
+            }
+
+            activity.Thought += time;
+            if (scope.Step is null)
+            {
+                break;
+            }
+        }
+
+        _gate.Leave();
+    }
+
     /// <summary>Begins to wait for a request. Returns the turn for <see cref="EndRequest"/>.</summary>
     public int BeginRequest(StepUse scope)
     {

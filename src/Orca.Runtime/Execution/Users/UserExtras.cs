@@ -17,6 +17,9 @@ internal sealed class UserExtras
 
     public UserStreams? Streams;
 
+    /// <summary>What closes the tabs that the current iteration has opened.</summary>
+    public Func<ValueTask>[]? Tabs;
+
     /// <summary>Whether a start of the user has ever succeeded; null until the first has ended.</summary>
     public bool? HasEverStarted;
 

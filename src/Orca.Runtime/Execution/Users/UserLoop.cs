@@ -445,9 +445,15 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
         return false;
     }
 
-    /// <summary>Records the iteration; returns false if the user was abandoned meanwhile.</summary>
+    /// <summary>Records the iteration; returns false if its tabs are still closing, or if the user was abandoned meanwhile.</summary>
     private bool EndIteration(Exception? failure, long now)
     {
+        if (_extras?.Tabs is not null)
+        {
+            Await(CloseTabsAsync(failure), isStart: false);
+            return false;
+        }
+
         IterationEnded(failure);
         if (Interlocked.CompareExchange(ref _phase, (int)UserPhase.Between, (int)UserPhase.Iterating) != (int)UserPhase.Iterating)
         {

@@ -10,6 +10,9 @@ internal static class PageRules
     private const int UsualPerLogin = 3;
     private const int MostNamed = 5;
 
+    // From this share on, late renders could be a step's p95.
+    private const double OftenLate = 0.05;
+
     public static IEnumerable<RunFinding> UsersShouldLogIn(RunOutcome run) =>
         from scenario in run.Plan.Scenarios.Index()
         let pages = run.Totals.Measured[scenario.Index].Pages
@@ -20,6 +23,27 @@ internal static class PageRules
             Subject = pages.LoginPage,
             Advice = new("log-in", "The figures are those of that page. Log in first, and check the result with EnsureText."),
         };
+
+    public static IEnumerable<RunFinding> StepsShouldSeeTheirLastRender(RunOutcome run) =>
+        from scenario in run.Plan.Scenarios.Index()
+        let late = (run.Totals.Measured[scenario.Index].Pages?.Watched ?? [])
+            .Where(step => step.Value.Late > 0 && step.Value.Late >= OftenLate * step.Value.Count)
+            .OrderByDescending(step => step.Value.Late).ThenBy(step => step.Key, StringComparer.Ordinal).ToList()
+        where late.Count > 0
+        select new LateRenders([.. late.Take(MostNamed).Select(step => step.Key)], late[0].Value.Late, late[0].Value.Count)
+        {
+            Scenario = scenario.Item.Name,
+            Subject = late[0].Key,
+            Advice = new("until", "Name a text that shows when the work is done, as in ClickAsync(\"Save\", until: \"Saved\", ct)."),
+        };
+
+    public static IEnumerable<RunFinding> NoteLeftCircuits(RunOutcome run) => run.Judged.Swarm.Pages is { LeftCircuits: > 0 } pages
+        ?
+        [
+            new PlainFinding("circuit-not-opened", Severity.Note, $"{pages.CircuitPage} is an interactive Blazor page, but the test has "
+                + "only loaded its HTML. To open its circuit, add the package Orca.Blazor, and call OpenBlazorAsync."),
+        ]
+        : [];
 
     public static IEnumerable<RunFinding> NoteMissingAssets(RunOutcome run)
     {
@@ -40,4 +64,13 @@ internal sealed record IgnoredLogin(long Sent, long Filled) : RunFinding("login-
 
     public override string Describe() => $"'{Scenario}' was sent to the log-in page {Subject} {Figures.Count(Sent, "time")}, and "
         + (Filled == 0 ? "never filled it." : $"filled it only {Figures.Count(Filled, "time")}.");
+}
+
+internal sealed record LateRenders(string[] Steps, long Late, long Watched) : RunFinding("renders-late", Severity.Warning)
+{
+    public override (string, double?)[] Values => [("late", Late), ("watched", Watched)];
+
+    public override string Describe() => $"The time of '{Subject}' in '{Scenario}' may be too short: the page changed again after "
+        + $"{Figures.Count(Late, "such step")} of {Watched} that Orca watched."
+        + (Steps.Length > 1 ? $" So may that of '{string.Join("', '", Steps[1..])}'." : "");
 }

@@ -32,6 +32,7 @@ internal static class VerdictJudge
         DroneRules.NameLostDrones,
         DroneRules.LocationsShouldKeepTheirShares,
         PageRules.UsersShouldLogIn,
+        PageRules.StepsShouldSeeTheirLastRender,
         BacklogRules.TargetShouldKeepUp,
         ScheduleRules.StagesShouldRunAsPlanned,
         FailureRules.RequestsShouldSucceed,
@@ -59,6 +60,7 @@ internal static class VerdictJudge
         MetricNotes.OnValues,
         StreamRules.NoteUncountedStamps,
         PageRules.NoteMissingAssets,
+        PageRules.NoteLeftCircuits,
     ];
 
     /// <summary>Returns the findings, the decisive ones first.</summary>
