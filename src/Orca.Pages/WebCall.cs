@@ -93,7 +93,7 @@ public sealed class WebCall
         var to = WebPage.Resolve(_user, address);
         var from = _call.From ?? new Referrer(_user.Http.BaseAddress ?? to);
         var call = new Navigation(to, from) { Body = _call.Body, Script = new(HttpMethod.Parse(method), _call.Headers), IsCall = isCall };
-        await reply.NavigateAsync($"{call.Script.Method} {_user.PageMeter.NameOf(to)}", "call", call, ct);
+        await reply.NavigateAsync($"{call.Script.Method} {_user.PageMeter.NameOf(to)}", "call", call, until: null, ct);
         return reply;
     }
 

@@ -28,7 +28,7 @@ public sealed partial class WebPage
     /// <exception cref="PageException">No address had it.</exception>
     public string Query(string name) => _tab.Answer.Addresses.SelectMany(address => address.AbsoluteUri.Split('?', '#').Skip(1))
         .Select(query => HttpUtility.ParseQueryString(query)[name]).LastOrDefault(value => value is not null)
-        ?? throw new PageException($"No '{name}' in the address of {_tab.Page.Place}.");
+        ?? throw new PageException($"No '{name}' in the address of {Page.Place}.");
 
     /// <summary>Returns what a regular expression captures in the source, without the escapes of scripts, HTML, and addresses.</summary>
     /// <param name="pattern">The expression, with one group.</param>
@@ -53,7 +53,7 @@ public sealed partial class WebPage
     /// <param name="status">The status.</param>
     /// <exception cref="PageException">It has another.</exception>
     public WebPage EnsureStatus(int status) =>
-        Status == status ? this : throw new PageException($"Expected the status {status}, but got {Status} from {_tab.Page.Place}.");
+        Status == status ? this : throw new PageException($"Expected the status {status}, but got {Status} from {Page.Place}.");
 
     /// <summary>Fails the iteration unless the navigation has ended at a path. Case doesn't matter.</summary>
     /// <param name="path">The path, in which <c>*</c> stands for one segment, as in <c>/orders/*</c>.</param>
@@ -61,7 +61,7 @@ public sealed partial class WebPage
     public WebPage EnsurePath(string path) =>
         Regex.IsMatch(Address.AbsolutePath, $"^{Regex.Escape(path).Replace(@"\*", "[^/]+")}$", RegexOptions.IgnoreCase)
             ? this
-            : throw new PageException($"Expected to end on {path}, but ended on {_tab.Page.Place}. It shows {Quotes.Of(Text, 160)}.");
+            : throw new PageException($"Expected to end on {path}, but ended on {Page.Place}. It shows {Quotes.Of(Text, 160)}.");
 
-    private PageException Lacks(string what) => new($"No {what} in the response of {_tab.Page.Place}. It has {Quotes.Of(Text, 160)}.");
+    private PageException Lacks(string what) => new($"No {what} in the response of {Page.Place}. It has {Quotes.Of(Text, 160)}.");
 }

@@ -18,32 +18,28 @@ public sealed partial class WebPage
     internal WebPage(VirtualUser user) => (_user, _tab) = (user, new(user));
 
     /// <summary>Gets the page's address, after all redirects.</summary>
-    public Uri Address => new(_tab.Page.Address.AbsoluteUri);
+    public Uri Address => new(Page.Address.AbsoluteUri);
 
     /// <summary>Gets the status of the last navigation, such as 200.</summary>
     public int Status => _tab.Status;
 
     /// <summary>Gets the page's title, or an empty text.</summary>
-    public string Title => ShownText.Collapse(_tab.Page.Tree.Document.Title);
+    public string Title => ShownText.Collapse(Page.Tree.Document.Title);
 
     /// <summary>Gets the text that the page shows, on one line, without the values of fields.</summary>
-    public string Text => ShownText.Of(_tab.Page.Tree.Document);
+    public string Text => ShownText.Of(Page.Tree.Document);
 
     /// <summary>Gets the page's source, for a value inside a script.</summary>
-    public string Content => _tab.Page.Content;
+    public string Content => Page.Content;
 
     /// <summary>Gets the page's message if the last navigation was a form that it refused, or else <see langword="null"/>.</summary>
-    public string? Refusal => _tab.Refusal;
+    public string? Refusal => Active?.Refusal ?? _tab.Refusal;
 
     /// <summary>Opens an address, as if it were typed.</summary>
     /// <param name="address">The address, which may be relative to the target.</param>
     /// <param name="ct">The token of the start or the iteration.</param>
     /// <exception cref="HttpRequestException">The page has an error status that the test doesn't expect.</exception>
-    public Task GotoAsync(string address, CancellationToken ct)
-    {
-        var to = Resolve(_user, address);
-        return NavigateAsync(_user.PageMeter.NameOf(to), "open", new(to), ct);
-    }
+    public Task GotoAsync(string address, CancellationToken ct) => RunAsync(new(GestureKind.Open, address, Until: null), ct);
 
     /// <summary>Types a text, or chooses an option or a radio button by its text or value. A password is a secret from then on.</summary>
     /// <param name="field">The field's label, name, ID, or placeholder.</param>
@@ -67,6 +63,12 @@ public sealed partial class WebPage
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(field);
         ArgumentNullException.ThrowIfNull(values);
+        if (Active is { } active)
+        {
+            active.Fill(new(field, TakeWithin(), values));
+            return this;
+        }
+
         var controls = Find().Field(field);
         if (controls[0].Type == "password" && values is [var password])
         {
@@ -87,7 +89,14 @@ public sealed partial class WebPage
         ArgumentException.ThrowIfNullOrWhiteSpace(field);
         ArgumentException.ThrowIfNullOrEmpty(fileName);
         ArgumentException.ThrowIfNullOrEmpty(contentType);
-        _tab.Input.Attach(field, Find().Field(field)[0], new(fileName, content, contentType));
+        var file = new Upload(fileName, content, contentType);
+        if (Active is { } active)
+        {
+            active.Fill(new(field, TakeWithin(), [], file));
+            return this;
+        }
+
+        _tab.Input.Attach(field, Find().Field(field)[0], file);
         return this;
     }
 
@@ -95,27 +104,16 @@ public sealed partial class WebPage
     /// <param name="text">The whole text, or the value, name, or ID. It names the step.</param>
     /// <param name="ct">The token of the start or the iteration.</param>
     /// <exception cref="PageException">The page has no such link or button, has several, or refuses the form.</exception>
-    public Task ClickAsync(string text, CancellationToken ct)
-    {
-        ArgumentException.ThrowIfNullOrWhiteSpace(text);
-        var (tree, element) = Find().Clickable(text);
-        var navigation = new Actions(tree, _tab.Input).Click(element, text);
-        return navigation is null ? Task.CompletedTask : NavigateAsync(PageUsers.Fold(text), "click", navigation, ct);
-    }
+    public Task ClickAsync(string text, CancellationToken ct) => RunAsync(new(GestureKind.Click, Needed(text), Until: null), ct);
 
     /// <summary>Submits the filled form, as the Enter key does. If none is filled, it submits the only one.</summary>
     /// <param name="ct">The token of the start or the iteration.</param>
     /// <exception cref="PageException">The page has no form, has several, or refuses the form.</exception>
-    public Task SubmitAsync(CancellationToken ct)
-    {
-        var (tree, form) = Find().Form();
-        var navigation = new Actions(tree, _tab.Input).Enter(form);
-        return NavigateAsync($"Submit {_user.PageMeter.NameOf(navigation.Address)}", verb: null, navigation, ct);
-    }
+    public Task SubmitAsync(CancellationToken ct) => RunAsync(new(GestureKind.Submit, "", Until: null), ct);
 
     /// <summary>Begins a request that a script of this page would send, with the page's <c>Origin</c> and <c>Referer</c>.</summary>
     /// <remarks>Its address is still relative to the target, and its response doesn't change this page.</remarks>
-    public WebCall Call() => new(_user, _tab.Page.Referrer);
+    public WebCall Call() => new(_user, Page.Referrer);
 
     /// <summary>Lets the page refuse the next form without failing, also with a status of 4xx. See <see cref="Refusal"/>.</summary>
     public WebPage ExpectRefusal()
@@ -156,7 +154,7 @@ public sealed partial class WebPage
     /// <param name="attribute">The attribute. An <c>href</c>, <c>src</c>, or <c>action</c> is made absolute. Default: the text.</param>
     /// <exception cref="PageException">The page has no such element.</exception>
     public string Read(string css, string? attribute = null) => Values(css, attribute).FirstOrDefault()
-        ?? throw new PageException($"No element '{css}'{(attribute is null ? "" : $" with '{attribute}'")} on {_tab.Page.Place}.");
+        ?? throw new PageException($"No element '{css}'{(attribute is null ? "" : $" with '{attribute}'")} on {Page.Place}.");
 
     /// <summary>Returns the text or an attribute of each element that matches a selector.</summary>
     /// <inheritdoc cref="Read" path="/param"/>
@@ -176,13 +174,40 @@ public sealed partial class WebPage
         }
 
         var value = element.GetAttribute(attribute);
-        return value is not null && attribute is "href" or "src" or "action" ? _tab.Page.Resolve(value)?.AbsoluteUri ?? value : value;
+        return value is not null && attribute is "href" or "src" or "action" ? Page.Resolve(value)?.AbsoluteUri ?? value : value;
     }
 
-    private Finder Find()
+    private Finder Find() => Active?.Find(TakeWithin()) ?? new(_tab.Page, _tab.Input, TakeWithin());
+
+    private string? TakeWithin()
     {
         (var within, _within) = (_within, null);
-        return new(_tab.Page, _tab.Input, within);
+        return within;
+    }
+
+    private Task RunOrdinaryAsync(Gesture gesture, CancellationToken ct)
+    {
+        var (text, until) = (gesture.Text, gesture.Until);
+        switch (gesture.Kind)
+        {
+            case GestureKind.Open:
+                var to = Resolve(_user, text);
+                return NavigateAsync(_user.PageMeter.NameOf(to), "open", new(to), until, ct);
+            case GestureKind.Click:
+                var (tree, element) = Find().Clickable(text);
+                if (new Actions(tree, _tab.Input).Click(element, text) is { } clicked)
+                {
+                    return NavigateAsync(PageUsers.Fold(text), "click", clicked, until, ct);
+                }
+
+                _ = until is null ? this : EnsureText(until);
+                return Task.CompletedTask;
+            default:
+                var submitted = gesture.Kind == GestureKind.Press ? PressOrdinary(gesture) : Enter(Find().Form());
+                return NavigateAsync($"Submit {_user.PageMeter.NameOf(submitted.Address)}", verb: null, submitted, until, ct);
+        }
+
+        Navigation Enter((PageTree Tree, IElement Form) found) => new Actions(found.Tree, _tab.Input).Enter(found.Form);
     }
 
     internal static ValueTask ThinkAsync(VirtualUser user, double seconds) =>
@@ -195,18 +220,33 @@ public sealed partial class WebPage
             ?? throw new PageException($"{Quotes.Of(address)} isn't an HTTP address. Pass one such as '/login'.");
     }
 
-    internal async Task NavigateAsync(string name, string? verb, Navigation navigation, CancellationToken ct)
+    internal async Task NavigateAsync(string name, string? verb, Navigation navigation, string? until, CancellationToken ct)
     {
         var mayBeRefused = _expectsRefusal && navigation.Fields is not null;
         (_within, _expectsRefusal) = (null, _expectsRefusal && !mayBeRefused);
         (var pause, _pause) = (_pause, 0);
         await ThinkAsync(_user, pause);
-        await (_user.PageMeter.IsInStep ? RunAsync(ct) : _user.StepAsync(name, RunAsync));
+        await (_user.PageMeter.IsInStep ? LoadAsync(ct) : _user.StepAsync(name, LoadAsync));
 
-        ValueTask RunAsync(CancellationToken _)
+        async ValueTask LoadAsync(CancellationToken _)
         {
             _user.PageMeter.Transcribe(() => (verb is null ? "submit" : $"{verb} '{name}'") + Entry.Describe(navigation.Fields));
-            return new(_tab.NavigateAsync(navigation, mayBeRefused, ct));
+            await _tab.NavigateAsync(navigation, mayBeRefused, ct);
+            if (Interactivity is not null)
+            {
+                await Interactivity.ArriveAsync(name, until, ct);
+                return;
+            }
+
+            if (_tab.Page.Outline.HasCircuit && !navigation.IsCall)
+            {
+                _user.PageMeter.LeftCircuit(_tab.Page.Address);
+            }
+
+            if (until is not null)
+            {
+                EnsureText(until);
+            }
         }
     }
 }

@@ -64,7 +64,7 @@ public static class HubUsers
     }
 
     // By itself, SignalR would open the socket without the user's handler, and so without its cookies.
-    private static async ValueTask<WebSocket> ConnectAsync(WebSocketConnectionContext context, HubHandler handler, CancellationToken ct)
+    internal static async ValueTask<WebSocket> ConnectAsync(WebSocketConnectionContext context, HubHandler handler, CancellationToken ct)
     {
         var socket = new ClientWebSocket();
         try

@@ -15,7 +15,7 @@ public class PageException : Exception
         .Where(IsOfTest).Select(frame => new StackTrace(frame).ToString().Split(Environment.NewLine)[0]));
 
     private static bool IsOfTest(StackFrame frame) => frame.GetMethod()?.Module.Assembly.GetName().Name
-        is not ("Orca.Pages" or "Orca.Abstractions" or "Orca.Runtime" or "Orca.Hosting" or "System.Private.CoreLib");
+        is not ("Orca.Pages" or "Orca.Blazor" or "Orca.Abstractions" or "Orca.Runtime" or "Orca.Hosting" or "System.Private.CoreLib");
 }
 
 // The report counts errors by the names of their types.

@@ -14,6 +14,9 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
         ? [.. parts]
         : throw new PageException($"No element '{within}' on {page.Place}.");
 
+    private IElement[] TopDialog => field ??= [.. Tree.Document.All.Where(
+        each => ShownText.IsDialog(each.LocalName, each.GetAttribute("role")) && ShownText.IsShown(each)).TakeLast(1)];
+
     private string Place => within is null ? $"on {page.Place}" : $"within '{within}' on {page.Place}";
 
     /// <summary>Returns the texts by which a test finds a link or a button, the most readable first.</summary>
@@ -37,6 +40,12 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
         var found = Named(all, Control.Plain(name), control => control.Names);
         if (found.Count == 0)
         {
+            var others = Tree.Labels.Where(label => IsNamed(label, name)).Select(FieldBeside).Concat(Selected(name)).ToHashSet();
+            found = all.FindAll(control => others.Contains(Tree.Controls[control.Index].Element));
+        }
+
+        if (found.Count == 0)
+        {
             var names = all.Where(control => control.IsField).SelectMany(control => control.Names.Take(1));
             throw new PageException($"No field {Quotes.Of(name)} {Place}. It has {Quotes.List(names, name)}.");
         }
@@ -46,6 +55,7 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
         Prefer(found, control => control.Names.Contains(Control.Plain(name)));
         Prefer(found, control => control.Form is not null && control.Form == input.LastFilled(tree)?.Form);
         Prefer(found, control => ShownText.IsShown(control.Element));
+        Prefer(found, control => IsOnTop(control.Element));
         Prefer(found, control => !IsAside(control.Element));
         if (!found.TrueForAll(found[0].IsInGroupOf))
         {
@@ -59,7 +69,7 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
     public (PageTree Tree, IElement Element) Clickable(string text)
     {
         var (tree, name) = (input.IsEmpty ? Tree : FormTree, ShownText.Collapse(text));
-        var filled = input.LastFilled(tree)?.Form;
+        var filled = input.LastFilled(tree)?.Form is { } form && IsOnTop(form) ? form : null;
         var found = Named(
             Buttons(tree).Where(each => filled is not null && each.Button!.Form == filled), name, each => NamesOf(each.Element));
         if (found.Count == 0)
@@ -67,6 +77,7 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
             tree = Tree;
             List<Target> all = [.. Buttons(tree), .. tree.Links.Where(IsWithin).Select(link => new Target(link, null))];
             found = Named(all, name, each => NamesOf(each.Element));
+            found = found.Exists(each => !page.IsInteractive || ShownText.IsShown(each.Element)) ? found : [.. found, .. Others(all, name)];
             if (found.Count == 0)
             {
                 var names = all.SelectMany(each => NamesOf(each.Element).Take(1));
@@ -77,6 +88,7 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
         Prefer(found, each => each.Button is not { IsDisabled: true });
         Prefer(found, each => NamesOf(each.Element).Contains(name));
         Prefer(found, each => ShownText.IsShown(each.Element));
+        Prefer(found, each => IsOnTop(each.Element));
         Prefer(found, each => each.Button?.Submits ?? each.Element.GetAttribute("href") is not (null or ['#', ..]));
         if (found.Count > 1 && found.DistinctBy(EffectOf).Count() > 1)
         {
@@ -141,8 +153,58 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
     private IEnumerable<Target> Buttons(PageTree tree) =>
         tree.Controls.Where(control => control.IsButton && IsWithin(control.Element)).Select(button => new Target(button.Element, button));
 
+    private static bool IsNamed(IElement label, string name) =>
+        Control.Plain(ShownText.Of(label)).Equals(Control.Plain(name), StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns the only field after a label or around it. Component libraries often don't tie the two together.</summary>
+    private IElement? FieldBeside(IElement label)
+    {
+        foreach (var part in label.AndAncestors().Skip(1).Take(3).Prepend(label.NextElementSibling).OfType<IElement>())
+        {
+            var fields = Tree.Controls.FindAll(control => control.IsField && control.Element.AndAncestors().Contains(part));
+            if (fields.Count > 0)
+            {
+                return fields is [var only] && !Tree.LabelsOf(only.Element).Any() ? only.Element : null;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns what a CSS selector matches, and on an interactive page the innermost elements with a text.</summary>
+    private IEnumerable<Target> Others(List<Target> linksAndButtons, string name)
+    {
+        var named = page.IsInteractive ? Named(Tree.Document.All.Where(IsWithin), name, NamesOf) : [];
+        var around = named.SelectMany(each => each.AndAncestors().Skip(1)).ToHashSet();
+        return from element in named.Count > 0 ? named.Except(around) : Selected(name)
+               let known = linksAndButtons.Find(each => each.Element == element)
+               where known is not null || page.IsInteractive
+               select known ?? new(element, null);
+    }
+
+    // A plain word could be a tag's name.
+    private IEnumerable<IElement> Selected(string text)
+    {
+        try
+        {
+            return text.AsSpan().IndexOfAny(".#[") >= 0 ? [.. Tree.Document.QuerySelectorAll(text).Where(IsWithin)] : [];
+        }
+        catch (DomException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Returns whether an element is in the dialog that an interactive page has opened last, or whether none is open.</summary>
+    private bool IsOnTop(IElement element) => !page.IsInteractive || TopDialog is not [var dialog] || element.AndAncestors().Contains(dialog);
+
     private object EffectOf(Target target)
     {
+        if (page.IsInteractive && target.Element.GetAttribute("href") is null or "" or ['#', ..])
+        {
+            return target.Element;
+        }
+
         var (href, script) = (target.Element.GetAttribute("href") ?? "", target.Element.GetAttribute("onclick"));
         return target.Button is { } button
             ? (button.Form, button.Name, button.Value, button["formaction"], script)

@@ -17,6 +17,12 @@ internal sealed class FormInput
 
     public bool IsFilled(Control control) => _values.ContainsKey(control.Index);
 
+    public string[]? ValuesOf(Control control) => _values.GetValueOrDefault(control.Index);
+
+    /// <summary>Sets what a control sends, without any checks.</summary>
+    public void Set(Control control, string[] values, bool isByUser) =>
+        (_values[control.Index], _last) = (values, isByUser ? control.Index : _last);
+
     /// <summary>Fills one control, or a group of checkboxes or radio buttons.</summary>
     public void Fill(string field, List<Control> controls, IReadOnlyList<string> values)
     {

@@ -11,7 +11,7 @@ internal sealed class PostedForm
     private const int MostLoginTexts = 3;
 
     // ASP.NET Core with Blazor, Bootstrap, Django, and Rails.
-    private static readonly string[] Classes =
+    public static readonly string[] Classes =
     [
         "input-validation-error", "field-validation-error", "validation-summary-errors", "validation-message",
         "is-invalid", "has-error", "errorlist", "errornote", "field_with_errors",

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using AngleSharp.Dom;
 
 namespace Orca.Pages.Html;
 
@@ -9,6 +10,7 @@ internal sealed class PageSource
     private readonly ReadOnlyMemory<byte> _utf8;
     private readonly bool _isHtml;
     private readonly Uri _base;
+    private readonly PageTree? _shown;
 
     // A tree is many times as large as its text, so a user that thinks must not keep it alive.
     private WeakReference<PageTree>? _tree;
@@ -48,7 +50,18 @@ internal sealed class PageSource
         }
     }
 
+    private PageSource(PageSource loaded, Uri address, IDocument shown)
+    {
+        (_utf8, _isHtml, _base, Encoding, Outline) = (loaded._utf8, loaded._isHtml, loaded._base, loaded.Encoding, loaded.Outline);
+        (Address, Referrer) = (address, loaded.Referrer with { Page = address });
+        Requested = address == loaded.Address ? loaded.Requested : null;
+        _shown = new(this, shown);
+    }
+
     public Uri Address { get; }
+
+    /// <summary>Gets whether this is what an interactive page shows at one moment. Any of its elements may handle a click.</summary>
+    public bool IsInteractive => _shown is not null;
 
     /// <summary>Gets the address with which the navigation began, if it is known.</summary>
     public Uri? Requested { get; init; }
@@ -71,10 +84,13 @@ internal sealed class PageSource
         : $"{Address.AbsolutePath}, where {Requested.AbsolutePath} was redirected";
 
     public PageTree Tree =>
-        Alive(_tree) ?? Parse(_isHtml ? _utf8.Span : Encoding.UTF8.GetBytes(WebUtility.HtmlEncode(Content)), out _tree);
+        _shown ?? Alive(_tree) ?? Parse(_isHtml ? _utf8.Span : Encoding.UTF8.GetBytes(WebUtility.HtmlEncode(Content)), out _tree);
 
     /// <summary>Gets a tree with the same forms, controls, and labels as <see cref="Tree"/>, and little else.</summary>
-    public PageTree FormTree => Alive(_formTree) ?? Parse(_isHtml ? FormExcerpt.Of(_utf8.Span) : [], out _formTree);
+    public PageTree FormTree => _shown ?? Alive(_formTree) ?? Parse(_isHtml ? FormExcerpt.Of(_utf8.Span) : [], out _formTree);
+
+    /// <summary>Returns this page as its interactive parts have changed it.</summary>
+    public PageSource Showing(Uri address, IDocument document) => new(this, address, document);
 
     public bool Contains(ReadOnlySpan<byte> text) => _utf8.Span.IndexOf(text) >= 0;
 

@@ -18,7 +18,6 @@ internal sealed class PageTree
 
     private readonly Dictionary<IElement, (int Order, IElement? OpenForm)> _written = [];
     private readonly Dictionary<string, IElement> _ids = [];
-    private readonly List<IElement> _labels = [];
     private readonly long _allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
     private ILookup<IElement?, IElement>? _labelsByControl;
     private IElement? _openForm;
@@ -41,10 +40,14 @@ internal sealed class PageTree
         Document = new HtmlParser(options, Context.Value!).ParseDocument(text.AsMemory(0, length));
         text.AsSpan(0, length).Clear();
         ArrayPool<char>.Shared.Return(text);
+        Controls = CollectControls();
+    }
 
-        List<IElement> controls = [];
-        Collect(Document, controls, depth: 0);
-        Controls = [.. controls.Select((element, index) => new Control(this, element, index, OwnerOf(element)))];
+    /// <summary>Takes a document that was built, and not parsed.</summary>
+    public PageTree(PageSource source, IDocument document)
+    {
+        (Source, Document) = (source, document);
+        Controls = CollectControls();
     }
 
     public PageSource Source { get; }
@@ -58,6 +61,16 @@ internal sealed class PageTree
 
     public List<IElement> Links { get; } = [];
 
+    public List<IElement> Labels { get; } = [];
+
+    /// <summary>Returns a document without any nodes.</summary>
+    public static IDocument NewDocument()
+    {
+        var document = new HtmlParser(default, Context.Value!).ParseDocument("");
+        document.DocumentElement.Remove();
+        return document;
+    }
+
     public List<Control> ControlsOf(IElement? form) => Controls.FindAll(control => control.Form == form);
 
     /// <summary>Returns the position of a control or a form in the source. A misplaced one can be earlier in the tree.</summary>
@@ -65,7 +78,7 @@ internal sealed class PageTree
 
     public IEnumerable<IElement> LabelsOf(IElement control)
     {
-        _labelsByControl ??= _labels.ToLookup(label => label.GetAttribute("for") is { } id
+        _labelsByControl ??= Labels.ToLookup(label => label.GetAttribute("for") is { } id
             ? _ids.GetValueOrDefault(id)
             : label.Descendants<IElement>().FirstOrDefault(element => IsControl(element) && element.GetAttribute("type") != "hidden"));
         var named = control.GetAttribute("aria-labelledby")?.Split(' ').Select(id => _ids.GetValueOrDefault(id)).OfType<IElement>();
@@ -119,6 +132,13 @@ internal sealed class PageTree
         }
     }
 
+    private List<Control> CollectControls()
+    {
+        List<IElement> controls = [];
+        Collect(Document, controls, depth: 0);
+        return [.. controls.Select((element, index) => new Control(this, element, index, OwnerOf(element)))];
+    }
+
     private void Collect(INode parent, List<IElement> controls, int depth)
     {
         CheckDepth(depth);
@@ -139,7 +159,7 @@ internal sealed class PageTree
             {
                 "a" or "area" => Links,
                 "form" => Forms,
-                "label" => _labels,
+                "label" => Labels,
                 _ => IsControl(element) ? controls : null,
             };
             list?.Add(element);

@@ -18,6 +18,8 @@ internal static partial class ShownText
 
     public static bool IsShown(IElement element) => !element.AndAncestors().Any(IsHidden);
 
+    public static bool IsDialog(string? tag, string? role) => tag is "dialog" || role is "dialog" or "alertdialog";
+
     public static IEnumerable<IElement> AndAncestors(this IElement element)
     {
         for (var each = element; each is not null; each = each.ParentElement)
@@ -35,9 +37,9 @@ internal static partial class ShownText
             {
                 text.Append(part.Data);
             }
-            else if (children[i] is IElement element && HasText(element) && !IsHidden(element))
+            else if (children[i] is IElement element && HasText(element.LocalName) && !IsHidden(element))
             {
-                var edge = IsInline(element) ? "" : "\0";
+                var edge = IsInline(element.LocalName) ? "" : "\0";
                 Write(element, text.Append(edge)).Append(edge);
             }
         }
@@ -46,15 +48,18 @@ internal static partial class ShownText
     }
 
     // A refused form repeats what was typed, so the content of a field proves nothing.
-    private static bool HasText(IElement element) => element.LocalName
+    public static bool HasText(string tag) => tag
         is not ("head" or "title" or "script" or "style" or "template" or "textarea" or "select" or "datalist" or "iframe" or "noframes");
 
-    private static bool IsInline(IElement element) => element.LocalName
+    public static bool IsInline(string tag) => tag
         is "a" or "abbr" or "b" or "bdi" or "big" or "cite" or "code" or "data" or "del" or "em" or "font" or "i" or "ins" or "kbd"
         or "label" or "mark" or "q" or "s" or "small" or "span" or "strong" or "sub" or "sup" or "time" or "tt" or "u" or "var" or "wbr";
 
-    private static bool IsHidden(IElement element) =>
-        element.HasAttribute("hidden") || (element.GetAttribute("style") is { } style && HidingStyle().IsMatch(style));
+    public static bool IsHidden<T>(string tag, T element, Func<T, string, string?> attribute) =>
+        attribute(element, "hidden") is not null || tag == "noscript" || (tag == "dialog" && attribute(element, "open") is null)
+        || (attribute(element, "style") is { } style && HidingStyle().IsMatch(style));
+
+    private static bool IsHidden(IElement element) => IsHidden(element.LocalName, element, static (of, name) => of.GetAttribute(name));
 
     [GeneratedRegex(@"[\s\p{Cc}]{2,}|[\s\p{Cc}-[ ]]")]
     private static partial Regex Spaces();

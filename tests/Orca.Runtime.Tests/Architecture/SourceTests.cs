@@ -78,13 +78,13 @@ public sealed partial class SourceTests
 
     // Extension methods are in the namespace of the type that they extend, where a user finds them.
     private static bool IsForOtherType(string file) => file is "src/Orca.Aspire/OrcaAspireExtensions.cs" or "src/Orca.Dashboard/OrcaDashboardExtensions.cs" or "src/Orca.Elasticsearch/OrcaElasticsearchExtensions.cs"
-        or "src/Orca.SignalR/HubUsers.cs" or "src/Orca.Pages/PageUsers.cs"
+        or "src/Orca.SignalR/HubUsers.cs" or "src/Orca.Pages/PageUsers.cs" or "src/Orca.Blazor/BlazorUsers.cs"
         or "src/Orca.Hosting/Registration/OrcaHostingExtensions.cs" or "src/Orca.Hosting/Registration/OrcaMediumExtensions.cs";
 
     // A load test in one file needs only 'using Orca;'. What Orca.Sdk adds to it has no namespace.
     private static bool IsForOneFile(string file) => file is "src/Orca.Hosting/Programs/LoadTest.cs" or "src/Orca.Hosting/LoadTestResult.cs" or "src/Orca.Hosting/LoadTestFailedException.cs" or "src/Orca.Hosting/Programs/Stages.cs" or "src/Orca.Runtime/Plans/Load.cs"
         or "src/Orca.Hosting/Programs/SetUpContext.cs" or "src/Orca.Pages/WebPage.cs" or "src/Orca.Pages/Failures/PageException.cs"
-        or "src/Orca.Pages/WebPage.Values.cs" or "src/Orca.Pages/WebCall.cs"
+        or "src/Orca.Pages/WebPage.Values.cs" or "src/Orca.Pages/WebPage.Until.cs" or "src/Orca.Pages/WebCall.cs"
         || file.StartsWith("src/Orca.Sdk/", StringComparison.Ordinal);
 
     [GeneratedRegex(@"^((public|internal|file|sealed|static|abstract|partial|readonly|unsafe|ref) )*(class|struct|interface|enum|record( class| struct)?|delegate [\w<>\[\]?.]+) (?<name>\w+)", RegexOptions.Multiline)]
