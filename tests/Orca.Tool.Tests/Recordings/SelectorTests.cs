@@ -28,6 +28,16 @@ public sealed class SelectorTests
         Assert.Equal(3, Select(har).Steps.Count);
     }
 
+    [Theory]
+    [InlineData("""{"query":"query Books($n: Int) { books { id } }","variables":{"n":1}}""", false)]
+    [InlineData("""[{"query":"{ me { id } }"},{"query":"# All\nfragment F on B { id } query { books { ...F } }"}]""", false)]
+    [InlineData("""[{"query":"{ me { id } }"},{"query":"mutation { add { id } }"}]""", true)]
+    [InlineData("""{"query":"fragment F on B { id } mutation Add { add { ...F } }"}""", true)]
+    [InlineData("""{"query":"{ tea }","title":"My search"}""", true)]
+    [InlineData("""{"query":"query tea"}""", true)]
+    public void Select_PostedGraphQl_WritesUnlessItHasOnlyQueries(string body, bool writes) =>
+        Assert.Equal(writes, Select(new Har().Call($"POST /graphql {body}")).Steps[0].Request.Writes);
+
     [Fact]
     public void Select_PolledJob_KeepsTheLastResponseAndItsHistory()
     {

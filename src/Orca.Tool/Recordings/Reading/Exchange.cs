@@ -5,6 +5,8 @@ namespace Orca.Tool.Recordings.Reading;
 /// <summary>A recorded request with its response.</summary>
 internal sealed class Exchange
 {
+    private bool? _isGraphQuery;
+
     public required DateTimeOffset Began { get; init; }
 
     public required TimeSpan Took { get; init; }
@@ -15,7 +17,7 @@ internal sealed class Exchange
 
     public required List<Field> Headers { get; init; }
 
-    public required RequestBody? Body { get; set; }
+    public required RequestBody? Body { get; set => (field, _isGraphQuery) = (value, null); }
 
     public required ExchangeKind Kind { get; init; }
 
@@ -37,7 +39,10 @@ internal sealed class Exchange
 
     public DateTimeOffset Ended => Began + Took;
 
-    public bool Writes => Method is not ("GET" or "HEAD" or "OPTIONS" or "PROPFIND" or "REPORT" or "QUERY");
+    public bool Writes => Method is not ("GET" or "HEAD" or "OPTIONS" or "PROPFIND" or "REPORT" or "QUERY") && !IsGraphQuery;
+
+    /// <summary>Gets whether it is a query of GraphQL, or a batch of them. Those are posted, but change nothing.</summary>
+    public bool IsGraphQuery => _isGraphQuery ??= GraphQl.OnlyReads(Body);
 
     public bool IsHtml => ContentType.Contains("html");
 

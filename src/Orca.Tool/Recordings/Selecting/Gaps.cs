@@ -14,6 +14,8 @@ internal static partial class Gaps
     public static bool IsOfStream(Exchange exchange) =>
         exchange.Kind == ExchangeKind.Stream || StreamAddress().IsMatch(exchange.Address.PathAndQuery);
 
+    public static bool HasCircuit(Recording recording) => recording.Exchanges.Exists(IsOfCircuit);
+
     public static bool IsLoginOfBrowser(Field header, VisitStep step) =>
         header.Name.Equals("Authorization", StringComparison.OrdinalIgnoreCase)
         && (step.IsPage || header.Value.Split(' ')[0] is "Digest" or "NTLM" or "Negotiate");
@@ -84,8 +86,6 @@ internal static partial class Gaps
 
     private static bool Sends(VisitStep step, Regex name) =>
         step.Request.Values.Exists(field => field.Value is not ("" or "false") && name.IsMatch(field.Name));
-
-    private static bool HasCircuit(Recording recording) => recording.Exchanges.Exists(IsOfCircuit);
 
     private static bool IsOfCircuit(Exchange exchange) => exchange.Address.AbsolutePath.Contains("/_blazor");
 
