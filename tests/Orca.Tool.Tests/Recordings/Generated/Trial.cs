@@ -1,0 +1,57 @@
+using System.Text.RegularExpressions;
+using Orca.TestKit;
+
+namespace Orca.Tests.Tool.Recordings.Generated;
+
+/// <summary>What became of one seed's visit: how its test was written, and what that stored on a healthy and on a full server.</summary>
+internal sealed partial record Trial(AppDesign Design, bool Works, string? Fault, bool Warns, string Story)
+{
+    public static async Task<Trial> RunAsync(int seed, bool rehearses)
+    {
+        var design = new AppDesign(seed);
+        using var folder = new TempFolder();
+        await using var app = await GeneratedApp.StartAsync(design);
+        using (var visitor = new Visitor(design, app))
+        {
+            folder.Write("visit.har", await visitor.RecordAsync());
+        }
+
+        Assert.Equal(design.Votes, Assert.Single(app.Store.Items).Votes);
+        List<string> story = [$"{design}", "--- The visit", .. app.Log];
+        app.Log.Clear();
+
+        var accounts = folder.Write(
+            "others.csv", $"name,password\n{string.Concat(AppStore.Others.Select(user => $"{user},{AppStore.PasswordOf(user)}\n"))}");
+        string[] options = rehearses ? ["--rehearse", "--as", accounts] : [];
+        var written = await OrcaHere.RunAsync(folder.Path, ["new", "--from", "visit.har", .. options]);
+        Assert.True(written.ExitCode is 0 or 1, $"Seed {seed}: {written}");
+        Assert.True(rehearses || app.Log is [], $"Seed {seed} sent requests without a rehearsal.");
+        story.AddRange("--- The console", written.Output + written.Error, "--- The test", File.ReadAllText(folder.At("load.cs")));
+
+        // After a rehearsal, Orca has copied the accounts itself.
+        using var test = new WrittenTest(folder.At("load.cs"));
+        var (works, fault) = await RunAsync("A healthy server");
+        if (works)
+        {
+            app.Store.IsFull = true;
+            fault = (await RunAsync("A server that refuses each item")).Fault is { } unnoticed ? $"refusal, {unnoticed}" : null;
+        }
+
+        var warns = (written.Output + written.Error).Split('\n').Any(line => line is not "" && !PlainNews().IsMatch(line));
+        return new(design, works && written.ExitCode == 0, fault, warns, string.Join('\n', story));
+
+        async Task<(bool Works, string? Fault)> RunAsync(string title)
+        {
+            var (lists, items) = (app.Store.Lists.Count, app.Store.Items.Count);
+            app.Log.Clear();
+            var result = await test.RunAsync(rehearses ? folder.At("data/users.csv") : accounts);
+            var counted = result.Report?.Totals.Ok ?? 0;
+            var wrong = result.ExitCode == 0 ? app.Store.Judge(lists, items, counted) : null;
+            story.AddRange([$"--- {title}: exit code {result.ExitCode}. {result.Report?.Sentence?.Text} {wrong}", .. app.Log.TakeLast(8)]);
+            return (result.ExitCode == 0 && counted == WrittenTest.Iterations && wrong is null, wrong);
+        }
+    }
+
+    [GeneratedRegex("^(Wrote|Left out|Followed|Try it)")]
+    private static partial Regex PlainNews();
+}
