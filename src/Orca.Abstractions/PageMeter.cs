@@ -66,4 +66,20 @@ public abstract class PageMeter
     public virtual void CloseAfterIteration(Func<ValueTask> close)
     {
     }
+
+    /// <summary>Begins to trace an action of the caller's step that goes over a connection, if the run chooses it for a trace.</summary>
+    /// <param name="server">The address of the connection. Only the target gets traces.</param>
+    public virtual ActionTrace? TraceAction(Uri server) => null;
+}
+
+/// <summary>The trace of an action that is no HTTP request, such as a click on a page of Blazor Server. Tests don't use it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public abstract class ActionTrace
+{
+    /// <summary>Gets the headers of W3C Trace Context for each message that the action sends.</summary>
+    public abstract IDictionary<string, string> Headers { get; }
+
+    /// <summary>Ends the trace. Call it once, also if the action fails.</summary>
+    /// <param name="time">The action's time, or <see langword="null"/> if it broke off.</param>
+    public abstract void End(TimeSpan? time);
 }

@@ -13,13 +13,14 @@ namespace Orca.Diagnostics.EventPipe;
 /// Turns the events of the steady session into the model's values and spans, and tells the trigger about signs of trouble.
 /// </summary>
 internal sealed partial class EventReader(
-    ObservationSink model, Feed feed, StackTrigger trigger, ListenerSchedule schedule, SpanTimer timer)
+    ObservationSink model, Feed feed, StackTrigger trigger, ListenerSchedule schedule, SpanTimer timer, HeapReader heap)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<int, DateTimeOffset> _lockedSince = [];
     private readonly Dictionary<int, Dictionary<string, string>> _endingCalls = [];
     private readonly QueryListeners _listeners = new();
+    private readonly CircuitActions _actions = new();
     private TimeSpan? _lag;
     private GCReason _reason;
     private bool _hasDriverSpans;
@@ -46,6 +47,7 @@ internal sealed partial class EventReader(
         source.Clr.ContentionStart += start => _lockedSince[start.ThreadID] = start.TimeStamp;
         source.Clr.ContentionStop += stop =>
             _locked += _lockedSince.Remove(stop.ThreadID, out var since) ? stop.TimeStamp - since : default;
+        heap.Follow(source);
         source.Dynamic.All += Take;
         source.Process();
         if (source.EventsLost > 0)
@@ -94,7 +96,10 @@ internal sealed partial class EventReader(
     {
         switch (data.ProviderName, data.EventName)
         {
-            case (Providers.Spans, "ActivityStop" or "Activity/Stop"):
+            case (Providers.Spans, "ActivityStart" or "Activity/Start"):
+                TakeMessage(data);
+                break;
+            case (Providers.Spans, "ActivityStop" or "Activity/Stop") when data.PayloadValue(0) is not Providers.Hubs:
                 TakeSpan(data);
                 break;
             case (Providers.Spans, "Event") when data.PayloadValue(0) is QueryListeners.EntityFramework or QueryListeners.SqlClient:
@@ -164,6 +169,7 @@ internal sealed partial class EventReader(
         {
             feed.Add(instrument, from, to, value);
             trigger.Notice(instrument.Signal, value);
+            heap.HasCircuits |= instrument.Signal == Signal.Circuits;
         }
     }
 
@@ -203,8 +209,8 @@ internal sealed partial class EventReader(
     private void TakeQuery(TraceEvent data)
     {
         schedule.CountEvent();
-        var now = new DateTimeOffset(data.TimeStamp) - (_lag ?? default);
-        if (_listeners.Take($"{data.PayloadValue(0)}", $"{data.PayloadValue(1)}", ReadArguments(data), now) is { } span)
+        var (fields, now) = (_actions.Assign(ReadArguments(data)), new DateTimeOffset(data.TimeStamp) - (_lag ?? default));
+        if (_listeners.Take($"{data.PayloadValue(0)}", $"{data.PayloadValue(1)}", fields, now) is { } span)
         {
             feed.Add(span);
             timer.Add(span, data);
@@ -219,14 +225,34 @@ internal sealed partial class EventReader(
         _lag = known < lag || lag.Duration() > TimeSpan.FromMinutes(1) ? known : lag;
     }
 
+    private void TakeMessage(TraceEvent data)
+    {
+        if (_actions.Begin(ReadArguments(data)) is { } message)
+        {
+            feed.Add(message);
+            CompareClocks(data.TimeStamp - message.Start);
+            var now = TargetModel.Seconds(data.TimeStamp);
+            NoteIfUnheard(message.TraceId, now, now);
+        }
+    }
+
+    private void NoteIfUnheard(string trace, double from, double to)
+    {
+        if (schedule.WereOn(from, to) is not { } wereOn || !(wereOn || _hasDriverSpans))
+        {
+            feed.NoteUnheard(trace);
+        }
+    }
+
     private void TakeSpan(TraceEvent data)
     {
-        var fields = ReadArguments(data);
+        var fields = _actions.Assign(ReadArguments(data));
         _endingCalls.Remove(data.ThreadID, out var call);
         string Field(string name) => fields.GetValueOrDefault(name, "");
 
         timer.NoteEnd(Field("TraceId"), data);
-        if (Field("Recorded") == "True" && Enum.TryParse<ActivityKind>(Field("Kind"), out var kind)
+        if (Field("Recorded") == "True" && !CircuitActions.IsOfBlazor($"{data.PayloadValue(0)}")
+            && Enum.TryParse<ActivityKind>(Field("Kind"), out var kind)
             && long.TryParse(Field("Start"), CultureInfo.InvariantCulture, out var start) && start > 0 && start < DateTime.MaxValue.Ticks
             && long.TryParse(Field("Ticks"), CultureInfo.InvariantCulture, out var ticks) && ticks is >= 0 and <= TimeSpan.TicksPerDay)
         {
@@ -252,10 +278,7 @@ internal sealed partial class EventReader(
                 CompareClocks(new(data.TimeStamp.ToUniversalTime().Ticks - start - ticks));
                 schedule.Notice(Field("TraceId"), hasEndedQuickly: ticks < model.SlowFrom.Ticks);
                 var end = TargetModel.Seconds(data.TimeStamp);
-                if (schedule.WereOn(end - new TimeSpan(ticks).TotalSeconds, end) is not { } wereOn || !(wereOn || _hasDriverSpans))
-                {
-                    feed.NoteUnheard(Field("TraceId"));
-                }
+                NoteIfUnheard(Field("TraceId"), end - new TimeSpan(ticks).TotalSeconds, end);
             }
         }
     }

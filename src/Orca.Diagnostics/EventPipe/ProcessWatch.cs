@@ -21,6 +21,7 @@ internal sealed class ProcessWatch
     private readonly StackTrigger _trigger = new();
     private readonly AwaitTrigger _awaitTrigger = new();
     private readonly ListenerSchedule _schedule = new();
+    private readonly HeapReader _heap;
     private readonly Moments _stacks;
     private readonly Moments _awaits;
     private readonly bool _isOld;
@@ -34,7 +35,7 @@ internal sealed class ProcessWatch
     private ProcessWatch(LocalProcess process, Opened opened, ObservationSink model, Feed feed, TimeProvider clock)
     {
         (_client, _session, _isOld) = opened;
-        (_process, _model, _feed, _clock) = (process, model, feed, clock);
+        (_process, _model, _feed, _clock, _heap) = (process, model, feed, clock, new(feed));
         (_stacks, _awaits) = (new(Providers.Stacks(), maxBytes: 2 << 20, clock), new(Providers.Awaits(), maxBytes: 4 << 20, clock));
         _reading = OnOwnThread(Read);
         _probing = ProbeAsync();
@@ -87,9 +88,13 @@ internal sealed class ProcessWatch
             await Task.WhenAll(_capturing, _switching).WaitAsync(either.Token).ConfigureAwait(false);
             if (!_reading.IsCompleted)
             {
+                // The next count of circuits shows how many are left.
+                var weighsCircuits = _heap.HasCircuits && !_process.IsOrca;
+                await Task.Delay(TimeSpan.FromSeconds(weighsCircuits ? 1.1 : 0), _clock, either.Token).ConfigureAwait(false);
                 await _session.StopAsync(either.Token).ConfigureAwait(false);
                 await _reading.WaitAsync(either.Token).ConfigureAwait(false);
                 await EndSwitchAsync(either.Token).ConfigureAwait(false);
+                await (weighsCircuits ? CollectAsync(either.Token) : Task.CompletedTask).ConfigureAwait(false);
                 await (needsStacks && _stacks.Captures.Count > 0 ? AddStacksAsync(either.Token) : Task.CompletedTask).ConfigureAwait(false);
             }
         }
@@ -158,7 +163,7 @@ internal sealed class ProcessWatch
         var what = "exited or restarted, and isn't watched after that.";
         try
         {
-            new EventReader(_model, _feed, _trigger, _schedule, new(_awaitTrigger, _stacks, _awaits)).Read(_session.EventStream);
+            new EventReader(_model, _feed, _trigger, _schedule, new(_awaitTrigger, _stacks, _awaits), _heap).Read(_session.EventStream);
         }
         catch (Exception e)
         {
@@ -263,21 +268,30 @@ internal sealed class ProcessWatch
         }
     }
 
-    private async Task AddStacksAsync(CancellationToken ct)
+    private Task CollectAsync(CancellationToken ct) => ReadOnceAsync(Providers.Collection(), "heap", _heap.ReadEnd, ct);
+
+    private Task AddStacksAsync(CancellationToken ct) => ReadOnceAsync(Providers.Methods(), "stacks", AddStacks, ct);
+
+    private void AddStacks(Stream methods)
     {
-        using var session = await _client.StartEventPipeSessionAsync(Providers.Methods(), ct).ConfigureAwait(false);
+        var reader = new StackReader(MethodTable.Read(methods, ProcessFiles.Find(_process)));
+        reader.ReadStacks(_stacks.Captures).ForEach(_feed.Add);
+        _awaits.Captures.ForEach(moment => _feed.Add(reader.ReadAwaits(moment)));
+        reader.Callers.ToList().ForEach(caller => _feed.AddCaller(caller.Name, caller.Method));
+    }
+
+    private async Task ReadOnceAsync(EventPipeSessionConfiguration events, string what, Action<Stream> read, CancellationToken ct)
+    {
+        using var session = await _client.StartEventPipeSessionAsync(events, ct).ConfigureAwait(false);
         var reading = OnOwnThread(() =>
         {
             try
             {
-                var reader = new StackReader(MethodTable.Read(session.EventStream, ProcessFiles.Find(_process)));
-                reader.ReadStacks(_stacks.Captures).ForEach(_feed.Add);
-                _awaits.Captures.ForEach(moment => _feed.Add(reader.ReadAwaits(moment)));
-                reader.Callers.ToList().ForEach(caller => _feed.AddCaller(caller.Name, caller.Method));
+                read(session.EventStream);
             }
             catch (Exception e)
             {
-                _model.NoteGap($"The stacks of {_process} couldn't be read: {TargetText.Name(e.Message)}");
+                _model.NoteGap($"The {what} of {_process} couldn't be read: {TargetText.Name(e.Message)}");
             }
         });
         await session.StopAsync(ct).ConfigureAwait(false);

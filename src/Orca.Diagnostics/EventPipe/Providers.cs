@@ -12,8 +12,9 @@ internal static class Providers
     public const string Metrics = "System.Diagnostics.Metrics";
     public const string Spans = "Microsoft-Diagnostics-DiagnosticSource";
     public const string Sampler = "Microsoft-DotNETCore-SampleProfiler";
+    public const string Hubs = "Microsoft.AspNetCore.SignalR.Server";
 
-    private const string SpanFields = "-TraceId;SpanId;ParentSpanId;Kind;DisplayName;Recorded;"
+    private const string SpanFields = "-TraceId;SpanId;ParentSpanId;Kind;DisplayName;Recorded;State=TraceStateString;"
         + "Start=StartTimeUtc.Ticks;Ticks=Duration.Ticks;Tags=TagObjects.*Enumerate";
 
     // On .NET 8, the span of a call has no address. This event comes just before it.
@@ -29,6 +30,7 @@ internal static class Providers
         .. Of("MySqlConnector", "db.client.connections.", "usage", "max", "pending_requests"),
         .. Of("System.Net.Http", "http.client.request.", "duration", "time_in_queue"),
         .. Of("Microsoft.AspNetCore.RateLimiting", "aspnetcore.rate_limiting.", "queued_requests"),
+        .. Of("Microsoft.AspNetCore.Components.Server.Circuits", "aspnetcore.components.circuit.", "active"),
     ];
 
     /// <summary>Returns the session that stays on during the run.</summary>
@@ -88,6 +90,12 @@ internal static class Providers
         circularBufferSizeMB: 16,
         requestRundown: false);
 
+    /// <summary>Returns a session whose start forces a full garbage collection.</summary>
+    public static EventPipeSessionConfiguration Collection() => new(
+        [new(ClrTraceEventParser.ProviderName, EventLevel.Informational, (long)(Keywords.GC | Keywords.GCHeapCollect))],
+        circularBufferSizeMB: 16,
+        requestRundown: false);
+
     /// <summary>Returns the session that lists the addresses of all methods when it stops.</summary>
     public static EventPipeSessionConfiguration Methods() => new(
         [new(ClrTraceEventParser.ProviderName, EventLevel.Critical, (long)Keywords.Exception)],
@@ -97,7 +105,9 @@ internal static class Providers
     // With the ratio 0, only the children of a sampled traceparent are recorded.
     private static Dictionary<string, string> Filter(bool isOld, bool hasListeners)
     {
-        var spans = isOld ? $"[AS]*/Stop-Record:{SpanFields}\n{CallEnds}" : $"[AS]*/Stop-ParentRatioSampler(0):{SpanFields}";
+        var spans = isOld
+            ? $"[AS]*/Stop-Record:{SpanFields}\n{CallEnds}"
+            : $"[AS]*/Stop-ParentRatioSampler(0):{SpanFields}\n[AS]{Hubs}/Start-ParentRatioSampler(0):{SpanFields}";
         return new() { ["FilterAndPayloadSpecs"] = hasListeners ? $"{spans}\n{QueryListeners.Filter}" : spans };
     }
 

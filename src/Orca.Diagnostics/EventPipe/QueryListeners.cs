@@ -13,7 +13,7 @@ internal sealed class QueryListeners
     private const int MaxPending = 10_000, MaxText = 30_000;
 
     // The activity's ID has the form of a traceparent.
-    private const string Parent = "Parent=*Activity.Id", Timed = $"{Parent};Ticks=Duration.Ticks";
+    private const string Parent = "Parent=*Activity.Id;State=*Activity.TraceStateString", Timed = $"{Parent};Ticks=Duration.Ticks";
 
     private static readonly string[] SqlClients = ["Microsoft.Data.SqlClient", "System.Data.SqlClient"];
 
@@ -56,7 +56,7 @@ internal sealed class QueryListeners
             return null;
         }
 
-        var begun = new Begun(trace, parent, text[..Math.Min(text.Length, TargetText.MaxInput)], now);
+        var begun = new Begun(fields.GetValueOrDefault("TraceId", trace), parent, text[..Math.Min(text.Length, TargetText.MaxInput)], now);
         if (listener == SqlClient)
         {
             Begin(Field("OperationId"), Field("ConnectionId"), begun);

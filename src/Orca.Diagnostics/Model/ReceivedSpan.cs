@@ -33,4 +33,7 @@ internal enum SpanOrigin
 
     /// <summary>EF Core's time for reading the rows of the query before it.</summary>
     Rows,
+
+    /// <summary>The first message of an action on a circuit of Blazor Server. It doesn't wait for the handler, so it has no length.</summary>
+    Circuit,
 }

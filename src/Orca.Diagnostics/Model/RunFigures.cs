@@ -34,6 +34,9 @@ internal sealed record RunFigures
     /// <summary>Gets whether most of an iteration is think time.</summary>
     public bool Thinks { get; init; }
 
+    /// <summary>Gets whether the test opened circuits of Blazor Server.</summary>
+    public bool HasCircuits { get; init; }
+
     public long Iterations { get; init; }
 
     /// <summary>Gets the p99 of how long Orca's own work waited.</summary>
@@ -56,10 +59,19 @@ internal sealed record RunFigures
             LacksUsers = report.Reasons.Any(reason => reason.Cause == InvalidCause.UsersExhausted),
             IsClosed = report.Intervals.Any(interval => interval.Total.UsersAsked > 0),
             Thinks = report.Totals is { Active: { } active, Response: { } response } && active.Mean < response.Mean / 2,
+            HasCircuits = report.Scenarios.SelectMany(scenario => scenario.Measured.Endpoints)
+                .Any(endpoint => endpoint.Name.EndsWith("/_blazor/negotiate", StringComparison.Ordinal)),
             Iterations = report.Intervals.Sum(interval => interval.Total.Started),
             OrcaDelay = (report.Drones.Max(drone => drone.SchedulingDelay?.P99) ?? 0) / 1e3,
             Intervals = [.. report.Intervals.Select(ReadInterval)],
         };
+    }
+
+    /// <summary>Ties the thresholds of steps to the traced actions on circuits, whose endpoints are named after their steps.</summary>
+    public RunFigures WithActions(IEnumerable<RequestPath> requests)
+    {
+        var names = requests.Select(request => (string?)request.Endpoint).ToHashSet();
+        return this with { Limits = [.. Limits.Select(one => names.Contains(one.Step) ? one with { Endpoint = one.Step } : one)] };
     }
 
     private static BrokenLimit? ReadLimit(ThresholdResult threshold, RunReport report)
@@ -76,6 +88,7 @@ internal sealed record RunFigures
         return new(threshold.Limit / 1e3, isUnknown ? null : threshold.Value / 1e3)
         {
             Endpoint = endpoints.Select(endpoint => endpoint.Name).FirstOrDefault(name => name == threshold.Step),
+            Step = threshold.Step,
             IsBrokenByPauses = advice == ThresholdAdvice.UseActiveTime || advice == ThresholdJudge.RaiseGrace.Code,
         };
     }
@@ -96,6 +109,9 @@ internal sealed record BrokenLimit(double Limit, double? Measured)
 {
     /// <summary>Gets the endpoint that it is about, or null.</summary>
     public string? Endpoint { get; init; }
+
+    /// <summary>Gets the step or the endpoint that it names, or null.</summary>
+    public string? Step { get; init; }
 
     /// <summary>Gets whether the test's think time breaks it, as the report's advice says.</summary>
     public bool IsBrokenByPauses { get; init; }

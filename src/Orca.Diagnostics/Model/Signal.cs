@@ -81,6 +81,18 @@ internal enum Signal
 
     /// <summary>The share of its container's memory limit that is in use.</summary>
     MemoryUse,
+
+    /// <summary>The circuits of Blazor Server that it has opened since the watching began, and not yet freed.</summary>
+    Circuits,
+
+    /// <summary>The bytes that survived a full collection. Like the next two, it is only read of a service with circuits.</summary>
+    HeapAfterFull,
+
+    /// <summary>The bytes after a collection of young objects, which include older garbage.</summary>
+    HeapAfterYoung,
+
+    /// <summary>The bytes that survived the collection that Orca forced after the load.</summary>
+    HeapAtEnd,
 }
 
 /// <summary>How an instrument's values become a signal.</summary>
@@ -95,7 +107,7 @@ internal sealed record Instrument(string Name, Signal Signal, bool IsLevel, doub
     public const string ProcessCpu = "process.cpu.time", CpuWait = "orca.cpu.wait", MachineBusy = "orca.machine.busy",
         OthersCpu = "orca.others.cpu.time", OrcaCpu = "orca.own.cpu.time", GcPause = "dotnet.gc.pause.time", LockWait = "orca.lock.wait",
         CpuLimit = "orca.cpu.limit", DatabaseCpu = "orca.database.cpu.time", Throttled = "orca.cpu.throttled",
-        MemoryUse = "orca.memory.use";
+        MemoryUse = "orca.memory.use", HeapAfterFull = "orca.heap.full", HeapAfterYoung = "orca.heap.young", HeapAtEnd = "orca.heap.end";
 
     private static readonly string[] StateKeys = ["db.client.connection.state", "go.cpu.state", "jvm.memory.type", "state"];
 
@@ -111,6 +123,9 @@ internal sealed record Instrument(string Name, Signal Signal, bool IsLevel, doub
         Amount(DatabaseCpu, Signal.DatabaseCpu),
         Level(Throttled, Signal.Throttled),
         Level(MemoryUse, Signal.MemoryUse),
+        Level(HeapAfterFull, Signal.HeapAfterFull),
+        Level(HeapAfterYoung, Signal.HeapAfterYoung),
+        Level(HeapAtEnd, Signal.HeapAtEnd),
 
         // .NET 9 and later. It declares the two of the thread pool as counters, but they are levels.
         Amount("dotnet.process.cpu.time", Signal.Cpu),
@@ -122,6 +137,9 @@ internal sealed record Instrument(string Name, Signal Signal, bool IsLevel, doub
         Level("dotnet.thread_pool.thread.count", Signal.Threads),
         Level("dotnet.thread_pool.queue.length", Signal.ThreadQueue),
         Level("aspnetcore.rate_limiting.queued_requests", Signal.LimiterQueue),
+
+        // .NET 10 and later.
+        Level("aspnetcore.components.circuit.active", Signal.Circuits),
 
         // The EventCounters of .NET 8, of SqlClient, and of sockets.
         Amount("alloc-rate", Signal.Allocated),

@@ -24,7 +24,7 @@ internal sealed class SpanTree
     /// <param name="isCut">Whether spans were left out, so that time without one can be anything.</param>
     public SpanTree(TracedRequest request, IReadOnlyList<TargetSpan> spans, bool isCut = false)
     {
-        spans = DatabaseSpans.Join(spans);
+        spans = DatabaseSpans.Join(CoverAction(spans, request));
         var ids = spans.Select(span => span.Id).ToHashSet(StringComparer.Ordinal);
         var orphans = spans.Where(span => !ids.Contains(span.ParentId)).ToList();
         var server = orphans.Where(span => span.Kind == SpanKind.Server).MaxBy(span => (span.ParentId == request.SpanId, span.Length));
@@ -86,6 +86,18 @@ internal sealed class SpanTree
         { Kind: StepKind.BeforeServer } => TimePart.BeforeServer,
         _ => TimePart.OwnCode,
     };
+
+    // No span covers an action on a circuit. So all of its time counts as the server's, from its first message on.
+    private static IReadOnlyList<TargetSpan> CoverAction(IReadOnlyList<TargetSpan> spans, TracedRequest action)
+    {
+        if (spans.Where(span => span.Origin == SpanOrigin.Circuit).MinBy(span => span.Start) is not { } first)
+        {
+            return spans;
+        }
+
+        var whole = first with { End = first.Start + action.Time.Ticks };
+        return [whole, .. spans.Where(span => span.Origin != SpanOrigin.Circuit && span.End > whole.Start && span.Start < whole.End)];
+    }
 
     private static IEnumerable<Node> Flatten(Node node) => node.Children.SelectMany(Flatten).Prepend(node);
 

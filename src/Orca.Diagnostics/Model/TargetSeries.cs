@@ -18,6 +18,7 @@ internal static class TargetSeries
         (Signal.GcPause, "paused for garbage collection", RunSeries.Share, null),
         (Signal.Memory, "memory", RunSeries.Bytes, "process"),
         (Signal.Heap, "memory", RunSeries.Bytes, "heap"),
+        (Signal.Circuits, "circuits", "", null),
         (Signal.LockWait, "threads waiting for a lock", "", null),
         (Signal.Threads, "thread pool", "", "threads"),
         (Signal.ThreadQueue, "thread pool", "", "queued"),

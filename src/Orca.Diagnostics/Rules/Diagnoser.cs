@@ -12,7 +12,8 @@ internal static class Diagnoser
 
     public static Diagnosis Diagnose(Observations seen, RunFigures run)
     {
-        var (requests, trouble) = (RowLoops.Separate([.. WeighRequests(seen, run)], seen.Services), new Trouble(run));
+        var requests = RowLoops.Separate([.. WeighRequests(seen, run)], seen.Services);
+        var trouble = new Trouble(run.WithActions(seen.Requests));
         var excess = trouble.Exists ? Excess.Find(Excess.WithoutCold(requests, trouble.From), trouble) : null;
         var causes = excess is null ? null : new Causes(excess, seen.Services);
         var named = causes?.Choose() ?? FindEarlyStarvation(requests.FindAll(request => request.Start >= run.WarmUp), seen, trouble);
@@ -45,7 +46,8 @@ internal static class Diagnoser
             RuledOut = [.. ruledOut],
             Watched = [.. seen.Services.Select(service => $"{service.Name}: {service.How}")],
             Unseen = [.. FindUnseen(seen, open).OfType<string>()],
-            Gaps = seen.Gaps,
+            Gaps = [.. seen.Gaps, .. CircuitMemory.FindGaps(seen.Services, run)],
+            Circuits = [.. seen.Services.Select(CircuitMemory.Measure).OfType<CircuitCost>()],
             Traces = seen.Traces,
             Endpoints = [.. Split(warm.Union(hang?.Placed ?? []))],
             Slowest = seen.Slowest,

@@ -12,6 +12,9 @@ internal sealed class RecentTraces
     private readonly Dictionary<object, TimeSpan> _waiting = new(ReferenceEqualityComparer.Instance);
     private long _count;
 
+    /// <summary>Returns how long to keep a request. A snapshot replaces the one before, and the leader can miss a few.</summary>
+    public static TimeSpan KeepFor(TimeSpan interval) => (3 * interval) + TimeSpan.FromSeconds(2);
+
     /// <summary>Notes that a request is sent, at a run time.</summary>
     public void NoteWaiting(object request, TimeSpan now)
     {
@@ -80,6 +83,9 @@ internal sealed record TraceLog(long Count, ImmutableArray<TracedRequest> Recent
 /// <param name="Status">The status code, or 0 if there was no complete response.</param>
 internal sealed record TracedRequest(string TraceId, string Scenario, string Endpoint, TimeSpan Start, TimeSpan Time, int Status)
 {
+    /// <summary>Begins the <c>tracestate</c> of an action on a circuit. A random ID of its user follows.</summary>
+    public const string StateOfUser = "orca=";
+
     /// <summary>Gets the header's parent ID, which is the parent of the server's span, as 16 hexadecimal digits in lower case.</summary>
     public string SpanId { get; init; } = "";
 }

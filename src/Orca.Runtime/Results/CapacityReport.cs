@@ -92,6 +92,10 @@ public sealed record CapacityTrial(TrialKind Kind, decimal Rate)
     /// <summary>Gets the time from the start of the load to the end of the run.</summary>
     public TimeSpan Duration { get; init; }
 
+    /// <summary>Gets how many users at once the rate stands for, if the scenario has a number of users that think.</summary>
+    /// <remarks>It is <see langword="null"/> for other scenarios, and if an iteration took over half of the trial.</remarks>
+    public int? Users { get; init; }
+
     /// <summary>Gets the run ID.</summary>
     public string RunId { get; init; } = "";
 

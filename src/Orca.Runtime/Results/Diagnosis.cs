@@ -36,6 +36,9 @@ public sealed record Diagnosis
     /// <summary>Gets the slowest request whose spans arrived, or <see langword="null"/>.</summary>
     public TraceWaterfall? Slowest { get; init; }
 
+    /// <summary>Gets what the circuits of Blazor Server cost each watched instance that had some.</summary>
+    public ImmutableArray<CircuitCost> Circuits { get; init; } = [];
+
     /// <summary>
     /// Gets the finding that follows the first sentence: the first cause, or else the first pattern. Not part of the JSON.
     /// </summary>
@@ -69,4 +72,23 @@ public sealed record DiagnosisFinding
 
     /// <summary>Gets the scenario of a stall that others didn't have, or null. Not stored.</summary>
     internal string? Scenario { get; init; }
+}
+
+/// <summary>The memory that the circuits of Blazor Server held in one instance of a service.</summary>
+public sealed record CircuitCost
+{
+    /// <summary>Gets the name of the instance.</summary>
+    public required string Service { get; init; }
+
+    /// <summary>Gets the most circuits that it had at once.</summary>
+    public int Most { get; init; }
+
+    /// <summary>Gets about how many bytes of the managed heap one held, or <see langword="null"/> if that can't be told.</summary>
+    public long? BytesEach { get; init; }
+
+    /// <summary>Gets whether <see cref="BytesEach"/> can include garbage, because no full collection ran under load.</summary>
+    public bool IsUpperBound { get; init; }
+
+    /// <summary>Gets the same in words, with the reason if the memory is unknown.</summary>
+    public required string Text { get; init; }
 }

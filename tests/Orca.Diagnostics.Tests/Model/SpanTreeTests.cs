@@ -47,6 +47,22 @@ public sealed class SpanTreeTests
     }
 
     [Fact]
+    public void ToPath_ActionOnACircuit_HasTheQueriesDuringItsTime()
+    {
+        TargetSpan[] spans =
+        [
+            Span("message", "client", SpanKind.Server, 1_000, 1_000) with { Origin = SpanOrigin.Circuit },
+            Span("save", "handler", SpanKind.Query, 1_010, 1_090),
+            Span("save", "timer", SpanKind.Query, 1_500, 1_600) with { Id = "later" },
+        ];
+
+        var path = new SpanTree(Request(100), spans).ToPath();
+
+        Assert.Equal([0, 20, 80, 0], Milliseconds(Diagnoser.Split(path)));
+        Assert.Equal(1, path.Steps.Single(step => step.Place.IsQuery).Count);
+    }
+
+    [Fact]
     public void ToPath_CalledServiceWithAnotherClock_KeepsItsQuery()
     {
         TargetSpan[] spans =

@@ -30,7 +30,7 @@ public sealed class WatchMessagesTests
 
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(shapes.ReplaceLineEndings(""))))[..8];
 
-        Assert.Equal((1, "a2e0d4db"), (WatchMessages.Format, hash));
+        Assert.Equal((1, "7cbead81"), (WatchMessages.Format, hash));
     }
 
     [Fact]

@@ -402,7 +402,8 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
             own = null;
         }
 
-        if (!Origins.AreSame(request.RequestUri!, _scenario.Target) || !sampler.Pick())
+        // The server's span of a request that carries a stream ends only with the stream.
+        if (!Origins.AreSame(request.RequestUri!, _scenario.Target) || http.IsCarrier(request) || !sampler.Pick())
         {
             return null;
         }

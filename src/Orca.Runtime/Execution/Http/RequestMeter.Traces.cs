@@ -34,8 +34,6 @@ internal sealed partial class RequestMeter
         var (recorder, taken) = (user.Load.Recorder, TimeSpan.FromTicks(Math.Max(0, time) / TimeSpan.NanosecondsPerTick));
         var request = new TracedRequest(trace.TraceId, recorder.Name, recorder.Endpoints.NameOf(measured.Endpoint), SentAt, taken,
             measured.Status);
-
-        // A snapshot replaces the one before, and the leader can miss a few.
-        recorder.Traces.Add(request with { SpanId = trace.SpanId }, keep: (3 * user.Load.Interval) + TimeSpan.FromSeconds(2));
+        recorder.Traces.Add(request with { SpanId = trace.SpanId }, RecentTraces.KeepFor(user.Load.Interval));
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orca.Execution.Scenarios;
 using Orca.Execution.Users;
 using Orca.Measurement;
 
@@ -11,6 +12,7 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     private const int MostSecrets = 16;
 
     private ImmutableArray<string> _secrets = [];
+    private string? _traceState;
 
     /// <summary>Gets the latest passwords. Each is also there with its field's name, because a short word alone isn't hidden.</summary>
     public ImmutableArray<string> Secrets => _secrets;
@@ -76,5 +78,46 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
 
     public override void CloseAfterIteration(Func<ValueTask> close) => user.CloseAfterIteration(close);
 
+    public override ActionTrace? TraceAction(Uri server)
+    {
+        if (user.Load.Run.Traces is not { } sampler || user.CurrentStep is not { } step
+            || !Origins.AreSame(server, user.Load.Http.Target) || !sampler.Pick())
+        {
+            return null;
+        }
+
+        _traceState ??= TracedRequest.StateOfUser + TraceParent.Create().SpanId;
+        return new TracedAction(user.Load, step.Number, _traceState);
+    }
+
     public void AssetMissing(Uri address, int status) => user.Load.Recorder.Rare.AssetMissing(NameOf(address), status);
+
+    /// <summary>To a diagnosis, an action is a request whose endpoint is the name of its step.</summary>
+    private sealed class TracedAction : ActionTrace
+    {
+        private readonly TraceParent _trace = TraceParent.Create();
+        private readonly ScenarioLoad _load;
+        private readonly int _step;
+        private readonly TimeSpan _start;
+
+        public TracedAction(ScenarioLoad load, int step, string state)
+        {
+            (_load, _step) = (load, step);
+            _start = Now;
+            Headers = new Dictionary<string, string> { [TraceParent.Header] = $"{_trace}", ["tracestate"] = state };
+            load.Recorder.Traces.NoteWaiting(_trace, _start);
+        }
+
+        public override IDictionary<string, string> Headers { get; }
+
+        private TimeSpan Now => TimeSpan.FromTicks(Math.Max(0, _load.Run.Clock.At(_load.Run.Clock.Now).Ticks));
+
+        public override void End(TimeSpan? time)
+        {
+            var (recorder, status) = (_load.Recorder, time is null ? 0 : 200);
+            var action = new TracedRequest(_trace.TraceId, recorder.Name, recorder.NameOfStep(_step), _start, time ?? Now - _start, status);
+            recorder.Traces.NoteAnswered(_trace);
+            recorder.Traces.Add(action with { SpanId = _trace.SpanId }, RecentTraces.KeepFor(_load.Interval));
+        }
+    }
 }

@@ -120,6 +120,7 @@ internal sealed record RateSearch(decimal From, decimal Max, TimeSpan Length)
             _ => $"The target takes {Show(Floor)}, but not {Show(Ceiling!)}: {Ceiling!.Reason}",
         };
 
-        static string Show(CapacityTrial trial) => Figures.Rate((double)trial.Rate);
+        static string Show(CapacityTrial trial) => Figures.Rate((double)trial.Rate)
+            + (trial is { Verdict: Verdict.Passed, Users: > 0 and var users } ? $" (about {Figures.Count(users, "user")} at once)" : "");
     }
 }

@@ -20,7 +20,7 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
     {
         _rows.Add(report);
         _rows.BeginRound();
-        var judged = Rules.Judge(trial, report);
+        var judged = Rules.Judge(trial, report) with { Users = CountUsers(trial, report) };
         if (Rules.LeaveOutThinking(report) is { } active)
         {
             Rules = active;
@@ -49,5 +49,19 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
             Scenario = Rules.Scenario.Name,
             Conditions = [.. Rules.Conditions.Select(condition => condition.Text)],
         };
+    }
+
+    // By Little's law. Users pile up until the first iterations end, so a trial has to be longer than those.
+    private int? CountUsers(CapacityTrial trial, RunReport report)
+    {
+        var hasUsers = Rules.Scenario.Load.Any(stage => stage is UsersStage);
+        if (!hasUsers || report.Scenarios[0].Measured is not { Active: not null, Response: { } response })
+        {
+            return null;
+        }
+
+        var (seconds, pace) = (response.Mean / 1e3, Rules.Scenario.Pace.TotalSeconds);
+        var length = Rules.CreatePlan(plan, Search, trial).Scenarios[0].Load[0].Duration.TotalSeconds;
+        return 2 * seconds <= length ? (int)Math.Round((double)trial.Rate * Math.Max(seconds, pace)) : null;
     }
 }

@@ -33,7 +33,7 @@ internal static class DiagnosisText
     /// <summary>Returns the first sentence and the leads, on a line each.</summary>
     public static string[] Headlines(RunReport report) => [$"{report.Sentence}", .. Leads(report.Diagnosis)];
 
-    /// <summary>Returns the gaps of a watched run and, without a cause, why there is none.</summary>
+    /// <summary>Returns the cost of circuits, the gaps of a watched run, and, without a cause, why there is none.</summary>
     public static IEnumerable<string> Remarks(RunReport? report)
     {
         if (report?.Diagnosis is not { } diagnosis)
@@ -41,12 +41,13 @@ internal static class DiagnosisText
             return [];
         }
 
+        var circuits = diagnosis.Circuits.Select(cost => cost.Text);
         if (diagnosis.Note is not { } note)
         {
-            return diagnosis.Gaps;
+            return [.. circuits, .. diagnosis.Gaps];
         }
 
-        return [note, .. diagnosis.Gaps, .. report.Verdict == Verdict.Passed ? [] : diagnosis.Unseen];
+        return [.. circuits, note, .. diagnosis.Gaps, .. report.Verdict == Verdict.Passed ? [] : diagnosis.Unseen];
     }
 
     /// <summary>Says how many requests were traced; null if the plan has no <c>traces</c>.</summary>

@@ -110,6 +110,26 @@ public sealed class TrialRulesTests
         Assert.Equal((condition, counted), (trials.CreatePlan(Trial).Thresholds[^1].Text, trials.Search.Trials.Count));
     }
 
+    [Theory]
+    [InlineData("a", 2_400, "10/s (about 24 users at once) passed")]
+    [InlineData("a", 3_100, "10/s passed")]
+    [InlineData("b", 2_400, "10/s passed")]
+    public void Conclude_UsersThatThink_CountsThemIfTheTrialWasLongEnough(string name, double iteration, string expected)
+    {
+        var rules = Workshop.Good(TrialRules.Create(Plan, name, "p99 < 9s"));
+        var trials = new SearchTrials(Plan, rules, new(10, 100, TimeSpan.FromSeconds(5)));
+        ScenarioReport scenario = new()
+        {
+            Name = name,
+            Test = name,
+            Measured = new() { Finished = 50, Active = new(), Response = new() { Mean = iteration } },
+        };
+
+        trials.Add(trials.Search.Next!, Report(0) with { Scenarios = [scenario] });
+
+        Assert.Contains(expected, trials.Conclude().Sentence, StringComparison.Ordinal);
+    }
+
     private static RunReport Report(int rejected) => new()
     {
         RunId = "r",
