@@ -25,7 +25,11 @@ internal abstract class Interactivity
 }
 
 /// <summary>Values or a file for a field.</summary>
-internal sealed record Filling(string Field, string? Within, IReadOnlyList<string> Values, Upload? File = null);
+internal sealed record Filling(string Field, string? Within, IReadOnlyList<string> Values, Upload? File = null)
+{
+    /// <summary>Gets whether the next filling adds another file, so that the page is told of them together.</summary>
+    public bool HasMoreFiles { get; init; }
+}
 
 /// <summary>What a user does. The text is what it clicks, the field that gets the key, or the address.</summary>
 internal sealed record Gesture(GestureKind Kind, string Text, string? Until, string Key = "Enter")

@@ -1,0 +1,87 @@
+using Orca.Blazor.Circuits;
+using Orca.Blazor.Rendering;
+using Orca.Pages.Failures;
+using Orca.Pages.Forms;
+using Orca.Pages.Html;
+
+namespace Orca.Blazor.Acting;
+
+/// <summary>What one step waits for, and until when. Its callers hold the screen's lock.</summary>
+internal sealed class Expectation(VirtualUser user, string step, string? until)
+{
+    private readonly long _began = user.Context.Clock.GetTimestamp();
+    private readonly string? _until = until is null ? null : ShownText.Collapse(until);
+
+    // The page's text, if that had the expected one before the action.
+    private string? _unchanged;
+    private int _loads;
+
+    public string Step => step;
+
+    public string? Until => _until;
+
+    public bool MayBeRefused { get; init; }
+
+    /// <summary>Gets or sets the forms that the action may have sent.</summary>
+    public List<Node> Forms { get; set; } = [];
+
+    /// <summary>Gets or sets whether one of them was certainly submitted.</summary>
+    public bool HasSubmitted { get; set; }
+
+    /// <summary>Gets the errors that the page showed before the user filled anything.</summary>
+    public List<Node> OldErrors { get; init; } = [];
+
+    public TimeSpan Left => user.Http.Timeout < TimeSpan.Zero
+        ? Timeout.InfiniteTimeSpan
+        : TimeSpan.FromTicks(Math.Max(0, (user.Http.Timeout - user.Context.Clock.GetElapsedTime(_began)).Ticks));
+
+    public void Begin(Screen screen) =>
+        _unchanged = _until is not null && Shown.Text(screen.Top) is var text && text.Contains(_until, StringComparison.Ordinal) ? text : null;
+
+    /// <summary>Notes that another page was loaded, which counts as a change.</summary>
+    public void Loaded() => (_unchanged, Forms) = (null, []);
+
+    /// <summary>Counts a load, so that pages that send the user to each other end.</summary>
+    public Navigation Forward(Navigation next) =>
+        ++_loads <= Limits.Forwards ? next : throw Limits.Exceeded(next.Address, Limits.Forwards, "navigations in a row", "");
+
+    public bool IsShown(Screen screen)
+    {
+        var text = Shown.Text(screen.Top);
+        _unchanged = text == _unchanged ? _unchanged : null;
+        return _unchanged is null && text.Contains(_until!, StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns the new validation messages of the forms, or null.</summary>
+    public string? FindRefusal(Screen screen)
+    {
+        var marks = Forms.Where(form => form.Top == screen.Top).SelectMany(Shown.Errors).Except(OldErrors).ToList();
+        var lines = marks.Where(mark => !marks.Exists(other => other != mark && other.Path().Contains(mark)))
+            .Select(Shown.Text).Where(text => text.Length > 0).Distinct().ToList();
+        if (lines.Count > 0 || marks.Count == 0)
+        {
+            return marks.Count == 0 ? null : string.Join(' ', lines.Take(5));
+        }
+
+        return $"(no message; marked as invalid: {marks[0]["name"] ?? marks[0]["id"] ?? marks[0].Name})";
+    }
+
+    public TimeoutException TimedOut(Screen screen, bool isInteractive)
+    {
+        var (page, time) = (screen.Address.AbsolutePath, FormattableString.Invariant($"{user.Http.Timeout.TotalSeconds} s"));
+        if (!isInteractive)
+        {
+            return new($"{page} wasn't interactive within {time}.");
+        }
+
+        if (_until is null)
+        {
+            return new($"The handler of {Quotes.Of(step)} on {page} hasn't ended within {time}. If it waits for the user, pass until.");
+        }
+
+        var main = screen.Top.FindAll(node => node.Name == "main").FirstOrDefault(screen.Top);
+        return new(_unchanged is null
+            ? $"No text {Quotes.Of(_until)} on {page} within {time}. It shows {Quotes.Of(FindRefusal(screen) ?? Shown.Text(main), 160)}."
+            : $"{page} showed {Quotes.Of(_until)} before {Quotes.Of(step)}, and hasn't changed within {time}. Wait for a text that is new.");
+    }
+}

@@ -1,0 +1,386 @@
+using System.Runtime.ExceptionServices;
+using System.Text.Json;
+using Orca.Blazor.Acting;
+using Orca.Blazor.Circuits;
+using Orca.Blazor.Rendering;
+using Orca.Pages.Forms;
+using Orca.Pages.Html;
+using Orca.Pages.Loading;
+
+namespace Orca.Blazor;
+
+/// <summary>Gives a tab a circuit whenever its page asks for one, and decides when each step is over. Not thread-safe.</summary>
+/// <remarks>
+/// <code>
+/// events ─▶ handlers complete ─▶ last render ─▶ silence ─▶ watched for late renders
+/// ├──────────────── the step ──────────────┤├──────────── think time ────────────┤
+/// </code>
+/// With <c>until</c>, a step ends with the batch that shows the text.
+/// </remarks>
+internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : Interactivity
+{
+    private static readonly TimeSpan ShortestSilence = TimeSpan.FromMilliseconds(100);
+
+    // Under a timer, renders never stop.
+    private static readonly TimeSpan LongestSettling = TimeSpan.FromSeconds(2);
+
+    // As in a browser, a circuit outlasts a short visit to a static page.
+    private static readonly TimeSpan WithoutRoots = TimeSpan.FromSeconds(2);
+
+    private readonly List<Filling> _fillings = [];
+    private Session? _session;
+    private LateRenders? _watch;
+    private ITimer? _idleTimer;
+    private Task _closing = Task.CompletedTask;
+    private string? _refusal;
+    private bool _isClosed;
+
+    public Answers Answers => answers;
+
+    public bool HasFailed => _session?.Screen.Failure is not null;
+
+    public override bool IsActive => _session is { Circuit.HasRoots: true } session && session.Screen.Loaded == tab.Page;
+
+    public override PageSource Page => Screen.View.Page;
+
+    public override string? Refusal => _refusal;
+
+    private Screen Screen => _session!.Screen;
+
+    private Circuit Circuit => _session!.Circuit;
+
+    private TimeProvider Clock => user.Context.Clock;
+
+    public override Finder Find(string? within)
+    {
+        Screen.ThrowIfFailed();
+        return Screen.View.Find(within);
+    }
+
+    public override void Fill(Filling filling)
+    {
+        if (_fillings is [.., { File: not null } last] && filling.File is not null && last.Field == filling.Field)
+        {
+            _fillings[^1] = last with { HasMoreFiles = true };
+        }
+        else if (_fillings is [])
+        {
+            // Only the first, because a later field may appear once the earlier ones are sent.
+            Find(filling.Within).Field(filling.Field);
+        }
+
+        _fillings.Add(filling);
+    }
+
+    public override async Task ActAsync(Gesture gesture, CancellationToken ct)
+    {
+        if (gesture.Kind != GestureKind.Open || !Screen.IsFailureKnown)
+        {
+            Screen.ThrowIfFailed();
+        }
+
+        var oldErrors = await SendFillingsAsync(gesture, ct);
+        await WebPage.ThinkAsync(user, gesture.Pause);
+        await EndWatchAsync();
+        if (gesture.Kind == GestureKind.Open)
+        {
+            var to = WebPage.Resolve(user, gesture.Text);
+            await RunAsync(user.PageMeter.NameOf(to), "open", expected => LoadAsync(new(to), expected, ct));
+            return;
+        }
+
+        Screen.ThrowIfFailed();
+        if (Screen.Wanted is { } wanted)
+        {
+            // The server has left the page while the user was thinking or typing.
+            var arrival = user.PageMeter.NameOf(wanted.Address);
+            await InStepAsync(arrival, () => FinishAsync(new(user, arrival, until: null), isOpening: false, ct));
+            await EndWatchAsync();
+        }
+
+        var session = IsActive ? _session! : throw new PageException($"The server has left the page for {tab.Page.Place} meanwhile.");
+        var target = session.Find(gesture);
+        await RunAsync(NameOf(gesture), gesture.Kind == GestureKind.Click ? "click" : "press", expected =>
+        {
+            session.Perform(gesture, target, expected);
+            return FinishAsync(expected, isOpening: false, ct);
+        });
+
+        Task RunAsync(string name, string verb, Func<Expectation, Task> act) => InStepAsync(name, () =>
+        {
+            user.PageMeter.Transcribe(() => $"{verb} '{name}'" + (gesture.Until is { } until ? $" until {Quotes.Of(until)}" : ""));
+            _refusal = null;
+            return act(new(user, name, gesture.Until) { MayBeRefused = gesture.MayBeRefused, OldErrors = oldErrors });
+        });
+    }
+
+    public override async Task ArriveAsync(string step, string? until, CancellationToken ct)
+    {
+        var expected = new Expectation(user, step, until);
+        await AttachAsync(expected, ct);
+        await FinishAsync(expected, isOpening: true, ct);
+    }
+
+    /// <summary>Closes the tab. Throws an error of the circuit that the test hasn't met yet.</summary>
+    public async ValueTask CloseAsync()
+    {
+        var screen = _session?.Screen;
+        await EndWatchAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _isClosed = true;
+        Leave();
+        await _closing;
+        if (screen is { IsFailureKnown: false })
+        {
+            screen.ThrowIfFailed();
+        }
+    }
+
+    private string NameOf(Gesture gesture) => gesture.Kind switch
+    {
+        GestureKind.Click => PageUsers.Fold(gesture.Text),
+        GestureKind.Press => $"{gesture.Key} in {PageUsers.Fold(gesture.Text)}",
+        _ => $"Submit {user.PageMeter.NameOf(Screen.Address)}",
+    };
+
+    private Task InStepAsync(string name, Func<Task> act) =>
+        user.PageMeter.IsInStep ? act() : user.StepAsync(name, _ => new ValueTask(act())).AsTask();
+
+    /// <summary>Returns the validation messages that the page had before, unless they are those of a refusal.</summary>
+    private async Task<List<Node>> SendFillingsAsync(Gesture gesture, CancellationToken ct)
+    {
+        Filling[] fillings = [.. _fillings];
+        _fillings.Clear();
+        await (fillings is [] ? default : EndWatchAsync());
+        List<Node> oldErrors;
+        lock (Screen.Lock)
+        {
+            oldErrors = _refusal is null ? Shown.Errors(Screen.Top) : [];
+            Circuit.ForgetRunning();
+        }
+
+        foreach (var filling in fillings)
+        {
+            await _session!.Filler.FillAsync(filling, ct);
+        }
+
+        if (gesture.Kind == GestureKind.Click)
+        {
+            await _session!.Filler.CommitAsync(ct);
+        }
+
+        return oldErrors;
+    }
+
+    private ValueTask EndWatchAsync()
+    {
+        (var watch, _watch) = (_watch, null);
+        return watch?.EndAsync() ?? default;
+    }
+
+    private async Task LoadAsync(Navigation navigation, Expectation expected, CancellationToken ct)
+    {
+        await tab.NavigateAsync(navigation, expected.MayBeRefused && navigation.Fields is not null, ct);
+        expected.Loaded();
+        await AttachAsync(expected, ct);
+        await FinishAsync(expected, isOpening: true, ct);
+    }
+
+    /// <summary>Brings the circuit in line with the page that has just loaded: it keeps, ends, or starts one.</summary>
+    private async Task AttachAsync(Expectation expected, CancellationToken ct)
+    {
+        var page = tab.Page;
+        _refusal = tab.Refusal;
+        if (_session?.Screen.Loaded == page)
+        {
+            return;
+        }
+
+        _idleTimer?.Dispose();
+        var markup = page.Outline.HasCircuit ? Read(page) : null;
+        if (tab.Answer.IsEnhanced && _session is { Circuit.Connection.IsClosed: false, Screen.Failure: null })
+        {
+            Keep(page, markup ?? new(PageTree.NewDocument()));
+            return;
+        }
+
+        Leave();
+        if (markup is not null)
+        {
+            await StartAsync(page, markup, expected, ct);
+        }
+        else if (page.Contains("<!--Blazor:{\"type\":\"webassembly\""u8) || Loads(page, "blazor.webassembly"))
+        {
+            throw Session.OutOfReach(page.Address.AbsolutePath);
+        }
+    }
+
+    private static bool Loads(PageSource page, string script) => page.Outline.Assets.Keys.Any(asset => asset.Contains(script, StringComparison.Ordinal));
+
+    private static Markup Read(PageSource page)
+    {
+        try
+        {
+            return new(page.Tree.Document);
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
+        {
+            throw new CircuitException($"Orca can't read the markers of the components on {page.Address.AbsolutePath}. {BlazorPack.Known}.");
+        }
+    }
+
+    private void Keep(PageSource page, Markup markup)
+    {
+        var circuit = Circuit;
+        lock (Screen.Lock)
+        {
+            Screen.Show(page, markup.Top);
+            circuit.Router.Move(page.Address, state: null, isLink: true);
+            circuit.Update(markup);
+        }
+
+        _idleTimer = circuit.HasRoots
+            ? null
+            : Clock.CreateTimer(_ => circuit.Connection.DisposeAsync().AsTask(), null, WithoutRoots, Timeout.InfiniteTimeSpan);
+    }
+
+    private async Task StartAsync(PageSource page, Markup markup, Expectation expected, CancellationToken ct)
+    {
+        if (_isClosed)
+        {
+            throw new PageException("This tab was closed when its iteration ended. To keep a page, open it when the user starts.");
+        }
+
+        var session = _session = new(user, page, markup, answers);
+        var isClassic = !page.Outline.HasBlazorWeb && Loads(page, "blazor.server");
+        using var limit = new CancellationTokenSource(expected.Left, Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, ct);
+        try
+        {
+            await session.Circuit.StartAsync(markup, isClassic, either.Token);
+        }
+        catch (Exception e)
+        {
+            var isLate = limit.IsCancellationRequested && !ct.IsCancellationRequested;
+            var failure = isLate ? session.Circuit.Connection.Fail(expected.TimedOut(session.Screen, isInteractive: false)) : e;
+            Leave();
+            ExceptionDispatchInfo.Throw(failure);
+        }
+
+        lock (Screen.Lock)
+        {
+            if (!isClassic)
+            {
+                session.Circuit.Update(markup);
+            }
+        }
+    }
+
+    /// <summary>Ends the circuit. As in a browser, the next page doesn't wait for that.</summary>
+    private void Leave()
+    {
+        _idleTimer?.Dispose();
+        if (_session is { } session)
+        {
+            _closing = Task.WhenAll(_closing, session.Circuit.Connection.DisposeAsync().AsTask());
+        }
+
+        (_session, _watch) = (null, null);
+    }
+
+    private async Task FinishAsync(Expectation expected, bool isOpening, CancellationToken ct)
+    {
+        if (!IsActive)
+        {
+            if (expected.Until is { } until)
+            {
+                new Finder(tab.Page, tab.Input).EnsureText(until);
+            }
+
+            return;
+        }
+
+        var (screen, circuit) = (Screen, Circuit);
+        var isShown = false;
+        do
+        {
+            if (!await screen.WaitAsync(IsOver, expected.Left, ct))
+            {
+                lock (screen.Lock)
+                {
+                    throw expected.TimedOut(screen, circuit.IsInteractive);
+                }
+            }
+
+            if (screen.TakeWanted() is { } navigation)
+            {
+                await LoadAsync(expected.Forward(navigation), expected, ct);
+                return;
+            }
+        }
+        while (!(isShown && !isOpening) && !await SettleAsync(expected, isShown, ct));
+
+        if (!isShown)
+        {
+            Judge(expected);
+        }
+
+        bool IsOver()
+        {
+            isShown = isShown || (expected.Until is not null && circuit.IsInteractive && expected.IsShown(screen));
+            return isShown || screen.Wanted is not null
+                || (expected.Until is null ? circuit.IsIdle : expected.HasSubmitted && circuit.IsIdle && expected.FindRefusal(screen) is not null);
+        }
+    }
+
+    /// <summary>Waits for a silence, which doesn't count. Returns false if the server has asked for more work first.</summary>
+    /// <remarks>A new page gets it also after its text is shown, because its components only then ask for links and viewports.</remarks>
+    private async Task<bool> SettleAsync(Expectation expected, bool isShown, CancellationToken ct)
+    {
+        var (screen, circuit, completed) = (Screen, Circuit, Clock.GetTimestamp());
+        var silence = ShortestSilence + (2 * circuit.Connection.RoundTrip);
+        TimeSpan rest;
+        while ((rest = silence - Clock.GetElapsedTime(Math.Max(screen.HeardAt, completed))) > TimeSpan.Zero
+            && Clock.GetElapsedTime(completed) < LongestSettling + silence)
+        {
+            if (await screen.WaitAsync(() => screen.Wanted is not null || !(isShown || circuit.IsIdle), rest, ct))
+            {
+                return false;
+            }
+        }
+
+        lock (screen.Lock)
+        {
+            var isEndless = rest > TimeSpan.Zero;
+            var end = isShown || isEndless ? completed : Math.Max(completed, screen.RenderedAt);
+            user.PageMeter.Discount(Clock.GetElapsedTime(end));
+            if (expected.Until is null && isEndless)
+            {
+                user.PageMeter.Watched(expected.Step, wasLate: true);
+            }
+            else if (expected.Until is null)
+            {
+                _watch = new(user, screen, expected.Step, end);
+            }
+        }
+
+        return true;
+    }
+
+    private void Judge(Expectation expected)
+    {
+        lock (Screen.Lock)
+        {
+            _refusal ??= expected.FindRefusal(Screen);
+        }
+
+        if (_refusal is not null && !expected.MayBeRefused)
+        {
+            throw new FormRefusedException($"The form on {Screen.Address.AbsolutePath} was refused: {Quotes.Of(_refusal.TrimEnd('.'), 200)}.");
+        }
+
+        if (expected.Until is { } until)
+        {
+            Find(within: null).EnsureText(until);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using Orca.Tests.App;
+
+namespace Orca.Tests;
+
+// A busy machine can only make these times longer. The long part 'blazor' holds them within a tenth.
+public sealed class TimeTests
+{
+    // A histogram keeps three digits.
+    private static readonly double Planted = 0.99 * Shop.Delay.TotalMilliseconds;
+
+    public static TheoryData<Mode, string> Delays => new()
+    {
+        { Mode.PerPage, "Await" }, { Mode.PerPage, "Child" }, { Mode.PerPage, "AfterRender" }, { Mode.PerPage, "Forget" },
+        { Mode.PerPage, "Navigate" }, { Mode.PerPage, "Loading" }, { Mode.Global, "Navigate" }, { Mode.Global, "Loading" },
+    };
+
+    [Theory]
+    [MemberData(nameof(Delays))]
+    public async Task Click_WithUntil_LastsThePlantedDelay(Mode mode, string text)
+    {
+        await using var server = await Server.StartAsync(mode);
+
+        var result = await VisitAsync(server, (page, ct) => page.ClickAsync(text, until: "Done", ct));
+
+        Assert.True(result.Step(text).Service!.Min >= Planted);
+        Assert.DoesNotContain("renders-late", result.Codes());
+    }
+
+    [Theory]
+    [MemberData(nameof(Delays))]
+    public async Task Click_WithoutUntil_LastsThePlantedDelayOrWarns(Mode mode, string text)
+    {
+        await using var server = await Server.StartAsync(mode);
+
+        var result = await VisitAsync(server, (page, ct) => page.ClickAsync(text, ct));
+
+        var warns = result.Report!.Sentence.Text.Contains($"The time of '{text}' in 'visit' may be too short", StringComparison.Ordinal);
+        Assert.NotEqual(warns, result.Step(text).Service!.Min >= Planted);
+    }
+
+    [Fact]
+    public async Task Silence_AfterAClick_IsThinkTime()
+    {
+        await using var server = await Server.StartAsync();
+        var elapsed = TimeSpan.Zero;
+
+        var result = await VisitAsync(server, async (page, ct) =>
+        {
+            var began = TimeProvider.System.GetTimestamp();
+            await page.ClickAsync("Nothing", ct);
+            elapsed = TimeProvider.System.GetElapsedTime(began);
+        });
+
+        Assert.True(result.Step("Nothing").Service!.Max <= elapsed.TotalMilliseconds - 90);
+        Assert.DoesNotContain("renders-late", result.Codes());
+    }
+
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public async Task Timer_ThatNeverStops_IsAcknowledgedAndWarnedOf()
+    {
+        await using var server = await Server.StartAsync();
+
+        var result = await VisitAsync(server, async (page, ct) =>
+        {
+            await page.ClickAsync("Timer", ct);
+            var ticks = server.Shop.Logged.Count + 30;
+            while (int.Parse(page.Match(@"Tick (\d+)", page.Text), provider: null) < ticks)
+            {
+                await Task.Delay(20, ct);
+            }
+        });
+
+        Assert.Contains("renders-late", result.Codes());
+    }
+
+    [Theory]
+    [InlineData("Ready", "/delays showed 'Ready' before 'Nothing', and hasn't changed within 3 s. Wait for a text that is new.")]
+    [InlineData("Done", "No text 'Done' on /delays within 3 s. It shows 'Await")]
+    [Trait("Duration", "Slow")]
+    public async Task Until_ThatNoChangeShows_FailsAtTheTimeout(string until, string message)
+    {
+        await using var server = await Server.StartAsync();
+        await server.VisitAsync("/delays", (_, _) => Task.CompletedTask);
+
+        var error = await Assert.ThrowsAsync<TimeoutException>(
+            () => server.VisitAsync("/delays", (page, ct) => page.ClickAsync("Nothing", until, ct), TimeSpan.FromSeconds(3)));
+
+        Assert.StartsWith(message, error.Message);
+    }
+
+    private static async Task<LoadTestResult> VisitAsync(Server server, Func<WebPage, CancellationToken, Task> act)
+    {
+        var result = await server.RunAsync(async (user, ct) => await act(await user.OpenBlazorAsync("/delays", until: "Ready", ct), ct));
+        Assert.True(result.Report!.Totals.Ok == 1, result.Report.Sentence.Text);
+        return result;
+    }
+}
