@@ -39,6 +39,12 @@ public abstract class PageMeter
     /// <param name="address">The address of the log-in page.</param>
     public abstract void SentToLogin(Uri address);
 
+    /// <summary>Notes a value that the iteration sends as it was recorded, for the message of its failure.</summary>
+    /// <param name="value">Its name and its text.</param>
+    public virtual void SentAsRecorded(string value)
+    {
+    }
+
     /// <summary>Gets or sets the visitor's local storage: an immutable value that is kept, restored, and cleared with its cookies.</summary>
     public virtual object? Storage { get; set; }
 

@@ -60,7 +60,29 @@ public static partial class PageUsers
         return text + RandomNumberGenerator.GetString(Digits, 2) + letters;
     }
 
-    /// <summary>Returns a text without the suffixes of <see cref="Unique"/>, as the name of a step.</summary>
+    /// <summary>Returns a text with a random ending, for a field with rules. The shorter the ending, the sooner one repeats.</summary>
+    /// <param name="user">The user.</param>
+    /// <param name="text">The start of the text.</param>
+    /// <param name="like">An example, such as <c>AB-123</c>. Its letters from A to Z and its digits are replaced by others.</param>
+    public static string Unique(this VirtualUser user, string text, string like) => text + string.Concat(like.Select(c => c switch
+    {
+        >= 'a' and <= 'z' => (char)RandomNumberGenerator.GetInt32('a', 'z' + 1),
+        >= 'A' and <= 'Z' => (char)RandomNumberGenerator.GetInt32('A', 'Z' + 1),
+        >= '0' and <= '9' => (char)RandomNumberGenerator.GetInt32('0', '9' + 1),
+        _ => c,
+    }));
+
+    /// <summary>Returns a value unchanged. If the iteration then fails, its message says that the value is from a recording.</summary>
+    /// <param name="user">The user.</param>
+    /// <param name="name">What the value is, such as <c>boatId</c>.</param>
+    /// <param name="value">The value.</param>
+    public static T Recorded<T>(this VirtualUser user, string name, T value)
+    {
+        user.PageMeter.SentAsRecorded($"{name} {Quotes.Of($"{value}")}");
+        return value;
+    }
+
+    /// <summary>Returns a text without the suffixes of <see cref="Unique(VirtualUser, string)"/>, as the name of a step.</summary>
     internal static string Fold(string text) => Suffix().Replace(text, "{id}");
 
     internal static string ChallengeOf(string verifier) => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(verifier)));

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
+using Orca.Pages.Failures;
 using Orca.Pages.Forms;
 using Orca.Pages.Html;
 
@@ -30,8 +31,20 @@ public sealed class WebCall
     public WebCall From(string address) => new(_user, _call with { From = new(WebPage.Resolve(_user, address)) });
 
     /// <summary>Returns the call with think time before it, which isn't a part of its step.</summary>
-    /// <inheritdoc cref="WebPage.Think" path="/param"/>
-    public WebCall Think(double seconds) => new(_user, _call with { Pause = seconds });
+    /// <inheritdoc cref="WebPage.Think(double)" path="/param"/>
+    public WebCall Think(double seconds) => new(_user, _call with { Pause = seconds, LongestPause = null });
+
+    /// <summary>Returns the call with a random think time before it, so that users don't march in step.</summary>
+    /// <param name="seconds">The shortest time.</param>
+    /// <param name="upTo">The longest time, in seconds.</param>
+    public WebCall Think(double seconds, double upTo) => new(_user, _call with { Pause = seconds, LongestPause = upTo });
+
+    /// <summary>Returns a call that polls: it is sent again, at most 100 times, until its JSON has a value.</summary>
+    /// <param name="path">The value's place, as for <see cref="WebPage.Json"/>.</param>
+    /// <param name="value">The value as text, such as <c>done</c>. Default: any but null.</param>
+    /// <param name="everySeconds">The think time between two calls.</param>
+    public WebCall Until(string path, string? value = null, double everySeconds = 1) =>
+        new(_user, _call with { Until = (path, value, everySeconds) });
 
     /// <summary>Returns the call with a header, which replaces one of the same name.</summary>
     /// <param name="name">The name. It can be <c>Content-Type</c>.</param>
@@ -81,15 +94,28 @@ public sealed class WebCall
     /// <param name="ct">The token of the start or the iteration.</param>
     /// <exception cref="HttpRequestException">The response has an error status that the test doesn't expect.</exception>
     /// <exception cref="PageException">The call was redirected to a log-in page.</exception>
-    public Task<WebPage> SendAsync(string method, string address, CancellationToken ct) => RunAsync(method, address, isCall: true, ct);
+    public Task<WebPage> SendAsync(string method, string address, CancellationToken ct) =>
+        _call.Until is null ? RunAsync(method, address, isCall: true, ct) : PollAsync(method, address, ct);
 
     /// <summary>Sends it as a navigation in a new tab, with assets, for a form that a script has built.</summary>
     /// <inheritdoc cref="SendAsync" path="/param"/>
     public Task<WebPage> OpenAsync(string method, string address, CancellationToken ct) => RunAsync(method, address, isCall: false, ct);
 
+    private async Task<WebPage> PollAsync(string method, string address, CancellationToken ct)
+    {
+        var (path, value, seconds) = _call.Until!.Value;
+        var reply = await RunAsync(method, address, isCall: true, ct);
+        for (var calls = 1; calls < Limits.Polls && !reply.HasJson(path, value); calls++)
+        {
+            reply = await Think(seconds).RunAsync(method, address, isCall: true, ct);
+        }
+
+        return reply.EnsureJson(path, value);
+    }
+
     private async Task<WebPage> RunAsync(string method, string address, bool isCall, CancellationToken ct)
     {
-        var reply = new WebPage(_user).Think(_call.Pause);
+        var reply = new WebPage(_user).Think(_call.Pause, _call.LongestPause ?? _call.Pause);
         var to = WebPage.Resolve(_user, address);
         var from = _call.From ?? new Referrer(_user.Http.BaseAddress ?? to);
         var call = new Navigation(to, from) { Body = _call.Body, Script = new(HttpMethod.Parse(method), _call.Headers), IsCall = isCall };
@@ -109,5 +135,9 @@ public sealed class WebCall
     private sealed record Settings(ImmutableList<(string Name, string Value)> Headers, FormBody? Body, List<Entry> Parts, double Pause)
     {
         public Referrer? From { get; init; }
+
+        public double? LongestPause { get; init; }
+
+        public (string Path, string? Value, double Seconds)? Until { get; init; }
     }
 }

@@ -43,11 +43,11 @@ public sealed partial class WebPage
     public WebPage EnsureContent(string text) => Escapes.Contains(Find().Source(), text) ? this : throw Lacks($"text {Quotes.Of(text)}");
 
     /// <summary>Fails the iteration unless a JSON response has a value.</summary>
-    /// <param name="path">Its place, as for <see cref="Json"/>.</param>
+    /// <param name="path">Its place, as for <see cref="Json"/>. One such as <c>items[]</c> asks for a list, which may be empty.</param>
     /// <param name="value">The value as text, such as <c>true</c>. Default: any but null.</param>
     /// <exception cref="PageException">It has none, or another.</exception>
     public WebPage EnsureJson(string path, string? value = null) =>
-        Json(path) == value || value is null ? this : throw Lacks($"{Quotes.Of(value)} at '{path}'");
+        HasJson(path, value) ? this : throw Lacks(value is null ? $"value '{path}'" : $"{Quotes.Of(value)} at '{path}'");
 
     /// <summary>Fails the iteration unless the response has a status.</summary>
     /// <param name="status">The status.</param>
@@ -62,6 +62,9 @@ public sealed partial class WebPage
         Regex.IsMatch(Address.AbsolutePath, $"^{Regex.Escape(path).Replace(@"\*", "[^/]+")}$", RegexOptions.IgnoreCase)
             ? this
             : throw new PageException($"Expected to end on {path}, but ended on {Page.Place}. It shows {Quotes.Of(Text, 160)}.");
+
+    internal bool HasJson(string path, string? value) =>
+        JsonPath.Parse(Content) is { } json && (value is null ? JsonPath.Has(json, path) : JsonPath.Read(json, path) == value);
 
     private PageException Lacks(string what) => new($"No {what} in the response of {Page.Place}. It has {Quotes.Of(Text, 160)}.");
 }

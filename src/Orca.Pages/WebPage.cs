@@ -130,6 +130,15 @@ public sealed partial class WebPage
         return this;
     }
 
+    /// <summary>Lets the user think for a random time before the next navigation, so that users don't march in step.</summary>
+    /// <param name="seconds">The shortest time.</param>
+    /// <param name="upTo">The longest time, in seconds.</param>
+    public WebPage Think(double seconds, double upTo)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(upTo, seconds);
+        return Think(upTo == seconds ? seconds : seconds + ((upTo - seconds) * _user.Random.NextDouble()));
+    }
+
     /// <summary>Narrows the next call to a part of the page.</summary>
     /// <param name="css">A CSS selector, such as <c>main</c> or <c>tr:contains('Lisbon')</c>.</param>
     public WebPage Within(string css)

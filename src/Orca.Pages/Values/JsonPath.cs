@@ -6,6 +6,9 @@ namespace Orca.Pages.Values;
 /// <summary>Reads and writes the place of a value in JSON, such as <c>items[0].id</c>, <c>items[*].id</c>, or <c>['a.b']</c>.</summary>
 internal static partial class JsonPath
 {
+    /// <summary>The end of a path at which a list must be.</summary>
+    public const string AnyList = "[]";
+
     public static JsonElement? Parse(string text)
     {
         try
@@ -45,7 +48,14 @@ internal static partial class JsonPath
     })).TrimStart('.');
 
     /// <summary>Returns the first value at a path. <c>[*]</c> stands for the items that contain a text, or for all.</summary>
-    public static string? Read(JsonElement json, string path, string? containing = null)
+    public static string? Read(JsonElement json, string path, string? containing = null) =>
+        Find(json, path, containing).Select(TextOf).FirstOrDefault(text => text is not null);
+
+    /// <summary>Returns whether anything but null is at a path.</summary>
+    public static bool Has(JsonElement json, string path) => Find(json, path, containing: null).Any(node =>
+        path.EndsWith(AnyList, StringComparison.Ordinal) ? node.ValueKind == JsonValueKind.Array : node.ValueKind != JsonValueKind.Null);
+
+    private static IEnumerable<JsonElement> Find(JsonElement json, string path, string? containing)
     {
         IEnumerable<JsonElement> found = [json];
         foreach (Match key in Key().Matches(path))
@@ -53,7 +63,7 @@ internal static partial class JsonPath
             found = found.SelectMany(node => Follow(node, key, containing));
         }
 
-        return found.Select(TextOf).FirstOrDefault(text => text is not null);
+        return found;
     }
 
     private static IEnumerable<JsonElement> Follow(JsonElement node, Match key, string? containing)

@@ -25,30 +25,41 @@ internal sealed class NewCommand : ToolCommand
             "new",
             "Writes a load test in C# that sends the requests of a URL, a .http file, or a recording. Overwrites nothing.",
             "orca new load.cs --from Shop.http",
-            "orca new load.cs --from visit.har",
+            "orca new load.cs --from visit.har --rehearse --as accounts.csv",
             "orca new load.cs --from https://localhost:5001/products --rate 50 --for 1m")
     {
         Arguments.Add(_file);
-        this.AddOptions([From, .. RequestOptions.All, .. RunOptions.Load, RunOptions.Target, RunOptions.Param, RunOptions.Environment]);
+        this.AddOptions([From, .. Consent.Options]);
+        this.AddOptions([.. RequestOptions.All, .. RunOptions.Load, RunOptions.Target, RunOptions.Param, RunOptions.Environment]);
     }
 
     public static Argument<string> CreateFileArgument() =>
         new("file") { Description = "The file to create.", DefaultValueFactory = _ => "load.cs" };
 
-    protected override Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) =>
-        Task.FromResult(new CommandOutput(json: false).Text(Write(parsed.GetValue(_file)!, parsed)));
-
-    private static Outcome<string> Write(string file, ParseResult parsed)
+    protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
-        var from = parsed.Get(From) ?? DefaultUrl;
+        var (file, from) = (parsed.GetValue(_file)!, parsed.Get(From) ?? DefaultUrl);
         if ((NewFile.CheckProgram(file) ?? OpenApiDocument.Refuse(from)) is { } unfit)
         {
-            return unfit;
+            return new CommandOutput(json: false).Problem(unfit);
         }
 
-        if (RecordedTest.IsRecording(from))
+        if (!RecordedTest.IsRecording(from))
         {
-            return RecordedTest.FromFile(from, file, parsed);
+            return new CommandOutput(json: false).Text(Write(from, file, parsed));
+        }
+
+        // A file can come from anywhere, so only the options of a rehearsal lead to questions.
+        using var interruption = new Interruption(ct);
+        var terminal = Consent.Options.Any(parsed.Has) ? Questions.InTerminal : null;
+        return await RecordedTest.FromFileAsync(from, file, parsed, terminal, interruption.Token);
+    }
+
+    private static Outcome<string> Write(string from, string file, ParseResult parsed)
+    {
+        if (Consent.Options.FirstOrDefault(parsed.Has) is { } option)
+        {
+            return new Problem($"'{option.Name}' is only for a recording.") { Advice = "Leave it out, or add --from visit.har." };
         }
 
         if (!RunSource.Read(from, parsed, HandlerReader.Read).TryGet(out var source, out var problems))

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Runtime.InteropServices;
 using Orca.Hosting.Commands;
 using Orca.Plans;
 using Orca.Tool.Output;
@@ -27,25 +26,26 @@ internal sealed class RecordCommand : ToolCommand
     {
         Arguments.Add(_url);
         Arguments.Add(_file);
-        this.AddOptions([Har, Browser, .. RunOptions.Load]);
+        this.AddOptions([Har, Browser, .. Consent.Options, RunOptions.Target, .. RunOptions.Load]);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
-        return new CommandOutput(json: false).Text(await RecordAsync(parsed, stop.Token));
-
-        void Stop(PosixSignalContext signal)
+        var output = new CommandOutput(json: false);
+        using var interruption = new Interruption(ct);
+        if (!RecordedTest.ReadPlan(parsed).TryGet(out var plan, out var problems)
+            || !Consent.Read(parsed, Questions.InTerminal).TryGet(out var consent, out problems)
+            || !(await RecordAsync(parsed, interruption.Token)).TryGet(out var har, out problems))
         {
-            signal.Cancel = true;
-            stop.Cancel();
+            return output.Problems(problems);
         }
+
+        // Ctrl-C can end the visit. Another one ends the rehearsal.
+        interruption.Renew();
+        return await RecordedTest.CreateAsync(har, parsed.GetValue(_file)!, plan, consent, isOnlyCopy: true, interruption.Token);
     }
 
-    private async Task<Outcome<string>> RecordAsync(ParseResult parsed, CancellationToken ct)
+    private async Task<Outcome<byte[]>> RecordAsync(ParseResult parsed, CancellationToken ct)
     {
         var (url, file, harFile) = (parsed.GetValue(_url)!, parsed.GetValue(_file)!, parsed.Get(Har));
         if (!Uri.TryCreate(url, UriKind.Absolute, out var address) || address.Scheme is not ("http" or "https"))
@@ -62,8 +62,7 @@ internal sealed class RecordCommand : ToolCommand
             return unfit;
         }
 
-        if (!RecordedTest.ReadPlan(parsed).TryGet(out var plan, out var problems)
-            || !InstalledBrowser.Find(parsed.Get(Browser)).TryGet(out var browser, out problems)
+        if (!InstalledBrowser.Find(parsed.Get(Browser)).TryGet(out var browser, out var problems)
             || !(await VisitRecorder.RecordAsync(browser, address, Opened, ct)).TryGet(out var har, out problems))
         {
             return problems;
@@ -74,7 +73,7 @@ internal sealed class RecordCommand : ToolCommand
             new CommandOutput(json: false).Problem(unwritten);
         }
 
-        return RecordedTest.Create(har, file, plan);
+        return har;
 
         static void Opened() => Console.WriteLine("A browser is open. Use your application, then close the window.");
     }

@@ -7,15 +7,15 @@ using Orca.Plans;
 using Orca.Tool.Output;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
+using Orca.Tool.Recordings.Rehearsing;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Tracing;
 using Orca.Tool.Recordings.Words;
-using Orca.Tool.Scripts;
 using Orca.Tool.Writing;
 
 namespace Orca.Tool.Recordings;
 
-/// <summary>Takes a recording through the stages: read, select, explain, trace, and write. Only this class touches files.</summary>
+/// <summary>Takes a recording through the stages: read, select, explain, trace, rehearse, and write.</summary>
 internal static partial class RecordedTest
 {
     private const int MaxMegabytes = 250;
@@ -28,57 +28,66 @@ internal static partial class RecordedTest
             ? new RunPlanBuilder("load").Scenario("visit", Load.Iterations(1, users: 1).For(minutes: 10)).Build(overrides)
             : problems;
 
-    public static Outcome<string> FromFile(string source, string file, ParseResult parsed)
+    /// <summary>Writes the test of a HAR file. Returns the exit code.</summary>
+    public static async Task<int> FromFileAsync(string source, string file, ParseResult parsed, Questions? terminal, CancellationToken ct)
     {
+        var output = new CommandOutput(json: false);
         if (RequestOptions.All.Concat([RunOptions.Param, RunOptions.Environment]).FirstOrDefault(parsed.Has) is { } option)
         {
-            return new Problem($"'{option.Name}' isn't for a recording.") { Advice = "Leave it out, and edit the test." };
+            return output.Problem(new($"'{option.Name}' isn't for a recording.") { Advice = "Leave it out, and edit the test." });
         }
 
-        try
-        {
-            if (new FileInfo(source).Length > MaxMegabytes * 1_000_000)
-            {
-                return new Problem($"{source} exceeds the limit of {MaxMegabytes} MB.")
-                {
-                    Advice = "Record a shorter visit, or use 'orca record', which keeps no assets.",
-                };
-            }
-
-            return ReadPlan(parsed).TryGet(out var plan, out var problems) ? Create(File.ReadAllBytes(source), file, plan) : problems;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return new Problem($"Can't read {source}: {e.Message}") { Advice = "Correct the path." };
-        }
+        return ReadPlan(parsed).TryGet(out var plan, out var problems)
+            && Consent.Read(parsed, terminal).TryGet(out var consent, out problems)
+            && ReadFile(source).TryGet(out var har, out problems)
+                ? await CreateAsync(har, file, plan, consent, isOnlyCopy: false, ct)
+                : output.Problems(problems);
     }
 
-    /// <summary>Writes the test and its data, and returns what to tell the user.</summary>
-    public static Outcome<string> Create(byte[] har, string file, RunPlan plan)
+    /// <summary>Rehearses a recording if it may, writes the test and its data, and tells the user. Returns the exit code.</summary>
+    /// <param name="har">The recording.</param>
+    /// <param name="file">The test's file.</param>
+    /// <param name="plan">The test's plan.</param>
+    /// <param name="consent">Decides on a rehearsal.</param>
+    /// <param name="isOnlyCopy">Whether the recording would be lost, so that the test is written even if it can't be rehearsed.</param>
+    /// <param name="ct">Stops the rehearsal. The test is still written.</param>
+    public static async Task<int> CreateAsync(byte[] har, string file, RunPlan plan, Consent consent, bool isOnlyCopy, CancellationToken ct)
     {
+        var output = new CommandOutput(json: false);
+        var folder = Path.Join(Path.GetDirectoryName(file), "data");
         var accounts = Enumerable.InfiniteSequence(2, 1).Select(number => $"users{number}").Prepend("users")
-            .Select(name => Path.Join(Path.GetDirectoryName(file), "data", $"{name}.csv")).First(path => !Path.Exists(path));
-        if (!Convert(har, plan, Path.GetFileName(accounts)).TryGet(out var visit, out var problems))
+            .Select(name => Path.Join(folder, $"{name}.csv")).First(path => !Path.Exists(path));
+        if (!Convert(har, plan, Path.GetFileName(accounts)).TryGet(out var traced, out var problems))
         {
-            return problems;
+            return output.Problems(problems);
         }
 
+        var (visit, trace) = traced;
+        var (rehearses, obstacle) = await AskAsync(consent, visit, folder, ct);
+        if (obstacle is not null && !isOnlyCopy)
+        {
+            return output.Problem(obstacle);
+        }
+
+        var recorded = new Account(visit.Journey.Account?.Name.Value ?? "", visit.Journey.Account?.Password.Value ?? "");
+        var users = consent.Accounts is [] || visit.Journey.Account is null ? [recorded] : consent.Accounts;
+        var other = users.Find(user => user.Name != recorded.Name) ?? users[0];
+        var player = new Player(other.Name, other.Password, Consent.HostsOf(visit), folder);
+        var rehearsed = rehearses ? await new Rehearsal(trace, player).RunAsync(ct) : null;
+        visit = rehearsed?.Visit ?? visit;
         var program = new ProgramWriter(visit.Script).Write();
-        if (NewFile.Write(file, Encoding.UTF8.GetBytes(program.Text)) is { } unwritten)
+        if (Save(program, file, visit.Journey.Account is null ? [] : users, accounts) is { } unwritten)
         {
-            return unwritten;
+            return output.Problem(unwritten);
         }
 
-        if (visit.Journey.Account is { } account && NewFile.Write(accounts, CsvOf(account), isPrivate: true) is { } unsaved)
-        {
-            File.Delete(file);
-            return unsaved;
-        }
-
-        return string.Join(Environment.NewLine, Summary.Write(visit, program, file, accounts));
+        var ofRehearsal = rehearsed is null ? [] : Summary.Write(rehearsed, player, program, file);
+        var ofTest = Summary.Write(visit, program, file, accounts, hasOthers: other != recorded);
+        output.Text(string.Join(Environment.NewLine, ofRehearsal.Concat(ofTest)));
+        return obstacle is null ? ExitCodeOf(rehearsed) : output.Problem(obstacle);
     }
 
-    public static Outcome<TracedVisit> Convert(byte[] har, RunPlan plan, string accounts)
+    public static Outcome<Conversion> Convert(byte[] har, RunPlan plan, string accounts)
     {
         try
         {
@@ -93,11 +102,16 @@ internal static partial class RecordedTest
                 return useless;
             }
 
-            var journey = Explainer.Explain(visit, recording.Typed);
-            var traced = new ScriptBuilder(journey, recording).Build(plan with { Target = plan.Target ?? journey.Target });
-            var gaps = Gaps.Describe(recording, visit, logsIn: journey.Account is not null);
-            var script = traced.Script with { Accounts = journey.Account is null ? null : accounts };
-            return traced with { Script = script, Notes = [.. visit.Notes, .. gaps, .. traced.Notes] };
+            return new Conversion(Trace(new()), Trace);
+
+            TracedVisit Trace(Learned evidence)
+            {
+                var journey = Explainer.Explain(visit, recording.Typed, evidence.Forms);
+                var traced = new ScriptBuilder(journey, recording, evidence).Build(plan with { Target = plan.Target ?? journey.Target });
+                var gaps = Gaps.Describe(recording, visit, logsIn: journey.Account is not null);
+                var script = traced.Script with { Accounts = journey.Account is null ? null : accounts };
+                return traced with { Script = script, Notes = [.. visit.Notes, .. gaps, .. traced.Notes] };
+            }
         }
         catch (PageException e)
         {
@@ -105,9 +119,58 @@ internal static partial class RecordedTest
         }
     }
 
-    private static byte[] CsvOf(RecordedAccount account)
+    private static int ExitCodeOf(Rehearsed? rehearsed) => rehearsed switch
     {
-        return Encoding.UTF8.GetBytes($"name,password\n{Cell(account.Name.Value)},{Cell(account.Password.Value)}\n");
+        { IsStopped: true } => ExitCode.Interrupted,
+        { Difference: not null } or { Visit.Script.Omissions: [_, ..] } => ExitCode.Failed,
+        _ => ExitCode.Passed,
+    };
+
+    private static async Task<(bool, Problem?)> AskAsync(Consent consent, TracedVisit visit, string folder, CancellationToken ct)
+    {
+        try
+        {
+            return await consent.AskAsync(visit, folder, ct);
+        }
+        catch (OperationCanceledException)
+        {
+            Console.WriteLine();
+            return default;
+        }
+    }
+
+    private static Outcome<byte[]> ReadFile(string source)
+    {
+        try
+        {
+            return new FileInfo(source).Length <= MaxMegabytes * 1_000_000
+                ? File.ReadAllBytes(source)
+                : new Problem($"{source} exceeds the limit of {MaxMegabytes} MB.")
+                {
+                    Advice = "Record a shorter visit, or use 'orca record', which keeps no assets.",
+                };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new Problem($"Can't read {source}: {e.Message}") { Advice = "Correct the path." };
+        }
+    }
+
+    private static Problem? Save(WrittenProgram program, string file, List<Account> users, string accounts)
+    {
+        if (NewFile.Write(file, Encoding.UTF8.GetBytes(program.Text)) is { } unwritten)
+        {
+            return unwritten;
+        }
+
+        var rows = string.Concat(users.Select(user => $"{Cell(user.Name)},{Cell(user.Password)}\n"));
+        if (users is not [] && NewFile.Write(accounts, Encoding.UTF8.GetBytes($"name,password\n{rows}"), isPrivate: true) is { } unsaved)
+        {
+            File.Delete(file);
+            return unsaved;
+        }
+
+        return null;
 
         static string Cell(string text) => text.AsSpan().ContainsAny(",\"\r\n ") ? $"\"{text.Replace("\"", "\"\"")}\"" : text;
     }
@@ -116,29 +179,5 @@ internal static partial class RecordedTest
     private static partial Regex RecordingName();
 }
 
-/// <summary>Tells what a written test has, and what is left to do.</summary>
-internal static class Summary
-{
-    public static IEnumerable<string> Write(TracedVisit visit, WrittenProgram program, string file, string accounts)
-    {
-        var (journey, script, logsIn) = (visit.Journey, visit.Script, visit.Journey.Account is not null);
-        var steps = journey.Steps[journey.StartCount..].ToLookup(step => step.IsPage);
-        var counts = $"{Sentences.Count(steps[true].Count(), "page")}, {Sentences.Count(steps[false].Count(), "call")}";
-        var followed = from variable in script.Values.OfType<Variable>()
-                       where variable.Source is not null
-                       select $"{variable.JsonPath ?? variable.Hint} from {journey.Steps[variable.Source!.Value]}";
-        var withoutSource = from step in script.Steps
-                            where step.WithoutSource is not null
-                            select $"{step.WithoutSource} (line {program.CommentLines[step.Number]})";
-        var secrets = script.Secrets.Select(name => $"Orca__Secrets__{name}");
-        return
-        [
-            logsIn ? $"Wrote {file}: a log-in, {counts}. The account is in {accounts}." : $"Wrote {file}: {counts}.",
-            .. visit.Notes,
-            .. Sentences.Listing("Followed", followed),
-            .. Sentences.Listing("No source", withoutSource, "It is sent as recorded, and may be refused."),
-            .. Sentences.Listing("Credentials without a source", secrets, "Set them in the environment."),
-            $"Try it{(logsIn ? " with another account" : "")}: orca run {(file.Contains(' ') ? $"\"{file}\"" : file)} --once",
-        ];
-    }
-}
+/// <summary>The script of a recording, and a function that traces it again with the evidence of a rehearsal.</summary>
+internal sealed record Conversion(TracedVisit Visit, Func<Learned, TracedVisit> Trace);

@@ -8,8 +8,8 @@ internal abstract record ScriptStep
     /// <summary>Gets the number by which an <see cref="Extraction"/> names its response.</summary>
     public int Number { get; init; }
 
-    /// <summary>Gets the seconds that the user thinks before it.</summary>
-    public int Pause { get; init; }
+    /// <summary>Gets how long the user thinks before it, or null.</summary>
+    public Pause? Pause { get; init; }
 
     /// <summary>Gets whether it is sent together with the step before.</summary>
     public bool IsAlongside { get; init; }
@@ -27,8 +27,8 @@ internal abstract record ScriptStep
     /// <summary>Gets the tokens of the log-in of which this response has a later value, for the next iteration.</summary>
     public List<Variable> Renews { get; init; } = [];
 
-    /// <summary>Gets words for a person about the values that are sent as recorded, or null.</summary>
-    public string? WithoutSource { get; init; }
+    /// <summary>Gets what a person should know about the values that Orca isn't sure of.</summary>
+    public List<Remark> Remarks { get; init; } = [];
 
     /// <summary>Gets the values that it sends, with their parts.</summary>
     public IEnumerable<Value> Sent => Cookies.Select(cookie => cookie.Value).Concat(OwnValues).SelectMany(value => value?.AndParts() ?? []);
@@ -52,7 +52,30 @@ internal sealed record OpenStep(Value Address, bool InNewTab) : ScriptStep;
 internal sealed record ClickStep(List<Input> Inputs, Value? Within, Value? Text) : ScriptStep;
 
 /// <summary>Sends what a page's script sent. The topic is a word for what it is about, such as <c>orders</c>.</summary>
-internal sealed record CallStep(string Method, Value Address, CallBody? Body, bool OpensPage, string? Topic) : ScriptStep;
+internal sealed record CallStep(string Method, Value Address, CallBody? Body, bool OpensPage, string? Topic) : ScriptStep
+{
+    /// <summary>The header that stands for the page whose script calls: an address, or <see cref="Function.OpenPage"/>.</summary>
+    public const string Caller = "Referer";
+
+    /// <summary>Gets what a polled response has at last, or null if the call is sent once.</summary>
+    public Until? Until { get; init; }
+}
+
+/// <summary>A JSON path, and perhaps its value.</summary>
+internal sealed record Until(Value[] Arguments, double EverySeconds);
+
+/// <summary>The least and the most seconds of a random pause.</summary>
+internal sealed record Pause(double Least, double Most);
+
+internal sealed record Remark(RemarkKind Kind, string Text)
+{
+    public string Title => Kind switch
+    {
+        RemarkKind.AsRecorded => "As recorded",
+        RemarkKind.ByPosition => "By position",
+        _ => "Guessed",
+    };
+}
 
 /// <summary>Sends a request of a <c>.http</c> file. Its template has no parts, only its name, method, options, and handler.</summary>
 internal sealed record RequestStep(RequestTemplate Template, Value Address, Value[] Body) : ScriptStep;
@@ -66,7 +89,32 @@ internal sealed record NamedValue(string Name, Value Value);
 /// <summary>The fields of a form, or else one part without a name. The type is null if it is the usual one of its kind.</summary>
 internal sealed record CallBody(BodyKind Kind, string? Type, params NamedValue[] Parts);
 
-internal sealed record Check(CheckKind Kind, params Value[] Arguments);
+internal sealed record Check(CheckKind Kind, params Value[] Arguments)
+{
+    public Trust Trust { get; init; }
+
+    public string KeyAt(int step) => $"{step} {Kind} {string.Join(' ', Arguments.Select(argument => argument.Key))}";
+}
+
+/// <summary>What it means if a check fails in a rehearsal.</summary>
+internal enum Trust
+{
+    /// <summary>The visit has failed.</summary>
+    Firm,
+
+    /// <summary>If the visit works otherwise, the check is wrong.</summary>
+    Likely,
+
+    /// <summary>The same, and a test has the check only after a rehearsal.</summary>
+    Tentative,
+}
+
+internal enum RemarkKind
+{
+    AsRecorded,
+    ByPosition,
+    Guessed,
+}
 
 internal enum BodyKind
 {
@@ -84,4 +132,19 @@ internal enum CheckKind
     Text,
     Content,
     Json,
+    Match,
+}
+
+/// <summary>A part of the step with a number. The omissions of a script are at <see cref="End"/>.</summary>
+internal sealed record Position(int Step, StepPart Part)
+{
+    public static Position End { get; } = new(int.MaxValue, StepPart.Action);
+}
+
+internal enum StepPart
+{
+    Remarks,
+    Action,
+    Checks,
+    Values,
 }

@@ -11,6 +11,12 @@ internal sealed record TestScript(RunPlan Plan, List<ScriptStep> Start, List<Scr
     /// <summary>Gets the data file that has <see cref="Variable.Name"/> and <see cref="Variable.Password"/>, or null.</summary>
     public string? Accounts { get; init; }
 
+    /// <summary>Gets the <c>Accept-Language</c> of all requests, or null.</summary>
+    public string? Language { get; init; }
+
+    /// <summary>Gets sentences about what the test can't repeat. Each fails every iteration, until a person removes its line.</summary>
+    public List<string> Omissions { get; init; } = [];
+
     public IEnumerable<ScriptStep> Steps => Start.Concat(Iteration);
 
     public IEnumerable<Value> Values => Steps.SelectMany(step => step.Values).Distinct();

@@ -9,6 +9,16 @@ internal abstract record Value
     /// <summary>Gets the texts that it consists of.</summary>
     public Value[] Pieces => this is Joined joined ? joined.Texts : [this];
 
+    /// <summary>Gets a text that is the same for two values that are described alike, also in two scripts.</summary>
+    public string Key => this switch
+    {
+        Literal literal => literal.Text,
+        Constant constant => constant.Json,
+        Variable variable => $"{{{variable.Hint}}}",
+        Extraction extraction => $"{extraction.Step} {extraction.Kind} {string.Join(' ', Parts.Select(part => part?.Key))}",
+        _ => string.Concat(Parts.Select(part => part?.Key)),
+    };
+
     private IEnumerable<Value?> Parts => this switch
     {
         Joined joined => [.. joined.Texts],
@@ -119,6 +129,9 @@ internal enum Function
     DataFile, // name
     FileAtPath, // path
     Unique, // start of the text
+    UniqueLike, // start of the text, example of its ending
+    Recorded, // name, value
+    OpenPage,
     NewGuid,
     NewGuidDigits,
     NewHex, // length

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Orca.Execution.Requests;
+using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Writing;
 
@@ -12,7 +13,7 @@ internal sealed partial class ProgramText
     public const string Comma = $", {Break}";
 
     private const string Start = "    public static ";
-    private const int Width = 135;
+    private const int Width = 128;
 
     // By which words the source of RequestValues uses a namespace.
     private static readonly (string Name, string[] Words)[] Namespaces =
@@ -29,11 +30,13 @@ internal sealed partial class ProgramText
     private readonly OrderedDictionary<string, string> _sources = ReadSources();
     private readonly HashSet<string> _used = [];
     private readonly SortedSet<string> _imports = new(StringComparer.Ordinal);
-    private readonly List<string> _lines = [];
-    private readonly Dictionary<int, int> _comments = [];
+    private readonly List<CodeLine> _lines = [];
 
     /// <summary>Gets or sets how far new lines are indented.</summary>
     public int Depth { get; set; }
+
+    /// <summary>Gets or sets what new lines belong to, so that messages can name their line.</summary>
+    public Position? Position { get; set; }
 
     public int Count => _lines.Count;
 
@@ -55,7 +58,11 @@ internal sealed partial class ProgramText
     })) + '"';
 
     public void Add(params IEnumerable<string> statements) =>
-        _lines.AddRange(statements.SelectMany(Wrap).Select(line => line is "" ? "" : new string(' ', 4 * Depth) + line));
+        _lines.AddRange(statements.SelectMany(Wrap).Select(line => new CodeLine(line, Depth, Position)));
+
+    public List<CodeLine> LinesFrom(int line) => _lines[line..];
+
+    public void Append(IEnumerable<CodeLine> lines) => _lines.AddRange(lines);
 
     public void RemoveFrom(int line) => _lines.RemoveRange(line, Count - line);
 
@@ -71,10 +78,10 @@ internal sealed partial class ProgramText
         Add(end);
     }
 
-    public void Comment(int step, string text)
+    public void Comment(string text)
     {
-        _comments[step] = Count;
-        Add($"// {text.Replace(Break, "")}");
+        var words = string.Concat(text.Select(c => char.IsControl(c) || c is '\u2028' or '\u2029' ? ' ' : c)).Split(' ');
+        Add([.. Wrap(string.Join($" {Break}", words)).Select(line => $"// {line.TrimStart()}")]);
     }
 
     /// <summary>Returns the name of a type, whose namespace the program then uses.</summary>
@@ -95,8 +102,10 @@ internal sealed partial class ProgramText
     {
         string[] head = [$"#:sdk Orca.Sdk@{OrcaVersion.Number}", .. packages, .. _imports.Select(name => $"using {name};"), ""];
         var members = _sources.Where(source => _used.Contains(source.Key)).Select(source => source.Value).Concat(Types);
-        var text = string.Join('\n', [.. head, .. _lines, .. members.Select(member => $"\n{member.ReplaceLineEndings("\n")}"), ""]);
-        return new(text, _comments.ToDictionary(comment => comment.Key, comment => head.Length + comment.Value + 1));
+        var lines = _lines.Select(line => line.Text is "" ? "" : new string(' ', 4 * line.Depth) + line.Text);
+        var text = string.Join('\n', [.. head, .. lines, .. members.Select(member => $"\n{member.ReplaceLineEndings("\n")}"), ""]);
+        var placed = _lines.Index().Where(line => line.Item.Position is not null).DistinctBy(line => line.Item.Position);
+        return new(text, placed.ToDictionary(line => line.Item.Position!, line => head.Length + line.Index + 1));
     }
 
     private static IEnumerable<string> Wrap(string statement)
@@ -142,3 +151,5 @@ internal sealed partial class ProgramText
     [GeneratedRegex(@"(?<![.\w])\w+(?=\()")]
     private static partial Regex Called();
 }
+
+internal sealed record CodeLine(string Text, int Depth, Position? Position);

@@ -42,6 +42,12 @@ internal sealed class ProgramWriter(TestScript script)
     {
         _code.Add([$"var test = LoadTest.Create(args){target};", .. Thresholds.Select(threshold => $"test{threshold};")]);
         _code.Add(WriteSecrets(end: ";").Select(secret => $"test{secret}"));
+        if (script.Language is { } language)
+        {
+            var headers = $"new Dictionary<string, string> {{ [\"Accept-Language\"] = {Quote(language)} }}";
+            _code.Add($"test.Plan(plan => plan.Http(new() {{ Headers = {Break}{headers} }}));");
+        }
+
         if (script.Accounts is { } file)
         {
             const string Row = """row => (Name: row["name"], Password: row["password"])""";
@@ -114,7 +120,9 @@ internal sealed class ProgramWriter(TestScript script)
             _code.Add($"var values = ({CapturedValues})(user.State ??= new {CapturedValues}());");
         }
 
-        new StepWriter(script, script.Iteration, _code, values).Write();
+        var functions = new StepWriter(script, script.Iteration, _code, values).Write();
+        WriteOmissions();
+        _code.Append(functions);
         _code.Close($"}}){end}");
     }
 
@@ -123,17 +131,31 @@ internal sealed class ProgramWriter(TestScript script)
     {
         var ofStart = new ValueWriter(_code);
         _code.Add(script.Accounts is null ? $"var values = new {CapturedValues}();" : TakeAccount);
-        new StepWriter(script, script.Start, _code, ofStart).Write();
+        var functions = new StepWriter(script, script.Start, _code, ofStart).Write();
         var kept = script.Iteration.SelectMany(step => step.Values).OfType<Variable>().Intersect(ofStart.Declared)
             .DefaultIfEmpty(script.Accounts is null ? ValueWriter.CapturedValues : Variable.Name).ToList();
         var parameter = ofStart.HandOver(kept, ofIteration, changes: script.Iteration.Exists(step => step.Renews.Count > 0));
+        _code.Append(functions);
         _code.Depth--;
         _code.Open($"}}, async (user, {parameter}, ct) =>");
+    }
+
+    private void WriteOmissions()
+    {
+        if (script.Omissions is [])
+        {
+            return;
+        }
+
+        _code.Add("", "// Add what is missing, and then remove this. Until then, no run can pass.");
+        _code.Position = Position.End;
+        _code.Add(script.Omissions.Select(text => $"user.Fail(\"Incomplete test\"{Comma}{new ValueWriter(_code).Write(text)});"));
+        _code.Position = null;
     }
 
     private static bool UsesCapturedValues(RequestTemplate request) =>
         request.Reads(Operation.Captured) || HandlerAction.Flatten(request.Handler).Any(action => action.Kind == ActionKind.Capture);
 }
 
-/// <summary>The text of a program, and the line of each comment by the number of its step.</summary>
-internal sealed record WrittenProgram(string Text, Dictionary<int, int> CommentLines);
+/// <summary>The text of a program, and the first line of each part of its steps.</summary>
+internal sealed record WrittenProgram(string Text, Dictionary<Position, int> Lines);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orca.Tool.Scripts;
 using static Orca.Tool.Writing.ProgramText;
 
@@ -12,8 +13,10 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
     private readonly SharedHeaders _headers = new(steps, code, values);
     private bool _hasPage;
 
-    public void Write()
+    /// <summary>Writes the steps. Returns the local functions that have taken some of them, for the end of the block.</summary>
+    public List<CodeLine> Write()
     {
+        var functions = new LocalFunctions(code, values);
         foreach (var (index, step) in steps.Index().Where(each => !each.Item.IsAlongside))
         {
             if (step is RequestStep request)
@@ -23,34 +26,51 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
             }
             else
             {
-                Write([step, .. steps.Skip(index + 1).TakeWhile(next => next.IsAlongside)]);
+                List<ScriptStep> together = [step, .. steps.Skip(index + 1).TakeWhile(next => next.IsAlongside)];
+                functions.Add(together, () => Write(together));
             }
         }
+
+        code.Position = null;
+        return functions.Extract();
     }
 
     private void Write(List<ScriptStep> together)
     {
         var pause = together[0].Pause;
-        var thinksInLine = pause > 0 && together is [not OpenStep { InNewTab: true }];
-        if (pause > 0 && !thinksInLine)
+        var thinksInLine = together is [not OpenStep { InNewTab: true }];
+        code.Position = null;
+        if (pause is not null && !thinksInLine)
         {
-            code.Add($"await user.ThinkAsync(TimeSpan.FromSeconds({pause}));");
+            code.Add($"await user.ThinkAsync(TimeSpan.FromSeconds({Number(pause.Least)}), TimeSpan.FromSeconds({Number(pause.Most)}));");
         }
 
         together.ForEach(Prepare);
-        var actions = together.ConvertAll(step => WriteAction(step, thinksInLine ? [$".Think(seconds: {pause})"] : []));
-        Send(ReceiverOf(together), actions);
+        string[] think = pause is not null && thinksInLine ? [$".Think(seconds: {Number(pause.Least)}, upTo: {Number(pause.Most)})"] : [];
+        var actions = together.ConvertAll(step => WriteAction(step, think));
+        if (together is [CallStep { OpensPage: false, Checks: [_, ..] } call] && !IsRead(call))
+        {
+            values.Declare(call.Values);
+            code.Position = new(call.Number, StepPart.Action);
+            code.Add($"{Chain($"(await {actions[0]}){Break}", call.Checks.Select(WriteCheck))};");
+            return;
+        }
+
+        Send(ReceiverOf(together), together, actions);
         together.ForEach(Read);
     }
+
+    private static string Number(double seconds) => seconds.ToString(CultureInfo.InvariantCulture);
+
+    private bool IsRead(ScriptStep step) => step.Renews.Count > 0 || _readFrom.Contains(step.Number);
 
     private void Prepare(ScriptStep step)
     {
         code.Add(step.Expected is { } status ? [$"user.Expect({status});"] : []);
         code.Add(step.Cookies.Select(cookie => $"user.Cookies{values.Link("Set", cookie.Name, cookie.Value)};"));
-        if (step.WithoutSource is { } names)
-        {
-            code.Comment(step.Number, $"No source: {names}");
-        }
+        code.Position = new(step.Number, StepPart.Remarks);
+        step.Remarks.ForEach(remark => code.Comment($"{remark.Title}: {remark.Text}"));
+        code.Position = null;
     }
 
     private string WriteAction(ScriptStep step, string[] think)
@@ -66,6 +86,11 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         };
     }
 
+    private IEnumerable<string> WriteUntil(CallStep call) =>
+        call.Until is { } until ? [$".Until({values.Write(until.Arguments)}, everySeconds: {Number(until.EverySeconds)})"] : [];
+
+    private string WriteCheck(Check check) => values.Link(check.Kind == CheckKind.Match ? "Match" : $"Ensure{check.Kind}", check.Arguments);
+
     private string Last(string method, params Value[] arguments) => $".{method}({values.Write(arguments)}, ct)";
 
     private IEnumerable<string> WriteClick(ClickStep click) =>
@@ -78,9 +103,12 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         var choices => $".Fill({values.Write(input.Label)}, [{values.Write(choices)}])",
     });
 
-    private IEnumerable<string> WriteCall(CallStep call) => (call.Body is null ? [] : WriteBody(call.Body)).Append(call.Method == "GET"
-        ? Last("GetAsync", call.Address)
-        : Last(call.OpensPage ? "OpenAsync" : "SendAsync", call.Method, call.Address));
+    private IEnumerable<string> WriteCall(CallStep call) =>
+    [
+        .. call.Body is null ? [] : WriteBody(call.Body),
+        .. WriteUntil(call),
+        call.Method == "GET" ? Last("GetAsync", call.Address) : Last(call.OpensPage ? "OpenAsync" : "SendAsync", call.Method, call.Address),
+    ];
 
     // A form is encoded in the character set of the header before it.
     private IEnumerable<string> WriteBody(CallBody body)
@@ -108,15 +136,21 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
     private string WriteFields(string method, NamedValue[] fields) =>
         $".{method}({string.Join(Comma, fields.Select(field => $"({values.Write(field.Name, field.Value)})"))})";
 
-    private void Send(string receiver, List<string> actions)
+    private void Send(string receiver, List<ScriptStep> together, List<string> actions)
     {
+        code.Position = new(together[0].Number, StepPart.Action);
         if (actions.Count == 1 || actions.Sum(action => action.Length) < ShortLine)
         {
-            code.Add($"{receiver}await {(actions is [var only] ? only : $"Task.WhenAll({string.Join(", ", actions)})")};");
+            code.Add($"{receiver}await {(actions is [var only] ? only : $"Task.WhenAll({string.Join(Comma, actions)})")};");
             return;
         }
 
-        code.Add([$"{receiver}await Task.WhenAll(", .. actions[..^1].Select(action => $"    {action},"), $"    {actions[^1]});"]);
+        code.Add($"{receiver}await Task.WhenAll(");
+        foreach (var (step, action) in together.Zip(actions))
+        {
+            code.Position = new(step.Number, StepPart.Action);
+            code.Add($"    {action}{(step == together[^1] ? ");" : ",")}");
+        }
     }
 
     /// <summary>Names the responses that are needed later, and returns the start of their statement.</summary>
@@ -130,12 +164,12 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
             return first is ClickStep or OpenStep { InNewTab: false } ? "" : ofNewTab;
         }
 
-        if (!together.Exists(step => step.Checks.Count > 0 || step.Renews.Count > 0 || _readFrom.Contains(step.Number)))
+        if (!together.Exists(step => step.Checks.Count > 0 || IsRead(step)))
         {
             return "";
         }
 
-        var name = values.NewName(together.Count > 1 ? "replies" : $"{call.Topic} reply");
+        var name = values.NewName(together.Count > 1 ? $"{call.Topic} replies" : $"{call.Topic} reply");
         foreach (var (index, step) in together.Index())
         {
             values.Replies[step.Number] = together.Count > 1 ? $"{name}[{index}]" : name;
@@ -147,14 +181,17 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
     private void Read(ScriptStep step)
     {
         // Reading a value proves as much as checking that one exists.
-        var isImplied = step.Checks is [{ Kind: CheckKind.Json, Arguments: [_] }] && _readFrom.Contains(step.Number);
+        var isImplied = step.Checks is [{ Kind: CheckKind.Json, Arguments: [Literal path] }] && _readFrom[step.Number]
+            .Any(variable => variable.JsonPath?.StartsWith(path.Text.TrimEnd(']'), StringComparison.Ordinal) == true);
         var reply = values.Replies.GetValueOrDefault(step.Number, "");
         if (step.Checks.Count > 0 && !isImplied)
         {
             values.Declare(step.Values);
-            code.Add($"{Chain(reply, step.Checks.Select(check => values.Link($"Ensure{check.Kind}", check.Arguments)))};");
+            code.Position = new(step.Number, StepPart.Checks);
+            code.Add($"{Chain(reply, step.Checks.Select(WriteCheck))};");
         }
 
+        code.Position = new(step.Number, StepPart.Values);
         values.Declare(_readFrom[step.Number].SelectMany(variable => variable.AndParts()));
         code.Add(step.Renews.Select(token => $"{values.Write(token)} = {reply}{values.Link("Json", token.JsonPath!)};"));
     }
@@ -179,13 +216,20 @@ internal sealed class SharedHeaders(List<ScriptStep> steps, ProgramText code, Va
         {
             values.Declare(best.SelectMany(header => header.Value.AndParts()));
             var name = values.NewName("api");
-            code.Add($"var {name} = {ProgramText.Chain(shared.Call, best.Except(shared.Headers).Select(values.WriteHeader))};");
+            var (start, added) = Begin(shared.Call, best.Except(shared.Headers));
+            code.Add($"var {name} = {ProgramText.Chain(start, added.Select(values.WriteHeader))};");
             _shared.Add(shared = (best, name));
         }
 
-        return (shared.Call, own.Except(shared.Headers));
+        return Begin(shared.Call, own.Except(shared.Headers));
 
         int Saving(List<NamedValue> common) => later.Count(each => common.TrueForAll(each.Contains))
-            * common.Except(shared.Headers).Sum(header => header.Value is Literal { Text.Length: < ShortText } ? 1 : 2);
+            * common.Except(shared.Headers).Where(header => !IsOpenPage(header))
+                .Sum(header => header.Value is Literal { Text.Length: < ShortText } ? 1 : 2);
     }
+
+    private static bool IsOpenPage(NamedValue header) => header.Value is Computed { Function: Function.OpenPage };
+
+    private (string Call, IEnumerable<NamedValue> Lacking) Begin(string call, IEnumerable<NamedValue> lacking) =>
+        call == _shared[0].Call && lacking.Any(IsOpenPage) ? ("page.Call()", lacking.Where(each => !IsOpenPage(each))) : (call, lacking);
 }

@@ -9,6 +9,8 @@ namespace Orca.Tool.Writing;
 /// <summary>Writes values as C#, and names and declares the variables of a start or an iteration.</summary>
 internal sealed partial class ValueWriter(ProgramText code)
 {
+    private const int LongestPiece = 100;
+
     private static readonly HashSet<string> Keywords =
     [
         .. """
@@ -90,14 +92,16 @@ internal sealed partial class ValueWriter(ProgramText code)
 
     public string Link(string method, params Value[] arguments) => $".{method}({Write(arguments)})";
 
-    public string WriteHeader(NamedValue header) => Link("Header", header.Name, header.Value);
+    public string WriteHeader(NamedValue header) =>
+        header.Name == CallStep.Caller ? Link("From", header.Value) : Link("Header", header.Name, header.Value);
 
     public IEnumerable<string> Within(Value? selector) => selector is null ? [] : [Link("Within", selector)];
 
-    public string Write(params Value[] values) => string.Join(", ", values.Select(WriteOne));
+    public string Write(params Value[] values) => string.Join(Comma, values.Select(WriteOne));
 
     private string WriteOne(Value value) => value switch
     {
+        Literal { Text: { Length: > LongestPiece } text } => string.Join($" {Break}+ ", Split(text).Select(piece => WriteOne(piece))),
         Literal { Text: var text } => text.Contains('\\') && text.All(c => c is >= ' ' and <= '~') ? Verbatim(text) : Quote(text),
         Constant constant => WriteConstant(constant.Json),
         Variable variable => _inSession.GetValueOrDefault(variable).Code ?? _names[variable],
@@ -110,20 +114,52 @@ internal sealed partial class ValueWriter(ProgramText code)
         Extraction extraction => WriteExtraction(extraction, Replies[extraction.Step]),
         SentFile file => $"{(file.Name is null ? "null" : Write(file.Name))}, {Write(file.Bytes, file.Type)}",
         Structure structure => WriteStructure(structure),
-        _ => $"$\"{string.Concat(value.Pieces.Select(WriteInText))}\"",
+        _ => WriteJoined(value.Pieces),
     };
+
+    /// <summary>Cuts a long text into pieces that fit into a line, if possible after a separator.</summary>
+    private static IEnumerable<string> Split(string text)
+    {
+        while (text.Length > LongestPiece || Quote(text).Length > LongestPiece)
+        {
+            var most = Enumerable.Range(1, Math.Min(LongestPiece, text.Length - 1))
+                .Last(length => Quote(text[..length]).Length <= LongestPiece);
+            var afterSeparator = text.AsSpan(0, most).LastIndexOfAny(" &,/\n") + 1;
+            var end = afterSeparator > most / 2 ? afterSeparator : most - (most > 1 && char.IsHighSurrogate(text[most - 1]) ? 1 : 0);
+            yield return text[..end];
+            text = text[end..];
+        }
+
+        yield return text;
+    }
+
+    private string WriteJoined(Value[] pieces)
+    {
+        List<string> lines = [""];
+        var parts = pieces.SelectMany(piece => piece is Literal literal ? Split(literal.Text).Select(text => (Value)text) : [piece]);
+        foreach (var written in parts.Select(WriteInText))
+        {
+            if (lines[^1] is not "" && lines[^1].Length + written.Length > LongestPiece)
+            {
+                lines.Add("");
+            }
+
+            lines[^1] += written;
+        }
+
+        return string.Join($" {Break}+ ", lines.Select(line => $"$\"{line}\""));
+    }
 
     private static string WriteConstant(string json) => json switch
     {
-        "null" => "(object?)null",
-        "true" or "false" => json,
+        "null" or "true" or "false" => json,
         _ => long.TryParse(json, CultureInfo.InvariantCulture, out _) ? json : $"{json}m",
     };
 
     private static string Verbatim(string text) => $"@\"{text.Replace("\"", "\"\"")}\"";
 
     private static string Braces(IEnumerable<string> items) =>
-        string.Join(Comma, items) is not "" and var list ? $"{{ {list} }}" : "{ }";
+        string.Join(Comma, items) is not "" and var list ? $"{{ {Break}{list} }}" : "{ }";
 
     private static bool IsIdentifier(string name) => name is [not (>= '0' and <= '9'), ..] and not ['_', '_', ..]
         && name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_') && name is not ("Equals" or "GetHashCode" or "ToString");
@@ -153,8 +189,9 @@ internal sealed partial class ValueWriter(ProgramText code)
             return $"new object?[] {Braces(structure.Items.Select(WriteOne))}";
         }
 
-        // The serializer refuses an object with members that differ only in case.
-        return names.TrueForAll(IsIdentifier) && names.Distinct(StringComparer.OrdinalIgnoreCase).Count() == names.Count
+        // The serializer refuses an object with members that differ only in case, and C# one with a member that is null.
+        var hasNull = Array.Exists(structure.Items, item => item is Constant { Json: "null" });
+        return !hasNull && names.TrueForAll(IsIdentifier) && names.Distinct(StringComparer.OrdinalIgnoreCase).Count() == names.Count
             ? $"new {Braces(names.Zip(structure.Items, WriteMember))}"
             : $"new Dictionary<string, object?> {Braces(names.Zip(structure.Items, (name, item) => $"[{Quote(name)}] = {Write(item)}"))}";
     }

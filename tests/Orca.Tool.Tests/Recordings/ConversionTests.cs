@@ -20,7 +20,8 @@ public sealed class ConversionTests
     }
 
     [Theory]
-    [InlineData("""POST /save {"id":1,"Id":2}""", """new Dictionary<string, object?> { ["id"] = 1, ["Id"] = 2 }""")]
+    [InlineData("""POST /save {"a":1,"A":2}""", """new Dictionary<string, object?> { ["a"] = 1, ["A"] = 2 }""")]
+    [InlineData("""POST /save {"a":null}""", """new Dictionary<string, object?> { ["a"] = null }""")]
     [InlineData("""POST /save {"size":1,"size":2}""", "Json(new { size = 2 })")]
     [InlineData("POST /save abc", """Body("abc", "application/x-www-form-urlencoded")""")]
     [InlineData("POST /save", """Body("", "application/json")""", "Content-Type: application/json")]
@@ -30,7 +31,7 @@ public sealed class ConversionTests
 
     [Fact]
     public void ShortValue_WithoutFittingName_StaysAsRecorded() => Assert.Contains(
-        "new { productId = long.Parse(productId), shopId = 2, amount = 2 }",
+        """productId = long.Parse(productId), shopId = user.Recorded("shopId", 2), amount = 2 }""",
         new Har().Call("GET /products/best", """{"id":2,"amount":2}""").Call("""POST /cart {"productId":2,"shopId":2,"amount":2}""").Test);
 
     [Fact]
@@ -68,7 +69,7 @@ public sealed class ConversionTests
     [InlineData("<input name=a>", "12.5", "\"12.5\"")]
     [InlineData("<input name=a>", "ann@shop.test", "\"ann@shop.test\"")]
     [InlineData("<input name=a>", "4+March+2026", "\"4 March 2026\"")]
-    [InlineData("<input name=a maxlength=10>", "Tea", "\"Tea\"")]
+    [InlineData("<input name=a pattern=Tea|Coffee>", "Tea", "\"Tea\"")]
     [InlineData("<select name=a><option>-<option value=7>Large</select>", "7", "\"Large\"")]
     [InlineData("<input name=a type=checkbox value=true><input name=a type=hidden value=false>", "true&a=false", "true")]
     public void Field_ThatTakesNoSuffix_KeepsItsValue(string field, string sent, string written) => Assert.Contains(
@@ -80,7 +81,7 @@ public sealed class ConversionTests
     [InlineData("PUT /notes/0e984725-c51c-4bf4-9960-e1c80e27aba0 {}", "Guid.NewGuid()")]
     [InlineData("""POST /a data={"id":"0e984725-c51c-4bf4-9960-e1c80e27aba0"}""", "Guid.NewGuid()")]
     [InlineData("GET /auth?code_challenge=a1&code_challenge_method=S256", "code_challenge={pkce.Challenge}&")]
-    [InlineData("GET /notes/0e984725-c51c-4bf4-9960-e1c80e27aba0", "No source: a part of the path in GET /notes/{id} (line 8)")]
+    [InlineData("GET /notes/0e984725-c51c-4bf4-9960-e1c80e27aba0", "As recorded: note id in GET /notes/{id} (line 8)")]
     [InlineData($"GET /a?api_key={Har.Session}", "Credentials without a source: Orca__Secrets__api_key.")]
     [InlineData("POST /a g-recaptcha-response=abc", "A CAPTCHA: POST /a.")]
     [InlineData("POST /a Input.TwoFactorCode=123456", "A second factor: POST /a.")]
@@ -99,7 +100,7 @@ public sealed class ConversionTests
         var test = new Har().Page("GET /", "Hi").Wait(60).Call("GET /a").Wait(-0.09).Call("GET /b").Call("GET /b").Call("GET /b")
             .Call("POST http://ads.test/seen {}").Add("websocket", "GET ws://shop.test/live", "").Test;
 
-        Assert.Contains("ThinkAsync(TimeSpan.FromSeconds(5))", test);
+        Assert.Contains("ThinkAsync(TimeSpan.FromSeconds(2.5), TimeSpan.FromSeconds(7.5))", test);
         Assert.Contains("""Task.WhenAll(user.Call().GetAsync("/a", ct), user.Call().GetAsync("/b", ct));""", test);
         Assert.Contains("Left out: 2 repeated calls and 1 request to ads.test.", test);
         Assert.Contains("GET /live. docs/guide/streams.md", test);
@@ -157,7 +158,7 @@ public sealed class ConversionTests
 
     [Fact]
     public void Pause_BeforeAClick_IsInItsLine() => Assert.Contains(
-        """await page.Think(seconds: 2).ClickAsync("Go", ct);""",
+        """await page.Think(seconds: 1, upTo: 3).ClickAsync("Go", ct);""",
         new Har().Page("GET /", "<a href=/b>Go</a>").Wait(2).Page("GET /b", "Hi").Test);
 
     [Fact]
@@ -167,7 +168,7 @@ public sealed class ConversionTests
         har = Enumerable.Range(1, 40).Aggregate(har, (rest, page) => rest.Call($"GET /c?page={page}"));
         var test = har.Call("""POST /cart {"productId":7}""").Wait(-0.09).Call("GET /products/7").Test;
 
-        Assert.Matches(@"(?s)/best/products.*FromSeconds\(4\).*WhenAll.*""/a"".*""/b"".*WhenAll.*/cart.*/products/\{productId\}", test);
+        Assert.Matches(@"(?s)/best/products.*FromSeconds\(6\).*WhenAll.*""/a"".*""/b"".*WhenAll.*/cart.*/products/\{productId\}", test);
         Assert.All(Enumerable.Range(1, 40), page => Assert.Contains($"""await user.Call().GetAsync("/c?page={page}", ct);""", test));
     }
 

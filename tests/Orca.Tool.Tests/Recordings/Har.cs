@@ -29,11 +29,12 @@ internal sealed class Har(string origin = "http://shop.test")
     public static string Convert(byte[] file)
     {
         Assert.True(RecordedTest.ReadPlan(OrcaCommand.Parse(["new"])).TryGet(out var plan, out _));
-        if (!RecordedTest.Convert(file, plan, "users.csv").TryGet(out var visit, out var problems))
+        if (!RecordedTest.Convert(file, plan, "users.csv").TryGet(out var traced, out var problems))
         {
             return $"// Refused: {Assert.Single(problems)}";
         }
 
+        var visit = traced.Visit;
         var program = new ProgramWriter(visit.Script).Write();
         return program.Text + string.Join('\n', Summary.Write(visit, program, "load.cs", "data/users.csv").Select(line => $"// {line}"));
     }

@@ -348,6 +348,8 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
             : takeNew(this);
     }
 
+    public void NoteRecorded(string value) => OwnExtras.RecordedValues = [.. (OwnExtras.RecordedValues ?? []).Union([value]).TakeLast(3)];
+
     protected override void NoteRow(int row, string? file)
     {
         const int most = 3;

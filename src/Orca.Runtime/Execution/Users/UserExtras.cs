@@ -15,6 +15,9 @@ internal sealed class UserExtras
     /// <summary>The first few rows that the running start has taken from any feed.</summary>
     public (int Row, string? File)[]? NotedRows;
 
+    /// <summary>The latest few values that the current iteration has sent as they were recorded.</summary>
+    public string[]? RecordedValues;
+
     public UserStreams? Streams;
 
     /// <summary>What closes the tabs that the current iteration has opened.</summary>

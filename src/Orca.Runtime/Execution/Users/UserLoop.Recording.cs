@@ -123,6 +123,7 @@ internal abstract partial class UserLoop
         if (_extras is { } extras)
         {
             (extras.FailKind, extras.FailMessage, extras.Failures, extras.StopToken) = (null, null, null, null);
+            extras.RecordedValues = null;
         }
 
         Activity.Begin(now);
@@ -142,6 +143,11 @@ internal abstract partial class UserLoop
         var kind = _extras?.FailKind ?? (failure is null ? null : ErrorKind.From(failure));
         using var secrets = kind is null ? default : HideSecrets();
         var description = failure is null ? default : Load.DescribeError(kind!, failure);
+        if (failure is not null && _extras?.RecordedValues is { } recorded)
+        {
+            description.Message += $" From the recording, and perhaps not valid again or for this user: {string.Join(", ", recorded)}.";
+        }
+
         RecordTimes(kind, description, now, thinkTime);
         Load.Stages?.Iteration(IterationDue, now, thinkTime, kind, isArrival: !RepeatsByItself);
         var hasFailed = kind is not null && RecordFailure(failure, description, isInterrupted: false);

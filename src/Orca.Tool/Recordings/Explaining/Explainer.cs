@@ -8,11 +8,13 @@ namespace Orca.Tool.Recordings.Explaining;
 /// <summary>The third stage: works out what the person did. That is who logged in, what was typed, and what was clicked.</summary>
 internal static partial class Explainer
 {
-    public static Journey Explain(Visit visit, List<Field>? typed)
+    public static Journey Explain(Visit visit, List<Field>? typed, IReadOnlyDictionary<string, TextForm> forms)
     {
         var account = RecordedAccount.Find(visit.Steps, typed ?? []);
         var steps = visit.Steps.Except(account?.Mistakes ?? []).ToList();
-        var texts = StoredText.Find(steps, typed, account);
+        var found = StoredText.Find(steps, typed, account);
+        var all = found.ConvertAll(text => text with { Form = forms.GetValueOrDefault(text.Text, text.Form) });
+        var texts = all.FindAll(text => text.Form != TextForm.AsTyped);
         Dictionary<VisitStep, PageAction> actions = [];
         VisitStep? shown = null;
         foreach (var (index, step) in visit.Steps.Index().Where(each => each.Item.IsPage))
@@ -26,13 +28,13 @@ internal static partial class Explainer
             shown = step.ShowsPage ? step : shown;
         }
 
-        var startCount = account is null ? 0 : CountStart(steps, account, texts);
+        var startCount = account is null ? 0 : CountStart(steps, account, found.FindAll(text => text.Form != TextForm.AsTyped));
         if (steps[..startCount].FindLast(step => step.ShowsPage) is { } landing && NeedsPage(landing, steps[startCount..]))
         {
             steps.Insert(startCount, new([landing.Response], isPage: true) { Reopens = true });
         }
 
-        return new(visit.Target, steps, startCount, account, texts, actions);
+        return new(visit.Target, steps, startCount, account, texts, actions) { Kept = [.. all.Except(texts)] };
 
         // Each iteration begins on the page after the log-in, if it clicks there, or sends the calls of that page.
         bool NeedsPage(VisitStep landing, List<VisitStep> rest) =>
@@ -64,6 +66,9 @@ internal sealed record Journey(
     Uri Target, List<VisitStep> Steps, int StartCount, RecordedAccount? Account, List<StoredText> Texts,
     Dictionary<VisitStep, PageAction> Actions)
 {
+    /// <summary>Gets the texts that are sent as they were typed. <see cref="Texts"/> has the unique ones.</summary>
+    public List<StoredText> Kept { get; init; } = [];
+
     public bool IsInStart(VisitStep step) => Steps.IndexOf(step) < StartCount;
 
     public IEnumerable<VisitStep> LatestBefore(VisitStep step) => Steps.TakeWhile(each => each != step).Reverse();

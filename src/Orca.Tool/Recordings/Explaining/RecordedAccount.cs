@@ -47,7 +47,7 @@ internal sealed record RecordedAccount(Field Name, Field Password, VisitStep Log
             ?? values.FindLast(field => step.Request.Writes && typed.ValuesOf("password").Contains(field.Value));
         if (password is null)
         {
-            return null;
+            return typed is [] && controls is [] ? SentForSession(steps, index) : null;
         }
 
         // A log-in in two parts has sent the name before.
@@ -64,6 +64,25 @@ internal sealed record RecordedAccount(Field Name, Field Password, VisitStep Log
             var standsBefore = controls is [] && typed is [] && values.ElementAtOrDefault(values.IndexOf(password) - 1) == field;
             return Rank(field, wasTyped, standsBefore);
         }
+    }
+
+    /// <summary>Finds a log-in in any language: the first change sends two texts, gets a session, and one never returns.</summary>
+    private static RecordedAccount? SentForSession(List<VisitStep> steps, int index)
+    {
+        var step = steps[index];
+        var texts = step.Request.Values.FindAll(field => field.Value is not ("" or "true" or "false")
+            && !steps[..index].Exists(earlier => earlier.Content.HasWord(field.Value)));
+        if (steps.Find(each => each.Request.Writes) != step || texts is not [var name, var password] || name.Value.Contains(' ')
+            || steps.Exists(each => each.Content.HasWord(password.Value)))
+        {
+            return null;
+        }
+
+        var given = step.Hops.SelectMany(hop => hop.SetCookies).Select(cookie => cookie.Value)
+            .Concat(LooseJson.Parse(step.Content)?.Leaves().Select(leaf => leaf.Value) ?? []).Where(Shapes.IsRandom).ToList();
+        var later = steps.Skip(index + 1).SelectMany(each => each.Request.Cookies.Select(cookie => cookie.Value)
+            .Append(each.Request.Headers.ValueOf("Authorization")));
+        return later.Any(sent => given.Exists(sent.Contains)) ? new(name, password, step) : null;
     }
 
     private static bool IsTypedName(Field field, List<Field> typed) =>

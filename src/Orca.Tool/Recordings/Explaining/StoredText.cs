@@ -8,16 +8,39 @@ using Orca.Tool.Recordings.Words;
 
 namespace Orca.Tool.Recordings.Explaining;
 
-/// <summary>A text that the person typed for the application to keep. Each iteration sends its start with another suffix.</summary>
-internal sealed partial record StoredText(VisitStep Step, string Field, string Text, string Start)
+/// <summary>A text that the person may have typed for the application to keep, and the form in which each iteration sends it.</summary>
+internal sealed partial record StoredText(VisitStep Step, string Field, string Text)
 {
-    public const int SuffixLength = 16;
-
     /// <summary>The field of a text that only a path has.</summary>
     public const string InPath = "nameInPath";
 
+    private const int Nearby = 20;
+    private const int LongestGuess = 60;
+    private const int FewestLetters = 5;
+    private const int MostAlike = 10;
+
+    public TextForm Form { get; init; }
+
     /// <summary>Gets the text as addresses usually have it.</summary>
     public string Slug => Text.ToLowerInvariant().Replace(' ', '-');
+
+    /// <summary>Gets an example of the random ending.</summary>
+    public string Ending => Form switch
+    {
+        TextForm.Suffixed => "12abcdefghijklmn",
+        TextForm.Letters => "abcdefgh"[..Math.Clamp(MaxLength - Text.Length, FewestLetters, 8)],
+        _ => string.Concat(Text[Start.Length..].Select(c => char.IsLetter(c) && !char.IsAscii(c) ? (char.IsUpper(c) ? 'A' : 'a') : c)),
+    };
+
+    /// <summary>Gets the part that stays as it was typed.</summary>
+    public string Start => Text[..Math.Clamp(Form < TextForm.Alike ? MaxLength - Ending.Length : Text.Length - MostAlike, 0, Text.Length)];
+
+    /// <summary>Gets the forms that keep the rules which the field states, the most unique first.</summary>
+    public IEnumerable<TextForm> Forms => Enum.GetValues<TextForm>().Where(form => (this with { Form = form }).KeepsRules());
+
+    private int MaxLength { get; init; } = int.MaxValue;
+
+    private string? Pattern { get; init; }
 
     public static List<StoredText> Find(List<VisitStep> steps, List<Field>? typed, RecordedAccount? account)
     {
@@ -29,27 +52,38 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
             var controls = step.Request.Body?.Form is null
                 ? null
                 : steps[..index].FindLast(each => each.ShowsPage)?.Html?.FormTree.Controls;
+            List<StoredText> doubtful = [];
             foreach (var field in step.Request.Values.Concat(NameInPath(step, typedLines)).Where(field => MayBeStored(field, account)))
             {
-                var control = controls?.Find(each => each.Name == field.Name && each.IsField);
+                var named = controls?.FindAll(each => each.Name == field.Name) ?? [];
+                var control = named.Find(each => each.IsField);
                 var lines = LinesOf(field.Value).Where(line => !found.Exists(known => line == known.Text));
                 var texts = (control, typedLines) switch
                 {
                     (not null, _) => TakesAnyText(control) ? lines.Except(LinesOf(control.Value + control.Element.TextContent)) : [],
-                    (_, null) => lines.Where(line => LooksTyped(field.Name, line, steps, index)),
+                    _ when named.Exists(hidden => hidden.Value == field.Value) => [],
+                    (_, null) => lines.Where(line => IsNew(field.Name, line, steps[..index])),
                     _ when field.Name == InPath => lines,
                     _ => lines.SelectMany(line => typedLines.FindAll(IsIn(line))),
                 };
-                var text = texts.FirstOrDefault();
-                var room = RoomIn(control);
-                if (text is not null && room > 0 && !found.Exists(known => known.Text == text))
+                if (texts.FirstOrDefault(text => !found.Exists(known => known.Text == text)) is { } text)
                 {
-                    found.Add(new(step, field.Name, text, text[..Math.Min(text.Length, room)]));
+                    var stored = new StoredText(step, field.Name, text).WithRulesOf(control);
+                    var isTyped = control is not null || typedLines is not null
+                        || (IsProse(field.Name, text) && stored.IsKept(steps[index..]));
+                    (isTyped && !stored.IsSearched() ? found : doubtful).Add(stored);
                 }
             }
+
+            // A change needs only one unique text.
+            var spare = found.Exists(text => text.Step == step && text.Form != TextForm.AsTyped)
+                ? null
+                : doubtful.Find(text => char.IsUpper(text.Text[0]) && !text.IsSearched() && text.IsKept(steps[index..]));
+            found.AddRange(doubtful.Where(text => text.Text.Length <= LongestGuess)
+                .Select(text => text == spare ? text : text with { Form = TextForm.AsTyped }));
         }
 
-        var names = found.Select(text => NameOfNewPage(steps, text)).OfType<StoredText>();
+        var names = found.Where(text => text.Form != TextForm.AsTyped).Select(text => NameOfNewPage(steps, text)).OfType<StoredText>();
         return [.. found.Concat(names).DistinctBy(text => text.Text)];
 
         static Predicate<string> IsIn(string line) => text => line == text || (text.Length >= 4 && line.HasWord(text));
@@ -73,7 +107,7 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
         var searches = from step in pages
                        from field in step.Request.Query
                        where field.Name is "q" or "query" or "search" && address.HasWord(Shapes.LettersOf(field.Value))
-                       select new StoredText(step, "pageName", field.Value, field.Value);
+                       select new StoredText(step, "pageName", field.Value);
         return searches.FirstOrDefault();
 
         bool IsEmptyArea(Control control) =>
@@ -91,27 +125,58 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
     }
 
     private static bool MayBeStored(Field field, RecordedAccount? account) => !field.IsUpload
-        && field.Value != account?.Name.Value && field.Value != account?.Password.Value && !Credentials.IsName(field.Name)
-        && !Shapes.WordsOf(field.Name).TakeLast(2).Any(FixedName().IsMatch);
+        && field.Value != account?.Name.Value && field.Value != account?.Password.Value && !Credentials.IsName(field.Name);
 
-    /// <summary>Returns how many characters a field takes before the suffix.</summary>
-    private static int RoomIn(Control? control)
+    private StoredText WithRulesOf(Control? control)
     {
-        var length = int.TryParse(control?["maxlength"] ?? control?["data-val-length-max"], out var most) ? most : int.MaxValue;
-        return length - Math.Min(length, SuffixLength);
+        var length = control?["maxlength"] ?? control?["data-val-length-max"] ?? control?["data-val-maxlength-max"];
+        var ruled = this with
+        {
+            MaxLength = int.TryParse(length, out var most) && most > 0 ? most : int.MaxValue,
+            Pattern = control?["pattern"] ?? control?["data-val-regex-pattern"],
+        };
+        return ruled with { Form = ruled.Forms.First() };
     }
+
+    private bool KeepsRules()
+    {
+        if (Form >= TextForm.Alike)
+        {
+            return Form == TextForm.AsTyped || Ending.Count(char.IsAsciiLetterOrDigit) >= 3;
+        }
+
+        try
+        {
+            return Start is not ""
+                && (Pattern is null || Regex.IsMatch(Start + Ending, $"^(?:{Pattern})$", RegexOptions.None, TimeSpan.FromSeconds(1)));
+        }
+        catch (Exception e) when (e is ArgumentException or RegexMatchTimeoutException)
+        {
+            // It is a pattern that only JavaScript reads.
+            return true;
+        }
+    }
+
+    /// <summary>Returns whether it seems to name what exists: by its field, or because the response lists longer texts with it.</summary>
+    private bool IsSearched()
+    {
+        var words = Shapes.WordsOf(Field).TakeLast(2).Append(Step.Request.Route.Split('/')[^1] is "find" or "search" ? "search" : "");
+        var leaves = Step.Response.Status == 200 ? LooseJson.Parse(Step.Content)?.Leaves() ?? [] : [];
+        var hits = leaves.FindAll(leaf => leaf.Value.Contains(Text, StringComparison.OrdinalIgnoreCase));
+        return words.Any(FixedName().IsMatch) || (hits is not [] && hits.TrueForAll(hit => hit.Path.Contains('[') && hit.Value != Text));
+    }
+
+    private bool IsKept(List<VisitStep> fromItsStep) =>
+        Step.Response.Status == 201 || fromItsStep.Take(Nearby).Any(step => Escapes.Contains(step.Content, Text));
 
     private static bool TakesAnyText(Control control) =>
         control.Type is "text" or "textarea" && !control.Has("list") && !control.Has("readonly");
 
-    // Without notes of what was typed, a text counts if it looks like a person's, is new, and comes back.
-    private static bool LooksTyped(string name, string line, List<VisitStep> steps, int index)
-    {
-        const int Nearby = 20;
-        return (line.Contains(' ') || Shapes.WordsOf(name).Exists(ProseName().IsMatch))
-            && !steps[..index].TakeLast(Nearby).Any(step => step.Content.HasWord(line) && !ProseName().IsMatch(name))
-            && steps.Skip(index).Take(Nearby).Any(step => Escapes.Contains(step.Content, line));
-    }
+    // Without notes of what was typed, a text counts if it is new, looks like a person's, and is kept.
+    private static bool IsNew(string name, string line, List<VisitStep> earlier) =>
+        ProseName().IsMatch(name) || !earlier.TakeLast(Nearby).Any(step => step.Content.HasWord(line));
+
+    private static bool IsProse(string name, string line) => line.Contains(' ') || Shapes.WordsOf(name).Exists(ProseName().IsMatch);
 
     private static IEnumerable<string> LinesOf(string text) => LineEnd().Split(text).Select(line => WebUtility.HtmlDecode(line).Trim())
         .Where(line => line.Count(char.IsLetter) >= 2 && !NoProse().IsMatch(line) && !Shapes.IsRandom(line));
@@ -125,9 +190,21 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
     private static partial Regex NoProse();
 
     [GeneratedRegex(
-        "^(q|query|search|filter|term|street|address|city|state|country|zip|postcode|code|coupon|phone|iban|date|captcha|zone)$")]
+        "^(q|query|search|filter|term|keywords?|find|street|address|city|state|country|zip|postcode|code|coupon|phone|iban|date"
+        + "|captcha|zone)$")]
     private static partial Regex FixedName();
 
     [GeneratedRegex("^(title|name|subject|text|body|content|comment|message|description|note|label|summary|caption)$")]
     private static partial Regex ProseName();
+}
+
+/// <summary>The forms of a text, from the most unique to the one that an application is most likely to take.</summary>
+internal enum TextForm
+{
+    Suffixed,
+    Letters,
+
+    /// <summary>As long as the typed text, with other letters and digits in the same places.</summary>
+    Alike,
+    AsTyped,
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Orca.Pages.Html;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Selecting;
@@ -38,12 +39,41 @@ internal sealed partial class CallHeaders
     }
 
     /// <summary>Returns the headers of a call. Those that were equal in the recording are equal here.</summary>
-    public List<NamedValue> Trace(VisitStep step, Tracer tracer) => _headers[step].ConvertAll(header =>
+    public List<NamedValue> Trace(VisitStep step, Tracer tracer) =>
+    [
+        .. CallerOf(step),
+        .. _headers[step].Select(header =>
+            Share(step, header, () => IsAccept(header) ? header.Value : tracer.Trace(header.Name, header.Value))),
+    ];
+
+    private NamedValue Share(VisitStep step, Field header, Func<Value> trace)
     {
         var key = (_journey.IsInStart(step), header);
-        return _traced[key] = _traced.GetValueOrDefault(key)
-            ?? new(header.Name, IsAccept(header) ? header.Value : tracer.Trace(header.Name, header.Value));
-    });
+        return _traced[key] = _traced.GetValueOrDefault(key) ?? new(header.Name, trace());
+    }
+
+    /// <summary>Names the page whose script has called, because servers decide by it. Without one, a call comes from the target.</summary>
+    private IEnumerable<NamedValue> CallerOf(VisitStep step)
+    {
+        var named = step.Request.Headers.ValuesOf("Referer").Concat(step.Request.Headers.ValuesOf("Origin")).FirstOrDefault();
+        if (!Uri.TryCreate(named, UriKind.Absolute, out var caller) || caller.Scheme is not ("http" or "https"))
+        {
+            return [];
+        }
+
+        var fixedPart = string.Join('/', caller.AbsolutePath.Split('/').TakeWhile(part => !Shapes.MayVary(part) && !IsPersonal(part)));
+        var address = (caller.HasOriginOf(_journey.Target) ? "" : caller.Origin()) + fixedPart;
+        var page = _journey.LatestBefore(step)
+            .FirstOrDefault(each => each.ShowsPage && _journey.IsInStart(each) == _journey.IsInStart(step));
+        if (address is not "/" && page?.Response.Address.GetLeftPart(UriPartial.Path) == caller.GetLeftPart(UriPartial.Path))
+        {
+            return [Share(step, new(CallStep.Caller, $"{_journey.Steps.IndexOf(page!)}"), () => new Computed(Function.OpenPage))];
+        }
+
+        return address is "" or "/" ? [] : [Share(step, new(CallStep.Caller, address), () => address)];
+
+        bool IsPersonal(string part) => part is not "" && (_journey.MentionsStored(part) || part == _journey.Account?.Name.Value);
+    }
 
     private static bool IsAccept(Field header) => header.Name.Equals("Accept", StringComparison.OrdinalIgnoreCase);
 

@@ -6,7 +6,7 @@ using Orca.Tool.Scripts;
 namespace Orca.Tool.Recordings.Tracing;
 
 /// <summary>Where the values of a visit can come from: the person, the browser, a response, or the test's environment.</summary>
-internal sealed class Origins(Journey journey, Recording recording)
+internal sealed class Origins(Journey journey, Recording recording, Learned evidence)
 {
     private readonly Dictionary<string, Secret> _secrets = [];
 
@@ -22,6 +22,8 @@ internal sealed class Origins(Journey journey, Recording recording)
     public MadeValues Made { get; } = new(journey.Steps.Select(step => step.Request));
 
     public Sources Sources => field ??= new(journey, Personal.Of);
+
+    public Choices Choices => field ??= new(journey, Sources, evidence);
 
     /// <summary>Returns whether a value is a password or a session's cookie, which no test may contain.</summary>
     public bool IsPrivate(string name, string text) => _private.Contains(text) || Shapes.PasswordName().IsMatch(name)

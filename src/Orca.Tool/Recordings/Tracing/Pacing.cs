@@ -28,8 +28,17 @@ internal sealed class Pacing(List<VisitStep> recorded)
             batch[0] = batch[0] with { Pause = PauseBetween(last, batch) };
         }
 
+        // Users that start together would otherwise send their first requests together.
+        if (batches.Skip(1).Select(batch => batch[0].Pause).FirstOrDefault(pause => pause is not null) is { } first)
+        {
+            batches[0][0] = batches[0][0] with { Pause = first with { Least = 0 } };
+        }
+
         return [.. batches.SelectMany(batch => batch)];
     }
+
+    private static bool Proves(ScriptStep step) =>
+        step is CallStep { Until: not null } || step.Checks.Exists(check => check.Arguments[0] is Variable);
 
     private VisitStep Of(ScriptStep step) => recorded[step.Number];
 
@@ -40,14 +49,15 @@ internal sealed class Pacing(List<VisitStep> recorded)
         bool Overlaps(ScriptStep other) => Of(step).Request.Began < Of(other).Response.Ended;
 
         bool Needs(ScriptStep other) => step.Values.OfType<Extraction>().Any(value => value.Step == other.Number)
-            || (Of(other).Request.Writes && (!Overlaps(other) || (step.Checks.Count > 0 && !Of(step).Request.Writes)));
+            || (Of(other).Request.Writes && (!Overlaps(other) || (Proves(step) && !Of(step).Request.Writes)));
     }
 
-    private int PauseBetween(List<ScriptStep> last, List<ScriptStep> batch)
+    private Pause? PauseBetween(List<ScriptStep> last, List<ScriptStep> batch)
     {
         // The pause before a call that only reads is mostly the browser's own work. But a change can need it to become visible.
-        var shortest = batch.Exists(step => Of(step).IsPage || Of(step).Request.Writes || step.Checks.Count > 0) ? 1 : 3;
+        var shortest = batch.Exists(step => Of(step).IsPage || Of(step).Request.Writes || Proves(step)) ? 1 : 3;
         var seconds = (Of(batch[0]).Request.Began - last.Max(step => Of(step).Response.Ended)).TotalSeconds;
-        return seconds < shortest ? 0 : (int)Math.Min(Math.Round(seconds), LongestPause);
+        var usual = Math.Min(Math.Round(seconds), LongestPause);
+        return seconds < shortest ? null : new(usual / 2, usual * 3 / 2);
     }
 }

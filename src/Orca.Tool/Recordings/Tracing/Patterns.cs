@@ -12,19 +12,21 @@ internal static partial class Patterns
 
     /// <summary>Returns the shortest pattern whose first match is the value, or null.</summary>
     /// <param name="content">The text to search.</param>
-    /// <param name="wanted">The value.</param>
-    /// <param name="surroundings">The address that the text is from.</param>
+    /// <param name="text">The value.</param>
+    /// <param name="fits">Says whether an occurrence counts, by the name and the text before it.</param>
     /// <param name="isPersonal">Tells the words that another user or iteration wouldn't see.</param>
-    public static string? Find(string content, Wanted wanted, string surroundings, Func<string, bool> isPersonal)
+    public static Occurrence? Find(string content, string text, Func<string, string, bool> fits, Func<string, bool> isPersonal)
     {
-        var patterns = from found in Occurrences(content, wanted.Text).Take(50 * MostOccurrences)
+        var patterns = from found in Occurrences(content, text).Take(50 * MostOccurrences)
                        let before = content[Math.Max(0, found.Start - MostBefore)..found.Start]
                        let nearby = before[^Math.Min(30, before.Length)..]
-                       where wanted.Fits(NameAtEnd().Match(before).Groups[1].Value, $"{surroundings} {nearby}")
-                       let capture = Capture(content[found.Start..found.End], wanted.Text, content.ElementAtOrDefault(found.End))
-                       select Contexts(before, found.Start <= MostBefore, isPersonal).Select(context => context + capture)
-                           .FirstOrDefault(pattern => Escapes.Match(content, pattern) == wanted.Text);
-        return patterns.Take(MostOccurrences).Where(pattern => pattern is not null).MinBy(pattern => pattern!.Length);
+                       let name = NameAtEnd().Match(before).Groups[1].Value
+                       where fits(name, nearby)
+                       let capture = Capture(content[found.Start..found.End], text, content.ElementAtOrDefault(found.End))
+                       let pattern = Contexts(before, found.Start <= MostBefore, isPersonal).Select(context => context + capture)
+                           .FirstOrDefault(pattern => Escapes.Match(content, pattern) == text)
+                       select pattern is null ? null : new Occurrence(pattern, name, nearby);
+        return patterns.Take(MostOccurrences).OfType<Occurrence>().MinBy(found => found.Pattern.Length);
     }
 
     /// <summary>Returns the longest part of a value that no encoding changes.</summary>
@@ -111,3 +113,5 @@ internal static partial class Patterns
     [GeneratedRegex("""([\w-]+)["'\\\s]*[=:/(>]["'\\\s]*$""", RegexOptions.RightToLeft)]
     private static partial Regex NameAtEnd();
 }
+
+internal sealed record Occurrence(string Pattern, string Name, string Nearby);

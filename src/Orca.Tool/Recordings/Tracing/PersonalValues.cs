@@ -12,7 +12,9 @@ internal sealed partial class PersonalValues(Journey journey)
 {
     private readonly Dictionary<StoredText, Variable> _texts = journey.Texts.ToDictionary(
         text => text,
-        text => new Variable(text.Field is "" ? "text" : text.Field.Split('.', '$')[^1], new Computed(Function.Unique, text.Start)));
+        text => new Variable(HintFor(text, journey.Texts), text.Form == TextForm.Suffixed
+            ? new Computed(Function.Unique, text.Start)
+            : new Computed(Function.UniqueLike, text.Start, text.Ending)));
 
     public Value Of(StoredText text) => _texts[text];
 
@@ -56,6 +58,15 @@ internal sealed partial class PersonalValues(Journey journey)
     /// <summary>Returns whether a password could be any word or number of a request.</summary>
     public static bool IsOrdinary(string password) =>
         password.Length < 6 || (password.Length < 12 && password.All(char.IsAsciiLetterLower));
+
+    // Two titles become listTitle and itemTitle.
+    private static string HintFor(StoredText text, List<StoredText> all)
+    {
+        var field = text.Field is "" ? "text" : text.Field.Split('.', '$')[^1];
+        var isClear = !field.Equals("name", StringComparison.OrdinalIgnoreCase) && all.Count(other => other.Field == text.Field) == 1;
+        var topic = Shapes.WordsOf(Path.GetFileNameWithoutExtension(Shapes.TopicOf(text.Step.Request.Route.Split('/')))).LastOrDefault("");
+        return isClear ? field : $"{Shapes.Singular(topic)} {field}";
+    }
 
     private IEnumerable<(string Text, Value Value)> FormsOf(VisitStep step, string name)
     {

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Orca.Pages.Html;
 using Orca.Pages.Values;
 using Orca.Tool.Recordings.Explaining;
@@ -9,58 +8,79 @@ using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Recordings.Tracing;
 
-/// <summary>Finds what each response shows of success. It takes the steps in their order.</summary>
-internal sealed partial class Proofs(Journey journey, PersonalValues personal)
+/// <summary>Finds what each response shows of success. The proof of a change is a later read that has its unique text.</summary>
+internal sealed class Proofs
 {
-    // The texts that haven't come back yet, each with the step that sent it last.
-    private readonly OrderedDictionary<StoredText, VisitStep> _awaited = [];
+    private readonly Journey _journey;
+    private readonly Answers _answers;
+    private readonly List<(VisitStep Shower, Check Check)> _texts = [];
+    private readonly HashSet<VisitStep> _senders = [];
     private readonly HashSet<VisitStep> _proven = [];
 
-    /// <summary>Gets the steps of whose texts none came back.</summary>
-    public IEnumerable<VisitStep> Unproven => _awaited.Values.Except(_proven);
+    public Proofs(Journey journey, PersonalValues personal, List<ScriptStep> script)
+    {
+        (_journey, _answers) = (journey, new(journey));
+        foreach (var text in journey.Texts)
+        {
+            // A text that the test doesn't send in its changed form can't come back.
+            var senders = script.Skip(journey.StartCount)
+                .Where(step => text.IsSentBy(journey.Steps[step.Number]) && step.Sent.Contains(personal.Of(text)))
+                .Select(step => step.Number).ToList();
+            foreach (var (from, to) in senders.Zip(senders.Skip(1).Append(script.Count)))
+            {
+                Prove(text, personal.Of(text), journey.Steps[from..to]);
+            }
+
+            // A later read also proves the first change, which the later ones build on.
+            if (senders is [var first, ..] && senders.Exists(number => _proven.Contains(journey.Steps[number])))
+            {
+                _proven.Add(journey.Steps[first]);
+            }
+        }
+    }
+
+    /// <summary>Gets the steps of whose texts no later read shows any.</summary>
+    public IEnumerable<VisitStep> Unproven => _senders.Except(_proven);
 
     /// <summary>Returns the checks of a step's response. There are none if a status below 400 is all that it shows.</summary>
     public List<Check> For(VisitStep step)
     {
-        List<Check> checks = [];
         var writes = step.Request.Writes && !step.Reopens;
-
-        // An error status that an earlier page had is expected from then on.
-        var passesErrors = journey.LatestBefore(step)
-            .Any(each => each.Response.Status >= 400 && journey.IsInStart(each) == journey.IsInStart(step));
-        if (writes && step.Response.Status < 300 && (step.Response.Status > 200 || passesErrors))
-        {
-            checks.Add(new(CheckKind.Status, step.Response.Status));
-        }
-
-        // The path of the last page proves that the user is still logged in.
-        var isLastPage = step == journey.Steps.SkipWhile(each => each != journey.Account?.Login).LastOrDefault(each => each.ShowsPage);
-        if (step.Response.RedirectsTo is null && (writes ? step.Hops.Count > 1 || step.ShowsPage : isLastPage))
-        {
-            checks.Add(new(CheckKind.Path, string.Join('/', step.Response.Address.AbsolutePath.Split('/').Select(Fold))));
-        }
-
-        journey.Texts.FindAll(text => writes && !journey.IsInStart(step) && text.IsSentBy(step)).ForEach(text => _awaited[text] = step);
-        var ofTexts = CheckTexts(step);
-        var ofAnswer = writes ? OfAnswer(step, needsAny: ofTexts is []) : null;
-        return ofAnswer is null ? [.. checks, .. ofTexts] : [.. checks, .. ofTexts, ofAnswer];
+        var ofTexts = _texts.Where(text => text.Shower == step).Select(text => text.Check).ToList();
+        var ofAnswer = writes
+            ? _answers.OfChange(step, isProven: _proven.Contains(step), sendsText: _senders.Contains(step))
+            : _answers.OfRead(step, hasText: ofTexts is not []);
+        return [.. OfStatus(step, writes), .. OfPath(step, writes), .. ofTexts, .. ofAnswer];
     }
 
-    private List<Check> CheckTexts(VisitStep step)
+    private void Prove(StoredText text, Value value, List<VisitStep> steps)
     {
-        List<Check> checks = [];
-        foreach (var (text, sender) in _awaited.ToList())
+        var shown = steps.Select(step => (Step: step, Kind: CheckFor(step, text.Text))).Where(each => each.Kind is not null).ToList();
+        var reads = shown.FindAll(each => !IsEcho(each.Step, text.Text));
+        _senders.Add(steps[0]);
+        if (reads is not [])
         {
-            if (CheckFor(step, text.Text) is { } kind)
-            {
-                checks.Add(new(kind, personal.Of(text)));
-                _awaited.Remove(text);
-                _proven.Add(sender);
-            }
+            _proven.Add(steps[0]);
         }
 
-        return checks;
+        // Other users can push a thing off the first page of a list, but not off its own.
+        foreach (var (step, kind) in (reads is [] ? shown : reads).OrderBy(each => !IsAboutOne(each.Step, text.Text)).Take(1))
+        {
+            _texts.Add((step, new(kind!.Value, value)));
+        }
     }
+
+    private static bool IsEcho(VisitStep step, string text) => step.Response.Values.Exists(field => Escapes.Contains(field.Value, text))
+        && !(step.Response.Writes && ListsIt(step, text));
+
+    // The answer to a change can be the stored list.
+    private static bool ListsIt(VisitStep step, string text) => step.Html is { } page
+        && page.Tree.Document.QuerySelectorAll("td, li:has(a, button)").Any(row => ShownText.Of(row).HasWord(text));
+
+    private static bool IsAboutOne(VisitStep step, string text) =>
+        step.Response.Address.AbsolutePath.Split('/').Any(Shapes.MayVary)
+        || step.Response.Values.Exists(field => Wanted.IsId(field.Name))
+        || LooseJson.Parse(step.Content)?.Leaves().Exists(leaf => !leaf.Path.Contains('[') && leaf.Value.Contains(text)) == true;
 
     private static CheckKind? CheckFor(VisitStep step, string text)
     {
@@ -79,61 +99,25 @@ internal sealed partial class Proofs(Journey journey, PersonalValues personal)
         return !mayBeRefusal && Escapes.Contains(step.Content, text) ? CheckKind.Content : null;
     }
 
-    // Many APIs refuse with the status 200, and say so in the body.
-    private Check? OfAnswer(VisitStep step, bool needsAny)
+    private IEnumerable<Check> OfStatus(VisitStep step, bool writes)
     {
-        if (needsAny && MessageOf(step) is { } message)
-        {
-            return new(CheckKind.Text, message);
-        }
-
-        if (LooseJson.Parse(step.Content) is not { } json)
-        {
-            return Success().IsMatch(step.Content) ? new(CheckKind.Content, step.Content.Trim()) : null;
-        }
-
-        var leaves = json.Leaves().Where(leaf => !leaf.Path.Contains('[') && Fold(leaf.Path) == leaf.Path).Take(100)
-            .OrderBy(leaf => leaf.Path.Count('.')).ToList();
-        var verdict = leaves.Find(leaf => Verdict().IsMatch(leaf.Name) && leaf.Path.Count('.') <= 2 && Word().IsMatch(leaf.Value))
-            ?? leaves.Find(leaf => needsAny && leaf.Value is "true" or "false"
-                && step.Request.Values.Contains(new(leaf.Name, leaf.Value)));
-        if (verdict is not null && !IsPersonal(verdict.Value))
-        {
-            return new(CheckKind.Json, verdict.Path, verdict.Value);
-        }
-
-        var telling = leaves.Find(leaf => Credentials.IsName(leaf.Name) || Wanted.IsId(leaf.Name)) ?? leaves.FirstOrDefault();
-        return needsAny && telling is not null ? new(CheckKind.Json, telling.Path) : null;
+        // An error status that an earlier page had is expected from then on.
+        var passesErrors = _journey.LatestBefore(step)
+            .Any(each => each.Response.Status >= 400 && _journey.IsInStart(each) == _journey.IsInStart(step));
+        var status = step.Response.Status;
+        return writes && status < 300 && (status > 200 || passesErrors) ? [new(CheckKind.Status, status)] : [];
     }
 
-    /// <summary>Returns a message such as "Saved" that the page before didn't show. After a log-in, it could greet one user.</summary>
-    private string? MessageOf(VisitStep step)
+    private IEnumerable<Check> OfPath(VisitStep step, bool writes)
     {
-        if (step.Html is not { } page || step == journey.Account?.Login || journey.IsInStart(step))
+        // The path of the last page proves that the user is still logged in.
+        var isLastPage = step == _journey.Steps.SkipWhile(each => each != _journey.Account?.Login).LastOrDefault(each => each.ShowsPage);
+        if (step.Response.RedirectsTo is not null || !(writes ? step.Hops.Count > 1 || step.ShowsPage : isLastPage))
         {
-            return null;
+            return [];
         }
 
-        var before = journey.LatestBefore(step).FirstOrDefault(each => each.ShowsPage)?.Html;
-        var known = before is null ? "" : ShownText.Of(before.Tree.Document);
-        return page.Tree.Document.QuerySelectorAll("[role=status], [role=alert], [class*=success]:not(a, button)").Where(ShownText.IsShown)
-            .SelectMany(ShownText.Lines)
-            .FirstOrDefault(line => line.Length is > 3 and < 100 && !known.Contains(line) && Fold(line) == line);
+        var path = string.Join('/', step.Response.Address.AbsolutePath.Split('/').Select(_answers.Fold));
+        return [new(CheckKind.Path, path) { Trust = _proven.Contains(step) ? Trust.Likely : Trust.Firm }];
     }
-
-    private string Fold(string segment) =>
-        Uri.UnescapeDataString(segment) is var text && (Shapes.MayVary(text) || IsPersonal(text)) ? "*" : segment;
-
-    private bool IsPersonal(string text) => journey.MentionsStored(text)
-        || (journey.Account is { } account && text.ToUpperInvariant().HasWord(account.Name.Value.Split('@')[0].ToUpperInvariant()));
-
-    [GeneratedRegex(
-        "^(ok|(is_?)?success(ful)?|succeeded|status|result|(has|is)?_?error|code|(is_?)?(valid|authenticated))$", Shapes.AnyCase)]
-    private static partial Regex Verdict();
-
-    [GeneratedRegex("^([A-Za-z][a-z]{1,11}|OK|SUCCESS|0|200)$")]
-    private static partial Regex Word();
-
-    [GeneratedRegex("""^"?(ok|true|success|done|saved)\.?"?\s*$""", Shapes.AnyCase)]
-    private static partial Regex Success();
 }

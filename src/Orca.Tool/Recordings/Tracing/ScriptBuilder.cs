@@ -10,9 +10,9 @@ using Orca.Tool.Scripts;
 namespace Orca.Tool.Recordings.Tracing;
 
 /// <summary>The fourth stage: makes each step an action on a page or a call, with traced values in place of the recorded ones.</summary>
-internal sealed partial class ScriptBuilder(Journey journey, Recording recording)
+internal sealed partial class ScriptBuilder(Journey journey, Recording recording, Learned evidence)
 {
-    private readonly Origins _origins = new(journey, recording);
+    private readonly Origins _origins = new(journey, recording, evidence);
     private readonly CallHeaders _headers = new(journey, Gaps.LacksCredentials(recording));
     private readonly CallBodies _bodies = new();
 
@@ -21,23 +21,33 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
 
     public TracedVisit Build(RunPlan plan)
     {
-        var proofs = new Proofs(journey, _origins.Personal);
-        var steps = journey.Steps.Select((step, number) => Trace(step) with { Number = number, Checks = proofs.For(step) }).ToList();
+        var steps = journey.Steps.Select((step, number) => Trace(step) with { Number = number }).ToList();
+        var proofs = new Proofs(journey, _origins.Personal, steps);
+        steps = steps.ConvertAll(step =>
+            step with { Checks = proofs.For(journey.Steps[step.Number]).FindAll(check => Holds(check, step)) });
         var (start, iteration, pacing) = (steps[..journey.StartCount], steps[journey.StartCount..], new Pacing(journey.Steps));
         FindRenewals(iteration);
-        var script = new TestScript(plan, pacing.Apply(start, thinks: false), pacing.Apply(iteration, thinks: true));
+        var script = new TestScript(plan, pacing.Apply(start, thinks: false), pacing.Apply(iteration, thinks: true))
+        {
+            Language = journey.Steps.Select(step => step.Request.Headers.ValueOf("Accept-Language")).FirstOrDefault(text => text is not ""),
+            Omissions = [.. Omissions.Find(recording, journey)],
+        };
+        var unique = journey.Texts.Select(text => (text.Text, Value: _origins.Personal.Of(text))).ToList();
         var changes = journey.Steps[journey.StartCount..].Where(step => step.Request.Writes && step != journey.Account?.Login);
-        return new(journey, script,
+        return new(journey, script, _origins.Choices.All, unique,
         [
             .. Sentences.Listing("Uploads", _bodies.Uploads, "Put a file of that name into the folder data."),
             .. Sentences.Listing(
                 "No proof", proofs.Unproven.Select(step => $"{step}"),
-                "No response shows what it stored. Record a look at the result too."),
+                "No later response shows what it stored. Record a look at the result too."),
             .. Sentences.Listing(
                 "No unique text", journey.Texts is [] ? changes.Select(step => $"{step}") : [],
                 "The test can't tell whether an iteration stores something new."),
         ]);
     }
+
+    private bool Holds(Check check, ScriptStep step) =>
+        (evidence.TriesChecks || check.Trust != Trust.Tentative) && !evidence.Unsteady.Contains(check.KeyAt(step.Number));
 
     private static bool OnlyOpens(VisitStep step) => step.IsPage && (!step.Request.Writes || step.Reopens);
 
@@ -48,13 +58,12 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
         var headers = action is not null || OnlyOpens(step) ? [] : _headers.Trace(step, tracer);
         List<NamedValue> cookies = [.. FindCookies(step)];
         var traced = action is null ? Send(step, tracer) : Click(action, step, tracer);
-        var withoutSource = tracer.WithoutSource.ConvertAll(name => name is "" ? "a value" : name);
         return traced with
         {
             Expected = step.Response.Status >= 400 ? step.Response.Status : null,
             Cookies = cookies,
             Headers = headers,
-            WithoutSource = withoutSource is [] ? null : $"{Sentences.List(withoutSource)} in {step}",
+            Remarks = [.. tracer.Remarks.Distinct()],
         };
     }
 
@@ -63,7 +72,8 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
     {
         foreach (var cookie in step.Request.Cookies.Where(_knownCookies.Add).Where(each => _origins.IsPrivate(each.Name, each.Value)))
         {
-            if (_origins.Sources.Find(step, new(cookie.Name, cookie.Value, "", IsDistinct: true)) is { JsonPath: not null } token)
+            var choice = _origins.Choices.Choose(step, new(cookie.Name, cookie.Value, "", IsDistinct: true));
+            if (_origins.Choices.VariableOf(choice) is { JsonPath: not null } token)
             {
                 yield return new(cookie.Name, token);
             }
@@ -79,10 +89,22 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
             return new OpenStep(address, InNewTab: !hasTab);
         }
 
-        var empty = request.Method != "GET" && request.Headers.ValueOf("Content-Type") is [_, ..] type ? new RequestBody(type) : null;
-        var body = (request.Body ?? empty) is { } sent ? _bodies.Trace(sent, step, tracer) : null;
+        var body = request.Body is { } sent ? _bodies.Trace(sent, step, tracer) : null;
         var topic = request.Route.Split('/').LastOrDefault(part => part is not "" && part.All(char.IsAsciiLetterLower));
-        return new CallStep(request.Method, address, body, step.IsPage, topic);
+        return new CallStep(request.Method, address, body, step.IsPage, topic) { Until = FindPolling(step) };
+    }
+
+    // Only a job that the visit has begun is sure to end.
+    private Until? FindPolling(VisitStep step)
+    {
+        var followsChange = journey.LatestBefore(step).Any(each => each.Request.Writes && each != journey.Account?.Login);
+        if (!followsChange || new Answers(journey).EndOfPolling(step) is not { } end)
+        {
+            return null;
+        }
+
+        var seconds = (step.Request.Began - step.Polls[^1].Ended).TotalSeconds;
+        return new(end, seconds < 1 ? Math.Max(0.1, Math.Round(seconds, 1)) : Math.Min(Math.Round(seconds), 5));
     }
 
     private ClickStep Click(PageAction action, VisitStep step, Tracer tracer) => new(
@@ -139,4 +161,5 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
 }
 
 /// <summary>A journey, its script, and sentences for the user. The number of a step in the script is its index in the journey.</summary>
-internal sealed record TracedVisit(Journey Journey, TestScript Script, List<string> Notes);
+internal sealed record TracedVisit(
+    Journey Journey, TestScript Script, List<Choice> Choices, List<(string Typed, Value Value)> Texts, List<string> Notes);

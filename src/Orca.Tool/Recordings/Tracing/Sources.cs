@@ -1,7 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using AngleSharp.Dom;
-using Orca.Pages.Forms;
 using Orca.Pages.Values;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
@@ -11,37 +9,31 @@ using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Recordings.Tracing;
 
-/// <summary>Finds the place of a value in the latest earlier response that has it.</summary>
+/// <summary>Lists the places in earlier responses that have a value, the latest first.</summary>
 internal sealed partial class Sources(Journey journey, Func<StoredText, Value> textOf)
 {
-    // A short value occurs in nearly every response, so only the latest ones and those around the log-in are read for it.
+    // A short value occurs in nearly every response, so only the latest ones, the changes, and those around the log-in are read for it.
     private const int MostLatest = 20;
     private const int MostFirst = 10;
+    private const int MostInOne = 6;
+    private const int LongestLabel = 60;
 
-    private readonly Dictionary<(string Hint, string Text, bool IsInStart), Variable> _found = [];
+    private readonly Dictionary<VisitStep, JsonAnswer?> _json = [];
+    private readonly Dictionary<(VisitStep Source, Wanted Wanted), List<Place>> _places = [];
 
-    public Variable? Find(VisitStep step, Wanted wanted)
+    public List<Place> Find(VisitStep step, Wanted wanted)
     {
-        var key = (wanted.IsDistinct ? "" : string.Concat(Shapes.WordsOf(wanted.Hint)), wanted.Text, journey.IsInStart(step));
-        if (_found.TryGetValue(key, out var known))
-        {
-            return known;
-        }
-
         var earlier = journey.LatestBefore(step).ToList();
-        var near = wanted.IsDistinct ? earlier : earlier.Take(MostLatest).Union(earlier.TakeLast(journey.StartCount + MostFirst));
-        Variable? weak = null;
-        foreach (var (variable, isFirm) in near.SelectMany(source => PlacesIn(source, wanted)).Take(MostLatest))
+        if (wanted.IsDistinct)
         {
-            if (isFirm)
-            {
-                return _found[key] = variable;
-            }
-
-            weak ??= variable;
+            // A token is on every page, and the latest ones will do.
+            var places = earlier.SelectMany(source => PlacesIn(source, wanted)).Take(MostInOne).ToList();
+            return places is [] ? [.. InMissingBodies(step, wanted)] : places;
         }
 
-        return weak is null ? null : _found[key] = weak;
+        var near = earlier.Where((source, index) =>
+            index < MostLatest || source.Request.Writes || index >= earlier.Count - journey.StartCount - MostFirst);
+        return [.. near.SelectMany(source => PlacesIn(source, wanted)), .. InMissingBodies(step, wanted)];
     }
 
     public Extraction In(VisitStep source, ExtractionKind kind, params Value[] arguments) =>
@@ -56,45 +48,62 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         }
 
         var needsEscapes = stored.Text.AsSpan().ContainsAny(@"'\");
-        var text = needsEscapes ? new Computed(Function.Suffix, textOf(stored), StoredText.SuffixLength) : textOf(stored);
+        var text = needsEscapes ? new Computed(Function.Suffix, textOf(stored), stored.Ending.Length) : textOf(stored);
         return Value.Join([$"{scope.Selector}:contains('", text, "')"]);
     }
 
-    private IEnumerable<Place> PlacesIn(VisitStep source, Wanted wanted)
+    private List<Place> PlacesIn(VisitStep source, Wanted wanted)
     {
-        // A plain word, such as a segment of a path, is only an ID if the application has just made it.
-        if (!wanted.IsDistinct && !Shapes.MayVary(wanted.Text))
+        if (!_places.TryGetValue((source, wanted), out var places))
         {
-            return source.Request.Writes && source.Content.HasWord(wanted.Text) && LooseJson.Parse(source.Content) is { } made
-                ? InJson(source, made, wanted)
-                : [];
+            // Every page has the words of the application's paths.
+            var found = wanted.IsWord && !source.Request.Writes && JsonOf(source) is null
+                ? InHtml(source, wanted).Where(place => place.Read.Kind == ExtractionKind.Attribute)
+                : InAddresses(source, wanted).Concat(InBody(source, wanted)).Concat(InHeaders(source, wanted));
+            _places[(source, wanted)] = places = [.. found.Select(place => WithOrigin(place, source))];
         }
 
-        // A call that was asked for the value only repeats it.
-        var repeats = !source.IsPage && source.Request.Query.Exists(field => field.Value == wanted.Text);
-        return repeats ? [] : InAddresses(source, wanted).Concat(InBody(source, wanted)).Concat(InHeaders(source, wanted));
+        return places;
+    }
+
+    /// <summary>Tells the answer to a change, which has new IDs, from a response that repeats its request.</summary>
+    private Place WithOrigin(Place place, VisitStep source)
+    {
+        var request = source.Request;
+        var wasSent = request.Values.Exists(field => field.Value == place.Text) || request.Address.AbsolutePath.HasWord(place.Text);
+        var mayCreate = request.Writes && !journey.IsInStart(source) && source != journey.Account?.Login;
+
+        // A new thing can get the same ID as its parent.
+        var isOwnId = place.LooksLikeId && request.Method == "POST" && !request.Values.Contains(new(place.Name, place.Text))
+            && (place.JsonPath is null || !Wanted.IsId(place.Name) || Shapes.WordsOf(place.Name).Count == 1);
+        if (place.Creator is null && mayCreate && !place.IsInList && (!wasSent || isOwnId))
+        {
+            return place with { Creator = place.Read.Step };
+        }
+
+        // The test doesn't send the values of a link or a form itself.
+        return place with { IsEcho = wasSent && place.Creator is null && !place.IsInList && !journey.Actions.ContainsKey(source) };
     }
 
     private IEnumerable<Place> InBody(VisitStep source, Wanted wanted)
     {
         if (wanted.IsDistinct ? !source.Content.Contains(Patterns.CoreOf(wanted.Text)) : !source.Content.HasWord(wanted.Text))
         {
-            yield break;
+            return [];
         }
 
-        var json = LooseJson.Parse(source.Content);
-        var places = (json is null ? InHtml(source, wanted).Take(1) : InJson(source, json.Value, wanted).Take(MostLatest)).ToList();
-        foreach (var place in places)
+        if (source.Content.AsSpan().Trim().Trim('"').SequenceEqual(wanted.Text) && !wanted.Text.Contains(' '))
         {
-            yield return place;
+            var whole = In(source, ExtractionKind.Match, source.Content.Trim().All(char.IsAsciiDigit) ? @"^(\d+)$" : "^\"?([^\"\\s]+)\"?$");
+            return [new(wanted.Text, whole, "", TopicsOf(source)) { LooksLikeId = true }];
         }
 
-        if (places is [] && PatternFor(source.Content, source, wanted) is { } pattern)
-        {
-            var isOnlyOne = Regex.Matches(source.Content, pattern).DistinctBy(match => match.Groups[1].Value).Count() == 1;
-            var isFirm = isOnlyOne && (source.IsPage || source.Request.Writes || Shapes.IsToken(wanted.Name, wanted.Text));
-            yield return new(new(wanted.Hint, In(source, ExtractionKind.Match, pattern)), isFirm);
-        }
+        var json = JsonOf(source);
+        var places = (json is null ? InHtml(source, wanted) : InJson(source, json, wanted)).ToList();
+        var isSettled = places.Exists(place => wanted.IsDistinct || json is not null || place.Fits(wanted));
+        return isSettled || wanted.IsWord
+            ? places
+            : places.Concat(InText(source.Content, source, wanted, ExtractionKind.Match, takesAny: wanted.IsRare || wanted.IsKey));
     }
 
     private IEnumerable<Place> InAddresses(VisitStep source, Wanted wanted)
@@ -105,102 +114,192 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
             .OfType<Uri>().ToList();
         var fields = addresses.SelectMany(address => address.AbsoluteUri.Split('?', '#').Skip(1)).SelectMany(FieldList.OfQuery);
         var path = source.Response.Address.AbsolutePath;
-        var latest = fields.Reverse().DistinctBy(each => each.Name);
-        if (latest.FirstOrDefault(each => each.Value == wanted.Text && wanted.Fits(each.Name, path)) is { } field)
-        {
-            yield return new(new(wanted.Hint, In(source, ExtractionKind.Query, field.Name)));
-        }
-
-        if (addresses.Count > 0 && PatternFor(path, source, wanted) is { } pattern)
-        {
-            yield return new(new(wanted.Hint, In(source, ExtractionKind.MatchInPath, pattern)));
-        }
+        var inQuery = from field in fields.Reverse().DistinctBy(each => each.Name)
+                      where field.Value == wanted.Text
+                      select new Place(wanted.Text, In(source, ExtractionKind.Query, field.Name), field.Name, path)
+                      {
+                          Hint = wanted.Hint,
+                          LooksLikeId = !Wanted.IsPlainName(field.Name),
+                      };
+        return addresses is [] ? [] : inQuery.Concat(InText(path, source, wanted, ExtractionKind.MatchInPath, takesAny: true));
     }
 
     private IEnumerable<Place> InHeaders(VisitStep source, Wanted wanted)
     {
         foreach (var (name, text, _) in source.Response.ResponseHeaders.Where(header => !PlainHeader().IsMatch(header.Name)))
         {
-            if (text == wanted.Text && (wanted.Fits(name) || wanted.Name.Equals("If-Match", StringComparison.OrdinalIgnoreCase)))
+            if (text == wanted.Text)
             {
-                yield return new(new(name, In(source, ExtractionKind.Header, name)));
+                var isCondition = wanted.Name.Equals("If-Match", StringComparison.OrdinalIgnoreCase);
+                yield return new(text, In(source, ExtractionKind.Header, name), isCondition ? wanted.Name : name, TopicsOf(source))
+                {
+                    Hint = wanted.IsDistinct || isCondition ? name : null,
+                    LooksLikeId = Wanted.IsId(name) || (source.Request.Writes && !Wanted.IsPlainName(name) && !wanted.IsWord),
+                };
             }
-            else if (PatternFor(text, source, wanted) is { } pattern)
+            else if (InText(text, source, wanted, ExtractionKind.MatchInHeader, takesAny: text.Contains('/')) is [var place])
             {
-                yield return new(new(wanted.Hint, In(source, ExtractionKind.MatchInHeader, pattern, name)));
+                yield return place with { Read = place.Read with { Arguments = [.. place.Read.Arguments, name] } };
             }
         }
     }
 
-    private IEnumerable<Place> InJson(VisitStep source, JsonElement json, Wanted wanted)
+    /// <summary>Finds a value by what stands before it: after a fitting name, or else anywhere.</summary>
+    private List<Place> InText(string text, VisitStep source, Wanted wanted, ExtractionKind kind, bool takesAny)
     {
-        var leaves = json.Leaves(wanted.Text).OrderBy(leaf => leaf.Name != wanted.Name).ThenBy(leaf => leaf.Path.Length);
-        foreach (var (path, name, _) in leaves)
+        // In an address, only the last word can be an ID.
+        if (wanted.IsWord && !text.TrimEnd('/').EndsWith($"/{wanted.Text}", StringComparison.Ordinal))
         {
-            var owner = Shapes.WordsOf(path[..Math.Max(0, path.LastIndexOf(name, StringComparison.Ordinal))]).FindLast(IsNoWrapper);
-            var fits = wanted.Fits(name, owner ?? source.Request.Route);
-            var anyItem = Index().Replace(path, "[*]");
-            var stored = anyItem == path ? null : StoredBy(source).Find(text => JsonPath.Read(json, anyItem, text.Text) == wanted.Text);
-            var isNewId = Wanted.IsId(name) && Wanted.IsId(wanted.Name)
-                && (stored is not null || (source.Request.Writes && anyItem == path));
-            if ((fits || isNewId) && JsonPath.Read(json, path) == wanted.Text && !path.Split('.').Any(Shapes.IsRandom))
-            {
-                var read = In(source, ExtractionKind.Json, stored is null ? [path] : [anyItem, textOf(stored)]);
-                var variable = new Variable(name is "" || Wanted.IsId(name) ? wanted.Hint : name, read) { JsonPath = path };
-                yield return new(variable, IsFirm: fits && (anyItem == path || stored is not null));
-            }
+            return [];
         }
 
-        static bool IsNoWrapper(string word) => word is not ("data" or "items" or "result" or "results" or "value" or "node" or "edges");
+        var topics = TopicsOf(source);
+        var found = Patterns.Find(text, wanted.Text, (name, nearby) => wanted.IsDistinct || Fits(name, nearby), IsPersonal)
+            ?? (takesAny && !wanted.IsDistinct ? Patterns.Find(text, wanted.Text, (name, _) => name is not "", IsPersonal) : null);
+        if (found is null)
+        {
+            return [];
+        }
+
+        var isOneOfMany = Regex.Matches(text, found.Pattern).DistinctBy(match => match.Groups[1].Value).Count() > 1;
+        var mayGrow = kind == ExtractionKind.Match && source is { IsPage: false, Request.Writes: false }
+            && !Shapes.IsToken(wanted.Name, wanted.Text);
+        return
+        [
+            new(wanted.Text, In(source, kind, found.Pattern), found.Name, Wanted.IsId(found.Name) ? $"{topics} {found.Nearby}" : "")
+            {
+                Hint = wanted.Hint,
+                LooksLikeId = !Wanted.IsPlainName(found.Name) && !found.Nearby.TrimEnd().EndsWith('>'),
+                IsInList = isOneOfMany,
+                IsByPosition = isOneOfMany || mayGrow,
+            },
+        ];
+
+        bool Fits(string name, string nearby) => wanted.Fits(name, Wanted.IsId(name) ? $"{topics} {nearby}" : "");
     }
 
-    private IEnumerable<Place> InHtml(VisitStep source, Wanted wanted)
+    private IEnumerable<Place> InJson(VisitStep source, JsonAnswer json, Wanted wanted)
     {
-        if (source.Html is not { } page)
+        var leaves = json.ByValue[wanted.Text].OrderBy(leaf => leaf.Name != wanted.Name).ThenBy(leaf => leaf.Path.Length)
+            .Where(leaf => !leaf.Path.Split('.').Any(Shapes.IsRandom) && JsonPath.Read(json.Root, leaf.Path) == wanted.Text);
+        foreach (var leaf in leaves.Take(MostInOne))
         {
+            var siblings = json.ByOwner[OwnerOf(leaf)].ToList();
+            var isOfAccount = siblings.Exists(each => each.Value == journey.Account?.Name.Value);
+            var isOutermost = json.LeastDepth[leaf.Name] == leaf.Path.Count('.');
+            var keys = isOutermost ? $"{OwnerOf(leaf)} {TopicsOf(source)}" : OwnerOf(leaf).Split('.')[^1];
+            var place = new Place(wanted.Text, In(source, ExtractionKind.Json, leaf.Path), leaf.Name, keys)
+            {
+                JsonPath = leaf.Path,
+                LooksLikeId = LooksLikeId(leaf, siblings),
+            };
+            if (!Index().IsMatch(leaf.Path))
+            {
+                yield return isOfAccount ? place with { Surroundings = $"{keys} {Place.OfAccount}" } : place;
+                continue;
+            }
+
+            foreach (var item in InItem(source, json, place with { IsInList = true }, siblings))
+            {
+                yield return item;
+            }
+        }
+    }
+
+    // A verdict such as "code": 1 can be first too.
+    private static bool LooksLikeId(JsonLeaf leaf, List<JsonLeaf> siblings)
+    {
+        if (Wanted.IsId(leaf.Name))
+        {
+            return true;
+        }
+
+        var first = siblings.Find(each => Shapes.MayVary(each.Value)) ?? siblings[0];
+        return first == leaf && !Wanted.IsPlainName(leaf.Name) && !siblings.Exists(each => Shapes.WordsOf(each.Name) is ["id"]);
+    }
+
+    /// <summary>Finds an item of a list by a text that the visit stored. Else it offers its label and its position.</summary>
+    private IEnumerable<Place> InItem(VisitStep source, JsonAnswer json, Place place, List<JsonLeaf> siblings)
+    {
+        var anyItem = Index().Replace(place.JsonPath!, "[*]");
+        var own = StoredBy(source).Where(text => Finds(text.Text)).OrderBy(text => !siblings.Exists(each => each.Value == text.Text))
+            .FirstOrDefault();
+
+        // An older thing also has the texts of the new things inside it.
+        if (own is not null)
+        {
+            var isItsText = siblings.Exists(each => each.Value.Contains(own.Text)) || !HasLabel(siblings);
+            yield return By(textOf(own)) with { Creator = isItsText ? journey.Steps.IndexOf(own.Step) : null };
             yield break;
         }
 
-        var (core, stored) = (Patterns.CoreOf(wanted.Text), Shapes.IsToken(wanted.Name, wanted.Text) ? [] : StoredBy(source));
-        var holders = from element in page.Tree.Document.All
-                      from attribute in element.Attributes
-                      where attribute.Value.HasWord(core)
-                      orderby element.GetAttribute("name") != wanted.Name, attribute.Value != wanted.Text
-                      select (element, attribute);
-        foreach (var (element, attribute) in holders.Take(MostLatest))
+        var typed = journey.Kept.Find(text => !journey.LatestBefore(text.Step).Contains(source) && siblings.Exists(Has(text.Text)));
+        if (journey.Account?.Name.Value is { Length: > 0 } name && siblings.Exists(Has(name)) && Finds($"\"{name}\""))
         {
-            var row = Scope.RowOf(element, stored);
-            var (finder, within) = (new Finder(page, new(), row?.Recorded), SelectorOf(row));
-            var (name, selector) = Describe(element, attribute.Name);
-            if (attribute.Value == wanted.Text && selector is not null
-                && (wanted.Fits(name, page.Address.AbsolutePath) || name == wanted.Name || (row is not null && Wanted.IsId(name)))
-                && finder.Elements(selector).Select(each => each.GetAttribute(attribute.Name)).FirstOrDefault() == wanted.Text)
-            {
-                yield return new(new(wanted.Hint, In(source, ExtractionKind.Attribute, selector, attribute.Name) with { Within = within }));
-            }
-            else if (row is not null && PatternFor(finder.Source(), source, wanted) is { } pattern)
-            {
-                yield return new(new(wanted.Hint, In(source, ExtractionKind.Match, pattern) with { Within = within }));
-            }
+            yield return By(Value.Join(["\"", Variable.Name, "\""])) with { NeedsReplay = true, IsByPosition = Count(name) > 1 };
         }
+        else if (typed is null && siblings.Find(each => IsLabel(each.Value) && Count(each.Value) == 1 && Finds(each.Value)) is { } label)
+        {
+            yield return By(label.Value) with { NeedsReplay = true };
+        }
+
+        yield return place with { IsByPosition = true, Creator = typed is null ? null : journey.Steps.IndexOf(typed.Step) };
+
+        bool Finds(string text) => JsonPath.Read(json.Root, anyItem, text) == place.Text;
+
+        int Count(string text) => json.ByValue[text].Count();
+
+        Place By(Value text) => place with { Read = In(source, ExtractionKind.Json, anyItem, text) };
+
+        bool HasLabel(List<JsonLeaf> leaves) => leaves.Exists(each => IsLabel(each.Value));
+
+        static Predicate<JsonLeaf> Has(string text) => leaf => leaf.Value == text;
     }
 
-    private static (string Name, string? Selector) Describe(IElement element, string attribute)
+    private bool IsLabel(string text) => text.Length is > 2 and <= LongestLabel && char.IsUpper(text[0]) && !Shapes.IsRandom(text)
+        && !text.Split(' ').Any(IsPersonal);
+
+    /// <summary>Offers the usual places of a new thing's ID in a response whose body the file lacks. A replay has the body.</summary>
+    private IEnumerable<Place> InMissingBodies(VisitStep step, Wanted wanted)
     {
-        if (attribute is not ("value" or "content"))
+        var source = journey.LatestBefore(step).FirstOrDefault(each => each.Response.Content is null);
+        var text = source is null ? null : journey.Texts.FindLast(each => !journey.LatestBefore(each.Step).Contains(source));
+        if (source is null || text is null || !wanted.IsKey || wanted.IsWord)
         {
-            return (attribute.Replace("data-", ""), attribute.Contains('-') && Scope.IsPlain(attribute) ? $"[{attribute}]" : null);
+            return [];
         }
 
-        var key = element.HasAttribute("name") ? "name" : "id";
-        return element.GetAttribute(key) is { } name ? (name, $"[{key}={Scope.Quote(name)}]") : ("", null);
+        var address = step.Request.Address.PathAndQuery;
+        var before = address[..Math.Max(0, address.IndexOfWord(wanted.Text))].TrimStart('/');
+        var link = In(source, ExtractionKind.Match, before is "" ? @"href=""[^""]*?(\d+)" : $@"{Regex.Escape(before)}([\w-]+)");
+        Extraction[] reads = source.Response.IsHtml
+            ? [.. Scope.UsualRows.Select(row => link with { Within = SelectorOf(new(row, text)) })]
+            : [In(source, ExtractionKind.Json, "id"), In(source, ExtractionKind.Json, "[*].id", textOf(text))];
+        return reads.Select(read => new Place(wanted.Text, read, wanted.Name, wanted.Topic)
+        {
+            Creator = journey.Steps.IndexOf(text.Step),
+            LooksLikeId = true,
+            NeedsReplay = true,
+        });
     }
+
+    private JsonAnswer? JsonOf(VisitStep source)
+    {
+        if (!_json.TryGetValue(source, out var json))
+        {
+            _json[source] = json = LooseJson.Parse(source.Content) is { } root ? new(root, root.Leaves()) : null;
+        }
+
+        return json;
+    }
+
+    private static string OwnerOf(JsonLeaf leaf) => leaf.Path[..Math.Max(0, leaf.Path.LastIndexOf('.'))];
+
+    private static string TopicsOf(VisitStep source) =>
+        $"{Shapes.TopicOf(source.Request.Route.Split('/'))} {source.Request.Route.TrimEnd('/').Split('/')[^1]}";
 
     private List<StoredText> StoredBy(VisitStep source) => journey.Texts.FindAll(
         text => journey.Steps.IndexOf(text.Step) <= journey.Steps.IndexOf(source) && source.Content.Contains(Patterns.CoreOf(text.Text)));
-
-    private string? PatternFor(string text, VisitStep source, Wanted wanted) =>
-        Patterns.Find(text, wanted, source.Response.Address.AbsolutePath, IsPersonal);
 
     private bool IsPersonal(string word) => journey.Texts.Exists(stored => stored.Slug.HasWord(word.ToLowerInvariant()))
         || (journey.Account is { } account && (account.Name.Value.HasWord(word) || account.Password.Value.HasWord(word)));
@@ -211,6 +310,16 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
     [GeneratedRegex("^(:|set-cookie|date|expires|server|vary|cache-|access-|keep-|content-(?!location))", Shapes.AnyCase)]
     private static partial Regex PlainHeader();
 
-    /// <summary>A place that has the value. One that isn't firm, such as the third item of a list, is only taken if no other is.</summary>
-    private sealed record Place(Variable Variable, bool IsFirm = true);
+    private sealed class JsonAnswer(JsonElement root, List<JsonLeaf> leaves)
+    {
+        public JsonElement Root => root;
+
+        public ILookup<string, JsonLeaf> ByValue { get; } = leaves.ToLookup(leaf => leaf.Value);
+
+        public ILookup<string, JsonLeaf> ByOwner { get; } = leaves.ToLookup(OwnerOf);
+
+        /// <summary>Gets how deep the outermost value of each name lies.</summary>
+        public Dictionary<string, int> LeastDepth { get; } =
+            leaves.GroupBy(leaf => leaf.Name).ToDictionary(same => same.Key, same => same.Min(leaf => leaf.Path.Count('.')));
+    }
 }

@@ -21,11 +21,11 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
 
     private Exchange Request => step.Request;
 
-    /// <summary>Gets the names of the long values that stay as they were recorded.</summary>
-    public List<string> WithoutSource { get; } = [];
+    /// <summary>Gets what it has guessed, and what stays as it was recorded although it may differ.</summary>
+    public List<Remark> Remarks { get; } = [];
 
     /// <summary>Traces a field, a header, or a text in JSON: as a whole, or else in its parts.</summary>
-    public Value Trace(string name, string text) => Trace(name, text, TopicOf(Request.Route.Split('/')));
+    public Value Trace(string name, string text) => Trace(name, text, Shapes.TopicOf(Request.Route.Split('/')));
 
     public Value TraceAddress()
     {
@@ -51,7 +51,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             case JsonValueKind.String:
                 return Trace(name, text);
             case JsonValueKind.Number when long.TryParse(text, CultureInfo.InvariantCulture, out _):
-                return Trace(name, text) is not Literal and var traced ? new Computed(Function.ToInteger, traced) : new Constant(text);
+                return AsNumber(Trace(name, text), text);
             case JsonValueKind.Number:
                 return text.Length < 20 && text.All(c => !char.IsLetter(c)) ? new Constant(text) : new Computed(Function.FromJson, text);
             default:
@@ -59,8 +59,12 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         }
     }
 
-    private static string TopicOf(IEnumerable<string> segments) =>
-        segments.LastOrDefault(each => each is not "" && !Shapes.MayVary(each), "");
+    private static Value AsNumber(Value traced, string text) => traced switch
+    {
+        Literal => new Constant(text),
+        Computed { Function: Function.Recorded, Arguments: [var name, _] } => new Computed(Function.Recorded, name, new Constant(text)),
+        _ => new Computed(Function.ToInteger, traced),
+    };
 
     private Value Trace(string name, string text, string topic, bool isSegment = false)
     {
@@ -77,7 +81,8 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
 
         // 2. Look for the whole value in cookies and responses, or see whether the browser made it.
         var isToken = Shapes.IsToken(name, text);
-        if (Search(new(name, text, topic, IsDistinct: isToken || IsDistinct(text))) is { } found)
+        var wanted = new Wanted(name, text, topic, IsDistinct: isToken || IsDistinct(text));
+        if (Search(wanted, out var choice) is { } found)
         {
             return found;
         }
@@ -90,23 +95,66 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
 
         // 4. It stays, except for what can be traced inside it.
         var traced = origins.Personal.Replace(step, name, text, piece => TraceInside(name, piece, text));
-        if (traced is Literal && text.Length >= LongValue && Shapes.IsRandom(text))
+        return traced is Literal ? AsRecorded(wanted, choice) ?? traced : traced;
+    }
+
+    /// <summary>Marks a value that stays although it may have to differ, so that the message of a failure names it.</summary>
+    private Computed? AsRecorded(Wanted wanted, Choice? choice)
+    {
+        var text = wanted.Text;
+        var label = string.Join(' ', Shapes.WordsOf(wanted.Hint).DefaultIfEmpty("value"));
+        label = wanted.Hint == wanted.Name && wanted.Name is not "" ? wanted.Name : label;
+        var wasReceived = choice?.Candidates.Exists(place => !place.IsEcho && (!wanted.IsWord || (place.LooksLikeId && wanted.IsKey)));
+        var looksLikeId = wanted.IsKey && text is not "0" && (text.All(char.IsAsciiDigit) || Shapes.IsRandom(text));
+        if (!wanted.IsPlain && (wasReceived == true || looksLikeId || (text.Length >= LongValue && Shapes.IsRandom(text))))
         {
-            WithoutSource.Add(isSegment ? "a part of the path" : name);
+            Remarks.Add(new(RemarkKind.AsRecorded, text.Length < LongValue ? $"{label} {text} in {step}" : $"{label} in {step}"));
+            return new(Function.Recorded, label, text);
         }
 
-        return traced;
+        // A refusal of the very same body is often one of a duplicate.
+        var mayRepeat = journey.Texts is [] && journey.Kept.Find(kept => kept.Step == step)?.Text == text;
+        return mayRepeat && char.IsUpper(text[0]) ? new(Function.Recorded, label, text) : null;
     }
 
     private bool IsDistinct(string text) =>
         Shapes.IsRandom(text) || Distinct().IsMatch(text) || (!text.Contains(' ') && journey.MentionsStored(text));
 
-    private Value? Search(Wanted wanted)
+    private Value? Search(Wanted wanted, out Choice? choice)
     {
-        var (name, text, _, isDistinct) = wanted;
-        var isWorthSearch = (isDistinct || wanted.IsKey || IsHiddenNumber(name, text)) && text is not ("0" or "-1");
-        return (isDistinct ? FromCookie(text) : null) ?? (isWorthSearch ? origins.Sources.Find(step, wanted) : null)
-            ?? Guess(wanted) ?? origins.Made.Make(Request, wanted) ?? FromBase64(name, text);
+        choice = null;
+        if (wanted.IsDistinct && FromCookie(wanted.Text) is { } cookie)
+        {
+            return cookie;
+        }
+
+        // A sentence is no ID.
+        if (wanted.Text is not ("0" or "-1") && (wanted.IsDistinct || !wanted.Text.Contains(' ')))
+        {
+            choice = origins.Choices.Choose(step, wanted);
+            if (origins.Choices.VariableOf(choice) is { } variable)
+            {
+                Explain(choice, variable);
+                return variable;
+            }
+        }
+
+        return Guess(wanted) ?? origins.Made.Make(Request, wanted) ?? FromBase64(wanted.Name, wanted.Text);
+    }
+
+    // Only the first use of a variable gets a remark.
+    private void Explain(Choice choice, Variable variable)
+    {
+        var isFirst = origins.Choices.All.Find(other => origins.Choices.VariableOf(other) == variable)!.Step == journey.Steps.IndexOf(step);
+        var source = $"{choice.Taken!.JsonPath ?? variable.Hint} from {journey.Steps[variable.Source!.Value]}";
+        if (isFirst && choice.Taken.IsByPosition && !Shapes.IsToken(choice.Wanted.Name, choice.Wanted.Text))
+        {
+            Remarks.Add(new(RemarkKind.ByPosition, source));
+        }
+        else if (isFirst && choice.IsGuess)
+        {
+            Remarks.Add(new(RemarkKind.Guessed, $"{choice.Wanted.Hint} in {step} is {source}"));
+        }
     }
 
     /// <summary>Traces the parts of a value that has a structure: an authorization, JSON, or an address.</summary>
@@ -152,12 +200,12 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         Value TraceSegment(string segment, int at)
         {
             var parts = segment.Split(';');
-            var traced = Trace("id", Uri.UnescapeDataString(parts[0]), TopicOf(segments[..at]), isSegment: true);
+            var traced = Trace("id", Uri.UnescapeDataString(parts[0]), Shapes.TopicOf(segments[..at]), isSegment: true);
             return Value.Join(";", [Escape(parts[0], traced), .. parts[1..].Select(TracePair)]);
         }
 
         Value TracePair(string pair) => pair.Split('=', 2) is [var name, var value]
-            ? Value.Join(name + "=", Escape(value, Trace(FieldList.Decode(name), FieldList.Decode(value), TopicOf(segments))))
+            ? Value.Join(name + "=", Escape(value, Trace(FieldList.Decode(name), FieldList.Decode(value), Shapes.TopicOf(segments))))
             : Escape(pair, Trace("", FieldList.Decode(pair)));
 
         static Value Escape(string written, Value traced) => traced switch
@@ -214,9 +262,6 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
 
         return Value.Join([.. parts, piece[done..]]);
     }
-
-    private bool IsHiddenNumber(string name, string text) => Request.Body?.Form is not null && text.Length > 1 && Shapes.MayVary(text)
-        && LastPage()?.Html?.FormTree.Controls.Exists(control => control.Type == "hidden" && control.Name == name) == true;
 
     private VisitStep? LastPage() => journey.LatestBefore(step).FirstOrDefault(each => each.ShowsPage);
 

@@ -10,6 +10,31 @@ internal static partial class Shapes
     /// <summary>Returns the words of a name such as <c>X-CSRFToken</c> or <c>post_ID</c>, in lower case.</summary>
     public static List<string> WordsOf(string name) => [.. Word().Matches(name).Select(word => word.Value.ToLowerInvariant())];
 
+    /// <summary>Returns whether two words differ only in a short ending, as <c>shelf</c> and <c>shelves</c> do.</summary>
+    public static bool HaveOneStem(string word, string other)
+    {
+        var (common, shorter) = (word.AsSpan().CommonPrefixLength(other), Math.Min(word.Length, other.Length));
+        return Math.Abs(word.Length - other.Length) <= 3 && common >= 3 && common >= (common > 3 ? shorter - 1 : shorter);
+    }
+
+    /// <summary>Returns an English word without its plural ending, for the name of a variable.</summary>
+    public static string Singular(string word) => word switch
+    {
+        [.. var stem, 'i', 'e', 's'] => stem + "y",
+        [.. var stem, 'l', 'v', 'e', 's'] => stem + "lf",
+        [.., 's', 's', 'e', 's'] or [.., 'c' or 's', 'h', 'e', 's'] or [.., 'x', 'e', 's'] => word[..^2],
+        [.., not ('s' or 'u'), 's'] => word[..^1],
+        _ => word,
+    };
+
+    /// <summary>Returns the word that a path is about, such as <c>orders</c> for <c>/orders/7</c> and <c>/orders/save</c>.</summary>
+    public static string TopicOf(IEnumerable<string> segments)
+    {
+        var last = segments.Where(segment => segment is not ("" or "api")).Reverse().SkipWhile(MayVary)
+            .TakeWhile(segment => !MayVary(segment)).Take(2).ToList();
+        return last.Find(segment => segment.EndsWith('s')) ?? last.FirstOrDefault("");
+    }
+
     /// <summary>Returns a text in lower case, with one space in place of all that isn't a letter or a digit.</summary>
     public static string LettersOf(string text) => Separators().Replace(text, " ").Trim().ToLowerInvariant();
 

@@ -1,0 +1,177 @@
+using System.Globalization;
+using Orca.Tool.Recordings.Tracing;
+using Orca.Tool.Scripts;
+
+namespace Orca.Tool.Recordings.Rehearsing;
+
+/// <summary>Does what the C# of a script does, with the same calls to <c>Orca.Pages</c>. It also reads all places of each value.</summary>
+internal sealed class ScriptRun(TracedVisit visit, VirtualUser user, Player player)
+{
+    private readonly Replay _replay = new(visit);
+    private readonly ValueRun _values = new(user, player);
+    private readonly ILookup<int?, Variable> _readFrom = visit.Script.Values.OfType<Variable>().ToLookup(variable => variable.Source);
+
+    private readonly ILookup<int, Place> _places =
+        visit.Choices.SelectMany(choice => choice.Candidates).DistinctBy(place => place.Key).ToLookup(place => place.Read.Step);
+
+    private Position _at = new(0, StepPart.Action);
+    private Check? _check;
+    private WebPage? _latest;
+
+    /// <summary>Plays the start and one iteration, up to the first failure. Calls that overlap are sent one after the other.</summary>
+    public async Task<Replay> RunAsync(CancellationToken ct)
+    {
+        try
+        {
+            foreach (var step in visit.Script.Steps)
+            {
+                (_at, _check) = (new(step.Number, StepPart.Action), null);
+                await Task.Delay(TimeSpan.FromSeconds(step.Pause?.Least ?? 0), TimeProvider.System, ct);
+                Read(step, _latest = await SendAsync(step, ct));
+            }
+        }
+        catch (Exception e) when (!ct.IsCancellationRequested && e is not OutOfMemoryException)
+        {
+            var status = (int?)(e as HttpRequestException)?.StatusCode;
+            _replay.Difference = new(_at, e.Message)
+            {
+                Status = status,
+                Check = _check,
+                IsFinal = status is null && e is not (PageException or FormatException or OverflowException or InvalidOperationException),
+                IsLoggedOut = status == 401 || e.Message.Contains("log-in page") || AsksForPassword(),
+            };
+        }
+
+        visit.Texts.ForEach(text => _replay.Texts[text.Typed] = _values.Text(text.Value));
+        return _replay;
+    }
+
+    private bool AsksForPassword() => _latest?.ReadAll("input[type=password]").Count > 0;
+
+    private async Task<WebPage> SendAsync(ScriptStep step, CancellationToken ct)
+    {
+        if (step.Expected is { } status)
+        {
+            user.Expect(status);
+        }
+
+        step.Cookies.ForEach(cookie => user.Cookies.Set(cookie.Name, _values.Text(cookie.Value)));
+        switch (step)
+        {
+            case OpenStep { InNewTab: true } open:
+                return _values.Page = await user.OpenPageAsync(_values.Text(open.Address), ct);
+            case OpenStep open:
+                await _values.Page!.GotoAsync(_values.Text(open.Address), ct);
+                return _values.Page;
+            case ClickStep click:
+                await ClickAsync(click, _values.Page!, ct);
+                return _values.Page!;
+            default:
+                return await CallAsync((CallStep)step, ct);
+        }
+    }
+
+    private Task ClickAsync(ClickStep click, WebPage page, CancellationToken ct)
+    {
+        foreach (var input in click.Inputs)
+        {
+            var part = _values.Within(page, input.Within);
+            _ = input.Values is [SentFile file]
+                ? part.SetInputFile(input.Label, file.Name!, _values.Bytes(file.Bytes), file.Type)
+                : part.Fill(input.Label, [.. input.Values.Select(_values.Text)]);
+        }
+
+        return click.Text is null ? page.SubmitAsync(ct) : _values.Within(page, click.Within).ClickAsync(_values.Text(click.Text), ct);
+    }
+
+    private async Task<WebPage> CallAsync(CallStep step, CancellationToken ct)
+    {
+        var call = step.Headers.Aggregate(user.Call(), (rest, header) => header.Name == CallStep.Caller
+            ? rest.From(_values.Text(header.Value))
+            : rest.Header(header.Name, _values.Text(header.Value)));
+        call = step.Body is null ? call : WithBody(call, step.Body);
+        if (step.Until is { Arguments: var end } until)
+        {
+            call = call.Until(_values.Text(end[0]), _values.TextAt(end, 1), until.EverySeconds);
+        }
+
+        var address = _values.Text(step.Address);
+        return step.OpensPage
+            ? _values.Page = await call.OpenAsync(step.Method, address, ct)
+            : await call.SendAsync(step.Method, address, ct);
+    }
+
+    private WebCall WithBody(WebCall call, CallBody body)
+    {
+        return body.Kind switch
+        {
+            BodyKind.Form => Typed(call).Form([.. body.Parts.Select(part => (part.Name, _values.Text(part.Value)))]),
+            BodyKind.Multipart => body.Parts.Aggregate(call, (rest, part) => part.Value is SentFile file
+                ? rest.File(part.Name, file.Name, _values.Bytes(file.Bytes), file.Type)
+                : rest.Multipart((part.Name, _values.Text(part.Value)))),
+            BodyKind.Json => Typed(call.Json(_values.Get(body.Parts[0].Value))),
+            _ when body.Parts[0].Value is Computed { Function: Function.DataFile } file => call.Body(_values.Bytes(file), body.Type!),
+            _ => call.Body(_values.Text(body.Parts[0].Value), body.Type!),
+        };
+
+        WebCall Typed(WebCall untyped) => body.Type is null ? untyped : untyped.Header("Content-Type", body.Type);
+    }
+
+    private void Read(ScriptStep step, WebPage reply)
+    {
+        _replay.Contents[step.Number] = reply.Content;
+        _at = new(step.Number, StepPart.Checks);
+
+        // The checks that may be wrong come first, because they tell which step was refused.
+        foreach (var check in step.Checks.OrderBy(check => check.Trust == Trust.Firm))
+        {
+            try
+            {
+                Ensure(_check = check, reply);
+            }
+            catch (PageException) when (check.Trust != Trust.Firm)
+            {
+                _replay.Doubts.Add((step.Number, check));
+            }
+        }
+
+        (_at, _check) = (new(step.Number, StepPart.Values), null);
+        foreach (var place in _places[step.Number])
+        {
+            _replay.Seen[place.Key] = TryRead(place.Read, reply);
+        }
+
+        foreach (var variable in _readFrom[step.Number])
+        {
+            _values.Set(variable, _values.Read((Extraction)variable.Definition!, reply));
+        }
+
+        step.Renews.ForEach(token => _values.Set(token, reply.Json(token.JsonPath!)));
+    }
+
+    private string? TryRead(Extraction place, WebPage reply)
+    {
+        try
+        {
+            return _values.Read(place, reply);
+        }
+        catch (PageException)
+        {
+            return null;
+        }
+    }
+
+    private void Ensure(Check check, WebPage reply)
+    {
+        var text = _values.Text(check.Arguments[0]);
+        _ = check.Kind switch
+        {
+            CheckKind.Status => reply.EnsureStatus(int.Parse(text, CultureInfo.InvariantCulture)),
+            CheckKind.Path => reply.EnsurePath(text),
+            CheckKind.Text => reply.EnsureText(text),
+            CheckKind.Content => reply.EnsureContent(text),
+            CheckKind.Json => reply.EnsureJson(text, _values.TextAt(check.Arguments, 1)),
+            _ => (object)reply.Match(text),
+        };
+    }
+}

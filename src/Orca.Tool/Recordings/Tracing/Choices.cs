@@ -1,0 +1,142 @@
+using Orca.Tool.Recordings.Explaining;
+using Orca.Tool.Recordings.Selecting;
+using Orca.Tool.Recordings.Words;
+using Orca.Tool.Scripts;
+
+namespace Orca.Tool.Recordings.Tracing;
+
+/// <summary>Ranks the places that have a sent value, and takes the best one, or none. It keeps each choice for a rehearsal.</summary>
+internal sealed class Choices(Journey journey, Sources sources, Learned evidence)
+{
+    private readonly Dictionary<string, Variable> _variables = [];
+
+    public List<Choice> All { get; } = [];
+
+    public Variable? VariableOf(Choice choice) => choice.Taken is { } place ? _variables[place.Key] : null;
+
+    public Choice Choose(VisitStep step, Wanted wanted)
+    {
+        var number = journey.Steps.IndexOf(step);
+        var earlier = All.FindLast(choice => choice.IsAbout(wanted) && (choice.Step < journey.StartCount) == journey.IsInStart(step));
+        if (earlier is not null && (earlier.Step == number || (wanted.IsDistinct && earlier.Taken is not null)))
+        {
+            return earlier;
+        }
+
+        var candidates = sources.Find(step, wanted).Union(earlier?.Taken is { } used ? [used] : []).DistinctBy(place => place.Key).ToList();
+        var claimed = FindClaimed(step, wanted, candidates);
+        var ranked = Rank(wanted, candidates, claimed, earlier?.Taken);
+        var made = new Choice(number, wanted, candidates, ranked);
+        made = made with { Taken = Take(made, step, claimed, earlier) };
+        if (made.Taken is { } taken)
+        {
+            var isBare = taken.Name is "" || Wanted.IsId(taken.Name) || !wanted.IsDistinct;
+            _variables.TryAdd(taken.Key, new(taken.Hint ?? (isBare ? wanted.Hint : taken.Name), taken.Read) { JsonPath = taken.JsonPath });
+        }
+
+        All.Add(made);
+        return made;
+    }
+
+    /// <summary>Finds the places of things that another value of the request names: in <c>/carts/7?article=7</c>, the cart.</summary>
+    private HashSet<Place> FindClaimed(VisitStep step, Wanted wanted, List<Place> candidates)
+    {
+        var number = journey.Steps.IndexOf(step);
+        var taken = All.Where(choice => choice.Step == number && choice.Wanted.Text == wanted.Text).Select(choice => choice.Taken);
+        var rivals = step.Request.Values.Where(field => field.Value == wanted.Text && field.Name != wanted.Name)
+            .Select(field => new Wanted(field.Name, field.Value, wanted.Topic, IsDistinct: false)).Where(rival => !rival.IsPlain).ToList();
+        var things = candidates.Where(place => rivals.Exists(place.Fits)).Concat(taken.OfType<Place>())
+            .Select(place => place.Thing).ToHashSet();
+        return [.. candidates.Where(place => things.Contains(place.Thing) && !place.Fits(wanted))];
+    }
+
+    private List<Place> Rank(Wanted wanted, List<Place> candidates, HashSet<Place> claimed, Place? used)
+    {
+        var usable = candidates.FindAll(place => place.NeedsReplay ? evidence.Has(place) : !evidence.Lacks(place));
+
+        // If a replay lacks what the visit has created, an older thing must not stand in for it.
+        if (candidates.Find(place => place.IsSurelyNew(wanted)) is { } created && !usable.Exists(place => place.Creator is not null))
+        {
+            return [created];
+        }
+
+        if (usable is [])
+        {
+            return [.. candidates.Where(place => !place.NeedsReplay && (wanted.IsDistinct || place.Fits(wanted))).Take(1)];
+        }
+
+        // Of equal ones, the latest stays first.
+        return wanted.IsDistinct
+            ? [.. usable.OrderBy(place => (place.IsEcho, place.IsByPosition, evidence.HasStayed(place) && !place.NeedsReplay))]
+            : [.. usable.OrderBy(place => (!place.Fits(wanted), claimed.Contains(place), place.Key != used?.Key))
+                .ThenBy(place => (place.IsInList || !wanted.Fits(place.Name, ""), place.IsEcho))
+                .ThenBy(place => place.Creator is null || evidence.HasStayed(place))
+                .ThenBy(place => evidence.HasStayed(place) && !place.NeedsReplay)
+                .ThenBy(place => (place.IsByPosition, !place.LooksLikeId, !_variables.ContainsKey(place.Key), place.IsInList))];
+    }
+
+    private Place? Take(Choice choice, VisitStep step, HashSet<Place> claimed, Choice? earlier)
+    {
+        var pick = evidence.Picks.GetValueOrDefault(choice.Key);
+        if (pick is not null && choice.Candidates.Find(place => place.Key == pick) is { } picked)
+        {
+            return picked;
+        }
+
+        // A decision holds for the later requests with the same value too.
+        if (pick is Learned.AsRecorded || (earlier is { Taken: null } && evidence.Picks.ContainsKey(earlier.Key)))
+        {
+            return null;
+        }
+
+        return choice.Ranked.Find(place => place.Key == earlier?.Taken?.Key || IsBelieved(place, choice.Wanted, step, claimed));
+    }
+
+    private bool IsBelieved(Place place, Wanted wanted, VisitStep step, HashSet<Place> claimed)
+    {
+        if (wanted.IsDistinct)
+        {
+            return true;
+        }
+
+        if (wanted.IsPlain || (place.IsInList && !place.LooksLikeId && !wanted.IsKey))
+        {
+            return false;
+        }
+
+        var differs = evidence.HasChanged(place);
+        var isNew = place.Creator is not null && !evidence.HasStayed(place);
+        if (place.Fits(wanted))
+        {
+            return !wanted.IsWord || differs || (wanted.IsKey && (isNew || Wanted.IsId(place.Name)));
+        }
+
+        if (wanted.IsRare)
+        {
+            return place.LooksLikeId || wanted.IsKey || differs;
+        }
+
+        // Nothing is sent as often as 1, and nearly every table has a row with that ID.
+        var mayRefer = wanted.IsKey || wanted.Text.Length > 1 || (step.Request.Writes && (isNew || wanted.Text is not "1"));
+        return mayRefer && place.LooksLikeId && !claimed.Contains(place) && (differs || (isNew && !wanted.IsWord));
+    }
+}
+
+/// <summary>The places that have a value of a step, those that can serve by their rank, and the one that the test reads.</summary>
+internal sealed record Choice(int Step, Wanted Wanted, List<Place> Candidates, List<Place> Ranked)
+{
+    /// <summary>Gets the place, or null if the value is sent as recorded.</summary>
+    public Place? Taken { get; init; }
+
+    public string Key => $"{Step} {Wanted.Hint}={Wanted.Text}";
+
+    /// <summary>Gets whether the value may as well be a constant, or the ID of something else.</summary>
+    public bool IsGuess => Taken is { } taken && !Wanted.IsDistinct
+        && ((!taken.Fits(Wanted) && !Wanted.IsRare) || Ranked.Exists(place => IsRival(place, taken)));
+
+    public bool IsAbout(Wanted other) => other.Text == Wanted.Text
+        && (Wanted.IsDistinct || Shapes.WordsOf(other.Hint).SequenceEqual(Shapes.WordsOf(Wanted.Hint)));
+
+    private bool IsRival(Place place, Place taken) =>
+        place is { LooksLikeId: true, IsEcho: false } && place.Creator != taken.Creator && place.Fits(Wanted) == taken.Fits(Wanted);
+}
