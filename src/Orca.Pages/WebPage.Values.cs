@@ -63,6 +63,12 @@ public sealed partial class WebPage
             ? this
             : throw new PageException($"Expected to end on {path}, but ended on {Page.Place}. It shows {Quotes.Of(Text, 160)}.");
 
+    /// <summary>Fails the iteration unless the navigation was redirected, as a form is that the application has accepted.</summary>
+    /// <exception cref="PageException">It wasn't.</exception>
+    public WebPage EnsureRedirect() => _tab.Answer.Addresses.Count > 1
+        ? this
+        : throw new PageException($"Expected a redirect from {_tab.Page.Place}. It shows {Quotes.Of(Text, 160)}.");
+
     internal bool HasJson(string path, string? value) =>
         JsonPath.Parse(Content) is { } json && (value is null ? JsonPath.Has(json, path) : JsonPath.Read(json, path) == value);
 

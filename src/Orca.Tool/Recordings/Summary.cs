@@ -16,7 +16,7 @@ internal static class Summary
         var counts = $"{Sentences.Count(steps[true].Count(), "page")}, {Sentences.Count(steps[false].Count(), "call")}";
         var followed = from variable in script.Values.OfType<Variable>()
                        where variable.Source is not null
-                       select $"{variable.JsonPath ?? variable.Hint} from {journey.Steps[variable.Source!.Value]}";
+                       select $"{program.Names.GetValueOrDefault(variable, variable.Hint)} from {journey.Steps[variable.Source!.Value]}";
         var remarks = from step in script.Steps
                       from remark in step.Remarks
                       group $"{remark.Text} (line {program.Lines[new(step.Number, StepPart.Remarks)]})" by remark with { Text = "" };

@@ -93,6 +93,9 @@ internal sealed record Check(CheckKind Kind, params Value[] Arguments)
 {
     public Trust Trust { get; init; }
 
+    /// <summary>Gets the selector of the part of a page that it is about, or null.</summary>
+    public Value? Within { get; init; }
+
     public string KeyAt(int step) => $"{step} {Kind} {string.Join(' ', Arguments.Select(argument => argument.Key))}";
 }
 
@@ -124,7 +127,7 @@ internal enum BodyKind
     Raw,
 }
 
-/// <summary>What a response must have. Each has one argument, and a JSON path can also have a value.</summary>
+/// <summary>What a response must have. Each but a redirect has one argument, and a JSON path can also have a value.</summary>
 internal enum CheckKind
 {
     Status,
@@ -133,6 +136,7 @@ internal enum CheckKind
     Content,
     Json,
     Match,
+    Redirect,
 }
 
 /// <summary>A part of the step with a number. The omissions of a script are at <see cref="End"/>.</summary>

@@ -10,6 +10,9 @@ internal sealed partial class ProgramText
     /// <summary>Marks where a long line may break. No quoted text has it, because that escapes control characters.</summary>
     public const string Break = "\u0001";
 
+    /// <summary>Marks where a line may break if it is too long even between two <see cref="Break"/>s.</summary>
+    public const string LastBreak = "\u0002";
+
     public const string Comma = $", {Break}";
 
     private const string Start = "    public static ";
@@ -39,6 +42,8 @@ internal sealed partial class ProgramText
     public Position? Position { get; set; }
 
     public int Count => _lines.Count;
+
+    public Dictionary<Variable, string> Names { get; } = [];
 
     /// <summary>Gets the sources of the types at the end of the program.</summary>
     public HashSet<string> Types { get; } = [];
@@ -105,13 +110,13 @@ internal sealed partial class ProgramText
         var lines = _lines.Select(line => line.Text is "" ? "" : new string(' ', 4 * line.Depth) + line.Text);
         var text = string.Join('\n', [.. head, .. lines, .. members.Select(member => $"\n{member.ReplaceLineEndings("\n")}"), ""]);
         var placed = _lines.Index().Where(line => line.Item.Position is not null).DistinctBy(line => line.Item.Position);
-        return new(text, placed.ToDictionary(line => line.Item.Position!, line => head.Length + line.Index + 1));
+        return new(text, placed.ToDictionary(line => line.Item.Position!, line => head.Length + line.Index + 1), Names);
     }
 
     private static IEnumerable<string> Wrap(string statement)
     {
         var line = "";
-        foreach (var piece in statement.Split(Break))
+        foreach (var piece in statement.Split(Break).SelectMany(Pieces))
         {
             if (line.Length > 0 && line.Length + piece.Length > Width)
             {
@@ -123,6 +128,8 @@ internal sealed partial class ProgramText
         }
 
         yield return line;
+
+        static string[] Pieces(string piece) => piece.Length > Width - 4 ? piece.Split(LastBreak) : [piece.Replace(LastBreak, "")];
     }
 
     private void Use(string function)

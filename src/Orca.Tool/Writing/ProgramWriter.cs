@@ -157,5 +157,5 @@ internal sealed class ProgramWriter(TestScript script)
         request.Reads(Operation.Captured) || HandlerAction.Flatten(request.Handler).Any(action => action.Kind == ActionKind.Capture);
 }
 
-/// <summary>The text of a program, and the first line of each part of its steps.</summary>
-internal sealed record WrittenProgram(string Text, Dictionary<Position, int> Lines);
+/// <summary>The text of a program, the first line of each part of its steps, and the names of its variables.</summary>
+internal sealed record WrittenProgram(string Text, Dictionary<Position, int> Lines, Dictionary<Variable, string> Names);

@@ -48,7 +48,7 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         together.ForEach(Prepare);
         string[] think = pause is not null && thinksInLine ? [$".Think(seconds: {Number(pause.Least)}, upTo: {Number(pause.Most)})"] : [];
         var actions = together.ConvertAll(step => WriteAction(step, think));
-        if (together is [CallStep { OpensPage: false, Checks: [_, ..] } call] && !IsRead(call))
+        if (together is [CallStep { Method: "GET", Checks: [_] } call] && !IsRead(call) && actions[0].Length < ShortLine)
         {
             values.Declare(call.Values);
             code.Position = new(call.Number, StepPart.Action);
@@ -89,7 +89,8 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
     private IEnumerable<string> WriteUntil(CallStep call) =>
         call.Until is { } until ? [$".Until({values.Write(until.Arguments)}, everySeconds: {Number(until.EverySeconds)})"] : [];
 
-    private string WriteCheck(Check check) => values.Link(check.Kind == CheckKind.Match ? "Match" : $"Ensure{check.Kind}", check.Arguments);
+    private string WriteCheck(Check check) => string.Concat(values.Within(check.Within))
+        + values.Link(check.Kind == CheckKind.Match ? "Match" : $"Ensure{check.Kind}", check.Arguments);
 
     private string Last(string method, params Value[] arguments) => $".{method}({values.Write(arguments)}, ct)";
 

@@ -60,7 +60,7 @@ internal sealed partial class ValueWriter(ProgramText code)
     public void Declare(Variable variable, string definition)
     {
         var line = code.Count;
-        code.Add($"var {_names[variable] = NewName(variable.Hint)} = {definition};");
+        code.Add($"var {code.Names[variable] = _names[variable] = NewName(variable.Hint)} = {definition};");
         _lastDeclared = (variable, definition, line, code.Count);
     }
 
@@ -97,7 +97,7 @@ internal sealed partial class ValueWriter(ProgramText code)
 
     public IEnumerable<string> Within(Value? selector) => selector is null ? [] : [Link("Within", selector)];
 
-    public string Write(params Value[] values) => string.Join(Comma, values.Select(WriteOne));
+    public string Write(params Value[] values) => string.Join($", {LastBreak}", values.Select(WriteOne));
 
     private string WriteOne(Value value) => value switch
     {
@@ -159,7 +159,7 @@ internal sealed partial class ValueWriter(ProgramText code)
     private static string Verbatim(string text) => $"@\"{text.Replace("\"", "\"\"")}\"";
 
     private static string Braces(IEnumerable<string> items) =>
-        string.Join(Comma, items) is not "" and var list ? $"{{ {Break}{list} }}" : "{ }";
+        string.Join(Comma, items) is not "" and var list ? $"{{ {LastBreak}{list} }}" : "{ }";
 
     private static bool IsIdentifier(string name) => name is [not (>= '0' and <= '9'), ..] and not ['_', '_', ..]
         && name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_') && name is not ("Equals" or "GetHashCode" or "ToString");
@@ -179,7 +179,7 @@ internal sealed partial class ValueWriter(ProgramText code)
     {
         Literal { Text: var text } => Quote(text)[1..^1].Replace("{", "{{").Replace("}", "}}"),
         Computed { Arguments: [] } computed => $"{{{code.Write(computed.Function, [], isInText: true)}}}",
-        _ => $"{{{Write(part).Replace(Break, "")}}}",
+        _ => $"{{{Write(part).Replace(Break, "").Replace(LastBreak, "")}}}",
     };
 
     private string WriteStructure(Structure structure)

@@ -163,12 +163,13 @@ internal sealed class ScriptRun(TracedVisit visit, VirtualUser user, Player play
 
     private void Ensure(Check check, WebPage reply)
     {
-        var text = _values.Text(check.Arguments[0]);
+        var text = _values.TextAt(check.Arguments, 0) ?? "";
         _ = check.Kind switch
         {
             CheckKind.Status => reply.EnsureStatus(int.Parse(text, CultureInfo.InvariantCulture)),
             CheckKind.Path => reply.EnsurePath(text),
-            CheckKind.Text => reply.EnsureText(text),
+            CheckKind.Redirect => reply.EnsureRedirect(),
+            CheckKind.Text => _values.Within(reply, check.Within).EnsureText(text),
             CheckKind.Content => reply.EnsureContent(text),
             CheckKind.Json => reply.EnsureJson(text, _values.TextAt(check.Arguments, 1)),
             _ => (object)reply.Match(text),

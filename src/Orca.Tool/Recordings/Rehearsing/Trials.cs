@@ -21,7 +21,7 @@ internal sealed class Trials(Replay replay, Learned known)
         // A text that doesn't come back was refused, or stored elsewhere, by the step that sent it.
         var failed = difference.At.Step;
         var sender = replay.Visit.Script.Steps.LastOrDefault(step => step.Number <= failed && Journey.Steps[step.Number].Request.Writes
-            && difference.Check?.Arguments[0] is Variable text && step.Sent.Contains(text));
+            && difference.Check?.Arguments is [Variable text] && step.Sent.Contains(text));
         var doubted = replay.Doubts.Select(doubt => doubt.Step).Where(step => step >= Journey.StartCount && Writes(step)).ToList();
         var suspects = doubted.Append(sender?.Number ?? failed).Concat(Enumerable.Range(0, failed + 1).Reverse()).Distinct();
         return suspects.SelectMany(step => AtStep(step, isRefused: doubted.Contains(step) || (step == failed && !difference.IsSilent)));

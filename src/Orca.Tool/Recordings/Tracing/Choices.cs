@@ -31,7 +31,10 @@ internal sealed class Choices(Journey journey, Sources sources, Learned evidence
         if (made.Taken is { } taken)
         {
             var isBare = taken.Name is "" || Wanted.IsId(taken.Name) || !wanted.IsDistinct;
-            _variables.TryAdd(taken.Key, new(taken.Hint ?? (isBare ? wanted.Hint : taken.Name), taken.Read) { JsonPath = taken.JsonPath });
+            var hint = taken.Hint ?? (isBare ? wanted.Hint : taken.Name);
+            var isUnnamedId = taken.LooksLikeId && !wanted.IsKey && (!wanted.IsDistinct || Guid.TryParse(wanted.Text, out _))
+                && !Shapes.IsToken(wanted.Name, wanted.Text);
+            _variables.TryAdd(taken.Key, new(isUnnamedId ? $"{hint} id" : hint, taken.Read) { JsonPath = taken.JsonPath });
         }
 
         All.Add(made);

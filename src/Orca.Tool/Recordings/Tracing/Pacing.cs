@@ -38,7 +38,7 @@ internal sealed class Pacing(List<VisitStep> recorded)
     }
 
     private static bool Proves(ScriptStep step) =>
-        step is CallStep { Until: not null } || step.Checks.Exists(check => check.Arguments[0] is Variable);
+        step is CallStep { Until: not null } || step.Checks.Exists(check => check.Arguments is [Variable]);
 
     private VisitStep Of(ScriptStep step) => recorded[step.Number];
 

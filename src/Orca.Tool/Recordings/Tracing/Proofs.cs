@@ -66,16 +66,17 @@ internal sealed class Proofs
         // Other users can push a thing off the first page of a list, but not off its own.
         foreach (var (step, kind) in (reads is [] ? shown : reads).OrderBy(each => !IsAboutOne(each.Step, text.Text)).Take(1))
         {
-            _texts.Add((step, new(kind!.Value, value)));
+            var row = step.Response.Writes && kind == CheckKind.Text ? RowOf(step, text.Text) : null;
+            _texts.Add((step, new(kind!.Value, value) { Within = row is null ? null : new Literal(row) }));
         }
     }
 
     private static bool IsEcho(VisitStep step, string text) => step.Response.Values.Exists(field => Escapes.Contains(field.Value, text))
-        && !(step.Response.Writes && ListsIt(step, text));
+        && !(step.Response.Writes && RowOf(step, text) is not null);
 
-    // The answer to a change can be the stored list.
-    private static bool ListsIt(VisitStep step, string text) => step.Html is { } page
-        && page.Tree.Document.QuerySelectorAll("td, li:has(a, button)").Any(row => ShownText.Of(row).HasWord(text));
+    // The answer to a change can be the stored list. A refusal would have the text outside of it.
+    private static string? RowOf(VisitStep step, string text) => step.Html?.Tree.Document.QuerySelectorAll("td, li")
+        .FirstOrDefault(row => ShownText.Of(row).HasWord(text))?.LocalName;
 
     private static bool IsAboutOne(VisitStep step, string text) =>
         step.Response.Address.AbsolutePath.Split('/').Any(Shapes.MayVary)
@@ -118,6 +119,10 @@ internal sealed class Proofs
         }
 
         var path = string.Join('/', step.Response.Address.AbsolutePath.Split('/').Select(_answers.Fold));
-        return [new(CheckKind.Path, path) { Trust = _proven.Contains(step) ? Trust.Likely : Trust.Firm }];
+
+        // A form that is refused stays at its address, and can repeat the text.
+        var returns = writes && step.Hops.Count > 1 && step.Hops.SkipLast(1).All(hop => hop.RedirectsTo is not null)
+            && step.Request.Address.AbsolutePath.Equals(step.Response.Address.AbsolutePath, StringComparison.OrdinalIgnoreCase);
+        return returns ? [new(CheckKind.Redirect), new(CheckKind.Path, path)] : [new(CheckKind.Path, path)];
     }
 }
