@@ -168,7 +168,8 @@ public sealed class ConversionTests
         har = Enumerable.Range(1, 40).Aggregate(har, (rest, page) => rest.Call($"GET /c?page={page}"));
         var test = har.Call("""POST /cart {"productId":7}""").Wait(-0.09).Call("GET /products/7").Test;
 
-        Assert.Matches(@"(?s)/best/products.*FromSeconds\(6\).*WhenAll.*""/a"".*""/b"".*WhenAll.*/cart.*/products/\{productId\}", test);
+        Assert.Matches(@"(?s)/best/products.*await LoadAAsync\(\);.*WhenAll.*/cart.*/products/\{productId\}.*Task LoadAAsync", test);
+        Assert.Matches(@"(?s)Task LoadAAsync\(\).*FromSeconds\(6\).*WhenAll.*""/a"".*""/b"".*page=1", test);
         Assert.All(Enumerable.Range(1, 40), page => Assert.Contains($"""await user.Call().GetAsync("/c?page={page}", ct);""", test));
     }
 

@@ -89,6 +89,7 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
         _traceState ??= TracedRequest.StateOfUser + TraceParent.Create().SpanId;
         return new TracedAction(user.Load, step.Number, _traceState);
     }
+
     public override void SentAsRecorded(string value) => user.NoteRecorded(value);
 
     public void AssetMissing(Uri address, int status) => user.Load.Recorder.Rare.AssetMissing(NameOf(address), status);

@@ -140,15 +140,16 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
 
     private bool KeepsRules()
     {
-        if (Form >= TextForm.Alike)
+        if (Form == TextForm.AsTyped)
         {
-            return Form == TextForm.AsTyped || Ending.Count(char.IsAsciiLetterOrDigit) >= 3;
+            return true;
         }
 
+        var example = Start + string.Concat(Ending.Select(c => char.IsAsciiLetter(c) ? (char.IsUpper(c) ? 'Z' : 'z') : c));
         try
         {
-            return Start is not ""
-                && (Pattern is null || Regex.IsMatch(Start + Ending, $"^(?:{Pattern})$", RegexOptions.None, TimeSpan.FromSeconds(1)));
+            return (Form == TextForm.Alike ? Ending.Count(char.IsAsciiLetterOrDigit) >= 3 : Start is not "")
+                && (Pattern is null || Regex.IsMatch(example, $"^(?:{Pattern})$", RegexOptions.None, TimeSpan.FromSeconds(1)));
         }
         catch (Exception e) when (e is ArgumentException or RegexMatchTimeoutException)
         {
