@@ -45,7 +45,7 @@ public abstract class PageMeter
     {
     }
 
-    /// <summary>Gets or sets the visitor's local storage: an immutable value that is kept, restored, and cleared with its cookies.</summary>
+    /// <summary>Gets or sets the visitor's local storage: an immutable value that lives as long as its cookies.</summary>
     public virtual object? Storage { get; set; }
 
     /// <summary>Counts that a page has interactive parts, for which the test has opened no circuit.</summary>

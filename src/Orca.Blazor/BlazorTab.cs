@@ -79,6 +79,12 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
             Screen.ThrowIfFailed();
         }
 
+        if (gesture.Kind == GestureKind.Wait)
+        {
+            await WaitAsync(gesture, ct);
+            return;
+        }
+
         var oldErrors = await SendFillingsAsync(gesture, ct);
         await WebPage.ThinkAsync(user, gesture.Pause);
         await EndWatchAsync();
@@ -133,6 +139,11 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
         {
             screen.ThrowIfFailed();
         }
+
+        if (_fillings is [var unsent, ..])
+        {
+            throw new PageException($"What was filled into {Quotes.Of(unsent.Field)} was never sent. Click, or call WaitForTextAsync.");
+        }
     }
 
     private string NameOf(Gesture gesture) => gesture.Kind switch
@@ -144,6 +155,27 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
 
     private Task InStepAsync(string name, Func<Task> act) =>
         user.PageMeter.IsInStep ? act() : user.StepAsync(name, _ => new ValueTask(act())).AsTask();
+
+    private async Task WaitAsync(Gesture gesture, CancellationToken ct)
+    {
+        await WebPage.ThinkAsync(user, gesture.Pause);
+        await EndWatchAsync();
+        var name = $"Wait for {PageUsers.Fold(gesture.Until!)}";
+        await InStepAsync(name, async () =>
+        {
+            var expected = new Expectation(user, name, gesture.Until);
+            lock (Screen.Lock)
+            {
+                if (_fillings.Count > 0)
+                {
+                    expected.Begin(Screen);
+                }
+            }
+
+            await SendFillingsAsync(gesture, ct);
+            await FinishAsync(expected, isOpening: false, ct);
+        });
+    }
 
     /// <summary>Returns the validation messages that the page had before, unless they are those of a refusal.</summary>
     private async Task<List<Node>> SendFillingsAsync(Gesture gesture, CancellationToken ct)
@@ -163,7 +195,7 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
             await _session!.Filler.FillAsync(filling, ct);
         }
 
-        if (gesture.Kind == GestureKind.Click)
+        if (gesture.Kind is GestureKind.Click or GestureKind.Wait)
         {
             await _session!.Filler.CommitAsync(ct);
         }
@@ -197,9 +229,13 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
 
         _idleTimer?.Dispose();
         var markup = page.Outline.HasCircuit ? Read(page) : null;
-        if (tab.Answer.IsEnhanced && _session is { Circuit.Connection.IsClosed: false, Screen.Failure: null })
+        if (page.Contains("class=\"blazor-error-boundary\""u8))
         {
-            Keep(page, markup ?? new(PageTree.NewDocument()));
+            throw new ErrorBoundaryException($"An error boundary on {page.Place} has caught an exception. The server's log has it.");
+        }
+
+        if (tab.Answer.IsEnhanced && TryKeep(page, markup ?? new(PageTree.NewDocument())))
+        {
             return;
         }
 
@@ -214,7 +250,8 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
         }
     }
 
-    private static bool Loads(PageSource page, string script) => page.Outline.Assets.Keys.Any(asset => asset.Contains(script, StringComparison.Ordinal));
+    private static bool Loads(PageSource page, string script) =>
+        page.Outline.Assets.Keys.Any(asset => asset.Contains(script, StringComparison.Ordinal));
 
     private static Markup Read(PageSource page)
     {
@@ -224,23 +261,39 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
         {
-            throw new CircuitException($"Orca can't read the markers of the components on {page.Address.AbsolutePath}. {BlazorPack.Known}.");
+            throw new CircuitException($"Orca can't read the components' markers on {page.Address.AbsolutePath}. {BlazorPack.Known}.");
         }
     }
 
-    private void Keep(PageSource page, Markup markup)
+    private bool TryKeep(PageSource page, Markup markup)
     {
-        var circuit = Circuit;
-        lock (Screen.Lock)
+        if (_session is not { Screen: var screen, Circuit: var circuit })
         {
-            Screen.Show(page, markup.Top);
+            return false;
+        }
+
+        lock (screen.Lock)
+        {
+            if (circuit.Connection.IsClosed || screen.Failure is not null)
+            {
+                return false;
+            }
+
+            screen.Show(page, markup.Top);
             circuit.Router.Move(page.Address, state: null, isLink: true);
             circuit.Update(markup);
         }
 
-        _idleTimer = circuit.HasRoots
-            ? null
-            : Clock.CreateTimer(_ => circuit.Connection.DisposeAsync().AsTask(), null, WithoutRoots, Timeout.InfiniteTimeSpan);
+        _idleTimer = circuit.HasRoots ? null : Clock.CreateTimer(EndIfUnused, null, WithoutRoots, Timeout.InfiniteTimeSpan);
+        return true;
+
+        void EndIfUnused(object? state)
+        {
+            lock (screen.Lock)
+            {
+                _ = circuit.HasRoots ? null : circuit.Connection.DisposeAsync().AsTask();
+            }
+        }
     }
 
     private async Task StartAsync(PageSource page, Markup markup, Expectation expected, CancellationToken ct)
@@ -327,9 +380,10 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
         bool IsOver()
         {
             isShown = isShown || (expected.Until is not null && circuit.IsInteractive && expected.IsShown(screen));
-            return isShown || screen.Wanted is not null
-                || (expected.Until is null ? circuit.IsIdle : expected.HasSubmitted && circuit.IsIdle && expected.FindRefusal(screen) is not null);
+            return isShown || screen.Wanted is not null || (expected.Until is null ? circuit.IsIdle : IsRefused());
         }
+
+        bool IsRefused() => expected.HasSubmitted && circuit.IsIdle && expected.FindRefusal(screen) is not null;
     }
 
     /// <summary>Waits for a silence, which doesn't count. Returns false if the server has asked for more work first.</summary>
@@ -375,7 +429,8 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
 
         if (_refusal is not null && !expected.MayBeRefused)
         {
-            throw new FormRefusedException($"The form on {Screen.Address.AbsolutePath} was refused: {Quotes.Of(_refusal.TrimEnd('.'), 200)}.");
+            var message = Quotes.Of(_refusal.TrimEnd('.'), 200);
+            throw new FormRefusedException($"The form on {Screen.Address.AbsolutePath} was refused: {message}.");
         }
 
         if (expected.Until is { } until)

@@ -21,7 +21,8 @@ public sealed partial class WebPage
     /// <param name="address">The address, which may be relative to the target.</param>
     /// <param name="until">The text. On a page that isn't interactive, it must be there at once.</param>
     /// <param name="ct">The token of the start or the iteration.</param>
-    public Task GotoAsync(string address, string until, CancellationToken ct) => RunAsync(new(GestureKind.Open, address, Needed(until)), ct);
+    public Task GotoAsync(string address, string until, CancellationToken ct) =>
+        RunAsync(new(GestureKind.Open, address, Needed(until)), ct);
 
     /// <summary>Clicks, and waits until the page shows a text. The step ends then, or fails at <c>http.timeout</c>.</summary>
     /// <param name="text">The whole text, or the value, name, or ID. It names the step.</param>
@@ -50,6 +51,20 @@ public sealed partial class WebPage
     public Task PressAsync(string field, string key, string until, CancellationToken ct) =>
         RunAsync(new(GestureKind.Press, Needed(field), Needed(until), Needed(key)), ct);
 
+    /// <summary>Sends what was filled, and waits until an interactive page shows a text. Both are one step.</summary>
+    /// <param name="text">The text. On a page that isn't interactive, it must be there at once.</param>
+    /// <param name="ct">The token of the start or the iteration.</param>
+    public Task WaitForTextAsync(string text, CancellationToken ct)
+    {
+        if (Active is not null)
+        {
+            return RunAsync(new(GestureKind.Wait, "", Needed(text)), ct);
+        }
+
+        EnsureText(text);
+        return Task.CompletedTask;
+    }
+
     private static string Needed(string text, [CallerArgumentExpression(nameof(text))] string name = "")
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(text, name);
@@ -73,7 +88,7 @@ public sealed partial class WebPage
         var field = Find().Field(gesture.Text)[0];
         return gesture.Key == "Enter" && field is { Form: { } form, Type: not "textarea" }
             ? new Actions(field.Tree, _tab.Input).Enter(form)
-            : throw new PageException(
-                $"The key {gesture.Key} in {Quotes.Of(gesture.Text)} on {Page.Place} sends no request without JavaScript, which Orca doesn't run.");
+            : throw new PageException($"The key {gesture.Key} in {Quotes.Of(gesture.Text)} on {Page.Place} sends no request without "
+                + "JavaScript, which Orca doesn't run.");
     }
 }

@@ -33,7 +33,7 @@ public sealed partial class WebPage
     public string Content => Page.Content;
 
     /// <summary>Gets the page's message if the last navigation was a form that it refused, or else <see langword="null"/>.</summary>
-    public string? Refusal => Active?.Refusal ?? _tab.Refusal;
+    public string? Refusal => Active is { } active ? active.Refusal : _tab.Refusal;
 
     /// <summary>Opens an address, as if it were typed.</summary>
     /// <param name="address">The address, which may be relative to the target.</param>

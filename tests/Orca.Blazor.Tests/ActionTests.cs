@@ -51,7 +51,8 @@ public sealed class ActionTests
         await server.VisitAsync("/order", async (page, ct) =>
         {
             await page.Fill("Search", "tea").PressAsync("Search", "Enter", until: "Found tea", ct);
-            await page.Fill("Size", "Large").Fill("Customer", "Ada").Fill("Quantity", "2").PressAsync("Quantity", "Enter", until: "Saved", ct);
+            await page.Fill("Size", "Large").Fill("Customer", "Ada").Fill("Quantity", "2")
+                .PressAsync("Quantity", "Enter", until: "Saved", ct);
             await page.Fill("Quantity", "4").SubmitAsync(until: "Ada|4", ct);
         });
 

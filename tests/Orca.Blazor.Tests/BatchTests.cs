@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Server;
 using Microsoft.Extensions.DependencyInjection;
@@ -25,8 +26,7 @@ public sealed class BatchTests
             {
                 renderer.Apply(batch);
 
-                var view = new PageView(root, new(Address, default), Address, lastFilled: null, new Dictionary<Node, Pages.Forms.Upload[]>());
-                Assert.Equal((seed, expected, expected), (seed, Shown.Text(root), ShownText.Of(view.Page.Tree.Document)));
+                Assert.Equal((seed, expected, expected), (seed, Shown.Text(root), ShownText.Of(ViewOf(root).Page.Tree.Document)));
             }
         }
     }
@@ -44,8 +44,8 @@ public sealed class BatchTests
 
                 var error = Record.Exception(() =>
                 {
-                    batches.Index().ToList().ForEach(each => renderer.Apply(each.Index == damaged ? Damage(each.Item.Batch, random) : each.Item.Batch));
-                    _ = new PageView(root, new(Address, default), Address, lastFilled: null, new Dictionary<Node, Pages.Forms.Upload[]>());
+                    batches.ForEach(each => renderer.Apply(each == batches[damaged] ? Damage(each.Batch, random) : each.Batch));
+                    ViewOf(root);
                 });
 
                 Assert.True(error is null or InvalidDataException or PageException, $"Seed {seed}: {error}");
@@ -57,6 +57,7 @@ public sealed class BatchTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Batch_ThatRepeatsAFrameWithoutEnd_IsRefused()
     {
         // One component with 100,000 edits, each of which inserts a region of 100,000 frames that show nothing.
@@ -65,7 +66,7 @@ public sealed class BatchTests
         int[] frames = [Count, 5, Count, 0, 0, 0, .. new int[5 * Count]];
         int[] all = [.. edits, 1, 0, .. frames, 0, 4 * edits.Length, 4 * (edits.Length + 2), 4 * (edits.Length + 2 + frames.Length), 0, 0];
 
-        Assert.Throws<PageLimitException>(() => Attach().Renderer.Apply(System.Runtime.InteropServices.MemoryMarshal.AsBytes(all.AsSpan())));
+        Assert.Throws<PageLimitException>(() => Attach().Renderer.Apply(MemoryMarshal.AsBytes(all.AsSpan())));
     }
 
     private static (Blazor.Rendering.Renderer Renderer, Node Root) Attach()
@@ -74,6 +75,9 @@ public sealed class BatchTests
         renderer.Attach(0, root);
         return (renderer, root);
     }
+
+    private static PageView ViewOf(Node root) =>
+        new(root, new(Address, default), Address, lastFilled: null, new Dictionary<Node, Pages.Forms.Upload[]>());
 
     private static byte[] Damage(byte[] batch, Random random)
     {
@@ -103,7 +107,8 @@ public sealed class BatchTests
         {
             await using var recorder = new Recorder();
             var parameters = ParameterView.FromDictionary(new Dictionary<string, object?> { [nameof(RandomTree.Seed)] = seed });
-            await recorder.Dispatcher.InvokeAsync(() => recorder.RenderRootComponentAsync(recorder.AssignRootComponentId(recorder._tree), parameters));
+            await recorder.Dispatcher.InvokeAsync(
+                () => recorder.RenderRootComponentAsync(recorder.AssignRootComponentId(recorder._tree), parameters));
             for (var turn = 0; turn < turns; turn++)
             {
                 await recorder.Dispatcher.InvokeAsync(recorder._tree.Change);

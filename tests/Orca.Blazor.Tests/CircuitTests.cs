@@ -26,7 +26,7 @@ public sealed class CircuitTests
         var result = await server.Test().Scenario("visit", Load.Iterations(2, users: 2).For(minutes: 10), async (user, ct) =>
         {
             var page = await user.OpenBlazorAsync("/faults", until: "Throw", ct);
-            var click = Interlocked.Increment(ref turn) == 1 ? page.ClickAsync(text, until: "Never", ct) : page.ClickAsync("Later", "Started", ct);
+            var click = page.ClickAsync(Interlocked.Increment(ref turn) == 1 ? text : "Later", until: "Started", ct);
             await click.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Interlocked.CompareExchange(ref failure, click.Exception?.InnerException, null);
             await click;
@@ -51,7 +51,23 @@ public sealed class CircuitTests
             await WaitAsync(() => ((Blazor.BlazorTab)page.Interactivity!).HasFailed, ct);
         });
 
-        Assert.Contains("CircuitException: The circuit of /faults has ended with an error", result.Report!.Sentence.Text.ReplaceLineEndings(" "));
+        Assert.Contains("CircuitException: The circuit of /faults has ended with an error", result.Report!.Sentence.Text);
+    }
+
+    [Fact]
+    public async Task Filling_ThatNoActionSends_FailsTheIteration()
+    {
+        await using var server = await Server.StartAsync();
+
+        var result = await server.RunAsync(async (user, ct) =>
+        {
+            var page = await user.OpenBlazorAsync("/order", until: "Customer", ct);
+            await page.Fill("Quantity", "12").WaitForTextAsync("Order 1 to 9.", ct);
+            page.Fill("Customer", "Ada");
+        });
+
+        Assert.Contains("What was filled into 'Customer' was never sent.", result.Report!.Sentence.Text);
+        Assert.Equal(1, result.Step("Wait for Order 1 to 9.").Ok);
     }
 
     [Fact]
@@ -112,7 +128,8 @@ public sealed class CircuitTests
 
         await server.RunAsync(times: 2, visit: async (user, ct) =>
         {
-            var page = await user.Answer("zone", new { Name = "UTC" }).OpenBlazorAsync("/browser", until: $"Visit {user.Iteration + 1}.", ct);
+            var page = await user.Answer("zone", new { Name = "UTC" })
+                .OpenBlazorAsync("/browser", until: $"Visit {user.Iteration + 1}.", ct);
             texts.Add(page.Read("main p") + page.ReadAll("main p")[^1]);
         });
 
@@ -165,8 +182,9 @@ public sealed class CircuitTests
     [InlineData("webassembly", "/counter runs in WebAssembly, which Orca doesn't run. Record a visit with orca record")]
     public async Task Root_OfAnotherType_UsesTheServerOrIsOutOfReach(string type, string? message)
     {
-        await using var server = await Server.StartAsync(configure: app => app.UseWhen(context => context.Request.Path == "/counter", branch =>
-            branch.Use(async (context, next) =>
+        await using var server = await Server.StartAsync(configure: app => app.UseWhen(
+            context => context.Request.Path == "/counter",
+            branch => branch.Use(async (context, next) =>
             {
                 (var body, context.Response.Body) = (context.Response.Body, new MemoryStream());
                 await next(context);

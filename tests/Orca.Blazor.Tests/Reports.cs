@@ -2,7 +2,7 @@ using Orca.Results;
 
 namespace Orca.Tests;
 
-internal static class Reports
+public static class Reports
 {
     public static StepStatistics Step(this LoadTestResult result, string name) =>
         result.Report!.Totals.Steps.Single(step => step.Name == name);

@@ -75,7 +75,7 @@ public sealed class TimeTests
     }
 
     [Theory]
-    [InlineData("Ready", "/delays showed 'Ready' before 'Nothing', and hasn't changed within 3 s. Wait for a text that is new.")]
+    [InlineData("Ready", "/delays showed 'Ready' before 'Nothing', and hasn't changed within 3 s. Wait for a new text.")]
     [InlineData("Done", "No text 'Done' on /delays within 3 s. It shows 'Await")]
     [Trait("Duration", "Slow")]
     public async Task Until_ThatNoChangeShows_FailsAtTheTimeout(string until, string message)

@@ -63,8 +63,9 @@ internal static class Events
         each.Name.Length == prefix.Length + name.Length
         && each.Name.StartsWith(prefix, StringComparison.Ordinal) && each.Name.EndsWith(name, StringComparison.Ordinal));
 
-    private static bool Bubbles(string name) =>
-        name is not ("onblur" or "onfocus" or "onchange" or "onsubmit" or "onmouseenter" or "onmouseleave" or "onpointerenter" or "onpointerleave");
+    private static bool Bubbles(string name) => name
+        is not ("onblur" or "onfocus" or "onchange" or "onsubmit"
+            or "onmouseenter" or "onmouseleave" or "onpointerenter" or "onpointerleave");
 
     private static int ComponentOf(Node node) => node.Path().First(each => each.Component >= 0).Component;
 

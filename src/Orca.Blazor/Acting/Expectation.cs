@@ -35,8 +35,13 @@ internal sealed class Expectation(VirtualUser user, string step, string? until)
         ? Timeout.InfiniteTimeSpan
         : TimeSpan.FromTicks(Math.Max(0, (user.Http.Timeout - user.Context.Clock.GetElapsedTime(_began)).Ticks));
 
-    public void Begin(Screen screen) =>
-        _unchanged = _until is not null && Shown.Text(screen.Top) is var text && text.Contains(_until, StringComparison.Ordinal) ? text : null;
+    public void Begin(Screen screen)
+    {
+        if (_until is not null && Shown.Text(screen.Top) is var text && text.Contains(_until, StringComparison.Ordinal))
+        {
+            _unchanged = text;
+        }
+    }
 
     /// <summary>Notes that another page was loaded, which counts as a change.</summary>
     public void Loaded() => (_unchanged, Forms) = (null, []);
@@ -58,12 +63,12 @@ internal sealed class Expectation(VirtualUser user, string step, string? until)
         var marks = Forms.Where(form => form.Top == screen.Top).SelectMany(Shown.Errors).Except(OldErrors).ToList();
         var lines = marks.Where(mark => !marks.Exists(other => other != mark && other.Path().Contains(mark)))
             .Select(Shown.Text).Where(text => text.Length > 0).Distinct().ToList();
-        if (lines.Count > 0 || marks.Count == 0)
+        if (lines.Count > 0)
         {
-            return marks.Count == 0 ? null : string.Join(' ', lines.Take(5));
+            return string.Join(' ', lines.Take(5));
         }
 
-        return $"(no message; marked as invalid: {marks[0]["name"] ?? marks[0]["id"] ?? marks[0].Name})";
+        return marks is [var first, ..] ? $"(no message; marked as invalid: {first["name"] ?? first["id"] ?? first.Name})" : null;
     }
 
     public TimeoutException TimedOut(Screen screen, bool isInteractive)
@@ -82,6 +87,6 @@ internal sealed class Expectation(VirtualUser user, string step, string? until)
         var main = screen.Top.FindAll(node => node.Name == "main").FirstOrDefault(screen.Top);
         return new(_unchanged is null
             ? $"No text {Quotes.Of(_until)} on {page} within {time}. It shows {Quotes.Of(FindRefusal(screen) ?? Shown.Text(main), 160)}."
-            : $"{page} showed {Quotes.Of(_until)} before {Quotes.Of(step)}, and hasn't changed within {time}. Wait for a text that is new.");
+            : $"{page} showed {Quotes.Of(_until)} before {Quotes.Of(step)}, and hasn't changed within {time}. Wait for a new text.");
     }
 }

@@ -137,8 +137,9 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
 
             await DoAsync(() => hands.Click(choice!), filling, ct);
 
-            bool Find() => (choice = Choices().FindLast(
-                node => !others.Contains(node) && Shown.Text(node).Equals(ShownText.Collapse(value), StringComparison.OrdinalIgnoreCase))) is not null;
+            bool Find() => (choice = Choices().Except(others).LastOrDefault(IsWanted)) is not null;
+
+            bool IsWanted(Node node) => Shown.Text(node).Equals(ShownText.Collapse(value), StringComparison.OrdinalIgnoreCase);
         }
 
         List<Node> Choices() => screen.Top.FindAll(node => Events.Handles(node, Events.OfPress) && Shown.IsShown(node));
@@ -153,7 +154,7 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
                 + "files need JavaScript, which Orca doesn't run.");
         }
 
-        await (user.PageMeter.IsInStep ? SendAsync(ct) : user.StepAsync($"Upload {filling.Field}", SendAsync));
+        await (user.PageMeter.IsInStep || filling.HasMoreFiles ? SendAsync(ct) : user.StepAsync($"Upload {filling.Field}", SendAsync));
 
         ValueTask SendAsync(CancellationToken _) => new(DoAsync(Notify, filling, ct));
 
@@ -185,9 +186,9 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
 
         if (!await screen.WaitAsync(() => circuit.IsIdle, user.Http.Timeout, ct))
         {
-            var what = filling.Field is "" ? "the last field" : Quotes.Of(filling.Field);
+            var (what, page) = (filling.Field is "" ? "the last field" : Quotes.Of(filling.Field), screen.Address.AbsolutePath);
             throw new TimeoutException(FormattableString.Invariant(
-                $"The server hasn't handled the input to {what} on {screen.Address.AbsolutePath} within {user.Http.Timeout.TotalSeconds} s."));
+                $"The server hasn't handled the input to {what} on {page} within {user.Http.Timeout.TotalSeconds} s."));
         }
     }
 }

@@ -142,10 +142,10 @@ internal sealed class Hands(Screen screen, Circuit circuit)
         }
 
         var (isHandled, isPrevented) = Raise(target, "onclick");
-        var effect = target.Path().FirstOrDefault(node => IsLink(node) || Submits(node) || node.Name is "button" or "label" or "input") switch
+        var active = target.Path().FirstOrDefault(node => IsLink(node) || Submits(node) || node.Name is "button" or "label" or "input");
+        var effect = (isPrevented ? null : active) switch
         {
             null => default,
-            _ when isPrevented => default,
             { Name: "label" } label => ActivateFieldOf(label),
             var link when IsLink(link) => new(IsHandled: false, Follows: link),
             var button => Submits(button) && FormOf(button) is { } form ? Submit(form, button) : default,

@@ -32,12 +32,12 @@ internal sealed class Session
     public Node Find(Gesture gesture)
     {
         var view = Screen.View;
-        var finder = view.Find(gesture.Within);
+        var (finder, last) = (view.Find(gesture.Within), view.Input.LastFilled(view.Page.Tree));
         var target = view.NodeOf(gesture.Kind switch
         {
             GestureKind.Click => finder.Clickable(gesture.Text).Element,
             GestureKind.Press => finder.Field(gesture.Text)[0].Element,
-            _ when gesture.Within is null && view.Input.LastFilled(view.Page.Tree) is { Type: not ("textarea" or "select") } last => last.Element,
+            _ when gesture.Within is null && last is { Type: not ("textarea" or "select") } => last.Element,
             _ => finder.Form().Form,
         });
         lock (Screen.Lock)
@@ -48,8 +48,12 @@ internal sealed class Session
                 throw OutOfReach(what);
             }
 
-            var isDisabled = target.Path().Any(node => node["aria-disabled"] == "true" || (node["disabled"] is not null && node.Name != "fieldset"));
-            return isDisabled || !Shown.IsShown(target) ? throw new PageException($"{what} is {(isDisabled ? "disabled" : "hidden")}.") : target;
+            if (target.Path().Any(IsDisabled))
+            {
+                throw new PageException($"{what} is disabled.");
+            }
+
+            return Shown.IsShown(target) ? target : throw new PageException($"{what} is hidden.");
         }
     }
 
@@ -79,6 +83,10 @@ internal sealed class Session
             }
         }
     }
+
+    // The finder knows what a disabled fieldset does to its controls.
+    private static bool IsDisabled(Node node) =>
+        node["aria-disabled"] == "true" || (node["disabled"] is not null && node.Name != "fieldset");
 
     private static string NameOf(Gesture gesture) => gesture.Kind switch
     {

@@ -16,7 +16,6 @@ internal sealed class Answers(VirtualUser user)
     private static readonly Dictionary<string, string> Table = new()
     {
         ["confirm"] = "true",
-        ["import"] = "null",
         ["hasOwnProperty"] = "false",
         ["mudElementRef.getBoundingClientRect"] = "null",
         ["mudResizeListener.getBrowserWindowSize"] = Window,

@@ -72,7 +72,7 @@ internal sealed class BlazorPack(CircuitConnection connection) : IHubProtocol
     }
 
     /// <summary>Reads a number as a long, and bytes as a sequence that is valid until the message is handled.</summary>
-    internal static object? ReadArgument(ref MessagePackReader reader)
+    private static object? ReadArgument(ref MessagePackReader reader)
     {
         switch (reader.NextMessagePackType)
         {

@@ -52,7 +52,7 @@ internal sealed class Circuit
         }
     }
 
-    /// <summary>Starts the circuit. With <c>blazor.server.js</c>, that takes the roots too; otherwise <see cref="Update"/> follows.</summary>
+    /// <summary>Starts the circuit. With <c>blazor.server.js</c>, that takes the roots. Otherwise, an update follows.</summary>
     public async Task StartAsync(Markup page, bool isClassic, CancellationToken ct)
     {
         var markers = isClassic ? page.Markers.Where(marker => !marker.IsWebAssembly).OrderBy(marker => marker.Sequence).ToList() : [];
@@ -116,8 +116,8 @@ internal sealed class Circuit
         }
     }
 
-    public Exception Fail(string what, string? detail) =>
-        Connection.Fail(new CircuitException($"The circuit of {_screen.Address.AbsolutePath} {what}: {Quotes.Of(detail ?? "", 200)}.{Blame}"));
+    public Exception Fail(string what, string? detail) => Connection.Fail(
+        new CircuitException($"The circuit of {_screen.Address.AbsolutePath} {what}: {Quotes.Of(detail ?? "", 200)}.{Blame}"));
 
     private string Blame => _scripts.Guesses is [] ? ""
         : $" The test may be at fault: Orca had guessed the answer to {string.Join(", ", _scripts.Guesses)}. Set it with Answer.";

@@ -76,7 +76,7 @@ internal sealed class CircuitConnection : IAsyncDisposable
         }
         catch (HubException e)
         {
-            throw new CircuitException($"{_address.AbsolutePath} has refused the connection: {Quotes.Of(e.Message, 200)}. {BlazorPack.Known}.");
+            throw new CircuitException($"{_address.AbsolutePath} has refused Orca: {Quotes.Of(e.Message, 200)}. {BlazorPack.Known}.");
         }
         catch (AggregateException e) when (!ct.IsCancellationRequested)
         {

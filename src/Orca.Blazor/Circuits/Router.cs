@@ -2,7 +2,8 @@ using Orca.Pages.Forms;
 
 namespace Orca.Blazor.Circuits;
 
-/// <summary>Decides what a link or <c>NavigateTo</c> does: tell the circuit's router, or load a page. Callers hold the screen's lock.</summary>
+/// <summary>Decides what a link or <c>NavigateTo</c> does: tell the circuit's router, or load a page.</summary>
+/// <remarks>Callers hold the screen's lock.</remarks>
 internal sealed class Router(Screen screen, Circuit circuit)
 {
     private (long Id, Uri To)? _asked;

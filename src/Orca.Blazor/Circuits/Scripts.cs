@@ -42,7 +42,8 @@ internal sealed partial class Scripts(Screen screen, Circuit circuit, Answers an
         }
 
         // After the answer, because the server reads no chunk before it has that.
-        if (function == OfBlazor + "sendJSDataStream" && _streams?.Remove(arguments[0].GetProperty("__jsObjectId").GetInt64(), out var file) == true)
+        if (function == OfBlazor + "sendJSDataStream"
+            && _streams?.Remove(arguments[0].GetProperty("__jsObjectId").GetInt64(), out var file) == true)
         {
             Transfer("an upload", UploadAsync(file, arguments[1].GetInt64(), arguments[2].GetInt32()));
         }
@@ -96,8 +97,8 @@ internal sealed partial class Scripts(Screen screen, Circuit circuit, Answers an
                 return $$"""{"__jsObjectId":{{_lastObject}},"__jsStreamReferenceLength":{{content.Length}}}""";
             case "InputFile.toImageFile":
                 // Orca doesn't scale images.
-                var file = FileOf(arguments);
-                return JsonSerializer.Serialize(new { id = arguments[1], name = file.Name, size = file.Content.Length, contentType = arguments[2] });
+                var (name, bytes, _) = FileOf(arguments);
+                return JsonSerializer.Serialize(new { id = arguments[1], name, size = bytes.Length, contentType = arguments[2] });
             default:
                 Navigate(function, arguments);
                 return null;

@@ -90,8 +90,8 @@ internal sealed class Renderer(Func<Uri> address)
                 case EditKind.StepIn:
                     (parent, depth) = (ChildOf(parent, edit.Sibling), depth + 1);
                     break;
-                case EditKind.StepOut:
-                    (parent, depth) = parent == component ? throw new InvalidDataException("it leaves its component") : (parent.Parent!, depth - 1);
+                case EditKind.StepOut when parent != component:
+                    (parent, depth) = (parent.Parent!, depth - 1);
                     break;
                 case EditKind.Move:
                     moves.Add((edit.Sibling, edit.Index));
@@ -196,7 +196,7 @@ internal sealed class Renderer(Func<Uri> address)
                 Set(parent, new(Reference, batch.RequiredString(frame.First)));
                 return 0;
 
-            // The server writes a frame that no browser needs as zeros, or as an empty text.
+            // The server writes a frame that no browser needs as zeros.
             case 0 or (FrameKind)7 or (FrameKind)9 or FrameKind.NamedEvent:
                 return 0;
             default:

@@ -196,7 +196,8 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
     }
 
     /// <summary>Returns whether an element is in the dialog that an interactive page has opened last, or whether none is open.</summary>
-    private bool IsOnTop(IElement element) => !page.IsInteractive || TopDialog is not [var dialog] || element.AndAncestors().Contains(dialog);
+    private bool IsOnTop(IElement element) =>
+        !page.IsInteractive || TopDialog is not [var dialog] || element.AndAncestors().Contains(dialog);
 
     private object EffectOf(Target target)
     {

@@ -6,7 +6,7 @@ namespace Orca.Pages.Loading;
 /// <summary>What changes a tab's page after it has loaded. Orca.Blazor has the one implementation.</summary>
 internal abstract class Interactivity
 {
-    /// <summary>Gets whether the current page is interactive. If not, the tab is an ordinary one, apart from <see cref="ArriveAsync"/>.</summary>
+    /// <summary>Gets whether the current page is interactive. If not, only <see cref="ArriveAsync"/> is called.</summary>
     public abstract bool IsActive { get; }
 
     public abstract PageSource Page { get; }
@@ -47,4 +47,5 @@ internal enum GestureKind
     Click,
     Submit,
     Press,
+    Wait,
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Rendering;
@@ -19,6 +20,7 @@ public sealed class RandomTree : ComponentBase
     private readonly Item _top = new(0, Kind.Region);
     private Random _random = new(0);
     private int _lastId;
+    private bool _isLive;
 
     private enum Kind
     {
@@ -56,9 +58,20 @@ public sealed class RandomTree : ComponentBase
         _top.Children.AddRange(Enumerable.Range(0, 3).Select(_ => Draw(depth: 3)));
     }
 
+    // Prerendering never gets here.
+    protected override void OnAfterRender(bool firstRender)
+    {
+        if (firstRender)
+        {
+            _isLive = true;
+            StateHasChanged();
+        }
+    }
+
     protected override void BuildRenderTree(RenderTreeBuilder builder)
     {
         builder.OpenElement(0, "p");
+        builder.AddAttribute(1, "title", _isLive ? "live" : null);
         builder.AddContent(1, $"Turn {Turn}. ");
         builder.OpenElement(2, "button");
         builder.AddAttribute(3, "onclick", EventCallback.Factory.Create(this, Change));
@@ -140,7 +153,7 @@ public sealed class RandomTree : ComponentBase
                 children.RemoveAt(_random.Next(children.Count));
                 break;
             case 3:
-                _random.Shuffle(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(children));
+                _random.Shuffle(CollectionsMarshal.AsSpan(children));
                 break;
             default:
                 item.Version++;

@@ -12,8 +12,10 @@ using Orca.Plans;
 namespace Orca.Tests.App;
 
 /// <summary>A real Blazor server with the components of this folder.</summary>
-internal sealed class Server(WebApplication app) : IAsyncDisposable
+public sealed class Server(WebApplication app) : IAsyncDisposable
 {
+    private static readonly string? Name = typeof(Shop).Assembly.GetName().Name;
+
     public Shop Shop { get; } = app.Services.GetRequiredService<Shop>();
 
     public string Origin => app.Urls.First();
@@ -24,7 +26,7 @@ internal sealed class Server(WebApplication app) : IAsyncDisposable
 
     public static async Task<Server> StartAsync(Mode mode = Mode.PerPage, Action<WebApplication>? configure = null)
     {
-        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ApplicationName = typeof(Shop).Assembly.GetName().Name });
+        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ApplicationName = Name });
         var shop = new Shop(mode);
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -50,7 +52,8 @@ internal sealed class Server(WebApplication app) : IAsyncDisposable
         LoadTest.Create().Target(Origin).Plan(plan => plan.Http(new HttpSettings { Timeout = timeout ?? TimeSpan.FromMinutes(2) }));
 
     public Task<LoadTestResult> RunAsync(Func<VirtualUser, CancellationToken, Task> visit, int times = 1, TimeSpan? timeout = null) =>
-        Test(timeout).Scenario("visit", Load.Iterations(times, users: 1).For(minutes: 10), visit).RunAsync(TestContext.Current.CancellationToken);
+        Test(timeout).Scenario("visit", Load.Iterations(times, users: 1).For(minutes: 10), visit)
+            .RunAsync(TestContext.Current.CancellationToken);
 
     /// <summary>Runs one iteration on a page, and throws what it throws.</summary>
     public async Task<LoadTestResult> VisitAsync(string address, Func<WebPage, CancellationToken, Task> act, TimeSpan? timeout = null)

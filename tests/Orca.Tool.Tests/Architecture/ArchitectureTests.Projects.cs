@@ -20,6 +20,7 @@ public sealed partial class ArchitectureTests
             "Recordings/Tracing", "Recordings/Rehearsing", "Recordings", "Commands", Root,
         ],
         ["Orca.Pages"] = ["Failures", "Values", "Html", "Forms", "Loading", Root],
+        ["Orca.Blazor"] = ["Rendering", "Circuits", "Acting", Root],
         ["Orca.Diagnostics"] = ["Model", "Processes", "Symbols", "Profiling", "EventPipe", "Otlp", "Watching", "Claims", "Rules", Root],
     };
 
