@@ -108,6 +108,7 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
         var target = session.Find(gesture);
         await RunAsync(NameOf(gesture), gesture.Kind == GestureKind.Click ? "click" : "press", expected =>
         {
+            session.Circuit.Connection.Trace.Expect();
             session.Perform(gesture, target, expected);
             return FinishAsync(expected, isOpening: false, ct);
         });
@@ -280,6 +281,7 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
             }
 
             screen.Show(page, markup.Top);
+            circuit.Connection.Trace.Expect();
             circuit.Router.Move(page.Address, state: null, isLink: true);
             circuit.Update(markup);
         }
@@ -366,12 +368,14 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
 
             if (screen.TakeWanted() is { } navigation)
             {
+                circuit.Connection.Trace.End(Clock.GetTimestamp());
                 await LoadAsync(expected.Forward(navigation), expected, ct);
                 return;
             }
         }
         while (!(isShown && !isOpening) && !await SettleAsync(expected, isShown, ct));
 
+        circuit.Connection.Trace.End(Clock.GetTimestamp());
         if (!isShown)
         {
             Judge(expected);
@@ -406,6 +410,7 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
         {
             var isEndless = rest > TimeSpan.Zero;
             var end = isShown || isEndless ? completed : Math.Max(completed, screen.RenderedAt);
+            circuit.Connection.Trace.End(end);
             user.PageMeter.Discount(Clock.GetElapsedTime(end));
             if (expected.Until is null && isEndless)
             {

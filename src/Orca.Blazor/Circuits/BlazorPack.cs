@@ -62,6 +62,7 @@ internal sealed class BlazorPack(CircuitConnection connection) : IHubProtocol
 
     public ReadOnlyMemory<byte> GetMessageBytes(HubMessage message)
     {
+        (message as HubMethodInvocationMessage)?.Headers = connection.Trace.Headers;
         var bytes = Inner.GetMessageBytes(message);
         if (message is HubMethodInvocationMessage)
         {

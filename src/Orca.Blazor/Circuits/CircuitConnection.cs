@@ -35,6 +35,7 @@ internal sealed class CircuitConnection : IAsyncDisposable
     public CircuitConnection(VirtualUser user, Screen screen, Action<string, object?[]> receive)
     {
         (_user, _screen, _receive, _address, _handler) = (user, screen, receive, screen.Loaded.Resolve("_blazor")!, new(user));
+        Trace = new(user, _address);
         var options = new HttpConnectionOptions
         {
             Transports = HttpTransportType.WebSockets | HttpTransportType.LongPolling,
@@ -59,6 +60,8 @@ internal sealed class CircuitConnection : IAsyncDisposable
             return Task.CompletedTask;
         };
     }
+
+    public CircuitTrace Trace { get; }
 
     public Uri Page => _screen.Address;
 
@@ -86,6 +89,8 @@ internal sealed class CircuitConnection : IAsyncDisposable
 
         _meter = _user.OpenStream($"CIRCUIT {_user.PageMeter.NameOf(_address)}", this);
         var asked = _user.Context.Clock.GetTimestamp();
+        Trace.Expect();
+        Trace.Sending();
         _id = await InvokeAsync<string?>("StartCircuit", [baseAddress, Page.AbsoluteUri, markers, state], ct);
         Answered(asked);
         if (_id is null)
@@ -97,6 +102,7 @@ internal sealed class CircuitConnection : IAsyncDisposable
     /// <summary>Sends a message after all earlier ones, without waiting.</summary>
     public void Send(string method, params object?[] arguments)
     {
+        Trace.Sending();
         lock (_lock)
         {
             _sending = SendAfterAsync(_sending, method, arguments);
@@ -169,6 +175,7 @@ internal sealed class CircuitConnection : IAsyncDisposable
 
     private async Task CloseAsync()
     {
+        Trace.End(null);
         using var limit = new CancellationTokenSource(LongestGoodbye, _user.Context.Clock);
         try
         {
