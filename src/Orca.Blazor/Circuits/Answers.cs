@@ -16,7 +16,7 @@ internal sealed class Answers(VirtualUser user)
     private static readonly Dictionary<string, string> Table = new()
     {
         ["confirm"] = "true",
-        ["hasOwnProperty"] = "false",
+        ["hasOwnProperty"] = "true",
         ["mudElementRef.getBoundingClientRect"] = "null",
         ["mudResizeListener.getBrowserWindowSize"] = Window,
         ["mudResizeObserver.connect"] = "null",
