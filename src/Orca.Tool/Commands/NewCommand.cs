@@ -50,9 +50,13 @@ internal sealed class NewCommand : ToolCommand
         }
 
         // A file can come from anywhere, so only the options of a rehearsal lead to questions.
+        if (!Consent.Options.Any(parsed.Has))
+        {
+            return await RecordedTest.FromFileAsync(from, file, parsed, terminal: null, ct);
+        }
+
         using var interruption = new Interruption(ct);
-        var terminal = Consent.Options.Any(parsed.Has) ? Questions.InTerminal : null;
-        return await RecordedTest.FromFileAsync(from, file, parsed, terminal, interruption.Token);
+        return await RecordedTest.FromFileAsync(from, file, parsed, Questions.InTerminal, interruption.Token);
     }
 
     private static Outcome<string> Write(string from, string file, ParseResult parsed)

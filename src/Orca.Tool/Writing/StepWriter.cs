@@ -81,9 +81,17 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         {
             OpenStep { InNewTab: true } open => $"user{Last("OpenPageAsync", open.Address)}",
             OpenStep open => Chain(start, [.. think, Last("GotoAsync", open.Address)]),
-            ClickStep click => Chain(start, [.. think, .. click.Inputs.SelectMany(WriteInput), .. WriteClick(click)]),
+            ClickStep click => Named(click, Chain(start, [.. think, .. click.Inputs.SelectMany(WriteInput), .. WriteClick(click)])),
             _ => Chain(start, [.. think, .. headers.Select(values.WriteHeader), .. WriteCall((CallStep)step)]),
         };
+    }
+
+    // A click is named by its text, and only the usual suffix is left out of that.
+    private static string Named(ClickStep click, string action)
+    {
+        var text = click.Text?.AndParts().OfType<Computed>().FirstOrDefault(part => part.Function == Function.UniqueLike);
+        var name = text?.Arguments.Select(argument => argument.Key).First(key => key is not "");
+        return name is null ? action : $"user.StepAsync({Quote(name)}{Comma}async ct => await {action})";
     }
 
     private IEnumerable<string> WriteUntil(CallStep call) =>

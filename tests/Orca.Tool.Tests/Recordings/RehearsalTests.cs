@@ -309,8 +309,19 @@ public sealed class RehearsalTests : IDisposable
         return OrcaHere.RunAsync(_folder.Path, ["new", "--from", "visit.har", .. options]);
     }
 
-    private Task<int> CreateAsync(Har har, Questions? terminal, CancellationToken ct, params string[] options) => RecordedTest.FromFileAsync(
-        _folder.Write("visit.har", har.Text), _folder.At("load.cs"), OrcaCommand.Parse(["new", .. options]), terminal, ct);
+    private async Task<int> CreateAsync(Har har, Questions? terminal, CancellationToken ct, params string[] options)
+    {
+        var (output, parsed) = (Console.Out, OrcaCommand.Parse(["new", .. options]));
+        Console.SetOut(TextWriter.Null);
+        try
+        {
+            return await RecordedTest.FromFileAsync(_folder.Write("visit.har", har.Text), _folder.At("load.cs"), parsed, terminal, ct);
+        }
+        finally
+        {
+            Console.SetOut(output);
+        }
+    }
 
     private async Task<LoadTestResult> RunAsync()
     {

@@ -79,7 +79,7 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
             var spare = found.Exists(text => text.Step == step && text.Form != TextForm.AsTyped)
                 ? null
                 : doubtful.Find(text => char.IsUpper(text.Text[0]) && !text.IsSearched() && text.IsKept(steps[index..]));
-            found.AddRange(doubtful.Where(text => text.Text.Length <= LongestGuess)
+            found.AddRange(doubtful.Where(text => text.Text.Length <= LongestGuess && !text.Text.Contains('{'))
                 .Select(text => text == spare ? text : text with { Form = TextForm.AsTyped }));
         }
 

@@ -11,10 +11,10 @@ namespace Orca.Tool.Recordings.Rehearsing;
 /// <summary>Compares the responses of a replay with the recorded ones, for what no check of the test sees.</summary>
 internal sealed class Comparison(Replay replay)
 {
-    // The values that the test follows, as they were and as they are.
+    // The IDs as they were and as they are.
     private readonly HashSet<(string Old, string? New)> _renamed =
     [
-        .. replay.Visit.Choices.Select(choice => choice.Taken).OfType<Place>()
+        .. replay.Visit.Choices.SelectMany(choice => choice.Candidates.Where(place => place.LooksLikeId || place == choice.Taken))
             .Select(place => (place.Text, replay.Seen.GetValueOrDefault(place.Key))),
     ];
 

@@ -13,8 +13,8 @@ internal static partial class Deletions
     {
         var request = step.Request;
         var values = request.Values.Where(field => field.Value is not ("" or "false" or "0"))
-            .Where(field => !journey.Texts.Concat(journey.Kept).Any(text => text.Text == field.Value))
-            .Select(field => $"{field.Name} {field.Value[..Math.Min(field.Value.Length, Shapes.IsRandom(field.Value) ? 0 : 60)]}");
+            .Where(field => !field.Value.Contains(' ') || !journey.Texts.Exists(text => text.Text == field.Value))
+            .Select(field => $"{field.Name} {field.Value[..Math.Min(field.Value.Length, Shapes.IsRandom(field.Value) ? 0 : 100)]}");
         string?[] places =
         [
             request.Method, request.Address.AbsolutePath, request.Headers.Find(IsOverride)?.Value,

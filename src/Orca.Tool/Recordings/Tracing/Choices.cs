@@ -70,12 +70,15 @@ internal sealed class Choices(Journey journey, Sources sources, Learned evidence
 
         // Of equal ones, the latest stays first.
         return wanted.IsDistinct
-            ? [.. usable.OrderBy(place => (place.IsEcho, place.IsByPosition, evidence.HasStayed(place) && !place.NeedsReplay))]
+            ? [.. usable.OrderBy(place => (place.IsEcho, place.IsByPosition, HasStayed(place), place.IsInList))]
             : [.. usable.OrderBy(place => (!place.Fits(wanted), claimed.Contains(place), place.Key != used?.Key))
                 .ThenBy(place => (place.IsInList || !wanted.Fits(place.Name, ""), place.IsEcho))
                 .ThenBy(place => place.Creator is null || evidence.HasStayed(place))
-                .ThenBy(place => evidence.HasStayed(place) && !place.NeedsReplay)
+                .ThenBy(HasStayed)
                 .ThenBy(place => (place.IsByPosition, !place.LooksLikeId, !_variables.ContainsKey(place.Key), place.IsInList))];
+
+        // An item that is found by its label is the right one also if its ID has stayed.
+        bool HasStayed(Place place) => evidence.HasStayed(place) && !place.NeedsReplay;
     }
 
     private Place? Take(Choice choice, VisitStep step, HashSet<Place> claimed, Choice? earlier)

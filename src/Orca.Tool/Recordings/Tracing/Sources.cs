@@ -16,6 +16,7 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
     private const int MostLatest = 20;
     private const int MostFirst = 10;
     private const int MostInOne = 6;
+    private const int MostSolid = 3;
     private const int LongestLabel = 60;
 
     private readonly Dictionary<VisitStep, JsonAnswer?> _json = [];
@@ -27,7 +28,12 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         if (wanted.IsDistinct)
         {
             // A token is on every page, and the latest ones will do.
-            var places = earlier.SelectMany(source => PlacesIn(source, wanted)).Take(MostInOne).ToList();
+            List<Place> places = [];
+            foreach (var source in earlier.TakeWhile(_ => places.Count(place => place is { IsEcho: false, IsInList: false }) < MostSolid))
+            {
+                places.AddRange(PlacesIn(source, wanted));
+            }
+
             return places is [] ? [.. InMissingBodies(step, wanted)] : places;
         }
 
@@ -74,7 +80,8 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
         var mayCreate = request.Writes && !journey.IsInStart(source) && source != journey.Account?.Login;
 
         // A new thing can get the same ID as its parent.
-        var isOwnId = place.LooksLikeId && request.Method == "POST" && !request.Values.Contains(new(place.Name, place.Text))
+        var isOwnId = place.LooksLikeId && Shapes.MayVary(place.Text) && request.Method == "POST"
+            && !request.Values.Contains(new(place.Name, place.Text))
             && (place.JsonPath is null || !Wanted.IsId(place.Name) || Shapes.WordsOf(place.Name).Count == 1);
         if (place.Creator is null && mayCreate && !place.IsInList && (!wasSent || isOwnId))
         {

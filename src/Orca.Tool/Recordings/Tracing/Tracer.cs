@@ -104,7 +104,8 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         var text = wanted.Text;
         var label = string.Join(' ', Shapes.WordsOf(wanted.Hint).DefaultIfEmpty("value"));
         label = wanted.Hint == wanted.Name && wanted.Name is not "" ? wanted.Name : label;
-        var wasReceived = choice?.Candidates.Exists(place => !place.IsEcho && (!wanted.IsWord || (place.LooksLikeId && wanted.IsKey)));
+        var wasReceived = choice?.Candidates.Exists(
+            place => !place.IsEcho && (!wanted.IsWord || (wanted.IsKey && Wanted.IsId(place.Name))));
         var looksLikeId = wanted.IsKey && text is not "0" && (text.All(char.IsAsciiDigit) || Shapes.IsRandom(text));
         if (!wanted.IsPlain && (wasReceived == true || looksLikeId || (text.Length >= LongValue && Shapes.IsRandom(text))))
         {
