@@ -1,14 +1,14 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.RegularExpressions;
 using Orca.Pages;
 using Orca.Pages.Html;
+using Orca.Pages.Values;
 
 namespace Orca;
 
 /// <summary>Lets virtual users open pages.</summary>
-public static partial class PageUsers
+public static class PageUsers
 {
     /// <summary>Opens an address in a new tab, with the cookies and headers of <see cref="VirtualUser.Http"/>.</summary>
     /// <param name="user">The user.</param>
@@ -83,10 +83,7 @@ public static partial class PageUsers
     }
 
     /// <summary>Returns a text without the suffixes of <see cref="Unique(VirtualUser, string)"/>, as the name of a step.</summary>
-    internal static string Fold(string text) => Suffix().Replace(text, "{id}");
+    internal static string Fold(string text) => UniqueSuffix.Pattern().Replace(text, "{id}");
 
     internal static string ChallengeOf(string verifier) => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(verifier)));
-
-    [GeneratedRegex(@"[0-9]{2}[0-9a-z]{14}\b")]
-    private static partial Regex Suffix();
 }

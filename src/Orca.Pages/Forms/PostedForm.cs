@@ -1,6 +1,7 @@
 using System.Text;
 using AngleSharp.Dom;
 using Orca.Pages.Html;
+using Orca.Pages.Values;
 
 namespace Orca.Pages.Forms;
 
@@ -38,6 +39,14 @@ internal sealed class PostedForm
     }
 
     public string Name => $"The {(_password is null ? "form" : "log-in")} on {_page.Address.AbsolutePath}";
+
+    /// <summary>Says that the form was refused, and names a field whose unique suffix can be the reason.</summary>
+    public string Describe(string refusal, List<Entry>? sent)
+    {
+        var changed = sent?.Find(entry => entry.Type is "text" or "textarea" && UniqueSuffix.Pattern().IsMatch(entry.Value));
+        var hint = changed is null || _password is not null ? "" : $" The test sent {changed.Name} with a suffix from user.Unique.";
+        return $"{Name} was refused: {Quotes.Of(refusal.TrimEnd('.'), 200)}.{hint}";
+    }
 
     /// <summary>Returns the message with which a page refuses this form, or null.</summary>
     /// <param name="answer">The page after the form.</param>

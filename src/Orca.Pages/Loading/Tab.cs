@@ -93,7 +93,7 @@ internal sealed partial class Tab(VirtualUser user)
 
         if (Refusal is not null)
         {
-            throw new FormRefusedException($"{navigation.Posted!.Name} was refused: {Quotes.Of(Refusal.TrimEnd('.'), 200)}.");
+            throw new FormRefusedException(navigation.Posted!.Describe(Refusal, navigation.Fields));
         }
 
         if (Status >= 400)

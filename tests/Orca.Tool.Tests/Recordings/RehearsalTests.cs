@@ -288,6 +288,16 @@ public sealed class RehearsalTests : IDisposable
     }
 
     [Fact]
+    public async Task Run_FormThatRefusesTheSuffix_SaysThatTheTestAddedIt()
+    {
+        const string Form = "<form method=post><input name=color><button>Go</button></form>";
+        await using var app = await SmallApp.StartAsync(request => request == "GET /" ? Form : $"<p class=errornote>Too long</p>{Form}");
+        await NewAsync(new Har(app.Url).Page("GET /", Form).Page("POST / color=Blue", "<p>Blue"));
+
+        Assert.Contains("sent color with a suffix from user.Unique", Orca.Results.RunReportJson.Write((await RunAsync()).Report!));
+    }
+
+    [Fact]
     public async Task Run_TypedTextThatNoRequestSends_FailsEveryIteration()
     {
         await using var app = await SmallApp.StartAsync(_ => "<p>Hi");
