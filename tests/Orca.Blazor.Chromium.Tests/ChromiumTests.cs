@@ -37,7 +37,7 @@ public sealed partial class ChromiumTests(Chromium chromium) : IClassFixture<Chr
                 for (var turn = 1; turn <= Turns; turn++)
                 {
                     await page.ClickAsync("Change", until: $"Turn {turn}.", ct);
-                    Assert.Equal((seed, shown[turn - 1]), (seed, page.Text));
+                    Assert.Equal(shown[turn - 1], page.Text);
                 }
             });
         }
@@ -61,6 +61,7 @@ public sealed partial class ChromiumTests(Chromium chromium) : IClassFixture<Chr
                 await (typed is null && key is null ? target.ClickAsync() : target.SelectTextAsync());
                 await browser.Keyboard.TypeAsync(typed ?? "");
                 await (key is null ? Task.CompletedTask : browser.Keyboard.PressAsync(key));
+                Assert.True(browser.Url.EndsWith("/events", StringComparison.Ordinal), $"'{name}' has left the page.");
             }
 
             await browser.EvaluateAsync("document.querySelector('#end').click()");

@@ -172,6 +172,21 @@ public sealed class ActionTests
         Assert.Equal(loads, string.Join(", ", server.Shop.Requests.Where(request => !request.Contains("/_", StringComparison.Ordinal))));
     }
 
+    [Theory]
+    [InlineData(Mode.PerPage, "Prevented", "/events")]
+    [InlineData(Mode.PerPage, "Too late", "/about")]
+    [InlineData(Mode.Global, "Too late", "/events")]
+    public async Task Link_WithPreventDefault_StaysUnlessItIsEnhanced(Mode mode, string text, string path)
+    {
+        await using var server = await Server.StartAsync(mode);
+
+        await server.VisitAsync("/events", async (page, ct) =>
+        {
+            await page.ClickAsync(text, ct);
+            Assert.Equal(path, page.Address.AbsolutePath);
+        });
+    }
+
     [Fact]
     public async Task Navigation_WithAGuardOrAForcedLoad_DoesWhatTheServerSays()
     {

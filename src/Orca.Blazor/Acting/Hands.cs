@@ -1,5 +1,6 @@
 using Orca.Blazor.Circuits;
 using Orca.Blazor.Rendering;
+using Orca.Pages.Forms;
 
 namespace Orca.Blazor.Acting;
 
@@ -143,15 +144,20 @@ internal sealed class Hands(Screen screen, Circuit circuit)
 
         var (isHandled, isPrevented) = Raise(target, "onclick");
         var active = target.Path().FirstOrDefault(node => IsLink(node) || Submits(node) || node.Name is "button" or "label" or "input");
-        var effect = (isPrevented ? null : active) switch
+        var effect = active switch
         {
             null => default,
+            _ when isPrevented && !IsEnhancedLink(active) => default,
             { Name: "label" } label => ActivateFieldOf(label),
             var link when IsLink(link) => new(IsHandled: false, Follows: link),
             var button => Submits(button) && FormOf(button) is { } form ? Submit(form, button) : default,
         };
         return effect with { IsHandled = effect.IsHandled || isHandled };
     }
+
+    // Enhanced navigation listens for clicks before the circuit does, so preventDefault comes too late for it.
+    private bool IsEnhancedLink(Node node) => IsLink(node) && !circuit.Router.IsInteractive
+        && screen.Loaded.Resolve(node["href"]!) is { } to && BlazorEnhancement.Takes(screen.Loaded, screen.View.ElementOf(node), to);
 
     private Effect ActivateFieldOf(Node label)
     {

@@ -38,7 +38,8 @@ internal sealed class Markup
     {
         if (html.AsSpan().IndexOfAny('<', '&') < 0)
         {
-            return new() { Text = html };
+            // Blazor's script makes a space of an empty block.
+            return new() { Text = html is "" ? " " : html };
         }
 
         if (Kept.TryGetValue(html, out var known))

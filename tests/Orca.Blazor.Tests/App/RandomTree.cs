@@ -13,8 +13,8 @@ public sealed class RandomTree : ComponentBase
 
     private static readonly (string Html, string Text)[] Blocks =
     [
-        ("plain", "plain"), ("<i>a</i>&amp;<p>b</p>", "a& b "), ("<span hidden>no</span>yes", "yes"), ("", ""),
-        ("<table><tr><td>c<td>d</table>", " c d "), ("<!-- x -->é😀", "é😀"), ("<svg><g></g></svg>", " "),
+        ("plain", "plain"), ("<i>a</i>&amp;<p>b</p>", "a& b "), ("<span hidden>no</span>yes", "yes"), ("", " "),
+        ("<table><tr><td>c<td>d</table>", " c d "), ("<!-- x -->é😀", "é😀"), (" <svg><g></g></svg>", " "),
     ];
 
     private readonly Item _top = new(0, Kind.Region);
