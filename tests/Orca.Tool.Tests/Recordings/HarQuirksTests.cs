@@ -86,6 +86,14 @@ public sealed class HarQuirksTests
     }
 
     [Fact]
+    public void Read_FileWithAComment_GivesTheSameTest()
+    {
+        var har = new Har().Page("GET /", "Hi");
+
+        Assert.Equal(har.Test, Har.Convert(Encoding.UTF8.GetBytes($"// From staging\n{har.Text}")));
+    }
+
+    [Fact]
     public void Read_ReplacementCharacterThatWasSent_StaysText() =>
         Assert.Equal("a\uFFFD", BodyOf("POST /a a\uFFFD", "Content-Type: text/plain", "Content-Length: 4")!.Text);
 

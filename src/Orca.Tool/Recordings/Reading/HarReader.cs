@@ -12,6 +12,9 @@ internal static partial class HarReader
 {
     private const string Advice = "Export it again from the browser's network panel, or use 'orca record'.";
 
+    private static readonly JsonDocumentOptions Leniently =
+        new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = 1_000 };
+
     public static Outcome<Recording> Read(byte[] file)
     {
         if (file is [(byte)'P', (byte)'K', ..] or [0x1F, 0x8B, ..])
@@ -21,7 +24,7 @@ internal static partial class HarReader
 
         try
         {
-            using var document = JsonDocument.Parse(AsUtf8(file), new() { AllowTrailingCommas = true, MaxDepth = 1_000 });
+            using var document = JsonDocument.Parse(AsUtf8(file), Leniently);
             var log = document.RootElement.Member("log");
             if (log.Member("entries").ValueKind != JsonValueKind.Array)
             {

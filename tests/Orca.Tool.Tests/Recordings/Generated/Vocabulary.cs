@@ -6,8 +6,8 @@ internal sealed class Vocabulary(string language, string names, string texts)
     public static readonly Vocabulary[] All =
     [
         new(
-            "en", "list lists items title id address category categories login username password status success ok danger jobs running done "
-                + "find votes",
+            "en", "list lists items title id address category categories login username password status success ok danger jobs running "
+                + "done find votes",
             "Groceries|Green tea|Inbox|Archive|Save|Saved.|That didn't work."),
         new(
             "de", "liste listen posten titel nr anschrift sorte sorten anmelden benutzer kennwort stand erfolg gut abgelehnt auftraege "
