@@ -1,0 +1,70 @@
+using System.Globalization;
+using Orca.TestKit;
+
+namespace Orca.Tests.Tool.Recordings.Generated;
+
+/// <summary>
+/// The law of recordings: a test that passes has stored exactly what it counted, for the right user and under the right parent.
+/// <c>ORCA_SEED=17</c> or <c>ORCA_SEED=1-50</c> chooses the seeds. Each that doesn't work gets a file in artifacts/recordings/seeds.
+/// </summary>
+public sealed class GreenMeansStoredTests
+{
+    [Fact]
+    public async Task RehearsedTest_OfOneSeed_Works()
+    {
+        var trial = await Trial.RunAsync(seed: 1, rehearses: true);
+
+        Assert.True(trial is { Works: true, Fault: null }, trial.Story);
+    }
+
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public async Task RehearsedTest_OfAnySeed_StoresWhatItCountsOrFails()
+    {
+        var trials = await TryAsync(rehearses: true);
+
+        AssertNone(trials.FindAll(trial => trial.Fault is not null), "pass, but are wrong");
+        var broken = trials.FindAll(trial => !trial.Works);
+        AssertNone(broken.Count * 20 > trials.Count ? broken : [], "don't work, which is over 5%");
+    }
+
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public async Task UnrehearsedTest_OfAnySeed_HasAWarningIfItIsWrong()
+    {
+        var trials = await TryAsync(rehearses: false);
+
+        AssertNone(trials.FindAll(trial => trial.Fault is not null && !trial.Warns), "pass, but are wrong, and have no warning");
+        AssertNone(trials.FindAll(trial => !trial.Works && !trial.Warns && !trial.Design.HidesARule), "fail, and have no warning");
+    }
+
+    private static async Task<List<Trial>> TryAsync(bool rehearses)
+    {
+        var range = Environment.GetEnvironmentVariable("ORCA_SEED") is [_, ..] chosen
+            ? Array.ConvertAll(chosen.Split('-'), seed => int.Parse(seed, CultureInfo.InvariantCulture))
+            : [1, Seeds.Count(few: 40, many: 500)];
+        var (name, folder) = (rehearses ? "rehearsed" : "unrehearsed", Repository.PathOf("artifacts", "recordings", "seeds"));
+        Directory.CreateDirectory(folder);
+        List<Trial> trials = [];
+        for (var seed = range[0]; seed <= range[^1]; seed++)
+        {
+            var (trial, file) = (await Trial.RunAsync(seed, rehearses), Path.Join(folder, $"{name}-{seed}.txt"));
+            trials.Add(trial);
+            File.Delete(file);
+            if (trial is not { Works: true, Fault: null })
+            {
+                File.WriteAllText(file, $"{trial.Fault ?? "fails"}{(trial.Warns ? "" : ", without a warning")}\n{trial.Story}\n");
+            }
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine(
+            $"Of {trials.Count} {name} tests, {trials.Count(trial => trial.Works)} work, and "
+            + $"{trials.Count(trial => trial.Fault is not null)} can pass although they are wrong."
+            + (rehearses ? "" : $" {trials.Count(trial => trial.Warns)} have a warning."));
+        return trials;
+    }
+
+    private static void AssertNone(List<Trial> trials, string what) => Assert.True(
+        trials is [],
+        $"The tests of the seeds {string.Join(", ", trials.Select(trial => trial.Design.Seed))} {what}.\n{trials.FirstOrDefault()?.Story}");
+}
