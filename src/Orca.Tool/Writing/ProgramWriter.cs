@@ -131,6 +131,11 @@ internal sealed class ProgramWriter(TestScript script)
     {
         var ofStart = new ValueWriter(_code);
         _code.Add(script.Accounts is null ? $"var values = new {CapturedValues}();" : TakeAccount);
+        if (script.Start.Exists(step => step is ClickStep))
+        {
+            _code.Add("user.Cookies.Clear(); // An earlier start can have failed after its log-in.");
+        }
+
         var functions = new StepWriter(script, script.Start, _code, ofStart).Write();
         var kept = script.Iteration.SelectMany(step => step.Values).OfType<Variable>().Intersect(ofStart.Declared)
             .DefaultIfEmpty(script.Accounts is null ? ValueWriter.CapturedValues : Variable.Name).ToList();

@@ -48,7 +48,7 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         together.ForEach(Prepare);
         string[] think = pause is not null && thinksInLine ? [$".Think(seconds: {Number(pause.Least)}, upTo: {Number(pause.Most)})"] : [];
         var actions = together.ConvertAll(step => WriteAction(step, think));
-        if (together is [CallStep { Method: "GET", Checks: [_] } call] && !IsRead(call) && actions[0].Length < ShortLine)
+        if (together is [CallStep { Method: "GET", Checks: [_] } call] && !IsRead(call) && actions[0].Length < ShortLine + 10)
         {
             values.Declare(call.Values);
             code.Position = new(call.Number, StepPart.Action);
@@ -69,7 +69,11 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         code.Add(step.Expected is { } status ? [$"user.Expect({status});"] : []);
         code.Add(step.Cookies.Select(cookie => $"user.Cookies{values.Link("Set", cookie.Name, cookie.Value)};"));
         code.Position = new(step.Number, StepPart.Remarks);
-        step.Remarks.ForEach(remark => code.Comment($"{remark.Title}: {remark.Text}"));
+        foreach (var remarks in step.Remarks.GroupBy(remark => remark.Title, remark => remark.Text))
+        {
+            code.Comment($"{remarks.Key}: {string.Join("; ", remarks)}");
+        }
+
         code.Position = null;
     }
 

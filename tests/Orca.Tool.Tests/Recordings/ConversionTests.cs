@@ -54,7 +54,7 @@ public sealed class ConversionTests
     }
 
     [Theory]
-    [InlineData("/logout", "user.Cookies.Clear();")]
+    [InlineData("/logout", "async (user, ct) =>\n{\n    var (name, password) = users.Next(user);\n    user.Cookies.Clear();\n")]
     [InlineData("/notes", "async (user, name, ct) =>")]
     public void Login_UnlessTheVisitLogsOut_IsInTheStart(string address, string expected) =>
         Assert.Contains(expected, Har.LoggedIn($"<a href={address}>Go</a>").Page($"GET {address}", "Done").Test);
@@ -168,8 +168,8 @@ public sealed class ConversionTests
         har = Enumerable.Range(1, 40).Aggregate(har, (rest, page) => rest.Call($"GET /c?page={page}"));
         var test = har.Call("""POST /cart {"productId":7}""").Wait(-0.09).Call("GET /products/7").Test;
 
-        Assert.Matches(@"(?s)/best/products.*await LoadAAsync\(\);.*WhenAll.*/cart.*/products/\{productId\}.*Task LoadAAsync", test);
-        Assert.Matches(@"(?s)Task LoadAAsync\(\).*FromSeconds\(6\).*WhenAll.*""/a"".*""/b"".*page=1", test);
+        Assert.Matches(@"(?s)/best/products.*await LoadDataAsync\(\);.*WhenAll.*/cart.*/products/\{productId\}.*Task Load", test);
+        Assert.Matches(@"(?s)Task LoadDataAsync\(\).*FromSeconds\(6\).*WhenAll.*""/a"".*""/b"".*page=1", test);
         Assert.All(Enumerable.Range(1, 40), page => Assert.Contains($"""await user.Call().GetAsync("/c?page={page}", ct);""", test));
     }
 

@@ -4,8 +4,8 @@ namespace Orca.Tests.Tool.Recordings;
 public sealed class GuessTests
 {
     [Theory]
-    [InlineData("POST /api/projects/ {}", """{"id":42}""", """POST /api/tasks/ {"project":42}""", """projectId = projectsReply.Json("id")""")]
-    [InlineData("POST /api/shelves {}", "4711", """POST /api/books {"shelfId":4711}""", "shelfId = shelvesReply.Match(")]
+    [InlineData("POST /api/projects/ {}", """{"id":42}""", """POST /api/tasks/ {"project":42}""", """projectId = projectReply.Json("id")""")]
+    [InlineData("POST /api/shelves {}", "4711", """POST /api/books {"shelfId":4711}""", "shelfId = shelfReply.Match(")]
     [InlineData("POST /api/regale {}", """{"nr":2}""", """POST /api/buecher {"regal":2}""", """regalId = regaleReply.Json("nr")""")]
     [InlineData("GET /api/addresses", """[{"id":3}]""", """POST /orders {"addressId":3}""", "// By position: [0].id from GET /api/addresses")]
     [InlineData("GET /api/batches", """[{"id":3}]""", """POST /orders {"batchId":3}""", """batchId = batchesReply.Json("[0].id")""")]
@@ -16,9 +16,17 @@ public sealed class GuessTests
     public void Id_HoweverShort_IsFollowedOrNamed(string first, string answer, string second, string expected) =>
         Assert.Contains(expected, new Har().Call(first, answer).Call(second).Test);
 
+    [Theory]
+    [InlineData("GET /?controller=ProjectCreationController")]
+    [InlineData("GET /tasks?completed=1")]
+    [InlineData("GET /Home/Dashboard")]
+    public void Constant_ThatAResponseHad_IsNeitherFollowedNorNamed(string request) => Assert.DoesNotMatch(
+        "Followed|As recorded",
+        new Har().Page("GET /", "<a data-id=1 href='/Home/Dashboard?controller=ProjectCreationController'>Go</a>").Call(request).Test);
+
     [Fact]
     public void BareId_ThatAListHasByChance_IsReadFromTheAnswerToTheChange() => Assert.Matches(
-        @"var shelfId = shelvesReply2?\.Match",
+        @"var shelfId = shelfReply\.Match",
         new Har().Call("GET /api/shelves", """{"shelves":[{"id":1,"books":[{"id":1},{"id":2}]}]}""")
             .Call("""POST /api/shelves {"name":"Poems"}""", "2").Call("""POST /api/books {"title":"Odes","shelfId":2}""", "3").Test);
 

@@ -273,6 +273,7 @@ public sealed class RehearsalTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_RecordedValueThatIsRefused_IsNamedAndSentInTheRecordedContext()
     {
         await using var app = await SmallApp.StartAsync(request => request == "GET /app/boats" ? "<p>Hi" : new Reply("{}", 403));
@@ -288,6 +289,7 @@ public sealed class RehearsalTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_FormThatRefusesTheSuffix_SaysThatTheTestAddedIt()
     {
         const string Form = "<form method=post><input name=color><button>Go</button></form>";
@@ -298,6 +300,7 @@ public sealed class RehearsalTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_TypedTextThatNoRequestSends_FailsEveryIteration()
     {
         await using var app = await SmallApp.StartAsync(_ => "<p>Hi");

@@ -46,7 +46,13 @@ internal sealed class ScriptRun(TracedVisit visit, VirtualUser user, Player play
         return _replay;
     }
 
-    private bool AsksForPassword() => _latest?.ReadAll("input[type=password]").Count > 0;
+    // A form that creates an account has a password too, but under another address.
+    private bool AsksForPassword()
+    {
+        var before = visit.Journey.Steps.TakeWhile(step => step != visit.Journey.Account?.Login).LastOrDefault(step => step.ShowsPage);
+        return _latest is { } page && page.Address.AbsolutePath == before?.Response.Address.AbsolutePath
+            && page.ReadAll("input[type=password]").Count > 0;
+    }
 
     private async Task<WebPage> SendAsync(ScriptStep step, CancellationToken ct)
     {

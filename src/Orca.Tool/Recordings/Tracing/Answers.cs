@@ -106,7 +106,8 @@ internal sealed partial class Answers(Journey journey)
         // Where nothing else shows success, any word that changes in a replay counts as a refusal.
         var ofOthers = isProven || isLogin || key is not null ? Trust.Tentative : Trust.Firm;
         var words = leaves.Where(leaf => IsVerdict(leaf) || (IsWord(leaf.Value) && !Credentials.IsName(leaf.Name) && !IsEcho(leaf)))
-            .Where(leaf => leaf != key).OrderBy(leaf => !IsVerdict(leaf)).Take(MostWords).ToList();
+            .Where(leaf => leaf != key && (leaf.Value is not "false" || IsVerdict(leaf) || ofOthers == Trust.Firm || !sendsText))
+            .OrderBy(leaf => !IsVerdict(leaf)).Take(MostWords).ToList();
         var checks = words.Where((leaf, index) => index == 0 || !IsVerdict(words[0]))
             .Select(leaf => new Check(CheckKind.Json, leaf.Path, leaf.Value) { Trust = IsVerdict(leaf) ? Trust.Firm : ofOthers }).ToList();
         if (isProven || (words is [var first, ..] && IsVerdict(first)))

@@ -30,15 +30,29 @@ internal sealed class Choices(Journey journey, Sources sources, Learned evidence
         made = made with { Taken = Take(made, step, claimed, earlier) };
         if (made.Taken is { } taken)
         {
-            var isBare = taken.Name is "" || Wanted.IsId(taken.Name) || !wanted.IsDistinct;
-            var hint = taken.Hint ?? (isBare ? wanted.Hint : taken.Name);
-            var isUnnamedId = taken.LooksLikeId && !wanted.IsKey && (!wanted.IsDistinct || Guid.TryParse(wanted.Text, out _))
-                && !Shapes.IsToken(wanted.Name, wanted.Text);
-            _variables.TryAdd(taken.Key, new(isUnnamedId ? $"{hint} id" : hint, taken.Read) { JsonPath = taken.JsonPath });
+            _variables.TryAdd(taken.Key, new(HintFor(taken, wanted), taken.Read) { JsonPath = taken.JsonPath });
         }
 
         All.Add(made);
         return made;
+    }
+
+    /// <summary>Returns whether a value that stays could be one that a response has given.</summary>
+    public bool MayDiffer(Choice choice)
+    {
+        var (wanted, places) = (choice.Wanted, choice.Candidates.FindAll(place => !place.IsEcho));
+        if (wanted.IsWord)
+        {
+            return wanted.IsKey && places.Exists(place => Wanted.IsId(place.Name) || evidence.HasChanged(place));
+        }
+
+        // A 1 is mostly a switch.
+        if (wanted is { Text: "1", IsKey: false })
+        {
+            return journey.Steps[choice.Step].Request.Writes && places.Exists(place => place.LooksLikeId && !evidence.HasStayed(place));
+        }
+
+        return places is not [];
     }
 
     /// <summary>Finds the places of things that another value of the request names: in <c>/carts/7?article=7</c>, the cart.</summary>
@@ -51,6 +65,20 @@ internal sealed class Choices(Journey journey, Sources sources, Learned evidence
         var things = candidates.Where(place => rivals.Exists(place.Fits)).Concat(taken.OfType<Place>())
             .Select(place => place.Thing).ToHashSet();
         return [.. candidates.Where(place => things.Contains(place.Thing) && !place.Fits(wanted))];
+    }
+
+    private string HintFor(Place place, Wanted wanted)
+    {
+        var isToken = Shapes.IsToken(wanted.Name, wanted.Text) || (wanted.IsDistinct && !Guid.TryParse(wanted.Text, out _));
+        var hint = place.Hint ?? (isToken && place.Name is not "" && !Wanted.IsId(place.Name) ? place.Name : wanted.Hint);
+        if (wanted.Hint != wanted.Name && place.Creator is { } creator
+            && Shapes.TopicOf(journey.Steps[creator].Request.Route.Split('/')) is [.., 's'] things)
+        {
+            hint = $"{Shapes.Singular(things)} {wanted.Name}";
+        }
+
+        hint = place.LooksLikeId && !wanted.IsKey && !isToken ? $"{hint} id" : hint;
+        return place.Creator is not null && !isToken && _variables.Values.Any(other => other.Hint == hint) ? $"new {hint}" : hint;
     }
 
     private List<Place> Rank(Wanted wanted, List<Place> candidates, HashSet<Place> claimed, Place? used)
@@ -143,6 +171,7 @@ internal sealed record Choice(int Step, Wanted Wanted, List<Place> Candidates, L
     public bool IsAbout(Wanted other) => other.Text == Wanted.Text
         && (Wanted.IsDistinct || Shapes.WordsOf(other.Hint).SequenceEqual(Shapes.WordsOf(Wanted.Hint)));
 
-    private bool IsRival(Place place, Place taken) =>
-        place is { LooksLikeId: true, IsEcho: false } && place.Creator != taken.Creator && place.Fits(Wanted) == taken.Fits(Wanted);
+    // A response after the one that created a thing mostly shows that same thing.
+    private bool IsRival(Place place, Place taken) => place is { LooksLikeId: true, IsEcho: false } && place.Creator != taken.Creator
+        && place.Fits(Wanted) == taken.Fits(Wanted) && (place.Creator is not null || !(place.Read.Step > taken.Creator));
 }

@@ -90,7 +90,9 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
         }
 
         var body = request.Body is { } sent ? _bodies.Trace(sent, step, tracer) : null;
-        var topic = request.Route.Split('/').LastOrDefault(part => part is not "" && part.All(char.IsAsciiLetterLower));
+        var topic = request.Query.Select(field => field.Value).Concat(request.Route.Split('/'))
+            .LastOrDefault(part => part.Length > 1 && part is not ("api" or "true" or "false") && part.All(char.IsAsciiLetter));
+        topic = topic is not null && request.Writes ? Shapes.Singular(topic) : topic;
         return new CallStep(request.Method, address, body, step.IsPage, topic) { Until = FindPolling(step) };
     }
 

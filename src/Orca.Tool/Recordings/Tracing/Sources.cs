@@ -120,7 +120,7 @@ internal sealed partial class Sources(Journey journey, Func<StoredText, Value> t
             .Prepend(journey.Actions.ContainsKey(source) ? source.Request.Address : null)
             .OfType<Uri>().ToList();
         var fields = addresses.SelectMany(address => address.AbsoluteUri.Split('?', '#').Skip(1)).SelectMany(FieldList.OfQuery);
-        var path = source.Response.Address.AbsolutePath;
+        var path = wanted.IsWord && journey.IsInStart(source) ? "" : source.Response.Address.AbsolutePath;
         var inQuery = from field in fields.Reverse().DistinctBy(each => each.Name)
                       where field.Value == wanted.Text
                       select new Place(wanted.Text, In(source, ExtractionKind.Query, field.Name), field.Name, path)

@@ -104,10 +104,9 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         var text = wanted.Text;
         var label = string.Join(' ', Shapes.WordsOf(wanted.Hint).DefaultIfEmpty("value"));
         label = wanted.Hint == wanted.Name && wanted.Name is not "" ? wanted.Name : label;
-        var wasReceived = choice?.Candidates.Exists(
-            place => !place.IsEcho && (!wanted.IsWord || (wanted.IsKey && Wanted.IsId(place.Name))));
+        var wasReceived = choice is not null && origins.Choices.MayDiffer(choice);
         var looksLikeId = wanted.IsKey && text is not "0" && (text.All(char.IsAsciiDigit) || Shapes.IsRandom(text));
-        if (!wanted.IsPlain && (wasReceived == true || looksLikeId || (text.Length >= LongValue && Shapes.IsRandom(text))))
+        if (!wanted.IsPlain && (wasReceived || looksLikeId || (text.Length >= LongValue && Shapes.IsRandom(text))))
         {
             Remarks.Add(new(RemarkKind.AsRecorded, text.Length < LongValue ? $"{label} {text} in {step}" : $"{label} in {step}"));
             return new(Function.Recorded, label, text);
@@ -311,8 +310,8 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             : null;
     }
 
-    // A word with a digit that is no date or version, a very long word, or a time.
-    [GeneratedRegex(@"^(?![\d./-]{8,10}$)(?=.*\d)[^\s,;]{8,}$|^[A-Za-z]{24,}$|^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d")]
+    // A word with a digit that is no date or version, a very long one that is no name of a class, or a time.
+    [GeneratedRegex(@"^(?![\d./-]{8,10}$)(?=.*\d)[^\s,;]{8,}$|^(?!([A-Z][a-z]{2,})+$)[A-Za-z]{24,}$|^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d")]
     private static partial Regex Distinct();
 
     [GeneratedRegex("""
