@@ -91,7 +91,8 @@ internal sealed class NewCommand : ToolCommand
         }
 
         var secrets = string.Join(", ", script.Secrets.Select(name => $"Orca__Secrets__{name}"));
-        return $"Created {file}. {(secrets.Length > 0 ? $"It reads private values from the environment: set {secrets}. " : "")}Try it with 'orca run {file} --once'.";
+        var needs = secrets is "" ? "" : $"It reads private values from the environment: set {secrets}. ";
+        return $"Created {file}. {needs}Try it with 'orca run {file} --once'.";
     }
 }
 

@@ -4,10 +4,10 @@ namespace Orca.Tests.Tool.Recordings;
 public sealed class GuessTests
 {
     [Theory]
-    [InlineData("POST /api/projects/ {}", """{"id":42}""", """POST /api/tasks/ {"project":42}""", """projectId = projectReply.Json("id")""")]
+    [InlineData("POST /projects/ {}", """{"id":42}""", """POST /tasks/ {"project":42}""", """projectId = projectReply.Json("id")""")]
     [InlineData("POST /api/shelves {}", "4711", """POST /api/books {"shelfId":4711}""", "shelfId = shelfReply.Match(")]
     [InlineData("POST /api/regale {}", """{"nr":2}""", """POST /api/buecher {"regal":2}""", """regalId = regaleReply.Json("nr")""")]
-    [InlineData("GET /api/addresses", """[{"id":3}]""", """POST /orders {"addressId":3}""", "// By position: [0].id from GET /api/addresses")]
+    [InlineData("GET /addresses", """[{"id":3}]""", """POST /orders {"addressId":3}""", "// By position: [0].id from GET /addresses")]
     [InlineData("GET /api/batches", """[{"id":3}]""", """POST /orders {"batchId":3}""", """batchId = batchesReply.Json("[0].id")""")]
     [InlineData("POST /api/a {}", """{"id":2}""", """POST /api/b {"eltern":2}""", "// Guessed: eltern in POST /api/b is id from POST")]
     [InlineData("GET /api/me", """{"standard":7}""", """POST /api/b {"liste":7}""", "// As recorded: liste 7 in POST /api/b")]
@@ -104,8 +104,10 @@ public sealed class GuessTests
     public void Script_WithLongTextsAndNulls_HasShortLinesAndNoCasts()
     {
         var (query, filter) = (string.Concat(Enumerable.Repeat("books { id title } ", 30)), string.Concat(Enumerable.Repeat("&a=b", 70)));
-        var test = new Har().Call("POST /lists {}", """{"id":7}""").Call($"GET /lists/7?q=1{filter}", "[]", $"X-Long: {new string('x', 300)}")
-            .Call($$$"""POST /graphql {"query":"{ {{{query}}}}","variables":{"after":null,"in":[null]}}""", """{"data":{"books":[]}}""").Test;
+        var test = new Har().Call("POST /lists {}", """{"id":7}""")
+            .Call($"GET /lists/7?q=1{filter}", "[]", $"X-Long: {new string('x', 300)}")
+            .Call($$$"""POST /graphql {"query":"{ {{{query}}}}","variables":{"after":null,"in":[null]}}""", """{"data":{"books":[]}}""")
+            .Test;
 
         Assert.All(test.Split('\n'), line => Assert.True(line.Length < 140 || line.StartsWith("// "), line));
         Assert.DoesNotContain(")null", test);

@@ -16,6 +16,11 @@ internal sealed record RecordedAccount(Field Name, Field Password, VisitStep Log
     {
         var attempts = steps.Select((step, index) => SentAsBasic(step) ?? SentInFields(steps, index, typed)).OfType<RecordedAccount>()
             .ToList();
+        if (attempts is [] && typed is [] && steps.FindIndex(step => step.Request.Writes) is >= 0 and var first)
+        {
+            return SentForSession(steps, first);
+        }
+
         var failed = attempts.Zip(attempts.Skip(1)).TakeWhile(pair => IsRetry(pair.First, pair.Second)).Count();
         return attempts is [] ? null : attempts[failed] with { Mistakes = attempts[..failed].ConvertAll(attempt => attempt.Login) };
 
@@ -47,7 +52,7 @@ internal sealed record RecordedAccount(Field Name, Field Password, VisitStep Log
             ?? values.FindLast(field => step.Request.Writes && typed.ValuesOf("password").Contains(field.Value));
         if (password is null)
         {
-            return typed is [] && controls is [] ? SentForSession(steps, index) : null;
+            return null;
         }
 
         // A log-in in two parts has sent the name before.
@@ -72,7 +77,7 @@ internal sealed record RecordedAccount(Field Name, Field Password, VisitStep Log
         var step = steps[index];
         var texts = step.Request.Values.FindAll(field => field.Value is not ("" or "true" or "false")
             && !steps[..index].Exists(earlier => earlier.Content.HasWord(field.Value)));
-        if (steps.Find(each => each.Request.Writes) != step || texts is not [var name, var password] || name.Value.Contains(' ')
+        if (texts is not [var name, var password] || name.Value.Contains(' ')
             || steps.Exists(each => each.Content.HasWord(password.Value)))
         {
             return null;

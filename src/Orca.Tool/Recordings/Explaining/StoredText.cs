@@ -49,25 +49,15 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
             .Distinct().OrderByDescending(line => line.Length).ToList();
         foreach (var (index, step) in steps.Index().Where(each => each.Item.Request.Writes && each.Item != account?.Login))
         {
-            var controls = step.Request.Body?.Form is null
-                ? null
-                : steps[..index].FindLast(each => each.ShowsPage)?.Html?.FormTree.Controls;
             List<StoredText> doubtful = [];
             foreach (var field in step.Request.Values.Concat(NameInPath(step, typedLines)).Where(field => MayBeStored(field, account)))
             {
-                var named = controls?.FindAll(each => each.Name == field.Name) ?? [];
-                var control = named.Find(each => each.IsField);
-                var lines = LinesOf(field.Value).Where(line => !found.Exists(known => line == known.Text));
-                var texts = (control, typedLines) switch
-                {
-                    (not null, _) => TakesAnyText(control) ? lines.Except(LinesOf(control.Value + control.Element.TextContent)) : [],
-                    _ when named.Exists(hidden => hidden.Value == field.Value) => [],
-                    (_, null) => lines.Where(line => IsNew(field.Name, line, steps[..index])),
-                    _ when field.Name == InPath => lines,
-                    _ => lines.SelectMany(line => typedLines.FindAll(IsIn(line))),
-                };
+                var controls = ControlsOf(field, step, steps[..index]);
+                var lines = LinesOf(field.Value).Where(line => !found.Exists(known => known.Text == line));
+                var texts = TextsIn(field, lines, controls, typedLines, steps[..index]);
                 if (texts.FirstOrDefault(text => !found.Exists(known => known.Text == text)) is { } text)
                 {
+                    var control = controls.Find(each => each.IsField);
                     var stored = new StoredText(step, field.Name, text).WithRulesOf(control);
                     var isTyped = control is not null || typedLines is not null
                         || (IsProse(field.Name, text) && stored.IsKept(steps[index..]));
@@ -75,23 +65,52 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
                 }
             }
 
-            // A change needs only one unique text.
-            var spare = found.Exists(text => text.Step == step && text.Form != TextForm.AsTyped)
-                ? null
-                : doubtful.Find(text => char.IsUpper(text.Text[0]) && !text.IsSearched() && text.IsKept(steps[index..]));
-            found.AddRange(doubtful.Where(text => text.Text.Length <= LongestGuess && !text.Text.Contains('{'))
-                .Select(text => text == spare ? text : text with { Form = TextForm.AsTyped }));
+            found.AddRange(Settle(doubtful, found.Exists(text => text.Step == step && text.Form != TextForm.AsTyped), steps[index..]));
         }
 
         var names = found.Where(text => text.Form != TextForm.AsTyped).Select(text => NameOfNewPage(steps, text)).OfType<StoredText>();
         return [.. found.Concat(names).DistinctBy(text => text.Text)];
-
-        static Predicate<string> IsIn(string line) => text => line == text || (text.Length >= 4 && line.HasWord(text));
     }
 
     public bool IsSentBy(VisitStep step) => step.Request.Writes
         && (step == Step || step.Request.Values.Exists(
             field => !FixedName().IsMatch(field.Name) && (field.Value.HasWord(Text) || field.Value.HasWord(WebUtility.HtmlEncode(Text)))));
+
+    private static List<Control> ControlsOf(Field field, VisitStep step, List<VisitStep> earlier) => step.Request.Body?.Form is null
+        ? []
+        : earlier.FindLast(each => each.ShowsPage)?.Html?.FormTree.Controls.FindAll(control => control.Name == field.Name) ?? [];
+
+    /// <summary>Returns the lines of a field that a person can have typed: by its control, by notes of typing, or as new ones.</summary>
+    private static IEnumerable<string> TextsIn(
+        Field field, IEnumerable<string> lines, List<Control> controls, List<string>? typed, List<VisitStep> earlier)
+    {
+        if (controls.Find(each => each.IsField) is { } control)
+        {
+            return TakesAnyText(control) ? lines.Except(LinesOf(control.Value + control.Element.TextContent)) : [];
+        }
+
+        if (controls.Exists(hidden => hidden.Value == field.Value))
+        {
+            return [];
+        }
+
+        if (typed is null)
+        {
+            return lines.Where(line => IsNew(field.Name, line, earlier));
+        }
+
+        return field.Name == InPath
+            ? lines
+            : lines.SelectMany(line => typed.FindAll(text => line == text || (text.Length >= 4 && line.HasWord(text))));
+    }
+
+    /// <summary>Leaves doubtful texts as they were typed, but for one if the change has no unique text.</summary>
+    private static IEnumerable<StoredText> Settle(List<StoredText> doubtful, bool hasUnique, List<VisitStep> fromItsStep)
+    {
+        var spare = doubtful.Find(text => !hasUnique && char.IsUpper(text.Text[0]) && !text.IsSearched() && text.IsKept(fromItsStep));
+        return doubtful.Where(text => text.Text.Length <= LongestGuess && !text.Text.Contains('{'))
+            .Select(text => text == spare ? text : text with { Form = TextForm.AsTyped });
+    }
 
     /// <summary>Finds a text that was searched for, and then named an empty page to edit. That is how a wiki gets a new page.</summary>
     private static StoredText? NameOfNewPage(List<VisitStep> steps, StoredText content)

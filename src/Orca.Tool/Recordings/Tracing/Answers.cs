@@ -97,35 +97,47 @@ internal sealed partial class Answers(Journey journey)
     public string Fold(string segment) =>
         Uri.UnescapeDataString(segment) is var text && (Shapes.MayVary(text) || IsPersonal(text)) ? "*" : segment;
 
-    private IEnumerable<Check> OfChange(VisitStep step, JsonElement json, bool isProven, bool sendsText, bool isLogin)
+    private List<Check> OfChange(VisitStep step, JsonElement json, bool isProven, bool sendsText, bool isLogin)
     {
         var leaves = ShallowLeaves(json);
-        var sent = step.Request.Values.Select(field => field.Value).ToHashSet();
-        var key = leaves.Find(leaf => Credentials.IsName(leaf.Name) || Wanted.IsId(leaf.Name));
+        if (leaves.Find(IsVerdict) is { } verdict)
+        {
+            return [new(CheckKind.Json, verdict.Path, verdict.Value)];
+        }
 
         // Where nothing else shows success, any word that changes in a replay counts as a refusal.
-        var ofOthers = isProven || isLogin || key is not null ? Trust.Tentative : Trust.Firm;
-        var words = leaves.Where(leaf => IsVerdict(leaf) || (IsWord(leaf.Value) && !Credentials.IsName(leaf.Name) && !IsEcho(leaf)))
-            .Where(leaf => leaf != key && (leaf.Value is not "false" || IsVerdict(leaf) || ofOthers == Trust.Firm || !sendsText))
-            .OrderBy(leaf => !IsVerdict(leaf)).Take(MostWords).ToList();
-        var checks = words.Where((leaf, index) => index == 0 || !IsVerdict(words[0]))
-            .Select(leaf => new Check(CheckKind.Json, leaf.Path, leaf.Value) { Trust = IsVerdict(leaf) ? Trust.Firm : ofOthers }).ToList();
-        if (isProven || (words is [var first, ..] && IsVerdict(first)))
+        var key = leaves.Find(leaf => Credentials.IsName(leaf.Name) || Wanted.IsId(leaf.Name));
+        var trust = isProven || isLogin || key is not null ? Trust.Tentative : Trust.Firm;
+        var words = leaves.Where(leaf => leaf != key && MayTellSuccess(leaf, step, sendsText))
+            .Where(leaf => leaf.Value is not "false" || trust == Trust.Firm || !sendsText).Take(MostWords)
+            .Select(leaf => new Check(CheckKind.Json, leaf.Path, leaf.Value) { Trust = trust }).ToList();
+        if (isProven)
         {
-            return checks;
+            return words;
         }
 
         // A search that finds nothing any more has an empty list.
-        var item = sendsText && key is null ? json.Leaves().Find(leaf => leaf.Path.Contains('[')) : null;
-        var member = key ?? leaves.Find(leaf => !sent.Contains(leaf.Value)) ?? leaves.FirstOrDefault();
-        var path = item is null ? member?.Path ?? ShapeOf(json) : Index().Replace(item.Path, "[*]");
-        return path is null || (item is null && checks.Exists(check => check.Trust == Trust.Firm))
-            ? checks
-            : [.. checks, new(CheckKind.Json, path)];
+        if (sendsText && key is null && json.Leaves().Find(leaf => leaf.Path.Contains('[')) is { } item)
+        {
+            return [.. words, new(CheckKind.Json, Index().Replace(item.Path, "[*]"))];
+        }
 
-        // A switch that comes back as it was sent shows that it was set.
-        bool IsEcho(JsonLeaf leaf) => sent.Contains(leaf.Value) && (sendsText || leaf.Value is not ("true" or "false"))
-            && (leaf.Value is not ("true" or "false") || step.Request.Values.Contains(new(leaf.Name, leaf.Value)));
+        return words.Exists(word => word.Trust == Trust.Firm) ? words : [.. words, .. OfMember(step, json, key)];
+    }
+
+    // An echo tells nothing. But where no text is stored, a switch that comes back shows that it was set.
+    private bool MayTellSuccess(JsonLeaf leaf, VisitStep step, bool sendsText)
+    {
+        var isEcho = leaf.Value is "true" or "false"
+            ? sendsText && step.Request.Values.Contains(new(leaf.Name, leaf.Value))
+            : step.Request.Values.Exists(field => field.Value == leaf.Value);
+        return !isEcho && IsWord(leaf.Value) && !Credentials.IsName(leaf.Name);
+    }
+
+    private Check[] OfMember(VisitStep step, JsonElement json, JsonLeaf? key)
+    {
+        var member = key ?? ShallowLeaves(json).MinBy(leaf => step.Request.Values.Exists(field => field.Value == leaf.Value));
+        return (member?.Path ?? ShapeOf(json)) is { } path ? [new(CheckKind.Json, path)] : [];
     }
 
     /// <summary>Tells a page or a fragment from an empty response or a notice of maintenance.</summary>
@@ -156,7 +168,8 @@ internal sealed partial class Answers(Journey journey)
         }
 
         var members = json.EnumerateObject()
-            .Where(member => member.Value.ValueKind != JsonValueKind.Null && Fold(member.Name) == member.Name && !member.Name.Contains('\''))
+            .Where(member => member.Value.ValueKind != JsonValueKind.Null)
+            .Where(member => Fold(member.Name) == member.Name && !member.Name.Contains('\''))
             .OrderBy(member => member.Value.ValueKind != JsonValueKind.Array).ToList();
         if (members is not [var first, ..])
         {

@@ -150,10 +150,12 @@ internal sealed class Choices(Journey journey, Sources sources, Learned evidence
             return place.LooksLikeId || wanted.IsKey || differs;
         }
 
-        // Nothing is sent as often as 1, and nearly every table has a row with that ID.
-        var mayRefer = wanted.IsKey || wanted.Text.Length > 1 || (step.Request.Writes && (isNew || wanted.Text is not "1"));
-        return mayRefer && place.LooksLikeId && !claimed.Contains(place) && (differs || (isNew && !wanted.IsWord));
+        return place.LooksLikeId && !claimed.Contains(place) && MayRefer(wanted, step, isNew) && (differs || (isNew && !wanted.IsWord));
     }
+
+    // A digit in a read is mostly a setting. And nothing is sent as often as 1, which is also an ID in nearly every table.
+    private static bool MayRefer(Wanted wanted, VisitStep step, bool isNew) =>
+        wanted.IsKey || wanted.Text.Length > 1 || (step.Request.Writes && (isNew || wanted.Text is not "1"));
 }
 
 /// <summary>The places that have a value of a step, those that can serve by their rank, and the one that the test reads.</summary>
