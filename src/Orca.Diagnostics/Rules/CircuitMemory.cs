@@ -59,14 +59,16 @@ internal static class CircuitMemory
             return Unknown($"closing them freed less than {Words.Bytes(LeastBytes)}");
         }
 
-        var size = $"{(full is [] ? "at most " : "")}about {Words.Bytes(best.Each)}";
+        var size = full is []
+            ? $"at most {Words.Bytes(best.Each)} of its heap. That can include garbage: a longer run with a full collection tells more"
+            : $"about {Words.Bytes(best.Each)} of its heap";
         return new()
         {
             Service = service.Name,
             Most = (int)most,
             BytesEach = (long)best.Each,
             IsUpperBound = full is [],
-            Text = $"{had}, and each held {size} of its heap.",
+            Text = $"{had}, and each held {size}.",
         };
     }
 
