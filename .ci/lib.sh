@@ -167,7 +167,7 @@ forget_version() { rm -rf "$nuget_cache"/orca.*/"$version"; }
 
 # pack_orca [OPTION…]: packs the tool and what a load.cs needs into $work/feed.
 pack_orca() {
-  local projects=("$root"/src/Orca.{Abstractions,Runtime,Hosting,Dashboard,Diagnostics,Pages,Sdk,SignalR,Tool}/*.csproj)
+  local projects=("$root"/src/Orca.{Abstractions,Runtime,Hosting,Blazor,Dashboard,Diagnostics,Pages,Sdk,SignalR,Tool}/*.csproj)
   echo "<Solution>$(printf '<Project Path="%s" />' "${projects[@]}")</Solution>" >"$work/packages.slnx"
   dotnet pack "$work/packages.slnx" --configuration Debug --output "$work/feed" --verbosity quiet "$@"
 }

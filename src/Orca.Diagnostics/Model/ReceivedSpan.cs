@@ -34,6 +34,6 @@ internal enum SpanOrigin
     /// <summary>EF Core's time for reading the rows of the query before it.</summary>
     Rows,
 
-    /// <summary>The first message of an action on a circuit of Blazor Server. It doesn't wait for the handler, so it has no length.</summary>
+    /// <summary>The first message of an action on a circuit. It doesn't wait for the handler, so it has no length.</summary>
     Circuit,
 }

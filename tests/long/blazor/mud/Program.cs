@@ -6,7 +6,7 @@ builder.Services.AddRazorComponents().AddInteractiveServerComponents();
 builder.Services.AddMudServices();
 builder.Services.AddSingleton<Store>();
 
-var app = builder.Build();
+var app = CircuitCount.Build(builder);
 app.UseRequestLocalization("en-US");
 app.UseAntiforgery();
 app.MapStaticAssets();
