@@ -21,6 +21,7 @@ public sealed class UserRequest(HttpMethod method, string address) : HttpRequest
     public bool MayBeRejected { get; init; }
 
     /// <summary>Gets whether it counts under the endpoint <c>(assets)</c>, with a note if it is missing.</summary>
+    /// <remarks>Even if it may be rejected, it fails with 429, and with 401 or 403 if it was served earlier in the run.</remarks>
     public bool IsAsset { get; init; }
 
     /// <summary>Gets what adjusts the headers before a redirect is followed. The request already has its new address and method.</summary>

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.RegularExpressions;
 using System.Web;
 using Orca.Pages.Html;
-using Orca.Pages.Loading;
 using Orca.Pages.Values;
 
 namespace Orca;
@@ -20,8 +19,7 @@ public sealed partial class WebPage
     /// <summary>Returns a header of the response.</summary>
     /// <param name="name">The header's name.</param>
     /// <exception cref="PageException">The response has no such header.</exception>
-    public string Header(string name) => _tab.Answer.Headers.Select(headers => headers.Text(name)).FirstOrDefault(text => text is not null)
-        ?? throw Lacks($"header '{name}'");
+    public string Header(string name) => _tab.Answer.Header(name) ?? throw Lacks($"header '{name}'");
 
     /// <summary>Returns a field in the query or the fragment of the address, or of the latest redirect that had it.</summary>
     /// <param name="name">The field's name.</param>

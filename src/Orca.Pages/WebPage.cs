@@ -5,7 +5,7 @@ using Orca.Pages.Loading;
 
 namespace Orca;
 
-/// <summary>A tab of a browser that runs no JavaScript. It changes as it navigates. Not thread-safe.</summary>
+/// <summary>A tab of a browser. It runs no JavaScript, and changes as it navigates. Not thread-safe.</summary>
 /// <remarks>Each navigation is a step, with its redirects and assets, unless the test is already in a step.</remarks>
 public sealed partial class WebPage
 {
@@ -154,7 +154,7 @@ public sealed partial class WebPage
     public WebPage EnsureText(string text)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(text);
-        Find().EnsureText(text);
+        FindInPassed(finder => finder.Shows(text)).EnsureText(text);
         return this;
     }
 
@@ -172,7 +172,8 @@ public sealed partial class WebPage
     private IEnumerable<string> Values(string css, string? attribute)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(css);
-        return Find().Elements(css).Select(element => ValueOf(element, attribute)).OfType<string>();
+        return FindInPassed(finder => finder.Elements(css).Any()).Elements(css)
+            .Select(element => ValueOf(element, attribute)).OfType<string>();
     }
 
     private string? ValueOf(IElement element, string? attribute)
@@ -217,6 +218,14 @@ public sealed partial class WebPage
         }
 
         Navigation Enter((PageTree Tree, IElement Form) found) => new Actions(found.Tree, _tab.Input).Enter(found.Form);
+    }
+
+    /// <summary>Searches this page, unless only one that was shown before a refresh has what is wanted.</summary>
+    private Finder FindInPassed(Func<Finder, bool> has)
+    {
+        var (within, current) = (_within, Find());
+        var passed = Enumerable.Reverse(_tab.Passed).Select(page => new Finder(page, new(), within));
+        return _tab.Passed is [] ? current : passed.Prepend(current).FirstOrDefault(finder => finder.HasPart() && has(finder), current);
     }
 
     internal static ValueTask ThinkAsync(VirtualUser user, double seconds) =>

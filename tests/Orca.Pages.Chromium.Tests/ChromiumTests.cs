@@ -8,7 +8,7 @@ namespace Orca.Tests;
 
 public sealed class ChromiumTests(Chromium chromium) : IClassFixture<Chromium>
 {
-    // Returns whether a request follows. A page's own scripts are off, but this one runs.
+    // Returns whether a request follows.
     private const string Act = """
         json => {
             const { Fills, Click } = JSON.parse(json);
@@ -48,7 +48,7 @@ public sealed class ChromiumTests(Chromium chromium) : IClassFixture<Chromium>
         List<FormCase> answered = [];
         foreach (var some in cases.Chunk(100))
         {
-            await using var profile = await NewProfileAsync(hasScripts: false);
+            await using var profile = await NewProfileAsync();
             var page = await profile.NewPageAsync();
             foreach (var each in some)
             {
@@ -65,21 +65,17 @@ public sealed class ChromiumTests(Chromium chromium) : IClassFixture<Chromium>
         Assert.InRange(answered.Count(each => each.Sent.Length > 0), cases.Count * 0.9, cases.Count);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Assets_OnTwoVisits_AreThoseThatOrcaRequests(bool hasScripts)
+    [Fact]
+    public async Task Assets_OnTwoVisits_AreThoseThatOrcaRequests()
     {
         await using var site = await Site.StartAsync(AssetCase.AnswerAsync);
-        await using var profile = await NewProfileAsync(hasScripts);
+        await using var profile = await NewProfileAsync();
         foreach (var expected in new[] { AssetCase.FirstVisit, AssetCase.SecondVisit })
         {
             var page = await profile.NewPageAsync();
             await page.GotoAsync(site.Origin, new() { WaitUntil = WaitUntilState.NetworkIdle });
             await page.CloseAsync();
-
-            // Orca loads scripts although it doesn't run them, because visitors' browsers do.
-            AssetCase.AssertLogged(expected.Where(asset => hasScripts || !asset.Contains(".js", StringComparison.Ordinal)), site);
+            AssetCase.AssertLogged(expected, site);
         }
     }
 
@@ -100,6 +96,5 @@ public sealed class ChromiumTests(Chromium chromium) : IClassFixture<Chromium>
         void End(object? sender, IRequest request) => _ = request.IsNavigationRequest && ended.TrySetResult();
     }
 
-    private async Task<IBrowserContext> NewProfileAsync(bool hasScripts) =>
-        await (await chromium.NewPageAsync()).Context.Browser!.NewContextAsync(new() { JavaScriptEnabled = hasScripts });
+    private async Task<IBrowserContext> NewProfileAsync() => await (await chromium.NewPageAsync()).Context.Browser!.NewContextAsync();
 }

@@ -23,6 +23,28 @@ public sealed class AssetTests
     }
 
     [Theory]
+    [InlineData(429, 429, 2)]
+    [InlineData(200, 503, 1)]
+    [InlineData(200, 401, 1)]
+    [InlineData(200, 403, 1)]
+    [InlineData(403, 403, 0)]
+    [InlineData(200, 404, 0)]
+    public async Task Asset_ThatIsRefused_IsAFailedRequest(int first, int second, int failed)
+    {
+        Queue<int> statuses = new([first, second]);
+        await using var site = await Site.StartAsync(context =>
+        {
+            context.Response.StatusCode = context.Request.Path == "/" ? 200 : statuses.Dequeue();
+            return context.Response.WriteAsync($"<script src=a.js?{statuses.Count}></script>");
+        });
+
+        var result = await site.RunAsync((user, ct) => user.OpenPageAsync("/", ct), times: 2);
+
+        var assets = result.Report!.Scenarios[0].Measured.Endpoints.Single(row => row.Name == "(assets)").Http;
+        Assert.Equal((2, failed), (assets.Requests, assets.Failed));
+    }
+
+    [Theory]
     [InlineData(CookieMode.PerUser, true, false, 1)]
     [InlineData(CookieMode.PerUser, true, true, 3)]
     [InlineData(CookieMode.PerIteration, true, false, 3)]

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.DependencyInjection;
 using Orca.Plans;
 
 namespace Orca.Tests;
@@ -30,21 +31,30 @@ internal sealed class Site(WebApplication app) : IAsyncDisposable
         return context.Response.WriteAsync(answer ?? "");
     });
 
-    public static async Task<Site> StartAsync(RequestDelegate answer)
+    public static Task<Site> StartAsync(RequestDelegate answer) => StartAsync(_ => { }, app => app.Run(context =>
+    {
+        context.Response.ContentType = "text/html; charset=utf-8";
+        return answer(context);
+    }));
+
+    public static async Task<Site> StartAsync(Action<IServiceCollection> add, Action<WebApplication> map)
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
+        add(builder.Services);
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0", "http://127.0.0.1:0");
         var app = builder.Build();
         var site = new Site(app);
-        app.Run(async context =>
+        app.Use(async (context, next) =>
         {
             var (request, target) = (context.Request, context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
-            using var reader = new StreamReader(request.Body, Encoding.Latin1, detectEncodingFromByteOrderMarks: false);
+            request.EnableBuffering(bufferThreshold: int.MaxValue);
+            using var reader = new StreamReader(request.Body, Encoding.Latin1, detectEncodingFromByteOrderMarks: false, leaveOpen: true);
             var headers = new HeaderDictionary(request.Headers.ToDictionary(StringComparer.OrdinalIgnoreCase));
             site.Log.Enqueue(new(request.Method, target, headers, await reader.ReadToEndAsync()));
-            context.Response.ContentType = "text/html; charset=utf-8";
-            await answer(context);
+            request.Body.Position = 0;
+            await next(context);
         });
+        map(app);
         await app.StartAsync();
         return site;
     }

@@ -1,3 +1,7 @@
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Orca.Tests.Witnessed;
+
 namespace Orca.Tests;
 
 public sealed class WebCallTests
@@ -35,6 +39,54 @@ public sealed class WebCallTests
 
         Assert.Equal([("é", 1), ("v=%E9", 1), ("a", 0)], site.Log.Take(3).Select(got => (got.Body, got.Headers.ContentType.Count)));
         Assert.Contains("name=\"meta\"\r\nContent-Type: a/b\r\n\r\n{}", site.Log.Last().Body);
+    }
+
+    [Fact]
+    public async Task Call_OfAPage_NamesThatPage()
+    {
+        await using var site = await Site.StartAsync(context => context.Response.WriteAsync("Hi"));
+        var (other, headers) = (site.OtherOrigin, new Dictionary<string, string> { ["Accept-Language"] = "de" });
+
+        await site.RunAsync(VisitAsync, http: new() { Headers = headers });
+
+        Assert.Equal(
+            [
+                "||de|Dest=document Mode=navigate Site=none User=?1",
+                $"{other}|{other}/login?a|de|Dest=empty Mode=cors Site=same-origin",
+                $"{other}|{other}/|de|Dest=empty Mode=cors Site=same-site",
+                "http://app.example|http://app.example/|de|Dest=empty Mode=cors Site=cross-site",
+                $"|{site.Origin}/|de|Dest=empty Mode=cors Site=same-origin",
+            ],
+            site.Log.Select(got => $"{got.Headers.Origin}|{got.Headers.Referer}|{got.Headers.AcceptLanguage}|{FormCase.FetchOf(got)}"));
+
+        async Task VisitAsync(VirtualUser user, CancellationToken ct)
+        {
+            var page = await user.OpenPageAsync(other + "/login?a", ct);
+            await page.Call().SendAsync("POST", other + "/api", ct);
+            await page.Call().GetAsync("/api", ct);
+            await user.Call().From("http://app.example/page").SendAsync("POST", "/api", ct);
+            await user.Call().GetAsync("/api", ct);
+        }
+    }
+
+    [Theory]
+    [InlineData("application/x-amz-json-1.1", null, "{}", 1, true)]
+    [InlineData("application/json", "attachment", "{}", 1, true)]
+    [InlineData("application/jwt", null, "a.b.c", 1, true)]
+    [InlineData("application/zip", null, "PK\u0003\u0004", 1, false)]
+    [InlineData("text/csv", "attachment", "0123456789", 1_000_001, false)]
+    public async Task GetAsync_OfADownload_KeepsItIfItIsText(string type, string? disposition, string text, int times, bool isKept)
+    {
+        await using var site = await Site.StartAsync(context =>
+        {
+            (context.Response.ContentType, context.Response.Headers.ContentDisposition) = (type, disposition);
+            return context.Response.WriteAsync(new StringBuilder().Insert(0, text, times).ToString());
+        });
+        string? content = null;
+
+        await site.RunAsync(async (user, ct) => content = (await user.Call().GetAsync("/", ct)).Content);
+
+        Assert.Equal(isKept ? text : "", content);
     }
 
     [Fact]

@@ -1,6 +1,9 @@
+using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.TestHost;
+using Orca.Pages.Forms;
+using Orca.Pages.Html;
 using Orca.TestKit;
 
 namespace Orca.Tests;
@@ -92,6 +95,7 @@ public sealed class WebPageTests
     [InlineData("<meta http-equiv=Refresh content=\"0; URL='/next'\">", "/next")]
     [InlineData("<meta http-equiv=refresh content='1200;url=/next'>", "/")]
     [InlineData("<meta http-equiv=refresh content=3>", "/")]
+    [InlineData("<noscript><meta http-equiv=refresh content='0;url=/next'></noscript>", "/")]
     [InlineData("<body onload=document.forms[0].submit()><form method=post action=/next><input type=hidden name=code>", "/next")]
     [InlineData("<form method=post action=/next><input type=hidden name=code><button>Confirm</button>", "/")]
     public async Task Open_PageThatMayForward_EndsWhereAVisitorWould(string html, string end)
@@ -102,6 +106,57 @@ public sealed class WebPageTests
         await site.VisitAsync((page, _) => Task.FromResult(address = page.Address));
 
         Assert.Equal(end, address?.AbsolutePath);
+    }
+
+    [Fact]
+    public async Task Refresh_WithADelay_WaitsAsThinkTimeAndLeavesItsPageReadable()
+    {
+        await using var site = await Site.StartAsync(
+            ("GET /", "<meta http-equiv=refresh content='0;url=/job'>Unseen"),
+            ("GET /job", "<meta http-equiv=refresh content='1;url=/done'><p id=job>Job 7</p>"), ("GET /done", "<p>Done</p>"));
+
+        var result = await site.VisitAsync(async (page, ct) =>
+        {
+            Assert.Equal(("Job 7", "Done"), (page.EnsureText("Job 7").EnsureText("Done").Read("#job"), page.Read("p")));
+            Assert.ThrowsAny<PageException>(() => page.EnsureText("Unseen"));
+            await page.GotoAsync("/done", ct);
+            Assert.ThrowsAny<PageException>(() => page.EnsureText("Job 7"));
+        });
+
+        Assert.True(result.Report!.Totals.Service!.Min - result.Step("/").Service!.Max >= 900);
+    }
+
+    [Fact]
+    public async Task Text_InNoscriptOrAClosedDialog_IsNotShown()
+    {
+        await using var site = await Site.StartAsync(
+            ("GET /", "<noscript><a href=/plain>Plain</a></noscript><dialog>Saved</dialog><dialog open>Refused</dialog>"));
+
+        await site.VisitAsync(async (page, ct) =>
+        {
+            Assert.Equal("Refused", page.Text);
+            await Assert.ThrowsAsync<PageException>(() => page.ClickAsync("Plain", ct));
+        });
+    }
+
+    [Fact]
+    public async Task Fill_ByALegendOrReadOnly_IsSentAndTheTranscriptSaysSo()
+    {
+        const string Form = """
+            <form method=post><input name=total value=25 readonly>
+            <fieldset><legend><b>Delivery:</b></legend><label><input type=radio name=d value=1 checked>Post</label>
+            <label><input type=radio name=d value=2>Express</label><input name=note></fieldset></form>
+            """;
+        await using var site = await Site.StartAsync(("GET /", Form), ("POST /", ""));
+
+        await site.VisitAsync((page, ct) => page.Fill("total", "0").Fill("Delivery", "Express").SubmitAsync(ct));
+        var (source, input) = (new PageSource(new(site.Origin), Encoding.UTF8.GetBytes(Form)), new FormInput());
+        input.Fill("total", [source.Tree.Controls[0]], ["0"]);
+
+        Assert.Equal("total=0&d=2&note=", site.Log.Last().Body);
+        Assert.Equal(
+            " with total='0' (read-only, so only a script could fill it), d='1', note=''",
+            Entry.Describe(input.ValuesOf(source.Tree.Controls)));
     }
 
     [Fact]

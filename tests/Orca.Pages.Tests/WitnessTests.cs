@@ -17,6 +17,17 @@ public sealed class WitnessTests
     }
 
     [Fact]
+    public async Task Libraries_OnRecord_SendAndShowWhatChromiumDid()
+    {
+        var cases = File.ReadLines(LibraryCase.Record).Select(line => JsonSerializer.Deserialize<LibraryCase>(line)!).ToList();
+
+        var done = await LibraryCase.DoAsync(cases, library => $"var htmx = {{ version: '{library[^1]}.0.0' }};");
+
+        Assert.Equal(5, cases.DistinctBy(each => each.Library).Count());
+        LibraryCase.AssertSame(cases, done);
+    }
+
+    [Fact]
     public async Task Assets_OnTwoVisits_AreThoseThatChromiumRequests()
     {
         await using var site = await Site.StartAsync(AssetCase.AnswerAsync);

@@ -13,6 +13,7 @@ internal static class Limits
     public const int Assets = 1_000;
     public const int Forwards = 20;
     public const int Polls = 100;
+    public const int Requests = 100;
     public const int StreamedParts = 1_000;
 
     public static PageLimitException Exceeded(Uri page, int limit, string what, string advice = "Request it with user.Http instead.") =>

@@ -27,6 +27,11 @@ internal sealed partial class Actions(PageTree tree, FormInput input)
     /// <summary>Returns the request of a link or a button, or null for a link to a place on the same page.</summary>
     public Navigation? Click(IElement element, string text)
     {
+        if (new ScriptAction(tree, input, element, Quotes.Of(text)).Request() is { } scripted)
+        {
+            return scripted;
+        }
+
         var (button, href) = (tree.Controls.Find(control => control.Element == element), element.GetAttribute("href")?.Trim());
         var postBack = PostBack.In(Uri.UnescapeDataString(href ?? "")) ?? PostBack.In(element.GetAttribute("onclick"));
         if (button is { Submits: true, Form: { } form } && postBack is not { IsDirect: true })
@@ -53,6 +58,7 @@ internal sealed partial class Actions(PageTree tree, FormInput input)
     }
 
     /// <summary>Returns the request of the Enter key, which presses a form's first button.</summary>
+    /// <param name="form">The form, or a field in none that has a request of htmx.</param>
     public Navigation Enter(IElement form)
     {
         if (input.LastFilled(tree) is { } last && last.Form == form && PostBack.In(last["onchange"] ?? last["onclick"]) is { } automatic)
@@ -61,9 +67,13 @@ internal sealed partial class Actions(PageTree tree, FormInput input)
         }
 
         var button = tree.Controls.Find(control => control.Form == form && control.Submits);
-        return button is { IsDisabled: true }
-            ? throw new PageException($"The form's first button is disabled on {Page.Place}. Use ClickAsync with another one.")
-            : Submit(form, button);
+        if (button is { IsDisabled: true })
+        {
+            throw new PageException($"The form's first button is disabled on {Page.Place}. Use ClickAsync with another one.");
+        }
+
+        return new ScriptAction(tree, input, button?.Element ?? form, "The form").Request()
+            ?? (form.LocalName == "form" ? Submit(form, button) : throw NeedsScript("The field"));
     }
 
     private static bool IsOfWebForms(Control control) => control.Name is "__EVENTTARGET" or "__VIEWSTATE";
@@ -113,7 +123,7 @@ internal sealed partial class Actions(PageTree tree, FormInput input)
             : element.GetAttribute("referrerpolicy"));
 
     private PageException NeedsScript(string what) => new(
-        $"{what} on {Page.Address.AbsolutePath} sends no request without JavaScript, which Orca doesn't run. Send it with user.Http.");
+        $"{what} on {Page.Address.AbsolutePath} sends no request without JavaScript, which Orca doesn't run. Send it with page.Call().");
 
     /// <summary>A script of Web Forms that submits the form. One that isn't direct lets a submit button do its usual work.</summary>
     private sealed partial record PostBack(string Target, string Argument, string? Action, bool IsDirect)

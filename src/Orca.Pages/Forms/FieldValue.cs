@@ -13,7 +13,8 @@ internal static partial class FieldValue
 
     public static string Clean(Control control, string value) => control.Type switch
     {
-        "hidden" or "submit" or "textarea" => value,
+        "hidden" or "submit" => value,
+        "textarea" => value.Replace("\r\n", "\n").Replace('\r', '\n'),
         "email" when control.Has("multiple") => string.Join(',', OneLine(value).Split(',').Select(each => each.Trim(Spaces))),
         "email" or "url" => OneLine(value).Trim(Spaces),
         "number" => Number().IsMatch(value) ? value : "",

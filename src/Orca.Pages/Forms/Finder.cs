@@ -38,6 +38,7 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
         var tree = FormTree;
         var all = tree.Controls.FindAll(control => !control.IsButton && IsWithin(control.Element));
         var found = Named(all, Control.Plain(name), control => control.Names);
+        found = found is [] ? Named(all.Where(control => control.IsCheckable), Control.Plain(name), control => control.Legends) : found;
         if (found.Count == 0)
         {
             var others = Tree.Labels.Where(label => IsNamed(label, name)).Select(FieldBeside).Concat(Selected(name)).ToHashSet();
@@ -77,6 +78,7 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
             tree = Tree;
             List<Target> all = [.. Buttons(tree), .. tree.Links.Where(IsWithin).Select(link => new Target(link, null))];
             found = Named(all, name, each => NamesOf(each.Element));
+            found = found is [] ? Named(OthersWithRequests(tree), name, each => NamesOf(each.Element)) : found;
             found = found.Exists(each => !page.IsInteractive || ShownText.IsShown(each.Element)) ? found : [.. found, .. Others(all, name)];
             if (found.Count == 0)
             {
@@ -107,7 +109,8 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
         var filled = input.LastFilled(tree);
         if (within is null && filled is not null)
         {
-            return (tree, filled.Form ?? throw new PageException($"The filled field is in no form {Place}. Send it with user.Http."));
+            var sender = filled.Form ?? (filled.Element.AndAncestors().Any(HtmxPage.HasRequest) ? filled.Element : null);
+            return (tree, sender ?? throw new PageException($"The filled field is in no form {Place}. Send it with page.Call()."));
         }
 
         var owners = tree.Controls.Where(control => IsWithin(control.Element)).Select(control => control.Form).ToHashSet();
@@ -125,9 +128,14 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
 
     public string Source() => within is null ? page.Content : string.Concat(Parts.Select(part => part.OuterHtml));
 
+    /// <summary>Returns whether the page has the part in which to search.</summary>
+    public bool HasPart() => within is null || Select(within).Length > 0;
+
+    public bool Shows(string text) => Shown().Contains(ShownText.Collapse(text), StringComparison.Ordinal);
+
     public void EnsureText(string text)
     {
-        var shown = within is null ? ShownText.Of(Tree.Document) : string.Join(' ', Parts.Where(ShownText.IsShown).Select(ShownText.Of));
+        var shown = Shown();
         if (!shown.Contains(ShownText.Collapse(text), StringComparison.Ordinal))
         {
             var main = within is null && Select("main, [role=main], #content") is [var first, ..] ? ShownText.Of(first) : shown;
@@ -199,6 +207,16 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
     private bool IsOnTop(IElement element) =>
         !page.IsInteractive || TopDialog is not [var dialog] || element.AndAncestors().Contains(dialog);
 
+    private string Shown() =>
+        within is null ? ShownText.Of(Tree.Document) : string.Join(' ', Parts.Where(ShownText.IsShown).Select(ShownText.Of));
+
+    // With htmx, any element can send a request, also for a click on something in it.
+    private IEnumerable<Target> OthersWithRequests(PageTree tree) => !page.Contains("hx-"u8) ? [] :
+        from element in tree.Document.All
+        where element.LocalName != "form" && IsWithin(element)
+        where element.AndAncestors().Any(each => HtmxPage.HasRequest(each) && (each.LocalName != "form" || PageTree.IsControl(element)))
+        select new Target(element, null);
+
     private object EffectOf(Target target)
     {
         if (page.IsInteractive && target.Element.GetAttribute("href") is null or "" or ['#', ..])
@@ -208,8 +226,8 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
 
         var (href, script) = (target.Element.GetAttribute("href") ?? "", target.Element.GetAttribute("onclick"));
         return target.Button is { } button
-            ? (button.Form, button.Name, button.Value, button["formaction"], script)
-            : (page.Resolve(href)?.AbsoluteUri ?? href, script);
+            ? (button.Form, button.Name, button.Value, button["formaction"], script, ScriptAction.EffectOf(target.Element))
+            : (page.Resolve(href)?.AbsoluteUri ?? href, script, ScriptAction.EffectOf(target.Element));
     }
 
     private bool IsWithin(IElement element) => within is null || element.AndAncestors().Any(Parts.Contains);

@@ -1,6 +1,9 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Web;
 using Orca.Pages.Html;
 
 namespace Orca.Pages.Forms;
@@ -8,6 +11,9 @@ namespace Orca.Pages.Forms;
 /// <summary>A form's entries in one of the three encodings.</summary>
 internal sealed record FormBody(string ContentType, ReadOnlyMemory<byte> Bytes)
 {
+    /// <summary>Gets the options that escape about as little as <c>JSON.stringify</c> does.</summary>
+    public static JsonSerializerOptions PlainJson { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
     public static FormBody Of(List<Entry> entries, string? enctype, Encoding encoding) => enctype?.ToLowerInvariant() switch
     {
         "multipart/form-data" => Multipart(entries, encoding),
@@ -23,7 +29,30 @@ internal sealed record FormBody(string ContentType, ReadOnlyMemory<byte> Bytes)
 
     /// <summary>Returns entries as a script's <c>URLSearchParams</c> writes them, which leaves line breaks as they are.</summary>
     public static string SearchParams(IEnumerable<Entry> entries) => string.Join('&', entries.Select(
-        entry => $"{Percent(entry.Name, Encoding.UTF8)}={Percent(entry.File is null ? entry.Value : "[object File]", Encoding.UTF8)}"));
+        entry => $"{Percent(entry.Name, Encoding.UTF8)}={Percent(entry.ForScript, Encoding.UTF8)}"));
+
+    /// <summary>Returns entries as a script joins them with <c>encodeURIComponent</c>.</summary>
+    public static string Components(IEnumerable<Entry> entries) =>
+        string.Join('&', entries.Select(entry => $"{Component(entry.Name)}={Component(entry.ForScript)}"));
+
+    public static string Component(string text, string kept = "")
+    {
+        var escaped = new StringBuilder(text.Length);
+        foreach (var code in Encoding.UTF8.GetBytes(text))
+        {
+            var isPlain = char.IsAsciiLetterOrDigit((char)code) || "-_.!~*'()".Contains((char)code) || kept.Contains((char)code);
+            escaped.AppendByte(code, isEscaped: !isPlain);
+        }
+
+        return escaped.ToString();
+    }
+
+    public static List<Entry> EntriesOf(Uri address) =>
+    [
+        .. from pair in address.Query.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries)
+           let parts = pair.Split('=', 2)
+           select new Entry(HttpUtility.UrlDecode(parts[0]), HttpUtility.UrlDecode(parts.ElementAtOrDefault(1) ?? ""), "hidden"),
+    ];
 
     public static string Query(List<Entry> entries, Encoding encoding) =>
         string.Join('&', entries.Select(entry => $"{Escape(entry.Name, encoding)}={Escape(entry.Value, encoding)}"));
@@ -72,5 +101,5 @@ internal sealed record FormBody(string ContentType, ReadOnlyMemory<byte> Bytes)
     private static string InHeader(string text) => text.Replace("\"", "%22").Replace("\r", "%0D").Replace("\n", "%0A");
 
     // ReplaceLineEndings would also replace form feeds and the separators of Unicode.
-    private static string Crlf(string text) => text.Replace("\r\n", "\n").Replace('\r', '\n').Replace("\n", "\r\n");
+    public static string Crlf(string text) => text.Replace("\r\n", "\n").Replace('\r', '\n').Replace("\n", "\r\n");
 }

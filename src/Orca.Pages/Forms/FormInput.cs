@@ -68,10 +68,38 @@ internal sealed class FormInput
     }
 
     /// <summary>Returns what a form sends, by "constructing the entry list" of the HTML standard.</summary>
-    public List<Entry> EntriesOf(PageTree tree, IElement form, Control? button, string charset)
+    public List<Entry> EntriesOf(PageTree tree, IElement form, Control? button, string charset) =>
+        EntriesOf(tree.ControlsOf(form), button, charset);
+
+    /// <summary>Returns the values that a script reads in fields.</summary>
+    public List<Entry> ValuesOf(IEnumerable<Control> controls) => EntriesOf(controls, button: null, charset: null);
+
+    /// <summary>Returns this input for a page that a script has changed, where its controls have other positions.</summary>
+    public FormInput MovedTo(PageTree tree, PageTree before)
     {
-        var controls = tree.ControlsOf(form);
-        var radios = tree.Controls.Where(control => control.Type == "radio" && control.Has("checked")).ToLookup(control => control.Name);
+        var moved = new FormInput();
+        var positions = before.Controls.ToDictionary(control => control.Element, control => control.Index);
+        foreach (var control in tree.Controls)
+        {
+            var old = positions.GetValueOrDefault(control.Element, -1);
+            if (_values.TryGetValue(old, out var values))
+            {
+                moved._values[control.Index] = values;
+            }
+
+            if (_files.TryGetValue(old, out var files))
+            {
+                moved._files[control.Index] = files;
+            }
+
+            moved._last = old == _last ? control.Index : moved._last;
+        }
+
+        return moved;
+    }
+
+    private List<Entry> EntriesOf(IEnumerable<Control> controls, Control? button, string? charset)
+    {
         List<Entry> entries = [];
         foreach (var control in controls.Where(control => (!control.IsButton || control == button) && !control.IsDisabled))
         {
@@ -88,9 +116,10 @@ internal sealed class FormInput
             }
             else if (name.Length > 0)
             {
-                var values = _values.GetValueOrDefault(control.Index) ?? DefaultsOf(control, radios, charset);
-                entries.AddRange(values.Select(value => new Entry(name, value, type)));
-                if (control["dirname"] is { } direction && FieldValue.HasDirection(type))
+                var values = _values.GetValueOrDefault(control.Index) ?? DefaultsOf(control, charset);
+                var isReadOnly = IsFilled(control) && control.Has("readonly") && !control.IsCheckable;
+                entries.AddRange(values.Select(value => new Entry(name, value, type) { IsReadOnly = isReadOnly }));
+                if (charset is not null && control["dirname"] is { } direction && FieldValue.HasDirection(type))
                 {
                     entries.Add(new(direction, FieldValue.DirectionOf(control), "hidden"));
                 }
@@ -100,15 +129,15 @@ internal sealed class FormInput
         return entries;
     }
 
-    private static string[] DefaultsOf(Control control, ILookup<string, Control> checkedRadios, string charset) => control.Type switch
+    private static string[] DefaultsOf(Control control, string? charset) => control.Type switch
     {
         "checkbox" => control.Has("checked") ? [control.Value] : [],
-        "radio" => control.Has("checked") && !checkedRadios[control.Name].Any(other => Unchecks(other, control))
+        "radio" => control.Has("checked") && !control.Tree.CheckedRadios[control.Name].Any(other => Unchecks(other, control))
             ? [control.Value]
             : [],
         "select" => [.. DefaultOptions(control).Where(option => !option.IsDisabled).Select(option => option.Value)],
-        "textarea" => [control.Element.TextContent],
-        "hidden" when control.Name.Equals("_charset_", StringComparison.OrdinalIgnoreCase) => [charset],
+        "textarea" => [FieldValue.Clean(control, control.Element.TextContent)],
+        "hidden" when charset is not null && control.Name.Equals("_charset_", StringComparison.OrdinalIgnoreCase) => [charset],
         _ => [FieldValue.Clean(control, control.Value)],
     };
 

@@ -14,8 +14,17 @@ internal sealed record Navigation(Uri Address, Referrer? From = null)
 
     public ScriptRequest? Script { get; init; }
 
-    /// <summary>Gets whether a script reads the response, so that nothing more is loaded.</summary>
+    /// <summary>Gets whether a script sends it, and reads the response.</summary>
     public bool IsCall { get; init; }
+
+    /// <summary>Gets what a library does to the page with the response, or null.</summary>
+    public Action<PageEdit, ScriptResponse>? Update { get; init; }
+
+    /// <summary>Gets the seconds that a page is shown before it sends this request.</summary>
+    public int Delay { get; init; }
+
+    /// <summary>Gets a sentence for the transcript on what is assumed or left out, or null.</summary>
+    public string? Note { get; init; }
 
     /// <summary>Gets whether blazor.web.js fetches it, and merges the response into the tab's document.</summary>
     public bool IsEnhanced { get; init; }
@@ -25,11 +34,24 @@ internal sealed record Navigation(Uri Address, Referrer? From = null)
 }
 
 /// <summary>What a script chooses for its request, and a link or a form can't.</summary>
-internal sealed record ScriptRequest(HttpMethod Method, IReadOnlyList<(string Name, string Value)> Headers);
+internal sealed record ScriptRequest(HttpMethod Method, IReadOnlyList<(string Name, string Value)> Headers)
+{
+    /// <summary>Gets the mode of <c>fetch</c>.</summary>
+    public string Mode { get; init; } = "cors";
+
+    /// <summary>Gets whether the query ends with the time, by which jQuery avoids caches.</summary>
+    public bool AddsTime { get; init; }
+}
 
 /// <summary>A name and a value that a form sends, with the type of their control.</summary>
 internal sealed record Entry(string Name, string Value, string Type, Upload? File = null)
 {
+    /// <summary>Gets whether the test has filled a field in which a person can't type.</summary>
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>Gets the value as a script turns it into text.</summary>
+    public string ForScript => File is null ? Value : "[object File]";
+
     /// <summary>Lists entries for the transcript. Hidden fields are often tokens, so it has only their names.</summary>
     public static string Describe(List<Entry>? entries) => entries is null or [] ? "" : " with " + string.Join(", ", entries.Select(
         entry => entry.Type switch
@@ -37,7 +59,7 @@ internal sealed record Entry(string Name, string Value, string Type, Upload? Fil
             "hidden" => $"{entry.Name} (hidden)",
             "password" => $"{entry.Name}='***'",
             _ => $"{entry.Name}={Quotes.Of(entry.Value)}",
-        }));
+        } + (entry.IsReadOnly ? " (read-only, so only a script could fill it)" : "")));
 }
 
 internal sealed record Upload(string Name, ReadOnlyMemory<byte> Content, string ContentType)

@@ -51,10 +51,11 @@ internal sealed class PostedForm
     /// <summary>Returns the message with which a page refuses this form, or null.</summary>
     /// <param name="answer">The page after the form.</param>
     /// <param name="isRetry">Whether the form was on a page that had refused it, so that the same errors count again.</param>
-    public string? FindRefusal(PageSource answer, bool isRetry)
+    /// <param name="part">The response, if a script has put it into the page. The rest of that page says nothing new.</param>
+    public string? FindRefusal(PageSource answer, bool isRetry, PageSource? part = null)
     {
-        var mayAskAgain = _password is not null && answer.Outline.HasPassword;
-        if (!answer.Outline.HasForm || !(mayAskAgain || MayHaveMarks(answer)))
+        var mayAskAgain = _password is not null && (part ?? answer).Outline.HasPassword;
+        if (!answer.Outline.HasForm || !(mayAskAgain || MayHaveMarks(part ?? answer)))
         {
             return null;
         }

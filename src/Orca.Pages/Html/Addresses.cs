@@ -46,6 +46,10 @@ internal static class Addresses
             : new(text, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
     }
 
+    /// <summary>Adds to the query, as a script does by joining texts.</summary>
+    public static Uri AddQuery(this Uri address, string query) =>
+        address.WithQuery((address.Query is ['?', .. var old] ? old + "&" : "") + query.Replace("'", "%27"));
+
     public static string Origin(this Uri address)
     {
         var host = address.HostNameType == UriHostNameType.IPv6 ? address.Host : address.IdnHost;

@@ -48,6 +48,13 @@ internal sealed class Control(PageTree tree, IElement element, int index, IEleme
     /// <summary>Gets the texts by which a test finds a field, the most readable first.</summary>
     public string[] Names => field ??= [.. FindNames().OfType<string>().Select(Plain).Where(name => name.Length > 0)];
 
+    /// <summary>Gets the captions of the groups that it is in.</summary>
+    public IEnumerable<string> Legends =>
+        from set in element.AndAncestors()
+        where set.LocalName == "fieldset"
+        from legend in set.Children.Where(child => child.LocalName == "legend").Take(1)
+        select Plain(ShownText.Of(legend));
+
     public List<Choice> Options => field ??= [.. element.Descendants<IElement>().Where(IsOption).Select(Choice.OfOption)];
 
     public string? this[string attribute] => element.GetAttribute(attribute);

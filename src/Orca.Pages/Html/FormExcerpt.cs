@@ -110,8 +110,8 @@ internal static class FormExcerpt
 
     private static Role RoleOf(ReadOnlySpan<char> name) => name switch
     {
-        "form" or "input" or "fieldset" or "legend" or "template" or "frameset" or "plaintext" or "col" => Role.OfForm,
-        "label" or "button" or "select" or "textarea" => Role.TextOfForm,
+        "form" or "input" or "fieldset" or "template" or "frameset" or "plaintext" or "col" => Role.OfForm,
+        "label" or "legend" or "button" or "select" or "textarea" => Role.TextOfForm,
         "svg" or "math" => Role.Foreign,
         "ul" or "ol" or "dl" => Role.List,
         "li" or "dt" or "dd" => Role.Item,

@@ -65,6 +65,9 @@ internal sealed class Outline
     /// <summary>Gets whether the page has a component for which a browser opens a circuit of Blazor Server.</summary>
     public bool HasCircuit { get; }
 
+    /// <summary>Gets the address of the first script that has htmx in its name, as it is written, or null.</summary>
+    public string? HtmxScript { get; private set; }
+
     public bool HasStreamedParts { get; private set; }
 
     /// <summary>Gets whether many tags lack their end. Only the tree shows whether they are nested.</summary>
@@ -144,6 +147,7 @@ internal sealed class Outline
     {
         var address = tag.Get("src") ?? "";
         HasBlazorWeb |= address.Contains("blazor.web.", StringComparison.Ordinal);
+        HtmxScript ??= address.Contains("htmx", StringComparison.OrdinalIgnoreCase) ? address : null;
         _hasBlazor |= HasBlazorWeb || address.Contains("blazor.server.", StringComparison.Ordinal);
         AddAsset(tag, address, tag.Keyword("type") == "module" ? "module" : "script");
     }
@@ -159,4 +163,4 @@ internal sealed class Outline
 }
 
 /// <summary>What a browser tells the server about an asset that it requests.</summary>
-internal readonly record struct AssetKind(string Destination, bool IsCors);
+internal readonly record struct AssetKind(string Destination, bool IsCors, bool IsHtmx = false);

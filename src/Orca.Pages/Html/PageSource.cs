@@ -1,16 +1,19 @@
 using System.Net;
 using System.Text;
+using System.Text.RegularExpressions;
+using AngleSharp;
 using AngleSharp.Dom;
+using Orca.Pages.Failures;
 
 namespace Orca.Pages.Html;
 
 /// <summary>A page as it arrived. It keeps only the bytes, and parses them when someone asks.</summary>
-internal sealed class PageSource
+internal sealed partial class PageSource
 {
     private readonly ReadOnlyMemory<byte> _utf8;
     private readonly bool _isHtml;
     private readonly Uri _base;
-    private readonly PageTree? _shown;
+    private PageTree? _shown;
 
     // A tree is many times as large as its text, so a user that thinks must not keep it alive.
     private WeakReference<PageTree>? _tree;
@@ -58,6 +61,13 @@ internal sealed class PageSource
         _shown = new(this, shown);
     }
 
+    private PageSource(PageSource before, Uri address, byte[] html)
+    {
+        (Address, _utf8, _isHtml, Encoding, Outline) = (address, html, true, before.Encoding, new(html, address));
+        (Referrer, HtmxVersion) = (before.Referrer with { Page = address }, before.HtmxVersion);
+        _base = Outline.Base is null ? address : before._base;
+    }
+
     public Uri Address { get; }
 
     /// <summary>Gets whether this is what an interactive page shows at one moment. Any of its elements may handle a click.</summary>
@@ -76,6 +86,25 @@ internal sealed class PageSource
 
     public Referrer Referrer { get; }
 
+    /// <summary>Gets or sets the major version of the page's htmx, which its address or its code names, or null.</summary>
+    public int? HtmxVersion
+    {
+        get => field ?? (VersionInAddress().Match(Outline.HtmxScript ?? "") is { Success: true } match ? match.Value[^1] - '0' : null);
+        set;
+    }
+
+    public bool IsEmpty => _utf8.IsEmpty;
+
+    /// <summary>Gets whether it is a whole page, and not a part for one.</summary>
+    public bool StartsAsPage
+    {
+        get
+        {
+            var tag = new TagReader(_utf8.Span, stackalloc char[16]);
+            return _isHtml && tag.Read() && tag.Name is "html" or "head" or "body";
+        }
+    }
+
     public string Content => Encoding.UTF8.GetString(_utf8.Span);
 
     /// <summary>Gets the page's name for the end of a sentence.</summary>
@@ -92,6 +121,37 @@ internal sealed class PageSource
     /// <summary>Returns this page as its interactive parts have changed it.</summary>
     public PageSource Showing(Uri address, IDocument document) => new(this, address, document);
 
+    /// <summary>Returns the page that a script has made by changing a tree, and that page's tree.</summary>
+    public static (PageSource Page, PageTree Tree) OfChanged(PageTree changed, Uri address)
+    {
+        var html = changed.Document.ToHtml();
+        if (html.Length > Limits.Megabytes * Limits.Megabyte)
+        {
+            throw Limits.Exceeded(address, Limits.Megabytes, "MB for a page");
+        }
+
+        var page = new PageSource(changed.Source, address, Encoding.UTF8.GetBytes(html));
+        var (tree, parsed) = (new PageTree(page, changed), page.TakeTree());
+
+        // A script can build a tree that no text describes, such as one with a list in a paragraph. Only such a tree is kept alive.
+        var isWritable = parsed.Document.ToHtml() == html && OwnersIn(parsed).SequenceEqual(OwnersIn(tree));
+        (page._tree, page._shown) = (new(tree), isWritable ? null : tree);
+        return (page, tree);
+
+        static IEnumerable<int> OwnersIn(PageTree tree) => tree.Controls.Select(control => tree.Forms.IndexOf(control.Form!));
+    }
+
+    /// <summary>Returns the tree for a script to change. The page itself stays as it is.</summary>
+    public PageTree TakeTree()
+    {
+        var tree = Tree;
+        (_tree, _shown) = (null, null);
+        return tree;
+    }
+
+    /// <summary>Parses it as the content of a template, where rows and options need nothing around them.</summary>
+    public PageTree AsTemplate() => new(this, [.. "<!doctype html><body><template>"u8, .. _utf8.Span]);
+
     public bool Contains(ReadOnlySpan<byte> text) => _utf8.Span.IndexOf(text) >= 0;
 
     public Uri? Resolve(string address) => Addresses.Resolve(_base, address, Encoding);
@@ -99,6 +159,9 @@ internal sealed class PageSource
     /// <summary>Returns whether an address is in the folder of the page's base address, or below it.</summary>
     public bool IsWithinBase(Uri address) =>
         address.HasOriginOf(_base) && $"{address.AbsolutePath}/".StartsWith(new Uri(_base, ".").AbsolutePath, StringComparison.Ordinal);
+
+    [GeneratedRegex(@"htmx(\.org)?[@/-]v?[124](?=[./]|$)")]
+    private static partial Regex VersionInAddress();
 
     private static PageTree? Alive(WeakReference<PageTree>? kept) => kept is not null && kept.TryGetTarget(out var tree) ? tree : null;
 

@@ -33,6 +33,7 @@ internal sealed class PageTree
         var options = new HtmlParserOptions
         {
             DisableElementPositionTracking = true,
+            IsScripting = true,
             MaximumDepth = 2 * Limits.Depth,
             OnCreated = (element, _) => Created(element),
             OnToken = (token, _) => Read(token),
@@ -47,6 +48,19 @@ internal sealed class PageTree
     public PageTree(PageSource source, IDocument document)
     {
         (Source, Document) = (source, document);
+        Controls = CollectControls();
+    }
+
+    /// <summary>Takes over a tree that a script has changed.</summary>
+    public PageTree(PageSource source, PageTree changed)
+    {
+        (Source, Document) = (source, changed.Document);
+        foreach (var element in Document.All.Where(each => each.LocalName == "form" || IsControl(each)))
+        {
+            var form = changed._written.GetValueOrDefault(element).OpenForm;
+            _written[element] = (_written.Count, form is not null && Document.Contains(form) ? form : null);
+        }
+
         Controls = CollectControls();
     }
 
@@ -71,6 +85,13 @@ internal sealed class PageTree
         return document;
     }
 
+    /// <summary>Gets the radio buttons that the source checks, by their names.</summary>
+    public ILookup<string, Control> CheckedRadios =>
+        field ??= Controls.Where(control => control.Type == "radio" && control.Has("checked")).ToLookup(control => control.Name);
+
+    /// <summary>Returns an element's position among all others, which is the same each time the page is parsed.</summary>
+    public int PositionOf(IElement element) => Document.All.TakeWhile(each => each != element).Count();
+
     public List<Control> ControlsOf(IElement? form) => Controls.FindAll(control => control.Form == form);
 
     /// <summary>Returns the position of a control or a form in the source. A misplaced one can be earlier in the tree.</summary>
@@ -85,7 +106,7 @@ internal sealed class PageTree
         return _labelsByControl[control].Concat(named ?? []);
     }
 
-    private static bool IsControl(IElement element) =>
+    public static bool IsControl(IElement element) =>
         element.LocalName is "input" or "button" or "select" or "textarea" && element is IHtmlElement;
 
     // A form owns the controls before its end tag, even if misplaced tags have closed it earlier. The finished tree doesn't show that.

@@ -33,7 +33,8 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
     public bool Read()
     {
         var html = _html;
-        var hasRawText = !IsEndTag && Name is "script" or "style" or "textarea" or "title" or "xmp" or "iframe" or "noembed" or "noframes";
+        var hasRawText = !IsEndTag
+            && Name is "script" or "style" or "textarea" or "title" or "xmp" or "iframe" or "noembed" or "noframes" or "noscript";
         var at = hasRawText ? EndOfRawText() : End;
         while ((at = After((byte)'<', at)) < html.Length - 1)
         {

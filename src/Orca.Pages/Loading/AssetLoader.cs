@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using Orca.Pages.Failures;
 using Orca.Pages.Html;
 
 namespace Orca.Pages.Loading;
 
 /// <summary>Loads the style sheets, scripts, and images of one page, unless the visitor's cache has them.</summary>
-internal sealed class AssetLoader(VirtualUser user, PageSource page, PageSource? kept)
+internal sealed partial class AssetLoader(VirtualUser user, PageSource page, PageSource? kept)
 {
     private const int AtOnce = 6;
     private const int MostCached = 2 * Limits.Assets;
@@ -31,13 +32,14 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page, PageSource?
             throw Limits.Exceeded(page.Address, Limits.Assets, "assets", "Set http.assets to false.");
         }
 
+        page.HtmxVersion ??= kept?.HtmxVersion;
         var known = kept?.Outline.Assets.Keys.Select(text => kept.Resolve(text)?.AbsoluteUri).ToHashSet() ?? [];
         List<(Uri, AssetKind)> assets = [];
         foreach (var (text, kind) in page.Outline.Assets)
         {
             if (page.Resolve(text) is { } address && IsOfTarget(address) && known.Add(address.AbsoluteUri))
             {
-                assets.Add((address, kind));
+                assets.Add((address, kind with { IsHtmx = text == page.Outline.HtmxScript }));
             }
         }
 
@@ -64,22 +66,26 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page, PageSource?
                 var cached = Cache.GetValueOrDefault(address.AbsoluteUri);
                 var isFresh = cached?.FreshUntil > user.Context.Clock.GetUtcNow();
                 isRequested |= !isFresh;
-                address = isFresh ? cached?.Location : await RequestAsync(address, kind, cached, ct);
+                var asset = isFresh ? cached! : await RequestAsync(address, kind, cached, ct);
+                address = asset.Location;
+                if (asset.HtmxVersion is { } version)
+                {
+                    page.HtmxVersion = version;
+                }
             }
 
             Interlocked.Add(ref _requested, isRequested ? 1 : 0);
         }
     }
 
-    /// <summary>Requests an asset, and returns where it redirects, or null.</summary>
-    private async Task<Uri?> RequestAsync(Uri address, AssetKind kind, CachedAsset? stale, CancellationToken ct)
+    private async Task<CachedAsset> RequestAsync(Uri address, AssetKind kind, CachedAsset? stale, CancellationToken ct)
     {
         using var request = new UserRequest(HttpMethod.Get, "")
         {
             RequestUri = PageRequest.Sendable(user, address),
             IsAsset = true,
             MayBeRejected = true,
-            NeedsBody = false,
+            NeedsBody = kind.IsHtmx,
             FollowsRedirects = false,
         };
         request.Headers.Set("Referer", page.Referrer.RefererFor(address));
@@ -90,13 +96,19 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page, PageSource?
         {
             using var response = await user.Http.SendAsync(request, ct);
             var asset = CachedAsset.Of(address, response, stale, user.Context.Clock.GetUtcNow());
+            if (kind.IsHtmx)
+            {
+                var named = VersionInCode().Match(await response.Content.ReadAsStringAsync(ct));
+                asset = asset with { HtmxVersion = named.Success ? named.Value[^1] - '0' : stale?.HtmxVersion };
+            }
+
             lock (_lock)
             {
                 var cache = Cache.Count < MostCached ? Cache : Cache.Remove(Cache.Keys.First());
                 _meter.Cache = asset.IsUseful ? cache.SetItem(address.AbsoluteUri, asset) : cache.Remove(address.AbsoluteUri);
             }
 
-            return asset.Location;
+            return asset;
         }
         catch
         {
@@ -104,4 +116,7 @@ internal sealed class AssetLoader(VirtualUser user, PageSource page, PageSource?
             throw;
         }
     }
+
+    [GeneratedRegex("""version\s*[:=]\s*["'][124](?=\.[0-9]+\.)""")]
+    private static partial Regex VersionInCode();
 }

@@ -7,6 +7,9 @@ internal sealed record CachedAsset(Uri? Location, TimeSpan Lifetime, DateTimeOff
 {
     private static readonly TimeSpan Forever = TimeSpan.FromDays(365);
 
+    /// <summary>Gets the major version that the code of htmx names, if the asset is that.</summary>
+    public int? HtmxVersion { get; init; }
+
     public bool IsUseful => Lifetime > TimeSpan.Zero || ETag is not null || LastModified is not null;
 
     public static CachedAsset Of(Uri address, HttpResponseMessage response, CachedAsset? stale, DateTimeOffset now)

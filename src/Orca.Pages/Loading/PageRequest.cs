@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net.Http.Headers;
 using System.Runtime.InteropServices;
+using System.Text;
 using Orca.Pages.Failures;
 using Orca.Pages.Forms;
 using Orca.Pages.Html;
@@ -40,13 +41,22 @@ internal static class PageRequest
         VirtualUser user, Navigation navigation, Uri requested, bool mayBeRefused, CancellationToken ct)
     {
         var began = user.Context.Clock.GetTimestamp();
+        if (navigation.Script is { AddsTime: true })
+        {
+            var time = user.Context.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+            navigation = navigation with { Address = navigation.Address.AddQuery($"_={time}") };
+        }
+
         List<Uri> addresses = [navigation.Address];
         using var request = Create(navigation with { Address = Sendable(user, navigation.Address) }, mayBeRefused, addresses);
         using var response = await user.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, ct);
         var (status, address, type) = ((int)response.StatusCode, request.RequestUri!, response.Content.Headers.Text("Content-Type"));
-        var isPage = status >= 400 || (status is not (204 or 205) && !IsDownload(response.Content.Headers, type));
-        var body = await ReadAsync(user, response.Content, isPage ? address : null, began, ct);
-        var page = isPage ? new PageSource(address, body, type, response.Headers.Text("Referrer-Policy")) { Requested = requested } : null;
+        var body = await ReadAsync(user, response.Content, address, UseOf(navigation, status, response.Content.Headers), began, ct);
+
+        // A library reads a part of a page as UTF-8, unless its type names something else.
+        type = navigation.Update is null ? type : $"text/html; charset={(Charset.OfContentType(type) ?? Encoding.UTF8).WebName}";
+        var policy = response.Headers.Text("Referrer-Policy");
+        var page = body is null ? null : new PageSource(address, body, type, policy) { Requested = requested };
         return new(status, page, [response.Headers, response.Content.Headers], addresses);
     }
 
@@ -65,6 +75,21 @@ internal static class PageRequest
         }
     }
 
+    private static BodyUse UseOf(Navigation navigation, int status, HttpHeaders headers)
+    {
+        if (status is 204 or 205)
+        {
+            return BodyUse.Drop;
+        }
+
+        if (status >= 400 || !IsDownload(headers, headers.Text("Content-Type")))
+        {
+            return BodyUse.Keep;
+        }
+
+        return navigation.IsCall ? BodyUse.KeepText : BodyUse.Drop;
+    }
+
     private static bool IsDownload(HttpHeaders headers, string? type) =>
         headers.Text("Content-Disposition")?.StartsWith("attachment", StringComparison.OrdinalIgnoreCase) == true
         || type?.ToLowerInvariant().Split('/', '+', ';').Any(part => part is "text" or "xml" or "json" or "javascript") == false;
@@ -72,7 +97,7 @@ internal static class PageRequest
     private static FetchMetadata MetadataOf(Navigation navigation) => navigation switch
     {
         { IsEnhanced: true } => new("no-cors", "empty"),
-        { IsCall: true } => new("cors", "empty"),
+        { IsCall: true } => new(navigation.Script?.Mode ?? "cors", "empty"),
         _ => new("navigate", "document", IsByUser: !navigation.IsAutomatic),
     };
 
@@ -127,25 +152,40 @@ internal static class PageRequest
             headers.Set("Referer", referer);
         }
 
-        if (next.Content is null || !to.HasOriginOf(addresses[^1]))
+        var isRead = next.Method == HttpMethod.Get || next.Method == HttpMethod.Head;
+        if (navigation.IsCall && from is not null)
         {
-            headers.Set("Origin", next.Content is null ? null : "null");
+            // A script's origin becomes unknown only when a second origin redirects to a third.
+            var isTainted = headers.Text("Origin") == "null" || !(to.HasOriginOf(addresses[^1]) || from.Page.HasOriginOf(addresses[^1]));
+            var isSent = !isRead || isTainted || !to.HasOriginOf(from.Page);
+            headers.Set("Origin", !isSent ? null : isTainted ? "null" : from.Page.Origin());
+        }
+        else if (isRead || !to.HasOriginOf(addresses[^1]))
+        {
+            headers.Set("Origin", isRead ? null : "null");
         }
 
         addresses.Add(to);
         MetadataOf(navigation).WriteTo(headers, from?.Page, CollectionsMarshal.AsSpan(addresses));
     }
 
-    /// <summary>Reads a body to its end, within the client's timeout. It keeps only that of a page.</summary>
-    private static async Task<byte[]> ReadAsync(VirtualUser user, HttpContent content, Uri? page, long began, CancellationToken ct)
+    /// <summary>Reads a body to its end, within the client's timeout. Returns null if it isn't kept.</summary>
+    private static async Task<byte[]?> ReadAsync(
+        VirtualUser user, HttpContent content, Uri page, BodyUse use, long began, CancellationToken ct)
     {
         var (pool, timeout) = (ArrayPool<byte>.Shared, user.Http.Timeout);
         var stream = await content.ReadAsStreamAsync(ct);
         var (buffer, length) = (pool.Rent(64 * 1024), 0);
         while (await stream.ReadAsync(buffer.AsMemory(length), ct) is > 0 and var read)
         {
-            length += page is null ? 0 : read;
-            if (page is not null && Math.Max(length, content.Headers.ContentLength ?? 0) > MaxBytes)
+            var isTooLong = Math.Max(length + read, content.Headers.ContentLength ?? 0) > MaxBytes;
+            if (use == BodyUse.KeepText && (isTooLong || buffer.AsSpan(length, read).ContainsAnyInRange((byte)0, (byte)8)))
+            {
+                use = BodyUse.Drop;
+            }
+
+            length = use == BodyUse.Drop ? 0 : length + read;
+            if (use == BodyUse.Keep && isTooLong)
             {
                 pool.Return(buffer);
                 throw Limits.Exceeded(page, Limits.Megabytes, "MB for a page");
@@ -168,7 +208,16 @@ internal static class PageRequest
         var body = GC.AllocateUninitializedArray<byte>(length);
         buffer.AsSpan(0, length).CopyTo(body);
         pool.Return(buffer);
-        return body;
+        return use == BodyUse.Drop ? null : body;
+    }
+
+    private enum BodyUse
+    {
+        Keep,
+
+        /// <summary>A script gets a body of any type. One that is binary or too long is only counted, as a download.</summary>
+        KeepText,
+        Drop,
     }
 }
 
@@ -179,4 +228,6 @@ internal sealed record Answer(int Status, PageSource? Page, HttpHeaders[] Header
     public bool IsEnhanced { get; init; }
 
     public string? Refresh => Headers[0].Text("Refresh");
+
+    public string? Header(string name) => Headers.Select(headers => headers.Text(name)).FirstOrDefault(text => text is not null);
 }

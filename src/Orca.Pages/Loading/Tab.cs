@@ -13,6 +13,8 @@ internal sealed partial class Tab(VirtualUser user)
     // A later refresh is usually the end of a session, which a user that goes on never sees.
     private const int MaxRefreshSeconds = 5;
 
+    private const int MostPassed = 10;
+
     private PageSource? _page;
 
     public PageSource Page => _page!;
@@ -25,12 +27,22 @@ internal sealed partial class Tab(VirtualUser user)
 
     public string? Refusal { get; private set; }
 
+    /// <summary>Gets the pages that the last navigation showed until a delayed refresh: the first ones, and the latest.</summary>
+    public List<PageSource> Passed { get; } = [];
+
     public async Task NavigateAsync(Navigation first, bool mayBeRefused, CancellationToken ct)
     {
         (var isRetry, Refusal) = (Refusal is not null, null);
-        var (next, keepsDocument) = (first, true);
-        for (var forwards = 0; next is not null; forwards++)
+        Passed.Clear();
+        var (next, keepsDocument) = (first.Update is null ? first : await UpdateAsync(first, mayBeRefused, isRetry, ct), true);
+        for (var (forwards, waits) = (0, 0); next is not null; forwards++)
         {
+            if (next.Delay > 0)
+            {
+                await PassAsync(next.Delay, first, ++waits);
+                forwards = 0;
+            }
+
             if (forwards > Limits.Forwards)
             {
                 throw Limits.Exceeded(first.Address, Limits.Forwards, "refreshes in a row");
@@ -46,8 +58,8 @@ internal sealed partial class Tab(VirtualUser user)
             }
 
             Refusal = answer.Page is null || Status >= 500 ? null : first.Posted?.FindRefusal(Page, isRetry);
-            Judge(first, mayBeRefused);
-            if (answer.Page is null || first.IsCall)
+            Judge(first, Page, mayBeRefused);
+            if (answer.Page is null || next.IsCall)
             {
                 return;
             }
@@ -56,9 +68,79 @@ internal sealed partial class Tab(VirtualUser user)
             next = FollowStream() ?? (Refusal is null ? Actions.PostItself(Page) ?? Refresh(Page, answer.Refresh) : null);
         }
 
-        if (first.Body is null && Page.Outline.HasPassword && WasSentToLogin(first.Address))
+        NoteUnprompted();
+        if (first is { Body: null, IsCall: false } && Page.Outline.HasPassword && WasSentToLogin(first.Address, Page))
         {
             user.PageMeter.SentToLogin(Page.Address);
+        }
+    }
+
+    /// <summary>Sends a library's request, and those that it triggers. Returns the navigation that they lead to, or null.</summary>
+    private async Task<Navigation?> UpdateAsync(Navigation first, bool mayBeRefused, bool isRetry, CancellationToken ct)
+    {
+        var (edit, next) = (new PageEdit(Page, Input), first);
+        for (var requests = 0; next is { Update: { } update }; requests++)
+        {
+            if (requests == Limits.Requests)
+            {
+                throw Limits.Exceeded(first.Address, Limits.Requests, "requests for one action");
+            }
+
+            Transcribe(next.Note);
+            Answer = await PageRequest.SendAsync(user, next, next.Address, mayBeRefused, ct);
+            var (before, response) = (Page, Answer.Page ?? new(Answer.Addresses[^1], default));
+            if (Status >= 400)
+            {
+                Refusal = Status < 500 ? next.Posted?.FindRefusal(response, isRetry) : null;
+                Judge(next, response, mayBeRefused);
+            }
+
+            update(edit, new(Status, response, Answer.Addresses.Count > 1, Answer.Header));
+            (_page, Input) = (edit.Page, edit.Input);
+            if (Status < 400)
+            {
+                Refusal ??= Page == before ? null : next.Posted?.FindRefusal(Page, isRetry, response);
+                Judge(next, response, mayBeRefused);
+            }
+
+            await AssetLoader.LoadAsync(user, Page, before, ct);
+            next = edit.Next();
+        }
+
+        return next;
+    }
+
+    // A person reads the page while it waits, so the wait is think time, and the test can read that page too.
+    private ValueTask PassAsync(int seconds, Navigation first, int waits)
+    {
+        if (waits > Limits.Requests)
+        {
+            throw Limits.Exceeded(first.Address, Limits.Requests, "refreshes with a delay");
+        }
+
+        if (Passed.Count == MostPassed)
+        {
+            Passed.RemoveAt(MostPassed - 1);
+        }
+
+        Passed.Add(Page);
+        user.PageMeter.Transcribe(() => $"refresh after {seconds} s");
+        return user.ThinkAsync(TimeSpan.FromSeconds(seconds));
+    }
+
+    private void Transcribe(string? note)
+    {
+        if (note is not null)
+        {
+            user.PageMeter.Transcribe(() => note);
+        }
+    }
+
+    private void NoteUnprompted()
+    {
+        if (Page.Outline.HtmxScript is not null)
+        {
+            user.PageMeter.Transcribe(() => $"left out of htmx's requests without a click: {Quotes.List(HtmxPage.Unprompted(Page), "")}");
         }
     }
 
@@ -78,11 +160,11 @@ internal sealed partial class Tab(VirtualUser user)
         }
     }
 
-    private void Judge(Navigation navigation, bool mayBeRefused)
+    private void Judge(Navigation navigation, PageSource response, bool mayBeRefused)
     {
         if (mayBeRefused && Status < 500)
         {
-            Refusal ??= Status >= 400 ? ShownText.Of(Page.Tree.Document) : null;
+            Refusal ??= Status >= 400 ? ShownText.Of(response.Tree.Document) : null;
             return;
         }
 
@@ -98,12 +180,12 @@ internal sealed partial class Tab(VirtualUser user)
 
         if (Status >= 400)
         {
-            throw new HttpRequestException($"{Page.Address.AbsolutePath} has an error status: {Status}.", null, (HttpStatusCode)Status);
+            throw new HttpRequestException($"{response.Address.AbsolutePath} has an error status: {Status}.", null, (HttpStatusCode)Status);
         }
 
-        if (navigation.IsCall && Page.Outline.HasPassword && WasSentToLogin(navigation.Address))
+        if (navigation.IsCall && response.Outline.HasPassword && WasSentToLogin(navigation.Address, response, navigation.Update is null))
         {
-            throw new PageException($"The call ended on the log-in page {Page.Place}.");
+            throw new PageException($"The call ended on the log-in page {response.Place}.");
         }
     }
 
@@ -118,16 +200,16 @@ internal sealed partial class Tab(VirtualUser user)
         var (seconds, text) = (int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture), match.Groups[2].Value.Trim(' ', '\'', '"'));
         var to = text.Length == 0 ? page.Address : page.Resolve(text);
         return to is not null && seconds <= (to == page.Address ? 0 : MaxRefreshSeconds)
-            ? new(to, page.Referrer) { IsAutomatic = true }
+            ? new(to, page.Referrer) { IsAutomatic = true, Delay = seconds }
             : null;
     }
 
-    // A password field alone could be a box in the header of any page.
-    private bool WasSentToLogin(Uri requested)
+    // A password field alone could be a box in the header of any page. A form may lead to the log-in on purpose, so its path isn't enough.
+    private static bool WasSentToLogin(Uri requested, PageSource page, bool isPathEnough = true)
     {
-        var (from, to) = (requested.AbsolutePath, Page.Address.AbsolutePath);
-        var leadsBack = Uri.UnescapeDataString(Page.Address.Query).Contains("=" + from, StringComparison.Ordinal);
-        return from != to && !SessionPath().IsMatch(from) && (leadsBack || SessionPath().IsMatch(to));
+        var (from, to) = (requested.AbsolutePath, page.Address.AbsolutePath);
+        var leadsBack = Uri.UnescapeDataString(page.Address.Query).Contains("=" + from, StringComparison.Ordinal);
+        return from != to && !SessionPath().IsMatch(from) && (leadsBack || (isPathEnough && SessionPath().IsMatch(to)));
     }
 
     [GeneratedRegex(@"^\s*([0-9]{1,9})(?:\.[0-9]*)?(?:$|[\s;,]+(?:url\s*=)?(.*))", RegexOptions.IgnoreCase)]

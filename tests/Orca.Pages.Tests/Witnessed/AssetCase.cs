@@ -18,6 +18,7 @@ internal static class AssetCase
         <picture><source media="(max-width: 600px)" srcset=phone.gif><source srcset=desk.gif><img src=fallback.gif></picture>
         <template><img src=template.gif></template><textarea><img src=textarea.gif></textarea><img hidden src=hidden.gif alt="a > b">
         <input type=image src=button.gif><video poster=poster.gif></video><img loading=lazy src=lazy.gif>
+        <noscript><img src=noscript.gif><meta http-equiv=refresh content="0;url=/a/enable-scripts"></noscript>
         """;
 
     private const string Date = "Wed, 01 Jan 2020 00:00:00 GMT";
@@ -44,6 +45,15 @@ internal static class AssetCase
         var logged = site.Log.Where(request => request.Target.StartsWith("/a/", StringComparison.Ordinal))
             .Select(request => $"{request.Target[3..]} {request.Headers.IfNoneMatch}{request.Headers.IfModifiedSince}".Trim())
             .Order().ToList();
+        Assert.All(site.Log.Where(request => request.Target.StartsWith("/a/", StringComparison.Ordinal)), request => Assert.Equal(
+            (request.Target.Split('?')[0][3..], Path.GetExtension(request.Target.Split('?')[0])) switch
+            {
+                ("etag.js", _) => "Dest=script Mode=cors Site=same-origin",
+                (_, ".js") => "Dest=script Mode=no-cors Site=same-origin",
+                (_, ".css") => "Dest=style Mode=no-cors Site=same-origin",
+                _ => "Dest=image Mode=no-cors Site=same-origin",
+            },
+            FormCase.FetchOf(request)));
         site.Log.Clear();
         Assert.True(expected.Order().SequenceEqual(logged),
             $"Expected {string.Join(' ', expected.Order())}\nbut got  {string.Join(' ', logged)}");

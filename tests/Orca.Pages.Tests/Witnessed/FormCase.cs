@@ -52,9 +52,14 @@ internal sealed partial record FormCase(int Seed, string Html, string Charset, b
     {
         var text = string.Concat(Requests(site).Skip(1).Select(request =>
             $"{request.Method} http://{request.Headers.Host}{request.Target}\n"
+            + $"{FetchOf(request)}\n"
             + $"Origin: {request.Headers.Origin}\nReferer: {request.Headers.Referer}\n{request.Headers.ContentType}\n{request.Body}\n"));
         return Boundary().Replace(text, "BOUNDARY").Replace(site.Origin, "SITE").Replace(site.OtherOrigin, "OTHER");
     }
+
+    public static string FetchOf(Received request) => string.Join(
+        ' ', request.Headers.Where(header => header.Key.StartsWith("Sec-Fetch-", StringComparison.Ordinal))
+            .Select(header => $"{header.Key[10..]}={header.Value}").Order(StringComparer.Ordinal));
 
     /// <summary>Does each case with Orca, and describes those in which it sends something else.</summary>
     public static async Task<List<string>> FindDifferencesAsync(IReadOnlyList<FormCase> cases)

@@ -93,7 +93,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         _expected = user.Load.Http.Expected | http.Outcomes.Expected | (step?.Expected ?? default);
         if (request is UserRequest own)
         {
-            _expected |= own.MayBeRejected ? Rejections : default;
+            _expected |= own is { MayBeRejected: true, IsAsset: false } ? Rejections : default;
             _endpoint = own.IsAsset ? EndpointTable.Assets : endpoint;
         }
 
@@ -165,7 +165,10 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         StopWaiting(Trace);
         http.Recent.Add(_request!);
         ContentType = HttpStream.Header(response.Content.Headers, "Content-Type") ?? "";
-        HasErrorStatus = response.StatusCode >= HttpStatusCode.BadRequest && !_expected.Contains((int)response.StatusCode);
+        var status = (int)response.StatusCode;
+        var mayBeMissing = _request is UserRequest { IsAsset: true, MayBeRejected: true } asset
+            && !user.Load.Run.Assets.Refuses(asset.RequestUri!, status);
+        HasErrorStatus = status >= (mayBeMissing ? 500 : 400) && !_expected.Contains(status);
         if (!_isCarrier)
         {
             user.Activity.Received(_owner.Step, now);

@@ -37,6 +37,8 @@ internal sealed class RunState
 
     public Http.LateRequests LateRequests { get; } = new();
 
+    public Http.ServedAssets Assets { get; } = new();
+
     public LoadLease Lease { get; } = new();
 
     /// <summary>Gets what chooses the requests to trace, or null if the plan has no <c>traces</c>.</summary>

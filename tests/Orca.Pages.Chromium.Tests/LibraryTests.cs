@@ -1,0 +1,157 @@
+using System.Text.Json;
+using Microsoft.Playwright;
+using Orca.TestKit;
+using Orca.Tests.Results;
+using Orca.Tests.Witnessed;
+
+namespace Orca.Tests;
+
+/// <summary>Compares Orca with Chromium on pages that load the real libraries, which package.json names.</summary>
+public sealed class LibraryTests(Chromium chromium) : IClassFixture<Chromium>
+{
+    // Each one costs the whole wait.
+    private const int MostDifferences = 8;
+
+    // It sets values without events, as Fill does.
+    private const string Fill = """
+        json => {
+            window.confirm = () => true;
+            for (const { Id, Values, IsFile } of JSON.parse(json)) {
+                const field = document.getElementById(Id);
+                if (IsFile) {
+                    const chosen = new DataTransfer();
+                    chosen.items.add(new File(['a\nb'], Values[0], { type: 'text/csv' }));
+                    field.files = chosen.files;
+                } else if (['checkbox', 'radio'].includes(field.type)) {
+                    field.checked = Values[0] === 'true';
+                } else {
+                    field.value = Values[0];
+                }
+            }
+        }
+        """;
+
+    private const string Click = """
+        id => {
+            const element = document.getElementById(id);
+            element?.options ? element.dispatchEvent(new Event('change', { bubbles: true })) : element?.click();
+        }
+        """;
+
+    // Orca's text leaves out the options of a list.
+    private const string Read = """
+        () => {
+            const lists = [...document.querySelectorAll('select')];
+            lists.forEach(list => list.hidden = true);
+            const text = document.body.innerText;
+            lists.forEach(list => list.hidden = false);
+            return [location.href.split('#')[0], document.title + text];
+        }
+        """;
+
+    private static readonly Dictionary<string, string[]> Files = new()
+    {
+        ["htmx2"] = ["htmx2/dist/htmx.min.js"],
+        ["htmx4"] = ["htmx4/dist/htmx.min.js"],
+        ["ujs"] = ["@rails/ujs/app/assets/javascripts/rails-ujs.js"],
+        ["turbo"] = ["@hotwired/turbo/dist/turbo.es2017-umd.js"],
+        ["ajax"] = ["jquery/dist/jquery.min.js", "jquery-ajax-unobtrusive/dist/jquery.unobtrusive-ajax.js"],
+    };
+
+    [Theory]
+    [InlineData("htmx2", 400)]
+    [InlineData("htmx4", 400)]
+    [InlineData("ujs", 50)]
+    [InlineData("turbo", 150)]
+    [InlineData("ajax", 150)]
+    public async Task Actions_Generated_SendAndShowWhatChromiumDoes(string library, int count)
+    {
+        var code = CodeOf(library);
+        var cases = Enumerable.Range(0, Seeds.Count(count / 5, count))
+            .Select(seed => new LibraryGenerator(library, seed).Create()).ToList();
+        var ofOrca = await LibraryCase.DoAsync(cases, _ => code);
+
+        await using var site = await LibraryCase.ServeAsync(cases, _ => code);
+        List<LibraryCase> ofChromium = [];
+        var (page, differences) = (await chromium.NewPageAsync(), 0);
+        foreach (var each in ofOrca.TakeWhile(_ => differences < MostDifferences))
+        {
+            ofChromium.Add(each with { Seen = await ActAsync(site, page, each) });
+            differences += ofChromium[^1].Seen.SequenceEqual(each.Seen) ? 0 : 1;
+        }
+
+        // The fast tests keep the first lines of these files.
+        var lines = ofChromium.Select(each => JsonSerializer.Serialize(each, FormCase.Json));
+        await File.WriteAllLinesAsync(Repository.PathOf($"artifacts/{library}.jsonl"), lines, TestContext.Current.CancellationToken);
+        LibraryCase.AssertSame(ofChromium, ofOrca);
+        Assert.All(ofChromium, each => Assert.Contains("sec-fetch-site: same-origin", each.Seen[0]));
+    }
+
+    [Fact]
+    public async Task Blazor_StreamedAndEnhanced_IsRequestedAsTheFastTestsExpect()
+    {
+        await using var site = await BlazorCase.ServeAsync(await File.ReadAllTextAsync(
+            Path.Combine(AppContext.BaseDirectory, "blazor.web.js"), TestContext.Current.CancellationToken));
+        var page = await chromium.NewPageAsync();
+        foreach (var (click, text, requests) in BlazorCase.Visits)
+        {
+            await page.GotoAsync(site.Origin + "/");
+            await page.FillAsync("#title", BlazorCase.Title);
+            site.Log.Clear();
+            await page.GetByText(click, new() { Exact = true }).ClickAsync();
+            await Assertions.Expect(page.Locator("html")).ToContainTextAsync(text);
+            Assert.Equal(requests, BlazorCase.Logged(site));
+        }
+    }
+
+    private static string CodeOf(string library)
+    {
+        var folder = Repository.PathOf("tests/Orca.Pages.Chromium.Tests/node_modules");
+        if (!Directory.Exists(folder))
+        {
+            Prerequisite.Missing("The libraries aren't installed. Run 'npm install' in tests/Orca.Pages.Chromium.Tests.");
+        }
+
+        return string.Join(";\n", Files[library].Select(file => File.ReadAllText(Path.Combine(folder, file))));
+    }
+
+    private static async Task<string[]> ActAsync(Site site, IPage page, LibraryCase ofOrca)
+    {
+        site.Log.Clear();
+        await page.GotoAsync(site.Origin + ofOrca.Address);
+        await page.EvaluateAsync(Fill, JsonSerializer.Serialize(ofOrca.Fills));
+        List<string> seen = [];
+        foreach (var (click, expected) in ofOrca.Clicks.Zip(ofOrca.Seen))
+        {
+            // Nothing tells when a library has finished. So this waits for Orca's result, and then for what may still follow.
+            await page.EvaluateAsync(Click, click);
+            for (var wait = 10; wait < 3_000 && await LookAsync(site, page) != expected; wait += wait / 2)
+            {
+                await Task.Delay(wait);
+            }
+
+            await Task.Delay(60);
+            seen.Add(await LookAsync(site, page));
+            if (seen[^1] != expected)
+            {
+                break;
+            }
+        }
+
+        return [.. seen];
+    }
+
+    private static async Task<string> LookAsync(Site site, IPage page)
+    {
+        try
+        {
+            var shown = await page.EvaluateAsync<string[]>(Read);
+            return LibraryCase.Describe(site, shown[0], shown[1]);
+        }
+        catch (PlaywrightException e)
+        {
+            // The page is just being replaced.
+            return e.Message;
+        }
+    }
+}
