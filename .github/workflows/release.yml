@@ -11,7 +11,7 @@ jobs:
   test:
     uses: ./.github/workflows/long.yml
     with:
-      parts: tests integration stores lint samples site end-to-end released laws verdicts streams cost network pages recordings causes
+      parts: tests integration stores lint samples site end-to-end released laws verdicts streams cost network pages blazor recordings causes
 
   release:
     needs: test

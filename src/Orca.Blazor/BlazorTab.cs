@@ -91,7 +91,8 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
         if (gesture.Kind == GestureKind.Open)
         {
             var to = WebPage.Resolve(user, gesture.Text);
-            await RunAsync(user.PageMeter.NameOf(to), "open", expected => LoadAsync(new(to), expected, ct));
+            var typed = new Navigation(to) { Fragment = Addresses.FragmentOf(gesture.Text) };
+            await RunAsync(user.PageMeter.NameOf(to), "open", expected => LoadAsync(typed, expected, ct));
             return;
         }
 
@@ -282,7 +283,7 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
 
             screen.Show(page, markup.Top);
             circuit.Connection.Trace.Expect();
-            circuit.Router.Move(page.Address, state: null, isLink: true);
+            circuit.Router.Move(page.Address, tab.Fragment, state: null, isLink: true);
             circuit.Update(markup);
         }
 
@@ -311,7 +312,7 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, ct);
         try
         {
-            await session.Circuit.StartAsync(markup, isClassic, either.Token);
+            await session.Circuit.StartAsync(markup, tab.Fragment, isClassic, either.Token);
         }
         catch (Exception e)
         {

@@ -202,12 +202,13 @@ public sealed partial class WebPage
         {
             case GestureKind.Open:
                 var to = Resolve(_user, text);
-                return NavigateAsync(_user.PageMeter.NameOf(to), "open", new(to), until, ct);
+                return NavigateAsync(_user.PageMeter.NameOf(to), "open", new(to) { Fragment = Addresses.FragmentOf(text) }, until, ct);
             case GestureKind.Click:
                 var (tree, element) = Find().Clickable(text);
                 if (new Actions(tree, _tab.Input).Click(element, text) is { } clicked)
                 {
-                    return NavigateAsync(PageUsers.Fold(text), "click", clicked, until, ct);
+                    var fragment = Addresses.FragmentOf(element.GetAttribute("href"));
+                    return NavigateAsync(PageUsers.Fold(text), "click", clicked with { Fragment = fragment }, until, ct);
                 }
 
                 _ = until is null ? this : EnsureText(until);

@@ -20,6 +20,7 @@ public sealed class ActionTests
         var result = await server.VisitAsync(address, async (page, ct) =>
         {
             Assert.Equal("Count: 0, live", page.Read("[role=status]"));
+            Assert.Equal("live", page.Match(@"Count: 0, (\w+)"));
             for (var count = 1; count <= 12; count++)
             {
                 await page.ClickAsync("Add", until: $"Count: {count},", ct);
@@ -185,6 +186,39 @@ public sealed class ActionTests
             await page.ClickAsync(text, ct);
             Assert.Equal(path, page.Address.AbsolutePath);
         });
+    }
+
+    [Theory]
+    [InlineData(Mode.PerPage)]
+    [InlineData(Mode.Global)]
+    public async Task Fragments_OfAddressesAndLinks_AreTreatedAsInABrowser(Mode mode)
+    {
+        await using var server = await Server.StartAsync(mode);
+
+        await server.VisitAsync("/details#start", async (page, ct) =>
+        {
+            await page.ClickAsync("Down", ct);
+            await page.ClickAsync("Where", until: "At details#start.", ct);
+            await page.ClickAsync("Tab", ct);
+            await page.ClickAsync("Where", until: "At details?tab=2#end.", ct);
+            await page.ClickAsync("Bare", until: "Welcome", ct);
+        });
+    }
+
+    [Fact]
+    public async Task EnterAndStreams_InTheirRareForms_DoWhatABrowserDoes()
+    {
+        await using var server = await Server.StartAsync();
+
+        await server.VisitAsync("/details", async (page, ct) =>
+        {
+            await page.Fill("Note", "a").PressAsync("Note", "Enter", ct);
+            await page.Answer("getBytes", "tea"u8.ToArray()).ClickAsync("Read", until: "At tea.", ct);
+            var error = await Assert.ThrowsAsync<PageException>(() => page.PressAsync("Code", "Enter", ct));
+            Assert.EndsWith("The page stops it with preventDefault.", error.Message);
+        });
+
+        Assert.Equal(["a", "a\n"], server.Shop.Logged);
     }
 
     [Fact]

@@ -39,7 +39,7 @@ internal sealed class Hands(Screen screen, Circuit circuit)
             (isHandled, isPrevented) = (isHandled || press.IsHandled, press.IsPrevented);
         }
 
-        var effect = isPrevented ? default : AfterKey(field, key, typed);
+        var effect = isPrevented ? new(IsHandled: false, IsPrevented: true) : AfterKey(field, key, typed);
         isHandled |= Raise(field, "onkeyup", key).IsHandled;
         return effect with { IsHandled = effect.IsHandled || isHandled };
     }
@@ -147,7 +147,7 @@ internal sealed class Hands(Screen screen, Circuit circuit)
         var effect = active switch
         {
             null => default,
-            _ when isPrevented && !IsEnhancedLink(active) => default,
+            _ when isPrevented && !IsEnhancedLink(active) => new Effect(IsHandled: false, IsPrevented: true),
             { Name: "label" } label => ActivateFieldOf(label),
             var link when IsLink(link) => new(IsHandled: false, Follows: link),
             var button => Submits(button) && FormOf(button) is { } form ? Submit(form, button) : default,
@@ -226,4 +226,4 @@ internal sealed class Hands(Screen screen, Circuit circuit)
 }
 
 /// <summary>What an action has reached: a handler, a form's handler, or a link, a button, or a form that needs a request.</summary>
-internal readonly record struct Effect(bool IsHandled, Node? Submitted = null, Node? Follows = null);
+internal readonly record struct Effect(bool IsHandled, Node? Submitted = null, Node? Follows = null, bool IsPrevented = false);

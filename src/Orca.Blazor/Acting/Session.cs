@@ -69,7 +69,7 @@ internal sealed class Session
             {
                 (GestureKind.Click, _) => Hands.Click(target),
                 (GestureKind.Submit, "form") => Hands.Submit(target, button: null),
-                _ => Hands.Press(target, gesture.Key, gesture.Key is [_] ? target["value"] + gesture.Key : null),
+                _ => Hands.Press(target, gesture.Key, TypedBy(gesture.Key, target)),
             };
 
             // Some libraries validate on a button's click, without any submit.
@@ -78,11 +78,20 @@ internal sealed class Session
             expected.HasSubmitted = effect.Submitted is not null;
             if (!(effect.Follows is { } next && Follow(next, gesture)) && !effect.IsHandled)
             {
-                throw new PageException($"{NameOf(gesture)} on {Screen.Address.AbsolutePath} reaches no handler, link, or form. "
-                    + "It may need JavaScript, which Orca doesn't run, or lie in a component that isn't interactive.");
+                var cause = effect.IsPrevented
+                    ? "The page stops it with preventDefault."
+                    : "It may need JavaScript, which Orca doesn't run, or lie in a component that isn't interactive.";
+                throw new PageException($"{NameOf(gesture)} on {Screen.Address.AbsolutePath} reaches no handler, link, or form. {cause}");
             }
         }
     }
+
+    private static string? TypedBy(string key, Node field) => (key, field.Name) switch
+    {
+        ([_], _) => field["value"] + key,
+        ("Enter", "textarea") => field["value"] + "\n",
+        _ => null,
+    };
 
     // The finder knows what a disabled fieldset does to its controls.
     private static bool IsDisabled(Node node) =>
@@ -95,27 +104,55 @@ internal sealed class Session
         _ => "The form",
     };
 
+    // Such a link only carries a click for a script, as those of Bootstrap's menus do.
+    private static bool IsForScript(Node link, string href) => href.StartsWith("javascript:", StringComparison.OrdinalIgnoreCase)
+        || (href is ['#', ..] && (link["onclick"] ?? link["data-bs-toggle"] ?? link["data-toggle"]) is not null);
+
     /// <summary>Follows a link, or sends a form that has no handler. Returns false for a link that leads nowhere.</summary>
     private bool Follow(Node next, Gesture gesture)
     {
-        if (next["href"]?.Trim() is { } href && (href is ['#', ..] || href.StartsWith("javascript:", StringComparison.OrdinalIgnoreCase)))
+        var (href, view) = (next["href"]?.Trim(), Screen.View);
+        var (element, fragment) = (view.ElementOf(next), Addresses.FragmentOf(href));
+        var to = href is null ? null : view.Page.Resolve(href);
+        if (href is not null && IsForScript(next, href))
         {
             return false;
         }
 
-        var view = Screen.View;
-        var (actions, element) = (new Actions(view.Page.Tree, view.Input), view.ElementOf(next));
-        var navigation = next.Name == "form" ? actions.Enter(element) : actions.Click(element, gesture.Text);
-        var isOwnLink = next.Name == "a" && next["target"] is null or "" or "_self" && next["download"] is null;
-        if (navigation is { Script: null } && isOwnLink && Circuit.Router.IsInteractive && Screen.Loaded.IsWithinBase(navigation.Address))
+        if (to is not null && Circuit.Router.StaysOnPage(to, fragment))
         {
-            Circuit.Router.Follow(navigation.Address);
+            return fragment is not "#";
+        }
+
+        // A fragment alone belongs to the base address, so it leads away from any other page.
+        var actions = new Actions(view.Page.Tree, view.Input);
+        var navigation = (next.Name, href) switch
+        {
+            ("form", _) => actions.Enter(element),
+            (_, ['#', ..]) when BlazorEnhancement.Takes(view.Page, element, to!) => BlazorEnhancement.Get(view.Page, to!),
+            (_, ['#', ..]) => new(to!, view.Page.Referrer),
+            _ => actions.Click(element, gesture.Text)!,
+        };
+        if (navigation.Update is not null)
+        {
+            throw new PageException($"{NameOf(gesture)} on {Screen.Address.AbsolutePath} is sent by a script such as htmx, which Orca "
+                + "doesn't imitate on an interactive page. Send it with page.Call().");
+        }
+
+        Go(navigation with { Fragment = fragment }, next);
+        return true;
+    }
+
+    private void Go(Navigation navigation, Node from)
+    {
+        var isOwnLink = from.Name == "a" && from["target"] is null or "" or "_self" && from["download"] is null;
+        if (isOwnLink && navigation.Script is null && Circuit.Router.IsInteractive && Screen.Loaded.IsWithinBase(navigation.Address))
+        {
+            Circuit.Router.Follow(navigation);
         }
         else
         {
             Screen.Wanted = navigation;
         }
-
-        return navigation is not null;
     }
 }

@@ -53,13 +53,14 @@ internal sealed class Circuit
     }
 
     /// <summary>Starts the circuit. With <c>blazor.server.js</c>, that takes the roots. Otherwise, an update follows.</summary>
-    public async Task StartAsync(Markup page, bool isClassic, CancellationToken ct)
+    public async Task StartAsync(Markup page, string fragment, bool isClassic, CancellationToken ct)
     {
         var markers = isClassic ? page.Markers.Where(marker => !marker.IsWebAssembly).OrderBy(marker => marker.Sequence).ToList() : [];
         _roots.AddRange(markers.Select(marker => new Root(marker.Sequence, marker.Key, marker.Node)));
         _classicRoots = markers.Count;
         Router.LoadsPages = !isClassic;
-        await Connection.StartAsync(Router.Base, JsonSerializer.Serialize(markers.Select(marker => marker.Json)), page.State, ct);
+        var json = JsonSerializer.Serialize(markers.Select(marker => marker.Json));
+        await Connection.StartAsync(Router.Base, fragment, json, page.State, ct);
     }
 
     /// <summary>Adds, updates, and removes roots for a page. One that stays keeps its content, and takes the place of its marker.</summary>

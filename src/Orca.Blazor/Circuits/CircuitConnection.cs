@@ -71,7 +71,7 @@ internal sealed class CircuitConnection : IAsyncDisposable
     public TimeSpan RoundTrip { get; private set; } = TimeSpan.MaxValue;
 
     /// <summary>Connects, and asks for a circuit.</summary>
-    public async Task StartAsync(string baseAddress, string markers, string state, CancellationToken ct)
+    public async Task StartAsync(string baseAddress, string fragment, string markers, string state, CancellationToken ct)
     {
         try
         {
@@ -91,7 +91,7 @@ internal sealed class CircuitConnection : IAsyncDisposable
         var asked = _user.Context.Clock.GetTimestamp();
         Trace.Expect();
         Trace.Sending();
-        _id = await InvokeAsync<string?>("StartCircuit", [baseAddress, Page.AbsoluteUri, markers, state], ct);
+        _id = await InvokeAsync<string?>("StartCircuit", [baseAddress, Page.AbsoluteUri + fragment, markers, state], ct);
         Answered(asked);
         if (_id is null)
         {

@@ -1,4 +1,5 @@
 using Orca.Pages.Forms;
+using Orca.Pages.Html;
 
 namespace Orca.Blazor.Circuits;
 
@@ -6,7 +7,7 @@ namespace Orca.Blazor.Circuits;
 /// <remarks>Callers hold the screen's lock.</remarks>
 internal sealed class Router(Screen screen, Circuit circuit)
 {
-    private (long Id, Uri To)? _asked;
+    private (long Id, Navigation To)? _asked;
 
     /// <summary>Gets or sets whether the circuit has a router, which shows other pages without a load.</summary>
     public bool IsInteractive { get; set; }
@@ -19,17 +20,20 @@ internal sealed class Router(Screen screen, Circuit circuit)
 
     public string Base => screen.Loaded.Resolve("./")!.AbsoluteUri;
 
+    /// <summary>Returns whether a browser would only scroll.</summary>
+    public bool StaysOnPage(Uri to, string fragment) => fragment is not "" && to == screen.Address;
+
     /// <summary>Follows a link with the circuit's router.</summary>
-    public void Follow(Uri to)
+    public void Follow(Navigation to)
     {
         if (HasGuard)
         {
             _asked = (circuit.Expect("a navigation"), to);
-            circuit.Connection.Send("OnLocationChanging", (int)_asked.Value.Id, to.AbsoluteUri, null, true);
+            circuit.Connection.Send("OnLocationChanging", (int)_asked.Value.Id, to.Address.AbsoluteUri + to.Fragment, null, true);
         }
         else
         {
-            Move(to, state: null, isLink: true);
+            Move(to.Address, to.Fragment, state: null, isLink: true);
         }
     }
 
@@ -38,39 +42,39 @@ internal sealed class Router(Screen screen, Circuit circuit)
         circuit.Complete(id);
         if (isAllowed && _asked is var (asked, to) && asked == id)
         {
-            Move(to, state: null, isLink: true);
+            Move(to.Address, to.Fragment, state: null, isLink: true);
         }
     }
 
-    /// <summary>Does what the server's <c>NavigateTo</c> asks for.</summary>
+    /// <summary>Does what the server's <c>NavigateTo</c> asks for. An address such as <c>mailto:</c> leaves the page as it is.</summary>
     public void NavigateTo(string address, bool forcesLoad, string? state)
     {
-        // Such as mailto:, which leaves the page as it is.
-        if (screen.Loaded.Resolve(address is ['#', ..] ? screen.Address.AbsoluteUri : address is "" ? "./" : address) is not { } to)
+        var fragment = Addresses.FragmentOf(address);
+        if (screen.Loaded.Resolve(address) is not { } to)
         {
             return;
         }
 
         var isInside = !forcesLoad && screen.Loaded.IsWithinBase(to);
-        if (isInside && (IsInteractive || !LoadsPages))
+        if (!isInside || (LoadsPages && !IsInteractive))
         {
-            Move(to, state, isLink: false);
+            Load(to, fragment, isEnhanced: isInside);
         }
-        else
+        else if (!StaysOnPage(to, fragment))
         {
-            Load(to, isEnhanced: isInside);
+            Move(to, fragment, state, isLink: false);
         }
     }
 
-    public void Load(Uri to, bool isEnhanced) => screen.Wanted = isEnhanced && LoadsPages
-        ? BlazorEnhancement.Get(screen.Loaded, to)
-        : new(to, screen.Loaded.Referrer with { Page = screen.Address }) { IsAutomatic = true };
+    public void Load(Uri to, string fragment, bool isEnhanced) => screen.Wanted = isEnhanced && LoadsPages
+        ? BlazorEnhancement.Get(screen.Loaded, to) with { Fragment = fragment }
+        : new(to, screen.Loaded.Referrer with { Page = screen.Address }) { IsAutomatic = true, Fragment = fragment };
 
     /// <summary>Changes the address, and tells the circuit.</summary>
-    public void Move(Uri to, string? state, bool isLink)
+    public void Move(Uri to, string fragment, string? state, bool isLink)
     {
         screen.Address = to;
         screen.Changed();
-        circuit.Connection.Send("OnLocationChanged", to.AbsoluteUri, state, isLink);
+        circuit.Connection.Send("OnLocationChanged", to.AbsoluteUri + fragment, state, isLink);
     }
 }

@@ -34,6 +34,7 @@ internal sealed partial class Scripts(Screen screen, Circuit circuit, Answers an
         {
             ResultKind.Object => $$"""{"__jsObjectId":{{++_lastObject}}}""",
             ResultKind.None => "null",
+            ResultKind.Stream when answers.OfTest(function) is { } given => StreamOf(BytesOf(JsonElement.Parse(given))),
             _ => answers.OfTest(function) ?? known ?? Guess(function),
         };
         if (handle != 0)
@@ -56,6 +57,18 @@ internal sealed partial class Scripts(Screen screen, Circuit circuit, Answers an
 
     private static bool IsSet(JsonElement options, string name) =>
         options.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.True;
+
+    // JSON holds bytes as Base64.
+    private static byte[] BytesOf(JsonElement answer) =>
+        answer.ValueKind == JsonValueKind.String && answer.TryGetBytesFromBase64(out var bytes)
+            ? bytes
+            : throw new PageException("The answer to a call for an IJSStreamReference must be an array of bytes.");
+
+    private string StreamOf(ReadOnlyMemory<byte> content)
+    {
+        (_streams ??= [])[++_lastObject] = content;
+        return $$"""{"__jsObjectId":{{_lastObject}},"__jsStreamReferenceLength":{{content.Length}}}""";
+    }
 
     private async Task AwaitAsync(long id, string name, Task transfer)
     {
@@ -92,9 +105,7 @@ internal sealed partial class Scripts(Screen screen, Circuit circuit, Answers an
                 ElementOf(arguments[1])?[FileReceiver] = $"{IdOf(arguments[0])}";
                 return null;
             case "InputFile.readFileData":
-                var content = FileOf(arguments).Content;
-                (_streams ??= [])[++_lastObject] = content;
-                return $$"""{"__jsObjectId":{{_lastObject}},"__jsStreamReferenceLength":{{content.Length}}}""";
+                return StreamOf(FileOf(arguments).Content);
             case "InputFile.toImageFile":
                 // Orca doesn't scale images.
                 var (name, bytes, _) = FileOf(arguments);
@@ -127,7 +138,7 @@ internal sealed partial class Scripts(Screen screen, Circuit circuit, Answers an
                 circuit.Router.NavigateTo(arguments[0].ToString(), IsSet(arguments[1], "forceLoad"), state);
                 break;
             case "navigationManager.refresh":
-                circuit.Router.Load(screen.Address, isEnhanced: !arguments[0].GetBoolean());
+                circuit.Router.Load(screen.Address, fragment: "", isEnhanced: !arguments[0].GetBoolean());
                 break;
             default:
                 break;

@@ -61,7 +61,7 @@ internal sealed class PageView
                 var element = (Element)document.CreateElement(name.IsXmlName() ? name : "span");
                 foreach (var (attribute, value, _) in child.Properties)
                 {
-                    if (value is not null)
+                    if (value is not null && !attribute.StartsWith("__internal_", StringComparison.Ordinal))
                     {
                         element.AddAttribute(new Attr(attribute.ToLowerInvariant(), value));
                     }

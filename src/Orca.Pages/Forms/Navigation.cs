@@ -7,6 +7,9 @@ internal sealed record Navigation(Uri Address, Referrer? From = null)
 {
     public FormBody? Body { get; init; }
 
+    /// <summary>Gets the fragment with its <c>#</c>. No request has it, but a circuit is told.</summary>
+    public string Fragment { get; init; } = "";
+
     /// <summary>Gets what a form sends, or null for a link.</summary>
     public List<Entry>? Fields { get; init; }
 

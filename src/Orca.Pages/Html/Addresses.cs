@@ -36,6 +36,9 @@ internal static class Addresses
         return address.WithQuery(escaped.ToString());
     }
 
+    public static string FragmentOf(string? text) =>
+        text?.IndexOf('#', StringComparison.Ordinal) is >= 0 and { } at ? text[at..].Trim() : "";
+
     /// <summary>Replaces the query by one that is already escaped, and keeps .NET from escaping it in another way.</summary>
     public static Uri WithQuery(this Uri address, string query)
     {

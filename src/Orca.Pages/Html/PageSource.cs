@@ -105,7 +105,7 @@ internal sealed partial class PageSource
         }
     }
 
-    public string Content => Encoding.UTF8.GetString(_utf8.Span);
+    public string Content => _shown?.Document.ToHtml() ?? Encoding.UTF8.GetString(_utf8.Span);
 
     /// <summary>Gets the page's name for the end of a sentence.</summary>
     public string Place => Requested is null || Requested.AbsolutePath == Address.AbsolutePath

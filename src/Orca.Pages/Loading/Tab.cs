@@ -27,12 +27,15 @@ internal sealed partial class Tab(VirtualUser user)
 
     public string? Refusal { get; private set; }
 
+    /// <summary>Gets the fragment of the last navigation, which outlasts its redirects.</summary>
+    public string Fragment { get; private set; } = "";
+
     /// <summary>Gets the pages that the last navigation showed until a delayed refresh: the first ones, and the latest.</summary>
     public List<PageSource> Passed { get; } = [];
 
     public async Task NavigateAsync(Navigation first, bool mayBeRefused, CancellationToken ct)
     {
-        (var isRetry, Refusal) = (Refusal is not null, null);
+        (var isRetry, Refusal, Fragment) = (Refusal is not null, null, first.Fragment);
         Passed.Clear();
         var (next, keepsDocument) = (first.Update is null ? first : await UpdateAsync(first, mayBeRefused, isRetry, ct), true);
         for (var (forwards, waits) = (0, 0); next is not null; forwards++)
