@@ -15,7 +15,7 @@ public static class BlazorUsers
     /// <exception cref="PageException">The circuit has failed, or the page needs WebAssembly.</exception>
     public static async Task<WebPage> OpenBlazorAsync(this VirtualUser user, string address, CancellationToken ct)
     {
-        var page = NewTab(user);
+        var page = await NewTabAsync(user, ct);
         await page.GotoAsync(address, ct);
         return page;
     }
@@ -27,7 +27,7 @@ public static class BlazorUsers
     /// <param name="ct">The token of the start or the iteration.</param>
     public static async Task<WebPage> OpenBlazorAsync(this VirtualUser user, string address, string until, CancellationToken ct)
     {
-        var page = NewTab(user);
+        var page = await NewTabAsync(user, ct);
         await page.GotoAsync(address, until, ct);
         return page;
     }
@@ -57,9 +57,10 @@ public static class BlazorUsers
         return user;
     }
 
-    private static WebPage NewTab(VirtualUser user)
+    private static async ValueTask<WebPage> NewTabAsync(VirtualUser user, CancellationToken ct)
     {
         ArgumentNullException.ThrowIfNull(user);
+        await Warmup.AwaitAsync(user, ct);
         var page = new WebPage(user, tab => new BlazorTab(user, tab, new(user)));
         user.PageMeter.CloseAfterIteration(((BlazorTab)page.Interactivity!).CloseAsync);
         return page;
