@@ -79,6 +79,10 @@ public sealed class SelectorTests
     }
 
     [Fact]
+    public void Name_RouteInTheQuery_HasThatRoute() =>
+        Assert.Equal("GET /api.php/lists", $"{Select(new Har().Call("GET /api.php?path=/lists&sort=0")).Steps[0]}");
+
+    [Fact]
     public void Select_FrameOfTurbo_IsACallWithItsHeader()
     {
         var har = new Har().Page("GET /", Whole).Add("fetch", "GET /cart", Whole, Turbo, "Turbo-Frame: cart");

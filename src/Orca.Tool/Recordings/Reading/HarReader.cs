@@ -88,8 +88,7 @@ internal static partial class HarReader
         var isStream = status == 101 || address.Scheme is "ws" or "wss" || type.Contains("event-stream");
         var declared = KindOf(Either(headers.ValueOf("Sec-Fetch-Dest"), entry.Text("_resourceType")), method);
         var kind = isStream ? ExchangeKind.Stream : declared ?? GuessKind(method, address, headers, type, redirectsTo is not null);
-        var content = kind is ExchangeKind.Asset || HasNoText() ? "" : ReadContent(response.Member("content"), type);
-        var isCut = HarQuirks.IsCut(content ?? "", response.Member("content").Number("size"), type);
+        var (content, isCut) = kind is ExchangeKind.Asset || HasNoText() ? ("", false) : ReadContent(response.Member("content"), type);
         return new()
         {
             Began = ReadTime(entry.Text("startedDateTime")) ?? lastEnd,
@@ -103,7 +102,7 @@ internal static partial class HarReader
             Status = status,
             ResponseHeaders = responseHeaders,
             ContentType = type,
-            Content = isCut && !type.Contains("html") && LooseJson.Parse(content!) is null ? null : content,
+            Content = content,
             IsCut = isCut,
             RedirectsTo = redirectsTo,
         };
@@ -163,13 +162,18 @@ internal static partial class HarReader
             ? address
             : null;
 
-    private static string? ReadContent(JsonElement content, string type)
+    private static (string? Text, bool IsCut) ReadContent(JsonElement content, string type)
     {
         var text = content.Bytes() is { } bytes
             ? (CharsetOf(type, Encoding.Latin1.GetString(bytes, 0, Math.Min(bytes.Length, 4096))) ?? Encoding.UTF8).GetString(bytes)
             : content.Text("text");
+        if (HarQuirks.IsCut(text, content.Number("size"), type) && LooseJson.Parse(text) is null)
+        {
+            return (type.Contains("html") ? text : null, IsCut: true);
+        }
+
         var isEmpty = type is "" || (content.Member("text").ValueKind == JsonValueKind.String && content.Number("size") <= 0);
-        return text is "" && !isEmpty ? null : text.TrimStart('\uFEFF');
+        return (text is "" && !isEmpty ? null : text.TrimStart('\uFEFF'), IsCut: false);
     }
 
     private static string Either(string first, string second) => first is "" ? second : first;

@@ -25,13 +25,10 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
         var (bytes, declared) = (data.Bytes(), Charset.OfContentType(body.ContentType));
         var text = bytes is null ? data.Text("text") : (declared ?? Encoding.UTF8).GetString(bytes);
         var size = int.TryParse(headers.ValueOf("Content-Length"), out var length) ? length : request.Number("bodySize");
-        List<Field> listed = [.. data.Items("params").Select(each => each.Text("fileName") is not "" and var file
-            ? Field.OfPart(each.Text("name"), each.Text("value"), file, each.Text("contentType"))
-            : new Field(each.Text("name"), each.Text("value")))];
+        List<Field> listed = [.. data.Items("params").Select(ReadParameter)];
         if (body.IsMultipart)
         {
-            var parts = FieldList.OfMultipart(text) is [_, ..] found ? found : listed;
-            return body with { Form = parts, IsMissing = parts is [] && !text.TrimEnd().EndsWith("--", StringComparison.Ordinal) };
+            return body.WithParts(text, listed);
         }
 
         if (HarQuirks.IsCut(text, size, body.ContentType) && !text.Contains('\uFFFD') && LooseJson.Parse(text) is null)
@@ -54,6 +51,17 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
 
         var isBinary = bytes is null ? StandsForBytes(text, size, declared) : declared is null && !Utf8.IsValid(bytes);
         return isBinary ? body with { IsBinary = true } : body with { Text = text };
+    }
+
+    private static Field ReadParameter(JsonElement field) => field.Text("fileName") is not "" and var file
+        ? Field.OfPart(field.Text("name"), field.Text("value"), file, field.Text("contentType"))
+        : new Field(field.Text("name"), field.Text("value"));
+
+    // A form without fields has only its closing boundary.
+    private RequestBody WithParts(string text, List<Field> listed)
+    {
+        var parts = FieldList.OfMultipart(text) is [_, ..] found ? found : listed;
+        return this with { Form = parts, IsMissing = parts is [] && !text.TrimEnd().EndsWith("--", StringComparison.Ordinal) };
     }
 
     private static RequestBody? Empty(JsonElement request, List<Field> headers)

@@ -6,7 +6,7 @@ namespace Orca.Tool.Recordings.Selecting;
 /// <summary>Finds polling: calls that only read, and were already sent since the last page or change.</summary>
 internal static partial class Polling
 {
-    /// <summary>Returns the calls to leave out. A response that changed replaces the earlier ones, unless a new call came between.</summary>
+    /// <summary>Returns the calls to leave out. A changed response replaces earlier ones, unless a new call came between.</summary>
     public static HashSet<VisitStep> FindRepeats(List<VisitStep> steps)
     {
         HashSet<VisitStep> repeats = [];

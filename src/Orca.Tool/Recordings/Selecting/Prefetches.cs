@@ -7,7 +7,7 @@ internal static class Prefetches
 {
     private static readonly string[] Marks = ["Sec-Purpose", "X-Sec-Purpose", "Purpose", "X-Purpose", "X-Moz"];
 
-    /// <summary>Returns those that nobody opened. Opening one sends no request, but its own requests then name it as their referrer.</summary>
+    /// <summary>Returns those that nobody opened. Opening one sends no request, but later ones name it as their referrer.</summary>
     public static HashSet<VisitStep> FindUnopened(List<VisitStep> steps, Recording recording)
     {
         var referrers = recording.Exchanges.ToLookup(exchange => exchange.Headers.ValueOf("Referer"), exchange => exchange.Began);

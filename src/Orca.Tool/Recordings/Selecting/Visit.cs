@@ -39,5 +39,5 @@ internal sealed class VisitStep(List<Exchange> hops, bool isPage)
 
     /// <summary>Returns a name for messages, without the tokens that a path can have.</summary>
     public override string ToString() => $"{Request.Method} "
-        + string.Join('/', Request.Address.AbsolutePath.Split(';')[0].Split('/').Select(part => Shapes.IsRandom(part) ? "{id}" : part));
+        + string.Join('/', Request.Route.Split(';', '?')[0].Split('/').Select(part => Shapes.IsRandom(part) ? "{id}" : part));
 }

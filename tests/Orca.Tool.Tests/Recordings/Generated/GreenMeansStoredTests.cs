@@ -9,10 +9,13 @@ namespace Orca.Tests.Tool.Recordings.Generated;
 /// </summary>
 public sealed class GreenMeansStoredTests
 {
-    [Fact]
-    public async Task RehearsedTest_OfOneSeed_Works()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task RehearsedTest_OfAFewSeeds_Works(int seed)
     {
-        var trial = await Trial.RunAsync(seed: 1, rehearses: true);
+        var trial = await Trial.RunAsync(seed, rehearses: true);
 
         Assert.True(trial is { Works: true, Fault: null }, trial.Story);
     }
