@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Further applications for tests/long/pages/apps.sh, whose pages need scripts. Source that first. $kit is a copy of this folder.
-apps+=(wordpress spa dokuwiki fossil radicale mediawiki adminer nodered)
+apps+=(wordpress spa htmx dokuwiki fossil radicale mediawiki adminer nodered)
 kit="${work:?}/kit"
 
 # unpack PACKAGE…: extracts Debian packages here, because installing them would set up a web server.
@@ -45,6 +45,8 @@ stored_wordpress() {
 
 start_spa() { serve log "$1" node "$kit/spa/server.mjs" "$1" "$(free_ports 1)"; }
 
+start_htmx() { serve log "$1" node "$kit/htmx/server.mjs" "$1"; }
+
 # The recorded visit goes on to open an issue in the new repository.
 stored_gitea() { sqlite3 data/gitea.db 'select owner_name, i.name from issue i join repository r on r.id = repo_id'; }
 
@@ -55,7 +57,7 @@ start_fossil() {
   install_missing fossil
   export FOSSIL_HOME="$PWD"
   fossil init --admin-user boss notes.fossil >>log
-  for account in user0{1..3}; do
+  for account in user{01..20}; do
     fossil user new "$account" '' "${password:?}" -R notes.fossil --user boss
     fossil user capabilities "$account" uv -R notes.fossil --user boss >>log
   done
@@ -85,7 +87,8 @@ start_dokuwiki() {
   rm -f etc/dokuwiki/{acl,users}.auth.php
   touch var/lib/dokuwiki/data/meta/_dokuwiki.changes
   echo '* @user 8' >etc/dokuwiki/acl.auth.php
-  printf "%s:$(printf %s "$password" | md5sum | cut -c -32):Writer:writer@example.com:user\n" user0{1..3} >etc/dokuwiki/users.auth.php
+  printf "%s:$(printf %s "$password" | md5sum | cut -c -32):Writer:writer@example.com:user\n" user{01..20} \
+    >etc/dokuwiki/users.auth.php
   serve log "$1" php -d opcache.enable_cli=1 -S "127.0.0.1:$1" -t usr/share/dokuwiki
 }
 
@@ -98,7 +101,7 @@ start_mediawiki() {
   rm usr/share/mediawiki/LocalSettings.php
   php "$scripts/install.php" --dbtype sqlite --dbpath "$PWD/notes" --server "http://127.0.0.1:$1" --scriptpath '' --skins Vector \
     --pass "$password" Notes boss >>log 2>&1
-  for account in user0{1..3}; do php "$scripts/createAndPromote.php" "$account" "$password" >>log 2>&1; done
+  for account in user{01..20}; do php "$scripts/createAndPromote.php" "$account" "$password" >>log 2>&1; done
   serve log "$1" php -d opcache.enable_cli=1 -S "127.0.0.1:$1" -t usr/share/mediawiki
 }
 
@@ -113,7 +116,7 @@ start_adminer() {
   touch usr/share/adminer/index.html
   sql 'create database shop; create table shop.notes (id serial primary key, title varchar(200), owner varchar(80));
     create trigger shop.own before insert on shop.notes for each row set new.owner = user()'
-  for account in user0{1..3}; do sql "grant all on shop.* to $account@localhost identified by '$password'"; done
+  for account in user{01..20}; do sql "grant all on shop.* to $account@localhost identified by '$password'"; done
   serve log "$1" php -d "mysqli.default_socket=$PWD/socket" -d "session.save_path=$PWD/notes" -d "upload_tmp_dir=$PWD/notes" \
     -S "127.0.0.1:$1" -t usr/share/adminer
 }
@@ -128,6 +131,6 @@ start_nodered() {
 # The files of the library have no owner, so that comes from the log of requests.
 stored_nodered() {
   find notes/lib/flows -type f -printf '%f\n' | while read -r file; do
-    echo "$(grep -F "/${file%.json}" log | grep -o -m 1 'user0[1-3]' | head -n 1)|$file"
+    echo "$(grep -F "/${file%.json}" log | grep -o -m 1 'user[0-2][0-9]' | head -n 1)|$file"
   done
 }

@@ -88,6 +88,14 @@ const visits = {
     await click('text=Pin');
     await find('text=pinned').waitFor();
   },
+  async htmx() {
+    await logIn('[name=name]');
+    await save('[name=title]');
+    await click('text=Open');
+    await type('[name=item]', 'Buy more tea');
+    await click('text="Add"');
+    await find('li:has-text("Buy more tea")').waitFor();
+  },
   async dokuwiki() {
     await logIn('[name=u]');
     await find('text=Log Out').waitFor();
