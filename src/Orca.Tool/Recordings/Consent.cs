@@ -36,7 +36,7 @@ internal sealed class Consent(bool rehearses, bool allowsAll, List<Account> acco
         try
         {
             var file = parsed.Get(As);
-            List<Account> others = file is null ? [] : [.. new DataFile(file).ReadCsv(row => new Account(row["name"], row["password"]))];
+            List<Account> others = file is null ? [] : [.. new DataFile(file).ReadCsv(Read)];
             return file is not null && others is []
                 ? new Problem($"{file} has no account.") { Advice = Advice }
                 : new Consent(parsed.Has(Rehearse), parsed.Has(Yes), others, terminal);
@@ -45,6 +45,8 @@ internal sealed class Consent(bool rehearses, bool allowsAll, List<Account> acco
         {
             return new Problem(e.Message) { Advice = Advice };
         }
+
+        static Account Read(CsvRow row) => new(row["name"].Trim(), row["password"]);
     }
 
     /// <summary>Returns whether to rehearse, after it has said what that repeats. If it should but can't, it returns why.</summary>

@@ -197,6 +197,17 @@ public sealed class RehearsalTests : IDisposable
     }
 
     [Fact]
+    public async Task Rehearse_NewIdThatEqualsTheRecordedOneAtFirst_IsStillFollowed()
+    {
+        var ids = new Queue<int>([3, 3, 4, 5, 6]);
+        await using var app = await SmallApp.StartAsync(request => request.StartsWith("POST /a") ? $$"""{"kod":{{ids.Dequeue()}}}""" : Ok);
+
+        Assert.Equal(0, (await NewAsync(app.Record("POST /a {}", "POST /b?spisok=3 {}"), "--rehearse")).ExitCode);
+        Assert.Equal(["POST /b?spisok=3 {}", "POST /b?spisok=4 {}"], app.Log.Where(request => request.StartsWith("POST /b")));
+        Assert.DoesNotContain("Recorded", Test);
+    }
+
+    [Fact]
     public async Task Rehearse_TextThatIsSearched_GoesBackToItsTypedForm()
     {
         await using var app = await SmallApp.StartAsync(

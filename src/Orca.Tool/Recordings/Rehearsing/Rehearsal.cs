@@ -42,7 +42,10 @@ internal sealed class Rehearsal(Func<Learned, TracedVisit> trace, Player player)
                 {
                     var written = Settled();
                     Adopt(await VisitAsync(trace(written), ct), written);
-                    isConfirmed = _best.Difference is null;
+
+                    // This visit too can show that a value changes.
+                    var suggestsNothing = _visits >= MostVisits - 1 || _tried.Contains(RequestsOf(trace(_known)));
+                    isConfirmed = _best.Difference is null && suggestsNothing;
                 }
                 else
                 {

@@ -101,7 +101,7 @@ internal sealed class Choices(Journey journey, Sources sources, Learned evidence
             ? [.. usable.OrderBy(place => (place.IsEcho, place.IsByPosition, HasStayed(place), place.IsInList))]
             : [.. usable.OrderBy(place => (!place.Fits(wanted), claimed.Contains(place), place.Key != used?.Key))
                 .ThenBy(place => (place.IsInList || !wanted.Fits(place.Name, ""), place.IsEcho))
-                .ThenBy(place => place.Creator is null || evidence.HasStayed(place))
+                .ThenBy(place => place.Creator is null)
                 .ThenBy(HasStayed)
                 .ThenBy(place => (place.IsByPosition, !place.LooksLikeId, !_variables.ContainsKey(place.Key), place.IsInList))];
 
@@ -138,8 +138,8 @@ internal sealed class Choices(Journey journey, Sources sources, Learned evidence
             return false;
         }
 
-        var differs = evidence.HasChanged(place);
-        var isNew = place.Creator is not null && !evidence.HasStayed(place);
+        // A new thing can get the recorded ID again, if IDs are counted for each user.
+        var (differs, isNew) = (evidence.HasChanged(place), place.Creator is not null);
         if (place.Fits(wanted))
         {
             return !wanted.IsWord || differs || (wanted.IsKey && (isNew || Wanted.IsId(place.Name)));
