@@ -7,7 +7,7 @@ namespace Orca.Diagnostics.EventPipe;
 /// <summary>Reads how many bytes each garbage collection leaves in a service with circuits. The meters would add free space.</summary>
 internal sealed class HeapReader(Feed feed)
 {
-    private const int FullDepth = 2;
+    private const int Oldest = 2;
 
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(10), BetweenYoung = TimeSpan.FromSeconds(1);
 
@@ -17,15 +17,15 @@ internal sealed class HeapReader(Feed feed)
     public bool HasCircuits { get => _hasCircuits; set => _hasCircuits = value; }
 
     /// <summary>Follows the collections under load.</summary>
-    public void Follow(EventPipeEventSource source) => Subscribe(source, (end, bytes) =>
+    public void Follow(EventPipeEventSource source) => Subscribe(source, (isFull, at, bytes) =>
     {
-        if (HasCircuits && end.Depth >= FullDepth)
+        if (HasCircuits && isFull)
         {
-            Add(Instrument.HeapAfterFull, end.TimeStamp, bytes);
+            Add(Instrument.HeapAfterFull, at, bytes);
         }
-        else if (HasCircuits && end.TimeStamp >= _lastYoung + BetweenYoung)
+        else if (HasCircuits && at >= _lastYoung + BetweenYoung)
         {
-            Add(Instrument.HeapAfterYoung, _lastYoung = end.TimeStamp, bytes);
+            Add(Instrument.HeapAfterYoung, _lastYoung = at, bytes);
         }
     });
 
@@ -33,25 +33,24 @@ internal sealed class HeapReader(Feed feed)
     public void ReadEnd(Stream stream)
     {
         using var source = new EventPipeEventSource(stream);
-        Subscribe(source, (end, bytes) => Add(end.Depth >= FullDepth ? Instrument.HeapAtEnd : "", end.TimeStamp, bytes));
+        Subscribe(source, (isFull, at, bytes) => Add(isFull ? Instrument.HeapAtEnd : "", at, bytes));
         source.Process();
     }
 
-    // Each heap reports its generations before the collection ends. The youngest has only what was allocated meanwhile.
-    private static void Subscribe(EventPipeEventSource source, Action<GCEndTraceData, long> take)
+    // A collection reports its summary, and then each heap. That can come after its end, if it ran in the background.
+    private static void Subscribe(EventPipeEventSource source, Action<bool, DateTime, long> take)
     {
-        var bytes = 0L;
-        source.Clr.GCPerHeapHistory += heap => bytes += Enumerable.Range(1, Math.Max(0, heap.Count - 1))
-            .Select(generation => heap.GenData((Gens)generation))
-            .Sum(data => data.SizeAfter - data.FreeListSpaceAfter - data.FreeObjSpaceAfter);
-        source.Clr.GCStop += end =>
+        var (isFull, heaps, bytes) = (false, 0, 0L);
+        source.Clr.GCGlobalHeapHistory += all => (isFull, heaps, bytes) = (all.CondemnedGeneration >= Oldest, all.NumHeaps, 0);
+        source.Clr.GCPerHeapHistory += heap =>
         {
-            if (bytes > 0)
+            // The youngest generation has only what was allocated meanwhile.
+            var generations = Enumerable.Range(1, Math.Max(0, heap.Count - 1)).Select(generation => heap.GenData((Gens)generation));
+            bytes += generations.Sum(data => data.SizeAfter - data.FreeListSpaceAfter - data.FreeObjSpaceAfter);
+            if (--heaps == 0)
             {
-                take(end, bytes);
+                take(isFull, heap.TimeStamp, bytes);
             }
-
-            bytes = 0;
         };
     }
 

@@ -55,7 +55,7 @@ test.Scenario("counter", Load.Users(20).For(minutes: 20), async (user, ct) =>
     await page.Think(seconds: 2).ClickAsync("Click me", until: "Current count: 2", ct);
     if (Interlocked.Increment(ref visits) is var visit && visit % 100 == 0)
     {
-        Console.WriteLine($"heap {visit} {GC.GetTotalMemory(forceFullCollection: true)} {Environment.WorkingSet}");
+        Console.WriteLine($"heap {visit} {GC.GetTotalMemory(forceFullCollection: true)}");
     }
 });
 
