@@ -77,9 +77,10 @@ internal sealed class Trials(Replay replay, Learned known)
         }
 
         // A text that stays may have to be unique, and one that is unique may have to name something that exists.
-        foreach (var kept in Journey.Kept.Where(text => text.Step == step && !known.Forms.ContainsKey(text.Text) && texts is []))
+        var kept = Journey.Kept.Where(text => text.Step == step && !known.Forms.ContainsKey(text.Text) && texts is []);
+        foreach (var (text, form) in kept.SelectMany(text => text.Forms.Select(form => (text, form))).OrderBy(each => each.form))
         {
-            yield return With([kept], kept.Forms.First());
+            yield return With([text], form);
         }
 
         foreach (var text in texts.AsEnumerable().Reverse())
