@@ -57,6 +57,18 @@ public static class BlazorUsers
         return user;
     }
 
+    /// <summary>Sets what several JavaScript functions return in all tabs of a user. <c>orca record</c> writes such a file.</summary>
+    /// <param name="user">The user.</param>
+    /// <param name="answers">Lines of JSON such as <c>{"Screen.isWide": true}</c>. Pass the same object each time, to read it once.</param>
+    /// <exception cref="DataFileException">The file is missing or malformed.</exception>
+    public static VirtualUser Answer(this VirtualUser user, DataFile answers)
+    {
+        ArgumentNullException.ThrowIfNull(user);
+        ArgumentNullException.ThrowIfNull(answers);
+        Answers.Set(user, answers);
+        return user;
+    }
+
     private static async ValueTask<WebPage> NewTabAsync(VirtualUser user, CancellationToken ct)
     {
         ArgumentNullException.ThrowIfNull(user);

@@ -12,6 +12,7 @@ internal sealed class Answers(VirtualUser user)
     private const string Chart = """{"width":800,"height":300}""";
 
     private static readonly ConditionalWeakTable<VirtualUser, ConcurrentDictionary<string, string>> OfUsers = [];
+    private static readonly ConditionalWeakTable<DataFile, List<(string Function, string Json)>> OfFiles = [];
 
     private static readonly Dictionary<string, string> Table = new()
     {
@@ -40,6 +41,24 @@ internal sealed class Answers(VirtualUser user)
 
     public static void Set(VirtualUser user, string function, object? value) =>
         OfUsers.GetValue(user, static _ => new(1, 1))[Plain(function)] = JsonOf(value);
+
+    /// <summary>Sets the answers of a file, which is read only once.</summary>
+    public static void Set(VirtualUser user, DataFile file)
+    {
+        foreach (var (function, value) in OfFiles.GetValue(file, Read))
+        {
+            OfUsers.GetValue(user, static _ => new(1, 1))[function] = value;
+        }
+
+        static List<(string, string)> Read(DataFile file) =>
+        [
+            .. file.ReadJsonLines<Dictionary<string, JsonElement>>().SelectMany(line => line)
+                .Select(answer => (Plain(answer.Key), JsonOf(answer.Value))),
+        ];
+    }
+
+    public static bool Knows(string function) =>
+        Table.ContainsKey(function) || function.Split('.') is ["localStorage" or "sessionStorage", _];
 
     /// <summary>Returns a function's name without the object that all global ones belong to.</summary>
     public static string Plain(string function) => function.StartsWith("window.", StringComparison.Ordinal) ? function[7..] : function;

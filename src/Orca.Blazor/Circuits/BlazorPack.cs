@@ -43,16 +43,7 @@ internal sealed class BlazorPack(CircuitConnection connection) : IHubProtocol
             return Inner.TryParseMessage(ref input, binder, out message);
         }
 
-        // The headers and the ID of the invocation.
-        reader.Skip();
-        reader.Skip();
-        var (target, count) = (reader.ReadString() ?? "", reader.ReadArrayHeader());
-        var arguments = new object?[Math.Min(count, 8)];
-        for (var i = 0; i < arguments.Length; i++)
-        {
-            arguments[i] = ReadArgument(ref reader);
-        }
-
+        var (target, arguments) = ReadInvocation(ref reader);
         connection.Received(target, arguments, body.Length);
         (input, message) = (input.Slice(body.End), PingMessage.Instance);
         return true;
@@ -70,6 +61,22 @@ internal sealed class BlazorPack(CircuitConnection connection) : IHubProtocol
         }
 
         return bytes;
+    }
+
+    /// <summary>Reads what follows the type of an invocation.</summary>
+    public static (string Target, object?[] Arguments) ReadInvocation(ref MessagePackReader reader)
+    {
+        // The headers and the ID of the invocation.
+        reader.Skip();
+        reader.Skip();
+        var (target, count) = (reader.ReadString() ?? "", reader.ReadArrayHeader());
+        var arguments = new object?[Math.Min(count, 8)];
+        for (var i = 0; i < arguments.Length; i++)
+        {
+            arguments[i] = ReadArgument(ref reader);
+        }
+
+        return (target, arguments);
     }
 
     /// <summary>Reads a number as a long, and bytes as a sequence that is valid until the message is handled.</summary>

@@ -24,6 +24,10 @@ internal sealed partial class Scripts(Screen screen, Circuit circuit, Answers an
     /// <summary>Gets the last calls that wanted a value that Orca didn't know.</summary>
     public List<string> Guesses { get; } = [];
 
+    /// <summary>Returns whether Orca has its own answer to a function.</summary>
+    public static bool Knows(string function) =>
+        function.StartsWith(OfBlazor, StringComparison.Ordinal) || function == "Radzen.getInputValue" || Answers.Knows(function);
+
     public void Answer(long handle, string name, JsonElement arguments, ResultKind kind)
     {
         var function = Answers.Plain(name);

@@ -1,16 +1,19 @@
 using System.CommandLine;
 using System.Text;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Configuration;
 using Orca.Plans;
 using Orca.Tool.Output;
+using Orca.Tool.Recordings.Circuits;
 using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Reading;
 using Orca.Tool.Recordings.Rehearsing;
 using Orca.Tool.Recordings.Selecting;
 using Orca.Tool.Recordings.Tracing;
 using Orca.Tool.Recordings.Words;
+using Orca.Tool.Scripts;
 using Orca.Tool.Writing;
 
 namespace Orca.Tool.Recordings;
@@ -55,8 +58,7 @@ internal static partial class RecordedTest
     {
         var output = new CommandOutput(json: false);
         var folder = Path.Join(Path.GetDirectoryName(file), "data");
-        var accounts = Enumerable.InfiniteSequence(2, 1).Select(number => $"users{number}").Prepend("users")
-            .Select(name => Path.Join(folder, $"{name}.csv")).First(path => !Path.Exists(path));
+        var (accounts, answers) = (FreePath(folder, "users", ".csv"), FreePath(folder, "answers", ".jsonl"));
         if (!Convert(har, plan, Path.GetFileName(accounts)).TryGet(out var traced, out var problems))
         {
             return output.Problems(problems);
@@ -75,8 +77,8 @@ internal static partial class RecordedTest
         var player = new Player(other.Name, other.Password, Consent.HostsOf(visit), folder);
         var rehearsed = rehearses ? await new Rehearsal(trace, player).RunAsync(ct) : null;
         visit = rehearsed?.Visit ?? visit;
-        var program = new ProgramWriter(visit.Script).Write();
-        if (Save(program, file, visit.Journey.Account is null ? [] : users, accounts) is { } unwritten)
+        var program = new ProgramWriter(visit.Script with { AnswersFile = Path.GetFileName(answers) }).Write();
+        if ((Save(program, file, visit.Journey.Account is null ? [] : users, accounts) ?? Save(visit.Script, answers)) is { } unwritten)
         {
             return output.Problem(unwritten);
         }
@@ -97,6 +99,7 @@ internal static partial class RecordedTest
                 return problems;
             }
 
+            visit = Gaps.HasFrames(recording) ? new Playback(recording, visit).Play() : visit;
             if (Gaps.Refuse(recording, visit) is { } useless)
             {
                 return useless;
@@ -109,7 +112,12 @@ internal static partial class RecordedTest
                 var journey = Explainer.Explain(visit, recording.Typed, evidence.Forms);
                 var traced = new ScriptBuilder(journey, recording, evidence).Build(plan with { Target = plan.Target ?? journey.Target });
                 var gaps = Gaps.Describe(recording, visit, logsIn: journey.Account is not null);
-                var script = traced.Script with { Accounts = journey.Account is null ? null : accounts };
+                var script = traced.Script with
+                {
+                    Accounts = journey.Account is null ? null : accounts,
+                    Answers = visit.Answers,
+                    Omissions = [.. visit.Omissions, .. traced.Script.Omissions],
+                };
                 return traced with { Script = script, Notes = [.. visit.Notes, .. gaps, .. traced.Notes] };
             }
         }
@@ -154,6 +162,16 @@ internal static partial class RecordedTest
         {
             return new Problem($"Can't read {source}: {e.Message}") { Advice = "Correct the path." };
         }
+    }
+
+    private static string FreePath(string folder, string stem, string ending) => Enumerable.InfiniteSequence(2, 1)
+        .Select(number => $"{stem}{number}").Prepend(stem).Select(name => Path.Join(folder, name + ending))
+        .First(path => !Path.Exists(path));
+
+    private static Problem? Save(TestScript script, string file)
+    {
+        var lines = script.Answers?.Select(answer => JsonSerializer.Serialize(new[] { answer }.ToDictionary()) + "\n") ?? [];
+        return script.HasAnswers ? NewFile.Write(file, Encoding.UTF8.GetBytes(string.Concat(lines))) : null;
     }
 
     private static Problem? Save(WrittenProgram program, string file, List<Account> users, string accounts)

@@ -12,8 +12,9 @@ internal static class Summary
     public static IEnumerable<string> Write(TracedVisit visit, WrittenProgram program, string file, string accounts, bool hasOthers = false)
     {
         var (journey, script, logsIn) = (visit.Journey, visit.Script, visit.Journey.Account is not null);
-        var steps = journey.Steps[journey.StartCount..].ToLookup(step => step.IsPage);
+        var steps = journey.Steps[journey.StartCount..].ToLookup(step => step.Action is null ? step.IsPage : (bool?)null);
         var counts = $"{Sentences.Count(steps[true].Count(), "page")}, {Sentences.Count(steps[false].Count(), "call")}";
+        counts += steps.Contains(null) ? $", {Sentences.Count(steps[null].Count(), "action")} in a circuit" : "";
         var followed = from variable in script.Values.OfType<Variable>()
                        where variable.Source is not null
                        select $"{program.Names.GetValueOrDefault(variable, variable.Hint)} from {journey.Steps[variable.Source!.Value]}";

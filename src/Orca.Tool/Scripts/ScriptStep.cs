@@ -22,6 +22,9 @@ internal abstract record ScriptStep
 
     public List<NamedValue> Headers { get; init; } = [];
 
+    /// <summary>Gets the text that an interactive page shows when the step is done, or null.</summary>
+    public Value? Awaited { get; init; }
+
     public List<Check> Checks { get; init; } = [];
 
     /// <summary>Gets the tokens of the log-in of which this response has a later value, for the next iteration.</summary>
@@ -37,8 +40,8 @@ internal abstract record ScriptStep
 
     private IEnumerable<Value?> OwnValues => this switch
     {
-        OpenStep open => [open.Address],
-        ClickStep click => [.. click.Inputs.SelectMany(input => input.Values.Prepend(input.Within)), click.Within, click.Text],
+        OpenStep open => [open.Address, Awaited],
+        ClickStep click => [.. click.Inputs.SelectMany(input => input.Values.Prepend(input.Within)), click.Within, click.Text, Awaited],
         CallStep call => [.. Headers.Concat(call.Body?.Parts ?? []).Select(each => each.Value), call.Address],
         RequestStep request => [request.Address, .. Headers.Select(header => header.Value), .. request.Body],
         _ => [],
@@ -49,7 +52,16 @@ internal abstract record ScriptStep
 internal sealed record OpenStep(Value Address, bool InNewTab) : ScriptStep;
 
 /// <summary>Fills in fields of the open page, and clicks a text. Without one, it presses Enter.</summary>
-internal sealed record ClickStep(List<Input> Inputs, Value? Within, Value? Text) : ScriptStep;
+internal sealed record ClickStep(List<Input> Inputs, Value? Within, Value? Text) : ScriptStep
+{
+    /// <summary>Gets the key that it presses instead, in the field with that text.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>Gets whether it only sends the fields to a circuit, and waits.</summary>
+    public bool OnlyWaits { get; init; }
+
+    public bool IsRefused { get; init; }
+}
 
 /// <summary>Sends what a page's script sent. The topic is a word for what it is about, such as <c>orders</c>.</summary>
 internal sealed record CallStep(string Method, Value Address, CallBody? Body, bool OpensPage, string? Topic) : ScriptStep

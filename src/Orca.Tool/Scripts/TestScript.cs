@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Orca.Execution.Connections;
 using Orca.Plans;
 
@@ -10,6 +11,15 @@ internal sealed record TestScript(RunPlan Plan, List<ScriptStep> Start, List<Scr
 
     /// <summary>Gets the data file that has <see cref="Variable.Name"/> and <see cref="Variable.Password"/>, or null.</summary>
     public string? Accounts { get; init; }
+
+    /// <summary>Gets what JavaScript functions return to Blazor circuits, or null if the test opens none.</summary>
+    public OrderedDictionary<string, JsonElement>? Answers { get; init; }
+
+    public string AnswersFile { get; init; } = "answers.jsonl";
+
+    public bool HasCircuits => Answers is not null;
+
+    public bool HasAnswers => Answers?.Count > 0;
 
     /// <summary>Gets the <c>Accept-Language</c> of all requests, or null.</summary>
     public string? Language { get; init; }

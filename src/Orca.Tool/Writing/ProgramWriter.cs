@@ -26,7 +26,7 @@ internal sealed class ProgramWriter(TestScript script)
         if (script.Steps.Any(step => step is not RequestStep))
         {
             WriteStatements(target);
-            return _code.Finish($"#:package Orca.Pages@{OrcaVersion.Number}");
+            return _code.Finish($"#:package Orca.{(script.HasCircuits ? "Blazor" : "Pages")}@{OrcaVersion.Number}");
         }
 
         _code.Add("await LoadTest.Create(args)");
@@ -54,7 +54,7 @@ internal sealed class ProgramWriter(TestScript script)
             _code.Add($"var users = DataFeed.Circular(test.Data({Quote(file)}).ReadCsv({Row}));");
         }
 
-        _code.Add("");
+        _code.Add(script.HasAnswers ? [$"var answers = test.Data({Quote(script.AnswersFile)});", ""] : [""]);
         WriteScenario(start: "await test", end: ".RunAsync();");
     }
 
@@ -106,6 +106,7 @@ internal sealed class ProgramWriter(TestScript script)
     private void WriteScenario(string start, string end)
     {
         _code.Open($"{start}.Scenario({Quote(Scenario.Name)}, {WriteLoad(script.Plan)}, async (user, ct) =>");
+        _code.Add(script.HasAnswers ? ["user.Answer(answers);"] : []);
         var values = new ValueWriter(_code);
         if (script.Start.Count > 0)
         {

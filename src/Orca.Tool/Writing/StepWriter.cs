@@ -83,8 +83,8 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         values.Declare(step.Sent);
         return step switch
         {
-            OpenStep { InNewTab: true } open => $"user{Last("OpenPageAsync", open.Address)}",
-            OpenStep open => Chain(start, [.. think, Last("GotoAsync", open.Address)]),
+            OpenStep { InNewTab: true } open => $"user{Last(step, script.HasCircuits ? "OpenBlazorAsync" : "OpenPageAsync", open.Address)}",
+            OpenStep open => Chain(start, [.. think, Last(step, "GotoAsync", open.Address)]),
             ClickStep click => Named(click, Chain(start, [.. think, .. click.Inputs.SelectMany(WriteInput), .. WriteClick(click)])),
             _ => Chain(start, [.. think, .. headers.Select(values.WriteHeader), .. WriteCall((CallStep)step)]),
         };
@@ -106,8 +106,24 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
 
     private string Last(string method, params Value[] arguments) => $".{method}({values.Write(arguments)}, ct)";
 
+    private string Last(ScriptStep step, string method, params Value[] arguments)
+    {
+        string?[] parts = [values.Write(arguments), step.Awaited is { } text ? $"until: {values.Write(text)}" : null, "ct"];
+        return $".{method}({string.Join($", {LastBreak}", parts.Where(part => !string.IsNullOrEmpty(part)))})";
+    }
+
     private IEnumerable<string> WriteClick(ClickStep click) =>
-        click.Text is null ? [".SubmitAsync(ct)"] : [.. values.Within(click.Within), Last("ClickAsync", click.Text)];
+    [
+        .. click.IsRefused ? (string[])[".ExpectRefusal()"] : [],
+        .. values.Within(click.Within),
+        click switch
+        {
+            { OnlyWaits: true } => Last("WaitForTextAsync", click.Awaited!),
+            { Text: null } => Last(click, "SubmitAsync"),
+            { Key: null } => Last(click, "ClickAsync", click.Text),
+            _ => Last(click, "PressAsync", click.Text, click.Key),
+        },
+    ];
 
     private IEnumerable<string> WriteInput(Input input) => values.Within(input.Within).Append(input.Values switch
     {

@@ -23,7 +23,7 @@ internal sealed partial class ValueWriter(ProgramText code)
     ];
 
     private readonly HashSet<string> _taken =
-        ["args", "test", "users", "user", "ct", "page", "session", "name", "password", .. Keywords];
+        ["args", "test", "users", "answers", "user", "ct", "page", "session", "name", "password", .. Keywords];
 
     private readonly Dictionary<Variable, string> _names =
         new() { [Variable.Name] = "name", [Variable.Password] = "password", [CapturedValues] = "values" };

@@ -17,7 +17,7 @@ public sealed partial class ArchitectureTests
         [
             "Compatibility", "Output", "Reports", "Packing", "Scripts", "Writing", "Translating",
             "Recordings/Words", "Recordings/Reading", "Recordings/Browser", "Recordings/Selecting", "Recordings/Explaining",
-            "Recordings/Tracing", "Recordings/Rehearsing", "Recordings", "Commands", Root,
+            "Recordings/Circuits", "Recordings/Tracing", "Recordings/Rehearsing", "Recordings", "Commands", Root,
         ],
         ["Orca.Pages"] = ["Failures", "Values", "Html", "Forms", "Loading", Root],
         ["Orca.Blazor"] = ["Rendering", "Circuits", "Acting", Root],

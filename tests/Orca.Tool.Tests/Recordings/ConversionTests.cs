@@ -208,7 +208,7 @@ public sealed class ConversionTests
     public void Recording_WithNothingUseful_IsRefused()
     {
         Assert.Contains("Refused: The recording has no response bodies", new Har().Page("GET /", null).Page("POST / a=b", null).Test);
-        Assert.Contains("Refused: The application uses an interactive", new Har().Page("GET /", "Hi").Call("POST /_blazor/negotiate")
+        Assert.Contains("Refused: The recording lacks the WebSocket", new Har().Page("GET /", "Hi").Call("POST /_blazor/negotiate")
             .Test);
     }
 }

@@ -97,7 +97,7 @@ public sealed class GuessTests
 
     [Fact]
     public void Circuit_BesideOtherChanges_GetsALineThatFails() => Assert.Contains(
-        """user.Fail("Incomplete test", "The visit used an interactive Blazor circuit""",
+        """user.Fail("Incomplete test", "The recording lacks the WebSocket messages""",
         Har.LoggedIn("Hi").Call("POST /_blazor/negotiate").Test);
 
     [Fact]

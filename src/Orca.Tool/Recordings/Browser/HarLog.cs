@@ -10,6 +10,7 @@ internal sealed class HarLog(TimeProvider clock)
 {
     private readonly JsonArray _entries = [];
     private readonly Dictionary<string, JsonObject> _waiting = [];
+    private readonly Dictionary<string, JsonArray> _circuits = [];
     private readonly List<(string Chain, JsonObject Entry)> _hops = [];
     private readonly List<(string Chain, string Lines)> _cookies = [];
     private readonly OrderedDictionary<string, JsonElement> _typed = [];
@@ -65,7 +66,23 @@ internal sealed class HarLog(TimeProvider clock)
         }
     }
 
-    public void OpenedSocket(string address) => Add("GET", address, "websocket");
+    public void OpenedSocket(JsonElement created)
+    {
+        var entry = Add("GET", created.Text("url"), "websocket");
+        if (SocketFrame.AreKept(created.Text("url")))
+        {
+            entry["_webSocketMessages"] = _circuits[created.Text("requestId")] = [];
+        }
+    }
+
+    /// <summary>Notes a frame of a Blazor circuit, as Chrome's export does.</summary>
+    public void GotFrame(JsonElement frame, bool isSent) => _circuits.GetValueOrDefault(frame.Text("requestId"))?.Add(new JsonObject
+    {
+        ["type"] = isSent ? "send" : "receive",
+        ["time"] = (clock.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalSeconds,
+        ["opcode"] = frame.Member("response").Number("opcode"),
+        ["data"] = frame.Member("response").Text("payloadData"),
+    });
 
     /// <summary>Notes the text of a field, in place of what it had one key earlier.</summary>
     public void Typed(JsonElement field) => _typed[field.Text("id")] = field;

@@ -132,7 +132,10 @@ internal sealed class VisitRecorder(IBrowser browser, ICDPSession session)
                 _log.GotRawHeaders(data);
                 break;
             case "Network.webSocketCreated":
-                _log.OpenedSocket(data.Text("url"));
+                _log.OpenedSocket(data);
+                break;
+            case "Network.webSocketFrameSent" or "Network.webSocketFrameReceived":
+                _log.GotFrame(data, isSent: message.MessageID.EndsWith("Sent", StringComparison.Ordinal));
                 break;
             case "Runtime.bindingCalled" when LooseJson.Parse(data.Text("payload")) is { } field:
                 _log.Typed(field);

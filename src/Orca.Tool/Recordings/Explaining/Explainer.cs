@@ -20,7 +20,11 @@ internal static partial class Explainer
         foreach (var (index, step) in visit.Steps.Index().Where(each => each.Item.IsPage))
         {
             var stored = texts.FindAll(text => visit.Steps.IndexOf(text.Step) < index);
-            if (shown?.Html is { } page && new ActionSearch(page, stored).Find(step.Request) is { } action)
+            if (step.Action is { } inCircuit)
+            {
+                actions[step] = new([], Scope: null, inCircuit.Aim?.Name);
+            }
+            else if (shown?.Html is { } page && new ActionSearch(page, stored).Find(step.Request) is { } action)
             {
                 actions[step] = action;
             }
@@ -28,10 +32,13 @@ internal static partial class Explainer
             shown = step.ShowsPage ? step : shown;
         }
 
-        var startCount = account is null ? 0 : CountStart(steps, account, found.FindAll(text => text.Form != TextForm.AsTyped));
+        // A log-in inside a circuit may end with it.
+        var startCount = account is null or { Login: { Action: not null, Hops: [_] } }
+            ? 0
+            : CountStart(steps, account, found.FindAll(text => text.Form != TextForm.AsTyped));
         if (steps[..startCount].FindLast(step => step.ShowsPage) is { } landing && NeedsPage(landing, steps[startCount..]))
         {
-            steps.Insert(startCount, new([landing.Response], isPage: true) { Reopens = true });
+            steps.Insert(startCount, new([landing.Response], isPage: true) { Reopens = true, Renders = landing.Renders });
         }
 
         return new(visit.Target, steps, startCount, account, texts, actions) { Kept = [.. all.Except(texts)] };

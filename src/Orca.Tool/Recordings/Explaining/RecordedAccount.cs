@@ -61,7 +61,7 @@ internal sealed record RecordedAccount(Field Name, Field Password, VisitStep Log
         return new(names.MaxBy(Likelihood) ?? new("", ""), password, step);
 
         bool IsOfType(Field field, string type) =>
-            field.Name is not "" && controls.Exists(control => control.Name == field.Name && control.Type == type);
+            field.Name is not "" && step.ControlsOf(field.Name, controls).Exists(control => control.Type == type);
 
         int Likelihood(Field field)
         {

@@ -78,7 +78,7 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
 
     private static List<Control> ControlsOf(Field field, VisitStep step, List<VisitStep> earlier) => step.Request.Body?.Form is null
         ? []
-        : earlier.FindLast(each => each.ShowsPage)?.Html?.FormTree.Controls.FindAll(control => control.Name == field.Name) ?? [];
+        : step.ControlsOf(field.Name, earlier.FindLast(each => each.ShowsPage)?.Html?.FormTree.Controls ?? []);
 
     /// <summary>Returns the lines of a field that a person can have typed: by its control, by notes of typing, or as new ones.</summary>
     private static IEnumerable<string> TextsIn(

@@ -1,4 +1,7 @@
+using System.Buffers.Text;
 using System.Globalization;
+using System.Text;
+using System.Text.Json;
 
 namespace Orca.Tool.Recordings.Reading;
 
@@ -37,6 +40,9 @@ internal sealed class Exchange
 
     public required Uri? RedirectsTo { get; init; }
 
+    /// <summary>Gets what went through the WebSocket of a Blazor circuit.</summary>
+    public List<SocketFrame> Frames { get; init; } = [];
+
     public DateTimeOffset Ended => Began + Took;
 
     public bool Writes => Method is not ("GET" or "HEAD" or "OPTIONS" or "PROPFIND" or "REPORT" or "QUERY") && !IsGraphQuery;
@@ -69,6 +75,21 @@ internal sealed class Exchange
 
     private static IEnumerable<Field> Flatten(Field field) =>
         LooseJson.Parse(field.Value)?.Leaves().SelectMany(leaf => Flatten(new(leaf.Name, leaf.Value))) ?? [field];
+}
+
+internal sealed record SocketFrame(DateTimeOffset Time, bool IsSent, byte[] Bytes)
+{
+    private const int Binary = 2;
+
+    public static bool AreKept(string address) => address.Split('?')[0].EndsWith("/_blazor", StringComparison.Ordinal);
+
+    /// <summary>Reads a frame as Chrome exports it.</summary>
+    public static SocketFrame Read(JsonElement frame) => new(
+        DateTimeOffset.UnixEpoch.AddSeconds(Math.Clamp(frame.Number("time"), 0, uint.MaxValue)),
+        frame.Text("type") == "send",
+        frame.Text("data") is var data && frame.Number("opcode") == Binary && Base64.IsValid(data)
+            ? Convert.FromBase64String(data)
+            : Encoding.UTF8.GetBytes(data));
 }
 
 internal enum ExchangeKind

@@ -105,11 +105,15 @@ internal static partial class HarReader
             Content = content,
             IsCut = isCut,
             RedirectsTo = redirectsTo,
+            Frames = ReadFrames(entry, address),
         };
 
         bool HasNoText() => redirectsTo is not null || status == 204 || method == "HEAD"
             || responseHeaders.ValueOf("Content-Length") == "0" || !MediaType.IsText(type);
     }
+
+    private static List<SocketFrame> ReadFrames(JsonElement entry, Uri address) =>
+        SocketFrame.AreKept(address.AbsolutePath) ? [.. entry.Items("_webSocketMessages").Select(SocketFrame.Read)] : [];
 
     private static List<Field> ReadHeaders(JsonElement request, Uri address)
     {

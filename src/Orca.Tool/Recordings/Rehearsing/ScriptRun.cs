@@ -62,22 +62,30 @@ internal sealed class ScriptRun(TracedVisit visit, VirtualUser user, Player play
         }
 
         step.Cookies.ForEach(cookie => user.Cookies.Set(cookie.Name, _values.Text(cookie.Value)));
+        var until = step.Awaited is { } awaited ? _values.Text(awaited) : null;
         switch (step)
         {
+            case OpenStep { InNewTab: true } open when visit.Script.Answers is { } answers:
+                answers.ToList().ForEach(answer => user.Answer(answer.Key, answer.Value));
+                var address = _values.Text(open.Address);
+                return _values.Page = await (until is null ? user.OpenBlazorAsync(address, ct) : user.OpenBlazorAsync(address, until, ct));
+            case OpenStep open when until is not null:
+                await _values.Page!.GotoAsync(_values.Text(open.Address), until, ct);
+                return _values.Page;
             case OpenStep { InNewTab: true } open:
                 return _values.Page = await user.OpenPageAsync(_values.Text(open.Address), ct);
             case OpenStep open:
                 await _values.Page!.GotoAsync(_values.Text(open.Address), ct);
                 return _values.Page;
             case ClickStep click:
-                await ClickAsync(click, _values.Page!, ct);
+                await ClickAsync(click, _values.Page!, until, ct);
                 return _values.Page!;
             default:
                 return await CallAsync((CallStep)step, ct);
         }
     }
 
-    private Task ClickAsync(ClickStep click, WebPage page, CancellationToken ct)
+    private Task ClickAsync(ClickStep click, WebPage page, string? until, CancellationToken ct)
     {
         foreach (var input in click.Inputs)
         {
@@ -87,7 +95,14 @@ internal sealed class ScriptRun(TracedVisit visit, VirtualUser user, Player play
                 : part.Fill(input.Label, [.. input.Values.Select(_values.Text)]);
         }
 
-        return click.Text is null ? page.SubmitAsync(ct) : _values.Within(page, click.Within).ClickAsync(_values.Text(click.Text), ct);
+        page = _values.Within(click.IsRefused ? page.ExpectRefusal() : page, click.Within);
+        return (click.Text is null ? null : _values.Text(click.Text), click.Key) switch
+        {
+            _ when click.OnlyWaits => page.WaitForTextAsync(until!, ct),
+            (null, _) => until is null ? page.SubmitAsync(ct) : page.SubmitAsync(until, ct),
+            (var text, null) => until is null ? page.ClickAsync(text, ct) : page.ClickAsync(text, until, ct),
+            var (field, key) => until is null ? page.PressAsync(field, key, ct) : page.PressAsync(field, key, until, ct),
+        };
     }
 
     private async Task<WebPage> CallAsync(CallStep step, CancellationToken ct)

@@ -7,14 +7,20 @@ namespace Orca.Tool.Recordings.Selecting;
 /// <summary>Finds what a recording lacks, and what no test can repeat.</summary>
 internal static partial class Gaps
 {
-    private const string Circuit = "The application uses an interactive Blazor circuit, whose clicks can't be replayed.";
+    public const string NoFrames = "The recording lacks the WebSocket messages of its Blazor circuit.";
+
     private const string Incomplete = "Values and proofs may be missing. Use 'orca record'.";
 
     /// <summary>Returns whether a request belongs to a lasting connection, also to one that falls back to polling.</summary>
     public static bool IsOfStream(Exchange exchange) =>
         exchange.Kind == ExchangeKind.Stream || StreamAddress().IsMatch(exchange.Address.PathAndQuery);
 
-    public static bool HasCircuit(Recording recording) => recording.Exchanges.Exists(IsOfCircuit);
+    public static bool HasFrames(Recording recording) => recording.Exchanges.Exists(exchange => exchange.Frames is not []);
+
+    /// <summary>Returns whether a circuit has used long polling, or the file has left its messages out.</summary>
+    public static bool LacksFrames(Recording recording) => HasFrames(recording)
+        ? recording.Exchanges.Exists(exchange => exchange.Writes && SocketFrame.AreKept(exchange.Address.AbsolutePath))
+        : recording.Exchanges.Exists(IsOfCircuit);
 
     public static bool IsLoginOfBrowser(Field header, VisitStep step) =>
         header.Name.Equals("Authorization", StringComparison.OrdinalIgnoreCase)
@@ -27,9 +33,9 @@ internal static partial class Gaps
     public static Problem? Refuse(Recording recording, Visit visit)
     {
         var writes = visit.Steps.Exists(step => step.Request.Writes);
-        if (HasCircuit(recording) && !writes && visit.Steps.Count(step => step.IsPage) <= 1)
+        if (LacksFrames(recording) && !writes && visit.Steps.Count(step => step.IsPage) <= 1)
         {
-            return new(Circuit) { Advice = "Record pages with static rendering, or test the API behind it." };
+            return new(NoFrames) { Advice = "Use 'orca record' or Chrome's export, and let the application use WebSockets." };
         }
 
         var lacksBodies = visit.Steps.Exists(step => step.Response is { Content: null, IsCut: false });
@@ -54,11 +60,6 @@ internal static partial class Gaps
             .. About("A CAPTCHA", step => Sends(step, Captcha()), "It can't be replayed. Turn it off for the test."),
             .. About("A second factor", step => Sends(step, SecondFactor()), "It can't be replayed. Use accounts without one."),
         ];
-        if (HasCircuit(recording))
-        {
-            notes.Add($"{Circuit} The test has only its other requests.");
-        }
-
         if (LacksCredentials(recording) && logsIn)
         {
             notes.Add("The file has no cookies and no Authorization header, so Orca has guessed where tokens go. "

@@ -23,9 +23,10 @@ internal static class Omissions
         {
             yield return $"The visit typed {Sentences.List(unsent.Select(text => Quotes.Of(text)))}, which no request of the test sends.";
         }
-        else if (Gaps.HasCircuit(recording))
+
+        if (Gaps.LacksFrames(recording))
         {
-            yield return "The visit used an interactive Blazor circuit, whose clicks the test doesn't repeat.";
+            yield return $"{Gaps.NoFrames} So the test doesn't repeat its clicks.";
         }
 
         foreach (var step in journey.Steps.Where(step => step.Request is { Writes: true, Body.IsMissing: true }))

@@ -46,8 +46,9 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
         ]);
     }
 
-    private bool Holds(Check check, ScriptStep step) =>
-        (evidence.TriesChecks || check.Trust != Trust.Tentative) && !evidence.Unsteady.Contains(check.KeyAt(step.Number));
+    // An action in a circuit has no response to check, but a text to wait for.
+    private bool Holds(Check check, ScriptStep step) => journey.Steps[step.Number].Action is null
+        && (evidence.TriesChecks || check.Trust != Trust.Tentative) && !evidence.Unsteady.Contains(check.KeyAt(step.Number));
 
     private static bool OnlyOpens(VisitStep step) => step.IsPage && (!step.Request.Writes || step.Reopens);
 
@@ -60,6 +61,7 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
         var traced = action is null ? Send(step, tracer) : Click(action, step, tracer);
         return traced with
         {
+            Awaited = traced is CallStep ? null : FindAwaited(step),
             Expected = step.Response.Status >= 400 ? step.Response.Status : null,
             Cookies = cookies,
             Headers = headers,
@@ -109,7 +111,7 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
         return new(end, seconds < 1 ? Math.Max(0.1, Math.Round(seconds, 1)) : Math.Min(Math.Round(seconds), 5));
     }
 
-    private ClickStep Click(PageAction action, VisitStep step, Tracer tracer) => new(
+    private ClickStep Click(PageAction action, VisitStep step, Tracer tracer) => step.Action is { } own ? Act(own, step, tracer) : new(
         [.. action.Fills.SelectMany(filling => Fill(filling, step, tracer))],
         _origins.Sources.SelectorOf(action.Scope),
         action.Click is null ? null : Shown(step, action.Click));
