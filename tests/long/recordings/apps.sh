@@ -78,6 +78,13 @@ start_radicale() {
 
 stored_radicale() { find notes -name .Radicale.props | cut -d / -f 3,4 | tr / '|'; }
 
+apps+=(mudblazor)
+start_mudblazor() {
+  quietly env -u NUGET_PACKAGES dotnet publish "${root:?}/tests/long/blazor/mud" --artifacts-path "$PWD/artifacts" --output built \
+    --verbosity quiet -p:RunAnalyzers=false -p:CompressionEnabled=false
+  serve log "$1" built/MudOrders --urls "http://127.0.0.1:$1" --contentRoot "$PWD/built" --accounts users.csv
+}
+
 start_dokuwiki() {
   install_missing php=php-cli '/usr/lib/php/*/xml.so=php-xml' /usr/share/php/phpseclib=php-phpseclib \
     /usr/share/php/simplepie=libphp-simplepie /usr/share/php/random_compat=php-random-compat /usr/share/php-geshi=php-geshi

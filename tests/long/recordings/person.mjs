@@ -117,6 +117,26 @@ const visits = {
     await click('[name=submit]');
     await page.waitForURL('**/tktview/*');
   },
+  async mudblazor() {
+    await logIn('[name=name]');
+
+    // Rows that are fetched show that the page is interactive.
+    while (!await find('text=Article 001').isVisible()) {
+      await click('text=Catalog');
+      await page.waitForTimeout(1000);
+    }
+    await click('text=New order');
+    await type('input[type=text]', title);
+    await click('text=Express');
+    await click('.mud-select .mud-input-control');
+    await click('[role=option]:has-text("Coffee")');
+    await type('.mud-picker input', '2031-05-17');
+    await page.keyboard.press('Tab');
+    await page.waitForTimeout(1000);
+    await click('button:has-text("Save")');
+    await click('button:has-text("Confirm")');
+    await find(`text=Saved ${title}`).waitFor();
+  },
   async radicale() {
     await logIn('[data-name=user]');
     await click('text=Create new');
