@@ -96,8 +96,8 @@ public sealed class GuessTests
     }
 
     [Fact]
-    public void Circuit_BesideOtherChanges_GetsALineThatFails() => Assert.Contains(
-        """user.Fail("Incomplete test", "The recording lacks the WebSocket messages""",
+    public void Circuit_BesideOtherChanges_GetsALineThatFails() => Assert.Matches(
+        """user\.Fail\(\s*"Incomplete test",\s+"The recording lacks the WebSocket messages""",
         Har.LoggedIn("Hi").Call("POST /_blazor/negotiate").Test);
 
     [Fact]
