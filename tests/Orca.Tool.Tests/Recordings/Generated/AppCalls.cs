@@ -52,7 +52,8 @@ internal sealed class AppCalls(AppDesign design, AppStore store)
 
         _jobs.Add((list, 0));
         return Json(new JsonObject { [_words.Id] = Write(IdOfJob(_jobs.Count - 1)), [_words.Status] = _words.Running })
-            with { Status = 202 };
+            with
+        { Status = 202 };
     }
 
     private AppReply Poll(string id)

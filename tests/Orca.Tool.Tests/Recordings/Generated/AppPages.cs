@@ -41,7 +41,8 @@ internal sealed class AppPages(AppDesign design, AppStore store)
 
     private AppReply Refuse(string? title, Func<string, AppReply> page) =>
         page($"<p>{_words.NotSaved} {(design.Echoes ? WebUtility.HtmlEncode(title) : "")}</p>")
-            with { Status = design.Refusal == Refusal.Status ? 422 : 200 };
+            with
+        { Status = design.Refusal == Refusal.Status ? 422 : 200 };
 
     private AppReply Overview(Session session, string message)
     {
