@@ -10,10 +10,12 @@ public sealed class Store(IConfiguration configuration)
     public static async Task<Article[]> ReadAsync(int skip, int take, CancellationToken cancellationToken = default)
     {
         await Task.Delay(100, cancellationToken);
-        return [.. Enumerable.Range(1, ArticleCount).Skip(skip).Take(take).Select(number => new Article($"Article {number:000}", number * 3))];
+        return [.. Enumerable.Range(1, ArticleCount).Skip(skip).Take(take)
+            .Select(number => new Article($"Article {number:000}", number * 3))];
     }
 
-    public void Save(Order order) => Write($"{order.Customer}|{order.Quantity}|{order.Express}|{order.Product}|{order.Delivery:yyyy-MM-dd}");
+    public void Save(Order order) =>
+        Write($"{order.Customer}|{order.Quantity}|{order.Express}|{order.Product}|{order.Delivery:yyyy-MM-dd}");
 
     public void Reserve(Order order, Article article) => Write($"{order.Customer}|{article.Name}");
 
