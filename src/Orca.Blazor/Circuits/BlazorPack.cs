@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
 using MessagePack;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.SignalR;
@@ -62,6 +63,11 @@ internal sealed class BlazorPack(CircuitConnection connection) : IHubProtocol
 
         return bytes;
     }
+
+    /// <summary>Returns whether the readers of messages, batches, and JSON throw this for damaged input.</summary>
+    public static bool IsDamage(Exception? error) => error is InvalidDataException or MessagePackSerializationException or JsonException
+        or EndOfStreamException or OverflowException or ArgumentException or FormatException
+        or InvalidOperationException or KeyNotFoundException or IndexOutOfRangeException;
 
     /// <summary>Reads what follows the type of an invocation.</summary>
     public static (string Target, object?[] Arguments) ReadInvocation(ref MessagePackReader reader)

@@ -140,8 +140,7 @@ internal sealed class Circuit
             {
                 Connection.Fail(e);
             }
-            catch (Exception e) when (e is InvalidDataException or JsonException or InvalidOperationException or KeyNotFoundException
-                or IndexOutOfRangeException or FormatException)
+            catch (Exception e) when (BlazorPack.IsDamage(e))
             {
                 Connection.Fail(new CircuitException(
                     $"Orca can't read {method} for {_screen.Address.AbsolutePath}: {e.Message.TrimEnd('.')}. {BlazorPack.Known}."));

@@ -212,7 +212,8 @@ internal sealed class CircuitConnection : IAsyncDisposable
             return known;
         }
 
-        if (cause is MessagePack.MessagePackSerializationException or EndOfStreamException or InvalidDataException)
+        // SignalR throws an InvalidOperationException for a call on a connection that has closed.
+        if (BlazorPack.IsDamage(cause) && cause is not InvalidOperationException)
         {
             return new CircuitException($"The circuit of {Page.AbsolutePath} has sent a damaged message. {BlazorPack.Known}.");
         }

@@ -39,9 +39,7 @@ internal sealed class Playback(Recording recording, Visit visit)
 
             Render(upTo: long.MaxValue);
         }
-        catch (Exception e) when (e is InvalidDataException or JsonException or InvalidOperationException or KeyNotFoundException
-            or IndexOutOfRangeException or FormatException or EndOfStreamException or OverflowException
-            or MessagePack.MessagePackSerializationException)
+        catch (Exception e) when (BlazorPack.IsDamage(e))
         {
             _watcher.Lost.Add("what follows a message that Orca can't read");
         }
