@@ -1,5 +1,3 @@
-using System.Runtime.ExceptionServices;
-using System.Text.Json;
 using Orca.Blazor.Acting;
 using Orca.Blazor.Circuits;
 using Orca.Blazor.Rendering;
@@ -17,20 +15,16 @@ namespace Orca.Blazor;
 /// </code>
 /// With <c>until</c>, a step ends with the batch that shows the text.
 /// </remarks>
-internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : Interactivity
+internal sealed partial class BlazorTab(VirtualUser user, Tab tab, Answers answers) : Interactivity
 {
     private static readonly TimeSpan ShortestSilence = TimeSpan.FromMilliseconds(100);
 
     // Under a timer, renders never stop.
     private static readonly TimeSpan LongestSettling = TimeSpan.FromSeconds(2);
 
-    // As in a browser, a circuit outlasts a short visit to a static page.
-    private static readonly TimeSpan WithoutRoots = TimeSpan.FromSeconds(2);
-
     private readonly List<Filling> _fillings = [];
     private Session? _session;
     private LateRenders? _watch;
-    private ITimer? _idleTimer;
     private Task _closing = Task.CompletedTask;
     private string? _refusal;
     private bool _isClosed;
@@ -197,7 +191,7 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
             await _session!.Filler.FillAsync(filling, ct);
         }
 
-        if (gesture.Kind is GestureKind.Click or GestureKind.Wait)
+        if (gesture.Kind is GestureKind.Click or GestureKind.Wait && !_session!.KeepsFocus(gesture))
         {
             await _session!.Filler.CommitAsync(ct);
         }
@@ -217,130 +211,6 @@ internal sealed class BlazorTab(VirtualUser user, Tab tab, Answers answers) : In
         expected.Loaded();
         await AttachAsync(expected, ct);
         await FinishAsync(expected, isOpening: true, ct);
-    }
-
-    /// <summary>Brings the circuit in line with the page that has just loaded: it keeps, ends, or starts one.</summary>
-    private async Task AttachAsync(Expectation expected, CancellationToken ct)
-    {
-        var page = tab.Page;
-        _refusal = tab.Refusal;
-        if (_session?.Screen.Loaded == page)
-        {
-            return;
-        }
-
-        _idleTimer?.Dispose();
-        var markup = page.Outline.HasCircuit ? Read(page) : null;
-        if (page.Contains("class=\"blazor-error-boundary\""u8))
-        {
-            throw new ErrorBoundaryException($"An error boundary on {page.Place} has caught an exception. The server's log has it.");
-        }
-
-        if (tab.Answer.IsEnhanced && TryKeep(page, markup ?? new(PageTree.NewDocument())))
-        {
-            return;
-        }
-
-        Leave();
-        if (markup is not null)
-        {
-            await StartAsync(page, markup, expected, ct);
-        }
-        else if (page.Contains("<!--Blazor:{\"type\":\"webassembly\""u8) || Loads(page, "blazor.webassembly"))
-        {
-            throw Session.OutOfReach(page.Address.AbsolutePath);
-        }
-    }
-
-    private static bool Loads(PageSource page, string script) =>
-        page.Outline.Assets.Keys.Any(asset => asset.Contains(script, StringComparison.Ordinal));
-
-    private static Markup Read(PageSource page)
-    {
-        try
-        {
-            return new(page.Tree.Document);
-        }
-        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
-        {
-            throw new CircuitException($"Orca can't read the components' markers on {page.Address.AbsolutePath}. {BlazorPack.Known}.");
-        }
-    }
-
-    private bool TryKeep(PageSource page, Markup markup)
-    {
-        if (_session is not { Screen: var screen, Circuit: var circuit })
-        {
-            return false;
-        }
-
-        lock (screen.Lock)
-        {
-            if (circuit.Connection.IsClosed || screen.Failure is not null)
-            {
-                return false;
-            }
-
-            screen.Show(page, markup.Top);
-            circuit.Connection.Trace.Expect();
-            circuit.Router.Move(page.Address, tab.Fragment, state: null, isLink: true);
-            circuit.Update(markup);
-        }
-
-        _idleTimer = circuit.HasRoots ? null : Clock.CreateTimer(EndIfUnused, null, WithoutRoots, Timeout.InfiniteTimeSpan);
-        return true;
-
-        void EndIfUnused(object? state)
-        {
-            lock (screen.Lock)
-            {
-                _ = circuit.HasRoots ? null : circuit.Connection.DisposeAsync().AsTask();
-            }
-        }
-    }
-
-    private async Task StartAsync(PageSource page, Markup markup, Expectation expected, CancellationToken ct)
-    {
-        if (_isClosed)
-        {
-            throw new PageException("This tab was closed when its iteration ended. To keep a page, open it when the user starts.");
-        }
-
-        var session = _session = new(user, page, markup, answers);
-        var isClassic = !page.Outline.HasBlazorWeb && Loads(page, "blazor.server");
-        using var limit = new CancellationTokenSource(expected.Left, Clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, ct);
-        try
-        {
-            await session.Circuit.StartAsync(markup, tab.Fragment, isClassic, either.Token);
-        }
-        catch (Exception e)
-        {
-            var isLate = limit.IsCancellationRequested && !ct.IsCancellationRequested;
-            var failure = isLate ? session.Circuit.Connection.Fail(expected.TimedOut(session.Screen, isInteractive: false)) : e;
-            Leave();
-            ExceptionDispatchInfo.Throw(failure);
-        }
-
-        lock (Screen.Lock)
-        {
-            if (!isClassic)
-            {
-                session.Circuit.Update(markup);
-            }
-        }
-    }
-
-    /// <summary>Ends the circuit. As in a browser, the next page doesn't wait for that.</summary>
-    private void Leave()
-    {
-        _idleTimer?.Dispose();
-        if (_session is { } session)
-        {
-            _closing = Task.WhenAll(_closing, session.Circuit.Connection.DisposeAsync().AsTask());
-        }
-
-        (_session, _watch) = (null, null);
     }
 
     private async Task FinishAsync(Expectation expected, bool isOpening, CancellationToken ct)

@@ -14,6 +14,8 @@ internal static class Events
 
     public static bool Handles(Node node, string[] events) => Array.Exists(events, name => node.HandlerOf(name) != 0);
 
+    public static bool IsPrevented(Node target, string name) => target.Path().Any(node => node.HasFlag("__internal_preventDefault_", name));
+
     /// <summary>Raises an event, which is named like its attribute: <c>onclick</c>.</summary>
     public static (bool IsHandled, bool IsPrevented) Raise(Circuit circuit, Node target, string name, string? key = null)
     {

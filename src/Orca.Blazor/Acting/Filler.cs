@@ -19,9 +19,17 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
     /// <summary>How long a list may take to show a choice, or a file field to get ready, after the server has become idle.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
+    private (string Field, string? Within) _last;
+
     public async Task FillAsync(Filling filling, CancellationToken ct)
     {
-        await DoAsync(() => hands.Commit(), filling, ct);
+        // A browser raises change only when the user leaves a field.
+        if ((filling.Field, filling.Within) != _last)
+        {
+            _last = (filling.Field, filling.Within);
+            await CommitAsync(ct);
+        }
+
         var view = screen.View;
         var controls = view.Find(filling.Within).Field(filling.Field);
         var (first, field) = (controls[0], view.NodeOf(controls[0].Element));

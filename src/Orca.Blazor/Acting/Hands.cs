@@ -12,6 +12,9 @@ internal sealed class Hands(Screen screen, Circuit circuit)
     private Node? _focused;
     private bool _hasTyped;
 
+    /// <summary>Gets whether a field has a text for which it hasn't raised <c>change</c>.</summary>
+    public bool HasTyped => _hasTyped;
+
     public Effect Click(Node target)
     {
         Hover(target);

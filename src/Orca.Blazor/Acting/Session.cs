@@ -57,6 +57,20 @@ internal sealed class Session
         }
     }
 
+    /// <summary>Returns whether a click leaves the focus in the field that was typed in, as a click on a suggestion does.</summary>
+    public bool KeepsFocus(Gesture gesture)
+    {
+        try
+        {
+            return Hands.HasTyped && gesture.Kind == GestureKind.Click && Events.IsPrevented(Find(gesture), "onmousedown");
+        }
+        catch (PageException)
+        {
+            // Leaving the field may show or enable it.
+            return false;
+        }
+    }
+
     /// <summary>Raises a gesture's events. If it needs a request, that is in <see cref="Screen.Wanted"/> afterwards.</summary>
     public void Perform(Gesture gesture, Node target, Expectation expected)
     {
