@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
 using System.Text;
 
@@ -33,6 +34,12 @@ internal sealed class Charsets : EncodingProvider
             type.CharSet = label.Length > 0 && label.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' or '\'') ? Registered.Value.Adopt(label) : null;
         }
     }
+
+    /// <summary>Returns the encoding of a body. Reading <c>ContentType</c> would rewrite the header that a redirect sends again.</summary>
+    public static Encoding Of(HttpContent content) => Find(
+        content.Headers.NonValidated.TryGetValues("Content-Type", out var text) && MediaTypeHeaderValue.TryParse($"{text}", out var type)
+            ? type.CharSet
+            : null);
 
     /// <summary>Returns the encoding with a label, or UTF-8 if there is none.</summary>
     public static Encoding Find(string? label)

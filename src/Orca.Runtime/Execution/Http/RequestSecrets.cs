@@ -146,7 +146,7 @@ internal sealed partial class RequestSecrets(bool withCookies)
 
         using var start = new StartStream();
         Serialize(content, start, null, CancellationToken.None);
-        return Charsets.Find(content.Headers.ContentType?.CharSet).GetString(start.ToArray());
+        return Charsets.Of(content).GetString(start.ToArray());
     }
 
     // The protected method, because CopyTo refuses a body that the test has disposed.

@@ -45,7 +45,7 @@ internal static class RequestText
             return "";
         }
 
-        var text = start is null ? null : Charsets.Find(content.Headers.ContentType?.CharSet).GetString(start);
+        var text = start is null ? null : Charsets.Of(content).GetString(start);
         if (text is null || text.Contains('\0', StringComparison.Ordinal))
         {
             return content.Headers.NonValidated.TryGetValues("Content-Length", out var length) ? $"({length} bytes)" : "(not shown)";
