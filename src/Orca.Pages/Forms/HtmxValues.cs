@@ -118,7 +118,8 @@ internal sealed class HtmxValues(HtmxPage htmx, FormInput input, IElement source
             included.Descendants<IElement>().Where(_ => included.LocalName != "form").ToList().ForEach(each => Add(entries, each));
         }
 
-        Override(entries, ofForm);
+        // A file field without a file sends nothing, and so replaces nothing.
+        Override(entries, ofForm.FindAll(entry => entry.File is not { Name: "" }));
         Override(entries, [.. Declared(htmx, source, "vals").SelectMany(member => EntriesOf(member.Name, member.Value))]);
         return Filter(entries.FindAll(entry => entry.File is not { Name: "" }), htmx.Inherited(source, "params"));
     }
