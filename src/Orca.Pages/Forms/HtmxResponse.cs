@@ -127,7 +127,7 @@ internal sealed class HtmxResponse(string name, int sourceAt, int? targetAt, str
     }
 
     private static List<IElement> TargetsOf(HtmxPage htmx, IElement source, IElement part, string? selector) => selector is null
-        ? [.. htmx.Tree.Document.All.Where(each => part.Id is not null && each.Id == part.Id)]
+        ? [.. htmx.Tree.Document.All.Where(each => part.Id is [_, ..] && each.Id == part.Id)]
         : htmx.Select(source, selector);
 
     /// <summary>Takes the parts that name their own place out of a response, and returns what puts them there.</summary>

@@ -135,7 +135,7 @@ internal static class Turbo
             _ => throw ScriptAction.Cannot("The action", edit.Page, $"the turbo-stream {Quotes.Of(name)}"),
         };
         var content = stream.FirstElementChild is { } template ? PageEdit.ContentOf(template) : stream;
-        var ids = content.ChildNodes.OfType<IElement>().Select(child => child.Id).OfType<string>().ToHashSet();
+        var ids = content.ChildNodes.OfType<IElement>().Select(child => child.Id).Where(each => each is [_, ..]).ToHashSet();
         var targets = stream.GetAttribute("target") is { } id
             ? [.. edit.Document.All.Where(each => each.Id == id).Take(1)]
             : ScriptAction.Select(edit.Document, stream.GetAttribute("targets") ?? "", edit.Page);
@@ -143,7 +143,7 @@ internal static class Turbo
         // What is added takes the place of a neighbor with the same ID.
         var parents = targets.Select(
             each => name switch { "append" or "prepend" => each, "before" or "after" => each.ParentElement, _ => null });
-        var doubles = parents.OfType<IElement>().SelectMany(parent => parent.Children).Where(child => ids.Contains(child.Id ?? ""));
+        var doubles = parents.OfType<IElement>().SelectMany(parent => parent.Children).Where(child => ids.Contains(child.Id));
         doubles.ToList().ForEach(child => child.Remove());
         targets.ForEach(target => PageEdit.Put(target, place, PageEdit.CopyOfChildren(content)));
     }

@@ -64,7 +64,8 @@ internal static class ErrorKind
     }
 
     private static bool IsOfOrca(Module module) =>
-        module == typeof(ErrorKind).Module || module == typeof(ILoadTest).Module || module.ScopeName is "Orca.Pages.dll" or "Orca.Blazor.dll";
+        module == typeof(ErrorKind).Module || module == typeof(ILoadTest).Module
+        || module.ScopeName is "Orca.Pages.dll" or "Orca.Blazor.dll";
 
     public static Measurement.ErrorFacts Describe(Exception exception, string? place = null) =>
         new() { Message = GetMessage(exception), Place = place, Cause = FindCause(exception) };
