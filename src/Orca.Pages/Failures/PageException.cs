@@ -10,6 +10,9 @@ public class PageException : Exception
     {
     }
 
+    /// <summary>Gets whether a call was sent to the log-in. A type for that would rename the error in reports.</summary>
+    internal bool IsAtLogin { get; init; }
+
     /// <summary>Gets the calls of the test that led here. It leaves out those inside Orca, as the message has the cause.</summary>
     public override string StackTrace => string.Join(Environment.NewLine, new StackTrace(this, fNeedFileInfo: true).GetFrames()
         .Where(IsOfTest).Select(frame => new StackTrace(frame).ToString().Split(Environment.NewLine)[0]));

@@ -188,7 +188,7 @@ internal sealed partial class Tab(VirtualUser user)
 
         if (navigation.IsCall && response.Outline.HasPassword && WasSentToLogin(navigation.Address, response, navigation.Update is null))
         {
-            throw new PageException($"The call ended on the log-in page {response.Place}.");
+            throw new PageException($"The call ended on the log-in page {response.Place}.") { IsAtLogin = true };
         }
     }
 

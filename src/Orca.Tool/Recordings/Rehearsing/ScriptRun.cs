@@ -38,7 +38,7 @@ internal sealed class ScriptRun(TracedVisit visit, VirtualUser user, Player play
                 Status = status,
                 Check = _check,
                 IsFinal = status is null && e is not (PageException or FormatException or OverflowException or InvalidOperationException),
-                IsLoggedOut = status == 401 || e.Message.Contains("log-in page") || AsksForPassword(),
+                IsLoggedOut = status == 401 || e is PageException { IsAtLogin: true } || AsksForPassword(),
             };
         }
 
