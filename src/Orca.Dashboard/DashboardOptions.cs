@@ -14,13 +14,13 @@ public sealed class DashboardOptions
     /// <summary>Gets or sets the token that may start, change, and stop runs, at least 16 characters. Default: a random one, which works only from this machine, and not through a proxy.</summary>
     public string? Token { get; set; }
 
-    /// <summary>Gets or sets a token that may only look, at least 16 characters. Default: none.</summary>
+    /// <summary>Gets or sets a token for read-only access, at least 16 characters. Default: none.</summary>
     public string? ReadToken { get; set; }
 
-    /// <summary>Gets the names under which browsers reach the dashboard besides those of loopback, such as <c>load.example</c> or <c>*.example</c>. Default: none.</summary>
+    /// <summary>Gets the host names under which browsers reach the dashboard, besides localhost, such as <c>load.example</c> or <c>*.example</c>. Default: none.</summary>
     public IList<string> Hosts { get; } = [];
 
-    /// <summary>Gets or sets the authorization policy for starting, changing, and stopping runs, if the endpoints require authorization. Default: none, so each authorized user may.</summary>
+    /// <summary>Gets or sets the authorization policy for starting, changing, and stopping runs, if the endpoints require authorization. Default: none, which allows every authorized user.</summary>
     public string? OperatePolicy { get; set; }
 
     /// <summary>

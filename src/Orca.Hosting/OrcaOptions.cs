@@ -17,16 +17,16 @@ public sealed partial class OrcaOptions
     /// <summary>Gets package feeds to use in addition to those of <c>nuget.config</c>: folders or v3 addresses. Default: none.</summary>
     public IList<string> Feeds { get; } = [];
 
-    /// <summary>Gets or sets the folder in which the search for <c>nuget.config</c> files starts; it goes upward. Default: the current folder.</summary>
+    /// <summary>Gets or sets the folder in which the search for <c>nuget.config</c> files starts. Orca also searches its parent folders. Default: the current folder.</summary>
     public string? NuGetConfigRoot { get; set; }
 
-    /// <summary>Gets or sets the folder that packages are kept in. Default: <c>~/.orca/packages</c>.</summary>
+    /// <summary>Gets or sets the folder in which Orca caches packages. Default: <c>~/.orca/packages</c>.</summary>
     public string? Cache { get; set; }
 
-    /// <summary>Gets or sets the size limit of that folder in bytes. Past it, Orca removes the packages that were unused for longest and that no run needs. Default: 10 GiB.</summary>
+    /// <summary>Gets or sets the size limit of the package cache in bytes. Above the limit, Orca removes the least recently used packages that no run needs. Default: 10 GiB.</summary>
     public long CacheLimit { get; set; } = 10L << 30;
 
-    /// <summary>Gets or sets a profile, which has no effect: the reactor does by default what it did.</summary>
+    /// <summary>Gets or sets a profile, which Orca ignores.</summary>
     public OrcaProfile Profile { get; set; }
 
     /// <summary>Gets or sets whether the leader starts a run or takes one over. Default: <see cref="LeaderMode.Start"/>.</summary>
@@ -38,7 +38,7 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the ID of the test package that the leader runs. Default: the one that the plan file names.</summary>
     public string? Package { get; set; }
 
-    /// <summary>Gets or sets the package's version, floating version, or range. Default: the latest stable version.</summary>
+    /// <summary>Gets or sets the package's version, floating version, or range. Default: the latest stable version, or else the latest prerelease.</summary>
     public string? Version { get; set; }
 
     /// <summary>Gets or sets whether the leader sends the packages to the drones through Redis, so that they need no feed. Only drones with <see cref="AcceptFromLeader"/> take part. Default: no.</summary>
@@ -65,16 +65,16 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets whether <see cref="Once"/> shows the headers and bodies of all requests, not only of failed ones. Default: no.</summary>
     public bool Verbose { get; set; }
 
-    /// <summary>Gets or sets whether to watch the target's .NET process, here or elsewhere, to say why it is slow. Default: no.</summary>
+    /// <summary>Gets or sets whether to profile the .NET process under test, on this or another machine, and report why it is slow. Default: no.</summary>
     public bool Diagnose { get; set; }
 
     /// <summary>Gets .NET processes that the leader watches, by ID, name, or the URL that they listen on. Default: none.</summary>
     public IList<string> DiagnoseProcesses { get; } = [];
 
-    /// <summary>Gets or sets the address of the watchers' Redis. It turns a diagnosis on. Default: the swarm's.</summary>
+    /// <summary>Gets or sets the address of the Redis server that watchers use. Setting an address turns diagnosis on. Default: the swarm's.</summary>
     public string? DiagnoseRedis { get; set; }
 
-    /// <summary>Gets or sets the address on which the leader receives OTLP, such as <c>localhost:4317</c>. Default: none.</summary>
+    /// <summary>Gets or sets the address on which the leader receives the tested service's OpenTelemetry data (OTLP), such as <c>localhost:4317</c>. Default: none.</summary>
     public string? DiagnoseOtlp { get; set; }
 
     /// <summary>Gets or sets the token for <see cref="DiagnoseOtlp"/>. Default: none on loopback, otherwise a random one.</summary>
@@ -89,10 +89,10 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the drone's name, unique in its swarm, 1 to 60 letters, digits, <c>.</c>, <c>_</c> and <c>-</c>. Several drones in one host get a number appended. Default: machine and process.</summary>
     public string? Name { get; set; }
 
-    /// <summary>Gets or sets the location of this host's drones, such as <c>eu</c>, for shares and figures. Default: none.</summary>
+    /// <summary>Gets or sets the location of this host's drones, such as <c>eu</c>. A plan can give each location a share of the load, and reports have metrics for each. Default: none.</summary>
     public string? Location { get; set; }
 
-    /// <summary>Gets the IDs of packages that drones may load, as patterns with <c>*</c> and <c>?</c>. Required on Redis, except with <see cref="AcceptFromLeader"/>. Default: none; an in-memory swarm then loads any package.</summary>
+    /// <summary>Gets the IDs of packages that drones may load, as patterns with <c>*</c> and <c>?</c>. Required with Redis, except with <see cref="AcceptFromLeader"/>. Default: none; without Redis, drones then load any package.</summary>
     public IList<string> AllowedPackages { get; } = [];
 
     /// <summary>Gets the only feeds from which drones take the packages of <see cref="AllowedPackages"/>: folders or v3 addresses. Default: none, which allows all feeds.</summary>
@@ -105,11 +105,11 @@ public sealed partial class OrcaOptions
     public IList<string> AllowedTargets { get; } = [];
 
     /// <summary>
-    /// Gets or sets whether a plan from Redis, or from the dashboard, can log in with the account of this process. Default: no.
+    /// Gets or sets whether a plan from Redis, or from the dashboard, can authenticate to the tested system with the account that this process runs as. Default: no.
     /// </summary>
     public bool LendAccount { get; set; }
 
-    /// <summary>Gets or sets where drones run tests. Default: in separate processes on Redis, in this process on an in-memory swarm.</summary>
+    /// <summary>Gets or sets where drones run tests. Default: in separate processes with Redis, and otherwise in this process.</summary>
     public TestIsolation? Isolation { get; set; }
 
     /// <summary>Gets or sets how many bytes the managed heap of a test's separate process may take, at least 16 MiB. Default: no limit.</summary>
@@ -149,13 +149,13 @@ public sealed partial class OrcaOptions
 /// <summary>How a leader gets its run.</summary>
 public enum LeaderMode
 {
-    /// <summary>It starts a new run.</summary>
+    /// <summary>The leader starts a new run.</summary>
     Start,
 
-    /// <summary>It takes over the run <see cref="OrcaOptions.RunId"/>, which has lost its leader.</summary>
+    /// <summary>The leader takes over the run <see cref="OrcaOptions.RunId"/>, which has lost its leader.</summary>
     Resume,
 
-    /// <summary>It waits for the run <see cref="OrcaOptions.RunId"/> to start, and takes it over if its leader is lost.</summary>
+    /// <summary>The leader waits for the run <see cref="OrcaOptions.RunId"/> to start, and takes it over if its leader is lost.</summary>
     StandBy,
 }
 
@@ -175,10 +175,10 @@ public enum ConsoleOutput
 /// <summary>Where drones run tests.</summary>
 public enum TestIsolation
 {
-    /// <summary>Each test in a separate process: a crash costs one run, and everything that the test allocated is freed when it ends.</summary>
+    /// <summary>Each test runs in a separate process, so a crash affects only one run, and everything that the test allocated is freed when it ends.</summary>
     Process,
 
-    /// <summary>In the drone's own process: for debugging, and for hosts published as a single file. If a test crashes, so does the drone.</summary>
+    /// <summary>Tests run in the drone's process. Use this for debugging, and for hosts published as a single file. If a test crashes, so does the drone.</summary>
     InProcess,
 }
 
