@@ -35,6 +35,8 @@ internal sealed partial record LibraryCase(int Seed, string Library, string Html
             var page = cases.FirstOrDefault(each => each.Address == requests.FirstOrDefault()?.Target);
             var reply = (page, requests.Count) switch
             {
+                // Chromium asks for it at any moment, and would follow a redirect that is meant for the click.
+                _ when context.Request.Path == "/favicon.ico" => new(""),
                 ({ }, 1) => new(page.Html),
                 ({ }, 2) => page.Reply,
                 _ when context.Request.Path == "/moved" => new(page?.Reply.Body ?? ""),
