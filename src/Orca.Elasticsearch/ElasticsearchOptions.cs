@@ -27,10 +27,10 @@ public partial class ElasticsearchOptions
     /// <summary>Gets or sets the SHA-256 fingerprint of a certificate in the server's chain, as Elasticsearch shows it when it starts. Orca then checks nothing else in the chain. Default: none.</summary>
     public string? Fingerprint { get; set; }
 
-    /// <summary>Gets or sets the address of Kibana, for dashboards and for a link to each stored run. To use a space, add <c>/s/</c> and its name. Default: none.</summary>
+    /// <summary>Gets or sets the address of Kibana, for dashboards and for a link to each stored run. To use a Kibana space, add <c>/s/</c> and its name. Default: none.</summary>
     public string? Kibana { get; set; }
 
-    /// <summary>Gets or sets the folder that keeps documents until they are stored. Default: the folder for reports.</summary>
+    /// <summary>Gets or sets the local folder in which Orca buffers a run's results until Elasticsearch has accepted them. Default: the folder for reports.</summary>
     public string? Folder { get; set; }
 
     /// <summary>Returns what is wrong with the options. Doesn't connect to anything.</summary>

@@ -11,7 +11,7 @@ public sealed partial class OrcaOptions
     /// <summary>The environment variable that sets <see cref="WatchedBefore"/>, for a series with a process for each run.</summary>
     internal const string WatchedBeforeVariable = "ORCA_WATCHED_BEFORE";
 
-    /// <summary>Gets or sets the swarm's name, 1 to 40 of <c>a-z</c>, <c>0-9</c> and <c>-</c>. Default: <c>default</c>.</summary>
+    /// <summary>Gets or sets the name of the swarm. A leader uses only drones with the same swarm name. Its characters are 1 to 40 of <c>a-z</c>, <c>0-9</c> and <c>-</c>. Default: <c>default</c>.</summary>
     public string Swarm { get; set; } = "default";
 
     /// <summary>Gets package feeds to use in addition to those of <c>nuget.config</c>: folders or v3 addresses. Default: none.</summary>
@@ -26,10 +26,10 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the size limit of the package cache in bytes. Above the limit, Orca removes the least recently used packages that no run needs. Default: 10 GiB.</summary>
     public long CacheLimit { get; set; } = 10L << 30;
 
-    /// <summary>Gets or sets a profile, which Orca ignores.</summary>
+    /// <summary>Gets or sets a tuning profile from earlier versions. The setting has no effect.</summary>
     public OrcaProfile Profile { get; set; }
 
-    /// <summary>Gets or sets whether the leader starts a run or takes one over. Default: <see cref="LeaderMode.Start"/>.</summary>
+    /// <summary>Gets or sets whether the leader starts a new run, or takes over a run whose leader has died. Default: <see cref="LeaderMode.Start"/>.</summary>
     public LeaderMode Mode { get; set; }
 
     /// <summary>Gets or sets the run's ID, 1 to 60 of <c>a-z</c>, <c>0-9</c> and <c>-</c>. Required to resume a run or to stand by for one. Default: a new one.</summary>
@@ -68,7 +68,7 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets whether to profile the .NET process under test, on this or another machine, and report why it is slow. Default: no.</summary>
     public bool Diagnose { get; set; }
 
-    /// <summary>Gets .NET processes that the leader watches, by ID, name, or the URL that they listen on. Default: none.</summary>
+    /// <summary>Gets .NET processes that Orca profiles to report why they are slow, by ID, name, or the URL that they listen on. Default: none.</summary>
     public IList<string> DiagnoseProcesses { get; } = [];
 
     /// <summary>Gets or sets the address of the Redis server that watchers use. Setting an address turns diagnosis on. Default: the swarm's.</summary>
@@ -77,13 +77,13 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the address on which the leader receives the tested service's OpenTelemetry data (OTLP), such as <c>localhost:4317</c>. Default: none.</summary>
     public string? DiagnoseOtlp { get; set; }
 
-    /// <summary>Gets or sets the token for <see cref="DiagnoseOtlp"/>. Default: none on loopback, otherwise a random one.</summary>
+    /// <summary>Gets or sets the token that a service must send with its data to <see cref="DiagnoseOtlp"/>. Default: none on loopback, otherwise a random one.</summary>
     public string? DiagnoseOtlpToken { get; set; }
 
-    /// <summary>Gets the only .NET processes that this host's watcher watches, by name or ID. Default: none.</summary>
+    /// <summary>Gets the only .NET processes that this host's watcher may profile, by name or ID. Default: none.</summary>
     public IList<string> WatchedProcesses { get; } = [];
 
-    /// <summary>Gets or sets how many drones this host runs, 1 to 100. Default: 1.</summary>
+    /// <summary>Gets or sets how many drones this process runs, 1 to 100. Default: 1.</summary>
     public int Drones { get; set; } = 1;
 
     /// <summary>Gets or sets the drone's name, unique in its swarm, 1 to 60 letters, digits, <c>.</c>, <c>_</c> and <c>-</c>. Several drones in one host get a number appended. Default: machine and process.</summary>
@@ -101,7 +101,7 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets whether drones run packages that a leader sends through Redis. Anyone who can write to Redis can then run any code on them. Default: no.</summary>
     public bool AcceptFromLeader { get; set; }
 
-    /// <summary>Gets the hosts that drones may put under load, as patterns: <c>*.staging.example</c>, <c>localhost:8080</c>. A drone declines a plan for another target, and a request of <c>user.Http</c> to another host fails. Default: none, which allows all.</summary>
+    /// <summary>Gets the hosts that drones may put under load, as patterns: <c>*.staging.example</c>, <c>localhost:8080</c>. A drone takes no part in a run against another host, and a request of <c>user.Http</c> to another host fails. Default: none, which allows all.</summary>
     public IList<string> AllowedTargets { get; } = [];
 
     /// <summary>

@@ -12,10 +12,10 @@ public static class ExitCode
     /// <summary>The input or configuration is invalid. Nothing ran, and nothing is left behind.</summary>
     public const int BadInput = 2;
 
-    /// <summary>The run was aborted: no quorum, a failed setup, or a stop request.</summary>
+    /// <summary>The run was aborted: too few load generators joined, the test's setup failed, or someone stopped the run.</summary>
     public const int Aborted = 3;
 
-    /// <summary>Orca could not produce the load that the plan asks for.</summary>
+    /// <summary>The run is invalid: Orca couldn't generate the planned load, so the result says nothing about the tested system.</summary>
     public const int Invalid = 4;
 
     /// <summary>The run was interrupted by Ctrl-C.</summary>

@@ -109,7 +109,7 @@ public enum StatisticKind
     /// <summary>A custom metric of the test.</summary>
     Metric,
 
-    /// <summary>Dropped arrivals, as a count or a share of those due.</summary>
+    /// <summary>Iterations that never started because no virtual user was free, as a count or a share of the scheduled ones.</summary>
     Dropped,
 
     /// <summary>Failed requests, as a count or a share of all requests.</summary>
@@ -145,9 +145,9 @@ internal enum StreamFigure
     /// <summary>Messages that are missing between two that a receiver got from one sender.</summary>
     Lost,
 
-    /// <summary>Messages that a receiver got again.</summary>
+    /// <summary>Messages that the same receiver got more than once.</summary>
     Duplicates,
 
-    /// <summary>Messages that arrived after a later one of their sender.</summary>
+    /// <summary>Messages that arrived after a message that the same sender sent later.</summary>
     Reordered,
 }

@@ -33,12 +33,12 @@ public sealed class RedisOptions
     /// <summary>Gets or sets the database's number, 0 or more. Default: 0.</summary>
     public int Database { get; set; }
 
-    /// <summary>Gets or sets the tenant: a prefix for all names, so that teams can share a server. 1 to 40 of <c>a-z</c>, <c>0-9</c> and <c>-</c>. Default: none.</summary>
+    /// <summary>Gets or sets the tenant: a prefix for all of Orca's keys in Redis, so that teams can share a server. 1 to 40 of <c>a-z</c>, <c>0-9</c> and <c>-</c>. Default: none.</summary>
     public string Tenant { get; set; } = "";
 
     /// <summary>Gets or sets the time limit for connecting, 100 ms to 1 min. Default: 5 s.</summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Gets or sets the time limit for each call, 100 ms to 1 min. Default: 3 s.</summary>
+    /// <summary>Gets or sets the time limit for each Redis command, 100 ms to 1 min. Default: 3 s.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(3);
 }
