@@ -53,19 +53,17 @@ internal static class Picture
         await TakeAsync(bench, orca, "capacity", 660);
     }
 
-    /// <summary>Shows the result of the README's command: the verdict, the charts that explain it, and where the time went.</summary>
+    /// <summary>Shows the result of the README's command: the verdict, the cause with its line, and where the time went.</summary>
     public static Task DiagnosisAsync(Bench bench) => TakeAsync(
         bench,
         new(bench.Folder.Path, ["dotnet", "run", Repository.PathOf("samples", "diagnose.cs")]),
         "diagnosis",
-        height: 1000,
-        hidden: ".limits, .tools, #time > figure:not(:has(#chart-latency, #chart-target)), #strip, "
-            + "#time > .note, .finding, #diagnosis > h2");
+        height: 900);
 
     private static Task WorkAsync(double least, double meanExtra) =>
         Task.Delay(TimeSpan.FromMilliseconds(least - (meanExtra * Math.Log(1 - Random.Shared.NextDouble()))));
 
-    private static async Task TakeAsync(Bench bench, RunningOrca started, string name, int height, string? hidden = null)
+    private static async Task TakeAsync(Bench bench, RunningOrca started, string name, int height)
     {
         await using var orca = started;
         await orca.ExitAsync();
@@ -75,10 +73,6 @@ internal static class Picture
         await page.SetViewportSizeAsync(1280, height);
         await page.GotoAsync(new Uri(Path.Combine(folder, "report.html")).AbsoluteUri);
         await page.UntilAsync("!document.getElementById('block-run') || document.documentElement.dataset.ready");
-        await page.ScreenshotAsync(new()
-        {
-            Path = Repository.PathOf("docs", "images", $"{name}.png"),
-            Style = hidden is null ? null : $"{hidden} {{ display: none !important; }}",
-        });
+        await page.ScreenshotAsync(new() { Path = Repository.PathOf("docs", "images", $"{name}.png") });
     }
 }

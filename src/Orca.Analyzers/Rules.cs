@@ -41,7 +41,7 @@ internal static class Rules
         "ORCA005",
         "A step is not awaited",
         "'{0}' is not awaited, so the iteration may end first, and a failure is lost. Await it.",
-        "A step, `ThinkAsync`, or `PaceAsync` isn't awaited. Its time and its failure are lost. Await it, or pass it to "
+        "A step, `ThinkAsync`, or `PaceAsync` isn't awaited. The iteration can end first, so the call's time and any failure are lost. Await it, or pass it to "
         + "`Task.WhenAll`.");
 
     public static readonly DiagnosticDescriptor TimeWithoutUnit = Rule(

@@ -39,7 +39,7 @@ internal sealed class RunEndpoints(RunBoard board, TimeProvider clock, IHostAppl
         view.Report.Totals.Response?.P99,
     };
 
-    private static IResult NotFound(Visit visit) => visit.Reject(StatusCodes.Status404NotFound, $"No run '{visit.Route("run")}' is going on.");
+    private static IResult NotFound(Visit visit) => visit.Reject(StatusCodes.Status404NotFound, $"No run '{visit.Route("run")}' is in progress.");
 
     private WatchedRun? FindGoing(Visit visit) => board.Find(visit.Route("run")) is { View.IsOver: false } run ? run : null;
 

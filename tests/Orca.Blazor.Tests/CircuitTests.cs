@@ -174,7 +174,7 @@ public sealed class CircuitTests
             await page.ClickAsync("Add", until: "Never", ct);
         }));
 
-        Assert.Equal($"{message} Orca knows the protocol blazorpack 1, as .NET 8 to 11 speak it.", error.Message);
+        Assert.Equal($"{message} Orca knows the protocol blazorpack 1, as .NET 8 to 11 use it.", error.Message);
     }
 
     [Theory]

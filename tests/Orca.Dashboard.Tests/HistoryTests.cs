@@ -227,10 +227,10 @@ public sealed class HistoryTests : HostedDashboard
     }
 
     [Theory]
-    [InlineData("run", 1, "running", "1 run going on.")]
-    [InlineData("run", -1, "unfinished", "No run is going on.")]
-    [InlineData("20260102-030405-shop-find/trials/run", 1, "running", "1 run going on.")]
-    [InlineData("20260102-030405-shop-compare-2/new/run", -1, "unfinished", "No run is going on.")]
+    [InlineData("run", 1, "running", "1 run in progress.")]
+    [InlineData("run", -1, "unfinished", "No run is in progress.")]
+    [InlineData("20260102-030405-shop-find/trials/run", 1, "running", "1 run in progress.")]
+    [InlineData("20260102-030405-shop-compare-2/new/run", -1, "unfinished", "No run is in progress.")]
     public async Task History_WithoutAnEnd_TellsRunningFromKilled(string folder, int hours, string word, string headline)
     {
         var written = DateTimeOffset.UtcNow.AddHours(hours);

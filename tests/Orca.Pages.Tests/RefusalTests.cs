@@ -66,7 +66,7 @@ public sealed class RefusalTests
             await (await user.OpenPageAsync("/", ct)).Fill("a", "ada").Fill("p", "sesame").ClickAsync("Go", ct));
 
         var step = JsonSerializer.Serialize(result.Step("Go"));
-        Assert.StartsWith("POST /login answered 404", result.Report!.Sentence.Text);
+        Assert.StartsWith("POST /login returned 404", result.Report!.Sentence.Text);
         Assert.Contains("a=ada", step);
         Assert.DoesNotContain("sesame", step);
     }

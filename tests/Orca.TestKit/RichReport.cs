@@ -44,12 +44,12 @@ internal static class RichReport
             RunId = "20260301-120000-abcd",
             Name = $"checkout under load{name}",
             Swarm = "default",
-            Sentence = new($"POST /pay answered 503 from 30 s on: 640 of 38,000 iterations failed.{name}") { Effect = "2 of 4 thresholds failed.", Advice = "Check the target's log.", Request = new($"POST https://shop.test/pay{name}", 503, $$"""{ "error": "no connection left in the pool{{name}}" }""") },
+            Sentence = new($"POST /pay returned 503 from 30 s on: 640 of 38,000 iterations failed.{name}") { Effect = "2 of 4 thresholds failed.", Advice = "Check the target's log.", Request = new($"POST https://shop.test/pay{name}", 503, $$"""{ "error": "no connection left in the pool{{name}}" }""") },
             Verdict = Verdict.Failed,
             ExitCode = 1,
             Reasons =
             [
-                new() { Verdict = Verdict.Failed, Text = "POST /pay answered 503 from 30 s on: 640 of 38,000 iterations failed.", Advice = "Check the target's log." },
+                new() { Verdict = Verdict.Failed, Text = "POST /pay returned 503 from 30 s on: 640 of 38,000 iterations failed.", Advice = "Check the target's log." },
                 new() { Verdict = Verdict.Failed, Cause = InvalidCause.UsersExhausted, Scenario = "shop", Text = $"212 of 12,000 (1.77%) of the arrivals of 'shop' were dropped: none of its 100 users was free.{name}", Windows = [new(At(0.3), At(0.36))] },
                 new() { Verdict = Verdict.Failed, Text = "shop p99 was 812 ms. It must be less than 500 ms.", Threshold = "shop p99 < 500ms" },
             ],

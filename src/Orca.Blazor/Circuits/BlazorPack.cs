@@ -15,7 +15,7 @@ namespace Orca.Blazor.Circuits;
 /// </remarks>
 internal sealed class BlazorPack(CircuitConnection connection) : IHubProtocol
 {
-    public const string Known = "Orca knows the protocol blazorpack 1, as .NET 8 to 11 speak it";
+    public const string Known = "Orca knows the protocol blazorpack 1, as .NET 8 to 11 use it";
 
     private const int MostBytes = Limits.Megabytes * Limits.Megabyte;
 

@@ -139,8 +139,8 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
     {
         var sentence = row switch
         {
-            PastSeries series when series.IsRunning(now) => $"The {series.Kind} is going on in another process.",
-            PastRun when row.IsRunning(now) => $"The run is going on in another process, for {Figures.Clock(row.Head!.RunTime)} so far.",
+            PastSeries series when series.IsRunning(now) => $"The {series.Kind} is in progress in another process.",
+            PastRun when row.IsRunning(now) => $"The run is in progress in another process, for {Figures.Clock(row.Head!.RunTime)} so far.",
             _ => row.Sentence,
         };
         page.Add($"<span class=\"verdict {(row.IsRunning(now) ? "running" : row.Tone)}\">{GetWord(row)}</span>");

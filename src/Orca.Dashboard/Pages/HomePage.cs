@@ -17,7 +17,7 @@ internal sealed class HomePage(
         var drones = swarm.Drones;
         List<HistoryEntry> rows = [.. past.Where(row => row is not PastRun { IsUnfinished: true } || !IsShownAbove(row))];
         var count = going.Count + rows.Count(row => row.IsRunning(now) && !IsShownAbove(row));
-        var runs = count == 0 ? "No run is going on" : $"{Figures.Count(count, "run")} going on";
+        var runs = count == 0 ? "No run is in progress" : $"{Figures.Count(count, "run")} in progress";
         var free = !swarm.IsSwarm ? "" : drones.Count == 0 ? ", and the swarm has no drones" : $", {drones.Count(drone => drone is { Run: null, Mismatch: null })} of {Figures.Count(drones.Count, "drone")} free";
         page.Add($"<h1 class=\"headline\">{(swarm.Outage is { } outage ? outage.What : $"{runs}{free}.")}</h1>");
         page.Add($"<div class=\"beside\" id=\"now\"{Trusted.If(going.Count + drones.Count == 0, " hidden")}>");
@@ -57,7 +57,7 @@ internal sealed class HomePage(
             <dl><div><dt>rate now</dt><dd>{Figures.Rate(view.Latest?.Rate ?? 0)}</dd></div>
             <div><dt>p99 now{WorkText.Qualify(view.Latest?.Active)}</dt><dd>{Figures.Time(view.LatestP99)}</dd></div>
             <div><dt>failed so far</dt><dd>{Figures.Percent((double)report.Totals.Failed / Math.Max(1, report.Totals.Finished))}</dd></div>
-            <div><dt>of {Figures.Clock(plan.Duration)}</dt><dd>{Figures.Clock(report.RunTime)}</dd></div></dl></a>
+            <div><dt>{(plan.Iterations is null ? "of" : "for")} {WorkText.SayLength(plan)}</dt><dd>{Figures.Clock(report.RunTime)}</dd></div></dl></a>
             """);
     }
 
@@ -71,7 +71,7 @@ internal sealed class HomePage(
             page.Add($"<li title=\"{drone.Mismatch ?? $"Orca {drone.Version} on {drone.Host}"}\"><b>{name}</b><span>{(drone.Mismatch is null ? report?.Name ?? drone.Run ?? "free" : "can't join")}</span>");
             if (report?.Intervals.LastOrDefault()?.Drones.FirstOrDefault(figures => figures.Drone == drone.Drone) is { } latest)
             {
-                page.Add($"<span class=\"room\"><i style=\"width:{100 * latest.Cpu:0}%\"></i></span><small title=\"Processors used\">{100 * latest.Cpu:0}%</small>");
+                page.Add($"<span class=\"room\"><i style=\"width:{100 * latest.Cpu:0}%\"></i></span><small title=\"CPU usage\">{100 * latest.Cpu:0}%</small>");
             }
 
             page.Add($"</li>");

@@ -42,7 +42,7 @@ internal static class RunPage
     public static void WriteContent(Visit visit, RunView view, Markup page) => ReportPage.WriteParts(view.Report, page, new()
     {
         State = view.State,
-        Duration = view.Progress?.Plan.Duration ?? default,
+        Duration = view.Progress?.Plan is { Iterations: null } plan ? plan.Duration : null,
         Actions = visit.MayOperate ? PageFrame.Part(part => WriteActions(visit, view, part)) : Trusted.None,
         Steering = visit.MayOperate && view.Changeable.Any() ? PageFrame.Part(part => WriteSteering(view, part)) : Trusted.None,
     });

@@ -76,7 +76,7 @@ internal static class StartDialog
             var peak = shape.Asked.Max(point => point[1]);
             var others = shape.IsRate && plan.Scenarios.Any(scenario => scenario.Load.Any(stage => stage is UsersStage or IterationsStage)) ? ", besides the stages with users" : "";
             shape.Draw(TimeSpan.Zero, page);
-            page.Add($"<p><b>{plan.Name}</b>: up to {(shape.IsRate ? Figures.Rate(peak) : Figures.Count((long)peak, "user"))} for {Figures.Clock(plan.Duration)}{others}.</p>");
+            page.Add($"<p><b>{plan.Name}</b>: up to {(shape.IsRate ? Figures.Rate(peak) : Figures.Count((long)peak, "user"))} for {WorkText.SayLength(plan)}{others}.</p>");
         }
 
         page.Add($"<code>{command}</code>");

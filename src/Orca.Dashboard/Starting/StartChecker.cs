@@ -224,7 +224,7 @@ internal sealed class StartChecker(
             new(source, $"{Figures.Count(plan.Scenarios.Length, "scenario")}, {Figures.Count(plan.Thresholds.Length, "threshold")}"),
             new("version", isBuiltIn ? "" : prepared.Lock.Root.Version),
             new("target", plan.Target?.ToString() ?? ""),
-            new("for", Figures.Clock(plan.Duration)),
+            new("for", WorkText.SayLength(plan)),
             new("parameters", isBuiltIn ? "" : string.Join(", ", plan.Parameters.Keys)),
         ]);
         check.Warnings.AddRange(prepared.Warnings.Select(warning => new Note(null, warning)));

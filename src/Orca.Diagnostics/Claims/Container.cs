@@ -13,7 +13,7 @@ internal sealed record Container(string Instance, double? Throttled, double? Quo
 
     public string? Word()
     {
-        var quota = Quota > 0 ? $" of {Count(Quota.Value, "processor")}" : "";
+        var quota = Quota > 0 ? $" of {Count(Quota.Value, "CPU")}" : "";
         var cpu = Throttled >= Throttling
             ? $"A CPU quota{quota} throttled {Instance} in {Share(Throttled.Value)} of its periods."
             : null;

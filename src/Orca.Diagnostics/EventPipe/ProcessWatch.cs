@@ -66,7 +66,7 @@ internal sealed class ProcessWatch
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
-            return new Problem($"{process} doesn't answer on its diagnostics socket.") { Advice = "Check whether it is paused." };
+            return new Problem($"{process} doesn't respond on its diagnostics socket.") { Advice = "Check whether it is paused." };
         }
         catch (Exception e) when (IsLost(e) && !ct.IsCancellationRequested)
         {
@@ -100,7 +100,7 @@ internal sealed class ProcessWatch
         }
         catch (Exception e) when (IsLost(e) || e is OperationCanceledException)
         {
-            _model.NoteLoss($"{_process} didn't answer at the end, so its last events and its stacks may be missing.");
+            _model.NoteLoss($"{_process} didn't respond at the end, so its last events and its stacks may be missing.");
         }
         finally
         {

@@ -101,7 +101,7 @@ internal sealed class CpuRule(Instance at) : IRule
     {
         public Wording Word(string service)
         {
-            var share = Used > 0 && Of > 0 ? $", with {Share(Used / Of)} of its {Count(Of, "processor")}" : "";
+            var share = Used > 0 && Of > 0 ? $", with {Share(Used / Of)} of its {Count(Of, "CPU")}" : "";
             var loop = $"The event loop of {service} was busy {Share(Loop)} of the time.";
             string?[] text =
             [
@@ -109,7 +109,7 @@ internal sealed class CpuRule(Instance at) : IRule
                 Busy is null ? null : $"Its busiest method is {Code(Busy.Method, Busy.Call)}.",
                 Longest(Endpoint),
                 Garbage is null ? null : Join($"Garbage collection paused it for {Share(Garbage.Paused)} of the time.", Garbage.Word()),
-                Loop > 0 && Used == 0 ? "That includes any wait for a processor. Send the metric process.cpu.time to tell." : null,
+                Loop > 0 && Used == 0 ? "That includes any wait for a CPU. Send the metric process.cpu.time to separate the two." : null,
             ];
             var threads = Busy is null ? null : $"On average, {Count(Busy.Count, "thread")} ran in that method.";
             return new(text, [threads], Loop > 0 ? Signal.EventLoop : Signal.Cpu) { StartsWithName = Loop == 0 };

@@ -114,7 +114,7 @@ internal static class Diagnoser
         {
             { SharesProcess: true } => $"{service.Name} shares Orca's process and its meters, so causes come from spans and stacks only.",
             { Series.IsEmpty: true } =>
-                $"No metrics arrived from {service.Name}, so its processors, garbage collection, and pools are unknown.",
+                $"No metrics arrived from {service.Name}, so its CPU time, garbage collection, and pools are unknown.",
             _ => $"Orca can't see whether other processes took the machine of {service.Name}.",
         });
         var arrived = $"Only {Figures.Count(seen.Traces.Arrived)} of {Figures.Count(seen.Traces.Sent, "trace")} arrived.";

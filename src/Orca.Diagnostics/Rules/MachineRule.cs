@@ -32,9 +32,9 @@ internal sealed class MachineRule(Instance at) : IRule
         {
             var all = Own + Math.Max(Orca, Others);
             var text = Others == 0
-                ? $"The event loop of {service} was full, but got only {Share(Own)} of a processor. "
+                ? $"The event loop of {service} was saturated, but got only {Share(Own)} of a CPU. "
                     + "Other processes or a limit took the rest, unless it blocks in synchronous I/O."
-                : $"The machine was full, so these times say little about {service}. Of the processor time, "
+                : $"The machine was saturated, so these times say little about {service}. Of the CPU time, "
                     + $"it got {Share(Own / all)}, Orca {Share(Orca / all)}, and other processes {Share((Others - Orca) / all)}.";
             return new([text], [Method is null ? null : $"Its busiest method is {Method}."], Signal.Cpu);
         }

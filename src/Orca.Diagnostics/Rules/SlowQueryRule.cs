@@ -68,8 +68,8 @@ internal sealed class SlowQueryRule : IRule
             var text = $"{(IsAlone ? "A query was slow" : "Several queries were slow, most of all")}: \"{Query.Place.Name}\".";
             var heavy = this switch
             {
-                { DatabaseCpu: > 0 } => $"The database took {Count(DatabaseCpu, "processor")} of this machine.",
-                { ServiceCpu: > 0 } => $"{service} itself computed for it, with {Count(ServiceCpu, "processor")}.",
+                { DatabaseCpu: > 0 } => $"The database took {Count(DatabaseCpu, "CPU")} of this machine.",
+                { ServiceCpu: > 0 } => $"{service} itself computed for it, with {Count(ServiceCpu, "CPU")}.",
                 _ => null,
             };
             var rows = Query.Typical.Step.Rows > 0 ? "If the service works on each row while it reads them, that is included." : null;

@@ -47,12 +47,12 @@ internal sealed class WatcherLink(WatchChannel channel, ListedWatcher watcher, W
 
         if (_taken == 0)
         {
-            return new($"Watcher {first.Label} {(IsBusy ? "was busy with another run" : "didn't answer")}.", null, IsLoss: true);
+            return new($"Watcher {first.Label} {(IsBusy ? "was busy with another run" : "didn't respond")}.", null, IsLoss: true);
         }
 
         var lastHeard = ObservationSink.Seconds(channel.Clock.GetUtcNow() - Silence);
         return new(
-            $"Watcher {first.Label} stopped answering, so its later observations and its stacks are missing.", lastHeard, IsLoss: true);
+            $"Watcher {first.Label} stopped responding, so its later observations and its stacks are missing.", lastHeard, IsLoss: true);
     }
 
     /// <summary>Runs until the watcher has sent all, or the token is canceled. Then frees it, and removes its batch.</summary>

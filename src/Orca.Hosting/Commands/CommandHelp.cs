@@ -21,7 +21,7 @@ internal static class CommandHelp
         ("Output", [Out, Open, RunOptions.Live, Quiet, Verbose, Json, ProgramArguments.Help]),
         ("Diagnose", Diagnosis),
         ("Compare", SeriesOptions.Comparison),
-        ("Log-in and network", HttpOptions.All),
+        ("Authentication and network", HttpOptions.All),
         ("Swarm", [RunOptions.Drones, Redis, Quorum, Location, RunOptions.Swarm, Tenant]),
         ("Packages", [Push, NoPush, Feed, Cache]),
         ("Export", [Otlp, Elastic, Kibana]),

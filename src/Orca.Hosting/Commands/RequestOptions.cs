@@ -22,7 +22,7 @@ internal static class RequestOptions
     public static readonly CommandOption Only = new(
         "--only", "name|number", "Sends only this request of a .http file, and those whose values it needs. Can be repeated.");
 
-    public static readonly CommandOption Login = new("--login", "file", "A .http file that each user sends once, at its start.");
+    public static readonly CommandOption Login = new("--login", "file", "A .http file that each user sends once, before its first iteration.");
 
     public static readonly CommandOption[] ForFile = [Only, Login];
     public static readonly CommandOption[] All = [Method, Header, Body, .. ForFile];

@@ -11,12 +11,12 @@ namespace Orca.Hosting.Commands;
 /// <summary>The options of a run. They mean the same for the orca command and for a program.</summary>
 internal static class RunOptions
 {
-    public static readonly CommandOption Rate = new("--rate", "n", "Start this many iterations per second in each scenario, such as 50 or 100/min.", (options, text) => options.Load.Rate = text)
+    public static readonly CommandOption Rate = new("--rate", "n", "Start this many iterations per second in each scenario (open model), such as 50 or 100/min.", (options, text) => options.Load.Rate = text)
     {
         Check = text => ValueText.TryParseRate(text, out var rate, out var fault) && rate is 0 or > PlanLimits.MaxRate ? "isn't a valid rate. Write more than 0, and at most 1,000,000/s." : fault,
     };
 
-    public static readonly CommandOption Users = new("--users", "n", "Run this many users in each scenario.", (options, text) => options.Load.Users = Read<int>(text))
+    public static readonly CommandOption Users = new("--users", "n", "Run this many virtual users in each scenario (closed model).", (options, text) => options.Load.Users = Read<int>(text))
     {
         Check = Between(1, PlanLimits.MaxUsers, "isn't a number of users. Write 1 to 1,000,000."),
     };
@@ -99,7 +99,7 @@ internal static class RunOptions
     public static readonly CommandOption Diagnose = new(
         "--diagnose",
         null,
-        "Watch the .NET process that listens on the target's port, here or through 'orca watch', and say why it is slow.",
+        "Watch the .NET process that listens on the target's port, here or through 'orca watch', and report why it is slow.",
         (options, _) => options.Diagnose = true);
 
     public static readonly CommandOption DiagnoseProcess = new(
@@ -121,7 +121,7 @@ internal static class RunOptions
     public static readonly CommandOption DiagnoseOtlp = new(
         "--diagnose-otlp",
         "address",
-        "Receive the metrics and spans of any service on this address, such as localhost:4317, and say why it is slow.",
+        "Receive the metrics and spans of any service on this address, such as localhost:4317, and report why it is slow.",
         (options, text) => options.DiagnoseOtlp = text)
     {
         Check = text => ReceiverAddress.Read(text) is null ? ReceiverAddress.Fault : null,
@@ -133,14 +133,14 @@ internal static class RunOptions
     public static readonly CommandOption Once = new("--once", null, "Run one iteration of each scenario, and show each step.", (options, _) => options.Once = true);
     public static readonly CommandOption Swarm = new("--swarm", "name", "The swarm's name. Default: default.", (options, text) => options.Swarm = text);
     public static readonly CommandOption Tenant = new(
-        "--tenant", "name", "Keeps teams that share a server apart. Default: none.", (options, text) => options.Tenant = text);
+        "--tenant", "name", "A prefix that separates teams who share a Redis server. Default: none.", (options, text) => options.Tenant = text);
     public static readonly CommandOption Push = new("--push", "feed", "The feed to push a test to, for the drones of a swarm. Default: the defaultPushSource of nuget.config; without one, the leader sends the test.");
     public static readonly CommandOption NoPush = new("--no-push", null, "Use no feed: send the test through Redis, to drones with --accept-from-leader.", (options, _) => options.SendPackages = true);
     public static readonly CommandOption Cache = new("--cache", "folder", "The folder that packages are kept in. Default: ~/.orca/packages.", (options, text) => options.Cache = text);
     public static readonly CommandOption Out = new("--out -o", "folder", "The folder for reports; each run gets a subfolder. Default: orca-reports.", (options, text) => options.Out = text);
     public static readonly CommandOption Quiet = new("--quiet", null, "Show only the verdict.", (options, _) => options.Console = ConsoleOutput.Verdict);
     public static readonly CommandOption Open = new("--open", null, "Open the report at the end of the run.");
-    public static readonly CommandOption Live = new("--live", null, "Watch and steer the run in a browser.");
+    public static readonly CommandOption Live = new("--live", null, "Watch and change the run in a browser.");
     public static readonly CommandOption Verbose = new("--verbose -v", null, "Show the log and, with --once, the headers and bodies of all requests.", (options, _) => options.Verbose = true);
     public static readonly CommandOption Json = new("--json", null, "Write only JSON to standard output. Messages for people go to standard error.");
     public static readonly CommandOption Elastic = new("--elastic", "url", "The address of Elasticsearch or OpenSearch. Separate several nodes with commas. Set credentials in the environment, such as Orca__Elasticsearch__ApiKey.");

@@ -11,15 +11,15 @@ internal static class SeriesOptions
     public const string Find = "find";
 
     public const string FindDescription =
-        "Finds the highest rate that the target takes. It overloads the target on the way, with up to --max.";
+        "Finds the highest throughput that the target sustains. The search overloads the target, at rates up to --max.";
 
-    public static readonly CommandOption Against = new("--against", "url|folder", "Compare with a baseline, in turn: its address or, for 'orca run', the folder of another checkout.")
+    public static readonly CommandOption Against = new("--against", "url|folder", "Alternate runs with a baseline, and compare them. Give its URL or, for 'orca run', the folder of another checkout.")
     {
         Check = text => ComparisonSeries.IsAddress(text) ? null : "names no baseline. Write its address, such as http://localhost:5001/, or give 'orca run' the folder of a checkout that has the same test.",
         IsPrivate = true,
     };
 
-    public static readonly CommandOption Rounds = new("--rounds", "n", "How many runs of each side --against compares. A finding on times takes 4. Default: 5.")
+    public static readonly CommandOption Rounds = new("--rounds", "n", "How many runs of each side --against compares. A result about latency needs at least 4. Default: 5.")
     {
         Check = CommandOption.Between(1, ComparisonSeries.MostRounds, "isn't a number of rounds. Write 1 to 100."),
     };
@@ -29,11 +29,11 @@ internal static class SeriesOptions
         Check = text => Change(new(), text) is null ? "isn't a difference. Write a share such as 5%, or a time such as 2ms." : null,
     };
 
-    public static readonly CommandOption Until = new("--until", "conditions", "What must hold, such as \"p99 < 200ms, errors < 0.1%\". Default: the plan's thresholds, and p99 < 1s, without think time, if none is about time.");
+    public static readonly CommandOption Until = new("--until", "conditions", "What must hold, such as \"p99 < 200ms, errors < 0.1%\". Default: the plan's thresholds. If none limits latency, also p99 < 1s without think time.");
     public static readonly CommandOption Scenario = new("--scenario", "name", "The scenario to run, if the plan has several.");
     public static readonly CommandOption From = new("--from", "rate", "The first rate. Default: 10/s.") { Check = RunOptions.Rate.Check };
     public static readonly CommandOption Max = new("--max", "rate", "The rate that the search never exceeds. Default: 10,000/s.") { Check = RunOptions.Rate.Check };
-    public static readonly CommandOption For = new("--for", "time", "How long each rate is measured. The result is confirmed for 12 times as long. Default: 5s.") { Check = RunOptions.For.Check };
+    public static readonly CommandOption For = new("--for", "time", "How long each rate is measured. Orca confirms the result in a run that is 12 times as long. Default: 5s.") { Check = RunOptions.For.Check };
 
     public static readonly CommandOption[] Comparison = [Against, Rounds, Within];
     public static readonly CommandOption[] Search = [Until, Scenario, From, Max, For];

@@ -51,7 +51,7 @@ internal sealed class RedisOptionsRules(IEnumerable<HostConnection> shared, ICon
 
         if (!string.IsNullOrWhiteSpace(options.TlsAuthority) && !File.Exists(options.TlsAuthority))
         {
-            failures.Add($"Orca:Redis:TlsAuthority is '{options.TlsAuthority}', but that file doesn't exist: set it to a PEM file with the authorities to trust.");
+            failures.Add($"Orca:Redis:TlsAuthority is '{options.TlsAuthority}', but that file doesn't exist: set it to a PEM file with the certificate authorities to trust.");
         }
 
         return failures.Count > 0 ? ValidateOptionsResult.Fail(failures) : ValidateOptionsResult.Success;

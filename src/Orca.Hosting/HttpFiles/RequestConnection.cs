@@ -55,7 +55,7 @@ internal sealed partial class RequestConnection
 
         if (!isForTarget && (Auth is not null || UnixSocket is not null))
         {
-            throw new FormatException("Only the server of the first request can have such a log-in or a socket. Choose with --only.");
+            throw new FormatException("Only the server of the first request can have such a login or a socket. Choose with --only.");
         }
 
         settings ??= new();
@@ -63,7 +63,7 @@ internal sealed partial class RequestConnection
         if (Differ(Auth, settings.Auth) || Differ(UnixSocket, settings.UnixSocket)
             || resolve.DistinctBy(entry => string.Join(':', entry.Split(':').Take(2))).Count() < resolve.Count)
         {
-            throw new FormatException("An earlier request has another log-in, socket, or address, but a run has one. Choose with --only.");
+            throw new FormatException("An earlier request has another login, socket, or address, but a run has one. Choose with --only.");
         }
 
         return settings with { Auth = Auth ?? settings.Auth, UnixSocket = UnixSocket ?? settings.UnixSocket, Resolve = [.. resolve] };

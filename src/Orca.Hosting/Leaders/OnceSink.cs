@@ -21,12 +21,14 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
 
     public async ValueTask EndAsync(RunReport report, CancellationToken ct)
     {
-        var lines = report.Scenarios.SelectMany(FormatScenario)
+        var sentence = Column.OneLine((report.Sentence.IsWarning ? report.Sentence with { Effect = null } : report.Sentence).ToString());
+        var hasVerdict = report.Verdict != Verdict.Passed || report.Sentence.IsWarning;
+        var lines = report.Scenarios.SelectMany(scenario => FormatScenario(scenario, hasVerdict ? sentence : ""))
             .Concat(report.Attachments.Select(attachment => $"  attached {Column.OneLine(attachment.Name)}: {attachment.Value.GetRawText()}"))
             .Concat(report.Notes.Select(note => $"· {Column.OneLine(note)}"));
-        if (report.Verdict != Verdict.Passed || report.Sentence.IsWarning)
+        if (hasVerdict)
         {
-            lines = lines.Append($"{ink.Verdict(report.Verdict)} {Column.OneLine((report.Sentence.IsWarning ? report.Sentence with { Effect = null } : report.Sentence).ToString())}");
+            lines = lines.Append($"{ink.Verdict(report.Verdict)} {sentence}");
         }
 
         foreach (var line in lines)
@@ -35,14 +37,22 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
         }
     }
 
-    private IEnumerable<string> FormatScenario(ScenarioReport scenario)
+    private IEnumerable<string> FormatScenario(ScenarioReport scenario, string verdict)
     {
         var work = scenario.Measured;
         var mark = work.Ok > 0 && work.Steps.Any(step => step.Http?.Failed > 0) ? ink.Doubtful("!") : ink.Mark(work.Ok > 0);
         yield return $"{mark} {ink.Strong(Column.Left(scenario.Name, NameWidth))} {(work.Service is null ? "didn't run" : Figures.Time(work.Service.Max))}";
-        foreach (var line in PutStepsFirst(scenario.Transcript).SelectMany(FormatEntry))
+
+        // Each error appears once: with its request, in the verdict, or else with the first step that it failed.
+        var requests = scenario.Transcript.Where(entry => entry is { Kind: TranscriptKind.Request, IsFailed: true });
+        List<string> shown = [verdict, .. requests.Select(entry => entry.Text ?? "")];
+        foreach (var entry in PutStepsFirst(scenario.Transcript))
         {
-            yield return line;
+            var isFailedStep = entry is { Kind: TranscriptKind.Step, IsFailed: true };
+            foreach (var line in FormatEntry(isFailedStep ? entry with { Text = TakeError(entry.Text ?? "", shown) ?? "failed" } : entry))
+            {
+                yield return line;
+            }
         }
 
         if (scenario.Transcript.Length >= Transcript.MaxEntries)
@@ -52,13 +62,33 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
 
         foreach (var error in work.Errors.ExceptBy(work.Steps.SelectMany(step => step.Errors).Select(error => error.Kind), error => error.Kind))
         {
-            yield return $"  {ink.Bad(Column.OneLine(error.Sample is null ? error.Kind : $"{error.Kind}: {error.Sample}"))}";
+            if (TakeError(error.Sample is null ? error.Kind : $"{error.Kind}: {error.Sample}", shown) is { } text)
+            {
+                yield return $"  {ink.Bad(Column.OneLine(text))}";
+            }
         }
 
         foreach (var metric in work.Metrics)
         {
             yield return $"  {Column.Left(Column.OneLine(metric.Name), NameWidth)} {((metric.Last ?? metric.Mean) is { } value ? metric.Format(value) : Figures.Count(metric.Count))}";
         }
+    }
+
+    /// <summary>Returns an error with its kind and adds it to the shown texts, or returns null if one of them reports it.</summary>
+    private static string? TakeError(string error, List<string> shown)
+    {
+        // The line of a request has its status after an arrow.
+        var kind = error.Split(':')[0];
+        var status = kind.StartsWith(HttpMeasurement.StatusPrefix, StringComparison.Ordinal)
+            ? $"→ {kind[HttpMeasurement.StatusPrefix.Length..]}"
+            : null;
+        if (shown.Exists(text => ErrorText.Quotes(text, status ?? error)))
+        {
+            return null;
+        }
+
+        shown.Add(error);
+        return error;
     }
 
     // A step ends after its requests, but reads better above them.

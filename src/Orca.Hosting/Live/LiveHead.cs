@@ -17,7 +17,8 @@ internal static class LiveHead
         yield return Name(view, at, phase, style, width);
 
         var bar = Math.Max(0, width - 2);
-        var done = whole > TimeSpan.Zero ? (int)Math.Round(bar * (at / whole)) : 0;
+        var share = plan.Iterations is { } count ? (double)view.Finished / count : at / whole;
+        var done = double.IsFinite(share) ? (int)Math.Round(bar * Math.Min(share, 1)) : 0;
         yield return new LiveLine().Add(" ").Add(new string('━', done), style).Add(new string('─', bar - done), LiveStyles.Faint);
 
         // On a narrow terminal, leaves out zeros first, then the numbers that other lines also show.
@@ -34,18 +35,22 @@ internal static class LiveHead
 
     private static LiveLine Name(LiveView view, TimeSpan at, string phase, string style, int width)
     {
-        var whole = view.Started.Plan.Duration;
-        var left = TimeSpan.FromSeconds(Math.Ceiling((whole - at).TotalSeconds));
+        var plan = view.Started.Plan;
+        var elapsed = Figures.Clock(TimeSpan.FromSeconds(Math.Floor(at.TotalSeconds)));
+        var rest = TimeSpan.FromSeconds(Math.Ceiling((plan.Duration - at).TotalSeconds));
+        var (gone, left) = plan.Iterations is { } count
+            ? (elapsed, Figures.Count(Math.Max(0, count - view.Finished), "iteration"))
+            : ($"{elapsed} of {Figures.Clock(plan.Duration)}", Figures.Clock(rest));
         var time = view.Elapsed < TimeSpan.Zero ? $"in {Figures.Clock(TimeSpan.FromSeconds(Math.Ceiling(-view.Elapsed.TotalSeconds)))}"
             : view.Draining ? "running iterations end"
-            : $"{Figures.Clock(TimeSpan.FromSeconds(Math.Floor(at.TotalSeconds)))} of {Figures.Clock(whole)} · {Figures.Clock(left)} left";
-        var name = Column.OneLine(view.Started.Plan.Name);
+            : $"{gone} · {left} left";
+        var name = Column.OneLine(plan.Name);
         var end = new LiveLine().Add(phase, style).Add($" · {time} ");
         if (name.Length + end.Width + 3 > width)
         {
             // If both don't fit, the name matters more than the total time.
-            end = width > 50 ? new LiveLine().Add(phase, style).Add($" · {Figures.Clock(left)} left ")
-                : width > 30 ? new LiveLine().Add($"{Figures.Clock(left)} left ", style)
+            end = width > 50 ? new LiveLine().Add(phase, style).Add($" · {left} left ")
+                : width > 30 ? new LiveLine().Add($"{left} left ", style)
                 : LiveLine.Empty;
         }
 

@@ -125,7 +125,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         return parameters.Sum(parameter => parameter.Value.Length) > PlanLimits.MaxLayerLength - PlanLimits.MaxTextLength * 4 ? new Problem(RequestFiles.TooLarge)
             : !ConfiguredRun.ReadOverrides(options).TryGet(out var overrides, out var problems) || !builder.Build(overrides).TryGet(out var plan, out problems) ? problems
             : IsUrl && plan.Scenarios[0].Http.Auth is { User: null, Accounts: null }
-                ? new Problem("The log-in has no account.") { Advice = "Add --account name:password, and leave them out of the URL." }
+                ? new Problem("The login has no account.") { Advice = "Add --account name:password, and leave them out of the URL." }
             : plan.Target is { Scheme: "http" or "https" } ? plan with { Package = new(BuiltInPackage.Id, OrcaVersion.Number) }
             : new Problem("The first request has no HTTP server.") { Advice = "Write its whole address, or add --target https://localhost:5001." };
     }

@@ -17,7 +17,7 @@ internal static partial class ExecutionLog
     [LoggerMessage(1503, LogLevel.Debug, "Load ended at {RunTime}; {Busy} users are still working")]
     public static partial void LoadDrains(ILogger logger, TimeSpan runTime, long busy);
 
-    [LoggerMessage(1504, LogLevel.Warning, "Canceled the iterations of {Busy} users at {RunTime}, as the grace is over")]
+    [LoggerMessage(1504, LogLevel.Warning, "Canceled the iterations of {Busy} users at {RunTime}, because the grace period is over")]
     public static partial void IterationsCutShort(ILogger logger, TimeSpan runTime, long busy);
 
     [LoggerMessage(1505, LogLevel.Warning, "Abandoned {Count} iterations that did not end when canceled")]

@@ -44,11 +44,11 @@ internal sealed class CacheWriter(PackageCache cache, ClientPolicyContext signat
         }
         catch (UnsafePackageEntryException)
         {
-            return new Problem($"The package file of {package.Id} {package.Version} was refused: it would write outside its folder.");
+            return new Problem($"The package file of {package.Id} {package.Version} was rejected: it would write outside its folder.");
         }
         catch (SignatureException e)
         {
-            return new Problem($"The signature of {package.Id} {package.Version} was refused: {string.Join("; ", (e.Results ?? []).SelectMany(r => r.Issues ?? []).Select(i => i.Message).DefaultIfEmpty(e.Message))}");
+            return new Problem($"The signature of {package.Id} {package.Version} was rejected: {string.Join("; ", (e.Results ?? []).SelectMany(r => r.Issues ?? []).Select(i => i.Message).DefaultIfEmpty(e.Message))}");
         }
         catch (Exception e) when (FullDisk.Find(e) is null && FeedProblems.IsCorruption(e))
         {

@@ -40,18 +40,18 @@ internal static class FeedProblems
             switch (e)
             {
                 case HttpRequestException { StatusCode: HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden or HttpStatusCode.ProxyAuthenticationRequired } refused:
-                    return ($"it refused the request ({(int)refused.StatusCode!} {refused.StatusCode}).",
+                    return ($"it rejected the request ({(int)refused.StatusCode!} {refused.StatusCode}).",
                         "Add valid credentials to <packageSourceCredentials> in nuget.config.");
                 case HttpRequestException { StatusCode: { } status }:
-                    return ($"it answered {(int)status} {status}.", "Try again when the feed works, or disable it in nuget.config.");
+                    return ($"it returned {(int)status} {status}.", "Try again when the feed works, or disable it in nuget.config.");
                 case SocketException socket:
                     return ($"it cannot be reached ({socket.Message}).", "Start the feed, correct its address, or disable it in nuget.config.");
                 case TimeoutException or TaskCanceledException:
-                    return ("it did not answer in time.", "Try again when the feed works, or disable it in nuget.config.");
+                    return ("it did not respond in time.", "Try again when the feed works, or disable it in nuget.config.");
                 case SignatureException signature:
-                    return ($"its signature was refused ({Redaction.HideCredentials(signature.Results is { Count: > 0 } results ? string.Join("; ", results.SelectMany(r => r.Issues ?? []).Select(i => i.Message)) : signature.Message)}).", null);
+                    return ($"its signature was rejected ({Redaction.HideCredentials(signature.Results is { Count: > 0 } results ? string.Join("; ", results.SelectMany(r => r.Issues ?? []).Select(i => i.Message)) : signature.Message)}).", null);
                 case InvalidDataException or System.Xml.XmlException or Newtonsoft.Json.JsonException or System.Text.Json.JsonException when isIndex:
-                    return ("its answer isn't that of a NuGet feed, and may be a sign-in page.", "Check the address, which usually ends in index.json, and the credentials in nuget.config.");
+                    return ("its response isn't that of a NuGet feed, and may be a sign-in page.", "Check the address, which usually ends in index.json, and the credentials in nuget.config.");
                 case var _ when !isIndex && IsMalformed(e):
                     return ($"the package is corrupt ({Corruption(e)}).", "Push the package to the feed again.");
                 default:

@@ -85,7 +85,7 @@ internal sealed class FeedPublisher(PackageSource source, ISettings settings, st
             case (true, _) or (_, null):
                 return null;
             case (null, _) when status is HttpStatusCode.Conflict:
-                report("The feed answered 409 Conflict, and its list can't be read from here. Orca assumes that it has this version.");
+                report("The feed returned 409 Conflict, and its list can't be read from here. Orca assumes that it has this version.");
                 return null;
             default:
                 var (cause, advice) = status is null ? FeedProblems.Cause(failure, isIndex: !_feed.IsFolder) : (failure.GetBaseException().Message, Advise(status.Value));

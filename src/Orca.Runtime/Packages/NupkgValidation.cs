@@ -13,7 +13,7 @@ internal static class NupkgValidation
     {
         var length = new FileInfo(file).Length;
         return (length > limits.FileBytes ? $"its file has more than {limits.FileBytes:N0} bytes" : FindFault(file, limits)) is { } fault
-            ? new($"The package file of {package} was refused: {fault}.") { Advice = "Build the package again, or do not use it." }
+            ? new($"The package file of {package} was rejected: {fault}.") { Advice = "Build the package again, or do not use it." }
             : null;
     }
 

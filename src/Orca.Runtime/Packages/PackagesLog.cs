@@ -14,7 +14,7 @@ internal static partial class PackagesLog
     [LoggerMessage(1310, LogLevel.Information, "Received {Id} {Version} from the leader ({Bytes} bytes)")]
     public static partial void PackageReceived(ILogger logger, string id, string version, long bytes);
 
-    [LoggerMessage(1320, LogLevel.Warning, "Feed {Feed}, or its credential provider, didn't answer within {Seconds} s")]
+    [LoggerMessage(1320, LogLevel.Warning, "Feed {Feed}, or its credential provider, didn't respond within {Seconds} s")]
     public static partial void FeedSilent(ILogger logger, string feed, double seconds);
 
     [LoggerMessage(1302, LogLevel.Warning, "Replaced {Id} {Version} in the cache: its files weren't those that the lock pins")]

@@ -68,6 +68,11 @@ public sealed record RunPlan
     /// <summary>Gets the run time at which the last scenario's last stage ends.</summary>
     public TimeSpan Duration => Scenarios.Max(scenario => scenario.End);
 
+    /// <summary>Gets the total if all load is a number of iterations, so that <see cref="Duration"/> is only a limit.</summary>
+    internal long? Iterations => Scenarios.All(scenario => scenario.Load.All(stage => stage is IterationsStage || !stage.HasLoad))
+        ? Scenarios.SelectMany(scenario => scenario.Load).OfType<IterationsStage>().Sum(stage => stage.Iterations)
+        : null;
+
     /// <summary>Gets whether each scenario has a single iteration, as with <c>--once</c>.</summary>
     internal bool IsOnce => Scenarios.All(scenario => scenario.Load is [IterationsStage(1, _, _)]);
 

@@ -3,7 +3,7 @@ using Orca.Results.Facts;
 namespace Orca.Results;
 
 /// <summary>Says what happened in a run, and what to do about it. The console, the report page, the summary, and JUnit begin with it.</summary>
-/// <param name="Text">What happened, in the user's terms, such as <c>GET /products answered 500 to all 145 requests.</c></param>
+/// <param name="Text">What happened, in the user's terms, such as <c>GET /products returned 500 for all 145 requests.</c></param>
 public sealed record RunSentence(string Text)
 {
     /// <summary>Gets what followed from it, such as <c>2 of 3 thresholds failed.</c>, or <see langword="null"/>.</summary>

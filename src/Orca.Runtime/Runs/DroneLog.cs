@@ -32,7 +32,7 @@ internal static partial class DroneLog
     [LoggerMessage(1109, LogLevel.Information, "Drone {Drone} has finished run {Run}")]
     public static partial void Finished(ILogger logger, string drone, string run);
 
-    [LoggerMessage(1110, LogLevel.Warning, "Drone {Drone} refused the document of run {Run}: {Problem}")]
+    [LoggerMessage(1110, LogLevel.Warning, "Drone {Drone} rejected the document of run {Run}: {Problem}")]
     public static partial void DocumentRefused(ILogger logger, string drone, string run, Problem problem);
 
     [LoggerMessage(1111, LogLevel.Information, "Drone {Drone} stopped")]

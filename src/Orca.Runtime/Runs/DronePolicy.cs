@@ -43,7 +43,7 @@ internal sealed record DronePolicy(IReadOnlyList<string> AllowedPackages)
             ? null
             : new Problem($"AllowedPackages ({(AllowedPackages.Count == 0 ? "empty" : string.Join(", ", AllowedPackages))}) does not allow {package.Id}.")
             {
-                Advice = "Add its id to AllowedPackages of this drone if it is to run it.",
+                Advice = "Add its ID to AllowedPackages of this drone if it is to run it.",
             };
 
     /// <summary>Returns why the drone declines a plan, or null.</summary>

@@ -196,7 +196,7 @@ internal sealed class Leader
             }
             else if (hasAnswered && _view.Document is null && !_options.StandsBy && _options.Clock.GetElapsedTime(began) > RunTimings.LeaderLostAfter)
             {
-                return new(ExitCode.BadInput, null, [new($"Run {_options.RunId} is not known in swarm {_options.Names.Swarm}.") { Advice = "Check the id; a run is kept for 24 hours." }]);
+                return new(ExitCode.BadInput, null, [new($"Run {_options.RunId} is not known in swarm {_options.Names.Swarm}.") { Advice = "Check the ID; a run is kept for 24 hours." }]);
             }
 
             await _view.KeepLastSnapshotsAsync(ct);
@@ -235,7 +235,7 @@ internal sealed class Leader
         // A store in memory always answers. There, a pause means that this process stood still, which the drones measure.
         if (_options.LocalDrones is null && pause > RunTimings.DisconnectedAfter && _results.RunTime is { } now && now > pause)
         {
-            _results.Note(RunEventKind.Warning, "redis-away", $"The leader had no answer from the swarm from run time {(now - pause.Value).TotalSeconds:0.0} s to {now.TotalSeconds:0.0} s.");
+            _results.Note(RunEventKind.Warning, "redis-away", $"The leader had no response from the swarm from run time {(now - pause.Value).TotalSeconds:0.0} s to {now.TotalSeconds:0.0} s.");
         }
 
         if (ListRun() && Document.Vacancies.Any())

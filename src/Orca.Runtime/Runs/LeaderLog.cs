@@ -19,7 +19,7 @@ internal static partial class LeaderLog
     [LoggerMessage(1011, LogLevel.Warning, "Run {Run}: Redis has lost data; the leader restores it")]
     public static partial void Restores(ILogger logger, string run);
 
-    [LoggerMessage(1006, LogLevel.Warning, "Run {Run}: a snapshot of member {Member} is refused: {Problem}")]
+    [LoggerMessage(1006, LogLevel.Warning, "Run {Run}: a snapshot of member {Member} was rejected: {Problem}")]
     public static partial void SnapshotRefused(ILogger logger, string run, string member, Problem problem);
 
     [LoggerMessage(1014, LogLevel.Warning, "Run {Run}: the results of the previous leader are incomplete: {Problem}")]
@@ -28,6 +28,6 @@ internal static partial class LeaderLog
     [LoggerMessage(1009, LogLevel.Information, "Run {Run} ended: {Verdict}")]
     public static partial void Ended(ILogger logger, string run, Verdict verdict);
 
-    [LoggerMessage(1020, LogLevel.Warning, "Run {Run}: the leader couldn't tell the drones that the run is {Phase}, because Redis doesn't answer. They become idle after leaderTimeout")]
+    [LoggerMessage(1020, LogLevel.Warning, "Run {Run}: the leader couldn't tell the drones that the run is {Phase}, because Redis doesn't respond. They become idle after leaderTimeout")]
     public static partial void EndUntold(ILogger logger, string run, RunPhase phase);
 }

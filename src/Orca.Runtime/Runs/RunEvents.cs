@@ -9,7 +9,7 @@ namespace Orca.Runs;
 internal static class RunEvents
 {
     private const string CompilerWait =
-        "Waiting up to 10 s for .NET's compiler, because this load would leave it no processor. With a warmUp, the run starts at once.";
+        "Waiting up to 10 s for the JIT compiler, because this load would leave it no CPU time. With a warmUp, the run starts at once.";
 
     // Drones that are ready join within this time.
     private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);

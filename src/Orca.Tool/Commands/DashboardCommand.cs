@@ -14,7 +14,7 @@ namespace Orca.Tool.Commands;
 /// <summary><c>orca dashboard</c>: shows, starts, and steers runs in a browser.</summary>
 internal sealed class DashboardCommand : ToolCommand
 {
-    private static readonly CommandOption Listen = new("--listen", "url", $"The address to listen on. Beyond this machine, it needs a token. Default: {DashboardServer.DefaultAddress}.")
+    private static readonly CommandOption Listen = new("--listen", "url", $"The address to listen on. An address that other machines can reach requires a token. Default: {DashboardServer.DefaultAddress}.")
     {
         Check = text => DashboardServer.IsAddress(text) ? null : "isn't an address to listen on. Write an IP address and a port, such as http://0.0.0.0:6722.",
     };
@@ -25,7 +25,7 @@ internal sealed class DashboardCommand : ToolCommand
     };
 
     private static readonly CommandOption Token = new("--token", "text", "The token that may start, change, and stop runs, in place of Orca__Dashboard__Token. Default: a random one.") { IsPrivate = true };
-    private static readonly CommandOption ReadToken = new("--read-token", "text", "A token that may only look, in place of Orca__Dashboard__ReadToken. Default: none.") { IsPrivate = true };
+    private static readonly CommandOption ReadToken = new("--read-token", "text", "A token for read-only access, in place of Orca__Dashboard__ReadToken. Default: none.") { IsPrivate = true };
     private static readonly CommandOption Host = new("--host", "name", "A name under which browsers reach the dashboard, besides localhost. Can be repeated.");
     private static readonly CommandOption Allow = DroneCommand.Allow with { Help = "The IDs of packages that the dashboard may start, with * and ?. Can be repeated. Default: all." };
     private static readonly CommandOption AllowTarget = DroneCommand.AllowTarget with { Help = "The hosts that the dashboard may put under load, such as *.staging.example. Can be repeated. Default: all." };
@@ -33,7 +33,7 @@ internal sealed class DashboardCommand : ToolCommand
     public DashboardCommand()
         : base(
             "dashboard",
-            "Shows runs, drones, and earlier reports in a browser, where you also start, change, and stop runs. With --redis, it takes over each run that loses its leader.",
+            "Shows runs, drones, and earlier reports in a browser, where you also start, change, and stop runs. With --redis, the dashboard takes over each run that loses its leader.",
             "orca dashboard",
             "orca dashboard --redis redis.internal:6379",
             "orca dashboard --redis redis.internal:6379 --listen http://0.0.0.0:6722 --host load.internal")

@@ -54,7 +54,7 @@ internal sealed class DroneCommand : ToolCommand
     public DroneCommand()
         : base(
             "drone",
-            "Starts a drone. It takes part in the runs of its swarm, one after the other, until you stop it.",
+            "Starts a drone, a process that generates load. It takes part in the runs of its swarm, one after the other, until you stop it.",
             "orca drone --redis localhost:6379 --accept-from-leader",
             "orca drone --redis redis.internal:6379 --allow \"Acme.*\"",
             "orca drone --redis localhost:6379 --allow \"*.LoadTests\" --feed ./packages --drones 3",

@@ -50,7 +50,7 @@ internal sealed class ElasticSetUpCommand : ToolCommand
     private readonly Option<string> _swarm = new("--swarm") { Description = "The swarm whose runs will be stored. Default: default.", HelpName = "name", DefaultValueFactory = _ => "default" };
 
     public ElasticSetUpCommand()
-        : base("setup", "Creates the templates and data streams for runs, and with --kibana the dashboards. Repeating it changes nothing.", "orca elastic setup --elastic https://elastic.internal:9200 --swarm nightly")
+        : base("setup", "Creates the templates and data streams for runs, and with --kibana the dashboards. You can safely run the command again.", "orca elastic setup --elastic https://elastic.internal:9200 --swarm nightly")
     {
         this.AddOptions(RunOptions.Elastic, RunOptions.Kibana);
         Options.Add(_swarm);

@@ -8,7 +8,7 @@ namespace Orca.Tool.Commands;
 internal sealed class LeaderCommand : ToolCommand
 {
     private static readonly CommandOption RunId = new("--run-id", "id", "The ID of the new run, or of the run to stand by for.", (options, text) => options.RunId = text);
-    private static readonly CommandOption StandBy = new("--stand-by", null, "Lead only if the leader of --run-id is lost.", (options, _) => options.Mode = LeaderMode.StandBy);
+    private static readonly CommandOption StandBy = new("--stand-by", null, "Wait, and take over the run of --run-id only if its leader is lost.", (options, _) => options.Mode = LeaderMode.StandBy);
     private static readonly CommandOption Package = new("--package", "id", "The ID of the test package, in place of Orca__Package.", (options, text) => options.Package = text);
     private static readonly CommandOption Plan = new("--plan", "file", "The plan file, in place of Orca__Plan.", (options, text) => options.Plan = text);
 

@@ -7,7 +7,7 @@ using Orca.Tool.Reports;
 
 namespace Orca.Tool.Commands;
 
-/// <summary><c>orca report</c>: shows a run's report again, and writes its page if it is missing.</summary>
+/// <summary><c>orca report</c>: shows a run's report again, and writes report.html if that file is missing.</summary>
 internal sealed class ReportCommand : ToolCommand
 {
     private readonly Argument<string> _folder = new("folder")
@@ -26,7 +26,7 @@ internal sealed class ReportCommand : ToolCommand
     public ReportCommand()
         : base(
             "report",
-            "Shows a run's report as at the end of the run, and writes its page if it is missing.",
+            "Shows a run's report as at the end of the run, and writes report.html if that file is missing.",
             "orca report",
             "orca report 20260102-030405-a1b2",
             "orca report orca-reports/20260102-030405-load-a1b2 --json",

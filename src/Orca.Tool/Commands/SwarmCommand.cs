@@ -62,7 +62,7 @@ internal abstract class SwarmCommand : ToolCommand
 internal sealed class DronesCommand : SwarmCommand
 {
     private static readonly CommandOption OnlyWatchers = new(
-        "--watchers", null, "List only the watchers. Without it, --json has only the drones.");
+        "--watchers", null, "List only the watchers. Without this option, --json lists only the drones.");
 
     public DronesCommand()
         : base(
@@ -141,7 +141,7 @@ internal sealed class DronesCommand : SwarmCommand
 /// <summary><c>orca runs</c>: lists a swarm's recent runs.</summary>
 internal sealed class RunsCommand() : SwarmCommand(
     "runs",
-    "Lists a swarm's recent runs, the last changed first.",
+    "Lists a swarm's recent runs, most recently changed first.",
     "orca runs --redis redis.internal:6379",
     "orca runs --redis redis.internal:6379 --json")
 {

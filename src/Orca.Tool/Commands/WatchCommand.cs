@@ -19,7 +19,7 @@ internal sealed class WatchCommand : ToolCommand
     public WatchCommand()
         : base(
             "watch",
-            "Starts a watcher beside a service. During a run with --diagnose, it tells the leader why the service is slow.",
+            "Starts a watcher, which profiles a service on this machine. During a run with --diagnose, it reports to the leader why the service is slow.",
             "orca watch --redis redis.internal:6379 --process Shop",
             "orca watch --redis redis.internal:6379 --swarm staging --process Shop --process Payments") =>
         this.AddOptions([Process, .. RunOptions.Connection, WatcherName, DroneCommand.Quiet]);

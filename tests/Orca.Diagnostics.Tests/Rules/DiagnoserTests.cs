@@ -40,14 +40,14 @@ public sealed class DiagnoserTests
     [Fact]
     public void Diagnose_FullProcessors_NamesThemAndNotThePoolThatTheyFill() => AssertOnly(
         "cpu",
-        "95% of its 2 processors. Its busiest method is Prices.Find.",
+        "95% of its 2 CPUs. Its busiest method is Prices.Find.",
         new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Prices.Find", "", 2)] }
             .Slow(Before, 0.3).Slow(BeforeQuery, 2).Slow(Query, 0.4).With((Signal.Cpu, 1.9), (Signal.DatabaseWaiters, 40)));
 
     [Theory]
     [InlineData(0.95, "cpu", "The event loop of shop was busy 100% of the time.")]
     [InlineData(null, "cpu", "Send the metric process.cpu.time")]
-    [InlineData(0.2, "machine", "got only 20% of a processor")]
+    [InlineData(0.2, "machine", "got only 20% of a CPU")]
     public void Diagnose_FullEventLoop_NamesItAndNotTheServiceThatItCalls(double? processors, string kind, string text)
     {
         var beforePayments = new Place(StepKind.BeforeServer, "payments", IsCalled: true);
@@ -115,7 +115,7 @@ public sealed class DiagnoserTests
     [Fact]
     public void Diagnose_DatabaseComputesAsMuchAsItsDriver_NamesTheDatabase() => AssertOnly(
         "slow-query",
-        "The database took 0.3 processors",
+        "The database took 0.3 CPUs",
         new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Shows.List", "", 0.3) { IsQuerying = true }] }
             .Slow(Query, 0.6).OnFullMachine(1).With((Signal.Cpu, 0.3), (Signal.DatabaseCpu, 0.3)));
 
@@ -328,7 +328,7 @@ public sealed class DiagnoserTests
     {
         var run = new ImaginedRun().Slow(Before, 2).With((Signal.Cpu, 0.5));
 
-        AssertOnly("cpu", "100% of its 0.5 processors", run.With((Signal.CpuLimit, 0.5)));
+        AssertOnly("cpu", "100% of its 0.5 CPUs", run.With((Signal.CpuLimit, 0.5)));
         Assert.DoesNotContain("cpu", run.Without(Signal.CpuLimit, Signal.MachineBusy).Diagnose().RuledOut);
     }
 
@@ -439,7 +439,7 @@ public sealed class DiagnoserTests
     [Fact]
     public void Diagnose_QuotaThrottlesBursts_NamesTheQuota() => AssertOnly(
         "cpu",
-        "A CPU quota of 0.5 processors throttled shop in 60% of its periods.",
+        "A CPU quota of 0.5 CPUs throttled shop in 60% of its periods.",
         new ImaginedRun().Slow(Before, 0.3).Slow(Call, 0.2).With((Signal.Cpu, 0.3), (Signal.CpuLimit, 0.5), (Signal.Throttled, 0.6)));
 
     [Fact]

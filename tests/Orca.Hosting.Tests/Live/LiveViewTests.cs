@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Tests.Results;
@@ -52,6 +53,20 @@ public class LiveViewTests
 
         Assert.Contains(lines, line => line.Contains(part, StringComparison.Ordinal));
         Assert.All(lines.Skip(1), line => Assert.False(line.EndsWith('…'), line));
+    }
+
+    [Fact]
+    public void Lay_LoadIsANumberOfIterations_CountsThemDownAndNamesNoTimeLimit()
+    {
+        var view = ViewOf(drones: 1);
+        var plan = view.Started.Plan;
+        var scenarios = plan.Scenarios.Select(scenario => scenario with { Load = [new IterationsStage(4, 1, TimeSpan.FromHours(24))] });
+        var started = view.Started with { Plan = plan with { Scenarios = [.. scenarios] } };
+
+        var lines = LiveFrame.Layout(view with { Started = started, Finished = 2, Draining = false }, 82, 24);
+
+        Assert.Matches(@"running · \d+s · 6 iterations left", lines[0].Plain);
+        Assert.Equal(20, lines[1].Plain.Count(part => part == '━'));
     }
 
     [Fact]

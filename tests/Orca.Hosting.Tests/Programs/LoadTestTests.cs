@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Orca.Hosting;
 using Orca.Hosting.Leaders;
@@ -90,6 +92,29 @@ public sealed class LoadTestTests
         Assert.Matches(@"^✓ order .*\n  list .*\n    GET \S+/\?page=2 → 200 .*\n( {6}.*\n)*  ✓ listed\n  form .*\n    GET \S+/ → 200 ", text.ToString());
         Assert.Equal(isVerbose, text.ToString().Contains("> Authorization: ", StringComparison.Ordinal));
         Assert.DoesNotContain("S3cretT0ken", text.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, "The basket is empty")]
+    [InlineData(true, "HttpRequestException.ConnectionError")]
+    public async Task RunAsync_OneIterationFailsInNestedSteps_TranscriptShowsTheErrorOnce(bool isRequest, string error)
+    {
+        using var folder = new TempFolder();
+        using var text = new StringWriter();
+        using var closed = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var result = await LoadTest.Create()
+            .Target($"http://127.0.0.1:{((IPEndPoint)closed.LocalEndPoint!).Port}")
+            .Scenario("order", Load.Iterations(1, users: 1).For(minutes: 1), async (user, _) =>
+                await user.StepAsync("buy", async _ => await user.StepAsync("pay", ct =>
+                    isRequest ? user.Http.GetStringAsync("/", ct) : throw new InvalidOperationException("The basket is empty."))))
+            .Results(ReportsIn(folder))
+            .RunAsync(Ct);
+
+        await new OnceSink(text, new(false)).EndAsync(result.Report!, Ct);
+
+        Assert.True(text.ToString().Split(error).Length == 2, text.ToString());
+        Assert.Matches(@"  pay .*  failed", text.ToString());
     }
 
     [Fact]

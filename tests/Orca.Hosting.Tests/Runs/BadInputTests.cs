@@ -18,7 +18,7 @@ public sealed class BadInputTests : IDisposable
         { "{ \"name\": \"a\"\n  \"quorum\": 1 }", "", ["plan.json", "line 2", "JSON"] },
         { PlanText.Of(Package, more: "\"quorm\": 1,"), "quorm", ["plan.json", "Did you mean 'quorum'?"] },
         { PlanText.Of(Package).Replace("\"sample\"", "\"smaple\"", StringComparison.Ordinal), "scenarios.go.test", ["Acme.Tests 1.0.0 has no test 'smaple'", "sample"] },
-        { PlanText.Of("Acme.Nowhere"), "", ["Package Acme.Nowhere is on none of the feeds", "Correct the id"] },
+        { PlanText.Of("Acme.Nowhere"), "", ["Package Acme.Nowhere is on none of the feeds", "Correct the ID"] },
         { PlanText.Of(Package).Replace("@1.0.0", "@3.1.0", StringComparison.Ordinal), "", ["Acme.Tests", "has no version 3.1.0", "nearest 1.0.0", "Ask for Acme.Tests@1.0.0"] },
         { PlanText.Of(Package, more: "\"thresholds\": [ \"go p99 250ms\" ],"), "thresholds[0]", ["'go p99 250ms' isn't a threshold: at column 8", "expected <"] },
         { PlanText.Of(Package, quorum: "0"), "quorum", ["0", "from 1 to 10000"] },

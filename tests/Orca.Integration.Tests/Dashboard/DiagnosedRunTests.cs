@@ -67,7 +67,7 @@ public sealed class DiagnosedRunTests(Chromium browser) : DashboardSetting, ICla
 
         await StopByKeyboardAsync(page);
 
-        await Expect(page.Locator(".lead b").First).ToContainTextAsync(Query);
+        await Expect(page.Locator("#diagnosis .finding h3").First).ToContainTextAsync(Query);
         await page.ClickAsync("summary:text('The slowest traced request')");
         await Expect(page.Locator(".nested").Last).ToHaveTextAsync(Query);
         await Expect(page.Locator(".split .code.in-database")).ToHaveCountAsync(2);

@@ -63,7 +63,7 @@ public sealed class HomePageTests(Chromium browser) : DashboardSetting, IClassFi
         await page.PressAsync("#start .primary", "Enter");
         await ReachAsync(page, 2);
         await page.ClickAsync("nav a");
-        await Expect(page.Locator("h1")).ToHaveTextAsync("1 run going on.");
+        await Expect(page.Locator("h1")).ToHaveTextAsync("1 run in progress.");
         await AssertAccessibleAsync(page, "home");
         Assert.Contains("GET / 200", await Nginx.StopAsync());
         Assert.Empty(browser.Complaints);

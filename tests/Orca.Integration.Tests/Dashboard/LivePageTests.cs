@@ -104,7 +104,7 @@ public sealed class LivePageTests(Chromium browser) : DashboardSetting, IClassFi
 
         var now = await first.EvaluateAsync<int>("Number(document.documentElement.dataset.until)");
         await Task.WhenAll(first.Context.Pages.Select(page => ReachAsync(page, now + 2)));
-        await Expect(first.Locator(".lead.failed h1")).ToContainTextAsync("GET /broken answered 500");
+        await Expect(first.Locator(".lead.failed h1")).ToContainTextAsync("GET /broken returned 500");
         Assert.StartsWith("failing", await first.TitleAsync(), StringComparison.Ordinal);
         await StopByKeyboardAsync(first);
         Assert.Equal(ExitCode.Aborted, await orca.ExitAsync());

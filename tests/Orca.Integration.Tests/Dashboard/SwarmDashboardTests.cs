@@ -20,7 +20,7 @@ public sealed class SwarmDashboardTests(Chromium browser) : DashboardSetting, IC
         Publish(""" "visit": { "load": [ { "rate": 30, "for": "5m" } ] } """);
         await StartDashboardAsync(await StartSwarmAsync());
         var page = await OpenAsync();
-        await Expect(page.Locator("h1")).ToHaveTextAsync("No run is going on, 3 of 3 drones free.");
+        await Expect(page.Locator("h1")).ToHaveTextAsync("No run is in progress, 3 of 3 drones free.");
 
         await page.ClickAsync("text=Start a run");
         await page.FillAsync("#start-package", Package);

@@ -82,7 +82,7 @@ public sealed class WatcherTests : IAsyncLifetime
         var gaps = (await running).Diagnosis!.Gaps;
         Assert.Equal(2, gaps.Length);
         Assert.StartsWith("Watcher b runs Orca 9.0.0, which doesn't fit", gaps[0]);
-        Assert.Matches("Watcher a (stopped answering|didn't answer)", gaps[1]);
+        Assert.Matches("Watcher a (stopped responding|didn't respond)", gaps[1]);
     }
 
     [Fact]

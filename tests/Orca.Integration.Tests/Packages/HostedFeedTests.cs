@@ -58,7 +58,7 @@ public sealed class HostedFeedTests : IAsyncDisposable
     {
         (_server.ListRefusal, _server.RetryAfter) = (() => HttpStatusCode.TooManyRequests, retryAfter);
         var problem = Workshop.OnlyProblem(await InstallAsync());
-        Assert.Contains("it answered 429", problem.What, StringComparison.Ordinal);
+        Assert.Contains("it returned 429", problem.What, StringComparison.Ordinal);
         Assert.True(problem.IsTemporary);
 
         var left = 2;
@@ -75,7 +75,7 @@ public sealed class HostedFeedTests : IAsyncDisposable
 
         var problem = Workshop.OnlyProblem(await InstallAsync());
 
-        Assert.EndsWith($"({_server.Index}) failed: its answer isn't that of a NuGet feed, and may be a sign-in page.", problem.What, StringComparison.Ordinal);
+        Assert.EndsWith($"({_server.Index}) failed: its response isn't that of a NuGet feed, and may be a sign-in page.", problem.What, StringComparison.Ordinal);
     }
 
     [Fact]

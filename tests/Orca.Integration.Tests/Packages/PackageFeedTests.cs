@@ -46,8 +46,8 @@ public sealed class PackageFeedTests : IDisposable
     }
 
     [Theory]
-    [InlineData(HttpStatusCode.InternalServerError, "it answered 500")]
-    [InlineData(HttpStatusCode.Unauthorized, "it refused the request (401 Unauthorized)")]
+    [InlineData(HttpStatusCode.InternalServerError, "it returned 500")]
+    [InlineData(HttpStatusCode.Unauthorized, "it rejected the request (401 Unauthorized)")]
     public async Task ResolveAsync_FailingFeed_IsNamedWithItsAnswer(HttpStatusCode status, string expected)
     {
         await using var server = new FeedServer(_shop.Feed) { Always = status };
@@ -96,7 +96,7 @@ public sealed class PackageFeedTests : IDisposable
 
         foreach (var problem in new[] { await _shop.ProblemOfResolvingAsync("Acme.Tests", null, drone), Workshop.OnlyProblem(await _shop.TryInstallAsync(pinned, drone)) })
         {
-            Assert.Contains($"from feed 'web' ({server.Index}) failed: it refused the request (401 Unauthorized)", problem.What, StringComparison.Ordinal);
+            Assert.Contains($"from feed 'web' ({server.Index}) failed: it rejected the request (401 Unauthorized)", problem.What, StringComparison.Ordinal);
             Assert.Contains("<packageSourceCredentials> in nuget.config", problem.Advice, StringComparison.Ordinal);
             Assert.DoesNotContain("wr0ng", problem.ToString(), StringComparison.Ordinal);
         }
@@ -205,7 +205,7 @@ public sealed class PackageFeedTests : IDisposable
 
         var problem = await _shop.ProblemOfResolvingAsync("Acme.Tests", null, _shop.Options with { ExtraFeeds = [], Retries = new() { FirstTimeout = TimeSpan.FromMilliseconds(50), LaterTimeout = TimeSpan.FromMilliseconds(100) } });
 
-        Assert.Contains($"from feed 'web' ({server.Index}) failed: it did not answer in time", problem.What, StringComparison.Ordinal);
+        Assert.Contains($"from feed 'web' ({server.Index}) failed: it did not respond in time", problem.What, StringComparison.Ordinal);
         Assert.NotNull(problem.Advice);
     }
 

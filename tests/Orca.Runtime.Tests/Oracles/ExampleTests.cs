@@ -213,7 +213,7 @@ public sealed class ExampleTests
 
         var report = Run(run with { Limits = [new("shop", null, "errors", "< 1%"), new("shop", null, "http.errors", "< 1%")] });
 
-        Assert.Equal("20 of 190 iterations of 'shop' failed with HTTP 500: GET http://shop.test/page answered 500.", report.Sentence.Text);
+        Assert.Equal("20 of 190 iterations of 'shop' failed with HTTP 500: GET http://shop.test/page returned 500.", report.Sentence.Text);
     }
 
     [Fact]
@@ -225,7 +225,7 @@ public sealed class ExampleTests
 
         Assert.Equal((Verdict.Passed, null), (report.Verdict, report.Sentence.Advice));
         Assert.StartsWith("The target finished ", report.Sentence.Text, StringComparison.Ordinal);
-        Assert.Contains("answered 404. If the test asks for this status", report.Sentence.Effect, StringComparison.Ordinal);
+        Assert.Contains("returned 404. If the test expects this status", report.Sentence.Effect, StringComparison.Ordinal);
     }
 
     [Fact]

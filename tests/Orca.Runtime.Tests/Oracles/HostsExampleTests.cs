@@ -16,7 +16,7 @@ public sealed class HostsExampleTests
     [InlineData(nameof(Trouble.Firewall), Verdict.Invalid, "check-drone-network",
         "All 40 failures were on drone d2, which never connected")]
     [InlineData(nameof(Trouble.FailingReplica), Verdict.Failed, "check-drone",
-        "All 40 failures of GET /home were on drone d2. The other 2 drones had none. GET /home answered 500")]
+        "All 40 failures of GET /home were on drone d2. The other 2 drones had none. GET /home returned 500")]
     [InlineData(nameof(Trouble.HangingReplica), Verdict.Failed, "check-drone-link", "All 40 slow requests to GET /home were on drone d2")]
     [InlineData(nameof(Trouble.Narrow), Verdict.Failed, "check-drone-link", "All 40 slow requests to GET /home were on drone d2")]
     [InlineData(nameof(Trouble.CutOff), Verdict.Invalid, "check-lost-drone",

@@ -42,7 +42,7 @@ public sealed class OracleTests
         Assert.All(switches, fields => Assert.Equal(2, File.ReadAllText(Repository.PathOf(fields[1])).Split(fields[2]).Length));
     }
 
-    private static Case Draw(int seed) => seed % 7 == 3 ? new HostsGenerator(seed).Draw() : new CaseGenerator(seed).Draw();
+    internal static Case Draw(int seed) => seed % 7 == 3 ? new HostsGenerator(seed).Draw() : new CaseGenerator(seed).Draw();
 
     private static List<Violation> Check(Case drawn, int seed)
     {

@@ -23,7 +23,7 @@ public sealed class ColdDronesTests
         }
 
         const string Note = "The p99 was 50 ms at first, and about 20 ms later. That can be the drones' own start, "
-            + "because 7 of them share 2 processors. To leave it out, set 'warmUp' to a few seconds.";
+            + "because 7 of them share 2 CPUs. To leave it out, set 'warmUp' to a few seconds.";
         Assert.Equal(isNoted ? [Note] : [], run.Finish(5).Notes);
     }
 }

@@ -43,6 +43,18 @@ public class ConsoleSinkTests
         await Verify(text);
     }
 
+    [Fact]
+    public void Begin_LoadIsANumberOfIterations_NamesThemAndNoTime()
+    {
+        var four = FakeRun.Closed("browse", 1, 1) with { Load = [new IterationsStage(4, 1, TimeSpan.FromHours(24))] };
+
+        Assert.EndsWith(" · 4 iterations", Head(four), StringComparison.Ordinal);
+        Assert.EndsWith(" · 8 iterations", Head(four, four with { Name = "pay" }), StringComparison.Ordinal);
+        Assert.EndsWith(" · at most 24h 00m 00s of load", Head(four, FakeRun.Open("pay", 1, 3)), StringComparison.Ordinal);
+
+        static string Head(params Scenario[] scenarios) => ConsoleProgress.Begin(new FakeRun(FakeRun.Plan(scenarios)).Started).ElementAt(2);
+    }
+
     [Theory]
     [InlineData(40)]
     [InlineData(60)]

@@ -31,7 +31,7 @@ public sealed class FailedRequestsTests
 
         Assert.Equal(Verdict.Failed, report.Verdict);
         Assert.Equal(
-            "235 of 344 requests (68.3%) failed: GET /posts/{id} answered 401. Check the login or the token that the test sends. If the test asks for this status, call user.Expect(401) first.",
+            "235 of 344 requests (68.3%) failed: GET /posts/{id} returned 401. Check the login or the token that the test sends. If the test expects this status, call user.Expect(401) first.",
             report.Sentence.ToString());
     }
 
@@ -50,7 +50,7 @@ public sealed class FailedRequestsTests
 
         var report = Finish(threshold);
 
-        Assert.Equal((verdict, isWarning, "100 of 110 requests (90.9%) failed: GET /gone answered 404."), (report.Verdict, report.Sentence.IsWarning, report.Sentence.Text));
+        Assert.Equal((verdict, isWarning, "100 of 110 requests (90.9%) failed: GET /gone returned 404."), (report.Verdict, report.Sentence.IsWarning, report.Sentence.Text));
     }
 
     [Fact]
@@ -63,10 +63,10 @@ public sealed class FailedRequestsTests
         var page = await TextAsync(stream => ReportPage.WriteAsync(report, stream, default));
 
         Assert.Equal(Verdict.Passed, report.Verdict);
-        Assert.Equal("If the test asks for this status, call user.Expect(403) first. To fail such a run, add the threshold 'api http.errors < 1%'.", report.Sentence.Advice);
+        Assert.Equal("If the test expects this status, call user.Expect(403) first. To fail such a run, add the threshold 'api http.errors < 1%'.", report.Sentence.Advice);
         Assert.All(
             [Console(report), SummaryFile.Write(report), page, await TextAsync(stream => JUnitFile.WriteAsync(report, stream, default))],
-            output => Assert.Contains("35 of 105 requests (33.3%) failed: POST /save answered 403.", output, StringComparison.Ordinal));
+            output => Assert.Contains("35 of 105 requests (33.3%) failed: POST /save returned 403.", output, StringComparison.Ordinal));
         Assert.StartsWith("⚠️", SummaryFile.Write(report), StringComparison.Ordinal);
         Assert.Contains("class=\"lead passed warned\"", page, StringComparison.Ordinal);
         Assert.Contains("&gt; Accept: text/html", page, StringComparison.Ordinal);
@@ -127,7 +127,7 @@ public sealed class FailedRequestsTests
         var facts = LegacyDrone.ReadThrown("Response status code does not indicate success: 400 (Bad Request).");
         var sentence = Finish(failed: 100, error: "HttpRequestException", message: facts).Sentence;
 
-        Assert.Equal("POST /orders answered 400: all 100 iterations failed.", sentence.Text);
+        Assert.Equal("POST /orders returned 400: all 100 iterations failed.", sentence.Text);
     }
 
     [Fact]
@@ -138,7 +138,7 @@ public sealed class FailedRequestsTests
 
         var report = Finish(failed: 58, error: "RpcException.NotFound");
 
-        Assert.Equal("POST /kv.KV/Revoke answered grpc:NotFound: 58 of 100 iterations failed.", report.Sentence.Text);
+        Assert.Equal("POST /kv.KV/Revoke returned grpc:NotFound: 58 of 100 iterations failed.", report.Sentence.Text);
         Assert.Equal("58 × grpc:NotFound, 42 × grpc:OK", RequestText.ListResponses(RequestText.OfSteps(report)));
     }
 

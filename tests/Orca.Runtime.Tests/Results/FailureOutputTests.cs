@@ -52,10 +52,10 @@ public sealed class FailureOutputTests
         Assert.Equal(expected, new FailedRequest("GET /a", status, body).Text);
 
     [Theory]
-    [InlineData("GET http://shop/a/1", "GET /a/1 answered 503")]
-    [InlineData("GET http://shop/a/2", "GET /a/… answered 503")]
-    [InlineData("POST http://shop/b", "shop answered 503")]
-    [InlineData("GET http://pay/a/1", "The target answered 503")]
+    [InlineData("GET http://shop/a/1", "GET /a/1 returned 503")]
+    [InlineData("GET http://shop/a/2", "GET /a/… returned 503")]
+    [InlineData("POST http://shop/b", "shop returned 503")]
+    [InlineData("GET http://pay/a/1", "The target returned 503")]
     public void Requests_FailOnTwoDrones_AreNamedByWhatTheyShare(string other, string expected)
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("shop", 2, 1)), drones: 2);

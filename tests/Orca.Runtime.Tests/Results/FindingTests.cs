@@ -35,7 +35,7 @@ public sealed class FindingTests
 
         Assert.Equal((verdict, code), (report.Verdict, report.Sentence.Code));
         var starts = Assert.Single(report.Reasons.Concat(report.Remarks), finding => finding.Code == "starts-failed");
-        Assert.Equal($"GET /login answered 503: the start of {bad} of {users} users of 'shop' failed.", starts.Text);
+        Assert.Equal($"GET /login returned 503: the start of {bad} of {users} users of 'shop' failed.", starts.Text);
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class FindingTests
 
         var report = new OracleRun(run with { Grace = grace, Timeout = timeout }).Run();
 
-        Assert.StartsWith($"The grace of {grace} s ended before http.timeout", report.Sentence.Effect, StringComparison.Ordinal);
+        Assert.StartsWith($"The grace period of {grace} s ended before http.timeout", report.Sentence.Effect, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -9,8 +9,8 @@ namespace Orca.Tests.Results;
 public sealed class ProcessorLimitTests
 {
     [Theory]
-    [InlineData(0, 0.98, "one processor")]
-    [InlineData(0.5, 0.49, "0.5 processors")]
+    [InlineData(0, 0.98, "one CPU")]
+    [InlineData(0.5, 0.49, "0.5 CPUs")]
     public void Finish_DroneAtItsLimitOnAnIdleMachine_SaysHowManyAreNeeded(double quota, double used, string limit)
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 2_000, 1)));

@@ -9,11 +9,11 @@ public class RunSentenceTests
     private const string Get = "GET http://localhost:5080/products";
 
     [Theory]
-    [InlineData("500", """{ "error": "no table" }""", "GET /products answered 500 to all 100 requests. Check the target's log.")]
-    [InlineData("401", "", "GET /products answered 401 to all 100 requests. Check the login or the token that the test sends.")]
+    [InlineData("500", """{ "error": "no table" }""", "GET /products returned 500 for all 100 requests. Check the target's log.")]
+    [InlineData("401", "", "GET /products returned 401 for all 100 requests. Check the login or the token that the test sends.")]
     [InlineData("HttpRequestException.ConnectionError", "Connection refused (localhost:5080)", "localhost:5080 refused connections: all 100 iterations failed. Start the target, or correct its address.")]
     [InlineData("HttpRequestException.NameResolutionError", "Name or service not known (localhost:5080)", "The host name 'localhost' is unknown: all 100 iterations failed. Correct the target's address, or check DNS.")]
-    [InlineData("HttpRequestException.SecureConnectionError", "The remote certificate is invalid because of errors in the certificate chain: UntrustedRoot", "The certificate of localhost:5080 is self-signed, or its authority is unknown: all 100 iterations failed. To accept any certificate, set http.trust to any, for example with --set http.trust=any.")]
+    [InlineData("HttpRequestException.SecureConnectionError", "The remote certificate is invalid because of errors in the certificate chain: UntrustedRoot", "The certificate of localhost:5080 is self-signed, or its CA is unknown: all 100 iterations failed. To accept any certificate, set http.trust to any, for example with --set http.trust=any.")]
     [InlineData("TimeoutException", "no response within 2 s", "GET /products gave no response within 2 s: all 100 iterations failed. Make the target faster, lower the load, or raise the timeout.")]
     public void Summarize_AllRequestsFail_NamesCauseAndRemedy(string result, string detail, string sentence)
     {
@@ -64,7 +64,7 @@ public class RunSentenceTests
 
     [Theory]
     [InlineData("200", null)]
-    [InlineData("404", "If the test asks for this status, call user.Expect(404) first.")]
+    [InlineData("404", "If the test expects this status, call user.Expect(404) first.")]
     public void Summarize_OnceWhichLeavesThresholdsOut_AdvisesNone(string status, string? advice)
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Fixed("pay", 1, 10)));
@@ -91,7 +91,7 @@ public class RunSentenceTests
 
         var sentence = run.Finish(1).Sentence;
 
-        Assert.Equal("GET /products answered 503: 40 of 100 iterations failed.", sentence.Text);
+        Assert.Equal("GET /products returned 503: 40 of 100 iterations failed.", sentence.Text);
         Assert.Equal("2 of 3 thresholds failed.", sentence.Effect);
     }
 
@@ -103,7 +103,7 @@ public class RunSentenceTests
 
         var sentence = run.Finish(1).Sentence;
 
-        Assert.Equal("All 100 iterations of 'pay' failed with KeyNotFoundException: a message of KeyNotFoundException. Also, 100 of 100 requests (100%) failed: GET /products answered 404. Run it with --once to see each step.", sentence.ToString());
+        Assert.Equal("All 100 iterations of 'pay' failed with KeyNotFoundException: a message of KeyNotFoundException. Also, 100 of 100 requests (100%) failed: GET /products returned 404. Run it with --once to see each step.", sentence.ToString());
         Assert.Null(sentence.Request);
     }
 
@@ -119,7 +119,7 @@ public class RunSentenceTests
             run.Report(second);
         }
 
-        Assert.Equal("GET /products answered 500 from 7 s on: 15 of 200 iterations failed.", run.Finish(10).Sentence.Text);
+        Assert.Equal("GET /products returned 500 from 7 s on: 15 of 200 iterations failed.", run.Finish(10).Sentence.Text);
     }
 
     [Theory]

@@ -115,10 +115,10 @@ public class VerdictJudgeTests
     }
 
     [Theory]
-    [InlineData("500", "500", "GET /products answered 500 to all 100 requests.")]
-    [InlineData("500", "TimeoutException", "GET /products answered 500, and no request succeeded.")]
+    [InlineData("500", "500", "GET /products returned 500 for all 100 requests.")]
+    [InlineData("500", "TimeoutException", "GET /products returned 500, and no request succeeded.")]
     [InlineData("500", "200", null)]
-    [InlineData("404", "404", "100 of 100 requests (100%) failed: GET /products answered 404.")]
+    [InlineData("404", "404", "100 of 100 requests (100%) failed: GET /products returned 404.")]
     public void Judge_AllRequestsFailedButNoIteration_Fails(string most, string others, string? reason)
     {
         var report = Arrivals(1, (drone, _) => drone.Iterate(100).Requests("card", 80, most).Requests("card", 20, others)).Finish(1);
@@ -190,7 +190,7 @@ public class VerdictJudgeTests
 
         Assert.Equal((Verdict.Invalid, InvalidCause.Generator), (reason.Verdict, reason.Cause!.Value));
         Assert.Equal(
-            "Machine 'host1' was busy: 97% of its processors were in use, 26% of that by Orca. This may be why 200 of 2,000 arrivals (10%) of 'pay' found none of its 100 users free.",
+            "Machine 'host1' was busy: 97% of its CPU time was in use, 26% of that by Orca. This may be why 200 of 2,000 arrivals (10%) of 'pay' found none of its 100 users free.",
             reason.Text);
         Assert.Equal("Close other programs, or run the drones on other machines.", reason.Advice);
     }
@@ -332,7 +332,7 @@ public class VerdictJudgeTests
         var report = run.Finish(4);
 
         Assert.Equal(verdict, report.Verdict);
-        Assert.Equal(verdict == Verdict.Failed, report.Sentence.ToString() == "POST /login answered 503: starting a user of 'chat' failed 5 times. Check the target's log.");
+        Assert.Equal(verdict == Verdict.Failed, report.Sentence.ToString() == "POST /login returned 503: starting a user of 'chat' failed 5 times. Check the target's log.");
     }
 
     [Fact]
@@ -396,7 +396,7 @@ public class VerdictJudgeTests
 
         Assert.Equal(Verdict.Passed, report.Verdict);
         Assert.Equal(
-            noted ? ["Up to 5 ms of the p99 of 'pay' (15 ms) was the drones' own delay. The drones didn't keep up, though machine 'host1' had free processors (50% in use). Something held them up for moments, such as another program or a virtual machine's host. Run again, or on a quieter machine."] : [],
+            noted ? ["Up to 5 ms of the p99 of 'pay' (15 ms) was the drones' own delay. The drones didn't keep up, though machine 'host1' had spare CPU time (50% in use). Something held them up for moments, such as another program or a virtual machine's host. Run again, or on a quieter machine."] : [],
             report.Notes);
     }
 

@@ -62,6 +62,6 @@ public sealed class MalformedDocumentTests
         var ended = await _swarm.World.RunAsync(result, TimeSpan.FromMinutes(2));
 
         Assert.Equal(1_000, ended.Report!.Totals.Finished);
-        Assert.Single(_trace.ToString().Split('\n'), line => line.Contains("a snapshot of member member/drone-1.life-1 is refused", StringComparison.Ordinal));
+        Assert.Single(_trace.ToString().Split('\n'), line => line.Contains("a snapshot of member member/drone-1.life-1 was rejected", StringComparison.Ordinal));
     }
 }

@@ -71,7 +71,7 @@ public sealed class OutageTests
         var ended = await swarm.World.RunAsync(result, TimeSpan.FromMinutes(1));
 
         var events = ended.Report!.Events.Select(happened => happened.Text);
-        Assert.Equal(warnings, events.Count(text => text.Contains("no answer from the swarm", StringComparison.Ordinal)));
+        Assert.Equal(warnings, events.Count(text => text.Contains("no response from the swarm", StringComparison.Ordinal)));
     }
 
     [Fact]

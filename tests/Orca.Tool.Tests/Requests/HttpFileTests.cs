@@ -147,7 +147,7 @@ public sealed class HttpFileTests : IDisposable
     [InlineData("### a\nGET /\n###\nGET /{{a.response.body.$..id}}", 4, "isn't supported")]
     [InlineData("GET /\nAuthorization: AWS ann pw", 2, "can't sign in with AWS")]
     [InlineData("GET /\nAuthorization: Digest ann {{$guid}}", 2, "can't change")]
-    [InlineData("GET /\nAuthorization: Digest ann pw\n###\ncurl --digest -u bob:pw /", 4, "another log-in")]
+    [InlineData("GET /\nAuthorization: Digest ann pw\n###\ncurl --digest -u bob:pw /", 4, "another login")]
     [InlineData("GET http://a/\n###\nGET http://b/\nAuthorization: NTLM ann pw", 3, "server of the first request")]
     [InlineData("curl --resolve a:80 http://a/", 1, "host:port:address")]
     [InlineData("POST /\n\n< ./nope.json", 3, "No file found")]

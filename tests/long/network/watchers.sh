@@ -63,7 +63,7 @@ case_watcher_cut_off() {
   start_watcher
   while_watched 8 firewall shop ip saddr "${address[redis]}" drop
   diagnose passed 20s
-  matches "the gap" "$(report '.diagnosis.gaps[]')" "Watcher shop stopped answering"
+  matches "the gap" "$(report '.diagnosis.gaps[]')" "Watcher shop stopped responding"
 }
 
 case_watcher_redis_emptied() {

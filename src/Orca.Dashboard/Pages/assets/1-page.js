@@ -63,9 +63,9 @@ const copy = (old, fresh) => {
 const send = async (path, body) => {
   try {
     const response = await fetch(`${ROOT}api/${path}`, { method: 'POST', headers: { 'Content-Type': 'application/json', 'X-Orca-Command': '1' }, body: JSON.stringify(body) });
-    return await response.json().catch(() => ({ problems: [{ text: `The dashboard answered ${response.status}. Reload the page.` }] }));
+    return await response.json().catch(() => ({ problems: [{ text: `The dashboard returned ${response.status}. Reload the page.` }] }));
   } catch {
-    return { problems: [{ text: "The dashboard doesn't answer. Check that it runs, and try again." }] };
+    return { problems: [{ text: "The dashboard doesn't respond. Check that it runs, and try again." }] };
   }
 };
 

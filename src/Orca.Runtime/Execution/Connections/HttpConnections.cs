@@ -75,7 +75,7 @@ internal sealed class HttpConnections : IDisposable
         {
             // Only a proxy can answer, if it refuses the tunnel.
             using var response = await invoker.SendAsync(request, ct);
-            throw new HttpRequestException(HttpRequestError.ProxyTunnelError, $"The proxy answered {(int)response.StatusCode}.");
+            throw new HttpRequestException(HttpRequestError.ProxyTunnelError, $"The proxy returned {(int)response.StatusCode}.");
         }
         catch (HttpRequestException) when (isOpen)
         {

@@ -92,7 +92,7 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
 
     void IValueTaskSource<int>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) => _result.OnCompleted(continuation, state, token, flags);
 
-    private static HttpIOException NoAnswer() => new(HttpRequestError.ResponseEnded, "The server closed the connection without an answer.");
+    private static HttpIOException NoAnswer() => new(HttpRequestError.ResponseEnded, "The server closed the connection without a response.");
 
     // RFC 9112, section 9.3. The handler would keep such a connection. Python's wsgiref sends its first line alone.
     private static bool EndsConnection(ReadOnlySpan<byte> answer)

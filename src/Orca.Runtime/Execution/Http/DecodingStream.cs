@@ -23,7 +23,7 @@ internal sealed class DecodingStream(Stream encoded, string encoding) : ForwardS
     private Source Encoded => (Source)Inner;
 
     /// <summary>Returns the encodings to remove from a response, the outermost first. Returns none if the test gets the body as it came.</summary>
-    /// <exception cref="InvalidDataException">The body has a compression that the request didn't ask for, and that .NET can't read.</exception>
+    /// <exception cref="InvalidDataException">The body has a compression that the request didn't accept, and that .NET can't read.</exception>
     public static string[] EncodingsOf(HttpRequestMessage request, HttpResponseMessage response)
     {
         if (!response.Content.Headers.NonValidated.TryGetValues("Content-Encoding", out var values))
@@ -44,7 +44,7 @@ internal sealed class DecodingStream(Stream encoded, string encoding) : ForwardS
         if (encodings.Length > MaxEncodings
             || (unknown is "zstd" or "compress" && !request.Headers.NonValidated["Accept-Encoding"].ToString().Contains(unknown, StringComparison.OrdinalIgnoreCase)))
         {
-            throw new InvalidDataException($"The body has the encoding '{values}', which the request didn't ask for.");
+            throw new InvalidDataException($"The body has the encoding '{values}', which the request didn't accept.");
         }
 
         return unknown is null ? encodings : [];

@@ -37,7 +37,7 @@ internal sealed class RequestOutcomes(SimulatedUser user)
     public void Add(RequestOwner owner, int status, RequestFailure request, Failure fact)
     {
         StatusFailure? failure = request.Kind == HttpMeasurement.TooManyRedirects ? new(request.Kind, $"{request.Request} led to {request.Detail()}.")
-            : status >= 500 ? new(HttpMeasurement.StatusPrefix + request.Kind, $"{request.Request} answered {request.Kind}.")
+            : status >= 500 ? new(HttpMeasurement.StatusPrefix + request.Kind, $"{request.Request} returned {request.Kind}.")
             : null;
         lock (_lock)
         {

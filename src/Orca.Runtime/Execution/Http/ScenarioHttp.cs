@@ -125,7 +125,7 @@ internal sealed class ScenarioHttp : IDisposable
 
         _load.Recorder.Note("transport", transport is SocketsHttpHandler or HttpClientHandler
             ? "The requests went through the test's own transport, so connections weren't measured, and the plan's settings for them didn't apply."
-            : "The requests went to the test's own transport, with no network that Orca could measure. A server in memory shares its processors with the load, so expect other times when it is deployed.");
+            : "The requests went to the test's own transport, with no network that Orca could measure. A server in memory shares its CPUs with the load, so expect other times when it is deployed.");
     }
 
     /// <summary>Ends the time in which the test can add handlers.</summary>
@@ -173,7 +173,7 @@ internal sealed class ScenarioHttp : IDisposable
 
     private Problem? CheckTarget() =>
         _options.Plan.Target is null && Settings is not { Auth: null, UnixSocket: null, SecretHeaders.Count: 0 }
-            ? new("A log-in, secret headers, and a Unix socket are only for the target, but the plan names none.")
+            ? new("A login, secret headers, and a Unix socket are only for the target, but the plan names none.")
             {
                 Advice = "Set \"target\" in the plan, or add --target.",
             }

@@ -63,7 +63,7 @@ internal sealed class UserHttp : IDisposable
     /// <summary>Gets or sets whether the clients return server-sent events unread, where they would drop the body.</summary>
     public bool LeavesEventsOpen { get; set; }
 
-    /// <summary>Gets how the user logs in, or null if the plan has no log-in.</summary>
+    /// <summary>Gets how the user logs in, or null if the plan has no login.</summary>
     public UserLogin? Login { get; private set; }
 
     public UserPages Pages => _pages ?? Interlocked.CompareExchange(ref _pages, new(_user, this), null) ?? _pages;
@@ -121,7 +121,7 @@ internal sealed class UserHttp : IDisposable
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(password);
         var auth = _user.Load.Http.Settings.Auth
-            ?? throw new InvalidOperationException("The plan has no log-in to use an account for. Set http.auth.scheme, or add --auth.");
+            ?? throw new InvalidOperationException("The plan has no login to use an account for. Set http.auth.scheme, or add --auth.");
         var account = NameRules.IsAccount(name)
             ? new Account(name, password)
             : throw new ArgumentException($"This isn't the name of an account. {NameRules.AccountAdvice}", nameof(name));

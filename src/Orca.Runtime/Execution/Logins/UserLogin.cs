@@ -111,7 +111,7 @@ internal sealed class UserLogin(HttpAuth auth, Account? account, Uri target, Rou
         {
             recorder.Note(
                 "no ntlm",
-                "No log-in was sent, because the target offers Negotiate but not NTLM. Use --auth negotiate with a Kerberos account such as "
+                "No login was sent, because the target offers Negotiate but not NTLM. Use --auth negotiate with a Kerberos account such as "
                 + @"name@CORP.EXAMPLE: outside Windows, CORP\name works only with NTLM.");
         }
 

@@ -219,7 +219,8 @@ internal sealed class ScenarioLoad : IDisposable
     /// <summary>Logs the first exception of each error kind, and finds the line of the test that threw it. Returns the message with that line.</summary>
     public ErrorFacts DescribeError(string kind, Exception exception)
     {
-        if (_errorPlaces.TryAdd(kind, null))
+        // A transcript shows the failed request itself, which says more than the stack trace of the HTTP client.
+        if (_errorPlaces.TryAdd(kind, null) && !(Recorder.HasTranscript && HttpMeasurement.IsOfRequest(kind)))
         {
             ExecutionLog.IterationFailed(Context.Logger, exception, Scenario.Name);
         }

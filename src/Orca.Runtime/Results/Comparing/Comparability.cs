@@ -36,5 +36,5 @@ internal static class Comparability
     public static bool MostlyFailed(RunReport run) => run.Scenarios.Any(scenario => Failures.Of(scenario).Worst.IsMost);
 
     private static string DescribeDrones(RunReport run) => string.Join(" and ", run.Drones.Where(drone => drone.Rank is not null).CountBy(drone => drone.Processors).OrderBy(kind => kind.Key)
-        .Select(kind => $"{Figures.Count(kind.Value, "drone")} with {Figures.Count(kind.Key, "processor")}").DefaultIfEmpty("no drones"));
+        .Select(kind => $"{Figures.Count(kind.Value, "drone")} with {Figures.Count(kind.Key, "CPU")}").DefaultIfEmpty("no drones"));
 }

@@ -24,8 +24,9 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
         yield return Column.Fit($" {Column.OneLine(plan.Name)}", Column.LineWidth);
         var drones = Figures.Count(started.Drones.Length, "drone");
         var warmUp = WorkText.SayWarmUp(plan.WarmUp);
-        var bound = plan.Scenarios.All(scenario => scenario.Load is [IterationsStage]) ? "at most " : "";
-        yield return Column.Fit($" run {started.RunId} · {drones} · {bound}{Figures.Clock(plan.Duration)} of load{warmUp}", Column.LineWidth);
+        var bound = plan.Scenarios.Any(scenario => scenario.Load.Any(stage => stage is IterationsStage)) ? "at most " : "";
+        var length = plan.Iterations is null ? $"{bound}{Figures.Clock(plan.Duration)} of load" : WorkText.SayLength(plan);
+        yield return Column.Fit($" run {started.RunId} · {drones} · {length}{warmUp}", Column.LineWidth);
         yield return "";
     }
 
@@ -33,7 +34,7 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
     {
         if (_lines++ % LinesToHeader == 0)
         {
-            yield return ink.Faint(Line("time", "users", "of", "rate", "due", "p50", "p95", "p99", "failed", "drop+miss", "drones"));
+            yield return ink.Faint(Line("time", "users", "planned", "rate", "planned", "p50", "p95", "p99", "failed", "drop+miss", "drones"));
             _hasNamedActive = false;
         }
 

@@ -1,22 +1,19 @@
+using System.Text.RegularExpressions;
 using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Console;
 
 /// <summary>Writes the summary at the end of a run. Only the report's path can exceed the width.</summary>
-internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int width)
+internal sealed partial class ConsoleSummary(RunReport report, ConsoleColors ink, int width)
 {
     private const int MostBodyLines = 4;
 
-    /// <summary>How many lines a terminal of 24 shows above the verdict, the path, and the prompt.</summary>
-    private const int SmallScreen = 21;
-
     private readonly List<string> _lines = [];
+    private readonly HashSet<string> _sentences = new(StringComparer.Ordinal);
 
     public IReadOnlyList<string> Write(bool quiet)
     {
-        _lines.Add("");
-        WriteSentence();
         if (!quiet && report.StartTime is not null)
         {
             WriteTotals();
@@ -25,13 +22,9 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
             _lines.AddRange(tables.SelectMany(table => WriteTable(table, ink, width)));
         }
 
-        // Verdict and path come last, where a small terminal still shows them.
+        // Sentence, verdict, and path come last, where a small terminal still shows them.
         _lines.Add("");
-        if (_lines.Count > SmallScreen)
-        {
-            WriteHeadlines();
-        }
-
+        WriteSentence();
         _lines.AddRange(report.Links.Select(link => $" {Column.OneLine(link)}"));
         _lines.Add($" {ink.Verdict(report.Verdict)}  {ink.Faint(Column.Fit(Column.OneLine(report.Name), width - 11))}");
         if (report.Folder is { } folder)
@@ -42,13 +35,17 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         return _lines;
     }
 
-    private void WriteHeadlines() =>
-        Array.ForEach(DiagnosisText.Headlines(report), line => WriteWrapped(" ", line, ink.Strong));
-
     private void WriteSentence()
     {
-        WriteHeadlines();
-        if (report.Sentence.Request is { } request)
+        // A further reason gets a line with its advice, so the sentence needn't mention it too.
+        var effect = report.FurtherReasons.Where(reason => reason.Text.Length > 0)
+            .Aggregate(report.Sentence.Effect, (text, reason) => text?.Replace(reason.Text, "", StringComparison.Ordinal));
+        foreach (var line in DiagnosisText.Headlines(report with { Sentence = report.Sentence with { Effect = effect } }))
+        {
+            WriteWrapped(" ", KeepNew(line), ink.Strong);
+        }
+
+        if (report.Sentence.Request is { } request && !(request.Status is null && ErrorText.Quotes($"{report.Sentence}", request.Body)))
         {
             var line = request.Text.ReplaceLineEndings(" ");
             WriteWrapped(" ", Column.Fit(string.Join(' ', Column.Wrap(line, int.MaxValue)), MostBodyLines * (width - 10)), ink.Faint);
@@ -57,14 +54,21 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         foreach (var reason in report.FurtherReasons)
         {
             var when = reason.Windows.IsEmpty ? "" : $" [{Figures.Windows(reason.Windows)}]";
-            WriteWrapped(" · ", $"{reason.Text}{(reason.Advice is null ? "" : $" {reason.Advice}")}{when}", Same);
+            var text = KeepNew($"{reason.Text} {reason.Advice}");
+            WriteWrapped(" · ", text.Length > 0 ? text + when : "", Same);
         }
 
         foreach (var note in report.Notes.Concat(DiagnosisText.Remarks(report)))
         {
-            WriteWrapped(" · ", note, Same);
+            WriteWrapped(" · ", KeepNew(note), Same);
         }
     }
+
+    /// <summary>Returns the sentences of a text that the summary doesn't have yet.</summary>
+    private string KeepNew(string text) => string.Join(' ', SentenceEnd().Split(text.Trim()).Where(_sentences.Add));
+
+    [GeneratedRegex(@"(?<=\.) +")]
+    private static partial Regex SentenceEnd();
 
     private void WriteTotals()
     {

@@ -88,7 +88,7 @@ internal sealed class DroneDelays
     {
         if (_members.MaxBy(member => member.BusiestShare) is { BusiestShare: >= BusyMachine, Newest.Health: var full } fullest)
         {
-            var processors = full.Allowed == 1 ? "one processor" : $"{Figures.Number(full.Allowed)} processors";
+            var processors = full.Allowed == 1 ? "one CPU" : $"{Figures.Number(full.Allowed)} CPUs";
             var who = _run.IsLocal ? "Orca" : $"Drone {fullest.Key.Drone}";
             return (
                 $"{who} used {WholePercent(fullest.BusiestShare)} of the {processors} that it may use.",
@@ -112,7 +112,7 @@ internal sealed class DroneDelays
         if (inUse < BusyMachine)
         {
             return (
-                $"The drones didn't keep up, though {machine} had free processors ({WholePercent(inUse)} in use).",
+                $"The drones didn't keep up, though {machine} had spare CPU time ({WholePercent(inUse)} in use).",
                 _run.Packages is [{ Id: BuiltInPackage.Id }] || !_members.Any(HadBlockedThreads)
                     ? new("run-again", "Something held them up for moments, such as another program or a virtual machine's host. "
                         + "Run again, or on a quieter machine.")
@@ -121,7 +121,7 @@ internal sealed class DroneDelays
 
         var own = Math.Min(1, health.Processor / health.MachineBusy);
         return (
-            $"{Phrases.Capitalize(machine)} was busy: {WholePercent(inUse)} of its processors were in use, {WholePercent(own)} of that by Orca.",
+            $"{Phrases.Capitalize(machine)} was busy: {WholePercent(inUse)} of its CPU time was in use, {WholePercent(own)} of that by Orca.",
             own < 0.5
                 ? new("free-processors", ExplainHandshakes(work) + "Close other programs, or run the drones on other machines.")
                 : new("add-machines", ExplainHandshakes(work) + "Run the drones on more machines, or lower the load."));
@@ -129,7 +129,7 @@ internal sealed class DroneDelays
 
     private string ExplainHandshakes(ScenarioMeasurement work)
     {
-        const string Advice = "Keep connections open, or on Linux use a newer OpenSSL. ";
+        const string Advice = "Keep connections open, or on Linux use a later OpenSSL. ";
         var seconds = _members.Select(member => member.Newest!.Health.Processor.TotalSeconds).ToList();
         var handshakes = work.Connections?.Tls.Count ?? 0;
         if (handshakes > 0 && handshakes >= FillingHandshakes * (_run.IsLocal ? seconds.Max() : seconds.Sum()))
@@ -140,7 +140,7 @@ internal sealed class DroneDelays
         // A drone that is far behind begins many handshakes, and finishes few.
         var reconnects = _run.Plan.Scenarios.Any(scenario => scenario.Http.Connections == ConnectionMode.PerIteration);
         return reconnects && _run.Plan.Target?.Scheme == Uri.UriSchemeHttps && WereSwamped(work)
-            ? $"Each iteration begins with a TLS handshake, which takes milliseconds of a processor. {Advice}"
+            ? $"Each iteration begins with a TLS handshake, which takes milliseconds of CPU time. {Advice}"
             : "";
     }
 
@@ -150,7 +150,7 @@ internal sealed class DroneDelays
         var shares = _members.Select(member => member.BusiestShare).ToList();
         var (drones, used) = _run.IsLocal ? (1, shares.Max()) : (shares.Count, shares.Sum());
         var needed = Math.Max(drones + 1, (long)Math.Ceiling(used * (work.Started + work.Missed + work.Dropped) / Math.Max(1, work.Started) / HealthyShare));
-        return $"This plan needs {(work.Lateness.Count > 0 ? "about" : "at least")} {Figures.Count(needed)} drones of this size, each with separate processors. Or allow more processors, or lower the load.";
+        return $"This plan needs {(work.Lateness.Count > 0 ? "about" : "at least")} {Figures.Count(needed)} drones of this size, each with separate CPUs. Or allow more CPUs, or lower the load.";
     }
 
     private static bool HadBlockedThreads(LedgerMember member) =>

@@ -194,7 +194,7 @@ internal sealed record FailureCause(string What, Advice Advice)
         var request = NameEndpoints(work, error, line) ?? (path is "" or "/…" ? host : $"{method} {path}".TrimStart());
         int? status = int.TryParse(error.Kind, CultureInfo.InvariantCulture, out var code) ? code : null;
         var (what, advice) = HttpMeasurement.IsStatus(error.Kind)
-            ? ($"{request} answered {error.Kind}", Advise(error.Kind))
+            ? ($"{request} returned {error.Kind}", Advise(error.Kind))
             : ExplainAlert(detail, host) ?? Explain(error.Kind, facts.Cause, Sentence(detail), request, host, uri?.Host ?? host, isDown);
         return new(what, advice)
         {
@@ -241,17 +241,17 @@ internal sealed record FailureCause(string What, Advice Advice)
         HttpMeasurement.ResponseEnded => ($"{host} closed connections without a response", CheckLog),
         HttpMeasurement.KeepAlive => ($"{host} closed idle keep-alive connections just as {request} was sent",
             new("raise-keep-alive", "Orca can't safely send such a request again. Raise the target's keep-alive timeout, or let it send a Keep-Alive header.")),
-        HttpMeasurement.UndecodableBody => ($"{request} answered with a body that can't be decoded ({detail})",
+        HttpMeasurement.UndecodableBody => ($"{request} returned a body that can't be decoded ({detail})",
             new("check-encoding", "Check the Content-Encoding that the target sends.")),
-        HttpMeasurement.BodyTooLarge => ($"{request} answered with a body that is too large to keep in memory",
+        HttpMeasurement.BodyTooLarge => ($"{request} returned a body that is too large to keep in memory",
             new("read-as-stream", "Read it as a stream, for example with GetStreamAsync.")),
         HttpMeasurement.TooManyRedirects => ($"{request} redirected without end", RedirectAdvice),
         nameof(TimeoutException) when cause == ErrorFacts.NotAwaited => ($"{request}, which no iteration awaited, gave {detail}",
-            new("await-or-raise-grace", "Await the request, or raise the plan's grace.")),
+            new("await-or-raise-grace", "Await the request, or raise the plan's grace period, 'grace'.")),
         nameof(TimeoutException) => ($"{request} gave {detail}",
             new("speed-up-or-raise-timeout", "Make the target faster, lower the load, or raise the timeout.")),
         HttpMeasurement.Interrupted => ($"{request} gave {detail}",
-            new("check-log-or-raise-grace", "Check the target's log, or raise the plan's grace.")),
+            new("check-log-or-raise-grace", "Check the target's log, or raise the plan's grace period, 'grace'.")),
         _ => ($"{request} failed with {kind}: {detail}", CheckLog),
     };
 
@@ -267,8 +267,8 @@ internal sealed record FailureCause(string What, Advice Advice)
     };
 
     private static string ExplainCertificate(string detail, string host) =>
-        detail.Contains("UntrustedRoot", StringComparison.Ordinal) ? $"The certificate of {host} is self-signed, or its authority is unknown"
-        : detail.Contains("PartialChain", StringComparison.Ordinal) ? $"The authority of the certificate of {host} is unknown"
+        detail.Contains("UntrustedRoot", StringComparison.Ordinal) ? $"The certificate of {host} is self-signed, or its CA is unknown"
+        : detail.Contains("PartialChain", StringComparison.Ordinal) ? $"The certificate of {host} is from an unknown CA"
         : detail.Contains("NameMismatch", StringComparison.Ordinal) ? $"The certificate of {host} is for another host name"
         : detail.Contains("NotTimeValid", StringComparison.Ordinal) ? $"The certificate of {host} has expired"
         : $"{host} failed to set up TLS ({detail})";

@@ -115,7 +115,7 @@ internal static class FailureRules
     public static string? AdviseToExpect(FailureCause cause)
     {
         var status = cause.Kind is [>= '0' and <= '9', ..] ? cause.Kind : $"\"{cause.Kind}\"";
-        return HttpMeasurement.IsStatus(cause.Kind) ? $"If the test asks for this status, call user.Expect({status}) first." : null;
+        return HttpMeasurement.IsStatus(cause.Kind) ? $"If the test expects this status, call user.Expect({status}) first." : null;
     }
 }
 
@@ -137,7 +137,7 @@ internal sealed record FailedIterations(FailureCause Failure, Tally Iterations, 
         {
             { IsOutOfRows: true } => $"{what}{since}: {iterations} of '{Scenario}' failed.",
             { Request: null } => $"{Capitalize(iterations)} of '{Scenario}' failed{since} {what}.",
-            { IsOnlyResponse: true } => $"{what} to {All(count, "request")}.",
+            { IsOnlyResponse: true } => $"{what} for {All(count, "request")}.",
             _ when failed == 0 => $"{what}, and no request succeeded.",
             _ when count < failed && failed < all =>
                 $"{what}{since}: {Figures.Count(failed)} {ofAll} failed, {Figures.Count(count)} for this reason.",

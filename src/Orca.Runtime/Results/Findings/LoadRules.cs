@@ -127,7 +127,7 @@ internal sealed class LoadRules(RunOutcome run, int scenario)
         {
             Limit = wereThinking ? LimitOwner.Test : LimitOwner.Target,
             Advice = wereThinking
-                ? new("lengthen-load-or-grace", "Make the load or the grace longer than an iteration.")
+                ? new("lengthen-load-or-grace", "Make the load or the grace period longer than an iteration.")
                 : NoneFinished.CheckLog,
         };
     }

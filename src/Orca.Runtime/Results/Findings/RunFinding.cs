@@ -53,7 +53,7 @@ internal abstract record RunFinding(string Code, Severity Severity)
 
     /// <summary>Words it as what happened, and what followed from that.</summary>
     public virtual (string Text, string? Effect) Word() => Because is { } fault && UnansweredIn is { } scenario
-        ? fault.MayExplain($"users of '{scenario}' waited in vain.")
+        ? fault.MayExplain($"users of '{scenario}' got no response.")
         : (Describe(), null);
 
     /// <summary>Returns whether the finding of an earlier rule says enough, so that this one is left out.</summary>

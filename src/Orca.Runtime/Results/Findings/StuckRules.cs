@@ -61,7 +61,7 @@ internal sealed record StuckWork(StuckUsers Users) : RunFinding("stuck-users", S
     ];
 
     public override (string Text, string? Effect) Word() => Because is null && ShortGrace is { } grace
-        ? (Describe(), $"The grace of {Figures.Time(grace.TotalMilliseconds)} ended before http.timeout: to wait longer, raise 'grace'.")
+        ? (Describe(), $"The grace period of {Figures.Time(grace.TotalMilliseconds)} ended before http.timeout: to wait longer, raise 'grace'.")
         : base.Word();
 
     public override string Describe()

@@ -94,5 +94,5 @@ internal sealed record FullMachine(double Share) : RunFinding("machine-full", Se
     public override (string, double?)[] Values => [("share", Share)];
 
     public override string Describe() =>
-        $"The machine was full: the target, Orca, and other programs used {Figures.Percent(Math.Round(Share, 2))} of its processors.";
+        $"The machine was saturated: the target, Orca, and other programs used {Figures.Percent(Math.Round(Share, 2))} of its CPU time.";
 }

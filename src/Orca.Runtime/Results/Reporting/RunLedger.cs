@@ -255,7 +255,8 @@ internal sealed class RunLedger
         }
 
         _reportedTo = at;
-        var unfinished = new Problem($"The run is unfinished: these figures end at {Figures.Clock(at)} of {Figures.Clock(whole)}.") { Advice = "Its process was killed, or is still running." };
+        var ofAll = _started.Plan.Iterations is null ? $" of {Figures.Clock(whole)}" : "";
+        var unfinished = new Problem($"The run is unfinished: these figures end at {Figures.Clock(at)}{ofAll}.") { Advice = "Its process was killed, or is still running." };
         var ending = new RunEnding { EndTime = _started.StartTime + at, RunTime = at < whole ? at : whole, Aborted = unfinished, IsProvisional = true };
         return Report(ending, _series.ClosedWork, []) with { Intervals = [], Detail = null };
     }

@@ -1,3 +1,5 @@
+using Orca.Plans;
+
 namespace Orca.Results.Text;
 
 /// <summary>What all outputs say about iterations, in the same words.</summary>
@@ -8,10 +10,15 @@ internal static class WorkText
     /// <summary>The name of a table's row with the active times.</summary>
     public const string ActiveRow = "(active)";
 
-    public const string ActiveNote = $"{ActiveRow} is the response time {WithoutThinking}.";
+    public const string ActiveNote =
+        $"{ActiveRow} is the time of an iteration {WithoutThinking}. A threshold on it looks like 'active.p95 < 1s'.";
 
     /// <summary>Returns the words that follow a figure, with a leading space, if it comes from active times.</summary>
     public static string Qualify(TimeStatistics? active) => active is null ? "" : $" {WithoutThinking}";
+
+    /// <summary>Says how long a plan is, such as <c>30s</c>, or <c>4 iterations</c> if it ends when those are done.</summary>
+    public static string SayLength(RunPlan plan) =>
+        plan.Iterations is { } count ? Figures.Count(count, "iteration") : Figures.Clock(plan.Duration);
 
     /// <summary>Returns the words that follow the time of a load, if it has a warm-up.</summary>
     public static string SayWarmUp(TimeSpan warmUp) => warmUp > TimeSpan.Zero ? $", of which {Figures.Clock(warmUp)} warm-up" : "";

@@ -10,7 +10,7 @@ namespace Orca.Results.Thresholds;
 internal static class ThresholdJudge
 {
     public static readonly Advice RaiseGrace =
-        new("raise-grace", "The grace ended while users thought. Raise it, or put the threshold on a step.");
+        new("raise-grace", "The grace period ended during think time. Raise 'grace', or put the threshold on a step.");
 
     public static ThresholdResult Judge(Threshold threshold, JudgedWork work)
     {

@@ -68,7 +68,7 @@ internal static class DroneTables
             new("dropped", drone => Cell.Count(drone.Dropped), Priority.PageOnly),
             new("missed", drone => Cell.Count(drone.Missed), Priority.PageOnly),
             new("interrupted", drone => Cell.Count(drone.Interrupted), Priority.PageOnly),
-            new("processors", drone => Cell.Figure($"{Figures.Percent(drone.Cpu)} of {Figures.Count(drone.Processors)}", drone.Cpu)),
+            new("CPU", drone => Cell.Figure($"{Figures.Percent(drone.Cpu)} of {Figures.Count(drone.Processors)}", drone.Cpu)),
             new("GC pauses", drone => Cell.Time(drone.GcPause.TotalMilliseconds), Priority.PageOnly),
             new("memory", drone => Cell.Bytes(drone.WorkingSet), Priority.Low),
             new("lateness p99", drone => Cell.Time(drone.Lateness?.P99), Priority.High),

@@ -118,7 +118,9 @@ internal static class RequestTables
             new("received", step => Cell.Bytes(step.Http.BytesReceived), Priority.PageOnly),
             new("decompressed", step => isCompressed ? Cell.Bytes(step.Http.BytesDecompressed) : null, Priority.PageOnly),
         ]);
-        return table with { For = Outputs.Console | Outputs.Page };
+
+        // On the console, the sentence or the table of failed requests has the failures.
+        return table with { For = RequestText.Failures(report).Count > 0 ? Outputs.Page : Outputs.Console | Outputs.Page };
     }
 
     public static Table Connections(RunReport report)

@@ -20,7 +20,8 @@ internal static class RunTables
             RequestTables.Steps(report), RequestTables.Connections(report),
         ]),
         new("messages", "Streams", [StreamTables.Messages(report), StreamTables.Ends(report), StreamTables.Delivery(report)]),
-        new("findings", "Errors and checks", [FailedRequests(report), Errors(report), Outcomes(report), Checks(report), Metrics(report)]),
+        new("findings", "Errors and checks",
+            [FailedRequests(report), Errors(report), BriefErrors(report), Outcomes(report), Checks(report), Metrics(report)]),
         new(DronesSection, "Load and drones",
             [SwarmTables.Load(report), DroneTables.Times(report), DroneTables.Health(report, isLive), SwarmTables.Events(report)]),
     ];
@@ -63,12 +64,37 @@ internal static class RunTables
             new("result", row => RequestText.ShortKind(row.Error.Kind)),
             new("count", row => Cell.Count(row.Error.Count)),
         ]);
-        return table with { For = Outputs.Console | Outputs.Markdown, MostRows = MostErrors };
+
+        // The console's sentence names the most frequent failure, which says enough if there is no other.
+        var isExplained = table.Rows.Length == 1 && ErrorText.NamesRequests(report);
+        return table with { For = isExplained ? Outputs.Markdown : Outputs.Console | Outputs.Markdown, MostRows = MostErrors };
+    }
+
+    /// <summary>For the console: the errors with each message once, and none at all if the sentence reports them.</summary>
+    private static Table BriefErrors(RunReport report)
+    {
+        var rows = ListErrors(report).Where(row => row.For.HasFlag(Outputs.Console)).ToList();
+        var table = Table.Of("Errors", rows.TrueForAll(row => ErrorText.IsExplained(report, row.Error)) ? [] : rows.Index(),
+        [
+            new("errors of", row => row.Item.Where),
+            new("kind", row => row.Item.Error.Kind),
+            new("count", row => Cell.Count(row.Item.Error.Count)),
+            new("example", row => Example(row.Index, row.Item.Error), Priority.High),
+        ]);
+        return table with { For = Outputs.Console, MostRows = MostErrors };
+
+        Cell? Example(int index, ErrorStatistics error) => error.Sample switch
+        {
+            null => null,
+            _ when ErrorText.IsExplained(report, error) => new("(see below)", Tone.Faint),
+            _ when rows.Take(index).Any(above => HasSameMessage(above.Error, error)) => new("(see above)", Tone.Faint),
+            var sample => new(sample),
+        };
     }
 
     private static Table Errors(RunReport report)
     {
-        var table = Table.Of("Errors", report.Scenarios.SelectMany(ListErrors).OrderByDescending(row => row.Error.Count),
+        var table = Table.Of("Errors", ListErrors(report),
         [
             new("errors of", row => row.Where),
             new("kind", row => row.Error.Kind),
@@ -76,9 +102,8 @@ internal static class RunTables
             new("share", row => Cell.Share(row.Error.Count, row.Of), Priority.PageOnly),
             new("example from", row => row.Error.Drone is { } drone ? new(drone) : null, Priority.PageOnly),
             new("example", row => Example(row.Error), Priority.High),
-        ],
-        row => new() { For = row.For });
-        return table with { For = Outputs.Console | Outputs.Page, MostRows = MostErrors };
+        ]);
+        return table with { For = Outputs.Page };
 
         static Cell? Example(ErrorStatistics error)
         {
@@ -91,6 +116,9 @@ internal static class RunTables
             return new(error.Sample ?? "") { IsCode = true, Html = new(Markup.Escape(error.Sample ?? "") + fold) };
         }
     }
+
+    private static IEnumerable<(string Where, long Of, ErrorStatistics Error, Outputs For)> ListErrors(RunReport report) =>
+        report.Scenarios.SelectMany(ListErrors).OrderByDescending(row => row.Error.Count);
 
     private static IEnumerable<(string Where, long Of, ErrorStatistics Error, Outputs For)> ListErrors(ScenarioReport scenario)
     {
@@ -105,7 +133,7 @@ internal static class RunTables
             foreach (var error in step.Errors)
             {
                 // An error of a step is often also the error of its iteration.
-                var isRepeated = work.Errors.Any(other => (other.Kind, other.Sample) == (error.Kind, error.Sample));
+                var isRepeated = work.Errors.Any(other => other.Kind == error.Kind && HasSameMessage(other, error));
                 yield return ($"{scenario.Name} / {step.Name}", step.Ok + step.Failed, error, isRepeated ? Outputs.Page : Outputs.All);
             }
 
@@ -115,6 +143,10 @@ internal static class RunTables
             }
         }
     }
+
+    // Only the sample of an iteration ends with the line of the test.
+    private static bool HasSameMessage(ErrorStatistics one, ErrorStatistics other) =>
+        ErrorText.GetMessage(one.Sample) == ErrorText.GetMessage(other.Sample);
 
     // Quick failures flatter a scenario's percentiles, and timeouts hide how fast the rest was.
     private static Table Outcomes(RunReport report)

@@ -29,7 +29,7 @@ public sealed class RedisConnectionTests : IAsyncDisposable
         await UntilAsync(() => AnswersAsync(store));
         await _members.Log.NextAsync("1203 Connected to Redis", Ct);
 
-        Assert.All(failures, failure => Assert.Matches("^Redis at 127.0.0.1:[0-9]+ did not .*: no answer within 2 s", failure!.ToString()));
+        Assert.All(failures, failure => Assert.Matches("^Redis at 127.0.0.1:[0-9]+ did not .*: no response within 2 s", failure!.ToString()));
         Assert.True(_members.Connections[0].IsConnected);
     }
 

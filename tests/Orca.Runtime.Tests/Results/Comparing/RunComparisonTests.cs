@@ -86,7 +86,7 @@ public sealed class RunComparisonTests
         var run = Run(50);
 
         AssertRefused("warmUp is not set in one, and '5s' in the other", Run(50) with { Plan = JsonElement.Parse("""{ "warmUp": "5s" }""") });
-        AssertRefused("had 1 drone with 8 processors", Run(50) with { Drones = [new() { Id = "a", Rank = 0, Processors = 8 }] });
+        AssertRefused("had 1 drone with 8 CPUs", Run(50) with { Drones = [new() { Id = "a", Rank = 0, Processors = 8 }] });
         AssertRefused("is invalid: Busy.", Run(50) with { Verdict = Verdict.Invalid, Sentence = new("Busy.") });
         AssertRefused("is aborted", Run(50) with { Verdict = Verdict.Aborted });
         AssertRefused("didn't deliver its load: Late.", Run(50) with { Verdict = Verdict.Failed, Reasons = [new() { Verdict = Verdict.Invalid, Text = "Late." }] });

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Time.Testing;
 using Orca.Plans;
 using Orca.Results;
@@ -36,9 +37,9 @@ public sealed class DiagnosisOutputTests
 
         Assert.Equal((Failed.Verdict, Failed.ExitCode), (report.Verdict, report.ExitCode));
         Assert.DoesNotContain("Look at step", RunReportJson.Write(report), StringComparison.Ordinal);
-        Assert.All(await WriteAllAsync(report),
-            output => Assert.Contains("Cause: the lock was contended 127", output, StringComparison.Ordinal));
-        Assert.DoesNotContain("<li><b>", (await WriteAllAsync(report))[^1], StringComparison.Ordinal);
+        var outputs = await WriteAllAsync(report);
+        Assert.All(outputs[..^1], output => Assert.Contains("Cause: the lock was contended 127", output, StringComparison.Ordinal));
+        Assert.DoesNotContain("<li><b>", outputs[^1], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -46,7 +47,11 @@ public sealed class DiagnosisOutputTests
     {
         var report = Failed with { Diagnosis = new() { Causes = [Cause, Cause with { Kind = "gc", Text = "Garbage paused it" }] } };
 
-        Assert.All(await WriteAllAsync(report), output => Assert.Matches("(?s)Cause: the lock was.{0,80}Also: garbage paused it", output));
+        var outputs = await WriteAllAsync(report);
+
+        Assert.All(outputs[..^1], output => Assert.Matches("(?s)Cause: the lock was.{0,80}Also: garbage paused it", output));
+        var parts = Regex.Matches(outputs[^1], "<h1>|lock was contended|127 waited|arbage paused it|<section [^>]*id=\"time\"");
+        Assert.Matches("^<h1>,lock was contended,127 waited,arbage paused it,127 waited,<section", string.Join(',', parts));
     }
 
     [Theory]

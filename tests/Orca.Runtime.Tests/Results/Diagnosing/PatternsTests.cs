@@ -78,7 +78,7 @@ public sealed class PatternsTests
 
     [Theory]
     [InlineData(8.5, 30, "Nothing finished from 5s to 8s, in any step.")]
-    [InlineData(8.5, 0.5, "Nothing was answered from 5s to 8s, in any step.")]
+    [InlineData(8.5, 0.5, "Nothing got a response from 5s to 8s, in any step.")]
     [InlineData(1e6, 60, "Nothing finished from 5s on, in any step.")]
     public void Find_FrozenTarget_NamesTheIntervalsWithoutAnswer(double to, double timeout, string text)
     {

@@ -71,7 +71,7 @@ internal static class OverviewPart
         var wasSlow = report.Verdict == Verdict.Failed && times.Exists(time => time is { Passed: false, Value: not null });
         return report switch
         {
-            { Diagnosis.Causes.IsEmpty: false } => "Read the evidence under Diagnosis. After a fix, compare both builds with --against.",
+            { Diagnosis.Causes.IsEmpty: false } => "Fix the cause below, and compare both builds with --against.",
             { Diagnosis.Watched.IsEmpty: false } when wasSlow => "See the charts for when it was slow, and what the target did then.",
             _ when wasSlow => "Run the test again with --diagnose, to look for the cause inside the target.",
             _ when DescribeErrors(report) is not null => "See what failed under Errors and checks.",

@@ -10,8 +10,8 @@ internal sealed record PageExtras
     /// <summary>The word that replaces the verdict while the run continues, such as <c>passing</c>. Null if it's over.</summary>
     public string? State { get; init; }
 
-    /// <summary>The planned length of a run that continues.</summary>
-    public TimeSpan Duration { get; init; }
+    /// <summary>The planned length of a run that continues; null if it ends after a number of iterations.</summary>
+    public TimeSpan? Duration { get; init; }
 
     /// <summary>The buttons beside the verdict.</summary>
     public Trusted Actions { get; init; } = Trusted.None;

@@ -40,13 +40,21 @@ internal static class ReportPage
     private static void WriteParts(RunReport report, List<TableSection> sections, Markup page, PageExtras extras)
     {
         VerdictPart.Write(report, page, extras);
+
+        // A cause comes before the charts. A pattern describes the charts, so it follows them.
+        var hasCause = report.Diagnosis is { Causes.IsEmpty: false };
+        if (hasCause)
+        {
+            DiagnosisPart.Write(report.Diagnosis!, DiagnosisPart.Section.Title, hasCharts: true, page);
+        }
+
         ThresholdsPart.Write(report, page, extras.IsLive);
         if (report.StartTime is not null)
         {
             ChartsPart.WriteFirst(report, page, extras);
         }
 
-        foreach (var section in sections)
+        foreach (var section in sections.Where(section => !hasCause || section != DiagnosisPart.Section))
         {
             if (section == DiagnosisPart.Section)
             {

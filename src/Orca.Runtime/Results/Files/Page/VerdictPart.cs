@@ -21,7 +21,8 @@ internal static class VerdictPart
             page.Add($"<p>{sentence.Effect} {advice}</p>");
         }
 
-        foreach (var lead in DiagnosisText.Leads(report.Diagnosis))
+        // Causes follow directly, with all their evidence.
+        foreach (var lead in report.Diagnosis is { Causes.IsEmpty: true } ? DiagnosisText.Leads(report.Diagnosis) : [])
         {
             page.Add($"<p><b>{lead}</b></p>");
         }
@@ -74,7 +75,7 @@ internal static class VerdictPart
         {
             var warmUp = WorkText.SayWarmUp(report.WarmUp);
             var lost = report.Drones.Count(drone => drone.Lost);
-            var whole = extras.IsLive ? Figures.Clock(extras.Duration) : "load";
+            var whole = extras is { IsLive: true, Duration: { } planned } ? Figures.Clock(planned) : "load";
             var failed = report.Totals.Failed > 0 ? $", {Figures.Count(report.Totals.Failed)} failed" : "";
             var noun = report.Totals.Finished == 1 ? "iteration" : "iterations";
             page.Add($"<span><b>{Figures.Clock(report.RunTime)}</b> of {whole}{warmUp}</span>");

@@ -1,0 +1,49 @@
+using System.Text.RegularExpressions;
+using Orca.Results;
+using Orca.Results.Console;
+using Orca.TestKit;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>Whatever the outcome of a generated run, the console's summary says each sentence and each error once.</summary>
+public sealed class ConsoleOracleTests
+{
+    // No cell is cut, and no sentence wraps.
+    private const int Width = 10_000;
+
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public void Write_GeneratedRuns_SaysEachThingOnce()
+    {
+        var seeds = Enumerable.Range(1, Seeds.Count(few: 30, many: 300));
+        var reports = seeds.Select(seed => (Seed: seed, Report: new OracleRun(OracleTests.Draw(seed)).Run())).ToList();
+
+        var faults = reports.SelectMany(run => FindFaults(run.Report).Take(1).Select(fault => $"Seed {run.Seed}: {fault}")).ToList();
+
+        Assert.True(faults.Count == 0, string.Join("\n\n", faults));
+        Assert.Contains(reports, run => run.Report.Verdict == Verdict.Passed);
+        Assert.Contains(reports, run => run.Report.Sentence.Request is not null);
+        Assert.Contains(reports, run => run.Report is { Sentence: { Code: "iterations-failed", Request: null } });
+    }
+
+    private static IEnumerable<string> FindFaults(RunReport report)
+    {
+        var summary = string.Join('\n', new ConsoleSummary(report, new(false), Width).Write(quiet: false));
+        var ending = new ConsoleSummary(report, new(false), Width).Write(quiet: true);
+        var sentences = ending.SelectMany(line => Regex.Split(line.Trim(' ', '·'), @"(?<=\.) (?=[A-Z'\d])"))
+            .Where(text => text.EndsWith('.'));
+        var messages = report.Scenarios.Select(scenario => scenario.Measured)
+            .SelectMany(work => work.Errors.Concat(work.Steps.SelectMany(step => step.Errors)))
+            .Select(error => error.Sample?.Split('\n')[0].TrimEnd('.')).OfType<string>();
+        string[] required = [report.Sentence.Text, report.Verdict.ToString().ToUpperInvariant(), .. sentences];
+
+        return required.Where(text => Count(text) != 1).Concat(messages.Where(text => Count(text) > Math.Max(1, CountScenarios(text))))
+            .Select(text => $"{Count(text)} times '{text}' in:{summary}");
+
+        // Scenarios that fail with the same message each have a reason, with their own count and line.
+        int CountScenarios(string text) =>
+            report.Reasons.Where(reason => reason.Text.Contains(text, StringComparison.Ordinal)).DistinctBy(one => one.Scenario).Count();
+
+        int Count(string text) => Regex.Count(summary, $@"(?<!\w){Regex.Escape(text)}(?!\w)");
+    }
+}
