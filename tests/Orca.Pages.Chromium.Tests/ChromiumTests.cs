@@ -74,6 +74,9 @@ public sealed class ChromiumTests(Chromium chromium) : IClassFixture<Chromium>
         {
             var page = await profile.NewPageAsync();
             await page.GotoAsync(site.Origin, new() { WaitUntil = WaitUntilState.NetworkIdle });
+
+            // On a busy machine, the network can be idle before the first paint, which loads a lazy image.
+            await page.WaitForFunctionAsync("() => [...document.images].every(image => image.complete)");
             await page.CloseAsync();
             AssetCase.AssertLogged(expected, site);
         }
