@@ -297,6 +297,7 @@ internal sealed class Leader
             Members = _view.GetMembers(),
             RunTime = _results.RunTime ?? TimeSpan.Zero,
             SinceLastStep = _options.Clock.GetElapsedTime(_stepSince),
+            IsTakenOver = _prepared is null,
             Transfer = _options.Sender?.Progress?.GetStatus(),
             InTouchFor = _view.InTouchFor,
             Time = _clock.Now,

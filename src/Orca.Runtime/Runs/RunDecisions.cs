@@ -146,11 +146,23 @@ internal static class RunDecisions
         {
             Phase = RunPhase.Running,
             Roster = [.. run.Document.Roster.Select(entry => WithCheck(run, entry))],
-            StartTime = run.Time + (run.LocalDrones is null ? RunTimings.StartAhead : RunTimings.StartAheadInProcess),
+            StartTime = run.Time + GetStartAhead(run),
             Shares = [.. active.Select((entry, rank) => new ShareEntry(entry.Member, 0, 0, slots[rank]))],
         });
 
         bool IsQuorum(List<MemberRecord?> records) => LocationRules.HasQuorum(run.Plan, records.Select(record => record!.Location));
+    }
+
+    // The start takes a few more round trips than the step that the members have just followed. One that misses the signal needs a heartbeat more.
+    private static TimeSpan GetStartAhead(RunStatus run)
+    {
+        if (run.LocalDrones is not null)
+        {
+            return RunTimings.StartAheadInProcess;
+        }
+
+        var needed = (2 * run.SinceLastStep) + RunTimings.HeartbeatPeriod;
+        return run.IsTakenOver || needed > RunTimings.StartAhead ? RunTimings.StartAhead : needed;
     }
 
     private static RosterEntry WithCheck(RunStatus run, RosterEntry entry) =>
@@ -350,6 +362,9 @@ internal sealed record RunStatus
 
     /// <summary>The time since the run entered its phase, or a step in it such as the setup for the swarm.</summary>
     public required TimeSpan SinceLastStep { get; init; }
+
+    /// <summary>Whether another leader began the run, so that this one may have seen only the end of the last step.</summary>
+    public bool IsTakenOver { get; init; }
 
     /// <summary>The packages that the leader sends through Redis, or null if none has moved.</summary>
     public TransferStatus? Transfer { get; init; }

@@ -50,7 +50,7 @@ internal static class RunTimings
     /// <summary>A member counts for the quorum while it was seen so recently.</summary>
     public static readonly TimeSpan SeenWithin = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long before the common start the leader announces it. By then, all members have read it.</summary>
+    /// <summary>How long before the common start the leader announces it, at most. By then, all members have read it.</summary>
     public static readonly TimeSpan StartAhead = TimeSpan.FromSeconds(2);
 
     /// <summary>The same if all members are in the leader's process, which read it at once.</summary>

@@ -98,15 +98,19 @@ public sealed class RunDecisionsTests
         Assert.Equal("0 of 1 drones are ready; left out: a: No disk.; b: No memory.", Decide(run)!.Problem!.What);
     }
 
-    [Fact]
-    public void Starting_AllAreArmed_StartsAllAtOneTime()
+    [Theory]
+    [InlineData(100, false, 700)]
+    [InlineData(600, false, 1_700)]
+    [InlineData(60_000, false, 2_000)]
+    [InlineData(100, true, 2_000)]
+    public void Starting_AllAreArmed_StartsAllAtOneTimeThatTheSlowestCanMeet(int setUpMs, bool isTakenOver, int aheadMs)
     {
         var run = Starting() with { Members = Members(Member("a") with { Record = Record("a", MemberState.Armed) }, Member("b") with { Record = Record("b", MemberState.Armed) }) };
         run = run with { Document = run.Document with { SwarmIsSetUp = true } };
 
-        var next = Decide(run)!.Next;
+        var next = Decide(run with { SinceLastStep = TimeSpan.FromMilliseconds(setUpMs), IsTakenOver = isTakenOver })!.Next;
 
-        Assert.Equal((RunPhase.Running, run.Time.AddSeconds(2)), (next.Phase, next.StartTime));
+        Assert.Equal((RunPhase.Running, run.Time.AddMilliseconds(aheadMs)), (next.Phase, next.StartTime));
         Assert.Equal(["128:0+2*64", "128:1+2*64"], next.Shares.Select(share => share.Slots.ToString()));
     }
 

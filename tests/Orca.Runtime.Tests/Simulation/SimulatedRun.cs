@@ -15,6 +15,7 @@ internal sealed class SimulatedRun
     private readonly RunPlan _plan;
     private readonly SimulatedOperator _operator;
     private readonly bool _replaces;
+    private readonly bool _isUndisturbed;
     private readonly List<string> _violations = [];
     private RunReport? _report;
 
@@ -22,10 +23,12 @@ internal sealed class SimulatedRun
     {
         _dice = new(seed);
         _replaces = seed % 4 >= 2;
-        var calm = _dice.Next(5) == 0;
+        _isUndisturbed = seed % 8 == 0;
+        var calm = _dice.Next(5) == 0 || _isUndisturbed;
+        var farMs = _isUndisturbed ? 100 : 300;
         var weather = new Weather(
             _dice,
-            slowMs: 1 + (_dice.NextDouble() * (_dice.Next(4) == 0 ? 300 : 20)),
+            slowMs: 1 + (_dice.NextDouble() * (_dice.Next(4) == 0 ? farMs : 20)),
             requestLoss: calm ? 0 : _dice.NextDouble() * 0.08,
             answerLoss: calm ? 0 : _dice.NextDouble() * 0.08,
             messageLoss: _dice.Next(4) == 0 ? 1 : _dice.NextDouble() * 0.4,
@@ -66,9 +69,10 @@ internal sealed class SimulatedRun
             adversary.StandBy();
         }
 
-        adversary.Plan(_dice.Next(_dice.Next(4) == 0 ? 9 : 5), TimeSpan.FromSeconds(0.5), _plan.Duration + TimeSpan.FromSeconds(8));
+        var deeds = _isUndisturbed ? 0 : _dice.Next(_dice.Next(4) == 0 ? 9 : 5);
+        adversary.Plan(deeds, TimeSpan.FromSeconds(0.5), _plan.Duration + TimeSpan.FromSeconds(8));
         adversary.PlanReplacements(_replaces ? _dice.Next(1, 6) : 0, _plan.Duration);
-        if (_dice.Next(15) == 0)
+        if (_dice.Next(15) == 0 && !_isUndisturbed)
         {
             _swarm.World.Time.After(_dice.NextDouble() * _plan.Duration, () =>
             {
@@ -107,7 +111,7 @@ internal sealed class SimulatedRun
         Task Wait(CancellationToken ct) => Task.Delay(TimeSpan.FromSeconds(2 * _dice.NextDouble()), _swarm.World.Time, ct);
         _swarm.Workers.WhileSettingUpSwarm = (_, ct) => Wait(ct);
         _swarm.Workers.WhileSettingUp = (_, ct) => Wait(ct);
-        var (fails, inSwarm) = ($"drone-{_dice.Next(1, 9)}", _dice.Next(2) == 0);
+        var (fails, inSwarm) = (_isUndisturbed ? "" : $"drone-{_dice.Next(1, 9)}", _dice.Next(2) == 0);
         _swarm.Workers.FailsToSetUpSwarm = drone => inSwarm && drone == fails ? new("It failed.") : null;
         _swarm.Workers.FailsToSetUp = drone => !inSwarm && drone == fails ? new("It failed.") : null;
     }
@@ -171,6 +175,12 @@ internal sealed class SimulatedRun
         if (Verdict == Orca.Results.Verdict.Passed && missing > Math.Max(9, 0.01 * planned))
         {
             _violations.Add($"the run passed without {missing} of {planned} arrivals");
+        }
+
+        // Even distant drones that get no signals must learn of the start in time. A run fails if its iterations run out of time.
+        if (_isUndisturbed && (Verdict is not (Orca.Results.Verdict.Passed or Orca.Results.Verdict.Failed) || missing > 0))
+        {
+            _violations.Add($"nothing failed, but the run is {Verdict} and lacks {missing} of {planned} arrivals");
         }
     }
 
