@@ -73,18 +73,20 @@ public class RunSinksTests
     }
 
     [Fact]
-    public async Task Event_MoreThanLimitOverTime_SinkReceivesAll()
+    public async Task Event_ThousandsAtOnce_SinkReceivesAll()
     {
-        using var received = new SemaphoreSlim(0);
-        var sink = new RecordingSink("sound") { On = _ => Task.FromResult(received.Release()) };
+        var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var sink = new RecordingSink("sound") { On = _ => gate.Task };
         await using var sinks = new RunSinks([sink], _clock);
-        for (var i = 0; i < SinkQueue.Limit + 50; i++)
+        for (var i = 0; i < 3_000; i++)
         {
             sinks.Event(Event($"{i}"));
-            Assert.True(await received.WaitAsync(_patience, Token), $"Event {i} did not reach the sink.");
         }
 
+        gate.SetResult();
+
         Assert.Empty(await sinks.EndAsync(SampleReport.Make(), _patience, Token));
+        Assert.Equal(3_000, sink.Calls.Count(call => call.StartsWith("event", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Orca.Results.Sinks;
 /// <summary>Calls the methods of one sink in order, one at a time, in a separate loop.</summary>
 internal sealed class SinkQueue : IAsyncDisposable
 {
-    /// <summary>The maximum number of waiting intervals, and of waiting events.</summary>
+    /// <summary>The maximum number of waiting intervals.</summary>
     public const int Limit = 256;
 
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(5);
@@ -18,9 +18,7 @@ internal sealed class SinkQueue : IAsyncDisposable
     private readonly CancellationTokenSource _canceled = new();
     private readonly Task _loop;
     private int _intervalsWaiting;
-    private int _eventsWaiting;
     private long _intervalsLeftOut;
-    private long _eventsLeftOut;
     private volatile Problem? _failure;
 
     public SinkQueue(IRunSink sink, TimeProvider clock, ILogger logger)
@@ -33,7 +31,6 @@ internal sealed class SinkQueue : IAsyncDisposable
     {
         Other,
         Interval,
-        Event,
     }
 
     public void Begin(RunStarted started) => Enqueue(CallKind.Other, (sink, ct) => sink.BeginAsync(started, ct));
@@ -57,17 +54,8 @@ internal sealed class SinkQueue : IAsyncDisposable
     /// <summary>Adds an interval even if the queue is full. Used for the intervals of an earlier leader, and for the last ones of a run, which all come at once.</summary>
     public void Kept(RunInterval interval) => Enqueue(CallKind.Other, (sink, ct) => sink.IntervalAsync(interval, ct));
 
-    public void Event(RunEvent happened)
-    {
-        if (Interlocked.Increment(ref _eventsWaiting) > Limit)
-        {
-            Interlocked.Decrement(ref _eventsWaiting);
-            Interlocked.Increment(ref _eventsLeftOut);
-            return;
-        }
-
-        Enqueue(CallKind.Event, (sink, ct) => sink.EventAsync(happened, ct));
-    }
+    /// <summary>Adds an event. They have no limit, because the report keeps them all anyway, and thousands of drones join at once.</summary>
+    public void Event(RunEvent happened) => Enqueue(CallKind.Other, (sink, ct) => sink.EventAsync(happened, ct));
 
     /// <summary>Sends the report, and waits until the sink is done, up to the timeout.</summary>
     public async Task<IReadOnlyList<Problem>> EndAsync(RunReport report, TimeSpan timeout, CancellationToken ct)
@@ -104,10 +92,9 @@ internal sealed class SinkQueue : IAsyncDisposable
             problems.Add(unfinished);
         }
 
-        var (intervals, events) = (Interlocked.Read(ref _intervalsLeftOut), Interlocked.Read(ref _eventsLeftOut));
-        if (intervals + events > 0)
+        if (Interlocked.Read(ref _intervalsLeftOut) is > 0 and var intervals)
         {
-            problems.Add(new Problem($"Sink '{_sink.Name}' was too slow for the run: it didn't receive {intervals} intervals and {events} events."));
+            problems.Add(new Problem($"Sink '{_sink.Name}' was too slow for the run: it didn't receive {intervals} intervals."));
         }
 
         return problems;
@@ -152,10 +139,6 @@ internal sealed class SinkQueue : IAsyncDisposable
             if (kind == CallKind.Interval)
             {
                 Interlocked.Decrement(ref _intervalsWaiting);
-            }
-            else if (kind == CallKind.Event)
-            {
-                Interlocked.Decrement(ref _eventsWaiting);
             }
         }
     }
