@@ -35,6 +35,17 @@ internal sealed class PackageCompletion(BuildOutput build)
         return null;
     }
 
+    /// <summary>Changes the manifest of a package.</summary>
+    public static void EditNuspec(ZipArchive zip, Action<XDocument, XNamespace> edit)
+    {
+        using var stream = zip.Entries
+            .Single(entry => entry.FullName == entry.Name && entry.Name.EndsWith(".nuspec", StringComparison.OrdinalIgnoreCase)).Open();
+        var nuspec = XDocument.Load(stream);
+        edit(nuspec, nuspec.Root!.Name.Namespace);
+        stream.SetLength(0);
+        nuspec.Save(stream);
+    }
+
     private List<(string User, string Name)> FindOutsideReferences()
     {
         string[] files = [build.Assembly, .. build.References.Select(file => file.Source)];
@@ -64,11 +75,8 @@ internal sealed class PackageCompletion(BuildOutput build)
 
     private string PathOf(CopiedFile file) => file.IsForOneRuntime ? file.Target : _folder + file.Target;
 
-    private void SetDependencies(ZipArchive zip, IEnumerable<ResolvedLibrary> needed)
+    private void SetDependencies(ZipArchive zip, IEnumerable<ResolvedLibrary> needed) => EditNuspec(zip, (nuspec, names) =>
     {
-        using var stream = zip.Entries.Single(entry => entry.FullName == entry.Name && entry.Name.EndsWith(".nuspec", StringComparison.OrdinalIgnoreCase)).Open();
-        var nuspec = XDocument.Load(stream);
-        var names = nuspec.Root!.Name.Namespace;
         foreach (var group in nuspec.Descendants(names + "dependencies").Elements(names + "group").Where(group => (string?)group.Attribute("targetFramework") == build.Framework))
         {
             group.Elements().Where(dependency => build.Libraries.GetValueOrDefault(IdOf(dependency)) is { IsEmbedded: true }).Remove();
@@ -76,9 +84,6 @@ internal sealed class PackageCompletion(BuildOutput build)
                 .Select(library => new XElement(names + "dependency", new XAttribute("id", library.Id), new XAttribute("version", library.Version))).ToList());
         }
 
-        stream.SetLength(0);
-        nuspec.Save(stream);
-
         static string IdOf(XElement dependency) => (string)dependency.Attribute("id")!;
-    }
+    });
 }

@@ -1,8 +1,6 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.RegularExpressions;
 using Orca.Packages;
 
 namespace Orca.Hosting.Packing;
@@ -11,9 +9,8 @@ namespace Orca.Hosting.Packing;
 /// <param name="Id">The ID of the test package.</param>
 /// <param name="Version">Its version.</param>
 /// <param name="Feed">The folder feed.</param>
-internal sealed partial record PackedProject(string Id, string Version, string Feed)
+internal sealed record PackedProject(string Id, string Version, string Feed)
 {
-    private const string Described = "packed.txt";
     private const string Targets = "Pack.targets";
 
     /// <summary>The path of the package file.</summary>
@@ -61,6 +58,9 @@ internal sealed partial record PackedProject(string Id, string Version, string F
         return outcome;
     }
 
+    /// <summary>Returns whether a project hasn't changed since it was packed for a swarm.</summary>
+    public static bool IsPacked(string project) => LastPack.Read(GetFeed(project, isRelease: true), ProjectInputs.Find(project)) is { IsCurrent: true };
+
     /// <summary>Pushes the package to a feed. Default: the <c>defaultPushSource</c> of <c>nuget.config</c>.</summary>
     public async Task<Problem?> PushAsync(string? feed, CancellationToken ct) =>
         FeedPublisher.Open(feed, Environment.CurrentDirectory, Environment.GetEnvironmentVariable(FeedPublisher.KeyVariable))
@@ -70,11 +70,11 @@ internal sealed partial record PackedProject(string Id, string Version, string F
 
     private static async Task<Outcome<PackedProject>> FindOrPackAsync(string project, bool isRelease, CancellationToken ct)
     {
-        var feed = GetFeed(Path.GetFileNameWithoutExtension(project), isRelease ? "release" : "debug", project);
-        var inputs = ProjectInputs.Find(project);
-        if (Find(feed, inputs) is { } kept)
+        var (feed, inputs) = (GetFeed(project, isRelease), ProjectInputs.Find(project));
+        var last = LastPack.Read(feed, inputs);
+        if (last is { IsCurrent: true })
         {
-            return kept;
+            return last.Packed;
         }
 
         await Console.Error.WriteLineAsync($"Packing {Path.GetRelativePath(Environment.CurrentDirectory, project)} …").ConfigureAwait(false);
@@ -83,6 +83,15 @@ internal sealed partial record PackedProject(string Id, string Version, string F
         {
             // A new version each time, because caches keep the contents of a version. The major version is Orca's own, because projects that reference Orca.Abstractions as a project depend on it in this version.
             var version = OrcaVersion.Number + "-local." + TimeProvider.System.GetUtcNow().ToString("yyyyMMddHHmmssfff", CultureInfo.InvariantCulture);
+            var recompilation = new Recompilation(project, feed);
+            if (last is not null && await recompilation.PackAsync(last.Packed.Package, version, folder, ct).ConfigureAwait(false) is { } edited)
+            {
+                var repacked = last.Packed with { Version = version };
+                repacked.Keep(edited);
+                LastPack.Write(repacked, inputs, last.Files);
+                return repacked;
+            }
+
             if (await PackAsync(project, folder, version, isRelease, ct).ConfigureAwait(false) is { } problem)
             {
                 return problem;
@@ -104,28 +113,12 @@ internal sealed partial record PackedProject(string Id, string Version, string F
 
             packed.Keep(package);
             var added = builds.SelectMany(build => build.References.Concat(build.Copied)).Select(file => file.Source);
-            await File.WriteAllLinesAsync(Path.Combine(feed, Described), [inputs.Fingerprint, packed.Id, version, .. added], ct).ConfigureAwait(false);
+            LastPack.Write(packed, inputs, [.. added, .. recompilation.Keep(folder)]);
             return packed;
         }
         finally
         {
             Directory.Delete(folder, recursive: true);
-        }
-    }
-
-    private static PackedProject? Find(string feed, ProjectInputs inputs)
-    {
-        try
-        {
-            return File.ReadAllLines(Path.Combine(feed, Described)) is [var fingerprint, var id, var version, .. var added] && fingerprint == inputs.Fingerprint
-                && new PackedProject(id, version, feed) is var kept && new FileInfo(kept.Package) is { Exists: true } package
-                && Array.TrueForAll(added, file => File.GetLastWriteTimeUtc(file) <= package.LastWriteTimeUtc)
-                ? kept
-                : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
         }
     }
 
@@ -156,48 +149,14 @@ internal sealed partial record PackedProject(string Id, string Version, string F
             "pack", project, "--output", folder, "--configuration", isRelease ? "Release" : "Debug", "--nologo", "--verbosity", "quiet",
             $"-p:PackageVersion={version}", $"-p:CustomAfterMicrosoftCommonTargets={Path.Combine(folder, Targets)}", "-p:IsPackable=true",
         ];
-        var (exitCode, text) = await DotnetAsync(command, ct).ConfigureAwait(false);
+        var (exitCode, text) = await DotnetCommand.RunAsync(command, ct).ConfigureAwait(false);
         var advice = $"'dotnet pack {(project.Contains(' ', StringComparison.Ordinal) ? $"\"{project}\"" : project)}' shows the same.";
-        return exitCode == 0 ? null : new Problem($"Packing {project} failed: {Errors(text)}") { Advice = advice };
+        return exitCode == 0 ? null : new Problem($"Packing {project} failed: {DotnetCommand.Errors(text)}") { Advice = advice };
     }
+
+    private static string GetFeed(string project, bool isRelease) =>
+        GetFeed(Path.GetFileNameWithoutExtension(project), isRelease ? "release" : "debug", project);
 
     private static string GetFeed(string name, string kind, string source) => Path.Combine(
         Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".orca", "packed", $"{name}-{kind}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(source)))[..8]}");
-
-    /// <summary>Runs <c>dotnet</c> and returns all that it writes.</summary>
-    public static async Task<(int ExitCode, string Text)> DotnetAsync(IReadOnlyList<string> arguments, CancellationToken ct)
-    {
-        // Now and then, the SDK loses the project that it makes in memory for a program in one file. The next try finds it.
-        var first = await RunDotnetAsync(arguments, ct).ConfigureAwait(false);
-        var hasLostProject = first.ExitCode != 0 && first.Text.Contains("MSB4025", StringComparison.Ordinal);
-        return hasLostProject ? await RunDotnetAsync(arguments, ct).ConfigureAwait(false) : first;
-    }
-
-    private static async Task<(int ExitCode, string Text)> RunDotnetAsync(IReadOnlyList<string> arguments, CancellationToken ct)
-    {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true })!;
-        process.StandardInput.Close();
-        try
-        {
-            var errors = process.StandardError.ReadToEndAsync(ct);
-            var text = await process.StandardOutput.ReadToEndAsync(ct).ConfigureAwait(false);
-            await process.WaitForExitAsync(ct).ConfigureAwait(false);
-            return (process.ExitCode, text + await errors.ConfigureAwait(false));
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            throw;
-        }
-    }
-
-    // One error is part of the sentence, more follow on their own lines.
-    public static string Errors(string text)
-    {
-        var errors = text.Split('\n').Select(line => line.Trim()).Where(line => ErrorLine().IsMatch(line)).Distinct().ToList();
-        return errors is [var only] ? only : Environment.NewLine + (errors.Count > 0 ? string.Join(Environment.NewLine, errors) : text.Trim());
-    }
-
-    [GeneratedRegex(@"\berror\b\s*(\w+\d+|:)", RegexOptions.IgnoreCase)]
-    private static partial Regex ErrorLine();
 }

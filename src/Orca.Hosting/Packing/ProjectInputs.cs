@@ -1,96 +1,174 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
-using System.Text.RegularExpressions;
 
 namespace Orca.Hosting.Packing;
 
-/// <summary>The files that a project or a program in one file is built from. They tell whether it has changed.</summary>
-internal sealed partial class ProjectInputs
+/// <summary>What a project or a program in one file is built from. It tells whether a build is still current, without MSBuild.</summary>
+/// <remarks>A stale build is far worse than a slow one. So in doubt, a file counts as an input.</remarks>
+internal sealed class ProjectInputs
 {
     private static readonly string[] Ignored = ["bin", "obj", "node_modules", "TestResults", "orca-reports"];
 
     // Files that MSBuild and NuGet also find in the folders above.
-    private static readonly string[] Inherited = ["Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "nuget.config", "NuGet.config", "NuGet.Config", "global.json"];
+    private static readonly string[] Inherited =
+    [
+        "Directory.Build.props", "Directory.Build.targets", "Directory.Build.rsp", "Directory.Packages.props",
+        "nuget.config", "NuGet.config", "NuGet.Config", "global.json", ".editorconfig", ".globalconfig",
+    ];
 
-    private ProjectInputs(IReadOnlyCollection<FileSystemInfo> files)
-    {
-        var list = new StringBuilder(typeof(ProjectInputs).Assembly.ManifestModule.ModuleVersionId.ToString());
-        foreach (var file in files.OrderBy(file => file.FullName, StringComparer.Ordinal))
-        {
-            list.Append(CultureInfo.InvariantCulture, $"\n{file.FullName} {(file as FileInfo)?.Length} {(file is FileInfo ? file.LastWriteTimeUtc.Ticks : 0)}");
-        }
+    // Files that the SDKs find beside a program in one file.
+    private static readonly string[] BesideProgram = ["orca*.json", "*.resx", "packages.lock.json"];
 
-        Fingerprint = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(list.ToString())));
-        Changed = files.Max(file => file.LastWriteTimeUtc);
-    }
+    private readonly SortedDictionary<string, FileSystemInfo> _files = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _settings = new(StringComparer.Ordinal);
+    private readonly HashSet<(string File, string Folder)> _read = [];
+    private readonly string _project;
 
-    /// <summary>Changes whenever a file is changed, added, or deleted.</summary>
-    public string Fingerprint { get; }
+    private ProjectInputs(string project) => _project = project;
+
+    /// <summary>Changes whenever a file is changed, added, or deleted, and with the SDK and the variables that the build reads.</summary>
+    public string Fingerprint => Hash(_files);
+
+    /// <summary>The same, but it stays if only the code of a program in one file changes.</summary>
+    public string FingerprintBesidesCode => IsFile(_project) ? Hash(_files.Where(file => file.Key != _project)) : Fingerprint;
 
     /// <summary>When a file or folder was last changed.</summary>
-    public DateTime Changed { get; }
+    public DateTime Changed => _files.Values.Max(file => file.LastWriteTimeUtc);
+
+    /// <summary>Whether the build names a file by a path that only MSBuild can work out, so that the fingerprint can miss a change.</summary>
+    public bool HasUnknownFiles { get; private set; }
+
+    /// <summary>Whether a version such as <c>1.*</c> lets a feed change the build.</summary>
+    public bool HasFloatingVersion { get; private set; }
+
+    public static bool IsFile(string project) => project.EndsWith(".cs", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Finds the files of a project, of the projects that it references, and the build files in the folders above.</summary>
     public static ProjectInputs Find(string project)
     {
-        var files = new Dictionary<string, FileSystemInfo>(StringComparer.Ordinal);
-        var isFile = project.EndsWith(".cs", StringComparison.OrdinalIgnoreCase);
-        var folder = Path.GetDirectoryName(project)!;
-        if (isFile)
+        var inputs = new ProjectInputs(Path.GetFullPath(project));
+        inputs.AddProject(inputs._project);
+        inputs.AddSdks();
+        return inputs;
+    }
+
+    private string Hash(IEnumerable<KeyValuePair<string, FileSystemInfo>> files)
+    {
+        var list = new StringBuilder(typeof(ProjectInputs).Assembly.ManifestModule.ModuleVersionId.ToString()).AppendJoin('\n', _settings);
+        foreach (var (path, entry) in files)
         {
-            files[project] = new FileInfo(project);
-            AddFolder(new(Path.Combine(folder, "data")), files);
+            var (length, changed) = entry is FileInfo { Exists: true } file ? (file.Length, file.LastWriteTimeUtc.Ticks) : default;
+            list.Append(CultureInfo.InvariantCulture, $"\n{path} {length} {changed}");
+        }
+
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(list.ToString())));
+    }
+
+    private void AddProject(string project)
+    {
+        var folder = Path.GetDirectoryName(project)!;
+        if (!AddBuildFile(project, folder))
+        {
+            return;
+        }
+
+        if (IsFile(project))
+        {
+            Array.ForEach(BesideProgram, pattern => AddMatches(Path.Combine(folder, pattern), folder));
         }
         else
         {
-            AddFolder(new(folder), files);
+            AddFolder(new(folder), "*");
         }
 
-        foreach (var reference in FindReferences(project))
+        AddFolder(new(Path.Combine(folder, "data")), "*", skipsOutput: false);
+        foreach (var file in Above(folder).SelectMany(above => Inherited.Select(name => Path.Combine(above, name))))
         {
-            AddFolder(new(Path.GetDirectoryName(reference)!), files);
+            AddMatches(file, folder);
         }
-
-        foreach (var file in Above(folder).SelectMany(above => Inherited.Select(name => new FileInfo(Path.Combine(above, name)))).Where(file => file.Exists))
-        {
-            files[file.FullName] = file;
-        }
-
-        return new(files.Values);
     }
 
-    /// <summary>Finds the projects that a restored project references, also indirectly.</summary>
-    private static IReadOnlyList<string> FindReferences(string project)
+    // Returns false if the file is missing, or was read before.
+    private bool AddBuildFile(string path, string projectFolder)
     {
-        var folder = Path.GetDirectoryName(project)!;
-        if (project.EndsWith(".cs", StringComparison.OrdinalIgnoreCase))
+        if (!File.Exists(path) || !_read.Add((path, projectFolder)))
         {
-            var direct = File.ReadLines(project)
-                .Select(line => ProjectLine().Match(line))
-                .Where(match => match.Success)
-                .Select(match => Path.GetFullPath(match.Groups[1].Value, folder))
-                .SelectMany(path => Directory.Exists(path) ? Directory.GetFiles(path, "*.??proj") : [path])
-                .ToList();
-            return [.. direct.Concat(direct.SelectMany(FindReferences)).Distinct()];
+            return false;
         }
 
-        // With UseArtifactsOutput, the file is in a folder above.
-        var assets = Above(folder).Select(above => Path.Combine(above, "artifacts", "obj", Path.GetFileNameWithoutExtension(project), "project.assets.json"))
-            .Prepend(Path.Combine(folder, "obj", "project.assets.json"))
-            .FirstOrDefault(File.Exists);
-        if (assets is null)
+        AddFile(new(path));
+        var file = BuildFile.Read(path, projectFolder);
+        HasUnknownFiles |= file.HasUnknownFiles;
+        HasFloatingVersion |= file.HasFloatingVersion;
+        _settings.UnionWith(file.Settings);
+        file.Paths.ForEach(named => AddMatches(named, projectFolder));
+        foreach (var reference in file.Projects)
         {
-            return [];
+            Array.ForEach(Directory.Exists(reference) ? Directory.GetFiles(reference, "*.??proj") : [reference], AddProject);
         }
 
-        using var json = JsonDocument.Parse(File.ReadAllBytes(assets));
-        return json.RootElement.TryGetProperty("libraries", out var libraries)
-            ? [.. libraries.EnumerateObject()
-                .Where(library => library.Value.TryGetProperty("msbuildProject", out _))
-                .Select(library => Path.GetFullPath(library.Value.GetProperty("msbuildProject").GetString()!, folder))]
-            : [];
+        return true;
+    }
+
+    // A path with wildcards stands for all files with its name, below its first wildcard.
+    private void AddMatches(string path, string projectFolder)
+    {
+        var (folder, name) = (Path.GetDirectoryName(path) ?? path, Path.GetFileName(path));
+        if (folder.AsSpan().ContainsAny('*', '?') || name == "**")
+        {
+            AddFolder(new(Path.GetDirectoryName(path[..(path.AsSpan().IndexOfAny('*', '?') + 1)])!), name);
+            return;
+        }
+
+        string[] files = name.AsSpan().ContainsAny('*', '?') && Directory.Exists(folder) ? Directory.GetFiles(folder, name) : [path];
+        foreach (var file in files.Where(File.Exists))
+        {
+            AddFile(new(file));
+            if (Path.GetExtension(file) is ".props" or ".targets" or ".projitems" || (IsFile(file) && IsFile(_project)))
+            {
+                AddBuildFile(file, projectFolder);
+            }
+        }
+    }
+
+    private void AddFolder(DirectoryInfo folder, string pattern, bool skipsOutput = true)
+    {
+        // A link to a folder above would never end.
+        var real = folder.Exists ? (folder.ResolveLinkTarget(returnFinalTarget: true) ?? folder).FullName : null;
+        if (real is null || !_read.Add(($"{pattern} {skipsOutput}", real)))
+        {
+            return;
+        }
+
+        _files[folder.FullName] = folder;
+        Array.ForEach(folder.GetFiles(pattern), AddFile);
+        foreach (var inner in folder.GetDirectories().Where(inner => !skipsOutput || !(inner.Name[0] == '.' || Ignored.Contains(inner.Name))))
+        {
+            AddFolder(new(Path.Combine(real, inner.Name)), pattern, skipsOutput);
+        }
+    }
+
+    // A link keeps its time and length when its target changes.
+    private void AddFile(FileInfo file) =>
+        _files[file.FullName] = file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true)!;
+
+    // 'dotnet' chooses among its SDKs by the global.json of the current folder.
+    private void AddSdks()
+    {
+        var dotnet = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+            .Select(folder => new FileInfo(Path.Combine(folder, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet")))
+            .FirstOrDefault(file => file.Exists);
+        var installed = Path.GetDirectoryName((dotnet?.ResolveLinkTarget(returnFinalTarget: true) ?? dotnet)?.FullName);
+        if (installed is not null && Directory.Exists(Path.Combine(installed, "sdk")))
+        {
+            _settings.UnionWith(Directory.GetDirectories(Path.Combine(installed, "sdk")));
+        }
+
+        foreach (var above in Above(Environment.CurrentDirectory))
+        {
+            AddMatches(Path.Combine(above, "global.json"), above);
+        }
     }
 
     // The folder itself comes first.
@@ -101,27 +179,4 @@ internal sealed partial class ProjectInputs
             yield return above;
         }
     }
-
-    private static void AddFolder(DirectoryInfo folder, Dictionary<string, FileSystemInfo> files)
-    {
-        if (!folder.Exists || !files.TryAdd(folder.FullName, folder))
-        {
-            return;
-        }
-
-        foreach (var entry in folder.EnumerateFileSystemInfos().Where(entry => !entry.Name.StartsWith('.')))
-        {
-            if (entry is not DirectoryInfo inner)
-            {
-                files[entry.FullName] = entry;
-            }
-            else if (!Ignored.Contains(inner.Name))
-            {
-                AddFolder(inner, files);
-            }
-        }
-    }
-
-    [GeneratedRegex(@"^#:project\s+(\S.*?)\s*$")]
-    private static partial Regex ProjectLine();
 }

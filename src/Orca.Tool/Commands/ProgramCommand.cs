@@ -38,10 +38,10 @@ internal static class ProgramCommand
             return output.Problem(problem);
         }
 
-        var isFile = program.Name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase);
-        if (isFile && output.Json && await PackedProject.DotnetAsync(["build", program.Name, "--nologo", "--verbosity", "quiet"], ct).ConfigureAwait(false) is ( > 0, var errors))
+        var isFile = ProjectInputs.IsFile(program.Name);
+        if (isFile && output.Json && await DotnetCommand.RunAsync(["build", program.Name, "--nologo", "--verbosity", "quiet"], ct).ConfigureAwait(false) is ( > 0, var errors))
         {
-            return output.Problem(new($"Building {program.Name} failed: {PackedProject.Errors(errors)}"));
+            return output.Problem(new($"Building {program.Name} failed: {DotnetCommand.Errors(errors)}"));
         }
 
         // 'dotnet run' would write the compiler's warnings into the JSON.
@@ -54,7 +54,10 @@ internal static class ProgramCommand
         };
         if (parsed.Has(RunOptions.Redis) && !parsed.Has(ProgramArguments.Help))
         {
-            if (await CheckArgumentsAsync(command, environment, ct).ConfigureAwait(false) is not ExitCode.Passed and var exitCode)
+            // A wrong argument shouldn't cost a pack or a push. Without these, the run itself reports it as soon.
+            var isPushed = program.IsPushed(push, parsed.Has(RunOptions.NoPush));
+            if ((isPushed || !PackedProject.IsPacked(program.Name))
+                && await CheckArgumentsAsync(command, environment, ct).ConfigureAwait(false) is not ExitCode.Passed and var exitCode)
             {
                 return exitCode == ExitCode.Interrupted ? exitCode : ExitCode.BadInput;
             }
@@ -64,7 +67,6 @@ internal static class ProgramCommand
                 return output.Problems(problems);
             }
 
-            var isPushed = program.IsPushed(push, parsed.Has(RunOptions.NoPush));
             if ((isPushed ? await packed.PushAsync(push, ct).ConfigureAwait(false) : CheckSending(packed)) is { } undelivered)
             {
                 return output.Problem(undelivered);

@@ -14,10 +14,11 @@ internal static class BuiltProgram
         // The time of a folder tells of deleted files, but it also changes with the first report. So the list of the files is kept.
         var list = Path.Combine(folder, "obj", "orca.inputs");
         var built = Find(folder);
-        var isCurrent = built is not null && (inputs.Changed <= built.LastWriteTimeUtc || (File.Exists(list) && await File.ReadAllTextAsync(list, ct).ConfigureAwait(false) == inputs.Fingerprint));
+        var isCurrent = built is not null && !inputs.HasUnknownFiles
+            && (inputs.Changed <= built.LastWriteTimeUtc || (File.Exists(list) && await File.ReadAllTextAsync(list, ct).ConfigureAwait(false) == inputs.Fingerprint));
         if (!isCurrent)
         {
-            var (exitCode, _) = await PackedProject.DotnetAsync(["build", project, "--nologo", "--verbosity", "quiet"], ct).ConfigureAwait(false);
+            var (exitCode, _) = await DotnetCommand.RunAsync(["build", project, "--nologo", "--verbosity", "quiet"], ct).ConfigureAwait(false);
             built = exitCode == 0 ? Find(folder) : null;
         }
 

@@ -63,7 +63,7 @@ public sealed class PackedProjectTests : IDisposable
     [InlineData("MSB4025", 1, 0, 2)]
     [InlineData("MSB4025", 9, 1, 2)]
     [InlineData("CS1002", 1, 1, 1)]
-    public async Task DotnetAsync_BuildFails_TriesOnceMoreOnlyForALostProject(string error, int failures, int exitCode, int tries)
+    public async Task DotnetCommand_BuildFails_TriesOnceMoreOnlyForALostProject(string error, int failures, int exitCode, int tries)
     {
         var project = _folder.Write("flaky.proj", $"""
             <Project>
@@ -75,7 +75,7 @@ public sealed class PackedProjectTests : IDisposable
             </Project>
             """);
 
-        var ended = await PackedProject.DotnetAsync(["msbuild", project], TestContext.Current.CancellationToken);
+        var ended = await DotnetCommand.RunAsync(["msbuild", project], TestContext.Current.CancellationToken);
 
         Assert.Equal((exitCode, tries), (ended.ExitCode, File.ReadAllLines(_folder.At("tries.txt")).Length));
     }

@@ -1,0 +1,56 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+
+namespace Orca.Hosting.Packing;
+
+/// <summary>Runs the <c>dotnet</c> command, and finds the errors in its output.</summary>
+internal static partial class DotnetCommand
+{
+    /// <summary>Runs it, by default in the current folder, and returns all that it writes.</summary>
+    public static async Task<(int ExitCode, string Text)> RunAsync(string[] arguments, CancellationToken ct, string? folder = null)
+    {
+        // Now and then, the SDK loses the project that it makes in memory for a program in one file. The next try finds it.
+        var first = await RunOnceAsync(arguments, folder, ct).ConfigureAwait(false);
+        var hasLostProject = first.ExitCode != 0 && first.Text.Contains("MSB4025", StringComparison.Ordinal);
+        return hasLostProject ? await RunOnceAsync(arguments, folder, ct).ConfigureAwait(false) : first;
+    }
+
+    private static async Task<(int ExitCode, string Text)> RunOnceAsync(string[] arguments, string? folder, CancellationToken ct)
+    {
+        using var process = Process.Start(new ProcessStartInfo("dotnet", arguments)
+        {
+            WorkingDirectory = folder,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            RedirectStandardInput = true,
+        })!;
+        process.StandardInput.Close();
+        try
+        {
+            var errors = process.StandardError.ReadToEndAsync(ct);
+            var text = await process.StandardOutput.ReadToEndAsync(ct).ConfigureAwait(false);
+            await process.WaitForExitAsync(ct).ConfigureAwait(false);
+            return (process.ExitCode, text + await errors.ConfigureAwait(false));
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill(entireProcessTree: true);
+            throw;
+        }
+    }
+
+    // One error is part of the sentence, more follow on their own lines.
+    public static string Errors(string text)
+    {
+        var errors = text.Split('\n').Select(line => line.Trim()).Where(line => ErrorLine().IsMatch(line)).Distinct().ToList();
+        if (errors is [var only])
+        {
+            return only;
+        }
+
+        return Environment.NewLine + (errors.Count > 0 ? string.Join(Environment.NewLine, errors) : text.Trim());
+    }
+
+    [GeneratedRegex(@"\berror\b\s*(\w+\d+|:)", RegexOptions.IgnoreCase)]
+    private static partial Regex ErrorLine();
+}

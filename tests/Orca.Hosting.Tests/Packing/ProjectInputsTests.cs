@@ -1,0 +1,150 @@
+using Orca.Hosting.Packing;
+using Orca.TestKit;
+
+namespace Orca.Tests.Hosting.Packing;
+
+public sealed class ProjectInputsTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+    private readonly string _program;
+
+    public ProjectInputsTests()
+    {
+        _program = _folder.Write("tests/load/load.cs", """
+            #:sdk Orca.Sdk@2.4.0
+            #:project ../../src/Client
+            #:include ../helpers/*.cs
+            Run();
+            """);
+        _folder.Write("tests/helpers/LogIn.cs", "#:include ../deep/Token.cs");
+        _folder.Write("src/Client/Client.csproj", """
+            <Project Sdk="Microsoft.NET.Sdk">
+              <ItemGroup>
+                <ProjectReference Condition="'$(A)' > '1'" Include='..\Core\Core.csproj' />
+                <Compile Include="../Shared/**/*.cs;../One.cs" />
+                <Reference Include="Vendor"><HintPath>../../vendor/Vendor.dll</HintPath></Reference>
+                <InternalsVisibleTo Include="$(AssemblyName).Tests" />
+                <PackageReference Include="Library" Version="$(LibraryVersion)" />
+              </ItemGroup>
+            </Project>
+            """);
+        _folder.Write("src/Core/Core.csproj", "<Project />");
+        _folder.Write("src/Directory.Build.props", """
+            <Project>
+              <Import Project="$([MSBuild]::GetPathOfFileAbove('Directory.Build.props', '$(MSBuildThisFileDirectory)../'))" />
+              <Import Project="$(MSBuildThisFileDirectory)../eng/Common.props" />
+            </Project>
+            """);
+        _folder.Write("eng/Common.props", """<Project><Import Project="Versions.props" /><Import Project="Common.props" /></Project>""");
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("tests/load/data/users.csv")]
+    [InlineData("tests/load/data/bin/.hidden")]
+    [InlineData("tests/load/orca.json")]
+    [InlineData("tests/load/orca.staging.json")]
+    [InlineData("tests/helpers/Cart.cs")]
+    [InlineData("tests/deep/Token.cs")]
+    [InlineData("src/Client/Api/Orders.cs")]
+    [InlineData("src/Core/Money.cs")]
+    [InlineData("src/Shared/New/Folder.cs")]
+    [InlineData("src/One.cs")]
+    [InlineData("src/Directory.Build.targets")]
+    [InlineData("vendor/Vendor.dll")]
+    [InlineData("eng/Versions.props")]
+    [InlineData("Directory.Packages.props")]
+    [InlineData("global.json")]
+    public void Fingerprints_InputIsAddedChangedOrDeleted_Change(string file)
+    {
+        List<(string, string)> seen = [Fingerprints()];
+        _folder.Write(file, "one");
+        seen.Add(Fingerprints());
+        _folder.Write(file, "another");
+        seen.Add(Fingerprints());
+        File.Delete(_folder.At(file));
+        seen.Add(Fingerprints());
+
+        Assert.All(seen.Zip(seen.Skip(1)), step => Assert.True(step.First.Item1 != step.Second.Item1 && step.First.Item2 != step.Second.Item2));
+    }
+
+    [Theory]
+    [InlineData("tests/load/orca-reports/run/report.json")]
+    [InlineData("tests/load/other.cs")]
+    [InlineData("src/Client/obj/project.assets.json")]
+    [InlineData("src/Client/.git/index")]
+    public void Fingerprints_OtherFileIsAdded_Stay(string file)
+    {
+        var before = Fingerprints();
+        _folder.Write(file, "one");
+
+        Assert.Equal(before, Fingerprints());
+        Assert.True(ProjectInputs.Find(_program) is { HasUnknownFiles: false, HasFloatingVersion: false });
+    }
+
+    [Theory]
+    [InlineData("\nRunAgain();", true)]
+    [InlineData("\n#:property Optimize=false", false)]
+    public void FingerprintBesidesCode_ProgramIsEdited_StaysOnlyForCode(string added, bool stays)
+    {
+        var before = Fingerprints();
+        File.AppendAllText(_program, added);
+
+        Assert.Equal((false, stays), (before.All == Fingerprints().All, before.BesidesCode == Fingerprints().BesidesCode));
+    }
+
+    [Fact]
+    public void Fingerprints_VariableThatTheBuildReadsChanges_Change()
+    {
+        var name = $"ORCA_TEST_{Guid.NewGuid():N}";
+        _folder.Write("eng/Versions.props", $"<Project><PropertyGroup><DefineConstants>$({name})</DefineConstants></PropertyGroup></Project>");
+        var before = Fingerprints();
+        Environment.SetEnvironmentVariable(name, "STAGING");
+
+        Assert.NotEqual(before.BesidesCode, Fingerprints().BesidesCode);
+    }
+
+    [Fact]
+    public void Fingerprints_TargetOfALinkChanges_Change()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Links need a privilege there.");
+        Directory.CreateDirectory(_folder.At("tests/load/data"));
+        File.CreateSymbolicLink(_folder.At("tests/load/data/users.csv"), _folder.Write("users.csv", "one"));
+        Directory.CreateSymbolicLink(_folder.At("tests/load/data/itself"), _folder.At("tests/load/data"));
+        var before = Fingerprints();
+        _folder.Write("users.csv", "another");
+
+        Assert.NotEqual(before.BesidesCode, Fingerprints().BesidesCode);
+    }
+
+    [Theory]
+    [InlineData("tests/deep/Token.cs", "#:package Library@1.*")]
+    [InlineData("tests/deep/Token.cs", "#:package Library@*")]
+    [InlineData("src/Core/Core.csproj", """<PackageReference Include="Library" Version="2.0.0-*" />""")]
+    [InlineData("src/Core/Core.csproj", """<PackageReference Include="Library" VersionOverride = "[1.*, 2)" />""")]
+    [InlineData("eng/Versions.props", "<LibraryVersion>1.4.*</LibraryVersion>")]
+    public void Find_FloatingVersion_SaysSo(string file, string text)
+    {
+        _folder.Write(file, text);
+
+        Assert.True(ProjectInputs.Find(_program).HasFloatingVersion);
+    }
+
+    [Theory]
+    [InlineData("""<Import Project="$(RepoRoot)eng/More.props" />""")]
+    [InlineData("""<ProjectReference Include="$(Sources)/Other.csproj" />""")]
+    [InlineData("""<Compile Include="$(Shared)*.cs" />""")]
+    public void Find_PathWithAProperty_HasUnknownFiles(string text)
+    {
+        _folder.Write("src/Core/Core.csproj", text);
+
+        Assert.True(ProjectInputs.Find(_program).HasUnknownFiles);
+    }
+
+    private (string All, string BesidesCode) Fingerprints()
+    {
+        var inputs = ProjectInputs.Find(_program);
+        return (inputs.Fingerprint, inputs.FingerprintBesidesCode);
+    }
+}
