@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Plans;
@@ -12,11 +11,11 @@ internal static class LeaderSide
 {
     public static async Task<int> RunAsync(string endpoint, int drones, int seconds)
     {
-        ThreadPool.SetMinThreads(32, 8);
         var text = $$"""
             {
               "package": "Orca.Bench@1.0.0",
               "quorum": {{drones}},
+              "locations": ["{{string.Join("\", \"", Setting.Locations)}}"],
               "scenarios": { "load": { "maxUsers": 1000000, "load": [ { "rate": {{drones * SyntheticMeasurements.PerSecond}}, "for": "{{seconds}}s" } ] } },
               "limits": { "lateness": "30s", "notStarted": 1, "delivered": 0 }, "grace": "10s", "seed": 42
             }
@@ -27,15 +26,14 @@ internal static class LeaderSide
             return 1;
         }
 
-        await using var connection = DroneSide.Connect(endpoint, "leader");
-        await using var meter = await CostSink.OpenAsync(endpoint);
-        var began = Stopwatch.GetTimestamp();
+        await using var connection = Setting.Connect(endpoint, "leader");
+        var (meter, began) = (new CostSink(), TimeProvider.System.GetUtcNow());
         var result = await new Leader(
             new LeaderOptions
             {
                 Leader = "leader",
-                RunId = $"bench-{drones}",
-                Names = DroneSide.Names,
+                RunId = Setting.RunId,
+                Names = Setting.Names,
                 Store = new RedisSwarmStore(connection),
                 Sinks = [meter],
                 Clock = TimeProvider.System,
@@ -54,13 +52,12 @@ internal static class LeaderSide
             await Console.Error.WriteLineAsync($"{problem}");
         }
 
-        // Subtract StartAhead: the common start is that long after all drones are ready.
-        var after = Stopwatch.GetElapsedTime(began).TotalSeconds - meter.BeganAfter(began) - RunTimings.StartAhead.TotalSeconds - seconds;
+        var (before, after) = ((meter.Start - began).TotalSeconds, (TimeProvider.System.GetUtcNow() - meter.Start).TotalSeconds - seconds);
         var measured = (long)drones * seconds * SyntheticMeasurements.PerSecond;
         var lost = report.Drones.Count(drone => drone.Lost);
         await Console.Out.WriteLineAsync(string.Create(
             CultureInfo.InvariantCulture,
-            $"| {drones:N0} | {meter.Row()} | {meter.BeganAfter(began):0.0} s | {after:0.0} s | {(report.Totals.Started == measured ? "exact" : $"{report.Totals.Started:N0} of {measured:N0}")}{(lost > 0 ? $", {lost} lost" : "")} |"));
+            $"| {drones:N0} | {meter.Row()} | {before:0.0} s | {after:0.0} s | {(report.Totals.Started == measured ? "exact" : $"{report.Totals.Started:N0} of {measured:N0}")}{(lost > 0 ? $", {lost} lost" : "")} |"));
         return 0;
     }
 }

@@ -1,19 +1,18 @@
 using System.Diagnostics;
 using System.Globalization;
+using Orca.Swarm.Redis;
 using Orca.SwarmBench;
 using Orca.TestKit.Servers;
 
-// Runs a leader in one process and simulated drones in another, with a separate redis-server:
-//   dotnet run -c Release --project bench/swarm -- 100,250,500,1000 40      # numbers of drones, seconds of load for each
+// Runs a leader on one processor, and simulated drones in three locations in this process, with a separate redis-server:
+//   dotnet run -c Release --project bench/swarm -- 100,1000,3000 60      # numbers of drones, seconds of load for each
 switch (args)
 {
-    case ["drones", var endpoint, var count]:
-        return await DroneSide.RunAsync(endpoint, int.Parse(count, CultureInfo.InvariantCulture));
     case ["leader", var endpoint, var drones, var seconds]:
-        return await LeaderSide.RunAsync(endpoint, int.Parse(drones, CultureInfo.InvariantCulture), int.Parse(seconds, CultureInfo.InvariantCulture));
+        return await LeaderSide.RunAsync(endpoint, Number(drones), Number(seconds));
     case [var sizes, var seconds]:
-        Console.WriteLine("| Drones | Intervals | Leader CPU | Redis CPU | To Redis, MB/s | From Redis, MB/s | Commands/s | Leader's CPU time in all | Leader's peak memory | Redis memory | Interval delay, median / maximum | Time to join and set up | Time to finish and report | Totals |");
-        Console.WriteLine("|---|---|---|---|---|---|---|---|---|---|---|---|---|---|");
+        Console.WriteLine("| Drones | Intervals | Leader's CPU | Its CPU time in all | Its peak memory | Interval delay, median / maximum "
+            + "| Time to join and set up | Time to finish and report | Totals | Run document |\n|---|---|---|---|---|---|---|---|---|---|");
         foreach (var size in sizes.Split(','))
         {
             await MeasureAsync(size, seconds);
@@ -21,25 +20,20 @@ switch (args)
 
         return 0;
     default:
-        await Console.Error.WriteLineAsync("usage: swarm <numbers of drones, such as 100,250,500,1000> <seconds of load>");
+        await Console.Error.WriteLineAsync("usage: swarm <numbers of drones, such as 100,1000,3000> <seconds of load, a multiple of drones / 100>");
         return 2;
 }
 
 static async Task MeasureAsync(string size, string seconds)
 {
     await using var server = await RedisServer.StartAsync();
-    using var drones = Start("drones", server.Endpoint, size);
-    await drones.StandardOutput.ReadLineAsync();
-    using var leader = Start("leader", server.Endpoint, size, seconds);
-    Console.WriteLine(await leader.StandardOutput.ReadToEndAsync() is { Length: > 0 } row ? row.TrimEnd() : $"| {size} | no report |");
+    await using var connection = Setting.Connect(server.Endpoint, "drones");
+    var drones = new SimulatedDrones(new RedisSwarmStore(connection), Number(size), Number(seconds)).RunAsync();
+    string[] command = ["--cpu-list", "0", "dotnet", "exec", typeof(LeaderSide).Assembly.Location, "leader", server.Endpoint, size, seconds];
+    using var leader = Process.Start(new ProcessStartInfo("taskset", command) { RedirectStandardOutput = true })!;
+    var row = (await leader.StandardOutput.ReadToEndAsync()).TrimEnd();
     await leader.WaitForExitAsync();
-    drones.StandardInput.Close();
-    await drones.WaitForExitAsync();
+    Console.WriteLine(row.Length > 0 ? $"{row} {await drones / 1000} kB |" : $"| {size} | no report |");
 }
 
-static Process Start(params string[] arguments) => Process.Start(new ProcessStartInfo("dotnet", ["exec", typeof(DroneSide).Assembly.Location, .. arguments])
-{
-    RedirectStandardInput = true,
-    RedirectStandardOutput = true,
-    Environment = { ["DOTNET_gcServer"] = "0" },
-})!;
+static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
