@@ -31,15 +31,13 @@ internal sealed partial class BlazorTab(VirtualUser user, Tab tab, Answers answe
 
     public Answers Answers => answers;
 
-    public bool HasFailed => _session?.Screen.Failure is not null;
+    public Screen Screen => _session!.Screen;
 
     public override bool IsActive => _session is { Circuit.HasRoots: true } session && session.Screen.Loaded == tab.Page;
 
     public override PageSource Page => Screen.View.Page;
 
     public override string? Refusal => _refusal;
-
-    private Screen Screen => _session!.Screen;
 
     private Circuit Circuit => _session!.Circuit;
 
@@ -95,7 +93,7 @@ internal sealed partial class BlazorTab(VirtualUser user, Tab tab, Answers answe
         {
             // The server has left the page while the user was thinking or typing.
             var arrival = user.PageMeter.NameOf(wanted.Address);
-            await InStepAsync(arrival, () => FinishAsync(new(user, arrival, until: null), isOpening: false, ct));
+            await user.InStepAsync(arrival, () => FinishAsync(new(user, arrival, until: null), isOpening: false, ct));
             await EndWatchAsync();
         }
 
@@ -108,7 +106,7 @@ internal sealed partial class BlazorTab(VirtualUser user, Tab tab, Answers answe
             return FinishAsync(expected, isOpening: false, ct);
         });
 
-        Task RunAsync(string name, string verb, Func<Expectation, Task> act) => InStepAsync(name, () =>
+        Task RunAsync(string name, string verb, Func<Expectation, Task> act) => user.InStepAsync(name, () =>
         {
             user.PageMeter.Transcribe(() => $"{verb} '{name}'" + (gesture.Until is { } until ? $" until {Quotes.Of(until)}" : ""));
             _refusal = null;
@@ -149,15 +147,12 @@ internal sealed partial class BlazorTab(VirtualUser user, Tab tab, Answers answe
         _ => $"Submit {user.PageMeter.NameOf(Screen.Address)}",
     };
 
-    private Task InStepAsync(string name, Func<Task> act) =>
-        user.PageMeter.IsInStep ? act() : user.StepAsync(name, _ => new ValueTask(act())).AsTask();
-
     private async Task WaitAsync(Gesture gesture, CancellationToken ct)
     {
         await WebPage.ThinkAsync(user, gesture.Pause);
         await EndWatchAsync();
         var name = $"Wait for {PageUsers.Fold(gesture.Until!)}";
-        await InStepAsync(name, async () =>
+        await user.InStepAsync(name, async () =>
         {
             var expected = new Expectation(user, name, gesture.Until);
             lock (Screen.Lock)

@@ -82,6 +82,10 @@ public static class PageUsers
         return value;
     }
 
+    /// <summary>Does something as a step, unless the test is already in one.</summary>
+    internal static Task InStepAsync(this VirtualUser user, string name, Func<Task> act) =>
+        user.PageMeter.IsInStep ? act() : user.StepAsync(name, _ => new ValueTask(act())).AsTask();
+
     /// <summary>Returns a text without the suffixes of <see cref="Unique(VirtualUser, string)"/>, as the name of a step.</summary>
     internal static string Fold(string text) => UniqueSuffix.Pattern().Replace(text, "{id}");
 

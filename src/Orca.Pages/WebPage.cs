@@ -245,9 +245,9 @@ public sealed partial class WebPage
         (_within, _expectsRefusal) = (null, _expectsRefusal && !mayBeRefused);
         (var pause, _pause) = (_pause, 0);
         await ThinkAsync(_user, pause);
-        await (_user.PageMeter.IsInStep ? LoadAsync(ct) : _user.StepAsync(name, LoadAsync));
+        await _user.InStepAsync(name, LoadAsync);
 
-        async ValueTask LoadAsync(CancellationToken _)
+        async Task LoadAsync()
         {
             _user.PageMeter.Transcribe(() => (verb is null ? "submit" : $"{verb} '{name}'") + Entry.Describe(navigation.Fields));
             await _tab.NavigateAsync(navigation, mayBeRefused, ct);

@@ -48,7 +48,7 @@ public sealed class CircuitTests
             var page = await user.OpenBlazorAsync("/faults", until: "Throw", ct);
             await page.ClickAsync("Later", until: "Started", ct);
             server.Shop.Release();
-            await WaitAsync(() => ((Blazor.BlazorTab)page.Interactivity!).HasFailed, ct);
+            await WaitAsync(() => ((Blazor.BlazorTab)page.Interactivity!).Screen.Failure is not null, ct);
         });
 
         Assert.Contains("CircuitException: The circuit of /faults has ended with an error", result.Report!.Sentence.Text);

@@ -162,9 +162,9 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
                 + "files need JavaScript, which Orca doesn't run.");
         }
 
-        await (user.PageMeter.IsInStep || filling.HasMoreFiles ? SendAsync(ct) : user.StepAsync($"Upload {filling.Field}", SendAsync));
+        await (filling.HasMoreFiles ? SendAsync() : user.InStepAsync($"Upload {filling.Field}", SendAsync));
 
-        ValueTask SendAsync(CancellationToken _) => new(DoAsync(Notify, filling, ct));
+        Task SendAsync() => DoAsync(Notify, filling, ct);
 
         void Notify()
         {

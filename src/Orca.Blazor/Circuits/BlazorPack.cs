@@ -32,7 +32,13 @@ internal sealed class BlazorPack(CircuitConnection connection) : IHubProtocol
     public bool TryParseMessage(ref ReadOnlySequence<byte> input, IInvocationBinder binder, [NotNullWhen(true)] out HubMessage? message)
     {
         message = null;
-        if (!TryFindMessage(input, out var body))
+        var isWhole = TryFindMessage(input, out var length, out var body);
+        if (length > MostBytes)
+        {
+            throw Limits.Exceeded(connection.Page, Limits.Megabytes, "MB for one message of its circuit", "Show fewer rows at once.");
+        }
+
+        if (!isWhole)
         {
             return false;
         }
@@ -69,6 +75,25 @@ internal sealed class BlazorPack(CircuitConnection connection) : IHubProtocol
         or EndOfStreamException or OverflowException or ArgumentException or FormatException
         or InvalidOperationException or KeyNotFoundException or IndexOutOfRangeException;
 
+    /// <summary>Finds the first message, if all of it has arrived. It begins with its length, with seven bits in each byte.</summary>
+    public static bool TryFindMessage(ReadOnlySequence<byte> input, out long length, out ReadOnlySequence<byte> body)
+    {
+        var reader = new SequenceReader<byte>(input);
+        (length, body) = (0, default);
+        for (var (shift, hasMore) = (0, true); hasMore && shift < 35; shift += 7)
+        {
+            if (!reader.TryRead(out var part))
+            {
+                return false;
+            }
+
+            (length, hasMore) = (length | ((part & 0x7FL) << shift), part >= 0x80);
+        }
+
+        body = reader.Remaining >= length ? input.Slice(reader.Position, length) : default;
+        return reader.Remaining >= length;
+    }
+
     /// <summary>Reads what follows the type of an invocation.</summary>
     public static (string Target, object?[] Arguments) ReadInvocation(ref MessagePackReader reader)
     {
@@ -102,30 +127,5 @@ internal sealed class BlazorPack(CircuitConnection connection) : IHubProtocol
                 reader.Skip();
                 return null;
         }
-    }
-
-    // A message begins with its length, with seven bits in each byte.
-    private bool TryFindMessage(ReadOnlySequence<byte> input, out ReadOnlySequence<byte> body)
-    {
-        var reader = new SequenceReader<byte>(input);
-        var length = 0L;
-        body = default;
-        for (var (shift, hasMore) = (0, true); hasMore && shift < 35; shift += 7)
-        {
-            if (!reader.TryRead(out var part))
-            {
-                return false;
-            }
-
-            (length, hasMore) = (length | ((part & 0x7FL) << shift), part >= 0x80);
-        }
-
-        if (length > MostBytes)
-        {
-            throw Limits.Exceeded(connection.Page, Limits.Megabytes, "MB for one message of its circuit", "Show fewer rows at once.");
-        }
-
-        body = reader.Remaining >= length ? input.Slice(reader.Position, length) : default;
-        return reader.Remaining >= length;
     }
 }

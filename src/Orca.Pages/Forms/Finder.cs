@@ -191,17 +191,8 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
     }
 
     // A plain word could be a tag's name.
-    private IEnumerable<IElement> Selected(string text)
-    {
-        try
-        {
-            return text.AsSpan().IndexOfAny(".#[") >= 0 ? [.. Tree.Document.QuerySelectorAll(text).Where(IsWithin)] : [];
-        }
-        catch (DomException)
-        {
-            return [];
-        }
-    }
+    private IEnumerable<IElement> Selected(string text) =>
+        text.AsSpan().ContainsAny(".#[") && PageTree.TrySelect(Tree.Document, text) is { } found ? found.Where(IsWithin) : [];
 
     /// <summary>Returns whether an element is in the dialog that an interactive page has opened last, or whether none is open.</summary>
     private bool IsOnTop(IElement element) =>
@@ -234,17 +225,8 @@ internal sealed class Finder(PageSource page, FormInput input, string? within = 
 
     private PageException Ambiguous(string what) => new($"{what} {Place}. Choose one with Within and a CSS selector.");
 
-    private IHtmlCollection<IElement> Select(string css)
-    {
-        try
-        {
-            return Tree.Document.QuerySelectorAll(css);
-        }
-        catch (DomException)
-        {
-            throw new PageException($"'{css}' isn't a CSS selector. Use one such as 'main', '#cart', or 'a.product'.");
-        }
-    }
+    private IHtmlCollection<IElement> Select(string css) => PageTree.TrySelect(Tree.Document, css)
+        ?? throw new PageException($"'{css}' isn't a CSS selector. Use one such as 'main', '#cart', or 'a.product'.");
 
     private sealed record Target(IElement Element, Control? Button);
 }

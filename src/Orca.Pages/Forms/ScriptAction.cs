@@ -94,17 +94,8 @@ internal sealed partial record ScriptAction(PageTree Tree, FormInput Input, IEle
         $"{name} on {page.Address.AbsolutePath} needs a script for {what}, and Orca runs none. Send its request with page.Call().");
 
     /// <summary>Returns the elements for a selector of the page.</summary>
-    public static List<IElement> Select(IParentNode parent, string css, PageSource page)
-    {
-        try
-        {
-            return [.. parent.QuerySelectorAll(css)];
-        }
-        catch (DomException)
-        {
-            throw Cannot("The action", page, $"the selector {Quotes.Of(css)}");
-        }
-    }
+    public static List<IElement> Select(IParentNode parent, string css, PageSource page) =>
+        [.. PageTree.TrySelect(parent, css) ?? throw Cannot("The action", page, $"the selector {Quotes.Of(css)}")];
 
     public string? Meta(string name) => Tree.Document.QuerySelector($"meta[name={name}]")?.GetAttribute("content");
 

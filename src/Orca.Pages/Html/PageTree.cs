@@ -109,6 +109,19 @@ internal sealed class PageTree
     public static bool IsControl(IElement element) =>
         element.LocalName is "input" or "button" or "select" or "textarea" && element is IHtmlElement;
 
+    /// <summary>Returns the elements that a CSS selector matches, or null if it isn't one.</summary>
+    public static IHtmlCollection<IElement>? TrySelect(IParentNode parent, string css)
+    {
+        try
+        {
+            return parent.QuerySelectorAll(css);
+        }
+        catch (DomException)
+        {
+            return null;
+        }
+    }
+
     // A form owns the controls before its end tag, even if misplaced tags have closed it earlier. The finished tree doesn't show that.
     private void Created(IElement element)
     {
