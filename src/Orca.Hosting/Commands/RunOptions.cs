@@ -57,7 +57,7 @@ internal static class RunOptions
         IsPrivate = true,
     };
 
-    public static readonly CommandOption Quorum = new("--quorum -q", "n", "How many drones the run needs.", (options, text) => options.Set["quorum"] = $"{Read<int>(text)}")
+    public static readonly CommandOption Quorum = new("--quorum -q", "n", "How many drones (load generators) must join before the run starts.", (options, text) => options.Set["quorum"] = $"{Read<int>(text)}")
     {
         Check = Between(1, int.MaxValue, "isn't a number of drones. Write a whole number, 1 or more."),
     };
@@ -73,7 +73,7 @@ internal static class RunOptions
             : LocationReader.Check(text),
     };
 
-    public static readonly CommandOption Drones = new("--drones -d", "n", "How many drones to start in this process, 1 to 100. Default: 1.", (options, text) => options.Drones = Read<int>(text))
+    public static readonly CommandOption Drones = new("--drones -d", "n", "How many drones (load generators) to start in this process, 1 to 100. Default: 1.", (options, text) => options.Drones = Read<int>(text))
     {
         Check = Between(1, DroneOptionsRules.MostDrones, "isn't a number of drones. Write 1 to 100."),
     };
@@ -131,7 +131,7 @@ internal static class RunOptions
     public static readonly CommandOption Target = new("--target -t", "url", "The address of the system under load.", (options, text) => options.Set["target"] = Quote(text));
     public static readonly CommandOption Environment = new("--environment -e", "name", "The environment to use: orca.<name>.json, or an entry of http-client.env.json.", (options, text) => options.Environment = text);
     public static readonly CommandOption Once = new("--once", null, "Run one iteration of each scenario, and show each step.", (options, _) => options.Once = true);
-    public static readonly CommandOption Swarm = new("--swarm", "name", "The swarm's name. Default: default.", (options, text) => options.Swarm = text);
+    public static readonly CommandOption Swarm = new("--swarm", "name", "The name of the swarm, the group of drones that share runs. Default: default.", (options, text) => options.Swarm = text);
     public static readonly CommandOption Tenant = new(
         "--tenant", "name", "A prefix that separates teams who share a Redis server. Default: none.", (options, text) => options.Tenant = text);
     public static readonly CommandOption Push = new("--push", "feed", "The feed to push a test to, for the drones of a swarm. Default: the defaultPushSource of nuget.config; without one, the leader sends the test.");

@@ -15,7 +15,7 @@ internal sealed class LeaderCommand : ToolCommand
     public LeaderCommand()
         : base(
             "leader",
-            "Starts a leader that reads its configuration from the environment (Orca__Package, Orca__Redis__Endpoints__0, …), as a service does. It ends with its run.",
+            "Starts a leader, the process that coordinates a distributed run. It reads its configuration from the environment (Orca__Package, Orca__Redis__Endpoints__0, …), as a service does. It ends with its run.",
             "orca leader --redis redis.internal:6379 --package Acme.Shop.LoadTests --quorum 10",
             "orca leader --redis redis.internal:6379 --run-id nightly-42 --stand-by")
     {

@@ -18,7 +18,7 @@ internal sealed class LoadCommand : RunRequestCommand
     public LoadCommand()
         : base(
             "load",
-            "Changes the load of a run on a swarm. All drones follow at the same time, 5 to 6 seconds later.",
+            "Changes the load of a distributed run. All drones follow at the same time, 5 to 6 seconds later.",
             "orca load 20260102-030405-a1b2 checkout 800/s --redis redis.internal:6379",
             "orca load 20260102-030405-a1b2 browse 200 users --redis redis.internal:6379",
             "orca load 20260102-030405-a1b2 pause --redis redis.internal:6379 --reason \"the database restarts\"",

@@ -12,7 +12,7 @@ internal sealed class ResumeCommand : ToolCommand
     public ResumeCommand()
         : base(
             "resume",
-            "Takes over a run that has lost its leader, leads it to its end, and writes its report.",
+            "Takes over a distributed run that has lost its leader, leads it to its end, and writes its report.",
             "orca resume 20260102-030405-a1b2 --redis redis.internal:6379")
     {
         Arguments.Add(_run);

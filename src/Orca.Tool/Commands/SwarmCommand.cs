@@ -67,7 +67,7 @@ internal sealed class DronesCommand : SwarmCommand
     public DronesCommand()
         : base(
             "drones",
-            "Lists the drones of a swarm with the runs that they take part in, and its watchers.",
+            "Lists the drones (load generators) of a swarm with the runs that they take part in, and its watchers.",
             "orca drones --redis redis.internal:6379",
             "orca drones --redis redis.internal:6379 --tenant shop --json")
     {
@@ -191,7 +191,7 @@ internal abstract class RunRequestCommand : SwarmCommand
 /// <summary><c>orca stop</c>: asks a run's leader to end it.</summary>
 internal sealed class StopCommand() : RunRequestCommand(
     "stop",
-    "Asks a run's leader to stop the load and to write the report.",
+    "Stops a distributed run, which then writes its report.",
     "orca stop 20260102-030405-a1b2 --redis redis.internal:6379 --reason \"the target is down\"")
 {
     protected override async Task<int> InspectAsync(SwarmOverview swarm, ParseResult parsed, CommandOutput output, CancellationToken ct)
