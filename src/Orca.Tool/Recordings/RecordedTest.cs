@@ -83,7 +83,9 @@ internal static partial class RecordedTest
             return output.Problem(unwritten);
         }
 
-        var ofRehearsal = rehearsed is null ? [] : Summary.Write(rehearsed, player, program, file);
+        var ofRehearsal = rehearsed is null
+            ? [Summary.WriteUnrehearsed(visit.Journey)]
+            : Summary.Write(rehearsed, player, program, file);
         var ofTest = Summary.Write(visit, program, file, accounts, hasOthers: other != recorded);
         output.Text(string.Join(Environment.NewLine, ofRehearsal.Concat(ofTest)));
         return obstacle is null ? ExitCodeOf(rehearsed) : output.Problem(obstacle);

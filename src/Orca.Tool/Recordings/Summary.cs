@@ -1,3 +1,4 @@
+using Orca.Tool.Recordings.Explaining;
 using Orca.Tool.Recordings.Rehearsing;
 using Orca.Tool.Recordings.Tracing;
 using Orca.Tool.Recordings.Words;
@@ -33,6 +34,14 @@ internal static class Summary
             .. script.Omissions.Select(text => $"Incomplete: {text} Every run fails until you remove line {program.Lines[Position.End]}."),
             $"Try it{(logsIn && !hasOthers ? " with another account" : "")}: orca run {(file.Contains(' ') ? $"\"{file}\"" : file)} --once",
         ];
+    }
+
+    /// <summary>Says what only a rehearsal would have checked. No recording shows which texts an application rejects.</summary>
+    public static string WriteUnrehearsed(Journey journey)
+    {
+        var fields = Sentences.List(journey.Texts.Select(text => $"{text.Field} in {text.Step}"));
+        var ofTexts = fields is "" ? "" : $", and that the application accepts a random ending on {fields}";
+        return $"Not rehearsed: Orca has guessed which values change{ofTexts}. --rehearse checks that.";
     }
 
     public static IEnumerable<string> Write(Rehearsed rehearsed, Player player, WrittenProgram program, string file)

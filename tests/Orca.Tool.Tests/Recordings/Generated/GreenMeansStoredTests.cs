@@ -38,7 +38,7 @@ public sealed class GreenMeansStoredTests
         var trials = await TryAsync(rehearses: false);
 
         AssertNone(trials.FindAll(trial => trial.Fault is not null && !trial.Warns), "pass, but are wrong, and have no warning");
-        AssertNone(trials.FindAll(trial => !trial.Works && !trial.Warns && !trial.Design.HidesARule), "fail, and have no warning");
+        AssertNone(trials.FindAll(trial => !trial.Works && !trial.Warns), "fail, and have no warning");
     }
 
     private static async Task<List<Trial>> TryAsync(bool rehearses)

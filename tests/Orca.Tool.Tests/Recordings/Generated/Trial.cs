@@ -37,7 +37,11 @@ internal sealed partial record Trial(AppDesign Design, bool Works, string? Fault
             fault = (await RunAsync("A server that refuses each item")).Fault is { } unnoticed ? $"refusal, {unnoticed}" : null;
         }
 
-        var warns = (written.Output + written.Error).Split('\n').Any(line => line is not "" && !PlainNews().IsMatch(line));
+        // Each test without a rehearsal says so. That counts as a warning only where it names the texts, and one of them has a rule.
+        var said = written.Output + written.Error;
+        Assert.True(said.Contains("Not rehearsed: ") != rehearses, $"Seed {seed}: {written}");
+        var warns = said.Split('\n').Any(line => line is not "" && !PlainNews().IsMatch(line))
+            || (fault is null && design.HidesARule && said.Contains("accepts a random ending on"));
         return new(design, works && written.ExitCode == 0, fault, warns, string.Join('\n', story));
 
         async Task<(bool Works, string? Fault)> RunAsync(string title)
@@ -52,6 +56,6 @@ internal sealed partial record Trial(AppDesign Design, bool Works, string? Fault
         }
     }
 
-    [GeneratedRegex("^(Wrote|Left out|Followed|Try it)")]
+    [GeneratedRegex("^(Wrote|Left out|Followed|Try it|Not rehearsed)")]
     private static partial Regex PlainNews();
 }
