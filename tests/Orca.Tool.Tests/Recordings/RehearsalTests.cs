@@ -35,6 +35,12 @@ public sealed class RehearsalTests : IDisposable
     }
 
     [Theory]
+    [InlineData("GET /notes", "which values change. --rehearse")]
+    [InlineData("""POST /notes {"title":"Tea"}""", "accepts a random ending on title in POST /notes. --rehearse")]
+    public async Task New_WithoutRehearse_SaysWhatIsUnchecked(string request, string expected) => Assert.Matches(
+        $"^Not rehearsed: .*{expected}", (await NewAsync(new Har().Call(request, """["Tea"]"""))).Output);
+
+    [Theory]
     [InlineData("DELETE /notes/7", "seems to delete something with DELETE /notes/7")]
     [InlineData("""POST /graphql {"query":"mutation { removeNote(id: 7) }"}""", "seems to delete")]
     [InlineData("POST /notes/7 _method=delete", "seems to delete")]
@@ -94,6 +100,28 @@ public sealed class RehearsalTests : IDisposable
         Assert.Single(app.Log, request => request.Contains("Mistyped-1"));
         Assert.Contains("Check the account.", ended.Output);
         Assert.DoesNotContain("Mistyped-1", ended.Output + Test);
+    }
+
+    [Fact]
+    public async Task Rehearse_TrialThatBreaksTheLogin_KeepsTheRealDifference()
+    {
+        var realm = "4711";
+        await using var app = await SmallApp.StartAsync(request => request.Split(' ') switch
+        {
+            ["GET", "/start"] => $$"""{"realmId":{{realm}}}""",
+            [_, "/login", _] => Field(request, "realmId") == realm ? Ok : new Reply("{}", 401),
+            [_, "/b", _] => new Reply("{}", realm == "4711" ? 200 : 500),
+            _ => Ok,
+        });
+        var har = app.Record("GET /start", Login.Replace("{", """{"realmId":4711,"""), "POST /b {}");
+        realm = "4712";
+
+        var ended = await NewAsync(har, "--rehearse");
+
+        Assert.Contains(app.Log, request => request.Contains("4711"));
+        Assert.Contains("POST /b differs", ended.Output);
+        Assert.DoesNotContain("Check the account", ended.Output);
+        Assert.Contains("realmId = long.Parse(realmId)", Test);
     }
 
     [Fact]

@@ -33,9 +33,14 @@ internal sealed class Rehearsal(Func<Learned, TracedVisit> trace, Player player)
                 if (_visits < MostVisits - 1 && NextTrial() is var (evidence, visit, isTrial))
                 {
                     var replay = await VisitAsync(visit, ct);
-                    if (IsHopeless(replay) || IsBetter(replay, _best, isTrial))
+                    if (IsBetter(replay, _best, isTrial) || (works && IsHopeless(replay)))
                     {
                         Adopt(replay, evidence);
+                    }
+                    else if (IsHopeless(replay))
+                    {
+                        // The trial has broken what worked, such as the log-in. The earlier difference is the one to report.
+                        break;
                     }
                 }
                 else if (works)
