@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using Orca.Execution.Requests;
 
 namespace Orca.Tool.Scripts;
@@ -38,12 +39,27 @@ internal abstract record Value
 
     public static Value Join(params IEnumerable<Value> parts)
     {
-        var flat = parts.SelectMany(part => part.Pieces).Where(part => part is not Literal { Text: "" }).ToList();
-        if (flat.TrueForAll(part => part is Literal))
+        List<Value> flat = [];
+        var text = new StringBuilder();
+        foreach (var part in parts.SelectMany(part => part.Pieces))
         {
-            return string.Concat(flat.Cast<Literal>().Select(part => part.Text));
+            if (part is Literal literal)
+            {
+                text.Append(literal.Text);
+                continue;
+            }
+
+            flat.AddRange(text.ToString(), part);
+            text.Clear();
         }
 
+        if (flat is [])
+        {
+            return text.ToString();
+        }
+
+        flat.Add(text.ToString());
+        flat.RemoveAll(part => part is Literal { Text: "" });
         return flat is [var only] ? only : new Joined([.. flat]);
     }
 

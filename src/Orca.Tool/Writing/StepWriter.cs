@@ -198,7 +198,8 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
             return "";
         }
 
-        var name = values.NewName(together.Count > 1 ? $"{call.Topic} replies" : $"{call.Topic} reply");
+        var topic = together.TrueForAll(step => (step as CallStep)?.Topic == call.Topic) ? call.Topic : null;
+        var name = values.NewName(together.Count > 1 ? $"{topic} replies" : $"{topic} reply");
         foreach (var (index, step) in together.Index())
         {
             values.Replies[step.Number] = together.Count > 1 ? $"{name}[{index}]" : name;

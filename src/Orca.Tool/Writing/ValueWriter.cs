@@ -124,7 +124,7 @@ internal sealed partial class ValueWriter(ProgramText code)
         {
             var most = Enumerable.Range(1, Math.Min(LongestPiece, text.Length - 1))
                 .Last(length => Quote(text[..length]).Length <= LongestPiece);
-            var afterSeparator = text.AsSpan(0, most).LastIndexOfAny(" &,/\n") + 1;
+            var afterSeparator = text.AsSpan(0, most).LastIndexOfAny(" &,/>\n") + 1;
             var end = afterSeparator > most / 2 ? afterSeparator : most - (most > 1 && char.IsHighSurrogate(text[most - 1]) ? 1 : 0);
             yield return text[..end];
             text = text[end..];
@@ -135,19 +135,23 @@ internal sealed partial class ValueWriter(ProgramText code)
 
     private string WriteJoined(Value[] pieces)
     {
-        List<string> lines = [""];
-        var parts = pieces.SelectMany(piece => piece is Literal literal ? Split(literal.Text).Select(text => (Value)text) : [piece]);
-        foreach (var written in parts.Select(WriteInText))
+        List<List<Value>> lines = [[]];
+        foreach (var part in pieces.SelectMany(piece => piece is Literal literal ? Split(literal.Text).Select(AsValue) : [piece]))
         {
-            if (lines[^1] is not "" && lines[^1].Length + written.Length > LongestPiece)
+            if (lines[^1] is not [] && lines[^1].Append(part).Sum(each => WriteInText(each).Length) > LongestPiece)
             {
-                lines.Add("");
+                lines.Add([]);
             }
 
-            lines[^1] += written;
+            lines[^1].Add(part);
         }
 
-        return string.Join($" {Break}+ ", lines.Select(line => $"$\"{line}\""));
+        return string.Join($" {Break}+ ", lines.Select(WriteLine));
+
+        string WriteLine(List<Value> parts) =>
+            Value.Join(parts) is Literal plain ? Quote(plain.Text) : $"$\"{string.Concat(parts.Select(WriteInText))}\"";
+
+        static Value AsValue(string text) => text;
     }
 
     private static string WriteConstant(string json) => json switch

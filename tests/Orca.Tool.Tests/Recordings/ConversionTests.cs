@@ -198,8 +198,8 @@ public sealed class ConversionTests
     }
 
     [Theory]
-    [InlineData("tea.txt", """$"/files/{Uri.EscapeDataString(nameInPath)}.txt", ct""")]
-    [InlineData("tea", "EnsureContent(nameInPath)")]
+    [InlineData("tea.txt", """$"/files/{Uri.EscapeDataString(fileName)}.txt", ct""")]
+    [InlineData("tea", "EnsureContent(fileName)")]
     [InlineData("other", "No unique text: POST /files/tea.txt.")]
     public void Name_OnlyInThePath_IsUniqueIfItWasTyped(string typed, string expected) =>
         Assert.Contains(expected, new Har { Typed = [typed] }.Call("POST /files/tea.txt {}").Call("GET /files", """["tea.txt"]""").Test);

@@ -25,6 +25,16 @@ public sealed class GuessTests
         new Har().Page("GET /", "<a data-id=1 href='/Home/Dashboard?controller=ProjectCreationController'>Go</a>").Call(request).Test);
 
     [Fact]
+    public void Constant_OfAProtocol_IsNeitherFollowedNorNamed()
+    {
+        var har = new Har().Call("GET /config", """{"code_challenge_methods_supported":["S256"],"encoding":"utf-8"}""")
+            .Call("GET /auth?code_challenge_method=S256").Call("""PROPFIND / <?xml version="1.0" encoding="utf-8" ?><all/>""");
+        har.Entries[2]!["request"]!["postData"]!["mimeType"] = "text/xml";
+
+        Assert.DoesNotMatch("Followed|As recorded", har.Test);
+    }
+
+    [Fact]
     public void BareId_ThatAListHasByChance_IsReadFromTheAnswerToTheChange() => Assert.Matches(
         @"var shelfId = shelfReply\.Match",
         new Har().Call("GET /api/shelves", """{"shelves":[{"id":1,"books":[{"id":1},{"id":2}]}]}""")
@@ -53,6 +63,21 @@ public sealed class GuessTests
             .Call("GET /Boats/Open?boatId=4711", "<input type=hidden name=boatId value=4711>").Call("POST /Boats/Sail boatId=4711").Test);
 
     [Fact]
+    public void Id_InTheOnlyRowOfAList_IsNotFoundByItsLabel()
+    {
+        var test = new Har().Page("GET /", "<table><tr id=post-41><td>Hello world</table>").Call("POST /ping locked=post-41").Test;
+
+        Assert.DoesNotContain("Hello world", test);
+        Assert.Contains("var lockedId = page.Match(", test);
+    }
+
+    [Fact]
+    public void Id_InTheHeadOfAPage_IsNotFoundByTheTitle() => Assert.DoesNotContain(
+        "Within",
+        new Har().Page("GET /", "<html class=admin><title>New post</title><link rel=shortlink href='/?post=4711'><p>Hi")
+            .Call("GET /open?post=4711").Test);
+
+    [Fact]
     public void Text_ThatIsOnlyEchoed_HasNoProof() =>
         Assert.Contains("No proof: POST /notes.", new Har().Call("""POST /notes {"title":"Tea"}""", """{"title":"Tea"}""").Test);
 
@@ -73,6 +98,11 @@ public sealed class GuessTests
 
         Assert.Contains("""Unique("Summer")""", har.Test);
     }
+
+    [Fact]
+    public void Text_InAPath_IsNamedByItsFolder() => Assert.Matches(
+        """(?s)var flowName = user.Unique\("Groceries"\);.*var flowReply = """,
+        new Har { Typed = ["Groceries"] }.Call("POST /library/flows/Groceries {}", """{"ok":true}""").Test);
 
     [Fact]
     public void Text_OfAHiddenField_IsNotLookedFor() => Assert.DoesNotContain(

@@ -29,7 +29,7 @@ internal sealed record Scope(string Selector, StoredText? Text = null)
     public static IEnumerable<(IElement Element, string Selector)> RowsAround(IElement element)
     {
         const int MostLevels = 5;
-        return from around in element.AndAncestors().Take(MostLevels).TakeWhile(each => each.LocalName is not ("body" or "main"))
+        return from around in element.AndAncestors().Take(MostLevels).TakeWhile(each => each.LocalName is not ("html" or "body" or "main"))
                let mark = MarkOf(around)
                let isRow = around.LocalName is "tr" or "li" or "article" or "a"
                where isRow || (mark is not null && IsPlain(around.LocalName))

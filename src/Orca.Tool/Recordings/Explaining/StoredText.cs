@@ -12,7 +12,7 @@ namespace Orca.Tool.Recordings.Explaining;
 internal sealed partial record StoredText(VisitStep Step, string Field, string Text)
 {
     /// <summary>The field of a text that only a path has.</summary>
-    public const string InPath = "nameInPath";
+    public const string InPath = "the name";
 
     private const int Nearby = 20;
     private const int LongestGuess = 60;

@@ -62,9 +62,15 @@ internal sealed partial class PersonalValues(Journey journey)
     // Two titles become listTitle and itemTitle.
     private static string HintFor(StoredText text, List<StoredText> all)
     {
-        var field = text.Field is "" ? "text" : text.Field.Split('.', '$')[^1];
+        var field = text.Field switch
+        {
+            "" => "text",
+            StoredText.InPath => "name",
+            var name => name.Split('.', '$')[^1],
+        };
+        var path = text.Step.Request.Route.TrimEnd('/').Split('/').SkipLast(text.Field == StoredText.InPath ? 1 : 0);
         var isClear = !field.Equals("name", StringComparison.OrdinalIgnoreCase) && all.Count(other => other.Field == text.Field) == 1;
-        var topic = Shapes.WordsOf(Path.GetFileNameWithoutExtension(Shapes.TopicOf(text.Step.Request.Route.Split('/')))).LastOrDefault("");
+        var topic = Shapes.WordsOf(Path.GetFileNameWithoutExtension(Shapes.TopicOf(path))).LastOrDefault("");
         return isClear ? field : $"{Shapes.Singular(topic)} {field}";
     }
 

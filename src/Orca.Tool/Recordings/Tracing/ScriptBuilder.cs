@@ -93,6 +93,7 @@ internal sealed partial class ScriptBuilder(Journey journey, Recording recording
 
         var body = request.Body is { } sent ? _bodies.Trace(sent, step, tracer) : null;
         var topic = request.Query.Select(field => field.Value).Concat(request.Route.Split('/'))
+            .Where(part => !journey.Texts.Exists(text => text.Text == part))
             .LastOrDefault(part => part.Length > 1 && part is not ("api" or "true" or "false") && part.All(char.IsAsciiLetter));
         topic = topic is not null && request.Writes ? Shapes.Singular(topic) : topic;
         return new CallStep(request.Method, address, body, step.IsPage, topic) { Until = FindPolling(step) };

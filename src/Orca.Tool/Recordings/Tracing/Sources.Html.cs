@@ -38,7 +38,7 @@ internal sealed partial class Sources
         }
 
         var labeled = Shapes.IsToken(wanted.Name, wanted.Text) ? null : LabeledRowOf(source, element);
-        if (labeled is not var (older, label))
+        if (labeled is not var (older, label, isAlone))
         {
             return InPart(null);
         }
@@ -49,7 +49,12 @@ internal sealed partial class Sources
             return InPart(null).ConvertAll(place => place with { IsByPosition = true, Creator = journey.Steps.IndexOf(typed.Step) });
         }
 
-        return [.. InPart(older), .. InPart(null).Select(place => place with { IsInList = true, IsByPosition = true })];
+        // Nobody chose the only row of a list by its label, so another user may not have that label.
+        return
+        [
+            .. InPart(older).Select(place => place with { NeedsReplay = isAlone }),
+            .. InPart(null).Select(place => place with { IsInList = true, IsByPosition = true }),
+        ];
 
         List<Place> InPart(Scope? row) => Read(source, element, attribute, wanted, row).ConvertAll(place => row is null ? place : place with
         {
@@ -87,7 +92,7 @@ internal sealed partial class Sources
     }
 
     /// <summary>Finds the row of a thing that existed before the visit, by the text that the person saw first in it.</summary>
-    private (Scope Row, string Label)? LabeledRowOf(VisitStep source, IElement element)
+    private (Scope Row, string Label, bool IsAlone)? LabeledRowOf(VisitStep source, IElement element)
     {
         foreach (var (row, selector) in Scope.RowsAround(element).Where(each => each.Element.LocalName is not ("form" or "input")))
         {
@@ -95,7 +100,7 @@ internal sealed partial class Sources
             var labeled = $"{selector}:contains({Scope.Quote(label)})";
             if (IsLabel(label) && source.Html!.Tree.Document.QuerySelectorAll(labeled).SequenceEqual([row]))
             {
-                return (new(labeled), label);
+                return (new(labeled), label, row is { LocalName: "tr" or "li", ParentElement.ChildElementCount: 1 });
             }
         }
 

@@ -68,7 +68,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
 
     private Value Trace(string name, string text, string topic, bool isSegment = false)
     {
-        if (text is "" or "true" or "false")
+        if (text is "" or "true" or "false" || name == "code_challenge_method")
         {
             return text;
         }
@@ -315,7 +315,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
     private static partial Regex Distinct();
 
     [GeneratedRegex("""
-        (?<!<\?xml\s)\b(?<name>\w{1,40})
+        (?<!<\?xml\s[^>]{0,60})\b(?<name>\w{1,40})
         (>(?<value>[^<>\s]+)(?=</) | ["']?\s?[=:]\s?("(?<value>[^"\s]+)" | '(?<value>[^'\s]+)' | (?<value>[\w.-]+)))
         | (?<value>eyJ[\w.-]+ | [\w-]{8,})
         """, RegexOptions.IgnorePatternWhitespace)]
