@@ -12,7 +12,8 @@ namespace Orca.Tool.Recordings;
 internal sealed class Consent(bool rehearses, bool allowsAll, List<Account> accounts, Questions? terminal)
 {
     private static readonly CommandOption Rehearse = new(
-        "--rehearse", null, $"Replay the recorded visit 2 to {Rehearsal.MostVisits} times, to find the values that need correlation. Each replay stores data in the application again.");
+        "--rehearse", null, $"Replay the recorded visit 2 to {Rehearsal.MostVisits} times, to find the values that need correlation. "
+        + "Each replay stores data in the application again.");
 
     private static readonly CommandOption As = new(
         "--as", "file", "A CSV file of other accounts, with the columns name and password. The test and the rehearsal use them.");
