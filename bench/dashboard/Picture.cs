@@ -58,7 +58,7 @@ internal static class Picture
         bench,
         new(bench.Folder.Path, ["dotnet", "run", Repository.PathOf("samples", "diagnose.cs")]),
         "diagnosis",
-        height: 900);
+        height: 860);
 
     private static Task WorkAsync(double least, double meanExtra) =>
         Task.Delay(TimeSpan.FromMilliseconds(least - (meanExtra * Math.Log(1 - Random.Shared.NextDouble()))));
