@@ -15,7 +15,8 @@ public sealed class ConsoleOracleTests
     [Trait("Duration", "Slow")]
     public void Write_GeneratedRuns_SaysEachThingOnce()
     {
-        var seeds = Enumerable.Range(1, Seeds.Count(few: 30, many: 300));
+        // In seed 144, the tests of two scenarios throw.
+        var seeds = Enumerable.Range(1, Seeds.Count(few: 30, many: 300)).Union([144]);
         var reports = seeds.Select(seed => (Seed: seed, Report: new OracleRun(OracleTests.Draw(seed)).Run())).ToList();
 
         var faults = reports.SelectMany(run => FindFaults(run.Report).Take(1).Select(fault => $"Seed {run.Seed}: {fault}")).ToList();
@@ -29,9 +30,11 @@ public sealed class ConsoleOracleTests
     private static IEnumerable<string> FindFaults(RunReport report)
     {
         var summary = string.Join('\n', new ConsoleSummary(report, new(false), Width).Write(quiet: false));
-        var ending = new ConsoleSummary(report, new(false), Width).Write(quiet: true);
-        var sentences = ending.SelectMany(line => Regex.Split(line.Trim(' ', '·'), @"(?<=\.) (?=[A-Z'\d])"))
-            .Where(text => text.EndsWith('.'));
+
+        // The rows of tables have wide gaps.
+        var sentences = summary.Split('\n').Select(line => line.Trim(' ', '·'))
+            .Where(line => !line.Contains("  ", StringComparison.Ordinal))
+            .SelectMany(line => Regex.Split(line, @"(?<=\.) (?=[A-Z'\d])")).Where(text => text.EndsWith('.'));
         var messages = report.Scenarios.Select(scenario => scenario.Measured)
             .SelectMany(work => work.Errors.Concat(work.Steps.SelectMany(step => step.Errors)))
             .Select(error => error.Sample?.Split('\n')[0].TrimEnd('.')).OfType<string>();

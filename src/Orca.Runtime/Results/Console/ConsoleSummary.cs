@@ -18,8 +18,7 @@ internal sealed partial class ConsoleSummary(RunReport report, ConsoleColors ink
         {
             WriteTotals();
             WriteLoad();
-            var tables = RunTables.List(report).SelectMany(section => section.Tables).Append(RunTables.Thresholds(report));
-            _lines.AddRange(tables.SelectMany(table => WriteTable(table, ink, width)));
+            WriteTables();
         }
 
         // Sentence, verdict, and path come last, where a small terminal still shows them.
@@ -91,6 +90,16 @@ internal sealed partial class ConsoleSummary(RunReport report, ConsoleColors ink
             {
                 WriteWrapped(" ", $"{Column.OneLine(load.Name)}: {Figures.Percent(load.Delivered)} of the planned load delivered{missing}", ink.Doubtful);
             }
+        }
+    }
+
+    private void WriteTables()
+    {
+        var isExplained = false;
+        foreach (var table in RunTables.List(report).SelectMany(section => section.Tables).Append(RunTables.Thresholds(report)))
+        {
+            _lines.AddRange(WriteTable(table with { IsUnknownExplained = isExplained }, ink, width));
+            isExplained |= table.Select(Outputs.Console).Notes.Any(note => note.Text == Table.UnknownNote);
         }
     }
 
