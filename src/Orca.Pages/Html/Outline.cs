@@ -13,10 +13,10 @@ internal sealed class Outline
     public Outline(ReadOnlySpan<byte> html, Uri address)
     {
         var (templates, depth) = (0, 0);
-        var tag = new TagReader(html, stackalloc char[16]);
+        var tag = new TagReader(html);
         while (tag.Read())
         {
-            if (tag.AttributeCount > Limits.Attributes)
+            if (tag.HasMoreAttributesThan(Limits.Attributes))
             {
                 throw Limits.Exceeded(address, Limits.Attributes, "attributes in one tag");
             }
@@ -24,11 +24,11 @@ internal sealed class Outline
             var change = tag.IsEndTag ? -1 : 1;
             depth += tag.IsVoid ? 0 : change;
             MayBeTooDeep |= depth > Limits.Depth;
-            if (tag.Name is "template")
+            if (tag.Name is Tag.Template)
             {
                 templates = Math.Max(0, templates + change);
             }
-            else if (tag.Name is "picture")
+            else if (tag.Name is Tag.Picture)
             {
                 (_isInPicture, _pictureSource) = (!tag.IsEndTag, null);
             }
@@ -95,39 +95,39 @@ internal sealed class Outline
     {
         switch (tag.Name)
         {
-            case "a":
+            case Tag.A:
                 HasLink = true;
                 break;
-            case "form":
+            case Tag.Form:
                 HasForm = true;
                 break;
-            case "blazor-ssr":
+            case Tag.BlazorSsr:
                 HasStreamedParts = true;
                 break;
-            case "base":
+            case Tag.Base:
                 Base ??= tag.Get("href");
                 break;
-            case "meta":
+            case Tag.Meta:
                 AddMeta(tag);
                 break;
-            case "input":
+            case Tag.Input:
                 var type = tag.Keyword("type");
                 HasPassword |= type == "password";
                 AddAsset(tag, type == "image" ? tag.Get("src") : null);
                 break;
-            case "link" when DestinationOfLink(tag) is { } destination:
+            case Tag.Link when DestinationOfLink(tag) is { } destination:
                 AddAsset(tag, tag.Get("href"), destination);
                 break;
-            case "script" when IsScript(tag.Keyword("type")) && tag.Get("nomodule") is null:
+            case Tag.Script when IsScript(tag.Keyword("type")) && tag.Get("nomodule") is null:
                 AddScript(tag);
                 break;
-            case "source" when _isInPicture && ImageChoice.Fits(tag.Keyword("media")):
+            case Tag.Source when _isInPicture && ImageChoice.Fits(tag.Keyword("media")):
                 _pictureSource ??= ImageChoice.Of(tag.Get("srcset"), tag.Get("sizes"), src: null);
                 break;
-            case "img":
+            case Tag.Img:
                 AddAsset(tag, _pictureSource ?? ImageChoice.Of(tag.Get("srcset"), tag.Get("sizes"), tag.Get("src")));
                 break;
-            case "video":
+            case Tag.Video:
                 AddAsset(tag, tag.Get("poster"));
                 break;
             default:

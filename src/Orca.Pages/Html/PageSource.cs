@@ -100,8 +100,8 @@ internal sealed partial class PageSource
     {
         get
         {
-            var tag = new TagReader(_utf8.Span, stackalloc char[16]);
-            return _isHtml && tag.Read() && tag.Name is "html" or "head" or "body";
+            var tag = new TagReader(_utf8.Span);
+            return _isHtml && tag.Read() && tag.Name is Tag.Html or Tag.Head or Tag.Body;
         }
     }
 

@@ -18,10 +18,10 @@ internal static class StreamedParts
         List<(string Component, Range Content)> parts = [];
         StreamEnd? end = null;
         var copied = 0;
-        var tag = new TagReader(html, stackalloc char[16]);
+        var tag = new TagReader(html);
         while (tag.Read())
         {
-            if (tag is { Name: "blazor-ssr", IsEndTag: false })
+            if (tag is { Name: Tag.BlazorSsr, IsEndTag: false })
             {
                 page.AddRange(html[copied..tag.Start]);
                 end = ReadBatch(ref tag, html, parts) ?? end;
@@ -46,9 +46,9 @@ internal static class StreamedParts
     private static StreamEnd? ReadBatch(ref TagReader tag, ReadOnlySpan<byte> html, List<(string, Range)> parts)
     {
         StreamEnd? end = null;
-        while (tag.Read() && tag is not { Name: "blazor-ssr", IsEndTag: true })
+        while (tag.Read() && tag is not { Name: Tag.BlazorSsr, IsEndTag: true })
         {
-            if (tag is not { Name: "template", IsEndTag: false })
+            if (tag is not { Name: Tag.Template, IsEndTag: false })
             {
                 continue;
             }
@@ -73,7 +73,7 @@ internal static class StreamedParts
         var (start, depth) = (tag.End, 1);
         while (tag.Read())
         {
-            if (tag.Name is "template" && (depth += tag.IsEndTag ? -1 : 1) == 0)
+            if (tag.Name is Tag.Template && (depth += tag.IsEndTag ? -1 : 1) == 0)
             {
                 return start..tag.Start;
             }

@@ -7,52 +7,40 @@ using System.Text;
 namespace Orca.Pages.Html;
 
 /// <summary>Goes through the tags of a page in UTF-8, past comments and scripts, without building a tree or allocating.</summary>
-internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
+internal ref struct TagReader(ReadOnlySpan<byte> html)
 {
     private readonly ReadOnlySpan<byte> _html = html;
-    private readonly Span<char> _name = name;
     private int _attributesAt;
 
-    /// <summary>Gets the tag's name in lower case, cut to the length of the buffer.</summary>
-    public ReadOnlySpan<char> Name { get; private set; }
+    public Tag Name { get; private set; }
 
-    /// <summary>Gets a number that tells names apart.</summary>
-    public long NameKey { get; private set; }
+    /// <summary>Gets a number that tells names apart, also those that are <see cref="Tag.Other"/>.</summary>
+    public ulong NameKey { get; private set; }
 
     public bool IsEndTag { get; private set; }
-
-    public int AttributeCount { get; private set; }
 
     public int Start { get; private set; }
 
     public int End { get; private set; }
 
-    public readonly bool IsVoid => Name is "area" or "base" or "br" or "col" or "embed" or "hr" or "img" or "input" or "link" or "meta"
-        or "source" or "track" or "wbr";
+    public readonly bool IsVoid => Name is >= Tag.Area and <= Tag.Wbr;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Read()
     {
         var html = _html;
-        var hasRawText = !IsEndTag
-            && Name is "script" or "style" or "textarea" or "title" or "xmp" or "iframe" or "noembed" or "noframes" or "noscript";
-        var at = hasRawText ? EndOfRawText() : End;
-        while ((at = After((byte)'<', at)) < html.Length - 1)
+        var at = Name is >= Tag.Iframe and <= Tag.Xmp && !IsEndTag ? EndOfRawText() : End;
+        while ((at = After(html, (byte)'<', at)) < html.Length - 1)
         {
             var first = html[at] == '/' ? at + 1 : at;
             if (char.IsAsciiLetter((char)html[first]))
             {
                 (Start, IsEndTag) = (at - 1, first > at);
-                return ReadTag(first);
+                ReadTag(html, first);
+                return true;
             }
 
-            if (html[at..].StartsWith("!--"u8))
-            {
-                at = EndOfComment(at);
-            }
-            else if ((char)html[at] is '!' or '?' or '/')
-            {
-                at = After((byte)'>', at);
-            }
+            at = SkipComment(html, at);
         }
 
         return false;
@@ -62,7 +50,7 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
     public readonly string? Get(string attribute)
     {
         var at = _attributesAt;
-        while (NextAttribute(ref at, out var key, out var value))
+        while (NextAttribute(_html, ref at, out var key, out var value))
         {
             if (Ascii.EqualsIgnoreCase(_html[key], attribute))
             {
@@ -73,6 +61,8 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
         return null;
     }
 
+    public readonly bool HasMoreAttributesThan(int limit) => End - Start > limit && ReadAttributes(_html, _attributesAt).Count > limit;
+
     /// <summary>Returns an attribute's value in lower case, or an empty text.</summary>
     public readonly string Keyword(string attribute) => Get(attribute)?.Trim().ToLowerInvariant() ?? "";
 
@@ -82,34 +72,9 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool EndsName(byte code) => code <= '>' && (code == '>' || code == '/' || IsSpace(code));
 
-    private bool ReadTag(int at)
-    {
-        var html = _html;
-        var (length, count, key) = (0, 0, 0L);
-        for (; at < html.Length && !EndsName(html[at]); at++)
-        {
-            key = (key * 131) + (html[at] | 0x20);
-            if (length < _name.Length)
-            {
-                _name[length++] = (char)(html[at] | 0x20);
-            }
-        }
-
-        Name = _name[..length];
-        (NameKey, _attributesAt) = (key, at);
-        while (at < html.Length && html[at] != '>' && NextAttribute(ref at, out _, out _))
-        {
-            count++;
-        }
-
-        (AttributeCount, End) = (count, Math.Min(at + 1, html.Length));
-        return true;
-    }
-
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private readonly bool NextAttribute(ref int position, out Range key, out Range value)
+    private static bool NextAttribute(ReadOnlySpan<byte> html, ref int position, out Range key, out Range value)
     {
-        var html = _html;
         var at = position;
         while (at < html.Length && (IsSpace(html[at]) || html[at] == '/'))
         {
@@ -129,30 +94,30 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
         while (at < html.Length && !EndsName(html[at]) && html[at] != '=');
 
         key = position..at;
-        at = SkipSpaces(at);
-        position = at < html.Length && html[at] == '=' ? ReadValue(SkipSpaces(at + 1), out value) : at;
+        at = SkipSpaces(html, at);
+        position = at < html.Length && html[at] == '=' ? ReadValue(html, SkipSpaces(html, at + 1), out value) : at;
         return true;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private readonly int ReadValue(int at, out Range value)
+    private static int ReadValue(ReadOnlySpan<byte> html, int at, out Range value)
     {
-        if (at < _html.Length - 1 && (char)_html[at] is '"' or '\'')
+        if (at < html.Length - 1 && (char)html[at] is '"' or '\'')
         {
-            var after = After(_html[at], at + 1);
+            var after = After(html, html[at], at + 1);
             value = (at + 1)..(after - 1);
             return after;
         }
 
-        var end = _html[at..].IndexOfAny(" \n\r\t\f>"u8) is >= 0 and var length ? at + length : _html.Length;
+        var end = html[at..].IndexOfAny(" \n\r\t\f>"u8) is >= 0 and var length ? at + length : html.Length;
         value = at..end;
         return end;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private readonly int SkipSpaces(int at)
+    private static int SkipSpaces(ReadOnlySpan<byte> html, int at)
     {
-        while (at < _html.Length && IsSpace(_html[at]))
+        while (at < html.Length && IsSpace(html[at]))
         {
             at++;
         }
@@ -161,41 +126,112 @@ internal ref struct TagReader(ReadOnlySpan<byte> html, Span<char> name)
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private readonly int After(byte code, int at)
+    private static int After(ReadOnlySpan<byte> html, byte code, int at)
     {
         // Most texts and values are so short that a call costs more than the search.
-        var rest = _html[at..];
+        var rest = html[at..];
+        if (!rest.IsEmpty && rest[0] == code)
+        {
+            return at + 1;
+        }
+
         if (rest.Length >= Vector128<byte>.Count
             && Vector128.Equals(Vector128.Create(rest), Vector128.Create(code)).ExtractMostSignificantBits() is not 0 and var near)
         {
             return at + BitOperations.TrailingZeroCount(near) + 1;
         }
 
-        return rest.IndexOf(code) is >= 0 and var found ? at + found + 1 : _html.Length;
+        return rest.IndexOf(code) is >= 0 and var found ? at + found + 1 : html.Length;
     }
 
-    private readonly int EndOfComment(int at)
+    /// <summary>Finds the end of a tag, if possible without reading its attributes, which halves the time for a page.</summary>
+    /// <remarks>
+    /// The next <c>&gt;</c> ends the tag unless it is in a quoted value. Without single quotes, the last double quote before it would
+    /// have opened that value, and would follow an equals sign or a space.
+    /// </remarks>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int EndOfAttributes(ReadOnlySpan<byte> html, int start)
     {
+        var lastQuote = start;
+        for (var at = start; at <= html.Length - Vector256<byte>.Count; at += Vector256<byte>.Count)
+        {
+            var block = Vector256.Create(html[at..]);
+            var ends = PositionsOf('>', block);
+            var beforeEnd = ~ends & (ends - 1);
+            var quotes = PositionsOf('"', block) & beforeEnd;
+            lastQuote = quotes == 0 ? lastQuote : at + BitOperations.Log2(quotes);
+            var mayBeInValue = ends != 0 && html[lastQuote - 1] is <= (byte)' ' or (byte)'=';
+            if (mayBeInValue || (PositionsOf('\'', block) & beforeEnd) != 0)
+            {
+                break;
+            }
+
+            if (ends != 0)
+            {
+                return at + BitOperations.TrailingZeroCount(ends) + 1;
+            }
+        }
+
+        return ReadAttributes(html, start).End;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static uint PositionsOf(char code, Vector256<byte> block) =>
+        Vector256.Equals(block, Vector256.Create((byte)code)).ExtractMostSignificantBits();
+
+    private static (int Count, int End) ReadAttributes(ReadOnlySpan<byte> html, int at)
+    {
+        var count = 0;
+        while (NextAttribute(html, ref at, out _, out _))
+        {
+            count++;
+        }
+
+        return (count, Math.Min(at + 1, html.Length));
+    }
+
+    /// <summary>Returns where to continue after a <c>&lt;</c> that begins no tag.</summary>
+    private static int SkipComment(ReadOnlySpan<byte> html, int at)
+    {
+        if (!html[at..].StartsWith("!--"u8))
+        {
+            return (char)html[at] is '!' or '?' or '/' ? After(html, (byte)'>', at) : at;
+        }
+
         do
         {
-            at = After((byte)'>', at);
+            at = After(html, (byte)'>', at);
         }
-        while (at < _html.Length && !_html[..at].EndsWith("-->"u8) && !_html[..at].EndsWith("--!>"u8));
+        while (at < html.Length && !html[..at].EndsWith("-->"u8) && !html[..at].EndsWith("--!>"u8));
 
         return at;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void ReadTag(ReadOnlySpan<byte> html, int at)
+    {
+        var key = 0UL;
+        for (; at < html.Length && !EndsName(html[at]); at++)
+        {
+            key = Tags.Append(key, html[at]);
+        }
+
+        (Name, NameKey, _attributesAt) = (Tags.Find(key), key, at);
+        End = at < html.Length && html[at] == '>' ? at + 1 : EndOfAttributes(html, at);
     }
 
     private readonly int EndOfRawText()
     {
         // These close themselves inside <svg>.
-        if (Name is "title" or "style" && _html[..End].EndsWith("/>"u8))
+        if (Name is Tag.Title or Tag.Style && _html[..End].EndsWith("/>"u8))
         {
             return End;
         }
 
-        for (var at = After((byte)'<', End); at + Name.Length + 1 < _html.Length; at = After((byte)'<', at))
+        var name = _html[(Start + 1).._attributesAt];
+        for (var at = After(_html, (byte)'<', End); at + name.Length + 1 < _html.Length; at = After(_html, (byte)'<', at))
         {
-            if (_html[at] == '/' && Ascii.EqualsIgnoreCase(_html.Slice(at + 1, Name.Length), Name) && EndsName(_html[at + Name.Length + 1]))
+            if (_html[at] == '/' && Ascii.EqualsIgnoreCase(_html.Slice(at + 1, name.Length), name) && EndsName(_html[at + name.Length + 1]))
             {
                 return at - 1;
             }
