@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Microsoft.Playwright;
 using Orca.TestKit;
@@ -11,6 +12,24 @@ public sealed class LibraryTests(Chromium chromium) : IClassFixture<Chromium>
 {
     // Each one costs the whole wait.
     private const int MostDifferences = 8;
+
+    // The libraries continue after frames and short timers. Their long timers are for timeouts and progress bars.
+    private const string WatchTimers = """
+        (() => {
+            const [timers, start, stop] = [new Set(), setTimeout.bind(window), clearTimeout.bind(window)];
+            window.setTimeout = (run, delay = 0, ...values) => {
+                const id = start(() => (timers.delete(id), run(...values)), delay);
+                if (delay < 500) timers.add(id);
+                return id;
+            };
+            window.clearTimeout = id => (timers.delete(id), stop(id));
+            window.whenIdle = async () => {
+                for (let idleFrames = 0; idleFrames < 2; idleFrames = timers.size ? 0 : idleFrames + 1) {
+                    await new Promise(requestAnimationFrame);
+                }
+            };
+        })();
+        """;
 
     // It sets values without events, as Fill does.
     private const string Fill = """
@@ -58,6 +77,9 @@ public sealed class LibraryTests(Chromium chromium) : IClassFixture<Chromium>
         ["ajax"] = ["jquery/dist/jquery.min.js", "jquery-ajax-unobtrusive/dist/jquery.unobtrusive-ajax.js"],
     };
 
+    // Whether each request of the current case has its response, or has failed. One whose body nobody reads never finishes.
+    private readonly ConcurrentDictionary<IRequest, bool> _requests = [];
+
     [Theory]
     [InlineData("htmx2", 400)]
     [InlineData("htmx4", 400)]
@@ -74,6 +96,10 @@ public sealed class LibraryTests(Chromium chromium) : IClassFixture<Chromium>
         await using var site = await LibraryCase.ServeAsync(cases, _ => code);
         List<LibraryCase> ofChromium = [];
         var (page, differences) = (await chromium.NewPageAsync(), 0);
+        await page.AddInitScriptAsync(WatchTimers);
+        page.Request += (_, request) => _requests.TryAdd(request, false);
+        page.Response += (_, response) => _requests[response.Request] = true;
+        page.RequestFailed += (_, request) => _requests[request] = true;
         foreach (var each in ofOrca.TakeWhile(_ => differences < MostDifferences))
         {
             ofChromium.Add(each with { Seen = await ActAsync(site, page, each) });
@@ -115,32 +141,6 @@ public sealed class LibraryTests(Chromium chromium) : IClassFixture<Chromium>
         return string.Join(";\n", Files[library].Select(file => File.ReadAllText(Path.Combine(folder, file))));
     }
 
-    private static async Task<string[]> ActAsync(Site site, IPage page, LibraryCase ofOrca)
-    {
-        site.Log.Clear();
-        await page.GotoAsync(site.Origin + ofOrca.Address);
-        await page.EvaluateAsync(Fill, JsonSerializer.Serialize(ofOrca.Fills));
-        List<string> seen = [];
-        foreach (var (click, expected) in ofOrca.Clicks.Zip(ofOrca.Seen))
-        {
-            // Nothing tells when a library has finished. So this waits for Orca's result, and then for what may still follow.
-            await page.EvaluateAsync(Click, click);
-            for (var wait = 10; wait < 3_000 && await LookAsync(site, page) != expected; wait += wait / 2)
-            {
-                await Task.Delay(wait);
-            }
-
-            await Task.Delay(60);
-            seen.Add(await LookAsync(site, page));
-            if (seen[^1] != expected)
-            {
-                break;
-            }
-        }
-
-        return [.. seen];
-    }
-
     private static async Task<string> LookAsync(Site site, IPage page)
     {
         try
@@ -153,5 +153,48 @@ public sealed class LibraryTests(Chromium chromium) : IClassFixture<Chromium>
             // The page is just being replaced.
             return e.Message;
         }
+    }
+
+    private async Task<string[]> ActAsync(Site site, IPage page, LibraryCase ofOrca)
+    {
+        site.Log.Clear();
+        await page.GotoAsync(site.Origin + ofOrca.Address);
+        _requests.Clear();
+        await page.EvaluateAsync(Fill, JsonSerializer.Serialize(ofOrca.Fills));
+        List<string> seen = [];
+        foreach (var (click, expected) in ofOrca.Clicks.Zip(ofOrca.Seen))
+        {
+            // No event tells when a library has finished. So this waits for Orca's result, and then until nothing more can follow.
+            await page.EvaluateAsync(Click, click);
+            for (var wait = 10; wait < 3_000 && await LookAsync(site, page) != expected; wait += wait / 2)
+            {
+                await Task.Delay(wait);
+            }
+
+            await WaitUntilIdleAsync(page);
+            seen.Add(await LookAsync(site, page));
+            if (seen[^1] != expected)
+            {
+                break;
+            }
+        }
+
+        return [.. seen];
+    }
+
+    /// <summary>Waits until the page's timers have run out at a time without an open or a new request.</summary>
+    private async Task WaitUntilIdleAsync(IPage page)
+    {
+        for (var tries = 0; tries < 1_000; tries++)
+        {
+            var ended = _requests.Count(request => request.Value);
+            var isReplaced = await Record.ExceptionAsync(() => page.EvaluateAsync("whenIdle()")) is not null;
+            if (!isReplaced && _requests.Count == ended)
+            {
+                return;
+            }
+        }
+
+        Assert.Fail($"{page.Url} never becomes idle.");
     }
 }
