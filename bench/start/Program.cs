@@ -4,7 +4,7 @@ using Orca.Bench;
 
 // Arguments: the address of Redis, and the number of rounds. The script 'run' prepares the current folder.
 await using var target = new FirstRequest();
-string[] swarm = ["orca", "run", "swarm/load.cs", "--redis", args[0], "--target"];
+string[] swarm = ["orca", "run", "swarm/load.cs", "--redis", args[0], "--set", "joinTimeout=20s", "--target"];
 Side[] sides =
 [
     new("dotnet run load.cs, after an edit", ["dotnet", "run", "local/load.cs", "--", "--target"], Edits: "local/load.cs"),

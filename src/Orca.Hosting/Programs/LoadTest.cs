@@ -345,6 +345,10 @@ public sealed class LoadTest
 
             // Runs while the plan is read and the host is built. The drone waits for its end.
             _ = JitWarmup.Begin();
+        }
+
+        if (parsed is not null && planFile is null)
+        {
             SwarmJson.BeginWarmup();
         }
 
