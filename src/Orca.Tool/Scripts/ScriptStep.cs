@@ -42,7 +42,7 @@ internal abstract record ScriptStep
     {
         OpenStep open => [open.Address, Awaited],
         ClickStep click => [.. click.Inputs.SelectMany(input => input.Values.Prepend(input.Within)), click.Within, click.Text, Awaited],
-        CallStep call => [.. Headers.Concat(call.Body?.Parts ?? []).Select(each => each.Value), call.Address],
+        CallStep call => [.. Headers.Concat(call.Body?.Parts ?? []).SelectMany(each => each.Values), call.Address],
         RequestStep request => [request.Address, .. Headers.Select(header => header.Value), .. request.Body],
         _ => [],
     };
@@ -96,7 +96,15 @@ internal sealed record RequestStep(RequestTemplate Template, Value Address, Valu
 internal sealed record Input(Value? Within, string Label, params Value[] Values);
 
 /// <summary>A header, a cookie, or a field.</summary>
-internal sealed record NamedValue(string Name, Value Value);
+internal sealed record NamedValue(string Name, Value Value)
+{
+    /// <summary>Gets how the test makes a name that has an ID in it, such as <c>order[7][note]</c>, or null.</summary>
+    public Value? TracedName { get; init; }
+
+    public Value SentName => TracedName ?? Name;
+
+    public Value[] Values => TracedName is null ? [Value] : [TracedName, Value];
+}
 
 /// <summary>The fields of a form, or else one part without a name. The type is null if it is the usual one of its kind.</summary>
 internal sealed record CallBody(BodyKind Kind, string? Type, params NamedValue[] Parts);

@@ -23,7 +23,7 @@ internal abstract record Value
     private IEnumerable<Value?> Parts => this switch
     {
         Joined joined => [.. joined.Texts],
-        Structure structure => [.. structure.Items],
+        Structure structure => [.. structure.Names?.Where(name => name is not Literal) ?? [], .. structure.Items],
         Computed computed => [.. computed.Arguments],
         Encoded encoded => [encoded.Text],
         Extraction extraction => [extraction.Within, .. extraction.Arguments],
@@ -83,7 +83,7 @@ internal sealed record Constant(string Json) : Value;
 internal sealed record Joined(Value[] Texts) : Value;
 
 /// <summary>A JSON object, or without names an array.</summary>
-internal sealed record Structure(Value[] Items, List<string>? Names = null) : Value;
+internal sealed record Structure(Value[] Items, Value[]? Names = null) : Value;
 
 internal sealed record Encoded(Value Text, PartEncoding Encoding) : Value;
 

@@ -157,13 +157,13 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         while (parts is [var first, ..])
         {
             NamedValue[] fields = [.. parts.TakeWhile(part => part.Value is not SentFile)];
-            yield return fields is [] ? values.Link("File", first.Name, first.Value) : WriteFields("Multipart", fields);
+            yield return fields is [] ? values.Link("File", first.SentName, first.Value) : WriteFields("Multipart", fields);
             parts = parts[Math.Max(1, fields.Length)..];
         }
     }
 
     private string WriteFields(string method, NamedValue[] fields) =>
-        $".{method}({string.Join(Comma, fields.Select(field => $"({values.Write(field.Name, field.Value)})"))})";
+        $".{method}({string.Join(Comma, fields.Select(field => $"({values.Write(field.SentName, field.Value)})"))})";
 
     private void Send(string receiver, List<ScriptStep> together, List<string> actions)
     {

@@ -188,16 +188,17 @@ internal sealed partial class ValueWriter(ProgramText code)
 
     private string WriteStructure(Structure structure)
     {
-        if (structure.Names is not { } names)
+        if (structure.Names is not { } keys)
         {
             return $"new object?[] {Braces(structure.Items.Select(WriteOne))}";
         }
 
         // The serializer refuses an object with members that differ only in case, and C# one with a member that is null.
+        var names = keys.Select(key => key is Literal literal ? literal.Text : "").ToList();
         var hasNull = Array.Exists(structure.Items, item => item is Constant { Json: "null" });
         return !hasNull && names.TrueForAll(IsIdentifier) && names.Distinct(StringComparer.OrdinalIgnoreCase).Count() == names.Count
             ? $"new {Braces(names.Zip(structure.Items, WriteMember))}"
-            : $"new Dictionary<string, object?> {Braces(names.Zip(structure.Items, (name, item) => $"[{Quote(name)}] = {Write(item)}"))}";
+            : $"new Dictionary<string, object?> {Braces(keys.Zip(structure.Items, (key, item) => $"[{Write(key)}] = {Write(item)}"))}";
     }
 
     // C# takes the name of a member from a variable, or from an element of a tuple.

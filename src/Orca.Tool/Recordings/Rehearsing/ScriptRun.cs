@@ -126,10 +126,10 @@ internal sealed class ScriptRun(TracedVisit visit, VirtualUser user, Player play
     {
         return body.Kind switch
         {
-            BodyKind.Form => Typed(call).Form([.. body.Parts.Select(part => (part.Name, _values.Text(part.Value)))]),
+            BodyKind.Form => Typed(call).Form([.. body.Parts.Select(part => (_values.Text(part.SentName), _values.Text(part.Value)))]),
             BodyKind.Multipart => body.Parts.Aggregate(call, (rest, part) => part.Value is SentFile file
-                ? rest.File(part.Name, file.Name, _values.Bytes(file.Bytes), file.Type)
-                : rest.Multipart((part.Name, _values.Text(part.Value)))),
+                ? rest.File(_values.Text(part.SentName), file.Name, _values.Bytes(file.Bytes), file.Type)
+                : rest.Multipart((_values.Text(part.SentName), _values.Text(part.Value)))),
             BodyKind.Json => Typed(call.Json(_values.Get(body.Parts[0].Value))),
             _ when body.Parts[0].Value is Computed { Function: Function.DataFile } file => call.Body(_values.Bytes(file), body.Type!),
             _ => call.Body(_values.Text(body.Parts[0].Value), body.Type!),

@@ -58,7 +58,7 @@ internal sealed class ValueRun(VirtualUser user, Player player)
         Variable variable => _variables.TryGetValue(variable, out var known) ? known : _variables[variable] = Get(variable.Definition!),
         Secret secret => Player.FindSecret(secret.Name)!,
         Encoded encoded => Uri.EscapeDataString(Text(encoded.Text)),
-        Structure { Names: { } names } structure => names.Zip(structure.Items.Select(Get)).ToDictionary(),
+        Structure { Names: { } names } structure => names.Select(Text).Zip(structure.Items.Select(Get)).ToDictionary(),
         Structure structure => structure.Items.Select(Get).ToArray(),
         Computed computed => Compute(computed.Function, computed.Arguments),
         Joined joined => string.Concat(joined.Texts.Select(Text)),

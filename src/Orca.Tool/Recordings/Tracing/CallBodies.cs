@@ -16,12 +16,12 @@ internal sealed class CallBodies
     {
         if (body is { IsMultipart: true, Form: { } parts })
         {
-            return new(BodyKind.Multipart, Type: null, [.. parts.Select(part => new NamedValue(part.Name, TracePart(part)))]);
+            return new(BodyKind.Multipart, Type: null, [.. parts.Select(part => Named(part, TracePart(part)))]);
         }
 
         if (body.Form is { } form)
         {
-            var fields = form.Select(field => new NamedValue(field.Name, tracer.Trace(field.Name, field.Value)));
+            var fields = form.Select(field => Named(field, tracer.Trace(field.Name, field.Value)));
             var isUsual = Charset.OfContentType(body.ContentType) is null or UTF8Encoding;
             return new(BodyKind.Form, isUsual ? null : body.ContentType, [.. fields]);
         }
@@ -37,6 +37,9 @@ internal sealed class CallBodies
             : Whole(BodyKind.Raw, body.ContentType, tracer.Trace("", body.Text));
 
         static CallBody Whole(BodyKind kind, string? type, Value content) => new(kind, type, new NamedValue("", content));
+
+        NamedValue Named(Field field, Value value) =>
+            new(field.Name, value) { TracedName = tracer.TraceName(field.Name) is not Literal and var name ? name : null };
 
         Value TracePart(Field part) => part switch
         {

@@ -45,7 +45,7 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
                 var members = json.EnumerateObject().GroupBy(member => member.Name, (_, same) => same.Last()).ToList();
                 return new Structure(
                     [.. members.Select(member => TraceJson(member.Value, member.Name == "id" ? $"{name} id".Trim() : member.Name))],
-                    members.ConvertAll(member => member.Name));
+                    [.. members.Select(member => TraceName(member.Name, name, members.Select(other => other.Name)))]);
             case JsonValueKind.Array:
                 return new Structure([.. json.EnumerateArray().Select(item => TraceJson(item, name))]);
             case JsonValueKind.String:
@@ -57,6 +57,27 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
             default:
                 return new Constant(text is "" ? "null" : text);
         }
+    }
+
+    /// <summary>Traces the IDs in the name of a field, such as <c>order[7][note]</c>.</summary>
+    public Value TraceName(string name) => TraceName(name, "", Request.Query.Concat(Request.Body?.Form ?? []).Select(field => field.Name));
+
+    // Numbers that count from 0 are positions.
+    private Value TraceName(string name, string owner, IEnumerable<string> neighbors)
+    {
+        List<Value> parts = [];
+        var done = 0;
+        foreach (var id in IdInName().Matches(name).Where(id => id.Value.All(char.IsAsciiDigit) || Shapes.IsRandom(id.Value)))
+        {
+            var before = name[..id.Index];
+            if (!neighbors.Any(other => other.StartsWith(before + "0", StringComparison.Ordinal)) || id.Length > 3)
+            {
+                parts.AddRange(name[done..id.Index], Trace("id", id.Value, before is "" ? owner : before));
+                done = id.Index + id.Length;
+            }
+        }
+
+        return Value.Join([.. parts, name[done..]]);
     }
 
     private static Value AsNumber(Value traced, string text) => traced switch
@@ -205,8 +226,11 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         }
 
         Value TracePair(string pair) => pair.Split('=', 2) is [var name, var value]
-            ? Value.Join(name + "=", Escape(value, Trace(FieldList.Decode(name), FieldList.Decode(value), Shapes.TopicOf(segments))))
+            ? Value.Join(Escape(name, TraceName(FieldList.Decode(name))), "=", TraceValue(name, value))
             : Escape(pair, Trace("", FieldList.Decode(pair)));
+
+        Value TraceValue(string name, string value) =>
+            Escape(value, Trace(FieldList.Decode(name), FieldList.Decode(value), Shapes.TopicOf(segments)));
 
         static Value Escape(string written, Value traced) => traced switch
         {
@@ -320,6 +344,14 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         | (?<value>eyJ[\w.-]+ | [\w-]{8,})
         """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Inner();
+
+    // A GUID, a long number or a random word, or any number that is the whole name or stands in brackets. 'address_1' has no ID.
+    [GeneratedRegex("""
+        (?<![A-Za-z0-9]) ([0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}
+            | [0-9]{3,}(?!-[0-9]) | (?=[A-Za-z]*[0-9])[A-Za-z0-9]{16,}) (?![A-Za-z0-9])
+        | (?<=^|\[) [0-9]+ (?=$|\])
+        """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex IdInName();
 
     [GeneratedRegex(@";\s*path=([^;\s]+)", Shapes.AnyCase)]
     private static partial Regex CookiePath();
