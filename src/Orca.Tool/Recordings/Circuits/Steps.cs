@@ -11,6 +11,7 @@ internal sealed class Steps(List<string> lost)
 {
     private readonly List<VisitStep> _steps = [];
     private readonly List<Act> _filled = [];
+    private Act? _lastSent;
 
     public List<VisitStep> Of(List<Act> acts)
     {
@@ -90,13 +91,22 @@ internal sealed class Steps(List<string> lost)
                 break;
             default:
                 AwaitTarget(act);
-                Send(act, new([], act.Aim) { Key = act.Key, IsRefused = IsRefused(act) }, act.Renders);
+                Send(act, new([], act.Aim) { Key = act.Key, IsRefused = IsRefused(act) }, RendersOf(act));
+                _lastSent = act;
                 break;
         }
 
         // A box must be clicked as often as it was, and a list can take several choices.
         static bool IsReplaced(Act earlier) => earlier.Fill!.Control is { IsCheckable: false, Type: not ("file" or "select") } control
             && !control.Has("readonly");
+    }
+
+    // A person clicks again while the server is slow. A text that appears then may be the work of the earlier click.
+    private Renders? RendersOf(Act act)
+    {
+        var isAgain = act.Kind == ActKind.Click && act.Target == _lastSent?.Target && _filled is []
+            && _steps[^1].Renders is null or { NewTexts: [] };
+        return isAgain && act.Renders is { } renders ? renders with { NewTexts = [] } : act.Renders;
     }
 
     // As in a test, the messages that the fields have brought count, and so do those that stay after a refusal.
