@@ -100,6 +100,10 @@ public sealed class GuessTests
     }
 
     [Fact]
+    public void Text_CalledName_IsNamedByItsThingAndNotByAVerb() =>
+        Assert.Contains("var groupName =", new Har().Call("""POST /admin/group/add/ {"name":"Tea"}""", """["Tea"]""").Test);
+
+    [Fact]
     public void Text_InAPath_IsNamedByItsFolder() => Assert.Matches(
         """(?s)var flowName = user.Unique\("Groceries"\);.*var flowReply = """,
         new Har { Typed = ["Groceries"] }.Call("POST /library/flows/Groceries {}", """{"ok":true}""").Test);

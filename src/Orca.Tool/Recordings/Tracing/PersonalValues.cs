@@ -68,7 +68,8 @@ internal sealed partial class PersonalValues(Journey journey)
             StoredText.InPath => "name",
             var name => name.Split('.', '$')[^1],
         };
-        var path = text.Step.Request.Route.TrimEnd('/').Split('/').SkipLast(text.Field == StoredText.InPath ? 1 : 0);
+        var path = text.Step.Request.Route.TrimEnd('/').Split('/').SkipLast(text.Field == StoredText.InPath ? 1 : 0)
+            .Where(part => part.ToLowerInvariant() is not ("add" or "new" or "create" or "edit" or "save"));
         var isClear = !field.Equals("name", StringComparison.OrdinalIgnoreCase) && all.Count(other => other.Field == text.Field) == 1;
         var topic = Shapes.WordsOf(Path.GetFileNameWithoutExtension(Shapes.TopicOf(path))).LastOrDefault("");
         return isClear ? field : $"{Shapes.Singular(topic)} {field}";
