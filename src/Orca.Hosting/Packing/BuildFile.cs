@@ -42,6 +42,7 @@ internal sealed partial class BuildFile
             Item().Matches(text).ToList().ForEach(file.AddItem);
         }
 
+        file.HasUnknownFiles |= ReadsAnything().IsMatch(text);
         file.HasFloatingVersion = FloatingVersion().IsMatch(text);
         file.Settings.AddRange(Property().Matches(text).Select(match => match.Groups["name"].Value)
             .Select(name => $"{name}={Environment.GetEnvironmentVariable(name) ?? Environment.GetEnvironmentVariable(name.ToUpperInvariant())}"));
@@ -88,12 +89,17 @@ internal sealed partial class BuildFile
     [GeneratedRegex(@"^[ \t]*#:(?<kind>\w+)[ \t]+""?(?<path>.*?)""?[ \t\r]*$", RegexOptions.Multiline)]
     private static partial Regex Directive();
 
-    // An item or import with its path, or the path of a referenced assembly.
+    // An item or import with its path, the path of a referenced assembly, or that of a condition.
     [GeneratedRegex("""
         <(?<kind>\w+)\s(?:"[^"]*"|'[^']*'|[^>"'])*?(?<=\s)(?:Include|Project)\s*=\s*(?<quote>["'])(?<path>[\s\S]*?)\k<quote>
         | (?<kind>HintPath)\s*(?:=\s*["']|>)(?<path>[^"'<]+)
+        | (?<kind>Exists)\(\s*'(?<path>[^']+)
         """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Item();
+
+    // A command that names the built assembly runs after the compiler.
+    [GeneratedRegex(@"\[System\.IO\.(File|Directory)\]::|<ReadLinesFromFile\s|<Exec\s(?![^>]*\$\(TargetPath\))", RegexOptions.IgnoreCase)]
+    private static partial Regex ReadsAnything();
 
     [GeneratedRegex(@"GetPathOfFileAbove\(\s*'?(Directory\.|\$\(MSBuildThisFile\))")]
     private static partial Regex InheritedFile();

@@ -1,3 +1,5 @@
+using System.IO.Compression;
+
 namespace Orca.Hosting.Packing;
 
 /// <summary>The last package of a project, if at most the code of a program in one file has changed since.</summary>
@@ -22,11 +24,14 @@ internal sealed record LastPack(PackedProject Packed, bool IsCurrent, string[] F
 
             var packed = new PackedProject(id, version, feed);
             var time = File.GetLastWriteTimeUtc(packed.Package);
-            return File.Exists(packed.Package) && Array.TrueForAll(files, file => File.Exists(file) && File.GetLastWriteTimeUtc(file) <= time)
+
+            // This throws if the package is missing or damaged.
+            ZipFile.OpenRead(packed.Package).Dispose();
+            return Array.TrueForAll(files, file => File.Exists(file) && File.GetLastWriteTimeUtc(file) <= time)
                 ? new(packed, all == inputs.Fingerprint, files)
                 : null;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             return null;
         }

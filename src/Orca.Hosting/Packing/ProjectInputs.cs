@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -8,6 +7,8 @@ namespace Orca.Hosting.Packing;
 /// <remarks>A stale build is far worse than a slow one. So in doubt, a file counts as an input.</remarks>
 internal sealed class ProjectInputs
 {
+    private const int LongestHashed = 16 << 20;
+
     private static readonly string[] Ignored = ["bin", "obj", "node_modules", "TestResults", "orca-reports"];
 
     // Files that MSBuild and NuGet also find in the folders above.
@@ -20,7 +21,7 @@ internal sealed class ProjectInputs
     // Files that the SDKs find beside a program in one file.
     private static readonly string[] BesideProgram = ["orca*.json", "*.resx", "packages.lock.json"];
 
-    private readonly SortedDictionary<string, FileSystemInfo> _files = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _settings = new(StringComparer.Ordinal);
     private readonly HashSet<(string File, string Folder)> _read = [];
     private readonly string _project;
@@ -34,9 +35,9 @@ internal sealed class ProjectInputs
     public string FingerprintBesidesCode => IsFile(_project) ? Hash(_files.Where(file => file.Key != _project)) : Fingerprint;
 
     /// <summary>When a file or folder was last changed.</summary>
-    public DateTime Changed => _files.Values.Max(file => file.LastWriteTimeUtc);
+    public DateTime Changed { get; private set; }
 
-    /// <summary>Whether the build names a file by a path that only MSBuild can work out, so that the fingerprint can miss a change.</summary>
+    /// <summary>Whether only MSBuild can tell which files the build reads, so that the fingerprint can miss a change.</summary>
     public bool HasUnknownFiles { get; private set; }
 
     /// <summary>Whether a version such as <c>1.*</c> lets a feed change the build.</summary>
@@ -53,15 +54,10 @@ internal sealed class ProjectInputs
         return inputs;
     }
 
-    private string Hash(IEnumerable<KeyValuePair<string, FileSystemInfo>> files)
+    private string Hash(IEnumerable<KeyValuePair<string, string>> files)
     {
-        var list = new StringBuilder(typeof(ProjectInputs).Assembly.ManifestModule.ModuleVersionId.ToString()).AppendJoin('\n', _settings);
-        foreach (var (path, entry) in files)
-        {
-            var (length, changed) = entry is FileInfo { Exists: true } file ? (file.Length, file.LastWriteTimeUtc.Ticks) : default;
-            list.Append(CultureInfo.InvariantCulture, $"\n{path} {length} {changed}");
-        }
-
+        var list = new StringBuilder(typeof(ProjectInputs).Assembly.ManifestModule.ModuleVersionId.ToString());
+        list.AppendJoin('\n', _settings).AppendJoin('\n', files);
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(list.ToString())));
     }
 
@@ -141,7 +137,7 @@ internal sealed class ProjectInputs
             return;
         }
 
-        _files[folder.FullName] = folder;
+        Add(folder.FullName, folder, "");
         Array.ForEach(folder.GetFiles(pattern), AddFile);
         foreach (var inner in folder.GetDirectories().Where(inner => !skipsOutput || !(inner.Name[0] == '.' || Ignored.Contains(inner.Name))))
         {
@@ -149,9 +145,28 @@ internal sealed class ProjectInputs
         }
     }
 
-    // A link keeps its time and length when its target changes.
-    private void AddFile(FileInfo file) =>
-        _files[file.FullName] = file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true)!;
+    // Archives and Nix give all files the same time, so the contents count too. A link keeps its time when its target changes.
+    private void AddFile(FileInfo named)
+    {
+        if (_files.ContainsKey(named.FullName))
+        {
+            return;
+        }
+
+        try
+        {
+            var file = named.LinkTarget is null ? named : (FileInfo)named.ResolveLinkTarget(returnFinalTarget: true)!;
+            var contents = file.Length is > 0 and <= LongestHashed ? SHA256.HashData(File.ReadAllBytes(file.FullName)) : [];
+            Add(named.FullName, file, $"{file.Length} {file.LastWriteTimeUtc.Ticks} {Convert.ToHexString(contents)}");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The build can't read it either.
+        }
+    }
+
+    private void Add(string path, FileSystemInfo entry, string state) =>
+        (_files[path], Changed) = (state, entry.LastWriteTimeUtc > Changed ? entry.LastWriteTimeUtc : Changed);
 
     // 'dotnet' chooses among its SDKs by the global.json of the current folder.
     private void AddSdks()

@@ -19,7 +19,7 @@ public sealed class ProjectInputsTests : IDisposable
         _folder.Write("tests/helpers/LogIn.cs", "#:include ../deep/Token.cs");
         _folder.Write("src/Client/Client.csproj", """
             <Project Sdk="Microsoft.NET.Sdk">
-              <ItemGroup>
+              <ItemGroup Condition="!Exists('../staging.flag')">
                 <ProjectReference Condition="'$(A)' > '1'" Include='..\Core\Core.csproj' />
                 <Compile Include="../Shared/**/*.cs;../One.cs" />
                 <Reference Include="Vendor"><HintPath>../../vendor/Vendor.dll</HintPath></Reference>
@@ -51,6 +51,7 @@ public sealed class ProjectInputsTests : IDisposable
     [InlineData("src/Core/Money.cs")]
     [InlineData("src/Shared/New/Folder.cs")]
     [InlineData("src/One.cs")]
+    [InlineData("src/staging.flag")]
     [InlineData("src/Directory.Build.targets")]
     [InlineData("vendor/Vendor.dll")]
     [InlineData("eng/Versions.props")]
@@ -95,6 +96,16 @@ public sealed class ProjectInputsTests : IDisposable
     }
 
     [Fact]
+    public void Fingerprint_ContentsChangeWithTheSameLengthAndTime_Changes()
+    {
+        var (before, time) = (ProjectInputs.Find(_program), File.GetLastWriteTimeUtc(_program));
+        File.WriteAllText(_program, File.ReadAllText(_program).Replace("Run", "Ran", StringComparison.Ordinal));
+        File.SetLastWriteTimeUtc(_program, time);
+
+        Assert.NotEqual(before.Fingerprint, Fingerprints().All);
+    }
+
+    [Fact]
     public void Fingerprints_VariableThatTheBuildReadsChanges_Change()
     {
         var name = $"ORCA_TEST_{Guid.NewGuid():N}";
@@ -135,7 +146,9 @@ public sealed class ProjectInputsTests : IDisposable
     [InlineData("""<Import Project="$(RepoRoot)eng/More.props" />""")]
     [InlineData("""<ProjectReference Include="$(Sources)/Other.csproj" />""")]
     [InlineData("""<Compile Include="$(Shared)*.cs" />""")]
-    public void Find_PathWithAProperty_HasUnknownFiles(string text)
+    [InlineData("<DefineConstants>$([System.IO.File]::ReadAllText('flag.txt'))</DefineConstants>")]
+    [InlineData("""<Exec Command="generate ../api.json" />""")]
+    public void Find_PathThatOnlyMSBuildKnows_HasUnknownFiles(string text)
     {
         _folder.Write("src/Core/Core.csproj", text);
 

@@ -51,12 +51,15 @@ public sealed class RecompilationTests : IDisposable
         var first = await PackAsync("1");
         var edited = await PackAsync("2");
         var builds = Builds;
-        File.Delete(Path.Combine(edited.Feed, "packed.txt"));
+        var files = ListFiles(edited);
+
+        // A damaged package is made again from the start.
+        File.WriteAllText(edited.Package, "damaged");
         var whole = await PackAsync("2");
 
         Assert.Equal((1, 2), (builds, Builds));
-        Assert.Equal(ListFiles(whole), ListFiles(edited));
-        Assert.Equal(["lib/net10.0/load.dll", "orca.json"], ListFiles(edited).Except(ListFiles(first)).Select(file => file.Path));
+        Assert.Equal(ListFiles(whole), files);
+        Assert.Equal(["lib/net10.0/load.dll", "orca.json"], files.Except(ListFiles(first)).Select(file => file.Path));
         Assert.NotEqual(first.Version, edited.Version);
 
         // Code that needs a further library, and code that doesn't compile, are left to MSBuild.
