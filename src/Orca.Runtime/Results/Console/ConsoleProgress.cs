@@ -79,7 +79,11 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
 
         if (total.Http is { } http && http.Failed > total.Failed)
         {
-            yield return ink.Doubtful(Column.Fit($"{"",8} ! {Figures.Count(http.Failed)} of {Figures.Count(http.Requests, "request")} failed. {RequestText.ListResponses([http])}".TrimEnd(), Column.LineWidth));
+            // A request can count as failed in a later interval than the one in which it ended.
+            var failed = http.Failed > http.Requests
+                ? Figures.Count(http.Failed, "request")
+                : $"{Figures.Count(http.Failed)} of {Figures.Count(http.Requests, "request")}";
+            yield return ink.Doubtful(Column.Fit($"{"",8} ! {failed} failed. {RequestText.ListResponses([http])}".TrimEnd(), Column.LineWidth));
         }
     }
 
