@@ -32,7 +32,8 @@ for (var round = -2; round < int.Parse(args[1], CultureInfo.InvariantCulture); r
 Console.WriteLine("| Command | Seconds (range) | × the first (range) |\n|---|---|---|");
 foreach (var side in sides)
 {
-    Console.WriteLine($"| {side.Name} | {Spread(side.Seconds)} | {Spread(side.Seconds.Zip(sides[0].Seconds, (own, local) => own / local))} |");
+    var ratios = side.Seconds.Zip(sides[0].Seconds, (own, local) => own / local);
+    Console.WriteLine($"| {side.Name} | {Spread(side.Seconds)} | {Spread(ratios)} |");
 }
 
 async Task<double> MeasureAsync(Side side)

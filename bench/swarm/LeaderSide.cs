@@ -54,10 +54,11 @@ internal static class LeaderSide
 
         var (before, after) = ((meter.Start - began).TotalSeconds, (TimeProvider.System.GetUtcNow() - meter.Start).TotalSeconds - seconds);
         var measured = (long)drones * seconds * SyntheticMeasurements.PerSecond;
+        var totals = report.Totals.Started == measured ? "exact" : $"{report.Totals.Started:N0} of {measured:N0}";
         var lost = report.Drones.Count(drone => drone.Lost);
         await Console.Out.WriteLineAsync(string.Create(
             CultureInfo.InvariantCulture,
-            $"| {drones:N0} | {meter.Row()} | {before:0.0} s | {after:0.0} s | {(report.Totals.Started == measured ? "exact" : $"{report.Totals.Started:N0} of {measured:N0}")}{(lost > 0 ? $", {lost} lost" : "")} |"));
+            $"| {drones:N0} | {meter.Row()} | {before:0.0} s | {after:0.0} s | {totals}{(lost > 0 ? $", {lost} lost" : "")} |"));
         return 0;
     }
 }

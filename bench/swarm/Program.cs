@@ -12,7 +12,7 @@ switch (args)
         return await LeaderSide.RunAsync(endpoint, Number(drones), Number(seconds));
     case [var sizes, var seconds]:
         Console.WriteLine("| Drones | Intervals | Leader's CPU | Its CPU time in all | Its peak memory | Interval delay, median / maximum "
-            + "| Time to join and set up | Time to finish and report | Totals | Run document |\n|---|---|---|---|---|---|---|---|---|---|");
+            + "| Time to start | Time to report | Totals | Run document |\n|---|---|---|---|---|---|---|---|---|---|");
         foreach (var size in sizes.Split(','))
         {
             await MeasureAsync(size, seconds);
@@ -20,7 +20,7 @@ switch (args)
 
         return 0;
     default:
-        await Console.Error.WriteLineAsync("usage: swarm <numbers of drones, such as 100,1000,3000> <seconds of load, a multiple of drones / 100>");
+        await Console.Error.WriteLineAsync("usage: swarm <numbers of drones, such as 100,3000> <seconds, a multiple of drones / 100>");
         return 2;
 }
 
@@ -29,7 +29,8 @@ static async Task MeasureAsync(string size, string seconds)
     await using var server = await RedisServer.StartAsync();
     await using var connection = Setting.Connect(server.Endpoint, "drones");
     var drones = new SimulatedDrones(new RedisSwarmStore(connection), Number(size), Number(seconds)).RunAsync();
-    string[] command = ["--cpu-list", "0", "dotnet", "exec", typeof(LeaderSide).Assembly.Location, "leader", server.Endpoint, size, seconds];
+    var program = typeof(LeaderSide).Assembly.Location;
+    string[] command = ["--cpu-list", "0", "dotnet", "exec", program, "leader", server.Endpoint, size, seconds];
     using var leader = Process.Start(new ProcessStartInfo("taskset", command) { RedirectStandardOutput = true })!;
     var row = (await leader.StandardOutput.ReadToEndAsync()).TrimEnd();
     await leader.WaitForExitAsync();

@@ -11,7 +11,8 @@ internal static class Setting
 
     public static string[] Locations { get; } = ["asia", "eu", "us"];
 
-    public static SwarmNames Names { get; } = SwarmNames.Of("", "bench").TryGet(out var names, out _) ? names : throw new InvalidOperationException();
+    public static SwarmNames Names { get; } =
+        SwarmNames.Of("", "bench").TryGet(out var names, out _) ? names : throw new InvalidOperationException();
 
     /// <summary>Returns the time between two snapshots of a drone. As with real ones, the leader gets at most 100 a second.</summary>
     public static TimeSpan IntervalOf(int drones) => TimeSpan.FromSeconds(Math.Max(1, drones / 100.0));

@@ -88,7 +88,8 @@ internal sealed class SimulatedDrones(ISwarmStore store, int count, int seconds)
 
         var header = new SnapshotHeader(record.Drone, record.Life, 0, boundary, boundary * _interval, isFinal);
         var health = new DroneHealth { SchedulingDelay = new(3), Processors = 1, Elapsed = header.RunTime };
-        snapshots.Add(new(MemberRecord.NameOf(record.Drone, record.Life), boundary, _measurements.At(boundary, _interval, header, health)));
+        var snapshot = _measurements.At(boundary, _interval, header, health);
+        snapshots.Add(new(MemberRecord.NameOf(record.Drone, record.Life), boundary, snapshot));
         return record with { Snapshot = boundary, State = isFinal ? MemberState.Finished : record.State };
     }
 }

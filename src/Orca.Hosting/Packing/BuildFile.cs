@@ -45,7 +45,8 @@ internal sealed partial class BuildFile
         file.HasUnknownFiles |= ReadsAnything().IsMatch(text);
         file.HasFloatingVersion = FloatingVersion().IsMatch(text);
         file.Settings.AddRange(Property().Matches(text).Select(match => match.Groups["name"].Value)
-            .Select(name => $"{name}={Environment.GetEnvironmentVariable(name) ?? Environment.GetEnvironmentVariable(name.ToUpperInvariant())}"));
+            .SelectMany(name => (string[])[name, name.ToUpperInvariant()])
+            .Select(name => $"{name}={Environment.GetEnvironmentVariable(name)}"));
         return file;
     }
 

@@ -15,6 +15,9 @@ internal static partial class DotnetCommand
         return hasLostProject ? await RunOnceAsync(arguments, folder, ct).ConfigureAwait(false) : first;
     }
 
+    public static Task<(int ExitCode, string Text)> BuildAsync(string project, CancellationToken ct) =>
+        RunAsync(["build", project, "--nologo", "--verbosity", "quiet"], ct);
+
     private static async Task<(int ExitCode, string Text)> RunOnceAsync(string[] arguments, string? folder, CancellationToken ct)
     {
         using var process = Process.Start(new ProcessStartInfo("dotnet", arguments)

@@ -59,7 +59,8 @@ internal sealed record PackedProject(string Id, string Version, string Feed)
     }
 
     /// <summary>Returns whether a project hasn't changed since it was packed for a swarm.</summary>
-    public static bool IsPacked(string project) => LastPack.Read(GetFeed(project, isRelease: true), ProjectInputs.Find(project)) is { IsCurrent: true };
+    public static bool IsPacked(string project) =>
+        LastPack.Read(GetFeed(project, isRelease: true), ProjectInputs.Find(project)) is { IsCurrent: true };
 
     /// <summary>Pushes the package to a feed. Default: the <c>defaultPushSource</c> of <c>nuget.config</c>.</summary>
     public async Task<Problem?> PushAsync(string? feed, CancellationToken ct) =>
@@ -84,7 +85,8 @@ internal sealed record PackedProject(string Id, string Version, string Feed)
             // A new version each time, because caches keep the contents of a version. The major version is Orca's own, because projects that reference Orca.Abstractions as a project depend on it in this version.
             var version = OrcaVersion.Number + "-local." + TimeProvider.System.GetUtcNow().ToString("yyyyMMddHHmmssfff", CultureInfo.InvariantCulture);
             var recompilation = new Recompilation(project, feed);
-            if (last is not null && await recompilation.PackAsync(last.Packed.Package, version, folder, ct).ConfigureAwait(false) is { } edited)
+            if (last is not null
+                && await recompilation.PackAsync(last.Packed.Package, version, folder, ct).ConfigureAwait(false) is { } edited)
             {
                 var repacked = last.Packed with { Version = version };
                 repacked.Keep(edited);

@@ -139,7 +139,7 @@ internal sealed class ProjectInputs
 
         Add(folder.FullName, folder, "");
         Array.ForEach(folder.GetFiles(pattern), AddFile);
-        foreach (var inner in folder.GetDirectories().Where(inner => !skipsOutput || !(inner.Name[0] == '.' || Ignored.Contains(inner.Name))))
+        foreach (var inner in folder.GetDirectories().Where(inner => !(skipsOutput && IsOutput(inner.Name))))
         {
             AddFolder(new(Path.Combine(real, inner.Name)), pattern, skipsOutput);
         }
@@ -185,6 +185,8 @@ internal sealed class ProjectInputs
             AddMatches(Path.Combine(above, "global.json"), above);
         }
     }
+
+    private static bool IsOutput(string folder) => folder[0] == '.' || Ignored.Contains(folder);
 
     // The folder itself comes first.
     private static IEnumerable<string> Above(string folder)

@@ -5,7 +5,7 @@ using Orca.Packages;
 namespace Orca.Hosting.Packing;
 
 /// <summary>Packs an edited program in one file without MSBuild, by repeating the compiler's command of the last pack.</summary>
-/// <remarks>The SDK does the same for <c>dotnet run</c>. MSBuild takes about five times as long, and slows down the next local run too.</remarks>
+/// <remarks>The SDK does the same for <c>dotnet run</c>. MSBuild takes seconds, and slows down the next local run too.</remarks>
 /// <param name="program">The path of the program's file.</param>
 /// <param name="feed">The folder of its packages, which also keeps the command.</param>
 internal sealed class Recompilation(string program, string feed)
@@ -16,11 +16,12 @@ internal sealed class Recompilation(string program, string feed)
     private const string Compiled = "compiled.dll";
     private const string Plan = "orca.json";
 
-    /// <summary>Keeps the command of a pack, unless a later step of the build changed the assembly. Returns the files that it compiles.</summary>
+    /// <summary>Keeps the command of a pack, unless a later step changed the assembly. Returns the other files that it compiles.</summary>
     public IEnumerable<string> Keep(string folder)
     {
         File.Delete(Path.Combine(feed, Paths));
-        if (!File.Exists(Path.Combine(folder, Paths)) || File.ReadAllLines(Path.Combine(folder, Paths)) is not [_, _, _, var assembly, .. var sources]
+        if (!File.Exists(Path.Combine(folder, Paths))
+            || File.ReadAllLines(Path.Combine(folder, Paths)) is not [_, _, _, var assembly, .. var sources]
             || !File.ReadAllBytes(assembly).AsSpan().SequenceEqual(File.ReadAllBytes(Path.Combine(folder, Compiled))))
         {
             return [];
@@ -38,7 +39,8 @@ internal sealed class Recompilation(string program, string feed)
     public async Task<string?> PackAsync(string last, string version, string folder, CancellationToken ct)
     {
         if (!File.Exists(Path.Combine(feed, Paths))
-            || await File.ReadAllLinesAsync(Path.Combine(feed, Paths), ct).ConfigureAwait(false) is not [var compiler, var usesServer, var compiled, var assembly, ..]
+            || await File.ReadAllLinesAsync(Path.Combine(feed, Paths), ct).ConfigureAwait(false)
+                is not [var compiler, var usesServer, var compiled, var assembly, ..]
             || !File.Exists(assembly))
         {
             return null;
@@ -46,7 +48,8 @@ internal sealed class Recompilation(string program, string feed)
 
         // MSBuild reports whatever fails here.
         string[] server = usesServer.Equals("false", StringComparison.OrdinalIgnoreCase) ? [] : ["/shared"];
-        if (!await SucceedsAsync(["exec", compiler, .. server, "/noconfig", $"@{Path.Combine(feed, Arguments)}"], ct).ConfigureAwait(false))
+        string[] command = ["exec", compiler, .. server, "/noconfig", $"@{Path.Combine(feed, Arguments)}"];
+        if (!await SucceedsAsync(command, ct).ConfigureAwait(false))
         {
             return null;
         }
@@ -55,7 +58,8 @@ internal sealed class Recompilation(string program, string feed)
         var package = Path.Combine(folder, "recompiled.zip");
         File.Copy(last, package);
         using var zip = ZipFile.Open(package, ZipArchiveMode.Update);
-        var entry = zip.Entries.Single(one => Uri.UnescapeDataString(one.FullName).Split('/') is ["lib", _, var name] && name == Path.GetFileName(assembly));
+        var entry = zip.Entries.Single(one =>
+            Uri.UnescapeDataString(one.FullName).Split('/') is ["lib", _, var name] && name == Path.GetFileName(assembly));
         var image = await File.ReadAllBytesAsync(compiled, ct).ConfigureAwait(false);
 
         // Code that uses another library can change the package's dependencies.

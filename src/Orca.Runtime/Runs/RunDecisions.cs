@@ -153,7 +153,8 @@ internal static class RunDecisions
         bool IsQuorum(List<MemberRecord?> records) => LocationRules.HasQuorum(run.Plan, records.Select(record => record!.Location));
     }
 
-    // The start takes a few more round trips than the step that the members have just followed. One that misses the signal needs a heartbeat more.
+    // The start takes a few more round trips than the step that the members have just followed.
+    // A member that misses the signal needs a heartbeat more.
     private static TimeSpan GetStartAhead(RunStatus run)
     {
         if (run.LocalDrones is not null)

@@ -39,7 +39,7 @@ internal static class ProgramCommand
         }
 
         var isFile = ProjectInputs.IsFile(program.Name);
-        if (isFile && output.Json && await DotnetCommand.RunAsync(["build", program.Name, "--nologo", "--verbosity", "quiet"], ct).ConfigureAwait(false) is ( > 0, var errors))
+        if (isFile && output.Json && await DotnetCommand.BuildAsync(program.Name, ct).ConfigureAwait(false) is ( > 0, var errors))
         {
             return output.Problem(new($"Building {program.Name} failed: {DotnetCommand.Errors(errors)}"));
         }

@@ -15,10 +15,11 @@ internal static class BuiltProgram
         var list = Path.Combine(folder, "obj", "orca.inputs");
         var built = Find(folder);
         var isCurrent = built is not null && !inputs.HasUnknownFiles
-            && (inputs.Changed <= built.LastWriteTimeUtc || (File.Exists(list) && await File.ReadAllTextAsync(list, ct).ConfigureAwait(false) == inputs.Fingerprint));
+            && (inputs.Changed <= built.LastWriteTimeUtc
+                || (File.Exists(list) && await File.ReadAllTextAsync(list, ct).ConfigureAwait(false) == inputs.Fingerprint));
         if (!isCurrent)
         {
-            var (exitCode, _) = await DotnetCommand.RunAsync(["build", project, "--nologo", "--verbosity", "quiet"], ct).ConfigureAwait(false);
+            var (exitCode, _) = await DotnetCommand.BuildAsync(project, ct).ConfigureAwait(false);
             built = exitCode == 0 ? Find(folder) : null;
         }
 

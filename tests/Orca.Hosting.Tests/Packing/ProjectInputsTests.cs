@@ -59,7 +59,7 @@ public sealed class ProjectInputsTests : IDisposable
     [InlineData("global.json")]
     public void Fingerprints_InputIsAddedChangedOrDeleted_Change(string file)
     {
-        List<(string, string)> seen = [Fingerprints()];
+        List<(string All, string BesidesCode)> seen = [Fingerprints()];
         _folder.Write(file, "one");
         seen.Add(Fingerprints());
         _folder.Write(file, "another");
@@ -67,7 +67,8 @@ public sealed class ProjectInputsTests : IDisposable
         File.Delete(_folder.At(file));
         seen.Add(Fingerprints());
 
-        Assert.All(seen.Zip(seen.Skip(1)), step => Assert.True(step.First.Item1 != step.Second.Item1 && step.First.Item2 != step.Second.Item2));
+        Assert.All(seen.Zip(seen.Skip(1)), step => Assert.NotEqual(step.First.All, step.Second.All));
+        Assert.All(seen.Zip(seen.Skip(1)), step => Assert.NotEqual(step.First.BesidesCode, step.Second.BesidesCode));
     }
 
     [Theory]
@@ -109,7 +110,7 @@ public sealed class ProjectInputsTests : IDisposable
     public void Fingerprints_VariableThatTheBuildReadsChanges_Change()
     {
         var name = $"ORCA_TEST_{Guid.NewGuid():N}";
-        _folder.Write("eng/Versions.props", $"<Project><PropertyGroup><DefineConstants>$({name})</DefineConstants></PropertyGroup></Project>");
+        _folder.Write("eng/Versions.props", $"<DefineConstants>$({name})</DefineConstants>");
         var before = Fingerprints();
         Environment.SetEnvironmentVariable(name, "STAGING");
 

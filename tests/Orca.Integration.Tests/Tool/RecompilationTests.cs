@@ -30,7 +30,8 @@ public sealed class RecompilationTests : IDisposable
     public RecompilationTests()
     {
         TestPackage.Library("Library").WriteTo(_folder.At("feed"));
-        _folder.Write("nuget.config", """<configuration><packageSources><clear /><add key="feed" value="feed" /></packageSources></configuration>""");
+        _folder.Write("nuget.config",
+            """<configuration><packageSources><clear /><add key="feed" value="feed" /></packageSources></configuration>""");
         _folder.Write("Directory.Build.targets", Targets);
     }
 
@@ -106,7 +107,8 @@ public sealed class RecompilationTests : IDisposable
             using var stream = entry.Open();
             using var reader = new StreamReader(stream);
             var isManifest = entry.Name.EndsWith(".nuspec", StringComparison.Ordinal);
-            return (entry.FullName, isManifest ? reader.ReadToEnd().Replace(packed.Version, "") : Convert.ToHexString(SHA256.HashData(stream)));
+            var contents = isManifest ? reader.ReadToEnd().Replace(packed.Version, "") : Convert.ToHexString(SHA256.HashData(stream));
+            return (entry.FullName, contents);
         }
     }
 }

@@ -7,7 +7,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Reference;
 
-/// <summary>The page is written by hand. The tables under each of its headings must name exactly the public members of some types.</summary>
+/// <summary>The page is written by hand. The tables under each heading must name exactly the public members of some types.</summary>
 public sealed partial class MembersPageTests
 {
     private static readonly Dictionary<string, IEnumerable<MemberInfo>> Sections = new()
@@ -47,7 +47,8 @@ public sealed partial class MembersPageTests
     }
 
     private static IEnumerable<MemberInfo> MembersOf(params Type[] types) =>
-        types.SelectMany(type => type.GetMembers(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly));
+        types.SelectMany(type =>
+            type.GetMembers(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly));
 
     private static IEnumerable<MemberInfo> ExtensionsOfUser() =>
         from package in new[] { typeof(VirtualUser), typeof(PageUsers), typeof(BlazorUsers), typeof(HubUsers) }

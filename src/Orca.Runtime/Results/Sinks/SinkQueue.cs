@@ -54,7 +54,7 @@ internal sealed class SinkQueue : IAsyncDisposable
     /// <summary>Adds an interval even if the queue is full. Used for the intervals of an earlier leader, and for the last ones of a run, which all come at once.</summary>
     public void Kept(RunInterval interval) => Enqueue(CallKind.Other, (sink, ct) => sink.IntervalAsync(interval, ct));
 
-    /// <summary>Adds an event. They have no limit, because the report keeps them all anyway, and thousands of drones join at once.</summary>
+    /// <summary>Adds an event. There is no limit, because thousands of drones join at once, and the report keeps all events.</summary>
     public void Event(RunEvent happened) => Enqueue(CallKind.Other, (sink, ct) => sink.EventAsync(happened, ct));
 
     /// <summary>Sends the report, and waits until the sink is done, up to the timeout.</summary>
