@@ -124,10 +124,10 @@ public enum StatisticKind
 
 internal enum StreamFigure
 {
-    /// <summary>Whole messages that were sent, as a count or, with <c>.rate</c>, per second.</summary>
+    /// <summary>The messages that virtual users sent on streams, as a count or, with <c>.rate</c>, per second.</summary>
     Sent,
 
-    /// <summary>Whole messages that were received, as a count or, with <c>.rate</c>, per second.</summary>
+    /// <summary>The messages that virtual users received on streams, as a count or, with <c>.rate</c>, per second.</summary>
     Received,
 
     /// <summary>The time from the request to the first message received.</summary>
