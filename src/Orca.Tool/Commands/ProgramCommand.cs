@@ -38,16 +38,13 @@ internal static class ProgramCommand
             return output.Problem(problem);
         }
 
-        var isFile = ProjectInputs.IsFile(program.Name);
-        if (isFile && output.Json && await DotnetCommand.BuildAsync(program.Name, ct).ConfigureAwait(false) is ( > 0, var errors))
+        if (ProjectInputs.IsFile(program.Name) && output.Json
+            && await DotnetCommand.BuildAsync(program.Name, ct).ConfigureAwait(false) is ( > 0, var errors))
         {
             return output.Problem(new($"Building {program.Name} failed: {DotnetCommand.Errors(errors)}"));
         }
 
-        // 'dotnet run' would write the compiler's warnings into the JSON.
-        string[] command = isFile ? ["run", "--file", program.Name, .. output.Json ? (string[])["--no-build"] : [], "--", .. arguments]
-            : await BuiltProgram.GetAsync(program.Name, ct).ConfigureAwait(false) is { } built ? [built, .. arguments]
-            : ["run", "--project", program.Name, "--", .. arguments];
+        string[] command = [.. await GetCommandAsync(program.Name, output.Json, ct).ConfigureAwait(false), .. arguments];
         var environment = new Dictionary<string, string>
         {
             [StartingTool.Variable] = Path.Combine(AppContext.BaseDirectory, "Orca.Elasticsearch.dll"),
@@ -87,6 +84,17 @@ internal static class ProgramCommand
         }
 
         return await RunAsync(new("dotnet", command), environment, ct).ConfigureAwait(false);
+    }
+
+    private static async Task<string[]> GetCommandAsync(string program, bool writesJson, CancellationToken ct)
+    {
+        if (ProjectInputs.IsFile(program))
+        {
+            // A build would write the compiler's warnings into the JSON.
+            return writesJson ? ["run", "--file", program, "--no-build", "--"] : ["run", "--file", program, "--"];
+        }
+
+        return await BuiltProgram.GetAsync(program, ct).ConfigureAwait(false) is { } built ? [built] : ["run", "--project", program, "--"];
     }
 
     private static async Task<Problem?> CheckAsync(RunSource program, ParseResult parsed, string? push, CancellationToken ct) =>
