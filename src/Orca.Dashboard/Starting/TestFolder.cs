@@ -39,7 +39,7 @@ internal sealed partial class TestFolder(IOptions<DashboardOptions> options)
         await _packing.WaitAsync(ct);
         try
         {
-            return await PackedProject.PackAsync(program.Path, isRelease, ct);
+            return await PackedProject.PackAsync(ProjectInputs.Find(program.Path), isRelease, ct);
         }
         catch (Exception e) when (e is Win32Exception or IOException or UnauthorizedAccessException)
         {
@@ -100,7 +100,7 @@ internal sealed partial class TestFolder(IOptions<DashboardOptions> options)
 /// <param name="Package">The ID of the package that it runs as.</param>
 internal sealed record TestFile(string Name, string Path, string Package)
 {
-    public bool IsProgram => Name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase);
+    public bool IsProgram => ProjectInputs.IsFile(Name);
 
     /// <summary>Returns whether a run was started from this file. A program that ran in its own process has no hash.</summary>
     public bool HasMade(RunReport report) => report.Packages is [var package, ..] && (IsProgram

@@ -15,8 +15,8 @@ internal static partial class DotnetCommand
         return hasLostProject ? await RunOnceAsync(arguments, folder, ct).ConfigureAwait(false) : first;
     }
 
-    public static Task<(int ExitCode, string Text)> BuildAsync(string project, CancellationToken ct) =>
-        RunAsync(["build", project, "--nologo", "--verbosity", "quiet"], ct);
+    public static Task<(int ExitCode, string Text)> BuildAsync(string project, string[] options, CancellationToken ct) =>
+        RunAsync(["build", project, "--nologo", "--verbosity", "quiet", .. options], ct);
 
     private static async Task<(int ExitCode, string Text)> RunOnceAsync(string[] arguments, string? folder, CancellationToken ct)
     {

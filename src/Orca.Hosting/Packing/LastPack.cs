@@ -8,7 +8,8 @@ namespace Orca.Hosting.Packing;
 /// <param name="Files">The files that MSBuild added to the package or compiled, which the project's text may not name.</param>
 internal sealed record LastPack(PackedProject Packed, bool IsCurrent, string[] Files)
 {
-    private const string FileName = "packed.txt";
+    /// <summary>The file in a feed that describes its last package. It begins with the fingerprint of the inputs.</summary>
+    public const string FileName = "packed.txt";
 
     /// <summary>Returns null if a feed has no such package, or if the inputs can't prove that.</summary>
     public static LastPack? Read(string feed, ProjectInputs inputs)

@@ -81,12 +81,9 @@ internal sealed class LocalInputs(CodeUses code, IReadOnlySet<string> packed, st
 
     private static void AddCode(ZipArchiveEntry entry, CodeUses code)
     {
-        using var image = new MemoryStream();
-        using var stream = entry.Open();
-        stream.CopyTo(image);
         try
         {
-            using var assembly = AssemblyMetadata.Open(image.ToArray());
+            using var assembly = AssemblyMetadata.Open(entry.ReadAllBytes());
             if (assembly is not null)
             {
                 code.Add(assembly);

@@ -37,19 +37,19 @@ internal sealed record PackedProject(string Id, string Version, string Feed)
     }
 
     /// <summary>Packs a project, unless it hasn't changed since it was packed.</summary>
-    /// <param name="project">The path of the project, or of a program in one file.</param>
+    /// <param name="inputs">The inputs of the project, or of a program in one file.</param>
     /// <param name="isRelease">
     /// Whether to pack for a swarm: optimized, and with a warning for each input that drones don't get. To run it here, the code of the
     /// last <c>dotnet build</c> starts sooner.
     /// </param>
     /// <param name="ct">Canceled to give up.</param>
-    public static async Task<Outcome<PackedProject>> PackAsync(string project, bool isRelease, CancellationToken ct)
+    public static async Task<Outcome<PackedProject>> PackAsync(ProjectInputs inputs, bool isRelease, CancellationToken ct)
     {
-        var outcome = await FindOrPackAsync(project, isRelease, ct).ConfigureAwait(false);
+        var outcome = await FindOrPackAsync(inputs, isRelease, ct).ConfigureAwait(false);
         if (isRelease && outcome.TryGet(out var packed, out _))
         {
             // Also for a package that was kept: the variables and files of this machine may have changed.
-            foreach (var warning in LocalInputs.Find(packed.Package, Path.GetDirectoryName(project)!))
+            foreach (var warning in LocalInputs.Find(packed.Package, Path.GetDirectoryName(inputs.Project)!))
             {
                 await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
             }
@@ -59,8 +59,8 @@ internal sealed record PackedProject(string Id, string Version, string Feed)
     }
 
     /// <summary>Returns whether a project hasn't changed since it was packed for a swarm.</summary>
-    public static bool IsPacked(string project) =>
-        LastPack.Read(GetFeed(project, isRelease: true), ProjectInputs.Find(project)) is { IsCurrent: true };
+    public static bool IsPacked(ProjectInputs inputs) =>
+        LastPack.Read(GetFeed(inputs.Project, isRelease: true), inputs) is { IsCurrent: true };
 
     /// <summary>Pushes the package to a feed. Default: the <c>defaultPushSource</c> of <c>nuget.config</c>.</summary>
     public async Task<Problem?> PushAsync(string? feed, CancellationToken ct) =>
@@ -69,9 +69,9 @@ internal sealed record PackedProject(string Id, string Version, string Feed)
             ? await publisher.PushAsync(Package, Console.Error.WriteLine, ct).ConfigureAwait(false)
             : problems[0];
 
-    private static async Task<Outcome<PackedProject>> FindOrPackAsync(string project, bool isRelease, CancellationToken ct)
+    private static async Task<Outcome<PackedProject>> FindOrPackAsync(ProjectInputs inputs, bool isRelease, CancellationToken ct)
     {
-        var (feed, inputs) = (GetFeed(project, isRelease), ProjectInputs.Find(project));
+        var (project, feed) = (inputs.Project, GetFeed(inputs.Project, isRelease));
         var last = LastPack.Read(feed, inputs);
         if (last is { IsCurrent: true })
         {
@@ -94,7 +94,12 @@ internal sealed record PackedProject(string Id, string Version, string Feed)
                 return repacked;
             }
 
-            if (await PackAsync(project, folder, version, isRelease, ct).ConfigureAwait(false) is { } problem)
+            string[] options =
+            [
+                "--configuration", isRelease ? "Release" : "Debug", $"-p:PackageVersion={version}",
+                .. inputs.GetBuildOptions(Path.Combine(feed, LastPack.FileName)),
+            ];
+            if (await PackAsync(project, folder, options, ct).ConfigureAwait(false) is { } problem)
             {
                 return problem;
             }
@@ -142,14 +147,14 @@ internal sealed record PackedProject(string Id, string Version, string Feed)
         File.Move(copy, Package, overwrite: true);
     }
 
-    private static async Task<Problem?> PackAsync(string project, string folder, string version, bool isRelease, CancellationToken ct)
+    private static async Task<Problem?> PackAsync(string project, string folder, string[] options, CancellationToken ct)
     {
         using var targets = new StreamReader(typeof(PackedProject).Assembly.GetManifestResourceStream(Targets)!);
         await File.WriteAllTextAsync(Path.Combine(folder, Targets), await targets.ReadToEndAsync(ct).ConfigureAwait(false), ct).ConfigureAwait(false);
         string[] command =
         [
-            "pack", project, "--output", folder, "--configuration", isRelease ? "Release" : "Debug", "--nologo", "--verbosity", "quiet",
-            $"-p:PackageVersion={version}", $"-p:CustomAfterMicrosoftCommonTargets={Path.Combine(folder, Targets)}", "-p:IsPackable=true",
+            "pack", project, "--output", folder, "--nologo", "--verbosity", "quiet", .. options,
+            $"-p:CustomAfterMicrosoftCommonTargets={Path.Combine(folder, Targets)}", "-p:IsPackable=true",
         ];
         var (exitCode, text) = await DotnetCommand.RunAsync(command, ct).ConfigureAwait(false);
         var advice = $"'dotnet pack {(project.Contains(' ', StringComparison.Ordinal) ? $"\"{project}\"" : project)}' shows the same.";

@@ -23,19 +23,20 @@ internal sealed class ProjectInputs
 
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _settings = new(StringComparer.Ordinal);
-    private readonly HashSet<(string File, string Folder)> _read = [];
-    private readonly string _project;
+    private readonly HashSet<(string File, string ProjectFolder)> _buildFiles = [];
+    private readonly HashSet<(string Folder, string Pattern, bool SkipsOutput)> _folders = [];
+    private DateTime _newest;
 
-    private ProjectInputs(string project) => _project = project;
+    private ProjectInputs(string project) => Project = project;
+
+    /// <summary>The full path of the project or the program.</summary>
+    public string Project { get; }
 
     /// <summary>Changes whenever a file is changed, added, or deleted, and with the SDK and the variables that the build reads.</summary>
     public string Fingerprint => Hash(_files);
 
     /// <summary>The same, but it stays if only the code of a program in one file changes.</summary>
-    public string FingerprintBesidesCode => IsFile(_project) ? Hash(_files.Where(file => file.Key != _project)) : Fingerprint;
-
-    /// <summary>When a file or folder was last changed.</summary>
-    public DateTime Changed { get; private set; }
+    public string FingerprintBesidesCode => IsFile(Project) ? Hash(_files.Where(file => file.Key != Project)) : Fingerprint;
 
     /// <summary>Whether only MSBuild can tell which files the build reads, so that the fingerprint can miss a change.</summary>
     public bool HasUnknownFiles { get; private set; }
@@ -49,10 +50,17 @@ internal sealed class ProjectInputs
     public static ProjectInputs Find(string project)
     {
         var inputs = new ProjectInputs(Path.GetFullPath(project));
-        inputs.AddProject(inputs._project);
+        inputs.AddProject(inputs.Project);
         inputs.AddSdks();
         return inputs;
     }
+
+    /// <summary>Returns the options that make MSBuild compile, if the inputs have changed, but no file's time tells it so.</summary>
+    /// <param name="record">A file that was written after the last build, and begins with the fingerprint of its inputs.</param>
+    public string[] GetBuildOptions(string record) =>
+        File.Exists(record) && _newest <= File.GetLastWriteTimeUtc(record) && File.ReadLines(record).FirstOrDefault() != Fingerprint
+            ? ["-p:NonExistentFile=missing/missing"]
+            : [];
 
     private string Hash(IEnumerable<KeyValuePair<string, string>> files)
     {
@@ -88,7 +96,7 @@ internal sealed class ProjectInputs
     // Returns false if the file is missing, or was read before.
     private bool AddBuildFile(string path, string projectFolder)
     {
-        if (!File.Exists(path) || !_read.Add((path, projectFolder)))
+        if (!File.Exists(path) || !_buildFiles.Add((path, projectFolder)))
         {
             return false;
         }
@@ -121,7 +129,7 @@ internal sealed class ProjectInputs
         foreach (var file in files.Where(File.Exists))
         {
             AddFile(new(file));
-            if (Path.GetExtension(file) is ".props" or ".targets" or ".projitems" || (IsFile(file) && IsFile(_project)))
+            if (Path.GetExtension(file) is ".props" or ".targets" or ".projitems" || (IsFile(file) && IsFile(Project)))
             {
                 AddBuildFile(file, projectFolder);
             }
@@ -132,12 +140,12 @@ internal sealed class ProjectInputs
     {
         // A link to a folder above would never end.
         var real = folder.Exists ? (folder.ResolveLinkTarget(returnFinalTarget: true) ?? folder).FullName : null;
-        if (real is null || !_read.Add(($"{pattern} {skipsOutput}", real)))
+        if (real is null || !_folders.Add((real, pattern, skipsOutput)))
         {
             return;
         }
 
-        Add(folder.FullName, folder, "");
+        _files[folder.FullName] = "";
         Array.ForEach(folder.GetFiles(pattern), AddFile);
         foreach (var inner in folder.GetDirectories().Where(inner => !(skipsOutput && IsOutput(inner.Name))))
         {
@@ -157,16 +165,14 @@ internal sealed class ProjectInputs
         {
             var file = named.LinkTarget is null ? named : (FileInfo)named.ResolveLinkTarget(returnFinalTarget: true)!;
             var contents = file.Length is > 0 and <= LongestHashed ? SHA256.HashData(File.ReadAllBytes(file.FullName)) : [];
-            Add(named.FullName, file, $"{file.Length} {file.LastWriteTimeUtc.Ticks} {Convert.ToHexString(contents)}");
+            _files[named.FullName] = $"{file.Length} {file.LastWriteTimeUtc.Ticks} {Convert.ToHexString(contents)}";
+            _newest = file.LastWriteTimeUtc > _newest ? file.LastWriteTimeUtc : _newest;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // The build can't read it either.
         }
     }
-
-    private void Add(string path, FileSystemInfo entry, string state) =>
-        (_files[path], Changed) = (state, entry.LastWriteTimeUtc > Changed ? entry.LastWriteTimeUtc : Changed);
 
     // 'dotnet' chooses among its SDKs by the global.json of the current folder.
     private void AddSdks()

@@ -63,7 +63,7 @@ internal sealed class Recompilation(string program, string feed)
         var image = await File.ReadAllBytesAsync(compiled, ct).ConfigureAwait(false);
 
         // Code that uses another library can change the package's dependencies.
-        if (!FindLibraries(Read(entry)).SetEquals(FindLibraries(image)))
+        if (!FindLibraries(entry.ReadAllBytes()).SetEquals(FindLibraries(image)))
         {
             return null;
         }
@@ -75,10 +75,10 @@ internal sealed class Recompilation(string program, string feed)
                 return null;
             }
 
-            Write(plan, await File.ReadAllBytesAsync(Path.Combine(folder, Plan), ct).ConfigureAwait(false));
+            plan.WriteAllBytes(await File.ReadAllBytesAsync(Path.Combine(folder, Plan), ct).ConfigureAwait(false));
         }
 
-        Write(entry, image);
+        entry.WriteAllBytes(image);
         SetVersion(zip, version);
         return package;
     }
@@ -94,19 +94,4 @@ internal sealed class Recompilation(string program, string feed)
 
     private static void SetVersion(ZipArchive zip, string version) => PackageCompletion.EditNuspec(zip, (nuspec, names) =>
         nuspec.Descendants(names + "metadata").Elements(names + "version").Single().Value = version);
-
-    private static byte[] Read(ZipArchiveEntry entry)
-    {
-        using var stream = entry.Open();
-        using var contents = new MemoryStream();
-        stream.CopyTo(contents);
-        return contents.ToArray();
-    }
-
-    private static void Write(ZipArchiveEntry entry, byte[] contents)
-    {
-        using var stream = entry.Open();
-        stream.SetLength(0);
-        stream.Write(contents);
-    }
 }

@@ -82,11 +82,18 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
         new(!ProjectSearch.HasPlan(project) && ProjectSearch.IsProgram(project) ? RunSourceKind.Program : RunSourceKind.Project, project);
 
     /// <summary>Packs a project or a program, or copies a package file, into a folder feed. Other sources stay as they are.</summary>
-    public async Task<Outcome<RunSource>> PackAsync(bool isRelease, CancellationToken ct) =>
-        Kind is not (RunSourceKind.Project or RunSourceKind.Program or RunSourceKind.PackageFile) ? this
-        : (Kind == RunSourceKind.PackageFile ? PackedProject.Copy(Name) : await PackedProject.PackAsync(Name, isRelease, ct).ConfigureAwait(false))
-            .TryGet(out var packed, out var problems) ? this with { Packed = packed }
-        : problems;
+    public async Task<Outcome<RunSource>> PackAsync(bool isRelease, CancellationToken ct)
+    {
+        if (Kind is not (RunSourceKind.Project or RunSourceKind.Program or RunSourceKind.PackageFile))
+        {
+            return this;
+        }
+
+        var outcome = Kind == RunSourceKind.PackageFile
+            ? PackedProject.Copy(Name)
+            : await PackedProject.PackAsync(ProjectInputs.Find(Name), isRelease, ct).ConfigureAwait(false);
+        return outcome.TryGet(out var packed, out var problems) ? this with { Packed = packed } : problems;
+    }
 
     /// <summary>Whether the drones get its package from a feed, not from the leader. A package file has a real version, so only <c>--push</c> publishes it.</summary>
     public bool IsPushed(string? feed, bool noPush) =>

@@ -33,60 +33,87 @@ internal static class ProgramCommand
         var parsed = new Command("load-test").AddOptions(RunOptions.Redis, RunOptions.Json, RunOptions.NoPush, ProgramArguments.Help).Parse(arguments, ProgramArguments.Syntax);
         var output = new CommandOutput(parsed.Has(RunOptions.Json));
         var push = ProgramArguments.Take(arguments, RunOptions.Push.Name);
-        if (await CheckAsync(program, parsed, push, ct).ConfigureAwait(false) is { } problem)
+        return Check(program, parsed, push) is { } problem
+            ? output.Problem(problem)
+            : await PrepareAndRunAsync(program, arguments, parsed, push, output, ct).ConfigureAwait(false);
+    }
+
+    private static async Task<int> PrepareAndRunAsync(
+        RunSource program, List<string> arguments, ParseResult parsed, string? push, CommandOutput output, CancellationToken ct)
+    {
+        var inputs = new Lazy<ProjectInputs>(() => ProjectInputs.Find(program.Name));
+        var isSwarm = parsed.Has(RunOptions.Redis) && !parsed.Has(ProgramArguments.Help);
+        var reaching = isSwarm ? Task.Run(() => CommandHost.ReachAsync(parsed, ct), ct) : Task.FromResult<Problem?>(null);
+
+        // A wrong address or argument shouldn't cost a pack or a push. Without these, the run itself reports a wrong argument as soon.
+        var isPushed = isSwarm && program.IsPushed(push, parsed.Has(RunOptions.NoPush));
+        var checksFirst = isSwarm && (isPushed || !PackedProject.IsPacked(inputs.Value));
+        if (checksFirst && await reaching.ConfigureAwait(false) is { } unreachable)
         {
-            return output.Problem(problem);
+            return output.Problem(unreachable);
         }
 
         if (ProjectInputs.IsFile(program.Name) && output.Json
-            && await DotnetCommand.BuildAsync(program.Name, ct).ConfigureAwait(false) is ( > 0, var errors))
+            && await DotnetCommand.BuildAsync(program.Name, [], ct).ConfigureAwait(false) is ( > 0, var errors))
         {
             return output.Problem(new($"Building {program.Name} failed: {DotnetCommand.Errors(errors)}"));
         }
 
-        string[] command = [.. await GetCommandAsync(program.Name, output.Json, ct).ConfigureAwait(false), .. arguments];
+        string[] command = [.. await GetCommandAsync(program.Name, inputs, output.Json, ct).ConfigureAwait(false), .. arguments];
         var environment = new Dictionary<string, string>
         {
             [StartingTool.Variable] = Path.Combine(AppContext.BaseDirectory, "Orca.Elasticsearch.dll"),
         };
-        if (parsed.Has(RunOptions.Redis) && !parsed.Has(ProgramArguments.Help))
+        if (checksFirst && await CheckArgumentsAsync(command, environment, ct).ConfigureAwait(false) is not ExitCode.Passed and var code)
         {
-            // A wrong argument shouldn't cost a pack or a push. Without these, the run itself reports it as soon.
-            var isPushed = program.IsPushed(push, parsed.Has(RunOptions.NoPush));
-            if ((isPushed || !PackedProject.IsPacked(program.Name))
-                && await CheckArgumentsAsync(command, environment, ct).ConfigureAwait(false) is not ExitCode.Passed and var exitCode)
-            {
-                return exitCode == ExitCode.Interrupted ? exitCode : ExitCode.BadInput;
-            }
+            return code == ExitCode.Interrupted ? code : ExitCode.BadInput;
+        }
 
-            if (!(await PackedProject.PackAsync(program.Name, isRelease: true, ct).ConfigureAwait(false)).TryGet(out var packed, out var problems))
+        if (isSwarm)
+        {
+            if (!(await DeliverAsync(inputs.Value, isPushed, push, ct).ConfigureAwait(false)).TryGet(out var packed, out var problems))
             {
                 return output.Problems(problems);
             }
 
-            if ((isPushed ? await packed.PushAsync(push, ct).ConfigureAwait(false) : CheckSending(packed)) is { } undelivered)
-            {
-                return output.Problem(undelivered);
-            }
-
-            if (!isPushed)
-            {
-                environment["Orca__SendPackages"] = "true";
-            }
-
-            (environment["Orca__Package"], environment["Orca__Version"], environment["Orca__Feeds__packed"]) = (packed.Id, packed.Version, packed.Feed);
-
-            // A program that is built with Orca 2.0 reads the address only from here.
-            foreach (var (name, value) in RedisAddress.ToEnvironment(parsed.Get(RunOptions.Redis)!))
-            {
-                environment[name] = value;
-            }
+            AddSwarm(environment, packed, isPushed, parsed.Get(RunOptions.Redis)!);
         }
 
-        return await RunAsync(new("dotnet", command), environment, ct).ConfigureAwait(false);
+        return await reaching.ConfigureAwait(false) is { } away
+            ? output.Problem(away)
+            : await RunAsync(new("dotnet", command), environment, ct).ConfigureAwait(false);
     }
 
-    private static async Task<string[]> GetCommandAsync(string program, bool writesJson, CancellationToken ct)
+    private static async Task<Outcome<PackedProject>> DeliverAsync(ProjectInputs inputs, bool isPushed, string? feed, CancellationToken ct)
+    {
+        if (!(await PackedProject.PackAsync(inputs, isRelease: true, ct).ConfigureAwait(false)).TryGet(out var packed, out var problems))
+        {
+            return problems;
+        }
+
+        var undelivered = isPushed ? await packed.PushAsync(feed, ct).ConfigureAwait(false) : CheckSending(packed);
+        return undelivered is null ? packed : undelivered;
+    }
+
+    private static void AddSwarm(Dictionary<string, string> environment, PackedProject packed, bool isPushed, string redis)
+    {
+        if (!isPushed)
+        {
+            environment["Orca__SendPackages"] = "true";
+        }
+
+        environment["Orca__Package"] = packed.Id;
+        environment["Orca__Version"] = packed.Version;
+        environment["Orca__Feeds__packed"] = packed.Feed;
+
+        // A program that is built with Orca 2.0 reads the address only from here.
+        foreach (var (name, value) in RedisAddress.ToEnvironment(redis))
+        {
+            environment[name] = value;
+        }
+    }
+
+    private static async Task<string[]> GetCommandAsync(string program, Lazy<ProjectInputs> inputs, bool writesJson, CancellationToken ct)
     {
         if (ProjectInputs.IsFile(program))
         {
@@ -94,17 +121,18 @@ internal static class ProgramCommand
             return writesJson ? ["run", "--file", program, "--no-build", "--"] : ["run", "--file", program, "--"];
         }
 
-        return await BuiltProgram.GetAsync(program, ct).ConfigureAwait(false) is { } built ? [built] : ["run", "--project", program, "--"];
+        var built = await BuiltProgram.GetAsync(inputs.Value, ct).ConfigureAwait(false);
+        return built is null ? ["run", "--project", program, "--"] : [built];
     }
 
-    private static async Task<Problem?> CheckAsync(RunSource program, ParseResult parsed, string? push, CancellationToken ct) =>
+    private static Problem? Check(RunSource program, ParseResult parsed, string? push) =>
         push is "" ? new("'--push' has no value.")
         : parsed.Has(ProgramArguments.Help) ? null
         : !parsed.Has(RunOptions.Redis) ? push is null ? null : new("'--push' is for the drones of a swarm.") { Advice = "Add --redis host:port." }
         : push is not null && parsed.Has(RunOptions.NoPush) ? RunOptions.BothPushOptions
         : parsed.Errors.FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid ? new(invalid.Message)
         : !ProjectSearch.IsProgram(program.Name) ? new($"{Path.GetFileName(program.Name)} can't run on a swarm, because it doesn't use Orca.Sdk.") { Advice = $"Begin the file with '#:sdk Orca.Sdk@{OrcaVersion.Number}'." }
-        : await CommandHost.ReachAsync(parsed, ct).ConfigureAwait(false);
+        : null;
 
     // A program leads with the version of Orca that it's built with.
     private static Problem? CheckSending(PackedProject packed) => PackageFile.Read(packed.Package).TryGet(out var file, out _) && file.Orca is { Major: 2, Minor: 0 }

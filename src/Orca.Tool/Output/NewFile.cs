@@ -1,9 +1,11 @@
+using Orca.Hosting.Packing;
+
 namespace Orca.Tool.Output;
 
 /// <summary>Creates files, and overwrites none.</summary>
 internal static class NewFile
 {
-    public static Problem? CheckProgram(string file) => file.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)
+    public static Problem? CheckProgram(string file) => ProjectInputs.IsFile(file)
         ? Check(file)
         : new($"'{file}' isn't the name of a C# file.") { Advice = "Write it as 'orca new load.cs --from Shop.http'." };
 

@@ -1,51 +1,70 @@
+using Orca.Hosting.Packing;
+using Orca.TestKit;
 using Orca.Tool.Packing;
 
 namespace Orca.Tests;
 
 public sealed class BuiltProgramTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("orca-built-").FullName;
-    private readonly string _project;
-    private readonly string _assembly;
+    // Its build notes whether the compiler would be forced to run.
+    private const string Project = """
+        <Project>
+          <Target Name="Restore" />
+          <Target Name="Build">
+            <WriteLinesToFile File="obj/builds.txt" Lines="usual" Condition="'$(NonExistentFile)' == ''" />
+            <WriteLinesToFile File="obj/builds.txt" Lines="forced" Condition="'$(NonExistentFile)' != ''" />
+          </Target>
+        </Project>
+        """;
+
+    private readonly TempFolder _folder = new();
 
     public BuiltProgramTests()
     {
-        // Not a valid project, so a build fails.
-        _project = Write("Load.csproj");
-        Write("Program.cs");
-        Write("Extra.cs");
-        Write("bin/Debug/net10.0/Load.runtimeconfig.json");
-        _assembly = Write("bin/Debug/net10.0/Load.dll");
-        File.SetLastWriteTimeUtc(_assembly, DateTime.UtcNow.AddSeconds(5));
+        _folder.Write("Load.csproj", Project);
+        _folder.Write("Program.cs", "1");
+        _folder.Write("Extra.cs", "");
+        _folder.Write("bin/Debug/net10.0/Load.runtimeconfig.json", "");
+        _folder.Write("bin/Debug/net10.0/Load.dll", "");
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Get_FolderHasNewReports_DoesNotBuild()
     {
-        Assert.Equal(_assembly, await BuiltProgram.GetAsync(_project, TestContext.Current.CancellationToken));
-        Directory.CreateDirectory(Path.Combine(_folder, "orca-reports"));
-        Directory.SetLastWriteTimeUtc(_folder, DateTime.UtcNow.AddSeconds(10));
+        await GetAsync();
+        _folder.Write("orca-reports/report.json", "{}");
 
-        Assert.Equal(_assembly, await BuiltProgram.GetAsync(_project, TestContext.Current.CancellationToken));
+        Assert.Equal(["usual"], await GetAsync());
     }
 
     [Fact]
     public async Task Get_FileWasDeleted_Builds()
     {
-        Assert.Equal(_assembly, await BuiltProgram.GetAsync(_project, TestContext.Current.CancellationToken));
-        File.Delete(Path.Combine(_folder, "Extra.cs"));
-        Directory.SetLastWriteTimeUtc(_folder, DateTime.UtcNow.AddSeconds(10));
+        await GetAsync();
+        File.Delete(_folder.At("Extra.cs"));
 
-        Assert.Null(await BuiltProgram.GetAsync(_project, TestContext.Current.CancellationToken));
+        Assert.Equal(2, (await GetAsync()).Length);
     }
 
-    private string Write(string file)
+    [Theory]
+    [InlineData(0, "forced")]
+    [InlineData(-60, "forced")]
+    [InlineData(60, "usual")]
+    public async Task Get_FileHasChanged_ForcesTheCompilerUnlessItIsNewer(int minutes, string build)
     {
-        var path = Path.Combine(_folder, file);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, "");
-        return path;
+        await GetAsync();
+        var time = File.GetLastWriteTimeUtc(_folder.At("Program.cs"));
+        File.SetLastWriteTimeUtc(_folder.Write("Program.cs", "2"), time.AddMinutes(minutes));
+
+        Assert.Equal(["usual", build], await GetAsync());
+    }
+
+    private async Task<string[]> GetAsync()
+    {
+        var built = await BuiltProgram.GetAsync(ProjectInputs.Find(_folder.At("Load.csproj")), TestContext.Current.CancellationToken);
+        Assert.Equal(Path.GetFullPath(_folder.At("bin/Debug/net10.0/Load.dll")), built);
+        return File.ReadAllLines(_folder.At("obj/builds.txt"));
     }
 }

@@ -1,3 +1,5 @@
+using System.IO.Compression;
+using System.Text;
 using Orca.Hosting.Packing;
 using Orca.TestKit;
 
@@ -36,7 +38,7 @@ public sealed class PackedProjectTests : IDisposable
         WriteProject("Shop", """<ProjectReference Include="../Core/Core.csproj" /><Content Include="secrets.json;libshop.so;runtimes/**" CopyToOutputDirectory="Always" />""");
         var project = WriteTest("true", """<ProjectReference Include="../Shop/Shop.csproj" /><None Include="../*.csv" LinkBase="data" CopyToOutputDirectory="Always" />""");
 
-        var packed = Workshop.Good(await PackedProject.PackAsync(project, isRelease: false, TestContext.Current.CancellationToken));
+        var packed = Workshop.Good(await PackAsync(project));
         try
         {
             using var shop = new Workshop();
@@ -57,7 +59,29 @@ public sealed class PackedProjectTests : IDisposable
     [Fact]
     public async Task Pack_AssemblyThatTheBuildDoesNotCopy_IsRefused() => Assert.StartsWith(
         "Load uses the assembly Vendor, which drones can't get",
-        Workshop.OnlyProblem(await PackedProject.PackAsync(WriteTest("false", ""), isRelease: false, TestContext.Current.CancellationToken)).What);
+        Workshop.OnlyProblem(await PackAsync(WriteTest("false", ""))).What);
+
+    [Fact]
+    public async Task Pack_CodeChangesButKeepsItsTime_HasTheNewCode()
+    {
+        var project = WriteTest("true", "");
+        var (code, time) = (_folder.Write("Load/Text.cs", "public class TextBefore;"), DateTime.UtcNow.AddHours(-1));
+        File.SetLastWriteTimeUtc(code, time);
+        var feed = Workshop.Good(await PackAsync(project)).Feed;
+        try
+        {
+            File.WriteAllText(code, "public class TextBehind;");
+            File.SetLastWriteTimeUtc(code, time);
+
+            using var zip = ZipFile.OpenRead(Workshop.Good(await PackAsync(project)).Package);
+
+            Assert.Contains("TextBehind", Encoding.ASCII.GetString(zip.GetEntry("lib/net10.0/Load.dll")!.ReadAllBytes()));
+        }
+        finally
+        {
+            Directory.Delete(feed, recursive: true);
+        }
+    }
 
     [Theory]
     [InlineData("MSB4025", 1, 0, 2)]
@@ -79,6 +103,9 @@ public sealed class PackedProjectTests : IDisposable
 
         Assert.Equal((exitCode, tries), (ended.ExitCode, File.ReadAllLines(_folder.At("tries.txt")).Length));
     }
+
+    private static Task<Outcome<PackedProject>> PackAsync(string project) =>
+        PackedProject.PackAsync(ProjectInputs.Find(project), isRelease: false, TestContext.Current.CancellationToken);
 
     private string WriteTest(string copiesVendor, string items)
     {

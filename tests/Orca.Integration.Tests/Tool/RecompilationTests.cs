@@ -66,7 +66,8 @@ public sealed class RecompilationTests : IDisposable
         // Code that needs a further library, and code that doesn't compile, are left to MSBuild.
         await PackAsync("typeof(Library.Told).Name");
         Assert.Equal(3, Builds);
-        Assert.Contains("error CS0103", Workshop.OnlyProblem(await PackedProject.PackAsync(Write("missing", ""), true, Ct)).What);
+        var broken = ProjectInputs.Find(Write("missing", ""));
+        Assert.Contains("error CS0103", Workshop.OnlyProblem(await PackedProject.PackAsync(broken, isRelease: true, Ct)).What);
     }
 
     [Fact]
@@ -82,7 +83,7 @@ public sealed class RecompilationTests : IDisposable
 
     private async Task<PackedProject> PackAsync(string value, string directive = "")
     {
-        var packed = Workshop.Good(await PackedProject.PackAsync(Write(value, directive), isRelease: true, Ct));
+        var packed = Workshop.Good(await PackedProject.PackAsync(ProjectInputs.Find(Write(value, directive)), isRelease: true, Ct));
         _feed = packed.Feed;
         return packed;
     }

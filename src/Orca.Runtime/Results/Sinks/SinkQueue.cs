@@ -27,13 +27,7 @@ internal sealed class SinkQueue : IAsyncDisposable
         _loop = RunAsync();
     }
 
-    private enum CallKind
-    {
-        Other,
-        Interval,
-    }
-
-    public void Begin(RunStarted started) => Enqueue(CallKind.Other, (sink, ct) => sink.BeginAsync(started, ct));
+    public void Begin(RunStarted started) => Enqueue((sink, ct) => sink.BeginAsync(started, ct));
 
     public void Interval(RunInterval interval)
     {
@@ -48,19 +42,19 @@ internal sealed class SinkQueue : IAsyncDisposable
             return;
         }
 
-        Enqueue(CallKind.Interval, (sink, ct) => sink.IntervalAsync(interval, ct));
+        Enqueue((sink, ct) => sink.IntervalAsync(interval, ct), isCounted: true);
     }
 
     /// <summary>Adds an interval even if the queue is full. Used for the intervals of an earlier leader, and for the last ones of a run, which all come at once.</summary>
-    public void Kept(RunInterval interval) => Enqueue(CallKind.Other, (sink, ct) => sink.IntervalAsync(interval, ct));
+    public void Kept(RunInterval interval) => Enqueue((sink, ct) => sink.IntervalAsync(interval, ct));
 
     /// <summary>Adds an event. There is no limit, because thousands of drones join at once, and the report keeps all events.</summary>
-    public void Event(RunEvent happened) => Enqueue(CallKind.Other, (sink, ct) => sink.EventAsync(happened, ct));
+    public void Event(RunEvent happened) => Enqueue((sink, ct) => sink.EventAsync(happened, ct));
 
     /// <summary>Sends the report, and waits until the sink is done, up to the timeout.</summary>
     public async Task<IReadOnlyList<Problem>> EndAsync(RunReport report, TimeSpan timeout, CancellationToken ct)
     {
-        Enqueue(CallKind.Other, (sink, token) => sink.EndAsync(report, token));
+        Enqueue((sink, token) => sink.EndAsync(report, token));
         _calls.Writer.TryComplete();
         Problem? unfinished = null;
         try
@@ -118,7 +112,8 @@ internal sealed class SinkQueue : IAsyncDisposable
         _canceled.Dispose();
     }
 
-    private void Enqueue(CallKind kind, Func<IRunSink, CancellationToken, ValueTask> call) => _calls.Writer.TryWrite(new(kind, call));
+    private void Enqueue(Func<IRunSink, CancellationToken, ValueTask> call, bool isCounted = false) =>
+        _calls.Writer.TryWrite(new(isCounted, call));
 
     private async Task RunAsync()
     {
@@ -130,13 +125,13 @@ internal sealed class SinkQueue : IAsyncDisposable
                 continue;
             }
 
-            var (kind, call) = next;
+            var (isCounted, call) = next;
             if (_failure is null && !_canceled.IsCancellationRequested)
             {
                 await CallAsync(call);
             }
 
-            if (kind == CallKind.Interval)
+            if (isCounted)
             {
                 Interlocked.Decrement(ref _intervalsWaiting);
             }
@@ -159,5 +154,5 @@ internal sealed class SinkQueue : IAsyncDisposable
         }
     }
 
-    private readonly record struct Call(CallKind Kind, Func<IRunSink, CancellationToken, ValueTask> Make);
+    private readonly record struct Call(bool IsCounted, Func<IRunSink, CancellationToken, ValueTask> Make);
 }
