@@ -48,6 +48,9 @@ public abstract class PageMeter
     /// <summary>Gets or sets the visitor's local storage: an immutable value that lives as long as its cookies.</summary>
     public virtual object? Storage { get; set; }
 
+    /// <summary>Gets or sets what frees memory before the user thinks for a second or more.</summary>
+    public virtual Action? BeforeLongThinking { get; set; }
+
     /// <summary>Counts that a page has interactive parts, for which the test has opened no circuit.</summary>
     /// <param name="address">The page's address.</param>
     public virtual void LeftCircuit(Uri address)

@@ -10,7 +10,7 @@ namespace Orca.Pages.Html;
 /// <summary>A page as it arrived. It keeps only the bytes, and parses them when someone asks.</summary>
 internal sealed partial class PageSource
 {
-    private readonly ReadOnlyMemory<byte> _utf8;
+    private readonly PageBytes _utf8;
     private readonly bool _isHtml;
     private readonly Uri _base;
     private PageTree? _shown;
@@ -29,19 +29,20 @@ internal sealed partial class PageSource
             [0xFE, 0xFF, ..] => Encoding.BigEndianUnicode,
             _ => null,
         };
-        _utf8 = body[(marked?.Preamble.Length ?? 0)..];
+        _utf8 = new(body[(marked?.Preamble.Length ?? 0)..]);
         var declared = marked ?? Charset.OfContentType(contentType) ?? (_isHtml ? null : Encoding.UTF8);
         var outline = declared is null ? new Outline(_utf8.Span, address) : null;
         var encoding = declared ?? outline?.Encoding?.AsciiCompatible() ?? Charset.Default;
         if (encoding is not UTF8Encoding)
         {
-            (_utf8, outline) = (Encoding.UTF8.GetBytes(encoding.GetString(_utf8.Span)), null);
+            (_utf8, outline) = (new(Encoding.UTF8.GetBytes(encoding.GetString(_utf8.Span))), null);
         }
 
         (Encoding, Outline) = (encoding.AsciiCompatible(), outline ?? new(_isHtml ? _utf8.Span : [], address));
         if (Outline.HasStreamedParts)
         {
-            (_utf8, StreamEnd) = StreamedParts.Merge(_utf8.Span, address);
+            (var merged, StreamEnd) = StreamedParts.Merge(_utf8.Span, address);
+            _utf8 = new(merged);
             Outline = new(_utf8.Span, address);
         }
 
@@ -63,7 +64,7 @@ internal sealed partial class PageSource
 
     private PageSource(PageSource before, Uri address, byte[] html)
     {
-        (Address, _utf8, _isHtml, Encoding, Outline) = (address, html, true, before.Encoding, new(html, address));
+        (Address, _utf8, _isHtml, Encoding, Outline) = (address, new(html), true, before.Encoding, new(html, address));
         (Referrer, HtmxVersion) = (before.Referrer with { Page = address }, before.HtmxVersion);
         _base = Outline.Base is null ? address : before._base;
     }
@@ -93,7 +94,7 @@ internal sealed partial class PageSource
         set;
     }
 
-    public bool IsEmpty => _utf8.IsEmpty;
+    public bool IsEmpty => _utf8.Span.IsEmpty;
 
     /// <summary>Gets whether it is a whole page, and not a part for one.</summary>
     public bool StartsAsPage
@@ -151,6 +152,9 @@ internal sealed partial class PageSource
 
     /// <summary>Parses it as the content of a template, where rows and options need nothing around them.</summary>
     public PageTree AsTemplate() => new(this, [.. "<!doctype html><body><template>"u8, .. _utf8.Span]);
+
+    /// <inheritdoc cref="PageBytes"/>
+    public void Compress() => _utf8.Compress();
 
     public bool Contains(ReadOnlySpan<byte> text) => _utf8.Span.IndexOf(text) >= 0;
 

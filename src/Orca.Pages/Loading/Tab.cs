@@ -16,6 +16,7 @@ internal sealed partial class Tab(VirtualUser user)
     private const int MostPassed = 10;
 
     private PageSource? _page;
+    private Action? _compress;
 
     public PageSource Page => _page!;
 
@@ -37,6 +38,7 @@ internal sealed partial class Tab(VirtualUser user)
     {
         (var isRetry, Refusal, Fragment) = (Refusal is not null, null, first.Fragment);
         Passed.Clear();
+        user.PageMeter.BeforeLongThinking = _compress ??= CompressPageOf(new(this));
         var (next, keepsDocument) = (first.Update is null ? first : await UpdateAsync(first, mayBeRefused, isRetry, ct), true);
         for (var (forwards, waits) = (0, 0); next is not null; forwards++)
         {
@@ -130,6 +132,15 @@ internal sealed partial class Tab(VirtualUser user)
         user.PageMeter.Transcribe(() => $"refresh after {seconds} s");
         return user.ThinkAsync(TimeSpan.FromSeconds(seconds));
     }
+
+    // The user must not keep a tab alive that the test has left.
+    private static Action CompressPageOf(WeakReference<Tab> tab) => () =>
+    {
+        if (tab.TryGetTarget(out var open))
+        {
+            open._page?.Compress();
+        }
+    };
 
     private void Transcribe(string? note)
     {

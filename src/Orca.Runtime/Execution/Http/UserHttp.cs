@@ -68,6 +68,8 @@ internal sealed class UserHttp : IDisposable
 
     public UserPages Pages => _pages ?? Interlocked.CompareExchange(ref _pages, new(_user, this), null) ?? _pages;
 
+    public Action? BeforeLongThinking => _pages?.BeforeLongThinking;
+
     public IEnumerable<string> TypedSecrets => _pages?.Secrets ?? [];
 
     public RecentRequests Recent => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;

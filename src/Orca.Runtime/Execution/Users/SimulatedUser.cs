@@ -214,6 +214,11 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.Zero);
         var now = Load.Run.Clock.Now;
+        if (duration >= TimeSpan.FromSeconds(1))
+        {
+            _http?.BeforeLongThinking?.Invoke();
+        }
+
         return WaitUntil(now + Load.Run.Clock.Units(duration), now);
     }
 
