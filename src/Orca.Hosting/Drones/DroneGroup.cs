@@ -71,6 +71,7 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
     {
         Drone = id,
         Host = Environment.MachineName,
+        SharesConsole = !connector.AcceptsOtherProcesses && options.Console != ConsoleOutput.None,
         Names = connector.GetNames(options.Swarm),
         Store = connector.Store,
         Chunks = connector.Chunks,

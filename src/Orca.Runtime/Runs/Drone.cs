@@ -243,6 +243,9 @@ internal sealed record DroneOptions
     /// <summary>The name of the drone's location, or null.</summary>
     public string? Location { get; init; }
 
+    /// <summary>Whether its leader writes to the same console, and so says there why the drone has failed.</summary>
+    public bool SharesConsole { get; init; }
+
     public required SwarmNames Names { get; init; }
 
     public required ISwarmStore Store { get; init; }

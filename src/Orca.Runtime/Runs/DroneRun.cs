@@ -452,7 +452,11 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
     private Task FailAsync(Problem problem, CancellationToken ct)
     {
         _hasFailed = true;
-        DroneLog.Failed(options.Logger, options.Drone, Document.Run, problem);
+        if (!options.SharesConsole)
+        {
+            DroneLog.Failed(options.Logger, options.Drone, Document.Run, problem);
+        }
+
         return membership.ShowAsync(own => own with { State = MemberState.Failed, Reason = problem.ToString() }, ct);
     }
 }
