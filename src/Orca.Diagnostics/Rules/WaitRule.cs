@@ -53,6 +53,9 @@ internal sealed class WaitRule(Instance at) : IRule
 
     private sealed record Figures(string Endpoint, PathStep Step, bool Opens, string? Limiter, Awaited? Awaiter) : IFigures
     {
+        private const string Unseen = "No span covers that time, and Orca didn't see which method waits. "
+            + "It samples a .NET service's awaits only now and then, so a longer run may show the method.";
+
         public Wording Word(string service)
         {
             var (where, evidence) = this switch
@@ -64,7 +67,7 @@ internal sealed class WaitRule(Instance at) : IRule
                 { Step.Place.IsOwn: false } => (Where(Step.Place), null),
                 { Limiter: { } name } => ($"in the queue of {(name is [] ? "a limiter" : $"the limiter \"{name}\"")}", null),
                 { Awaiter: { } wait } => ($"at an await in {wait.Method}{(wait.Call is [] ? "" : $", which calls {wait.Call}")}", null),
-                _ => (Where(Step.Place), "No span covers that time, and Orca didn't see which method waits."),
+                _ => (Where(Step.Place), Unseen),
             };
             return new([$"Slow requests to {Endpoint} spent {Time(Step.Time)} {where}."], [evidence]);
         }

@@ -144,7 +144,7 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
         if (offers is [])
         {
             var none = $"Swarm '{channel.Names.Swarm}' has no watcher{(process.Name is null ? "" : " for it")}.";
-            return process.Problem with { What = $"{process.Problem.What} {none}" };
+            return process.Problem with { What = $"{none} {process.Problem.What}" };
         }
 
         var empty = Links.Where(link => link.FoundNothing && offers.Contains(link.Watcher)).ToList();
