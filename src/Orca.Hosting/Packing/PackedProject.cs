@@ -131,7 +131,7 @@ internal sealed record PackedProject(string Id, string Version, string Feed)
 
     private void Keep(string package)
     {
-        Directory.CreateDirectory(Feed);
+        PrivateFolder.Create(Feed);
 
         // Another run may still use the packages of today.
         var now = TimeProvider.System.GetUtcNow().UtcDateTime;

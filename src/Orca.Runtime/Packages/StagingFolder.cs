@@ -10,6 +10,7 @@ internal sealed class StagingFolder : IDisposable
 
     public StagingFolder(string cache)
     {
+        PrivateFolder.Create(cache);
         Sweep(cache);
         Folder = Path.Combine(cache, Parent, Guid.NewGuid().ToString("n"));
         Directory.CreateDirectory(Path.Combine(cache, Parent));

@@ -45,6 +45,7 @@ public sealed class PackedProjectTests : IDisposable
             var pinned = await shop.ResolveAsync("Load", packed.Version, shop.Options with { ExtraFeeds = [packed.Feed, _folder.At("feed")] });
 
             Assert.Equal([packed.Package], Directory.GetFiles(packed.Feed, "*.nupkg"));
+            Assert.True(OperatingSystem.IsWindows() || !File.GetUnixFileMode(packed.Feed).HasFlag(UnixFileMode.OtherExecute));
             Assert.Equal(["Load", "Library"], pinned.Packages.Select(package => package.Id));
             Assert.Equal(
                 ["Core.dll", "Load.dll", "Shop.dll", "Vendor.dll", "data/all users.csv", "libshop.so", "orca.references.txt", "runtimes/win-x64/native/fast.dll"],

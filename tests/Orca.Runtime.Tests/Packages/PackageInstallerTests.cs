@@ -244,6 +244,18 @@ public sealed class PackageInstallerTests : IDisposable
     }
 
     [Fact]
+    public void StagingFolder_InANewCache_KeepsOtherUsersOut()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such modes.");
+        using var folder = new TempFolder();
+
+        using var staging = new StagingFolder(folder.At("cache"));
+
+        var own = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        Assert.Equal(own, new DirectoryInfo(folder.At("cache")).UnixFileMode);
+    }
+
+    [Fact]
     public async Task StagingFolder_ManyMadeAndRemovedAtOnce_EachStaysUntilItsOwnEnd()
     {
         var cache = _shop.Drone("drone").CacheFolder;
