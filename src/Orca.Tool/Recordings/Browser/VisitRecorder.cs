@@ -79,7 +79,13 @@ internal sealed class VisitRecorder(IBrowser browser, ICDPSession session)
         await session.SendAsync("Fetch.enable", new { patterns });
         var tab = (await browser.PagesAsync())[0];
         await WatchTabAsync(tab);
-        Begin(() => tab.Client.SendAsync("Page.navigate", new { url = address.AbsoluteUri }));
+        Begin(async () =>
+        {
+            await tab.Client.SendAsync("Page.navigate", new { url = address.AbsoluteUri });
+
+            // Otherwise, the first keys go to the address bar, which sends them to a search engine.
+            await tab.BringToFrontAsync();
+        });
         opened();
 
         await _ended.Task.WaitAsync(CancellationToken.None);
