@@ -76,6 +76,12 @@ internal static class ProgramCommand
                 return output.Problems(problems);
             }
 
+            if (!checksFirst)
+            {
+                var name = Path.GetFileName(program.Name);
+                await Console.Error.WriteLineAsync($"{name} is unchanged, so Orca uses its last package.").ConfigureAwait(false);
+            }
+
             AddSwarm(environment, packed, isPushed, parsed.Get(RunOptions.Redis)!);
         }
 

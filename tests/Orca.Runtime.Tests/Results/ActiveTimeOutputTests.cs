@@ -23,6 +23,7 @@ public class ActiveTimeOutputTests
         Assert.Equal(4, lines.Count);
         Assert.Equal("· Times are without think time.", lines[1].Trim());
         Assert.All(lines[2..], line => Assert.Matches("( +20 ms){3}", line));
+        Assert.DoesNotContain(lines[1], Enumerable.Repeat(Thinking().Intervals[0], 50).SelectMany(progress.Interval));
     }
 
     [Fact]

@@ -35,7 +35,6 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
         if (_lines++ % LinesToHeader == 0)
         {
             yield return ink.Faint(Line("time", "users", "planned", "rate", "planned", "p50", "p95", "p99", "failed", "drop+miss", "drones"));
-            _hasNamedActive = false;
         }
 
         var total = interval.Total;
