@@ -62,7 +62,7 @@ internal static class ThresholdJudge
                 && !IsUnknown(percentile, unknown - (weight * set.InterruptedThinking / (set.Started + set.Dropped + set.Missed)));
             var gap = $"{Figures.Beside(100 * unknown, 100 - percentile, "%").Value} of the work was dropped, missed, interrupted, or lost";
             var highest = Figures.Beside(100 * (1 - unknown), percentile, "").Value;
-            return result.Saying($"is unknown: {gap}, so no percentile above {highest} is known.") with
+            return result.Saying($"is unknown, because {gap}. No percentile above {highest} is known.") with
             {
                 Unknown = true,
                 Advice = isByThinking ? RaiseGrace : null,
