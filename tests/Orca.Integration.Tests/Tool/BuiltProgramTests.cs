@@ -8,7 +8,7 @@ public sealed class BuiltProgramTests : IDisposable
 {
     // Its build notes whether the compiler would be forced to run.
     private const string Project = """
-        <Project>
+        <Project DefaultTargets="Build">
           <Target Name="Restore" />
           <Target Name="Build">
             <WriteLinesToFile File="obj/builds.txt" Lines="usual" Condition="'$(NonExistentFile)' == ''" />
