@@ -40,7 +40,7 @@ public sealed partial class RecordingTests : IDisposable
         {
             await page.Within("tr:contains(Milk)").ClickAsync("Delete", ct);
             await page.ClickAsync("button.icon", ct);
-            await page.ClickAsync("Order", ct);
+            await page.ClickAsync("Order", until: "Customer", ct);
             await page.Fill("Customer", "Ann Lee").Fill("Quantity", "12").ExpectRefusal().ClickAsync("Save", ct);
             await page.Fill("Quantity", "3").Fill("Express", true).Fill("Day", "2031-05-17").Fill("Time", "10:30").Fill("country", "France")
                 .Fill("cities", ["Paris", "Nice"]).Fill("Card", "Card").ClickAsync("Save", until: "Saved", ct);
