@@ -25,7 +25,8 @@ internal sealed class ProjectInputs
     private readonly SortedSet<string> _settings = new(StringComparer.Ordinal);
     private readonly HashSet<(string File, string ProjectFolder)> _buildFiles = [];
     private readonly HashSet<(string Folder, string Pattern, bool SkipsOutput)> _folders = [];
-    private DateTime _newest;
+    private DateTime _newestFile;
+    private DateTime _newestFolder;
 
     private ProjectInputs(string project) => Project = project;
 
@@ -37,6 +38,9 @@ internal sealed class ProjectInputs
 
     /// <summary>The same, but it stays if only the code of a program in one file changes.</summary>
     public string FingerprintBesidesCode => IsFile(Project) ? Hash(_files.Where(file => file.Key != Project)) : Fingerprint;
+
+    /// <summary>When a file or folder was last changed. The time of a folder tells of deleted files.</summary>
+    public DateTime Changed => _newestFile > _newestFolder ? _newestFile : _newestFolder;
 
     /// <summary>Whether only MSBuild can tell which files the build reads, so that the fingerprint can miss a change.</summary>
     public bool HasUnknownFiles { get; private set; }
@@ -58,7 +62,7 @@ internal sealed class ProjectInputs
     /// <summary>Returns the options that make MSBuild compile, if the inputs have changed, but no file's time tells it so.</summary>
     /// <param name="record">A file that was written after the last build, and begins with the fingerprint of its inputs.</param>
     public string[] GetBuildOptions(string record) =>
-        File.Exists(record) && _newest <= File.GetLastWriteTimeUtc(record) && File.ReadLines(record).FirstOrDefault() != Fingerprint
+        File.Exists(record) && _newestFile <= File.GetLastWriteTimeUtc(record) && File.ReadLines(record).FirstOrDefault() != Fingerprint
             ? ["-p:NonExistentFile=missing/missing"]
             : [];
 
@@ -146,6 +150,7 @@ internal sealed class ProjectInputs
         }
 
         _files[folder.FullName] = "";
+        _newestFolder = folder.LastWriteTimeUtc > _newestFolder ? folder.LastWriteTimeUtc : _newestFolder;
         Array.ForEach(folder.GetFiles(pattern), AddFile);
         foreach (var inner in folder.GetDirectories().Where(inner => !(skipsOutput && IsOutput(inner.Name))))
         {
@@ -166,7 +171,7 @@ internal sealed class ProjectInputs
             var file = named.LinkTarget is null ? named : (FileInfo)named.ResolveLinkTarget(returnFinalTarget: true)!;
             var contents = file.Length is > 0 and <= LongestHashed ? SHA256.HashData(File.ReadAllBytes(file.FullName)) : [];
             _files[named.FullName] = $"{file.Length} {file.LastWriteTimeUtc.Ticks} {Convert.ToHexString(contents)}";
-            _newest = file.LastWriteTimeUtc > _newest ? file.LastWriteTimeUtc : _newest;
+            _newestFile = file.LastWriteTimeUtc > _newestFile ? file.LastWriteTimeUtc : _newestFile;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

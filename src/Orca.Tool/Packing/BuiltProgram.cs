@@ -10,21 +10,27 @@ internal static class BuiltProgram
     {
         var folder = Path.GetDirectoryName(inputs.Project)!;
         var record = Path.Combine(folder, "obj", "orca.inputs");
-        if (!inputs.HasUnknownFiles && Find(folder) is { } kept && File.Exists(record)
-            && await File.ReadAllTextAsync(record, ct).ConfigureAwait(false) == inputs.Fingerprint)
+        var built = Find(folder);
+        if (built is null || inputs.HasUnknownFiles || !IsCurrent(built, inputs, record))
         {
-            return kept;
+            var (exitCode, _) = await DotnetCommand.BuildAsync(inputs.Project, inputs.GetBuildOptions(record), ct).ConfigureAwait(false);
+            built = exitCode == 0 ? Find(folder) : null;
         }
 
-        var (exitCode, _) = await DotnetCommand.BuildAsync(inputs.Project, inputs.GetBuildOptions(record), ct).ConfigureAwait(false);
-        if (exitCode != 0 || Find(folder) is not { } built)
+        if (built is not null)
         {
-            return null;
+            Directory.CreateDirectory(Path.GetDirectoryName(record)!);
+            await File.WriteAllTextAsync(record, inputs.Fingerprint, ct).ConfigureAwait(false);
         }
 
-        Directory.CreateDirectory(Path.GetDirectoryName(record)!);
-        await File.WriteAllTextAsync(record, inputs.Fingerprint, ct).ConfigureAwait(false);
         return built;
+    }
+
+    // Only times can judge a build that somebody else has made since the record.
+    private static bool IsCurrent(string built, ProjectInputs inputs, string record)
+    {
+        var time = File.GetLastWriteTimeUtc(built);
+        return time > File.GetLastWriteTimeUtc(record) ? inputs.Changed <= time : File.ReadAllText(record) == inputs.Fingerprint;
     }
 
     private static string? Find(string folder)

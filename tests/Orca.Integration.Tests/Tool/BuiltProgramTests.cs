@@ -25,7 +25,7 @@ public sealed class BuiltProgramTests : IDisposable
         _folder.Write("Program.cs", "1");
         _folder.Write("Extra.cs", "");
         _folder.Write("bin/Debug/net10.0/Load.runtimeconfig.json", "");
-        _folder.Write("bin/Debug/net10.0/Load.dll", "");
+        File.SetLastWriteTimeUtc(_folder.Write("bin/Debug/net10.0/Load.dll", ""), DateTime.UtcNow.AddDays(-1));
     }
 
     public void Dispose() => _folder.Dispose();
@@ -35,6 +35,16 @@ public sealed class BuiltProgramTests : IDisposable
     {
         await GetAsync();
         _folder.Write("orca-reports/report.json", "{}");
+
+        Assert.Equal(["usual"], await GetAsync());
+    }
+
+    [Fact]
+    public async Task Get_UserHasBuiltSinceTheChange_DoesNotBuild()
+    {
+        await GetAsync();
+        _folder.Write("Program.cs", "2");
+        File.SetLastWriteTimeUtc(_folder.At("bin/Debug/net10.0/Load.dll"), DateTime.UtcNow.AddSeconds(5));
 
         Assert.Equal(["usual"], await GetAsync());
     }
