@@ -14,17 +14,20 @@ public sealed class EndOfLoadTests
     [Fact]
     public async Task Cut_BufferedBodyNeverEnds_CountsAsInterrupted()
     {
+        var begun = new TaskCompletionSource();
         await using var server = await KestrelAsync(async context =>
         {
             await context.Response.WriteAsync("the start");
+            begun.SetResult();
             await Task.WhenAny(Task.Delay(Timeout.Infinite, context.RequestAborted));
         });
         var test = new FakeLoadTest { Run = async (user, ct) => await user.Http.GetAsync("/", ct) };
         await using var engine =
-            RealEngine.Of(test, new Setting { Target = server.Address(), Grace = Second }, new IterationsStage(1, 1, 2 * Second));
+            RealEngine.Of(test, new Setting { Target = server.Address(), Grace = Second }, new IterationsStage(1, 1, 600 * Second));
 
-        await engine.RunUntilAsync(() => engine.Measured.Interrupted == 1);
+        await engine.RunUntilAsync(() => begun.Task.IsCompleted);
 
+        Assert.Equal(1, engine.Measured.Interrupted);
         Assert.Equal("Interrupted×1", engine.Measured.Requests().Errors.Text());
     }
 
