@@ -35,10 +35,7 @@ public sealed class TimeTests
         var result = await VisitAsync(server, (page, ct) => page.ClickAsync(text, ct));
 
         var warns = result.Report!.Sentence.Text.Contains($"The time of '{text}' in 'visit' may be too short", StringComparison.Ordinal);
-
-        // On a busy machine, even a click that ended too early can take that long. Only an awaited handler has a certain end.
-        Assert.True(warns || result.Step(text).Service!.Min >= Planted);
-        Assert.False(warns && text == "Await");
+        Assert.NotEqual(warns, result.Step(text).Service!.Min >= Planted);
     }
 
     [Fact]
