@@ -253,7 +253,7 @@ internal sealed class Leader
         // 3. Decide on the next step.
         if (pause is null && !(Document.StartTime is null && Stop is not null))
         {
-            return _view.AwayFor > _plan!.LeaderTimeout ? await EndAsync(GiveUp(), _view.Problem, ct) : null;
+            return _view.IsAwayLongerThan(_plan!.LeaderTimeout) ? await EndAsync(GiveUp(), _view.Problem, ct) : null;
         }
 
         if (_view.ForeignVersion > _view.Version)

@@ -14,6 +14,7 @@ internal sealed class LeaderView(LeaderOptions options)
     private readonly Dictionary<string, Member> _members = new(StringComparer.Ordinal);
     private long _answered;
     private long _inTouchSince;
+    private long? _failingSince;
     private long? _outageEnded;
     private long? _latestStart;
     private bool _knowsStart;
@@ -47,6 +48,11 @@ internal sealed class LeaderView(LeaderOptions options)
     /// <summary>How long ago the run's leader last changed anything.</summary>
     public TimeSpan LeaderSilence => options.Clock.GetElapsedTime(Math.Max(ChangedAt("run"), ChangedAt("leader")));
 
+    /// <summary>Returns whether the store has been away for longer than a time.</summary>
+    /// <remarks>One failed read proves little: this process may have stood still, or its machine may have just woken up.</remarks>
+    public bool IsAwayLongerThan(TimeSpan time) =>
+        AwayFor > time && _failingSince is { } since && options.Clock.GetElapsedTime(since) > time / 2;
+
     /// <summary>Corrects the timestamp of the start by the run times of the members, if the store's clock has changed since.</summary>
     public long CorrectStart(long start) =>
         _latestStart is { } latest && (_knowsStart || latest < start) && options.Clock.GetElapsedTime(start, latest).Duration() > RunTimings.LeaderLostAfter ? latest : start;
@@ -57,6 +63,7 @@ internal sealed class LeaderView(LeaderOptions options)
         if (!(await options.Store.ReadAsync(_hash, null, ct)).TryGet(out var stored, out var problems))
         {
             Problem = problems[0];
+            _failingSince ??= options.Clock.GetTimestamp();
             return null;
         }
 
@@ -65,6 +72,7 @@ internal sealed class LeaderView(LeaderOptions options)
         if (Document?.Leader == options.Leader && _unwritten is { } unwritten && options.Clock.GetElapsedTime(unwritten.Since, now) > RunTimings.DisconnectedAfter)
         {
             (_answered, Problem) = (Math.Min(_answered, unwritten.Since), unwritten.Problem);
+            _failingSince ??= now;
             return null;
         }
 
@@ -75,7 +83,7 @@ internal sealed class LeaderView(LeaderOptions options)
             _outageEnded = pause > RunTimings.LoadLease && Document?.StartTime is not null ? now : null;
         }
 
-        (_answered, Problem) = (now, null);
+        (_answered, _failingSince, Problem) = (now, null, null);
         foreach (var register in stored.Values)
         {
             Take(register, now);

@@ -74,6 +74,31 @@ public sealed class OutageTests
         Assert.Equal(warnings, events.Count(text => text.Contains("no response from the swarm", StringComparison.Ordinal)));
     }
 
+    // A call that is under way times out during the sleep, and a machine that wakes up needs a moment for its network.
+    public static MatrixTheoryData<double, double, double> Sleeps => new([0, 0.3, 1], [16, 400], [0, 2]);
+
+    [Theory]
+    [MemberData(nameof(Sleeps))]
+    public async Task Leader_SleepsAndLosesItsCalls_RedisIsNotTheCause(double before, double sleep, double after)
+    {
+        var swarm = new DrivenSwarm(new Weather(new Random(1), slowMs: 2, requestLoss: 0, answerLoss: 0, messageLoss: 0));
+        swarm.AddDrones(2);
+        var (_, result, leader) = swarm.Lead(DrivenSwarm.Plan(2, rate: 3, seconds: 300) with { LeaderTimeout = TimeSpan.FromSeconds(10) });
+        Assert.True(swarm.World.Run(() => swarm.Workers.Starts.Count >= 6, TimeSpan.FromMinutes(1)));
+
+        leader.IsCutOff = true;
+        swarm.World.Run(() => false, TimeSpan.FromSeconds(before));
+        leader.Freeze();
+        swarm.World.Run(() => false, TimeSpan.FromSeconds(sleep));
+        leader.Thaw();
+        swarm.World.Run(() => false, TimeSpan.FromSeconds(after));
+        leader.IsCutOff = false;
+        var report = (await swarm.World.RunAsync(result, TimeSpan.FromMinutes(10))).Report!;
+
+        Assert.Equal((Verdict.Invalid, "drones-gave-up"), (report.Verdict, report.Sentence.Code));
+        Assert.Equal((900, swarm.Workers.Starts.Count), (report.Completeness.Scenarios[0].ArrivalsPlanned, report.Totals.Started));
+    }
+
     [Fact]
     public async Task Redis_NeverReturns_IsTheCause()
     {
