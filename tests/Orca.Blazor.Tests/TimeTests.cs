@@ -8,14 +8,15 @@ public sealed class TimeTests
     // A histogram keeps three digits.
     private static readonly double Planted = 0.99 * Shop.Delay.TotalMilliseconds;
 
-    public static TheoryData<Mode, string> Delays => new()
+    public static TheoryData<Mode, string> DelaysAfterTheHandler => new()
     {
-        { Mode.PerPage, "Await" }, { Mode.PerPage, "Child" }, { Mode.PerPage, "AfterRender" }, { Mode.PerPage, "Forget" },
+        { Mode.PerPage, "Child" }, { Mode.PerPage, "AfterRender" }, { Mode.PerPage, "Forget" },
         { Mode.PerPage, "Navigate" }, { Mode.PerPage, "Loading" }, { Mode.Global, "Navigate" }, { Mode.Global, "Loading" },
     };
 
     [Theory]
-    [MemberData(nameof(Delays))]
+    [InlineData(Mode.PerPage, "Await")]
+    [MemberData(nameof(DelaysAfterTheHandler))]
     public async Task Click_WithUntil_LastsThePlantedDelay(Mode mode, string text)
     {
         await using var server = await Server.StartAsync(mode);
@@ -26,16 +27,36 @@ public sealed class TimeTests
         Assert.DoesNotContain("renders-late", result.Codes());
     }
 
+    [Fact]
+    public async Task Click_WithoutUntilOnAHandlerThatAwaits_LastsThePlantedDelay()
+    {
+        await using var server = await Server.StartAsync();
+
+        var result = await VisitAsync(server, (page, ct) => page.ClickAsync("Await", ct));
+
+        Assert.True(result.Step("Await").Service!.Min >= Planted);
+        Assert.DoesNotContain("renders-late", result.Codes());
+    }
+
+    // The server holds the last render back until the click has ended, so no machine is too slow for this.
     [Theory]
-    [MemberData(nameof(Delays))]
-    public async Task Click_WithoutUntil_LastsThePlantedDelayOrWarns(Mode mode, string text)
+    [MemberData(nameof(DelaysAfterTheHandler))]
+    public async Task Click_WithoutUntilThatEndsBeforeTheLastRender_Warns(Mode mode, string text)
     {
         await using var server = await Server.StartAsync(mode);
+        server.Shop.HoldsDelays = true;
 
-        var result = await VisitAsync(server, (page, ct) => page.ClickAsync(text, ct));
+        var result = await VisitAsync(server, async (page, ct) =>
+        {
+            await page.ClickAsync(text, ct);
+            server.Shop.Release();
+            while (!page.Text.Contains("Done", StringComparison.Ordinal))
+            {
+                await Task.Delay(20, ct);
+            }
+        });
 
-        var warns = result.Report!.Sentence.Text.Contains($"The time of '{text}' in 'visit' may be too short", StringComparison.Ordinal);
-        Assert.NotEqual(warns, result.Step(text).Service!.Min >= Planted);
+        Assert.Contains($"The time of '{text}' in 'visit' may be too short", result.Report!.Sentence.Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -20,6 +20,9 @@ public sealed class Shop(Mode mode) : CircuitHandler
 
     public Stream? Download { get; set; }
 
+    /// <summary>Whether a planted delay also waits for <see cref="Release"/>.</summary>
+    public bool HoldsDelays { get; set; }
+
     public int Opened => _opened;
 
     public int Closed => _closed;
@@ -35,12 +38,17 @@ public sealed class Shop(Mode mode) : CircuitHandler
     }
 
     /// <summary>Waits for the planted delay. A timer alone can end a little early.</summary>
-    public static async Task DelayAsync()
+    public async Task DelayAsync()
     {
         var began = TimeProvider.System.GetTimestamp();
         while (Delay - TimeProvider.System.GetElapsedTime(began) is { Ticks: > 0 } rest)
         {
             await Task.Delay(rest + TimeSpan.FromMilliseconds(1));
+        }
+
+        if (HoldsDelays)
+        {
+            await _released.Task;
         }
     }
 
