@@ -243,7 +243,7 @@ internal sealed record DroneOptions
     /// <summary>The name of the drone's location, or null.</summary>
     public string? Location { get; init; }
 
-    /// <summary>Whether its leader writes to the same console, and so says there why the drone has failed.</summary>
+    /// <summary>Whether its leader writes to the same console, and so says there why the drone has declined or failed.</summary>
     public bool SharesConsole { get; init; }
 
     public required SwarmNames Names { get; init; }

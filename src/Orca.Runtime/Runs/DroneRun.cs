@@ -54,7 +54,11 @@ internal sealed class DroneRun(DroneOptions options, RunMembership membership, F
 
             WaitsForFeed = refusal.IsTemporary;
             refusal = WaitsForFeed ? refusal with { Advice = $"{refusal.Advice} The drone waits for the feed, up to the plan's joinTimeout.".TrimStart() } : refusal;
-            DroneLog.Declined(options.Logger, options.Drone, Document.Run, refusal);
+            if (!options.SharesConsole)
+            {
+                DroneLog.Declined(options.Logger, options.Drone, Document.Run, refusal);
+            }
+
             await membership.ShowAsync(own => own with { State = MemberState.Declined, Reason = refusal.ToString() }, ct);
             return;
         }
