@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Orca.Packages;
 
 namespace Orca.Tool.Recordings.Browser;
 
@@ -21,7 +22,7 @@ internal sealed partial class BrowserProfile(string folder, TextWriter warnings)
         }
 
         var path = Path.Join(home, shared, $"{Prefix}{Guid.NewGuid():N}");
-        Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        PrivateFolder.Create(path);
         return new(path, warnings);
     }
 
