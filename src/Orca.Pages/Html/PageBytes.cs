@@ -14,6 +14,8 @@ internal sealed class PageBytes(ReadOnlyMemory<byte> bytes)
     private volatile StrongBox<ReadOnlyMemory<byte>>? _plain = new(bytes);
     private volatile byte[]? _compressed;
 
+    public bool IsEmpty => _length == 0;
+
     public ReadOnlySpan<byte> Span => (_plain ??= new(Decompress())).Value.Span;
 
     public void Compress()

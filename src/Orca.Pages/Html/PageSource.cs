@@ -94,7 +94,7 @@ internal sealed partial class PageSource
         set;
     }
 
-    public bool IsEmpty => _utf8.Span.IsEmpty;
+    public bool IsEmpty => _utf8.IsEmpty;
 
     /// <summary>Gets whether it is a whole page, and not a part for one.</summary>
     public bool StartsAsPage
