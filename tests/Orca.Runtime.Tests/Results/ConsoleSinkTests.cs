@@ -1,3 +1,4 @@
+using System.Text;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Console;
@@ -15,6 +16,19 @@ public class ConsoleSinkTests
 
         Assert.All(text.Split('\n'), line => Assert.True(line.Length <= 100, line));
         await Verify(text);
+    }
+
+    [Fact]
+    public async Task EndAsync_Latin1_KeepsPassedAndFailedApart()
+    {
+        using var stream = new MemoryStream();
+        await using var target = new StreamWriter(stream, Encoding.Latin1);
+
+        await new ConsoleSink(target).EndAsync(SampleReport.Make(), Token);
+
+        var (text, unicode) = (Encoding.Latin1.GetString(stream.ToArray()), await EndAsync(SampleReport.Make(), new()));
+        Assert.Contains("x FAILED", text, StringComparison.Ordinal);
+        Assert.Equal(unicode.Count(c => c == '?'), text.Count(c => c == '?'));
     }
 
     [Fact]

@@ -62,6 +62,12 @@ public sealed class ConsoleSink : IRunSink
     private async ValueTask WriteAsync(IEnumerable<string> lines, CancellationToken ct)
     {
         var text = string.Concat(lines.Select(line => PlainText.WithoutCommands(line) + _target.NewLine));
+        if (_target.Encoding.IsSingleByte)
+        {
+            // Such an encoding would show a question mark for each of these.
+            text = text.Replace('✓', '+').Replace('✗', 'x').Replace('→', '>').Replace('…', '~');
+        }
+
         if (text.Length > 0)
         {
             await _target.WriteAsync(text.AsMemory(), ct);

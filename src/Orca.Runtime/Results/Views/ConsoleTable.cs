@@ -137,7 +137,7 @@ internal sealed class ConsoleTable
         if (padding < 0)
         {
             // Long names often differ at their end, so they get a line above their figures.
-            yield return Join(line);
+            yield return Join([line[0], (Column.FitEnds(name, _width - prefix.Length), nameTone)]);
             (line, padding) = ([], _widths[0]);
         }
 
@@ -153,7 +153,7 @@ internal sealed class ConsoleTable
             }
 
             // Only the last column continues on further lines.
-            var parts = column == last && text.Length > room ? Wrap(text, room) : [Column.Left(text, room)];
+            var parts = column == last && Column.Measure(text) > room ? Wrap(text, room) : [Column.Left(text, room)];
             foreach (var (i, part) in parts.Index())
             {
                 if (i > 0)
