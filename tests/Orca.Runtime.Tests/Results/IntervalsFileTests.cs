@@ -40,6 +40,21 @@ public class IntervalsFileTests
         Assert.Contains(rows, row => row["step"] == "'+x");
     }
 
+    [Theory]
+    [InlineData(1.5, "10")]
+    [InlineData(1, "5")]
+    public async Task WriteAsync_ShortLastInterval_HasOneRateThatIsTrueWhileTheLoadLasts(double load, string rate)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 10, load)));
+        run.Drones[0].Iterate(10).Step("card", 10);
+        run.Report(1);
+        run.Drones[0].Iterate(5).Step("card", 5);
+
+        var rows = await RowsAsync(run.Finish(1.5));
+
+        Assert.Equal([rate, rate, rate], rows.Where(row => row["from_s"] == "1").Select(row => row["rate"]));
+    }
+
     private static long Sum(IEnumerable<Dictionary<string, string>> rows, params string[] columns) =>
         rows.Sum(row => columns.Sum(column => long.Parse(row[column], CultureInfo.InvariantCulture)));
 

@@ -18,13 +18,13 @@ internal static class IntervalsFile
 
     public static IEnumerable<IEnumerable<string>> GetRows(RunInterval interval) =>
     [
-        .. GetRows(interval, "total", interval.Total),
-        .. interval.WarmUp.SelectMany(figures => GetRows(interval, "warm-up", figures)),
-        .. interval.Scenarios.SelectMany(figures => GetRows(interval, "measured", figures)),
+        .. GetRows("total", interval.Total),
+        .. interval.WarmUp.SelectMany(figures => GetRows("warm-up", figures)),
+        .. interval.Scenarios.SelectMany(figures => GetRows("measured", figures)),
     ];
 
-    private static IEnumerable<IEnumerable<string>> GetRows(RunInterval interval, string part, IntervalFigures figures) =>
-        [Row(part, figures), .. figures.Steps.Select(step => Row(interval, part, figures.Name, step))];
+    private static IEnumerable<IEnumerable<string>> GetRows(string part, IntervalFigures figures) =>
+        [Row(part, figures), .. figures.Steps.Select(step => Row(part, figures.Name, step))];
 
     private static IEnumerable<string> Row(string part, IntervalFigures figures) =>
     [
@@ -34,11 +34,11 @@ internal static class IntervalsFile
         Text(figures.LatenessP99), Text(figures.Http?.BytesSent ?? 0), Text(figures.Http?.BytesReceived ?? 0),
     ];
 
-    private static IEnumerable<string> Row(RunInterval interval, string part, string scenario, StepStatistics step) =>
+    private static IEnumerable<string> Row(string part, string scenario, StepStatistics step) =>
     [
         part, Quoted(scenario), Quoted(step.Name),
         "", "", "", "", "", Text(step.Ok), Text(step.Failed),
-        "", "", "", Text((step.Ok + step.Failed) / interval.Seconds), .. Times(null), .. Times(step.Service),
+        "", "", "", Text(step.Rate), .. Times(null), .. Times(step.Service),
         "", "", "",
     ];
 

@@ -201,8 +201,11 @@ internal sealed class IntervalBuilder(RunStarted started)
         return lateness;
     }
 
-    /// <summary>The seconds to compute rates with. A short last interval counts as a full one. Otherwise, the few iterations that end in it would look like a burst.</summary>
-    private double RateSeconds(RunInterval bounds) => Max(bounds.To - bounds.From, started.Interval).TotalSeconds;
+    /// <summary>The seconds to compute rates with.</summary>
+    /// <remarks>A short interval after the load counts as a full one. Otherwise, its few iterations would look like a burst.</remarks>
+    private double RateSeconds(RunInterval bounds) => bounds.From < Plan.Duration && Plan.Duration <= bounds.To
+        ? bounds.Seconds
+        : Max(bounds.To - bounds.From, started.Interval).TotalSeconds;
 
     private static ReadOnlyMemory<byte> Compress(Histogram times) => times.Count == 0 ? default : HdrEncoding.EncodeCompressed(times);
 
