@@ -90,7 +90,8 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
         string[] names = [.. _declared.Keys, .. Options.Select(option => option.Name)];
         var unknown = parsed.UnmatchedTokens.Where(token => token.StartsWith("--", StringComparison.Ordinal)).Select(token => token.Split('=')[0]).Distinct().ToList();
         IEnumerable<Problem> problems =
-            unknown.Count > 0 ? unknown.Select(name => new Problem($"Unknown option '{name}'.") { Advice = NearestName.Find(name[2..], names.Select(known => known[2..])) is { } nearest ? $"Did you mean '--{nearest}'?" : HelpAdvice })
+            unknown.Count > 0 ? unknown.Select(
+                name => new Problem($"Unknown option '{name}'.") { Advice = OptionAdvice.For(name, names) ?? HelpAdvice })
             : parsed.FindSplitValue() is { } split ? [split]
             : parsed.UnmatchedTokens is [var stray, ..] ? [new Problem($"'{stray}' isn't an option.") { Advice = HelpAdvice }]
             : parsed.Errors.Count > 0 ? parsed.Errors.Select(error => new Problem(error.Message) { Advice = error.Message.EndsWith("has no value.", StringComparison.Ordinal) ? HelpAdvice : null })

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Orca.Hosting.Commands;
-using Orca.Plans;
 
 namespace Orca.Tool.Commands;
 
@@ -111,8 +110,8 @@ internal static class OrcaCommand
     {
         var isOption = token.StartsWith('-');
         var known = isOption ? command.Options.SelectMany(option => option.Aliases.Prepend(option.Name)) : command.Subcommands.Select(subcommand => subcommand.Name);
-        var name = GetFullName(command);
-        return new($"'{name}' has no {(isOption ? "option" : command.Subcommands.Count > 0 ? "command" : "argument")} '{token}'.") { Advice = NearestName.Find(token, known) is { } near ? $"Did you mean '{near}'?" : null };
+        var kind = command.Subcommands.Count > 0 ? "command" : "argument";
+        return new($"'{GetFullName(command)}' has no {(isOption ? "option" : kind)} '{token}'.") { Advice = OptionAdvice.For(token, known) };
     }
 
     // The parser's own message names a type of .NET.

@@ -9,6 +9,7 @@ public sealed class ProgramArgumentsTests
     [Theory]
     [InlineData("--tagret http://localhost/", "Unknown option '--tagret'. Did you mean '--target'?")]
     [InlineData("--usres 5", "Unknown option '--usres'. Did you mean '--users'?")]
+    [InlineData("--vus 5", "Unknown option '--vus'. Did you mean '--users'?")]
     [InlineData("--colour", "Unknown option '--colour'. '-- --help' lists the options.")]
     [InlineData("--users two", "'--users two' isn't a whole number. The default is 2.")]
     [InlineData("--users", "'--users' has no value. The default is 2.")]
