@@ -26,6 +26,31 @@ public class RunSentenceTests
         Assert.Equal(new(Get, int.TryParse(result, out var status) ? status : null, detail), report.Sentence.Request);
     }
 
+    [Theory]
+    [InlineData("VersionNegotiationError", 100, "check-http-version")]
+    [InlineData("HttpProtocolError", 100, "check-http-version")]
+    [InlineData("HttpProtocolError", 50, "check-log")]
+    public void Summarize_TargetLacksTheHttpVersion_NamesTheSetting(string error, int failed, string advice)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 1)));
+        run.Drones[0].Iterate(100 - failed).Requests("(http)", 100 - failed, "200")
+            .Iterate(failed, error: "HttpRequestException").Requests("(http)", failed, $"HttpRequestException.{error}", "No HTTP/2", Get);
+
+        Assert.Equal(advice, run.Finish(1).Sentence.AdviceCode);
+    }
+
+    [Fact]
+    public void Summarize_ThresholdOnDroppedArrivalsWithoutARate_SaysThatItNeedsOne()
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Closed("pay", 1, 1)) with { Thresholds = Thresholds.Parse("dropped < 1") });
+        run.Drones[0].Iterate(100);
+
+        Assert.Equal(
+            "No arrival was scheduled, so none could be dropped. Only a rate can drop arrivals. "
+            + "Remove the threshold, or give the scenario a rate.",
+            run.Finish(1).Sentence.ToString());
+    }
+
     [Fact]
     public void Summarize_TargetStopsDuringTheRun_SaysWhenAndCountsAllScenariosOnce()
     {

@@ -17,6 +17,8 @@ internal sealed record FailureCause(string What, Advice Advice)
     private static readonly Advice CheckLog = new("check-log", "Check the target's log.");
     private static readonly Advice ProxyAdvice =
         new("check-proxy", "Check the proxy and its password, or send directly with --set http.proxy=none.");
+    private static readonly Advice VersionAdvice =
+        new("check-http-version", "Check that the target supports this HTTP version, or use --set http.version=1.1.");
     private static readonly Advice CertificateAdvice =
         new("set-certificate", "Set http.certificate to one that the target trusts, and http.certificateKey if its key is a separate file.");
     private static readonly Advice NoRowsAdvice =
@@ -252,8 +254,12 @@ internal sealed record FailureCause(string What, Advice Advice)
             new("speed-up-or-raise-timeout", "Make the target faster, lower the load, or raise the timeout.")),
         HttpMeasurement.Interrupted => ($"{request} gave {detail}",
             new("check-log-or-raise-grace", "Check the target's log, or raise the plan's grace period, 'grace'.")),
-        _ => ($"{request} failed with {kind}: {detail}", CheckLog),
+        _ => ($"{request} failed with {kind}: {detail}", IsOfHttpVersion(kind, isDown) ? VersionAdvice : CheckLog),
     };
+
+    // Without TLS, no version is negotiated, so a server that has only HTTP/1.1 seems to send invalid data.
+    private static bool IsOfHttpVersion(string kind, bool isDown) =>
+        kind == "HttpRequestException.VersionNegotiationError" || (kind == "HttpRequestException.HttpProtocolError" && isDown);
 
     // .NET has no code for a TLS alert. These are OpenSSL's names, which it never translates.
     private static (string What, Advice Advice)? ExplainAlert(string detail, string host) => detail.Split(" alert ") switch

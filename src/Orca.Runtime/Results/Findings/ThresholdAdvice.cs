@@ -57,6 +57,11 @@ internal static class ThresholdAdvice
 
     private static Advice ForMissingValue(Statistic statistic, ScenarioMeasurement work)
     {
+        if (statistic.Kind == StatisticKind.Dropped)
+        {
+            return new("use-rate", "Only a rate can drop arrivals. Remove the threshold, or give the scenario a rate.");
+        }
+
         var zero = statistic.MetricStatistic is "count" or "sum" or "rate" ? " If a counter may stay at zero, also call Count with 0." : "";
         return work.Finished == 0
             ? NoneFinished.CheckLog

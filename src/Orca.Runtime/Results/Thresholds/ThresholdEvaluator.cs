@@ -61,7 +61,7 @@ internal static class ThresholdEvaluator
             case StatisticKind.Dropped:
                 var due = work.ArrivalsDue(threshold.Scenario);
                 return due == 0
-                    ? ThresholdReading.Missing($"{Name(threshold)} had no arrivals, so none could be dropped.")
+                    ? ThresholdReading.Missing("No arrival was scheduled, so none could be dropped.")
                     : Part(threshold, set.Dropped, due);
         }
 
