@@ -111,7 +111,8 @@ internal static class OrcaCommand
         var isOption = token.StartsWith('-');
         var known = isOption ? command.Options.SelectMany(option => option.Aliases.Prepend(option.Name)) : command.Subcommands.Select(subcommand => subcommand.Name);
         var kind = command.Subcommands.Count > 0 ? "command" : "argument";
-        return new($"'{GetFullName(command)}' has no {(isOption ? "option" : kind)} '{token}'.") { Advice = OptionAdvice.For(token, known) };
+        var advice = OptionAdvice.For(token, known);
+        return new($"'{GetFullName(command)}' has no {(isOption ? "option" : kind)} '{token}'.") { Advice = advice };
     }
 
     // The parser's own message names a type of .NET.
