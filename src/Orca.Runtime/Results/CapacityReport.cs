@@ -102,6 +102,9 @@ public sealed record CapacityTrial(TrialKind Kind, decimal Rate)
     /// <summary>Gets the diagnosis, if the target was watched.</summary>
     internal Diagnosis? Diagnosis { get; init; }
 
+    /// <summary>Gets the sentence which says that the machine was saturated, if it was.</summary>
+    internal string? Saturation { get; init; }
+
     /// <summary>Gets whose limit the trial met, if no further trial can get past it.</summary>
     internal CapacityLimit? MetLimit { get; init; }
 }

@@ -116,9 +116,12 @@ internal sealed record RateSearch(decimal From, decimal Max, TimeSpan Length)
             CapacityLimit.Test => $"The limit is the test, not the target. {passed} At {Show(Trials[^1])}: {Trials[^1].Reason}",
             CapacityLimit.TargetDown => $"The target went down at {Show(Loads[^1])}, and still failed at {Show(Trials[^1])} after {Figures.Clock(Unrecovered)}: {Trials[^1].Reason} {passed}",
             CapacityLimit.Stopped => $"The search was stopped. {passed}{(Ceiling is null ? "" : $" At {Show(Ceiling)}: {Ceiling.Reason}")}",
-            _ when Floor is null => $"The target fails even at {Show(Ceiling!)}, the lowest rate of this search: {Ceiling!.Reason}",
-            _ => $"The target takes {Show(Floor)}, but not {Show(Ceiling!)}: {Ceiling!.Reason}",
+            _ when Floor is null => $"The target fails even at {Show(Ceiling!)}, the lowest rate of this search: {Explain(Ceiling!)} "
+                + "To begin at a lower rate, use --from.",
+            _ => $"The target takes {Show(Floor)}, but not {Show(Ceiling!)}: {Explain(Ceiling!)}",
         };
+
+        static string Explain(CapacityTrial failed) => $"{failed.Reason} {failed.Saturation}".TrimEnd();
 
         static string Show(CapacityTrial trial) => Figures.Rate((double)trial.Rate)
             + (trial is { Verdict: Verdict.Passed, Users: > 0 and var users } ? $" (about {Figures.Count(users, "user")} at once)" : "");

@@ -85,6 +85,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             Duration = report.EndTime - report.StartTime is { } whole && whole > report.RunTime ? whole : report.RunTime,
             RunId = report.RunId,
             Diagnosis = report.Diagnosis is { Traces: not null } watched ? watched : null,
+            Saturation = report.Remarks.FirstOrDefault(remark => remark.Code == "machine-full")?.Text,
         };
         if (!report.LoadChanges.IsEmpty)
         {

@@ -78,6 +78,26 @@ public sealed class TrialRulesTests
         Assert.Contains(name, found.Sentence);
     }
 
+    [Theory]
+    [InlineData(0, "the lowest rate of this search: Slow. Saturated. To begin at a lower rate, use --from.")]
+    [InlineData(10, ": Slow. Saturated.")]
+    public void Conclude_FailureOnASaturatedMachine_SaysSo(int limit, string end)
+    {
+        var trials = new SearchTrials(Plan, Workshop.Good(TrialRules.Create(Plan, "a", null)), new(10, 100, TimeSpan.FromSeconds(5)));
+        var failed = Report(0) with
+        {
+            Reasons = [new() { Verdict = Verdict.Failed, Text = "Slow." }],
+            Remarks = [new() { Verdict = Verdict.Passed, Code = "machine-full", Text = "Saturated." }],
+        };
+
+        while (trials.Search.Next is { } trial)
+        {
+            trials.Add(trial, trial.Rate > limit ? failed : Report(0));
+        }
+
+        Assert.EndsWith(end, trials.Conclude().Sentence);
+    }
+
     [Fact]
     public void Judge_TargetDownSinceTheWarmUp_ShowsItsFailures()
     {
