@@ -77,15 +77,21 @@ public sealed class WebCallTests
     [InlineData("text/csv", "attachment", "0123456789", 1_000_001, false)]
     public async Task GetAsync_OfADownload_KeepsItIfItIsText(string type, string? disposition, string text, int times, bool isKept)
     {
-        await using var site = await Site.StartAsync(context =>
+        await using var site = await Site.StartAsync(async context =>
         {
             (context.Response.ContentType, context.Response.Headers.ContentDisposition) = (type, disposition);
-            return context.Response.WriteAsync(new StringBuilder().Insert(0, text, times).ToString());
+
+            // In Wine, Kestrel loses a single write of megabytes.
+            foreach (var part in Encoding.UTF8.GetBytes(new StringBuilder().Insert(0, text, times).ToString()).Chunk(64 * 1024))
+            {
+                await context.Response.Body.WriteAsync(part, context.RequestAborted);
+            }
         });
         string? content = null;
 
-        await site.RunAsync(async (user, ct) => content = (await user.Call().GetAsync("/", ct)).Content);
+        var result = await site.RunAsync(async (user, ct) => content = (await user.Call().GetAsync("/", ct)).Content);
 
+        Assert.True(result.Report!.Totals.Ok == 1, result.Report.Sentence.Text);
         Assert.Equal(isKept ? text : "", content);
     }
 
