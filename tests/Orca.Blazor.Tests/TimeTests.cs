@@ -8,15 +8,17 @@ public sealed class TimeTests
     // A histogram keeps three digits.
     private static readonly double Planted = 0.99 * Shop.Delay.TotalMilliseconds;
 
-    public static TheoryData<Mode, string> DelaysAfterTheHandler => new()
+    public static TheoryData<Mode, string> Delays => new()
     {
-        { Mode.PerPage, "Child" }, { Mode.PerPage, "AfterRender" }, { Mode.PerPage, "Forget" },
+        { Mode.PerPage, "Await" }, { Mode.PerPage, "Child" }, { Mode.PerPage, "AfterRender" }, { Mode.PerPage, "Forget" },
         { Mode.PerPage, "Navigate" }, { Mode.PerPage, "Loading" }, { Mode.Global, "Navigate" }, { Mode.Global, "Loading" },
     };
 
+    public static TheoryData<Mode, string> DelaysAfterTheHandler => new(Delays.Where<TheoryDataRow<Mode, string>>(
+        row => row.Data is not (_, "Await")));
+
     [Theory]
-    [InlineData(Mode.PerPage, "Await")]
-    [MemberData(nameof(DelaysAfterTheHandler))]
+    [MemberData(nameof(Delays))]
     public async Task Click_WithUntil_LastsThePlantedDelay(Mode mode, string text)
     {
         await using var server = await Server.StartAsync(mode);
