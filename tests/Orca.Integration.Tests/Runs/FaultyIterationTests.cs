@@ -10,7 +10,7 @@ public sealed class FaultyIterationTests : FaultyTestTests
         var result = await RunAsync("""
             public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) {
                 await Task.Yield();
-                if (user.Iteration % 2 == 1) throw new TimeoutException("no answer"); }
+                if (user.Iteration % 2 == 1) throw new InvalidOperationException("no answer"); }
             """);
 
         // The plan has no limit on errors, so at most 1% may fail.
@@ -23,7 +23,7 @@ public sealed class FaultyIterationTests : FaultyTestTests
         Assert.InRange(work.Ok, 25 - work.Missed, 25);
         var error = Assert.Single(work.Errors);
         Assert.Equal(work.Failed, error.Count);
-        Assert.Contains("TimeoutException", error.Kind, StringComparison.Ordinal);
+        Assert.Contains("InvalidOperationException", error.Kind, StringComparison.Ordinal);
         Assert.Contains("no answer", error.Sample, StringComparison.Ordinal);
         Assert.DoesNotContain(Log.Lines, line => line.Text.Contains("did not unload", StringComparison.Ordinal));
         await AssertRunsAGoodTestAsync();
