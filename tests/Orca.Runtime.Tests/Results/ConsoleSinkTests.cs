@@ -19,12 +19,22 @@ public class ConsoleSinkTests
     }
 
     [Fact]
+    public async Task EndAsync_WriterWithoutAnEncoding_GetsTheSummary()
+    {
+        await using var target = new WriterWithoutEncoding();
+
+        await new ConsoleSink(target).EndAsync(SampleReport.Make(), Token);
+
+        Assert.Contains("✗ FAILED", target.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task EndAsync_Latin1_KeepsPassedAndFailedApart()
     {
         using var stream = new MemoryStream();
         await using var target = new StreamWriter(stream, Encoding.Latin1);
 
-        await new ConsoleSink(target).EndAsync(SampleReport.Make(), Token);
+        await new ConsoleSink(target) { IsSingleByte = true }.EndAsync(SampleReport.Make(), Token);
 
         var (text, unicode) = (Encoding.Latin1.GetString(stream.ToArray()), await EndAsync(SampleReport.Make(), new()));
         Assert.Contains("x FAILED", text, StringComparison.Ordinal);
@@ -146,5 +156,10 @@ public class ConsoleSinkTests
         var target = new StringWriter { NewLine = "\n" };
         await new ConsoleSink(target, options).EndAsync(report, Token);
         return target.ToString().Replace(@"\report.html", "/report.html", StringComparison.Ordinal);
+    }
+
+    private sealed class WriterWithoutEncoding : StringWriter
+    {
+        public override Encoding Encoding => throw new NotSupportedException();
     }
 }

@@ -30,12 +30,18 @@ public sealed class ConsoleSink : IRunSink
     /// <inheritdoc/>
     public string Name => "console";
 
+    /// <summary>Gets whether the writer has an encoding such as Latin-1. A user's writer isn't asked: many have no encoding.</summary>
+    internal bool IsSingleByte { get; init; }
+
     /// <summary>Creates a sink for the process's standard output, with colors on a terminal unless <c>NO_COLOR</c> is set.</summary>
     /// <param name="quiet">Whether to write only the verdict at the end.</param>
     public static ConsoleSink ForStandardOutput(bool quiet = false)
     {
         var options = new ConsoleSinkOptions { Quiet = quiet, Color = Terminal.HasColor };
-        return new(System.Console.Out, options, Terminal.HasEscapes ? TerminalWidth : () => Column.LineWidth);
+        return new(System.Console.Out, options, Terminal.HasEscapes ? TerminalWidth : () => Column.LineWidth)
+        {
+            IsSingleByte = System.Console.OutputEncoding.IsSingleByte && System.Console.Out.Encoding is { IsSingleByte: true },
+        };
     }
 
     /// <inheritdoc/>
@@ -62,7 +68,7 @@ public sealed class ConsoleSink : IRunSink
     private async ValueTask WriteAsync(IEnumerable<string> lines, CancellationToken ct)
     {
         var text = string.Concat(lines.Select(line => PlainText.WithoutCommands(line) + _target.NewLine));
-        if (_target.Encoding.IsSingleByte)
+        if (IsSingleByte)
         {
             // Such an encoding would show a question mark for each of these.
             text = text.Replace('✓', '+').Replace('✗', 'x').Replace('→', '>').Replace('…', '~');

@@ -57,7 +57,7 @@ internal static class ThresholdAdvice
 
     private static Advice ForMissingValue(Statistic statistic, ScenarioMeasurement work)
     {
-        if (statistic.Kind == StatisticKind.Dropped)
+        if (statistic.Kind == StatisticKind.Dropped && work.Finished > 0)
         {
             return new("use-rate", "Only a rate can drop arrivals. Remove the threshold, or give the scenario a rate.");
         }
