@@ -16,8 +16,10 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
 
     public string Name => "console";
 
+    private bool IsSingleByte { get; init; }
+
     public static OnceSink ForStandardOutput(bool isVerbose) =>
-        new(Console.Out, new(Terminal.HasColor), isVerbose);
+        new(Console.Out, new(Terminal.HasColor), isVerbose) { IsSingleByte = Terminal.IsSingleByte };
 
     public async ValueTask EndAsync(RunReport report, CancellationToken ct)
     {
@@ -31,7 +33,7 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
             lines = lines.Append($"{ink.Verdict(report.Verdict)} {sentence}");
         }
 
-        foreach (var line in lines)
+        foreach (var line in IsSingleByte ? lines.Select(Terminal.WithAsciiMarks) : lines)
         {
             await target.WriteLineAsync(PlainText.WithoutCommands(line).AsMemory(), ct).ConfigureAwait(false);
         }

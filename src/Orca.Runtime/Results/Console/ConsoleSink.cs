@@ -40,7 +40,7 @@ public sealed class ConsoleSink : IRunSink
         var options = new ConsoleSinkOptions { Quiet = quiet, Color = Terminal.HasColor };
         return new(System.Console.Out, options, Terminal.HasEscapes ? TerminalWidth : () => Column.LineWidth)
         {
-            IsSingleByte = System.Console.OutputEncoding.IsSingleByte && System.Console.Out.Encoding is { IsSingleByte: true },
+            IsSingleByte = Terminal.IsSingleByte,
         };
     }
 
@@ -68,12 +68,7 @@ public sealed class ConsoleSink : IRunSink
     private async ValueTask WriteAsync(IEnumerable<string> lines, CancellationToken ct)
     {
         var text = string.Concat(lines.Select(line => PlainText.WithoutCommands(line) + _target.NewLine));
-        if (IsSingleByte)
-        {
-            // Such an encoding would show a question mark for each of these.
-            text = text.Replace('✓', '+').Replace('✗', 'x').Replace('→', '>').Replace('…', '~');
-        }
-
+        text = IsSingleByte ? Terminal.WithAsciiMarks(text) : text;
         if (text.Length > 0)
         {
             await _target.WriteAsync(text.AsMemory(), ct);

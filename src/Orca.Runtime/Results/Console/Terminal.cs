@@ -18,6 +18,12 @@ internal static partial class Terminal
 
     public static bool HasColor => HasEscapes && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"));
 
+    /// <summary>Whether standard output has an encoding such as Latin-1.</summary>
+    public static bool IsSingleByte => System.Console.OutputEncoding.IsSingleByte && System.Console.Out.Encoding is { IsSingleByte: true };
+
+    /// <summary>Replaces the marks for which such an encoding would show a question mark.</summary>
+    public static string WithAsciiMarks(string text) => text.Replace('✓', '+').Replace('✗', 'x').Replace('→', '>').Replace('…', '~');
+
     /// <summary>Prepares the console until the process exits. Call it only in a process that Orca owns, before anything keeps the console's streams.</summary>
     public static void Prepare()
     {
