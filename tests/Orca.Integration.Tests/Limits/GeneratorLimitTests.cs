@@ -44,7 +44,7 @@ public sealed class GeneratorLimitTests(HogProgram program) : IClassFixture<HogP
 
         var totals = AssertInvalid(ended, "open files", "ulimit -n")["totals"]!;
         Assert.Equal((served, 1_000 - served), ((int)totals["ok"]!, (int)totals["failed"]!));
-        Assert.InRange(served, 600, 928);
+        Assert.InRange(served, 600, 912);
         Assert.Contains($"{1_000 - served} failures", ended.Output, StringComparison.Ordinal);
     }
 
@@ -52,6 +52,7 @@ public sealed class GeneratorLimitTests(HogProgram program) : IClassFixture<HogP
     [InlineData("sockets")]
     [InlineData("sockets at the start")]
     [InlineData("files, caught")]
+    [InlineData("files, while threads start")]
     public async Task Program_TestUsesUpTheOpenFiles_IsInvalid(string hog) =>
         AssertInvalid(await RunProgramAsync(FewFiles, hog), "open files", "ulimit -n");
 

@@ -314,7 +314,7 @@ internal sealed class LoadEngine : IAsyncDisposable
             return long.MaxValue;
         }
 
-        Headroom.CheckMemory(now);
+        Headroom.Check(now);
         if (now >= _checkHeadroomAt)
         {
             _checkHeadroomAt = now + _clock.Units(Headroom.CheckEvery);

@@ -27,6 +27,9 @@ internal static class Headroom
     // In threads per second. Starting one takes tens of microseconds.
     private const double FastestStarts = 1e5;
 
+    // In files per second. Opening one takes about a microsecond.
+    private const double FastestOpens = 1e6;
+
     private static readonly Lock Changing = new();
     private static volatile Action<string>? _engines;
     private static volatile ThreadLimit? _threads;
@@ -35,6 +38,7 @@ internal static class Headroom
     private static long _heapLimit;
     private static long _checkMemoryAt = long.MaxValue;
     private static long _checkThreadsAt = long.MaxValue;
+    private static long _checkFilesAt = long.MaxValue;
     private static int _poolLimit;
 
     [ThreadStatic]
@@ -96,24 +100,24 @@ internal static class Headroom
     /// <summary>Returns whether the process can go on after an exception, because the load is already ending for the same cause.</summary>
     public static bool IsSurvivable(Exception exception) => Exhausted is not null && LimitErrors.FindKind(exception) is not null;
 
-    /// <summary>Ends the load if the heap is nearly full. The more room it has, the less often this looks.</summary>
+    /// <summary>Ends the load if memory, threads, or descriptors are nearly used up. The more is left, the less often this looks.</summary>
     /// <param name="now">The current timestamp of the system's clock.</param>
-    /// <remarks>Users call it between iterations, because they can fill the heap before another thread gets a processor.</remarks>
-    public static void CheckMemory(long now)
+    /// <remarks>Users call it between iterations, because they can use up each of these before another thread gets a processor.</remarks>
+    public static void Check(long now)
     {
         if (now >= _checkMemoryAt)
         {
             MeasureHeap(now);
         }
-    }
 
-    /// <summary>Does the same for threads, which a test can start faster than the dispatcher looks.</summary>
-    public static void CheckThreads(long now)
-    {
-        if (now >= _checkThreadsAt && _threads is { Left: var left })
+        if (now >= _checkThreadsAt)
         {
-            _checkThreadsAt = now + (long)((left - SpareThreads) / FastestStarts * TimeProvider.System.TimestampFrequency);
-            _ = left > SpareThreads || HasRoomForThread();
+            CountThreads(now);
+        }
+
+        if (now >= _checkFilesAt)
+        {
+            CountFiles(now);
         }
     }
 
@@ -135,12 +139,32 @@ internal static class Headroom
         return left > SpareThreads;
     }
 
+    private static long After(long now, double seconds) => now + (long)(seconds * TimeProvider.System.TimestampFrequency);
+
+    private static void CountThreads(long now)
+    {
+        var left = _threads!.Left - SpareThreads;
+        _checkThreadsAt = After(now, left / FastestStarts);
+        _ = left > 0 || HasRoomForThread();
+    }
+
+    // An exception would come too late: until it is thrown, the thread pool may start a thread, which takes two descriptors.
+    private static void CountFiles(long now)
+    {
+        var left = OpenFiles.Left;
+        _checkFilesAt = After(now, left / FastestOpens);
+        if (left <= 0)
+        {
+            Exhaust(LimitKind.OpenFiles);
+        }
+    }
+
     private static void MeasureHeap(long now)
     {
         // The limit also counts what the collector keeps for itself, which is much of a small heap.
         var margin = Math.Clamp(_heapLimit / 10, Math.Min(_heapLimit / 4, LeastMarginBytes), MostMarginBytes);
         var room = _heapLimit - margin - GC.GetTotalMemory(forceFullCollection: false);
-        _checkMemoryAt = now + (long)(room / FastestGrowth * TimeProvider.System.TimestampFrequency);
+        _checkMemoryAt = After(now, room / FastestGrowth);
         if (Exhausted is not null || room > 0)
         {
             return;
@@ -164,7 +188,9 @@ internal static class Headroom
         Volatile.Write(ref _exhausted, null);
         _threads ??= ThreadLimit.Find();
         _heapLimit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        (_checkMemoryAt, _checkThreadsAt) = (0, _threads is null ? long.MaxValue : 0);
+        _checkMemoryAt = 0;
+        _checkThreadsAt = _threads is null ? long.MaxValue : 0;
+        _checkFilesAt = OpenFiles.CanReserve ? 0 : long.MaxValue;
         OpenFiles.Reserve();
 
         // Its pages are never touched, so they count only against the heap's own limit, which .NET also sets in a container.

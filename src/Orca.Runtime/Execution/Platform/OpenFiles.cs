@@ -9,18 +9,34 @@ namespace Orca.Execution.Platform;
 /// <remarks>
 /// .NET aborts if it has no descriptor to load an assembly or to start a thread. So the last ones are kept from the load:
 /// <code>
-/// 0 ............................................. limit - 96 ........ limit - 48 ........ limit
-///   Orca's connections, and everything else     | .NET and the test | only after the load |
+/// 0 ..................................... limit - 112 ........ limit - 64 ....... limit - 48 ............ limit
+///   Orca's connections, and everything else   | .NET and the test | the load ends    | only after the load |
 /// </code>
 /// </remarks>
 internal static partial class OpenFiles
 {
     private const int Reserved = 48;
-    private const int KeptFromConnections = 2 * Reserved;
+    private const int KeptFromLoad = Reserved + 16;
+    private const int KeptFromConnections = KeptFromLoad + 48;
 
     // getrlimit(2). .NET has raised the soft limit to the hard one when it started.
     private static readonly int Resource = OperatingSystem.IsLinux() ? 7 : 8;
     private static readonly ResourceLimit Original = ResourceLimit.Get(Resource);
+
+    /// <summary>Gets whether there is a limit, and it is high enough that Orca can keep a part from the load.</summary>
+    public static bool CanReserve => !Original.IsNone && Original.Soft > KeptFromConnections;
+
+    /// <summary>Gets how many more files the load may open, at most. Only read it if <see cref="CanReserve"/> is true.</summary>
+    public static int Left
+    {
+        get
+        {
+            // A new descriptor has the lowest free number. If there is none, the exception of whoever needs one ends the load.
+            var lowest = Open("/dev/null", 0);
+            _ = Close(lowest);
+            return (int)Original.Soft - KeptFromLoad - lowest;
+        }
+    }
 
     /// <summary>Gets whether the process can open no more than one file, which is too few for a thread.</summary>
     public static bool AreUsedUp
@@ -68,7 +84,7 @@ internal static partial class OpenFiles
     /// </summary>
     public static void Reserve()
     {
-        if (!Original.IsNone && Original.Soft > KeptFromConnections)
+        if (CanReserve)
         {
             (Original with { Soft = Original.Soft - Reserved }).Set(Resource);
         }

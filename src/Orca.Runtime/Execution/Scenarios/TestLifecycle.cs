@@ -144,7 +144,7 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
 
     private async Task<Problem?> StartUserAsync(SimulatedUser user, CancellationToken ct)
     {
-        Headroom.CheckMemory(load.Run.Clock.Now);
+        Headroom.Check(load.Run.Clock.Now);
         if (load.Run.IsStopped || ct.IsCancellationRequested)
         {
             return null;

@@ -271,8 +271,7 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
                 return;
             }
 
-            Headroom.CheckMemory(now);
-            Headroom.CheckThreads(now);
+            Headroom.Check(now);
             var continues = Next(now) switch
             {
                 UserAction.Start => Start(ref now),
