@@ -70,12 +70,13 @@ internal static class Column
 
     private static IEnumerable<string> Split(string word, int width)
     {
-        while (word.Length > 0)
+        // Two cells hold any character.
+        width = Math.Max(width, 2);
+        for (var start = 0; start < word.Length;)
         {
-            // Two cells hold any character.
-            var part = Head(word, Math.Max(width, 2));
+            var part = Head(word.Substring(start, Math.Min(width, word.Length - start)), width);
             yield return part;
-            word = word[part.Length..];
+            start += part.Length;
         }
     }
 }
