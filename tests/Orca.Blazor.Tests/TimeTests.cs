@@ -40,7 +40,7 @@ public sealed class TimeTests
         Assert.DoesNotContain("renders-late", result.Codes());
     }
 
-    // The server holds the last render back until the click has ended, so no machine is too slow for this.
+    // The server holds the last render back until the click has ended, so their order is certain.
     [Theory]
     [MemberData(nameof(DelaysAfterTheHandler))]
     public async Task Click_WithoutUntilThatEndsBeforeTheLastRender_Warns(Mode mode, string text)
