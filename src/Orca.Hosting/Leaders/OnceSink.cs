@@ -39,11 +39,13 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
         }
     }
 
+    private static string FitName(string name) => Column.Left(Column.FitEnds(name, NameWidth), NameWidth);
+
     private IEnumerable<string> FormatScenario(ScenarioReport scenario, string verdict)
     {
         var work = scenario.Measured;
         var mark = work.Ok > 0 && work.Steps.Any(step => step.Http?.Failed > 0) ? ink.Doubtful("!") : ink.Mark(work.Ok > 0);
-        yield return $"{mark} {ink.Strong(Column.Left(scenario.Name, NameWidth))} {(work.Service is null ? "didn't run" : Figures.Time(work.Service.Max))}";
+        yield return $"{mark} {ink.Strong(FitName(scenario.Name))} {(work.Service is null ? "didn't run" : Figures.Time(work.Service.Max))}";
 
         // Each error appears once: with its request, in the verdict, or else with the first step that it failed.
         var requests = scenario.Transcript.Where(entry => entry is { Kind: TranscriptKind.Request, IsFailed: true });
@@ -72,7 +74,7 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
 
         foreach (var metric in work.Metrics)
         {
-            yield return $"  {Column.Left(Column.OneLine(metric.Name), NameWidth)} {((metric.Last ?? metric.Mean) is { } value ? metric.Format(value) : Figures.Count(metric.Count))}";
+            yield return $"  {FitName(Column.OneLine(metric.Name))} {((metric.Last ?? metric.Mean) is { } value ? metric.Format(value) : Figures.Count(metric.Count))}";
         }
     }
 
@@ -122,7 +124,7 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
             case TranscriptKind.Action:
                 return [$"    {ink.Faint(text)}"];
             case TranscriptKind.Step:
-                return [$"  {Column.Left(name, NameWidth)} {time}{(entry.IsFailed ? $"  {ink.Bad(text)}" : "")}"];
+                return [$"  {FitName(name)} {time}{(entry.IsFailed ? $"  {ink.Bad(text)}" : "")}"];
             default:
                 var indent = name == StepMeasurement.OutsideSteps ? "  " : "    ";
                 var detail = entry.IsFailed || isVerbose ? PlainText.Lines(entry.Detail ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries) : [];

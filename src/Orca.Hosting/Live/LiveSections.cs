@@ -23,7 +23,7 @@ internal static class LiveSections
         var name = Math.Clamp(width - 1 - (7 * Figure), ConsoleTable.LeastText, MostName);
         var table = Table.Of("Scenarios", view.Started.Plan.Scenarios.SelectMany(scenario => ListRows(view, scenario.Name, mostSteps)),
         [
-            new("scenario", row => Column.Fit(row.Name, row.Kind == RowKind.Group ? name : name - 2)) { Width = name },
+            new("scenario", row => Column.FitEnds(row.Name, row.Kind == RowKind.Group ? name : name - 2)) { Width = name },
             new("asked", row => Cell.Figure(row.Asked, null) with { Tone = Tone.Faint }, Priority.Low) { Width = Figure + 3 },
             new("rate", row => Cell.Rate(Math.Round(row.Rate, 1))) { Width = Figure + 3 },
             new("users", row => row.Users is { } users ? Cell.Count(users) : null, Priority.Low) { Width = Figure },
@@ -48,7 +48,8 @@ internal static class LiveSections
         var rows = planned.Select((threshold, i) => (threshold.Text, Result: i < now.Length ? now[i] : null));
         var table = Table.Of("Thresholds", rows.OrderBy(row => row.Result?.Passed ?? true),
         [
-            new(Column.Fit(title, text), row => new(Column.Fit(row.Text, text), GetTone(row.Result) == Tone.Bad ? Tone.Bad : Tone.Plain)),
+            new(Column.Fit(title, text), row =>
+                new(Column.FitEnds(row.Text, text), GetTone(row.Result) == Tone.Bad ? Tone.Bad : Tone.Plain)),
             new("now", row => row.Result is { } result ? Cell.Figure(Figures.Value(result), result.Value) : Cell.InUnit(null, ""))
             {
                 Width = ValueWidth,

@@ -100,6 +100,21 @@ public class LiveViewTests
     }
 
     [Fact]
+    public void Lay_LongStepsThatDifferAtTheirEnd_ShowsTheEnds()
+    {
+        var run = RunOf(drones: 1);
+        var state = new LiveState(new FakeTimeProvider(run.Started.StartTime));
+        state.Begin(run.Started);
+        run.Drones[0].Iterate(9).Step("Read the archived orders, page 1", 9).Step("Read the archived orders, page 2", 9);
+        state.Add(run.Report(1)[0]);
+
+        var text = string.Join('\n', LiveFrame.Layout(state.View()!, 80, 40).Select(line => line.Plain));
+
+        Assert.Contains("Read th…page 1", text, StringComparison.Ordinal);
+        Assert.Contains("Read th…page 2", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Lay_DroneThatDoesNotReport_ShowsItAsSilentAndHowOldTheFiguresAre()
     {
         var view = ViewOf(drones: 3) with { Lost = [] };

@@ -118,6 +118,22 @@ public sealed class LoadTestTests
     }
 
     [Fact]
+    public async Task RunAsync_OneIterationWithALongStepName_TranscriptKeepsItsEnd()
+    {
+        using var folder = new TempFolder();
+        using var text = new StringWriter();
+        var result = await LoadTest.Create()
+            .Scenario("order", Load.Iterations(1, users: 1).For(minutes: 1), async (user, _) =>
+                await user.StepAsync("Read the archived orders of a customer, page 2", _ => Task.CompletedTask))
+            .Results(ReportsIn(folder))
+            .RunAsync(Ct);
+
+        await new OnceSink(text, new(false)).EndAsync(result.Report!, Ct);
+
+        Assert.Contains("  Read the archiv…stomer, page 2 ", text.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task EnsurePassed_FailedThreshold_ThrowsWithTheThreshold()
     {
         using var folder = new TempFolder();
