@@ -41,16 +41,18 @@ public class IntervalsFileTests
     }
 
     [Theory]
-    [InlineData(1.5, "10")]
-    [InlineData(1, "5")]
-    public async Task WriteAsync_ShortLastInterval_HasOneRateThatIsTrueWhileTheLoadLasts(double load, string rate)
+    [InlineData(1.5, 1.5, "10")]
+    [InlineData(60, 1.5, "10")]
+    [InlineData(60, 1.01, "5")]
+    [InlineData(1, 1.5, "5")]
+    public async Task WriteAsync_ShortLastInterval_HasOneRateThatIsTrueWhileTheLoadLasts(double load, double end, string rate)
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 10, load)));
         run.Drones[0].Iterate(10).Step("card", 10);
         run.Report(1);
         run.Drones[0].Iterate(5).Step("card", 5);
 
-        var rows = await RowsAsync(run.Finish(1.5));
+        var rows = await RowsAsync(run.Finish(end));
 
         Assert.Equal([rate, rate, rate], rows.Where(row => row["from_s"] == "1").Select(row => row["rate"]));
     }

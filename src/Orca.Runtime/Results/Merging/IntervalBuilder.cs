@@ -202,10 +202,16 @@ internal sealed class IntervalBuilder(RunStarted started)
     }
 
     /// <summary>The seconds to compute rates with.</summary>
-    /// <remarks>A short interval after the load counts as a full one. Otherwise, its few iterations would look like a burst.</remarks>
-    private double RateSeconds(RunInterval bounds) => bounds.From < Plan.Duration && Plan.Duration <= bounds.To
-        ? bounds.Seconds
-        : Max(bounds.To - bounds.From, started.Interval).TotalSeconds;
+    /// <remarks>
+    /// A short interval after the load counts as a full one, and so does the sliver that a stop just after a boundary leaves.
+    /// Otherwise, their few iterations would look like a burst.
+    /// </remarks>
+    private double RateSeconds(RunInterval bounds)
+    {
+        var length = bounds.To - bounds.From;
+        var isSliver = bounds.To < Plan.Duration && length < started.Interval / 10;
+        return bounds.From >= Plan.Duration || isSliver ? Max(length, started.Interval).TotalSeconds : bounds.Seconds;
+    }
 
     private static ReadOnlyMemory<byte> Compress(Histogram times) => times.Count == 0 ? default : HdrEncoding.EncodeCompressed(times);
 
