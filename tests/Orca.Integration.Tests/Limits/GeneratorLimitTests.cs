@@ -52,9 +52,14 @@ public sealed class GeneratorLimitTests(HogProgram program) : IClassFixture<HogP
     [InlineData("sockets")]
     [InlineData("sockets at the start")]
     [InlineData("files, caught")]
-    [InlineData("files, while threads start")]
     public async Task Program_TestUsesUpTheOpenFiles_IsInvalid(string hog) =>
         AssertInvalid(await RunProgramAsync(FewFiles, hog), "open files", "ulimit -n");
+
+    [Theory]
+    [InlineData("files, by many users")]
+    [InlineData("files, while threads start")]
+    public async Task Program_TestLeaksAFileInEachIteration_EndsBeforeOneFails(string hog) =>
+        Assert.Equal(0, (int)AssertInvalid(await RunProgramAsync(FewFiles, hog), "open files", "ulimit -n")["totals"]!["failed"]!);
 
     [Theory]
     [InlineData("large arrays")]

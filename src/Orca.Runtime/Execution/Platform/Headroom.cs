@@ -153,7 +153,13 @@ internal static class Headroom
     {
         var left = OpenFiles.Left;
         _checkFilesAt = After(now, left / FastestOpens);
-        if (left <= 0)
+        if (left > 0)
+        {
+            return;
+        }
+
+        // The other users wait until the first has ended the load. Otherwise, they would take the rest meanwhile.
+        lock (Changing)
         {
             Exhaust(LimitKind.OpenFiles);
         }
