@@ -188,6 +188,36 @@ public sealed class LoadedTestPackageTests : IDisposable
         Assert.Equal("{\"Name\":\"n\"}", Assert.Single(_log.Lines));
     }
 
+    [Theory]
+    [InlineData("typeof(Array).GetMethod(nameof(Array.Empty)).MakeGenericMethod(typeof(Payload)).Invoke(null, null)")]
+    [InlineData("Activator.CreateInstance(typeof(System.Collections.Generic.List<>).MakeGenericType(typeof(Payload)))")]
+    [InlineData("ActivatorUtilities.CreateInstance<Payload>(new ServiceCollection().BuildServiceProvider())")]
+    [InlineData("Enum.Parse<Size>(typeof(Payload).GetProperty(nameof(Payload.Size)).GetValue(new Payload()).ToString())")]
+    public async Task UnloadAsync_TestThatUsesReflection_LeavesNothing(string call)
+    {
+        var installed = await _shop.InstallAsync(new TestPackage("Acme.Tests").Source($$"""
+            public enum Size { Small }
+            public sealed class Payload { public Size Size { get; set; } }
+            public sealed class CleanTest : ILoadTest { public CleanTest() => {{call}}; {{Run}} }
+            """));
+
+        var (problem, context) = await LoadRunUnloadAsync(installed, "clean");
+
+        Assert.Null(problem);
+        Assert.False(context.IsAlive);
+    }
+
+    [Fact]
+    public async Task UnloadAsync_MembersThatTheHostHolds_KeepTheirIdentity()
+    {
+        var installed = await _shop.InstallAsync(TestPackage.WithTest("Acme.Tests"));
+        var held = typeof(LoadedTestPackageTests).GetConstructors()[0];
+
+        await LoadRunUnloadAsync(installed, "sample");
+
+        Assert.Same(held, typeof(LoadedTestPackageTests).GetConstructors()[0]);
+    }
+
     [Fact]
     public async Task UnloadAsync_TestThatIsHeld_TellsWhichAndWhatToLookFor()
     {
