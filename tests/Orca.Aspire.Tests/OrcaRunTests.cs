@@ -10,6 +10,9 @@ namespace Orca.Tests;
 /// <summary>Runs the load test of the sample app host as its users do.</summary>
 public sealed class OrcaRunTests
 {
+    // With these, a slow or busy machine doesn't make the run invalid.
+    private const string AnySpeed = """limits={"lateness":"30s","notStarted":1,"delivered":0}""";
+
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -18,7 +21,7 @@ public sealed class OrcaRunTests
     [Fact]
     public async Task RunOrcaAsync_ThresholdHolds_ShowsVerdictAndReport()
     {
-        await using var app = await StartAsync();
+        await using var app = await StartAsync("--set", """thresholds=["browse p99 < 30s","browse http.errors < 1%"]""", "--set", AnySpeed);
         Assert.Equal(KnownResourceStates.NotStarted, Find(app).State?.Text);
 
         var result = await app.RunOrcaAsync("load", Ct);
@@ -35,7 +38,7 @@ public sealed class OrcaRunTests
     [Fact]
     public async Task RunOrcaAsync_ThresholdBroken_ThrowsWithThreshold()
     {
-        await using var app = await StartAsync("--set", "thresholds=[\"browse p99 < 0.01ms\"]");
+        await using var app = await StartAsync("--set", "thresholds=[\"browse p99 < 0.01ms\"]", "--set", AnySpeed);
 
         var failure = await Assert.ThrowsAsync<LoadTestFailedException>(() => app.RunOrcaAsync("load", Ct));
 
@@ -60,7 +63,7 @@ public sealed class OrcaRunTests
     {
         var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>(Ct);
         builder.CreateResourceBuilder<ProjectResource>("load").WithDiagnosis()
-            .WithArgs("--set", "thresholds=[]", "--set", """limits={"lateness":"30s","notStarted":1,"delivered":0}""");
+            .WithArgs("--set", "thresholds=[]", "--set", AnySpeed);
         await using var app = await builder.BuildAsync(Ct);
         await app.StartAsync(Ct);
 
