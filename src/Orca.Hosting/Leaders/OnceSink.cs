@@ -74,7 +74,8 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
 
         foreach (var metric in work.Metrics)
         {
-            yield return $"  {FitName(Column.OneLine(metric.Name))} {((metric.Last ?? metric.Mean) is { } value ? metric.Format(value) : Figures.Count(metric.Count))}";
+            var figure = (metric.Last ?? metric.Mean) is { } value ? metric.Format(value) : Figures.Count(metric.Count);
+            yield return $"  {FitName(Column.OneLine(metric.Name))} {figure}";
         }
     }
 

@@ -115,6 +115,20 @@ public class LiveViewTests
     }
 
     [Fact]
+    public void Lay_LongThreshold_ShowsItsBound()
+    {
+        var name = string.Join('-', Enumerable.Repeat("checkout", 7));
+        var threshold = Thresholds.That($"{name} p99 < 20ms", Thresholds.Percentile(99), "<", 20);
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open(name, 100, 60)) with { Thresholds = [threshold] });
+        var state = new LiveState(new FakeTimeProvider(run.Started.StartTime));
+        state.Begin(run.Started);
+
+        var lines = LiveFrame.Layout(state.View()!, 80, 40).Select(line => line.Plain);
+
+        Assert.Contains(lines, line => line.Contains('…') && line.Contains("p99 < 20ms", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Lay_DroneThatDoesNotReport_ShowsItAsSilentAndHowOldTheFiguresAre()
     {
         var view = ViewOf(drones: 3) with { Lost = [] };
