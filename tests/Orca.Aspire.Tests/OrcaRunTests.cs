@@ -10,8 +10,9 @@ namespace Orca.Tests;
 /// <summary>Runs the load test of the sample app host as its users do.</summary>
 public sealed class OrcaRunTests
 {
-    // With these, a slow or busy machine doesn't make the run invalid.
-    private const string AnySpeed = """limits={"lateness":"30s","notStarted":1,"delivered":0}""";
+    // With these, a slow or busy machine makes the run neither invalid nor failed.
+    internal const string AnySpeed = """limits={"lateness":"30s","notStarted":1,"delivered":0}""";
+    internal const string EasyThresholds = """thresholds=["browse p99 < 30s","browse http.errors < 1%"]""";
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
@@ -21,7 +22,7 @@ public sealed class OrcaRunTests
     [Fact]
     public async Task RunOrcaAsync_ThresholdHolds_ShowsVerdictAndReport()
     {
-        await using var app = await StartAsync("--set", """thresholds=["browse p99 < 30s","browse http.errors < 1%"]""", "--set", AnySpeed);
+        await using var app = await StartAsync("--set", EasyThresholds, "--set", AnySpeed);
         Assert.Equal(KnownResourceStates.NotStarted, Find(app).State?.Text);
 
         var result = await app.RunOrcaAsync("load", Ct);

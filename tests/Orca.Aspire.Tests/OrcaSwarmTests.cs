@@ -30,7 +30,8 @@ public sealed class OrcaSwarmTests : IDisposable
         // A separate package folder, because the machine's may have other packages of the same version.
         var packages = Folder.At("packages");
         var swarm = builder.AddOrcaSwarm("swarm", builder.AddConnectionString("redis"), drones: 3).WithWorkingDirectory(Folder.Path).WithEnvironment("NUGET_PACKAGES", packages);
-        builder.AddOrcaRun<LoadTests>("swarm-load", swarm).WithReference(builder.CreateResourceBuilder<ProjectResource>("shop")).WithEnvironment("NUGET_PACKAGES", packages);
+        builder.AddOrcaRun<LoadTests>("swarm-load", swarm).WithReference(builder.CreateResourceBuilder<ProjectResource>("shop")).WithEnvironment("NUGET_PACKAGES", packages)
+            .WithArgs("--set", OrcaRunTests.EasyThresholds, "--set", OrcaRunTests.AnySpeed);
         await using var app = await builder.BuildAsync(Ct);
         await app.StartAsync(Ct);
 
