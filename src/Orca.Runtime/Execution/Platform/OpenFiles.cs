@@ -19,12 +19,15 @@ internal static partial class OpenFiles
     private const int KeptFromLoad = Reserved + 16;
     private const int KeptFromConnections = KeptFromLoad + 48;
 
+    // The assemblies of Orca and .NET take about 150. Below this limit, the start alone would reach the reserve.
+    private const int LeastLimit = 256;
+
     // getrlimit(2). .NET has raised the soft limit to the hard one when it started.
     private static readonly int Resource = OperatingSystem.IsLinux() ? 7 : 8;
     private static readonly ResourceLimit Original = ResourceLimit.Get(Resource);
 
     /// <summary>Gets whether there is a limit, and it is high enough that Orca can keep a part from the load.</summary>
-    public static bool CanReserve => !Original.IsNone && Original.Soft > KeptFromConnections;
+    public static bool CanReserve => !Original.IsNone && Original.Soft >= LeastLimit;
 
     /// <summary>Gets how many more files the load may open, at most. Only read it if <see cref="CanReserve"/> is true.</summary>
     public static int Left
