@@ -14,6 +14,7 @@ internal sealed class CaseGenerator(int seed)
         0 => DrawTooFewUsers(),
         25 => DrawInsideWarmUp(),
         35 => DrawBacklogBeforePause(),
+        45 => DrawSharedCapacity(),
         _ => DrawAny(),
     };
 
@@ -31,6 +32,19 @@ internal sealed class CaseGenerator(int seed)
         var load = new RateStage(10, 10, TimeSpan.FromSeconds(Any(4, 6)));
         Script shop = new("shop", [load, new PauseStage(TimeSpan.FromSeconds(20)), load], [new Get("/home", Handling.Ensure)]);
         return new([shop], new() { Latency = 0.01, Capacity = Any(3, 4.6) }) { Seed = seed, Drones = Any(1, 2, 3) };
+    }
+
+    // Law 2 needs a target that holds up the first arrivals with the later ones.
+    private Case DrawSharedCapacity()
+    {
+        var (rate, length) = (Any(4, 10, 20), Any(4, 6, 10));
+        Script shop = new("shop", [new RateStage(rate, rate, TimeSpan.FromSeconds(length))], [new Get("/home", Handling.Ensure)]);
+        return new([shop], new() { Latency = 0.01, Capacity = rate / Any(0.5, 1.2, 1.6, 2, 2.5, 3, 5), Shares = true })
+        {
+            Seed = seed,
+            Drones = Any(1, 2, 3),
+            WarmUp = Any(0, 0, 1, length / 2.0),
+        };
     }
 
     // Law 7 needs users who run out by thinking, on a healthy target. Chance alone draws that less than once in a thousand seeds.

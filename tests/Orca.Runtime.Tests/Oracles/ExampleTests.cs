@@ -27,6 +27,32 @@ public sealed class ExampleTests
     }
 
     [Theory]
+    [InlineData(12, 0)]
+    [InlineData(10, 0)]
+    [InlineData(7, 0)]
+    [InlineData(7, 3)]
+    public void Rate_RequestsShareAFullCapacity_IsAtMostThatCapacity(double capacity, double warmUp)
+    {
+        var target = Queue with { Capacity = capacity, Shares = true };
+
+        var report = Run(Shop(Twenty, target, Home) with { WarmUp = warmUp, Limits = [new("shop", null, "rate", "> 19/s")] });
+
+        Assert.InRange(report.Totals.Rate, 0.1, capacity);
+        Assert.Equal(Verdict.Failed, report.Verdict);
+    }
+
+    [Theory]
+    [InlineData(2, "backlog-possible")]
+    [InlineData(6, "backlog")]
+    public void Sentence_TimesRiseOnASharedCapacity_IsSureOnlyWithEnoughArrivals(int rate, string code)
+    {
+        var report = Run(Shop(new RateStage(rate, rate, Ten), Queue with { Capacity = rate / 3.0, Shares = true }, Home));
+
+        Assert.Equal(code, report.Sentence.Code);
+        Assert.Equal(code == "backlog", report.Totals.Rate < rate);
+    }
+
+    [Theory]
     [InlineData(1, 5, 0, 0.02, 0, 0)]
     [InlineData(0, 0, 0, 0.02, 0, 200)]
     [InlineData(4, 4, 5, 0.02, 0, 0)]

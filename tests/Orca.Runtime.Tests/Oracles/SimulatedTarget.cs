@@ -15,6 +15,9 @@ internal sealed record TargetKind
     /// <summary>Gets how many requests it finishes in a second, one after the other; 0 without a queue.</summary>
     public double Capacity { get; init; }
 
+    /// <summary>Gets whether all open requests share the <see cref="Capacity"/>, as on a link or a processor, and don't queue.</summary>
+    public bool Shares { get; init; }
+
     /// <summary>Gets whether it answers at once if it has seen the request's query before.</summary>
     public bool Caches { get; init; }
 
@@ -80,6 +83,7 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
     private readonly Random _random = new(seed);
     private readonly HashSet<string> _cached = [];
     private readonly Dictionary<string, int> _calls = [];
+    private readonly SharedCapacity _shared = new(kind.Capacity, clock);
     private double _busyUntil = double.MinValue;
 
     /// <summary>Gets or sets the timestamp at which the load starts. Each run finds the queue empty.</summary>
@@ -100,6 +104,11 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
         ct.ThrowIfCancellationRequested();
         var (served, wait) = Accept(path, query);
         served.Cookie = cookie;
+        if (kind.Shares)
+        {
+            await _shared.ServeAsync().WaitAsync(ct);
+        }
+
         var due = new TaskCompletionSource();
         using var timer = clock.CreateTimer(_ => due.TrySetResult(), null, TimeSpan.FromSeconds(wait), Timeout.InfiniteTimeSpan);
         using var canceling = ct.Register(() => due.TrySetCanceled(ct));
@@ -187,11 +196,56 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
             return kind.Outlier;
         }
 
-        var queued = isHit && kind.Capacity > 0 ? (_busyUntil = Math.Max(_busyUntil, now) + (1 / kind.Capacity)) - now : 0;
+        var queues = isHit && kind is { Capacity: > 0, Shares: false };
+        var queued = queues ? (_busyUntil = Math.Max(_busyUntil, now) + (1 / kind.Capacity)) - now : 0;
         var latency = (kind.Latency * (kind.Tail > 0 ? Math.Exp(kind.Tail * Normal()) : 1)) + (kind.Drift * Math.Max(0, now));
         return queued + latency + (now < kind.ColdTo ? 0.5 : 0) + (kind.Jitter * _random.NextDouble());
 
         double Normal() => Math.Sqrt(-2 * Math.Log(1 - _random.NextDouble())) * Math.Cos(2 * Math.PI * _random.NextDouble());
+    }
+
+    // All requests need the same work and get the same part of the capacity, so they end in the order in which they came.
+    private sealed class SharedCapacity(double perSecond, TimeProvider clock)
+    {
+        private readonly Queue<(double Needed, TaskCompletionSource Done)> _open = [];
+        private double _worked;
+        private long _workedAt;
+        private ITimer? _timer;
+
+        public Task ServeAsync()
+        {
+            var done = new TaskCompletionSource();
+            Advance(done);
+            return done.Task;
+        }
+
+        private void Advance(TaskCompletionSource? arrived)
+        {
+            List<TaskCompletionSource> ended = [];
+            lock (_open)
+            {
+                _worked += _open.Count == 0 ? 0 : clock.GetElapsedTime(_workedAt).TotalSeconds * perSecond / _open.Count;
+                _workedAt = clock.GetTimestamp();
+                while (_open.TryPeek(out var first) && first.Needed <= _worked)
+                {
+                    ended.Add(_open.Dequeue().Done);
+                }
+
+                if (arrived is not null)
+                {
+                    _open.Enqueue((_worked + 1, arrived));
+                }
+
+                _timer?.Dispose();
+                if (_open.TryPeek(out var next))
+                {
+                    var wait = Math.Ceiling(1000 * (next.Needed - _worked) * _open.Count / perSecond);
+                    _timer = clock.CreateTimer(_ => Advance(null), null, TimeSpan.FromMilliseconds(wait), Timeout.InfiniteTimeSpan);
+                }
+            }
+
+            ended.ForEach(done => done.SetResult());
+        }
     }
 
     private sealed class Duplex(Stream socket) : StreamContent(Stream.Null)

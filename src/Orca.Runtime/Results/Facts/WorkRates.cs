@@ -16,13 +16,18 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
     private const double UsualPercentile = 90;
     private const double NotableShare = 0.01;
 
+    // A rise of the mean time is notable from this share of the measured time, and certain from this many standard errors.
+    private const double NotableRise = 0.05, CertainRise = 2.5;
+
     private readonly EdgeMeasurement _edges = work.Edges ?? new(work.Precision);
     private bool? _hasBacklogGrown;
     private long? _usualTime;
 
     /// <summary>Gets whether clearly more arrivals were left at the end than the times of the first ones explain.</summary>
-    public bool HasBacklogGrown => _hasBacklogGrown ??= planned.IsOpen && CountLeftOver() is var left
-        && left > NotableShare * work.Started && left > Outliers + (2 * ExpectLeftOver());
+    public bool HasBacklogGrown => _hasBacklogGrown ??= planned.IsOpen && (AreTooManyLeft() || HaveLongTimesRisen(CertainRise));
+
+    /// <summary>Gets whether the times rose as in a backlog, but there are too few to rule out chance.</summary>
+    public bool MayBacklogHaveGrown => planned.IsOpen && !HasBacklogGrown && HaveLongTimesRisen(errors: 0);
 
     private LoadTimes Times => field ??= planned.Times.Within(measured.From, measured.To);
 
@@ -45,7 +50,10 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
         && Undisturbed.Max < work.Active(ok: true).ValueAt(50) ? 1 : 1 + (1 / Math.Sqrt(Undisturbed.Count));
 
     /// <summary>Returns how many iterations, or occurrences of a step, endpoint, or metric, belong to the measured time.</summary>
-    public double Count(Counted kind, string name)
+    public double Count(Counted kind, string name) => Count(kind, name, HasBacklogGrown);
+
+    /// <summary>Returns the same, for a backlog that has grown or not.</summary>
+    public double Count(Counted kind, string name, bool hasBacklogGrown)
     {
         var backlog = _edges.Backlogs.GetValueOrDefault(EdgeMeasurement.KeyOf(kind, name)) ?? new();
         var own = (double)CountFinished(work, kind, name) - backlog.Carried;
@@ -59,7 +67,7 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
         }
 
         var all = own + backlog.AtStart;
-        var count = HasBacklogGrown ? Math.Min(all, (all - backlog.AtEnd) / ShareWithAnswers(kind, name)) : own;
+        var count = hasBacklogGrown ? Math.Min(all, (all - backlog.AtEnd) / ShareWithAnswers(kind, name)) : own;
 
         // A counter can go below zero.
         return kind == Counted.Metric ? count : Math.Max(0, count);
@@ -109,6 +117,30 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
 
         return CountArrivalsInLast(2 * work.FirstArrivals.ValueAt(50), (measured.From, measured.To)) + 1;
     }
+
+    private bool AreTooManyLeft() =>
+        CountLeftOver() is var left && left > NotableShare * work.Started && left > Outliers + (2 * ExpectLeftOver());
+
+    // A full link or processor is shared by all open requests, so the later arrivals hold up the first ones too. If these outlast
+    // their part of the run, they don't show the time without a backlog. Then only the rise of the times does.
+    private bool HaveLongTimesRisen(double errors)
+    {
+        var first = planned.Scenario.FirstArrivals(measured.From);
+        if (_edges.Overdue.Count <= Outliers || UsualTime <= (first.To - first.From).TotalNanoseconds)
+        {
+            return false;
+        }
+
+        var all = work.Active();
+        return HasRisenSince(work.FirstArrivals) || (warmUp.Active() is { Count: >= 10 } before && HasRisenSince(before));
+
+        bool HasRisenSince(Histogram earlier) => earlier.Count > 0 && all.Mean - earlier.Mean is var rise
+            && rise > NotableRise * Times.Length.TotalNanoseconds
+            && rise > errors * Math.Sqrt(Math.Max(Variance(all), Variance(earlier)) / earlier.Count);
+    }
+
+    private static double Variance(Histogram times) =>
+        times.Buckets.Sum(bucket => bucket.Count * Math.Pow(bucket.Lowest - times.Mean, 2)) / times.Count;
 
     // An arrival isn't in a backlog because the drone started it late, or because its user was new and had to log in.
     private long CountLeftOver()

@@ -1,9 +1,10 @@
+using Orca.Measurement;
 using Orca.Results.Facts;
 using static Orca.Results.Text.Phrases;
 
 namespace Orca.Results.Findings;
 
-/// <summary>The rule about a target that finished less than the rate asked for.</summary>
+/// <summary>The rules about a target that finished less than the rate asked for.</summary>
 internal static class BacklogRules
 {
     public static IEnumerable<RunFinding> TargetShouldKeepUp(RunOutcome run) =>
@@ -18,6 +19,20 @@ internal static class BacklogRules
             && LoadRules.WhoseLimit(run, scenario.Index, run.Judged.ArrivalsDue(name), run.Planned[scenario.Index].MaxUsers) is var limit
             && (limit == LimitOwner.Target || run.Totals.Measured[scenario.Index].Dropped == 0)
         select new GrownBacklog(finished, asked, run.Plan.Scenarios.Length > 1) { Scenario = name, Mention = Mention.Context };
+
+    public static IEnumerable<RunFinding> RunShouldShowABacklog(RunOutcome run) =>
+        from scenario in run.Plan.Scenarios.Index()
+        let rates = run.Judged.RatesOf(scenario.Index)
+        where run.Planned[scenario.Index].IsOpenOnly && rates.MayBacklogHaveGrown
+        let name = scenario.Item.Name
+        let inTime = rates.Count(Counted.Iterations, "", hasBacklogGrown: true) / run.Judged.GetSpan(name).TotalSeconds
+        let reported = run.Judged.GetRate(name)
+        where inTime < 0.98 * reported
+        select new PossibleBacklog(inTime, reported, run.Plan.Scenarios.Length > 1)
+        {
+            Scenario = name,
+            Advice = new("lengthen-load", "Run the load several times as long as its slowest iterations take."),
+        };
 }
 
 internal sealed record GrownBacklog(double Finished, double Asked, bool NamesScenario) : RunFinding("backlog", Severity.Warning)
@@ -29,4 +44,14 @@ internal sealed record GrownBacklog(double Finished, double Asked, bool NamesSce
         + $"{(NamesScenario ? $" by '{Scenario}'" : "")}.";
 
     public override bool YieldsTo(RunFinding earlier) => earlier is StuckWork;
+}
+
+internal sealed record PossibleBacklog(double InTime, double Reported, bool NamesScenario)
+    : RunFinding("backlog-possible", Severity.Warning)
+{
+    public override (string, double?)[] Values => [("finishedRate", InTime), ("reportedRate", Reported)];
+
+    public override string Describe() =>
+        $"The run was too short to show whether the target kept up{(NamesScenario ? $" with '{Scenario}'" : "")}. "
+        + $"Its rate of {Rate(Reported)} includes iterations that ended after the load, and is {Rate(InTime)} without them.";
 }

@@ -34,6 +34,7 @@ internal static class VerdictJudge
         PageRules.UsersShouldLogIn,
         PageRules.StepsShouldSeeTheirLastRender,
         BacklogRules.TargetShouldKeepUp,
+        BacklogRules.RunShouldShowABacklog,
         ScheduleRules.StagesShouldRunAsPlanned,
         FailureRules.RequestsShouldSucceed,
         ConnectionRules.StreamsShouldSucceed,
