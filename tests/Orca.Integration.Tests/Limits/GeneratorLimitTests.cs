@@ -48,6 +48,18 @@ public sealed class GeneratorLimitTests(HogProgram program) : IClassFixture<HogP
         Assert.Contains($"{1_000 - served} failures", ended.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Run_OpenFilesAreNearlyUsedUpAtTheStart_IsInvalid()
+    {
+        await using var target = await HttpRun.KestrelAsync(_ => Task.CompletedTask);
+        const string Inherit = """for i in {1..822}; do exec {file}</dev/null; done; exec "$@" """;
+        string[] load = ["run", $"{target.Address()}", "--rate", "20", "--for", "1s"];
+
+        var ended = await RunAsync([.. FewFiles, Linux("bash"), "-c", Inherit, "bash", .. Tool, .. load]);
+
+        AssertInvalid(ended, "open files", "ulimit -n");
+    }
+
     [Theory]
     [InlineData("sockets")]
     [InlineData("sockets at the start")]

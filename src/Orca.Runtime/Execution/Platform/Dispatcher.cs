@@ -24,8 +24,9 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
     /// <param name="failed">Called if <paramref name="advance"/> throws; no further calls follow.</param>
     public virtual void Start(Func<long, long> advance, Action<Exception> failed)
     {
-        _isStarted = true;
+        // In this order, or the disposal would wait forever for a thread that failed to start.
         new Thread(() => Loop(advance, failed)) { IsBackground = true, Name = "Orca dispatcher" }.Start();
+        _isStarted = true;
     }
 
     /// <summary>Requests a call no later than a timestamp. Thread-safe.</summary>

@@ -197,6 +197,14 @@ internal static class Headroom
         _checkMemoryAt = 0;
         _checkThreadsAt = _threads is null ? long.MaxValue : 0;
         _checkFilesAt = OpenFiles.CanReserve ? 0 : long.MaxValue;
+
+        // A limit below what is open already would leave nothing for the engine's own thread.
+        if (OpenFiles.CanReserve && OpenFiles.Left <= 0)
+        {
+            Volatile.Write(ref _exhausted, LimitKind.OpenFiles);
+            return;
+        }
+
         OpenFiles.Reserve();
 
         // Its pages are never touched, so they count only against the heap's own limit, which .NET also sets in a container.
