@@ -160,7 +160,7 @@ start_target() {
 
 # new_version: NuGet caches by version, so this sets a $version of the script's own, which leaves the cache when the script ends.
 new_version() {
-  version="2.4.0-${here##*/}.$(date +%Y%m%d%H%M%S)" nuget_cache="${NUGET_PACKAGES:-$HOME/.nuget/packages}"
+  version="2.5.0-${here##*/}.$(date +%Y%m%d%H%M%S)" nuget_cache="${NUGET_PACKAGES:-$HOME/.nuget/packages}"
   at_exit forget_version
 }
 forget_version() { rm -rf "$nuget_cache"/orca.*/"$version"; }
