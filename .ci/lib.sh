@@ -4,6 +4,11 @@
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)" here="$(cd "$(dirname "$0")" && pwd)" exit_steps=()
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 MSBUILDDISABLENODEREUSE=1
 
+# shellcheck source=.ci/cache.sh
+source "$root/.ci/cache.sh"
+# shellcheck source=.ci/results.sh
+source "$root/.ci/results.sh"
+
 # --- Start and end
 
 # make_work: makes the temporary folder $work. The script's end stops its jobs, and removes it unless $keep_work is 'always' or 'failed'.
@@ -65,9 +70,6 @@ edit() {
 
 # quietly COMMAND…: shows its output only if it fails.
 quietly() { "$@" >"$work/step.log" 2>&1 || { cat "$work/step.log"; return 1; }; }
-
-# count_tests OPTION…: runs 'dotnet test' for the totals of .ci/run.
-count_tests() { dotnet test "$@" | tee -a "$root/artifacts/tests.log"; }
 
 # await WHAT COMMAND…: repeats the command every $interval seconds until it succeeds. After five minutes, the script ends.
 await() {
