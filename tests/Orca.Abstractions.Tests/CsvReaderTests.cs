@@ -1,4 +1,5 @@
 using System.Text;
+using Orca.TestKit;
 
 namespace Orca.Tests;
 
@@ -10,7 +11,7 @@ public sealed class CsvReaderTests
     [Fact]
     public void Read_OfWhatWasWritten_GivesItBack()
     {
-        for (var seed = 0; seed < 2000; seed++)
+        Seeds.Each(0, 2000, seed =>
         {
             var random = new Random(seed);
             var columns = random.Next(1, 5);
@@ -31,7 +32,7 @@ public sealed class CsvReaderTests
             }
 
             Assert.True(records.Count == read.Count && records.Zip(read).All(pair => pair.First.SequenceEqual(pair.Second)), $"seed {seed}: {file}");
-        }
+        });
 
         // Lines are counted in the reader's own terms below; a field's line breaks count as the file's.
         static int LineOf(string file, List<string[]> records, int index)
@@ -73,7 +74,7 @@ public sealed class CsvReaderTests
     public void Read_OfAnything_EndsWithRecordsOrAnErrorThatNamesALine()
     {
         var (whole, malformed) = (0, 0);
-        for (var seed = 0; seed < 5000; seed++)
+        Seeds.Each(0, 5000, seed =>
         {
             var random = new Random(seed);
             var file = new string([.. Enumerable.Range(0, random.Next(0, 40)).Select(_ => Alphabet[random.Next(Alphabet.Length)])]);
@@ -94,7 +95,7 @@ public sealed class CsvReaderTests
                 Assert.InRange(e.Line ?? 0, 1, lines);
                 malformed++;
             }
-        }
+        });
 
         Assert.True(whole > 500 && malformed > 500, $"{whole} read, {malformed} refused");
     }

@@ -20,7 +20,7 @@ public sealed partial class ChromiumTests(Chromium chromium) : IClassFixture<Chr
     {
         await using var server = await StartAsync(Mode.Global);
         var browser = await chromium.NewPageAsync();
-        for (var seed = 0; seed < Seeds.Count(10, 100); seed++)
+        await Seeds.EachAsync(0, Seeds.Count(10, 100), async seed =>
         {
             List<string> shown = [];
             await browser.GotoAsync($"{server.Origin}/tree/{seed}");
@@ -40,7 +40,7 @@ public sealed partial class ChromiumTests(Chromium chromium) : IClassFixture<Chr
                     Assert.Equal(shown[turn - 1], page.Text);
                 }
             });
-        }
+        });
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed partial class ChromiumTests(Chromium chromium) : IClassFixture<Chr
     {
         await using var server = await StartAsync(Mode.PerPage);
         var log = server.Shop.Logged;
-        for (var seed = 0; seed < Seeds.Count(3, 20); seed++)
+        await Seeds.EachAsync(0, Seeds.Count(3, 20), async seed =>
         {
             var visit = Visit(new(seed));
             var browser = await chromium.NewPageAsync();
@@ -87,7 +87,7 @@ public sealed partial class ChromiumTests(Chromium chromium) : IClassFixture<Chr
             // Orca leaves a field before it moves the mouse, as with the Tab key, because that may enable the button.
             Assert.Equal(expected.Where(line => !IsChangeOfText(line)), log.Where(line => !IsChangeOfText(line)));
             Assert.Equal(expected.Where(IsChangeOfText), log.Where(IsChangeOfText));
-        }
+        });
     }
 
     [Theory]

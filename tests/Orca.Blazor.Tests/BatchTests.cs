@@ -19,7 +19,7 @@ public sealed class BatchTests
     [Fact]
     public async Task Batches_OfSeededTrees_LeadToTheTreesText()
     {
-        for (var seed = 0; seed < Seeds.Count(60, 3_000); seed++)
+        await Seeds.EachAsync(0, Seeds.Count(60, 3_000), async seed =>
         {
             var (renderer, root) = Attach();
             foreach (var (batch, expected) in await Recorder.RecordAsync(seed, turns: 15))
@@ -28,14 +28,14 @@ public sealed class BatchTests
 
                 Assert.Equal((seed, expected, expected), (seed, Shown.Text(root), ShownText.Of(ViewOf(root).Page.Tree.Document)));
             }
-        }
+        });
     }
 
     [Fact]
     public async Task Fuzz_DamagedBatch_IsAppliedOrRefused()
     {
         var (refused, count) = (0, Seeds.Count(20, 1_000));
-        for (var seed = 0; seed < count; seed++)
+        await Seeds.EachAsync(0, count, async seed =>
         {
             var (batches, random) = (await Recorder.RecordAsync(seed, turns: 3), new Random(seed));
             for (var attempt = 0; attempt < 50; attempt++)
@@ -51,7 +51,7 @@ public sealed class BatchTests
                 Assert.True(error is null or InvalidDataException or PageException, $"Seed {seed}: {error}");
                 refused += error is null ? 0 : 1;
             }
-        }
+        });
 
         Assert.InRange(refused, 10 * count, 49 * count);
     }

@@ -87,11 +87,11 @@ public sealed partial class RecordingTests : IDisposable
         Assert.DoesNotContain("user.Fail", Convert(har));
         Assert.Contains("lacks the WebSocket messages", Convert(har.Replace("_webSocketMessages", "other")));
         Assert.Contains("doesn't repeat the event 'close'", Convert(Change(har, Rename)));
-        for (var seed = 0; seed < Seeds.Count(20, 500); seed++)
+        Seeds.Each(0, Seeds.Count(20, 500), seed =>
         {
             var random = new Random(seed);
             Assert.NotEmpty(Convert(Change(har, bytes => [.. bytes.Select(each => random.Next(3_000) == 0 ? (byte)random.Next() : each)])));
-        }
+        });
 
         static byte[] Rename(byte[] bytes) => Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(bytes).Replace("\"click\"", "\"close\""));
     }

@@ -43,7 +43,8 @@ public sealed class ChromiumTests(Chromium chromium) : IClassFixture<Chromium>
     [Fact]
     public async Task Forms_Generated_AreSentAsChromiumSendsThem()
     {
-        var cases = Enumerable.Range(0, Seeds.Count(300, 2_000)).Select(seed => new FormGenerator(seed).Create()).ToList();
+        var first = Seeds.First(0);
+        var cases = Enumerable.Range(first, Seeds.Count(300, 2_000)).Select(seed => new FormGenerator(seed).Create()).ToList();
         await using var site = await FormCase.ServeAsync(cases);
         List<FormCase> answered = [];
         foreach (var some in cases.Chunk(100))
@@ -61,7 +62,7 @@ public sealed class ChromiumTests(Chromium chromium) : IClassFixture<Chromium>
         await File.WriteAllLinesAsync(Repository.PathOf("artifacts/forms.jsonl"), lines, ct);
         var differences = await FormCase.FindDifferencesAsync(answered);
 
-        Assert.True(differences.Count == 0, string.Join('\n', differences.Prepend("")));
+        Assert.True(differences.Count == 0, string.Join('\n', differences.Prepend(Seeds.HowToRepeat(first))));
         Assert.InRange(answered.Count(each => each.Sent.Length > 0), cases.Count * 0.9, cases.Count);
     }
 

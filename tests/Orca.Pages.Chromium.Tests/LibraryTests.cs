@@ -89,7 +89,8 @@ public sealed class LibraryTests(Chromium chromium) : IClassFixture<Chromium>
     public async Task Actions_Generated_SendAndShowWhatChromiumDoes(string library, int count)
     {
         var code = CodeOf(library);
-        var cases = Enumerable.Range(0, Seeds.Count(count / 5, count))
+        var first = Seeds.First(0);
+        var cases = Enumerable.Range(first, Seeds.Count(count / 5, count))
             .Select(seed => new LibraryGenerator(library, seed).Create()).ToList();
         var ofOrca = await LibraryCase.DoAsync(cases, _ => code);
 
@@ -109,7 +110,8 @@ public sealed class LibraryTests(Chromium chromium) : IClassFixture<Chromium>
         // The fast tests keep the first lines of these files.
         var lines = ofChromium.Select(each => JsonSerializer.Serialize(each, FormCase.Json));
         await File.WriteAllLinesAsync(Repository.PathOf($"artifacts/{library}.jsonl"), lines, TestContext.Current.CancellationToken);
-        LibraryCase.AssertSame(ofChromium, ofOrca);
+        var failure = Record.Exception(() => LibraryCase.AssertSame(ofChromium, ofOrca));
+        Assert.True(failure is null, $"{Seeds.HowToRepeat(first)}\n{failure}");
         Assert.All(ofChromium, each => Assert.Contains("sec-fetch-site: same-origin", each.Seen[0]));
     }
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Xunit;
 
 namespace Orca.TestKit;
 
@@ -9,20 +8,13 @@ public static class Fuzz
 {
     private static readonly TimeSpan Time = TimeSpan.FromSeconds(int.TryParse(Environment.GetEnvironmentVariable("ORCA_FUZZ_SECONDS"), CultureInfo.InvariantCulture, out var seconds) ? seconds : 0);
 
-    /// <summary>Runs the check for each seed. A failure names its seed.</summary>
+    /// <summary>Runs the check for each seed, beginning at <see cref="Seeds.First"/>. A failure says how to repeat it.</summary>
     public static void Run(int seeds, Action<Random> check)
     {
-        var watch = Stopwatch.StartNew();
-        for (var seed = 0; seed < seeds || watch.Elapsed < Time; seed++)
+        var (watch, first) = (Stopwatch.StartNew(), Seeds.First(0));
+        for (var tried = 0; tried < seeds || watch.Elapsed < Time; tried++)
         {
-            try
-            {
-                check(new Random(seed));
-            }
-            catch (Exception e)
-            {
-                Assert.Fail($"Seed {seed}: {e}");
-            }
+            Seeds.Check(first + tried, seed => check(new Random(seed)));
         }
     }
 

@@ -13,7 +13,7 @@ public sealed class SpanTreeTests
     [Fact]
     public void ToPath_AnyTree_PartsAddUpToTheClientsTime()
     {
-        for (var seed = 0; seed < Seeds.Count(300, 20_000); seed++)
+        Seeds.Each(0, Seeds.Count(300, 20_000), seed =>
         {
             var random = new Random(seed);
             var request = Request(random.Next(1, 3_000_000) / 1e3);
@@ -27,7 +27,7 @@ public sealed class SpanTreeTests
             Assert.All([split.BeforeServer, split.OwnCode, split.Database, split.Services], part => Assert.True(part >= TimeSpan.Zero));
             Assert.InRange(path.Steps.Length, 1, SpanTree.MaxSteps + (2 * Enum.GetValues<StepKind>().Length));
             AssertNested(tree.ToWaterfall());
-        }
+        });
     }
 
     [Fact]

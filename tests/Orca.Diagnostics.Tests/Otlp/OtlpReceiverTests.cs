@@ -184,7 +184,7 @@ public sealed class OtlpReceiverTests : IAsyncDisposable
     public async Task Fuzz_MutatedRequests_AreTakenOrRefusedAsInvalid()
     {
         var (model, source) = await StartRunAsync();
-        for (var seed = 0; seed < Seeds.Count(90, 5_000); seed++)
+        await Seeds.EachAsync(0, Seeds.Count(90, 5_000), async seed =>
         {
             var random = new Random(seed);
             var (type, isCompressed) = (Fuzz.OneOf(random, Grpc, Protobuf, Json), random.Next(2) == 0);
@@ -194,7 +194,7 @@ public sealed class OtlpReceiverTests : IAsyncDisposable
             var status = await SendAsync(type, mutated, isCompressed);
 
             Assert.True(type == Grpc ? status is 0 or 3 : status is 200 or 400, $"Seed {seed}: {status}");
-        }
+        });
 
         Assert.Contains(Refusal.Invalid.Text, (await EndRunAsync(model, source)).Gaps);
     }

@@ -13,7 +13,7 @@ public sealed class CircuitMemoryTests
     public void Measure_AnyRampAndSize_IsWithinAnEighthOrSaysNothing()
     {
         var (runs, told) = (Seeds.Count(200, 5_000), 0);
-        for (var seed = 0; seed < runs; seed++)
+        Seeds.Each(0, runs, seed =>
         {
             var random = new Random(seed);
             var (users, each, ramp, left) = (random.Next(100, 5_000), random.Next(200_000, 3_000_000), random.Next(1, 40), random.Next(30));
@@ -26,7 +26,7 @@ public sealed class CircuitMemoryTests
             Assert.Equal(users, cost.Most);
             Assert.InRange(cost.BytesEach ?? each, 0.875 * each, 1.125 * each);
             told += cost.BytesEach is null ? 0 : 1;
-        }
+        });
 
         Assert.InRange(told, 0.8 * runs, runs);
     }

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 using Orca.Hosting;
 using Orca.Hosting.Telemetry;
 using Orca.Results;
+using Orca.TestKit;
 using Orca.Tests.Results;
 
 namespace Orca.Tests.Hosting.Telemetry;
@@ -20,7 +21,7 @@ public sealed class TelemetrySinkTests
     [Fact]
     public async Task Export_AnyIntervalsAndOutages_EachSeriesGoesFromZeroToItsCount()
     {
-        for (var seed = 0; seed < 50; seed++)
+        await Seeds.EachAsync(0, 50, async seed =>
         {
             var random = new Random(seed);
             using var monitor = new Monitoring(exports: true);
@@ -50,7 +51,7 @@ public sealed class TelemetrySinkTests
             Assert.Equal(
                 [intervals.Sum(interval => interval.Scenarios[0].Ok), intervals.Sum(interval => interval.Scenarios[0].Failed), lost],
                 ((string[])["ok", "failed", "lost"]).Select(series => monitor.Samples.GetValueOrDefault(series)?[^1] ?? 0));
-        }
+        });
     }
 
     [Theory]

@@ -15,13 +15,14 @@ public sealed class ConsoleOracleTests
     [Trait("Duration", "Slow")]
     public void Write_GeneratedRuns_SaysEachThingOnce()
     {
-        // In seed 144, the tests of two scenarios throw.
-        var seeds = Enumerable.Range(1, Seeds.Count(few: 30, many: 300)).Union([144]);
+        // The first 30 seeds have each outcome that is asserted below. In seed 144, the tests of two scenarios throw.
+        var first = Seeds.First(1);
+        var seeds = Enumerable.Range(first, Seeds.Count(few: 30, many: 300)).Union(Enumerable.Range(1, 30)).Union([144]);
         var reports = seeds.Select(seed => (Seed: seed, Report: new OracleRun(OracleTests.Draw(seed)).Run())).ToList();
 
         var faults = reports.SelectMany(run => FindFaults(run.Report).Take(1).Select(fault => $"Seed {run.Seed}: {fault}")).ToList();
 
-        Assert.True(faults.Count == 0, string.Join("\n\n", faults));
+        Assert.True(faults.Count == 0, string.Join("\n\n", faults.Prepend(Seeds.HowToRepeat(first))));
         Assert.Contains(reports, run => run.Report.Verdict == Verdict.Passed);
         Assert.Contains(reports, run => run.Report.Sentence.Request is not null);
         Assert.Contains(reports, run => run.Report is { Sentence: { Code: "iterations-failed", Request: null } });

@@ -13,7 +13,8 @@ public sealed class OracleTests
     public void Seeds_OneAfterAnother_BreakNoLaw()
     {
         // ORCA_SEED is one seed or a range, such as 17 or 1-500.
-        var range = (Environment.GetEnvironmentVariable("ORCA_SEED") ?? $"1-{Seeds.Count(few: 100, many: 300)}").Split('-');
+        var (start, count) = (Seeds.First(1), Seeds.Count(few: 100, many: 300));
+        var range = (Environment.GetEnvironmentVariable("ORCA_SEED") ?? $"{start}-{start + count - 1}").Split('-');
         var (first, last) = (int.Parse(range[0], CultureInfo.InvariantCulture), int.Parse(range[^1], CultureInfo.InvariantCulture));
         ConcurrentBag<(int Seed, Violation Violation)> found = [];
         Parallel.For(first, last + 1, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
@@ -29,7 +30,8 @@ public sealed class OracleTests
         var lines = faults.Select(
             fault => $"{fault.Count()} seeds ({string.Join(", ", fault.Take(5).Select(one => one.Seed))}): {fault.First().Violation}");
         var cases = faults.Take(last - first < 100 ? 1 : 0).Select(fault => Explain(fault.First().Seed, fault.Key.Fault));
-        Assert.True(faults.Count == 0, string.Join('\n', lines.Concat(cases)));
+        var repeats = faults.Take(1).Select(fault => $"Repeat it with ORCA_SEED={fault.First().Seed}.");
+        Assert.True(faults.Count == 0, string.Join('\n', lines.Concat(repeats).Concat(cases)));
     }
 
     [Fact]

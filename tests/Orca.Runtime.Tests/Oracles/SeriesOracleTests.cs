@@ -21,7 +21,8 @@ public sealed class SeriesOracleTests(ITestOutputHelper output)
     {
         var seeds = Seeds.Count(few: 4, many: 200);
 
-        var alarms = Find(seeds, seed => ComparisonCase.DrawEqual(seed).FindFault(seed));
+        // Some seeds raise an alarm by chance, so these are always the same.
+        var alarms = Find(0, seeds, seed => ComparisonCase.DrawEqual(seed).FindFault(seed));
 
         output.WriteLine($"{alarms.Count} alarms in {seeds} comparisons.");
         Assert.True(alarms.Count <= seeds / 20, string.Join('\n', alarms));
@@ -29,14 +30,16 @@ public sealed class SeriesOracleTests(ITestOutputHelper output)
 
     private static void Check(int seeds, Func<int, string?> findFault)
     {
-        var faults = Find(seeds, findFault);
-        Assert.True(faults.Count == 0, string.Join('\n', faults));
+        var first = Seeds.First(0);
+        var faults = Find(first, seeds, findFault);
+        Assert.True(faults.Count == 0, string.Join('\n', faults.Append(Seeds.HowToRepeat(first))));
     }
 
-    private static List<string> Find(int seeds, Func<int, string?> findFault)
+    private static List<string> Find(int first, int seeds, Func<int, string?> findFault)
     {
         ConcurrentDictionary<int, string?> faults = [];
-        Parallel.For(0, seeds, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed => faults[seed] = findFault(seed));
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
+        Parallel.For(first, first + seeds, options, seed => faults[seed] = findFault(seed));
         return [.. from fault in faults where fault.Value is not null orderby fault.Key select $"Seed {fault.Key}: {fault.Value}"];
     }
 }

@@ -11,7 +11,7 @@ public sealed class StreamOracleTests
     [Fact]
     public void Seeds_OneAfterAnother_ReportWhatTheRoomDelivered()
     {
-        for (var seed = 1; seed <= Seeds.Count(few: 20, many: 1_000); seed++)
+        Seeds.Each(1, Seeds.Count(few: 20, many: 1_000), seed =>
         {
             var random = new Random(seed);
             var room = new SimulatedRoom(seed)
@@ -54,7 +54,7 @@ public sealed class StreamOracleTests
             Assert.Equal(Delivery("lost"), channel.Lost + (report.Scenarios[0].WarmUp?.Deliveries?.Single().Lost ?? 0));
 
             double Delivery(string figure) => SumOf(report, "delivery", "messages of chat", figure);
-        }
+        });
 
         static int CountLate(List<long> got) => got.Where((number, i) => got.Take(i).Any(before => before > number)).Count();
     }
@@ -62,7 +62,7 @@ public sealed class StreamOracleTests
     [Fact]
     public void Seeds_SomeHandshakesRefused_RunToTheEndAndTimeThemAll()
     {
-        for (var seed = 1; seed <= Seeds.Count(few: 8, many: 500); seed++)
+        Seeds.Each(1, Seeds.Count(few: 8, many: 500), seed =>
         {
             var random = new Random(seed);
             var door = new TargetKind { Latency = 0.2, Jitter = 0.4, Failing = "*", FailsFrom = -1e6, FailsAtOnce = true };
@@ -83,13 +83,13 @@ public sealed class StreamOracleTests
                 (room, report.RunTime.TotalSeconds, http.Requests, http.Failed));
             var p90 = Reference.Statistic([.. log.Handshakes.Select(line => 1000 * (line.Answered - line.Arrived) ?? 0).Order()], "p90");
             Assert.True(report.Thresholds[0].Value / p90 is > 0.99999 and < 1.001, $"{room}: {report.Thresholds[0].Value} for {p90}.");
-        }
+        });
     }
 
     [Fact]
     public void Seeds_RoomGoesSilent_NeverPass()
     {
-        for (var seed = 1; seed <= Seeds.Count(few: 10, many: 500); seed++)
+        Seeds.Each(1, Seeds.Count(few: 10, many: 500), seed =>
         {
             var random = new Random(seed);
             var room = new SimulatedRoom(seed) { Drones = random.Next(1, 4), WarmUp = random.Next(3), SilentFrom = random.Next(7) };
@@ -98,7 +98,7 @@ public sealed class StreamOracleTests
 
             Assert.True(report.Verdict == Verdict.Failed, $"{room}: {report.Sentence}");
             Assert.True(report.Sentence.Code is "no-messages" or "messages-stopped", $"{room}: {report.Sentence}");
-        }
+        });
     }
 
     [Theory]

@@ -60,9 +60,8 @@ public sealed class HostilePackageTests : IDisposable
     [Fact]
     public async Task ResolveAndInstall_PackagesWithRandomDamage_NeverThrowNorWriteOutside()
     {
-        var rounds = Environment.GetEnvironmentVariable("ORCA_LONG") == "1" ? 2_000 : 60;
         var good = HostilePackage.Good();
-        for (var seed = 0; seed < rounds; seed++)
+        await Seeds.EachAsync(0, Seeds.Count(few: 60, many: 2_000), async seed =>
         {
             var bytes = Damage(good, new Random(seed));
 
@@ -75,7 +74,7 @@ public sealed class HostilePackageTests : IDisposable
             {
                 Directory.Delete(Drone.CacheFolder, recursive: true);
             }
-        }
+        });
 
         await AssertAGoodOneIsTakenAsync();
     }

@@ -1,13 +1,13 @@
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results;
+using Orca.TestKit;
 
 namespace Orca.Tests.Results;
 
 /// <summary>Snapshots can arrive late, twice, in another order, or never. The totals still match the newest snapshots, and the intervals add up to the totals.</summary>
 public class ExactMergeTests
 {
-    private const int Seeds = 60;
     private const int RunSeconds = 12;
 
     private static RunPlan Plan { get; } =
@@ -15,20 +15,7 @@ public class ExactMergeTests
 
     [Fact]
     [Trait("Duration", "Slow")]
-    public void Complete_LostLateDuplicateAndReorderedSnapshots_AddsUpExactly()
-    {
-        for (var seed = 1; seed <= Seeds; seed++)
-        {
-            try
-            {
-                Run(new Random(seed));
-            }
-            catch (Exception error)
-            {
-                throw new InvalidOperationException($"Seed {seed}: {error.Message}", error);
-            }
-        }
-    }
+    public void Complete_LostLateDuplicateAndReorderedSnapshots_AddsUpExactly() => Seeds.Each(1, 60, seed => Run(new Random(seed)));
 
     private static void Run(Random random)
     {

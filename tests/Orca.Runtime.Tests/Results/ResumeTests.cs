@@ -255,18 +255,5 @@ public class ResumeTests
     private static string Json(IEnumerable<RunInterval> intervals) =>
         string.Join('\n', intervals.Select(interval => JsonSerializer.Serialize(interval, ReportJsonContext.Default.RunInterval)));
 
-    private static void ForSeeds(int seeds, Action<Random> run)
-    {
-        for (var seed = 1; seed <= seeds; seed++)
-        {
-            try
-            {
-                run(new Random(seed));
-            }
-            catch (Exception error)
-            {
-                throw new InvalidOperationException($"Seed {seed}: {error.Message}", error);
-            }
-        }
-    }
+    private static void ForSeeds(int seeds, Action<Random> run) => Seeds.Each(1, seeds, seed => run(new Random(seed)));
 }

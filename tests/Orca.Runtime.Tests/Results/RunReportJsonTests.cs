@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Orca.Results;
+using Orca.TestKit;
 
 namespace Orca.Tests.Results;
 
@@ -20,7 +21,7 @@ public class RunReportJsonTests
     [Fact]
     public void Read_RandomDurationsAndFigures_WritesSameJson()
     {
-        for (var seed = 1; seed <= 100; seed++)
+        Seeds.Each(1, 100, seed =>
         {
             var random = new Random(seed);
             var report = new RunReport
@@ -39,7 +40,7 @@ public class RunReportJsonTests
             Assert.True(RunReportJson.Read(json).TryGet(out var again, out _), $"Seed {seed}");
             Assert.True(json == RunReportJson.Write(again), $"Seed {seed}");
             Assert.Equal((report.RunTime, report.StartTime, report.Totals, report.Verdict), (again.RunTime, again.StartTime, again.Totals with { Errors = report.Totals.Errors, Steps = report.Totals.Steps, Checks = report.Totals.Checks, Metrics = report.Totals.Metrics }, again.Verdict));
-        }
+        });
     }
 
     [Fact]

@@ -6,6 +6,7 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Merging;
 using Orca.Results.Reporting;
+using Orca.TestKit;
 
 namespace Orca.Tests.Results;
 
@@ -73,23 +74,16 @@ public class StoredResultsTests
         var bytes = StoredResults.Encode(interval);
         Assert.True(StoredResults.DecodeInterval(bytes).TryGet(out var stored, out _));
         var final = run.Drones[0].Cut(2, final: true);
-        for (var seed = 1; seed <= 400; seed++)
+        Seeds.Each(1, 400, seed =>
         {
             var random = new Random(seed);
             ReadOnlyMemory<byte> element = seed % 2 == 0 ? Mangled(bytes, random) : StoredResults.Encode(stored with { Work = Mangled(stored.Work, random) });
-            try
-            {
-                var ledger = new RunLedger(run.Started);
-                ledger.Restore([element], []);
-                ledger.Add(final);
-                var report = ledger.Complete(new() { EndTime = run.Started.StartTime.AddSeconds(2), RunTime = TimeSpan.FromSeconds(2) });
-                Assert.Equal(20, report.Totals.Started);
-            }
-            catch (Exception error)
-            {
-                throw new InvalidOperationException($"Seed {seed}: {error.Message}", error);
-            }
-        }
+            var ledger = new RunLedger(run.Started);
+            ledger.Restore([element], []);
+            ledger.Add(final);
+            var report = ledger.Complete(new() { EndTime = run.Started.StartTime.AddSeconds(2), RunTime = TimeSpan.FromSeconds(2) });
+            Assert.Equal(20, report.Totals.Started);
+        });
     }
 
     [Fact]
@@ -118,10 +112,10 @@ public class StoredResultsTests
     public void DecodeEvent_DamagedEvent_DoesNotThrow()
     {
         var bytes = StoredResults.Encode(new RunEvent(RunEventKind.DroneLost, DateTimeOffset.UnixEpoch, "lost") { RunTime = TimeSpan.FromSeconds(1), Drone = "d1" });
-        for (var seed = 1; seed <= 2000; seed++)
+        Seeds.Each(1, 2000, seed =>
         {
             StoredResults.DecodeEvent(Mangled(bytes, new(seed))).TryGet(out _, out _);
-        }
+        });
     }
 
     private static (FakeRun Run, RunInterval Interval) Closed(int steps, int iterations)

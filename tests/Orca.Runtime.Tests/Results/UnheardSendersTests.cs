@@ -1,4 +1,5 @@
 using Orca.Results;
+using Orca.TestKit;
 using Orca.Tests.Execution;
 using Orca.Tests.Oracles;
 
@@ -33,14 +34,14 @@ public sealed class UnheardSendersTests
     [Fact]
     public void Run_UsersOfAWholeBroadcastComeAndGo_NeverWarns()
     {
-        for (var seed = 1; seed <= 40; seed++)
+        Seeds.Each(1, 40, seed =>
         {
             var random = new Random(seed);
 
             var report = Run(random.Next(1, 4), _ => (random.Next(60), random.Next(1, 60), random.Next(1, 40)), (_, _) => true);
 
             Assert.Equal((seed, "passed"), (seed, report.Sentence.Code));
-        }
+        });
     }
 
     /// <summary>Runs six users that each visit a room once. Their times are in tenths of a second.</summary>

@@ -12,12 +12,12 @@ public sealed class WaitingRunsTests
     [Fact]
     [Trait("Duration", "Slow")]
     public void Runs_AnnouncedTogetherByDelayedLeaders_AllGetTheirQuorum() =>
-        Assert.Empty(FindFaults(Seeds.Count(few: 25, many: 2_000), Mutation.None, delaysRoster: true));
+        AssertNoFaults(Seeds.Count(few: 25, many: 2_000), Mutation.None, delaysRoster: true);
 
     // Leaders before Orca 2.2 don't guard their roster against moves.
     [Fact]
     public void Runs_LeadersWithoutTheGuard_AllGetTheirQuorum() =>
-        Assert.Empty(FindFaults(Seeds.Count(few: 10, many: 1_000), Mutation.MovesNotCompared, delaysRoster: false));
+        AssertNoFaults(Seeds.Count(few: 10, many: 1_000), Mutation.MovesNotCompared, delaysRoster: false);
 
     [Fact]
     [Trait("Duration", "Slow")]
@@ -65,6 +65,9 @@ public sealed class WaitingRunsTests
         Assert.Contains(report.Events, happened => happened.Text == "drone-2 takes part in the older run run-1 first.");
         Assert.DoesNotContain(report.Events, happened => happened.Kind == RunEventKind.DroneDeclined);
     }
+
+    private static void AssertNoFaults(int seeds, Mutation mutation, bool delaysRoster) =>
+        Seeds.Each(1, seeds, seed => Assert.Empty(Simulate(new(seed), mutation, delaysRoster)));
 
     private static IEnumerable<string> FindFaults(int seeds, Mutation mutation, bool delaysRoster) =>
         Enumerable.Range(1, seeds).SelectMany(seed => Simulate(new(seed), mutation, delaysRoster).Select(fault => $"seed {seed}: {fault}"));

@@ -17,7 +17,7 @@ public sealed class SimulationTests
     ];
 
     [Fact]
-    public void Seeds_OneAfterAnother_BreakNoPromise() => RunSeeds(1, Seeds.Count(few: 30, many: 10_000));
+    public void Seeds_OneAfterAnother_BreakNoPromise() => RunSeeds(Seeds.First(1), Seeds.Count(few: 30, many: 10_000));
 
     [Theory]
     [MemberData(nameof(Mutations))]
@@ -64,8 +64,12 @@ public sealed class SimulationTests
         });
         var counts = string.Join(", ", verdicts.CountBy(verdict => verdict));
         TestContext.Current.TestOutputHelper?.WriteLine($"{counts}; {replacements} replacements");
-        Assert.True(failures.Count == 0, $"{failures.Count} seeds failed: {string.Join(", ", failures.Keys)}\n{string.Join("\n", failures.Values.Take(20))}");
-        Assert.True(count < 30 || verdicts.Count(verdict => verdict == "Passed") >= count / 5, "Less than a fifth of the runs passed.");
-        Assert.True(count < 30 || replacements >= count / 5, $"Only {replacements} drones were replaced.");
+        Assert.True(
+            failures.Count == 0,
+            $"{failures.Count} seeds failed: {string.Join(", ", failures.Keys)}. "
+            + $"Repeat it with ORCA_SEED={failures.Keys.FirstOrDefault()}.\n{string.Join("\n", failures.Values.Take(20))}");
+        var (passed, repeat) = (verdicts.Count(verdict => verdict == "Passed"), $"Repeat it with ORCA_SEED={first}-{first + count - 1}.");
+        Assert.True(count < 30 || passed >= count / 5, $"Less than a fifth of the runs passed. {repeat}");
+        Assert.True(count < 30 || replacements >= count / 5, $"Only {replacements} drones were replaced. {repeat}");
     }
 }

@@ -36,7 +36,8 @@ public sealed class HandlerTests : IDisposable
     public async Task Run_RandomScripts_GiveTheValuesThatNodeGives(bool asProgram, int count)
     {
         await using var target = await RecordingTarget.StartAsync();
-        string[] scripts = [.. Enumerable.Range(0, count).Select(seed => DrawScript(new(seed)))];
+        var first = Seeds.First(0);
+        string[] scripts = [.. Enumerable.Range(first, count).Select(seed => DrawScript(new(seed)))];
         _folder.Write("scripts.json", JsonSerializer.Serialize(scripts));
         var requests = scripts.Select(script => $"> {{% {script} %}}\n###\nPOST /\n\n{{{{out}}}}\n");
         _folder.Write("a.http", $"GET {target.Url}/\n{string.Concat(requests)}");
@@ -49,8 +50,10 @@ public sealed class HandlerTests : IDisposable
             ended = await OrcaProcess.RunProgramAsync(CompiledProgram.Create(_folder, source), _folder.Path, ["--once"]);
         }
 
-        Assert.True(ended.ExitCode == ExitCode.Passed, ended.ToString());
-        Assert.Equal(expected.Select(line => $"POST /|||{Uri.UnescapeDataString(line)}"), target.Requests.Skip(1));
+        Assert.True(ended.ExitCode == ExitCode.Passed, $"{Seeds.HowToRepeat(first)}\n{ended}");
+        var sent = expected.Select(line => $"POST /|||{Uri.UnescapeDataString(line)}");
+        var failure = Record.Exception(() => Assert.Equal(sent, target.Requests.Skip(1)));
+        Assert.True(failure is null, $"{Seeds.HowToRepeat(first)}\n{failure}");
     }
 
     [Theory]

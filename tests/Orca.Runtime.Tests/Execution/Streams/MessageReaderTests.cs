@@ -13,13 +13,14 @@ public sealed class MessageReaderTests
 {
     private static readonly int[] Lengths = [0, 1, 2, 124, 125, 126, 127, 65_535, 65_536, 70_000];
 
-    private static IEnumerable<Random> Randoms => Enumerable.Range(1, Seeds.Count(few: 100, many: 5_000)).Select(seed => new Random(seed));
+    private static int SeedCount => Seeds.Count(few: 100, many: 5_000);
 
     [Fact]
     public async Task WebSocket_AnyFramesAndSplit_FindsEachMessageAtItsLastByte()
     {
-        foreach (var random in Randoms)
+        await Seeds.EachAsync(1, SeedCount, async seed =>
         {
+            var random = new Random(seed);
             var (wire, ends, isServer) = (new MemoryStream(), new List<long>(), random.Next(2) == 0);
             using var socket = WebSocket.CreateFromStream(
                 wire, new() { IsServer = isServer, DangerousDeflateOptions = random.Next(2) == 0 ? new() : null });
@@ -40,7 +41,7 @@ public sealed class MessageReaderTests
 
             AssertEnds(ends, reader, wire.ToArray(), random);
             Assert.Equal(code, reader.CloseCode);
-        }
+        });
     }
 
     [Fact]
@@ -58,22 +59,24 @@ public sealed class MessageReaderTests
         string[] lines = ["data: a", "data:", "data", "", "", "", ": ping", "event: data", "id: 1", "datax: 1", "dat", " data: b",
             "Data: c", "data: é"];
         string[] breaks = ["\n", "\r\n", "\r"];
-        foreach (var random in Randoms)
+        Seeds.Each(1, SeedCount, seed =>
         {
+            var random = new Random(seed);
             var text = string.Concat(random.GetItems(lines, random.Next(40)).Select(line => line + breaks[random.Next(breaks.Length)]));
             var bytes = Encoding.UTF8.GetBytes($"{(random.Next(3) == 0 ? "\uFEFF" : "")}{text}data: unfinished");
             var reader = new EventReader();
 
             Assert.Equal(
                 SseParser.Create(new MemoryStream(bytes)).Enumerate().Count(), Split(bytes, random).Sum(part => reader.Read(part.Span)));
-        }
+        });
     }
 
     [Fact]
     public void Grpc_AnyMessagesAndSplit_FindsEachAtItsLastByte()
     {
-        foreach (var random in Randoms)
+        Seeds.Each(1, SeedCount, seed =>
         {
+            var random = new Random(seed);
             var (wire, ends) = (new MemoryStream(), new List<long>());
             for (var messages = random.Next(12); messages > 0; messages--)
             {
@@ -85,20 +88,24 @@ public sealed class MessageReaderTests
             }
 
             AssertEnds(ends, new GrpcReader(), wire.ToArray(), random);
-        }
+        });
     }
 
     [Fact]
     public void Read_AnyBytes_CountsTheSameForEverySplit()
     {
         Func<MessageReader>[] readers = [() => new WebSocketReader(), () => new EventReader(), () => new GrpcReader()];
-        foreach (var (random, create) in Randoms.SelectMany(_ => readers, (random, create) => (random, create)))
+        Seeds.Each(1, SeedCount, seed =>
         {
-            var bytes = random.GetItems<byte>([0, 0, 0, 1, 2, 0x81, 0x88, 0xEF, 0xFF, 126, .. "data:\r\n"u8], random.Next(500));
-            var reader = create();
+            var random = new Random(seed);
+            foreach (var create in readers)
+            {
+                var bytes = random.GetItems<byte>([0, 0, 0, 1, 2, 0x81, 0x88, 0xEF, 0xFF, 126, .. "data:\r\n"u8], random.Next(500));
+                var reader = create();
 
-            Assert.Equal(create().Read(bytes), Split(bytes, random).Sum(part => reader.Read(part.Span)));
-        }
+                Assert.Equal(create().Read(bytes), Split(bytes, random).Sum(part => reader.Read(part.Span)));
+            }
+        });
     }
 
     [Fact]

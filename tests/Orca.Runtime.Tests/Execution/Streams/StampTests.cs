@@ -35,8 +35,9 @@ public sealed class StampTests
     [Fact]
     public void Window_AnyLossesRepeatsAndSwaps_CountsAsAListOfAllArrivals()
     {
-        foreach (var random in Enumerable.Range(1, Seeds.Count(few: 200, many: 10_000)).Select(seed => new Random(seed)))
+        Seeds.Each(1, Seeds.Count(few: 200, many: 10_000), seed =>
         {
+            var random = new Random(seed);
             var arrivals = Enumerable.Range(0, random.Next(1, 400)).SelectMany(number => Enumerable.Repeat(number, random.Next(3)))
                 .OrderBy(number => number + (random.Next(4) == 0 ? random.Next(SequenceWindow.Length) : 0)).DefaultIfEmpty().ToList();
             var window = default(SequenceWindow);
@@ -49,7 +50,7 @@ public sealed class StampTests
             Assert.Equal(arrivals.Count - distinct.Count, seen.Count(one => one.IsDuplicate));
             Assert.Equal(
                 distinct.Where((number, i) => distinct.Take(i).Any(before => before > number)).Count(), seen.Count(one => one.IsLate));
-        }
+        });
     }
 
     [Theory]

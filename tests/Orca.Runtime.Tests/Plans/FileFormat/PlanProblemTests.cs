@@ -1,4 +1,5 @@
 using Orca.Plans;
+using Orca.TestKit;
 
 namespace Orca.Tests.Plans.FileFormat;
 
@@ -199,27 +200,20 @@ public sealed class PlanProblemTests
     public void Read_MutatedAndCutPlans_NeverThrows()
     {
         var read = 0;
-        for (var seed = 0; seed < 800; seed++)
+        Seeds.Each(0, 800, seed =>
         {
             var random = new Random(seed);
             var text = Mutate(PlanTexts.Full, random);
-            try
+            if (!PlanTexts.Read(PlanTexts.Full, text).TryGet(out var plan, out var problems))
             {
-                if (!PlanTexts.Read(PlanTexts.Full, text).TryGet(out var plan, out var problems))
-                {
-                    Assert.NotEmpty(problems);
-                    Assert.All(problems, problem => Assert.True(problem.ToString().Length < 4000));
-                    continue;
-                }
+                Assert.NotEmpty(problems);
+                Assert.All(problems, problem => Assert.True(problem.ToString().Length < 4000));
+                return;
+            }
 
-                read++;
-                PlanTexts.Plan(PlanFile.Write(plan));
-            }
-            catch (Exception e)
-            {
-                Assert.Fail($"seed {seed}: {e}");
-            }
-        }
+            read++;
+            PlanTexts.Plan(PlanFile.Write(plan));
+        });
 
         Assert.InRange(read, 1, 799);
     }
@@ -227,7 +221,7 @@ public sealed class PlanProblemTests
     [Fact]
     public void FromSettings_AnyPathsAndValues_NeverThrows()
     {
-        for (var seed = 0; seed < 800; seed++)
+        Seeds.Each(0, 800, seed =>
         {
             var random = new Random(seed);
             var settings = Enumerable.Range(0, 3).ToDictionary(i => Mutate("scenarios.browse['a'].load[0].for", random) + i, _ => Mutate("{\"a\":10}", random));
@@ -235,7 +229,7 @@ public sealed class PlanProblemTests
             {
                 PlanTexts.Read(PlanTexts.Full, layer.Json).TryGet(out _, out _);
             }
-        }
+        });
     }
 
     private static string Mutate(string text, Random random)

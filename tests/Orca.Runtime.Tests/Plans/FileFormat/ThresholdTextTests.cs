@@ -1,5 +1,6 @@
 using Orca.Plans;
 using Orca.Plans.FileFormat;
+using Orca.TestKit;
 
 namespace Orca.Tests.Plans.FileFormat;
 
@@ -93,7 +94,7 @@ public sealed class ThresholdTextTests
     [Fact]
     public void Parse_AnyText_NeverThrows()
     {
-        for (var seed = 0; seed < 5_000; seed++)
+        Seeds.Each(0, 5_000, seed =>
         {
             var random = new Random(seed);
             var text = string.Concat(Enumerable.Range(0, random.Next(30)).Select(_ => "ap9.<>=! /'%sm5cheksrtoi-\0ä"[random.Next(27)]));
@@ -105,6 +106,6 @@ public sealed class ThresholdTextTests
             {
                 Assert.Equal(text, threshold.Text);
             }
-        }
+        });
     }
 }

@@ -43,9 +43,10 @@ public sealed class GreenMeansStoredTests
 
     private static async Task<List<Trial>> TryAsync(bool rehearses)
     {
+        var first = Seeds.First(1);
         var range = Environment.GetEnvironmentVariable("ORCA_SEED") is [_, ..] chosen
             ? Array.ConvertAll(chosen.Split('-'), seed => int.Parse(seed, CultureInfo.InvariantCulture))
-            : [1, Seeds.Count(few: 40, many: 500)];
+            : [first, first + Seeds.Count(few: 40, many: 500) - 1];
         var (name, folder) = (rehearses ? "rehearsed" : "unrehearsed", Repository.PathOf("artifacts", "recordings", "seeds"));
         Directory.CreateDirectory(folder);
         List<Trial> trials = [];
@@ -69,5 +70,6 @@ public sealed class GreenMeansStoredTests
 
     private static void AssertNone(List<Trial> trials, string what) => Assert.True(
         trials is [],
-        $"The tests of the seeds {string.Join(", ", trials.Select(trial => trial.Design.Seed))} {what}.\n{trials.FirstOrDefault()?.Story}");
+        $"The tests of the seeds {string.Join(", ", trials.Select(trial => trial.Design.Seed))} {what}. "
+        + $"Repeat it with ORCA_SEED={trials.FirstOrDefault()?.Design.Seed}.\n{trials.FirstOrDefault()?.Story}");
 }
