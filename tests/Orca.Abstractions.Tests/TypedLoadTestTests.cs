@@ -32,14 +32,19 @@ public sealed class TypedLoadTestTests
     }
 
     [Fact]
-    public async Task Hooks_ThatAreNotWritten_DoNothing()
+    public void Hooks_ThatAreNotWritten_DoNothing()
     {
         ILoadTest test = new Bare();
+        var state = new object();
+        var user = new RecordingUser { State = state };
 
-        await test.SetUpAsync(null!, default);
-        await test.StartUserAsync(new RecordingUser(), default);
-        await test.StopUserAsync(new RecordingUser(), default);
-        await test.TearDownAsync(null!, default);
+        Assert.True(test.SetUpAsync(null!, default).IsCompletedSuccessfully);
+        Assert.True(test.StartUserAsync(user, default).IsCompletedSuccessfully);
+        Assert.True(test.StopUserAsync(user, default).IsCompletedSuccessfully);
+        Assert.True(test.TearDownAsync(null!, default).IsCompletedSuccessfully);
+
+        Assert.Empty(user.Calls);
+        Assert.Same(state, user.State);
     }
 
     [Fact]
@@ -79,6 +84,6 @@ public sealed class TypedLoadTestTests
 
     private sealed class Bare : ILoadTest
     {
-        public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => default;
+        public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => throw new NotSupportedException("No hook runs an iteration.");
     }
 }

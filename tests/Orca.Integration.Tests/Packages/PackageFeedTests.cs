@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using Orca.TestKit;
 using Orca.TestKit.Servers;
 
@@ -138,8 +139,20 @@ public sealed class PackageFeedTests : IDisposable
         await using var server = new FeedServer(_shop.Feed) { Delay = TimeSpan.FromMilliseconds(200) };
         _shop.Configure(server.AsSource());
         var options = _shop.Options with { ExtraFeeds = [] };
+        var drone = options with { CacheFolder = Path.Combine(_shop.Folder, "drone") };
 
-        await _shop.InstallAsync(await _shop.ResolveAsync("Acme.Tests", null, options), options with { CacheFolder = Path.Combine(_shop.Folder, "drone") });
+        var pinned = await _shop.ResolveAsync("Acme.Tests", null, options);
+        var installed = await _shop.InstallAsync(pinned, drone);
+
+        Assert.Equal(["Acme.Tests 1.0.0", "Lib 1.0.0"], installed.Assets.Select(asset => $"{asset.Package}").Distinct().Order());
+        Assert.All(installed.Assets, asset =>
+        {
+            Assert.StartsWith(drone.CacheFolder, asset.File, StringComparison.Ordinal);
+            Assert.Equal(asset.Asset.Sha512, Convert.ToBase64String(SHA512.HashData(File.ReadAllBytes(asset.File))));
+        });
+
+        // At least the index and both packages came from the slow feed.
+        Assert.InRange(server.Requests, 3, int.MaxValue);
     }
 
     [Fact]

@@ -11,13 +11,13 @@ public sealed class OwnProcessTests
     [Fact]
     public void TryReturnFreeMemory_FreePiecesBetweenUsedOnes_ReturnsTheirPages()
     {
-        Assert.SkipUnless(File.Exists(PageMap) && OwnProcess.TryReturnFreeMemory(), "This needs Linux with glibc.");
+        Assert.SkipUnless(File.Exists(PageMap) && HasGlibc(), "This needs Linux with glibc.");
         var pieces = Enumerable.Range(0, Pieces).Select(_ => Marshal.AllocHGlobal(Length)).ToArray();
         Array.ForEach(pieces, piece => Marshal.WriteByte(piece + (Length / 2), 1));
         var freed = pieces.Where((_, index) => index % 2 == 0).ToArray();
         Array.ForEach(freed, Marshal.FreeHGlobal);
 
-        OwnProcess.TryReturnFreeMemory();
+        Assert.True(OwnProcess.TryReturnFreeMemory());
 
         // Other threads can take a few of them again.
         Assert.InRange(freed.Count(IsResident), 0, freed.Length / 2);
@@ -27,6 +27,10 @@ public sealed class OwnProcessTests
             Marshal.FreeHGlobal(kept);
         });
     }
+
+    // musl also loads under this name, but lacks the function.
+    private static bool HasGlibc() =>
+        NativeLibrary.TryLoad("libc.so.6", out var library) && NativeLibrary.TryGetExport(library, "gnu_get_libc_version", out _);
 
     // proc_pid_pagemap(5) has 64 bits for each page. The highest two say that it is in memory, or swapped.
     private static bool IsResident(nint piece)
