@@ -93,9 +93,11 @@ public sealed class ElasticsearchSinkTests
     [Trait("Duration", "Slow")]
     public async Task EndAsync_ResponsesLostAndStreamRolledOver_StoresNothingTwice()
     {
+        using var requests = new SemaphoreSlim(0);
         await using var server = await FakeElasticsearch.StartAsync();
         server.Fault = (number, ids) =>
         {
+            requests.Release();
             if (number is not (1 or 3))
             {
                 return null;
@@ -107,8 +109,11 @@ public sealed class ElasticsearchSinkTests
         };
         await using var setting = new StoreSetting(server.Url, new FastClock());
 
-        var sink = await setting.StoreAsync(Run, before: interval => interval % 10 == 5 ? Task.Delay(300, Token) : Task.CompletedTask);
+        // The run waits for a request three times, so that the third one exists.
+        var sink = await setting.StoreAsync(
+            Run, before: interval => interval % 10 == 5 ? requests.WaitAsync(TimeSpan.FromMinutes(1), Token) : Task.CompletedTask);
 
+        Assert.InRange(server.BulkRequests, 3, int.MaxValue);
         Assert.Empty(sink.Problems);
         Assert.Equal(StoreSetting.Expect(Run), server.Documents);
     }
@@ -117,15 +122,21 @@ public sealed class ElasticsearchSinkTests
     [Trait("Duration", "Slow")]
     public async Task EndAsync_ConnectionBreaksLateInARequest_TriesAgain()
     {
+        var clock = new FastClock();
+        using var isEnding = new ManualResetEventSlim();
         await using var server = await FakeElasticsearch.StartAsync();
         server.Fault = (number, _) =>
         {
-            Thread.Sleep(number == 1 ? 500 : 0);
+            isEnding.Wait(CancellationToken.None);
+            clock.Advance(TimeSpan.FromSeconds(number == 1 ? 5 : 0));
             return new() { LosesResponse = number == 1 };
         };
-        await using var setting = new StoreSetting(server.Url, new FastClock());
+        await using var setting = new StoreSetting(server.Url, clock);
 
-        var sink = await setting.StoreAsync(ShortRun);
+        // This returns its task only when the end of the run has begun.
+        var storing = setting.StoreAsync(ShortRun);
+        isEnding.Set();
+        var sink = await storing;
 
         Assert.Empty(sink.Problems);
         Assert.Equal(StoreSetting.Expect(ShortRun), server.Documents);
@@ -194,10 +205,14 @@ public sealed class ElasticsearchSinkTests
     public async Task EndAsync_NobodyListens_EndsSoonAndSaysHowToStoreTheRest()
     {
         var url = $"http://127.0.0.1:{Ports.Free()}";
-        var clock = new WaitingClock();
+        var isEnding = new TaskCompletionSource();
+        var clock = new FastClock(isEnding.Task);
         await using var setting = new StoreSetting(url, clock);
 
-        var problem = Assert.Single((await setting.StoreAsync(ShortRun)).Problems);
+        // This returns its task only when the end of the run has begun. The longer pauses before that don't count.
+        var storing = setting.StoreAsync(ShortRun);
+        isEnding.SetResult();
+        var problem = Assert.Single((await storing).Problems);
 
         Assert.InRange(clock.GetElapsedTime(0).TotalSeconds, 2, 6);
         Assert.Contains("Connection refused", problem.What, StringComparison.Ordinal);

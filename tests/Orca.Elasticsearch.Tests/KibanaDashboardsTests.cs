@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Orca.TestKit;
 
 namespace Orca.Tests.Elasticsearch;
@@ -24,7 +25,8 @@ public sealed class KibanaDashboardsTests
 
     private static async Task AssertLinkOpensAsync(FakeElasticsearch server)
     {
-        await using var setting = new StoreSetting(server.Url, TimeProvider.System);
+        // The clock stands still, so the sink waits for the import on any machine.
+        await using var setting = new StoreSetting(server.Url, new FakeTimeProvider());
         setting.Options.Kibana = $"{server.Url}/s/load";
 
         var report = Workshop.Good(await setting.CreateSink().StoreAsync(new SyntheticRun(drones: 1, steps: 1, intervals: 1).Report(), TestContext.Current.CancellationToken));

@@ -72,18 +72,3 @@ internal sealed class StoreSetting(string url, TimeProvider clock, string swarm 
         _folder.Dispose();
     }
 }
-
-/// <summary>A clock on which pauses take a tenth of the time. Deadlines keep their length, or a slow machine would miss them.</summary>
-internal sealed class FastClock : TimeProvider
-{
-    private const int Speed = 10;
-
-    private static readonly TimeSpan ShortestDeadline = TimeSpan.FromSeconds(5);
-
-    public override long GetTimestamp() => System.GetTimestamp() * Speed;
-
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-        System.CreateTimer(callback, state, Shorten(dueTime), Shorten(period));
-
-    private static TimeSpan Shorten(TimeSpan time) => time > TimeSpan.Zero && time < ShortestDeadline ? time / Speed : time;
-}
