@@ -105,11 +105,37 @@ public sealed class TimeTests
     {
         await using var server = await Server.StartAsync();
         await server.VisitAsync("/delays", (_, _) => Task.CompletedTask);
+        var (timeout, timers) = (TimeSpan.FromSeconds(3), new DrivenTimers());
+        server.Clock = timers;
 
-        var error = await Assert.ThrowsAsync<TimeoutException>(
-            () => server.VisitAsync("/delays", (page, ct) => page.ClickAsync("Nothing", until, ct), TimeSpan.FromSeconds(3)));
+        // One case keeps the real timeout.
+        var error = await Assert.ThrowsAsync<TimeoutException>(() => server.VisitAsync(
+            "/delays", (page, ct) => until == "Done" ? page.ClickAsync("Nothing", until, ct) : DriveAsync(page, ct), timeout));
 
         Assert.StartsWith(message, error.Message);
+
+        // The time is up as soon as the server has answered the click.
+        async Task DriveAsync(WebPage page, CancellationToken ct)
+        {
+            var before = HeardAt(page);
+            var click = timers.DriveAsync(() => page.ClickAsync("Nothing", until, ct));
+            while (!click.IsCompleted)
+            {
+                timers.Advance(HeardAt(page) == before ? TimeSpan.Zero : timeout);
+                await Task.Delay(20, ct);
+            }
+
+            await click;
+        }
+
+        static long HeardAt(WebPage page)
+        {
+            var screen = ((Blazor.BlazorTab)page.Interactivity!).Screen;
+            lock (screen.Lock)
+            {
+                return screen.HeardAt;
+            }
+        }
     }
 
     private static async Task<LoadTestResult> VisitAsync(Server server, Func<WebPage, CancellationToken, Task> act)

@@ -33,7 +33,7 @@ public static class LoadTestHost
         options.Validate();
         ct.ThrowIfCancellationRequested();
         var result = new RunOnceResult(typeof(TTest).GetCustomAttribute<LoadTestAttribute>()?.Name ?? TestNames.Kebab(typeof(TTest).Name));
-        using var limit = CreateLimit(options.TimeLimit);
+        using var limit = CreateLimit(options.TimeLimit, options.LimitClock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, limit.Token);
 
         // Leaves the caller's synchronization context, as on a drone.
@@ -74,7 +74,7 @@ public static class LoadTestHost
         if (await CallAsync(nameof(ISwarmSetup.SetUpSwarmAsync), async (setup, context) => state[scenario.Name] = (await setup.SetUpSwarmAsync(context, ct))!, ct))
         {
             await RunEngineAsync(engine, options, result, ct);
-            using var tearDown = CreateLimit(TearDownLimit);
+            using var tearDown = CreateLimit(TearDownLimit, Clock);
             await CallAsync(nameof(ISwarmSetup.TearDownSwarmAsync), (setup, context) => setup.TearDownSwarmAsync(context, tearDown.Token).AsTask(), tearDown.Token);
         }
 
@@ -116,7 +116,7 @@ public static class LoadTestHost
         }
 
         var span = Clock.GetElapsedTime(start);
-        using var tearDown = CreateLimit(TearDownLimit);
+        using var tearDown = CreateLimit(TearDownLimit, Clock);
         var (stopped, tornDown) = (await engine.StopUsersAsync(tearDown.Token), await engine.TearDownTestsAsync(tearDown.Token));
         result.Add(stopped ?? tornDown, tearDown.Token);
         var snapshot = engineOptions.Recorder.Cut(new("once", "once", 0, 1, span, true), new() { SchedulingDelay = new(engineOptions.Plan.Precision) });
@@ -138,5 +138,6 @@ public static class LoadTestHost
     private static ImmutableArray<ErrorStatistics> RemoveLocations(ImmutableArray<ErrorStatistics> errors) =>
         [.. errors.Select(error => error with { Sample = error.Sample?.Split("\nat ")[0] })];
 
-    private static CancellationTokenSource CreateLimit(TimeSpan limit) => new(Debugger.IsAttached ? Timeout.InfiniteTimeSpan : limit, Clock);
+    private static CancellationTokenSource CreateLimit(TimeSpan limit, TimeProvider clock) =>
+        new(Debugger.IsAttached ? Timeout.InfiniteTimeSpan : limit, clock);
 }

@@ -48,6 +48,9 @@ public sealed class RunOnceOptions
 
     internal Type? Startup { get; private set; }
 
+    /// <summary>Gets or sets the clock of <see cref="TimeLimit"/>, which tests drive.</summary>
+    internal TimeProvider LimitClock { get; set; } = TimeProvider.System;
+
     /// <summary>Sets the startup class. Default: the only one in the test's assembly.</summary>
     public RunOnceOptions UseStartup<TStartup>()
         where TStartup : class, ILoadTestStartup, new()

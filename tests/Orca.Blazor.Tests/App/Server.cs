@@ -20,6 +20,9 @@ public sealed class Server(WebApplication app) : IAsyncDisposable
 
     public string Origin => app.Urls.First();
 
+    /// <summary>Gets or sets the clock of the runs against this server.</summary>
+    public TimeProvider Clock { get; set; } = TimeProvider.System;
+
     /// <summary>Gets what sends a message to all circuits, past Blazor.</summary>
     public IClientProxy Circuits => ((IHubContext)app.Services.GetRequiredService(typeof(IHubContext<>).MakeGenericType(
         typeof(CircuitOptions).Assembly.GetType("Microsoft.AspNetCore.Components.Server.ComponentHub")!))).Clients.All;
@@ -49,7 +52,8 @@ public sealed class Server(WebApplication app) : IAsyncDisposable
     }
 
     public LoadTest Test(TimeSpan? timeout = null) =>
-        LoadTest.Create().Target(Origin).Plan(plan => plan.Http(new HttpSettings { Timeout = timeout ?? TimeSpan.FromMinutes(2) }));
+        LoadTest.Create().Target(Origin).Plan(plan => plan.Http(new HttpSettings { Timeout = timeout ?? TimeSpan.FromMinutes(2) }))
+            .Results(leader => leader.Services.AddSingleton(Clock));
 
     public Task<LoadTestResult> RunAsync(Func<VirtualUser, CancellationToken, Task> visit, int times = 1, TimeSpan? timeout = null) =>
         Test(timeout).Scenario("visit", Load.Iterations(times, users: 1).For(minutes: 10), visit)

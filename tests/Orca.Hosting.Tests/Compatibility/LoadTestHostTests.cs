@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using Orca.Hosting;
 
 namespace Orca.Tests.Hosting;
@@ -287,9 +288,17 @@ public sealed class LoadTestHostTests
     [Fact]
     public async Task RunOnceAsync_IterationPastTheTimeLimit_IsCancelledAndTold()
     {
-        var script = new Script { Run = async (_, ct) => await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, ct) };
+        var (clock, limit) = (new FakeTimeProvider(), TimeSpan.FromSeconds(3));
+        var script = new Script
+        {
+            Run = async (_, ct) =>
+            {
+                clock.Advance(limit);
+                await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, ct);
+            },
+        };
 
-        var result = await RunAsync(script, options => (options.Iterations, options.TimeLimit) = (2, TimeSpan.FromSeconds(3)));
+        var result = await RunAsync(script, options => (options.Iterations, options.TimeLimit, options.LimitClock) = (2, limit, clock));
 
         Assert.Equal(0, result.Iterations);
         Assert.StartsWith("2 of 2 iterations didn't finish.", Assert.Single(result.Problems).What);
