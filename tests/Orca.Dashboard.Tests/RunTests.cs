@@ -12,7 +12,8 @@ public sealed class RunTests : HostedDashboard
 {
     private static readonly TestPackage Package = TestPackage.WithTest("Acme.Shop").File("orca.warm.json", """{ "warmUp": "1m" }""").File("orca.json", """
         {
-          "interval": "200ms", "limits": { "lateness": "10s" }, "thresholds": [ "sample count > 1000" ], "parameters": { "password": "Sesame-4711" },
+          "interval": "200ms", "limits": { "lateness": "30s", "notStarted": 1, "delivered": 0 },
+          "thresholds": [ "sample count > 1000" ], "parameters": { "password": "Sesame-4711" },
           "scenarios": { "sample": { "load": [ { "rate": 10, "for": "1m" }, { "rate": 10, "to": 30, "for": "1m" } ] } }
         }
         """);

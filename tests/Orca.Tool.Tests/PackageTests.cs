@@ -14,6 +14,9 @@ public sealed class PackageTests : IDisposable
         }
         """;
 
+    // A busy machine can miss the plan's half second.
+    private const string TenIterations = """scenarios.sample.load=[{"iterations":10,"users":2,"for":"1m"}]""";
+
     private const string Body = """
         public SampleLoadTest(IConfiguration parameters) => _word = parameters["word"];
         private readonly string _word;
@@ -95,7 +98,7 @@ public sealed class PackageTests : IDisposable
     [Fact]
     public async Task Run_OnDronesOfThisProcess_ReportsAndIsReportedAgain()
     {
-        var run = await RunAsync("run", "Acme.Sample", "--drones", "2", "--quorum", "2", "--json");
+        var run = await RunAsync("run", "Acme.Sample", "--drones", "2", "--quorum", "2", "--json", "--set", TenIterations);
         var report = JsonElement.Parse(run.Output);
         var again = await RunAsync("report", "--exit-code");
 
@@ -123,7 +126,8 @@ public sealed class PackageTests : IDisposable
     [Trait("Duration", "Slow")]
     public async Task Run_WhoseThresholdFails_EndsWithOne()
     {
-        var run = await RunAsync("run", "Acme.Sample", "--quiet", "--set", "thresholds=[\"sample count > 1000000\"]");
+        var run = await RunAsync(
+            "run", "Acme.Sample", "--quiet", "--set", TenIterations, "--set", "thresholds=[\"sample count > 1000000\"]");
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains("FAILED", run.Output, StringComparison.Ordinal);
@@ -149,7 +153,7 @@ public sealed class PackageTests : IDisposable
         var locked = await RunAsync("lock", "nightly.json");
         _shop.Add(TestPackage.WithTest("Acme.Sample", "1.2.0", Body + "public int Other;"));
 
-        var cached = await RunAsync("run", "nightly.json", "--quiet");
+        var cached = await RunAsync("run", "nightly.json", "--quiet", "--set", TenIterations);
         Directory.Delete(_shop.Cache, recursive: true);
         var refused = await RunAsync("run", "nightly.json", "--quiet");
 

@@ -71,7 +71,7 @@ public sealed class RequestRunTests : IDisposable
         _folder.Write(".env", $"HOOK={target.Url}/hooks/7/S3cret?k=S3cret2");
         _folder.Write("http-client.private.env.json", """{ "$shared": { "hook": "{{host}}/hooks/{{$randomInt 7 8}}/S3cret?k=S3cret2" } }""");
 
-        var ended = await OrcaHere.RunAsync(_folder.Path, $"run a.http --for 1s -o out {RunOptionsTests.AnySpeed}".Split(' '));
+        var ended = await OrcaHere.RunAsync(_folder.Path, $"run a.http -n 10 -o out {RunOptionsTests.AnySpeed}".Split(' '));
         var created = await OrcaHere.RunAsync(_folder.Path, "new", "out/load.cs", "--from", "a.http");
 
         Assert.Equal(["POST /hooks/7/S3cret?k=S3cret2|||"], target.Requests.Distinct());
@@ -115,7 +115,8 @@ public sealed class RequestRunTests : IDisposable
         var body = $"[\"{new string('x', 200_000)}\"]";
         _folder.Write("order.json", body);
 
-        var ended = await OrcaHere.RunAsync(_folder.Path, [.. $"run {target.Url}/fail --for 1s -X put --body @order.json {RunOptionsTests.AnySpeed} -H".Split(' '), "Authorization: Bearer S3cret-S3cret"]);
+        var line = $"run {target.Url}/fail -n 10 -X put --body @order.json {RunOptionsTests.AnySpeed} -H";
+        var ended = await OrcaHere.RunAsync(_folder.Path, [.. line.Split(' '), "Authorization: Bearer S3cret-S3cret"]);
 
         Assert.True(ended.ExitCode == ExitCode.Failed, ended.ToString());
         Assert.Equal([$"PUT /fail|application/json|Bearer S3cret-S3cret|{body}"], target.Requests.Distinct());
@@ -130,7 +131,7 @@ public sealed class RequestRunTests : IDisposable
         await using var target = await RecordingTarget.StartAsync();
         _folder.Write("a.http", "### a\nGET /\n###\nGET /{{a.response.body.$.nope}}");
 
-        var ended = await OrcaHere.RunAsync(_folder.Path, $"run a.http --for 1s -t {target.Url} {RunOptionsTests.AnySpeed}".Split(' '));
+        var ended = await OrcaHere.RunAsync(_folder.Path, $"run a.http -n 10 -t {target.Url} {RunOptionsTests.AnySpeed}".Split(' '));
 
         Assert.True(ended.ExitCode == ExitCode.Failed, ended.ToString());
         Assert.Contains("has no $.nope", ended.Output);

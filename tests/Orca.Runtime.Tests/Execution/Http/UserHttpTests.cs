@@ -247,9 +247,9 @@ public class UserHttpTests
     public async Task Request_RelativeAddressWithoutTarget_ExplainsHowToSetIt()
     {
         var test = new FakeLoadTest { Run = async (user, ct) => await user.Http.GetStringAsync("/basket?id=1", ct) };
-        await using var engine = RealEngine.Of(test, new RateStage(1, 1, TimeSpan.FromMilliseconds(100)));
+        await using var engine = RealEngine.Of(test, new IterationsStage(1, 1, TimeSpan.FromMinutes(1)));
 
-        await engine.RunAsync();
+        await engine.RunUntilAsync(() => engine.Measured.Finished == 1);
 
         var error = engine.Measured.Errors["InvalidOperationException"];
         Assert.Contains("'/basket?id=1'", error.Sample);

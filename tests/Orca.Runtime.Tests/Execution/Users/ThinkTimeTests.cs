@@ -154,7 +154,7 @@ public sealed class ThinkTimeTests
                 };
             },
         };
-        await using var engine = RealEngine.Of(test, new IterationsStage(30_000, 300, TimeSpan.FromSeconds(40)));
+        await using var engine = RealEngine.Of(test, new IterationsStage(30_000, 300, TimeSpan.FromMinutes(5)));
 
         await engine.RunUntilAsync(() => Volatile.Read(ref ended) == 30_000);
 

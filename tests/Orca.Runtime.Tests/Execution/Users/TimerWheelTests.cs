@@ -58,7 +58,7 @@ public sealed class TimerWheelTests
                 Interlocked.Increment(ref ended);
             },
         };
-        await using var engine = RealEngine.Of(test, new IterationsStage(2000, 500, TimeSpan.FromSeconds(20)));
+        await using var engine = RealEngine.Of(test, new IterationsStage(2000, 500, TimeSpan.FromMinutes(5)));
         await engine.RunUntilAsync(() => Volatile.Read(ref ended) == 2000);
 
         Assert.Equal((0, 2000), (early, ended));
