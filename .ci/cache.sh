@@ -17,7 +17,9 @@ hash_files() (
 
 # cached NAME KEY COMMAND…: prints the folder that the command has filled for this key. The command gets an empty folder as its last
 # argument, and its output goes to stderr. A new key replaces the folders of the earlier ones.
+# 'set -e' doesn't apply to the command, so a function must chain its steps with &&.
 cached() (
+  unset keep_going
   folder="$ci_cache/$1/${2:?}"
   mkdir -p "$ci_cache"
   exec 8>"$ci_cache/$1.lock"
@@ -34,3 +36,15 @@ orca_packages() {
   if [ -n "${ORCA_PACKAGES:-}" ]; then realpath "$ORCA_PACKAGES"; else cached packages "$(hash_files "${inputs[@]}")" pack_solution; fi
 }
 pack_solution() { (cd "$root" && dotnet pack Orca.sln --verbosity quiet -p:RunAnalyzers=false --output "$1"); }
+
+# cached_app FOLDER [INPUT…]: prints a folder with that project of the repository, published. The inputs are its files in other folders.
+cached_app() {
+  local inputs=("$@" 'Directory.*' {samples,tests}/Directory.Build.props .ci/cache.sh)
+  cached "${1//\//-}" "$(hash_files "${inputs[@]}")" publish_app dotnet "$root/$1" --output
+}
+
+# publish_app DOTNET PROJECT OPTION…: leaves the builds in the working tree as they are. The machine's NuGet cache keeps the downloads.
+publish_app() {
+  env -u NUGET_PACKAGES "$1" publish "${@:2}" --artifacts-path "$(mktemp -d "${work:?}/build.XXXXXX")" --verbosity quiet \
+    -p:RunAnalyzers=false -p:CompressionEnabled=false
+}

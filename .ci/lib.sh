@@ -151,27 +151,35 @@ CONF
   serve "$work/nginx.log" "$port" nginx -p "$work" -c nginx.conf -e stderr
 }
 
-# start_target: builds and starts the sample shop. Sets its addresses $target and $echo.
+# start_target: starts the sample shop. Sets its addresses $target and $echo.
 start_target() {
-  quietly dotnet build "$root/samples/Orca.Samples.Target" --output "$work/target" || return
-  launch "$work/target.log" "ready http=" dotnet "$work/target/Orca.Samples.Target.dll" --urls http://127.0.0.1:0 --echo-port 0 || return
+  local shop
+  shop="$(cached_app samples/Orca.Samples.Target)" || return
+  launch "$work/target.log" "ready http=" dotnet "$shop/Orca.Samples.Target.dll" --urls http://127.0.0.1:0 --echo-port 0 || return
   read -r target echo <<<"$(sed -nE 's/^ready http=(\S+) echo=(\S+)/\1 \2/p' "$work/target.log")"
 }
 
 # --- Orca's packages
 
-# new_version: NuGet caches by version, so this sets a $version of the script's own, which leaves the cache when the script ends.
-new_version() {
-  version="2.5.0-${here##*/}.$(date +%Y%m%d%H%M%S)" nuget_cache="${NUGET_PACKAGES:-$HOME/.nuget/packages}"
-  at_exit forget_version
+# use_packages: copies Orca's packages to $work/feed, sets their $version, and gives NuGet a separate cache for them.
+# Build projects of the working tree before you call it, because another cache makes them compile again.
+use_packages() {
+  copy_packages "$work/feed" && link_nuget_cache "$work/nuget" || return
+  version="$(basename "$work"/feed/Orca.Sdk.*.nupkg .nupkg | cut -d . -f 3-)"
+  export NUGET_PACKAGES="$work/nuget"
 }
-forget_version() { rm -rf "$nuget_cache"/orca.*/"$version"; }
 
-# pack_orca [OPTION…]: packs the tool and what a load.cs needs into $work/feed.
-pack_orca() {
-  local projects=("$root"/src/Orca.{Abstractions,Runtime,Hosting,Blazor,Dashboard,Diagnostics,Pages,Sdk,SignalR,Tool}/*.csproj)
-  echo "<Solution>$(printf '<Project Path="%s" />' "${projects[@]}")</Solution>" >"$work/packages.slnx"
-  dotnet pack "$work/packages.slnx" --configuration Debug --output "$work/feed" --verbosity quiet "$@"
+# copy_packages FOLDER
+copy_packages() {
+  local packages
+  packages="$(orca_packages)" && mkdir -p "$1" && cp "$packages"/Orca.*.nupkg "$1"
+}
+
+# link_nuget_cache FOLDER: makes a cache with links to the machine's packages, except Orca's.
+# NuGet caches by version, and every build of Orca has the same one.
+link_nuget_cache() {
+  local machine="${NUGET_PACKAGES:-$HOME/.nuget/packages}"
+  mkdir -p "$1" "$machine" && find "$machine/" -mindepth 1 -maxdepth 1 ! -name 'orca.*' -exec ln -s --target-directory "$1" {} +
 }
 
 # add_feeds FOLDER…: makes these folders of $work feeds for all below it. The folder 'feed' hides a user's own feed 'orca'.
@@ -219,6 +227,15 @@ install_chromium() { command -v google-chrome >/dev/null || install_missing chro
 
 # install_npm FOLDER [PACKAGE…]
 install_npm() { install_missing npm && npm install --prefix "$@" --ignore-scripts --no-audit --no-fund --loglevel error >/dev/null; }
+
+# link_npm FOLDER PACKAGE…: installs the packages once, and makes FOLDER/node_modules a link to them.
+link_npm() {
+  local installed
+  install_missing npm || return
+  installed="$(cached "npm-${2%@*}" "$(sha256sum <<<"${*:2}" | cut -c 1-16)" install_npm_into "${@:2}")" || return
+  ln -s "$installed/node_modules" "$1/node_modules"
+}
+install_npm_into() { install_npm "${@: -1}" "${@:1:$#-1}"; }
 
 # fetch_history COMMIT: completes a shallow clone that lacks the commit.
 fetch_history() {

@@ -1,10 +1,13 @@
 # shellcheck shell=bash
 # Follows a document as a new user does, with an empty home and a clone of the last commit, which is the current folder.
-# ORCA_PACKAGES names a folder with Orca's packages. The commands that pack and test Orca itself are then skipped.
+# Unless $cold is set, the user already has the packages of the working tree, and has downloaded those in the machine's NuGet cache.
 # shellcheck source=.ci/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 make_work
-[ -z "${ORCA_PACKAGES:-}" ] || cp -r "$ORCA_PACKAGES" "$work/orca-packages"
+if [ -z "${cold:-}" ]; then
+  copy_packages "$work/orca-packages"
+  link_nuget_cache "$work/home/.nuget/packages"
+fi
 
 git clone --quiet "file://$root" "$work/orca"
 mkdir -p "$work/home/.nuget/NuGet"
@@ -37,7 +40,10 @@ run() {
   echo "> $1"
   [[ ! "$1" =~ "# exit code "([0-9]+) ]] || expected="${BASH_REMATCH[1]}"
   [[ "$1" != *" samples/"* ]] || folder="$work/orca"
-  [[ -z "${ORCA_PACKAGES:-}" || ! "$1" =~ ^dotnet\ (pack|test) ]] || { echo "Skipped, because ORCA_PACKAGES is set."; return; }
+  if [[ -z "${cold:-}" && "$1" == "dotnet pack Orca.sln "* ]] && grep -qxF -- "$1" "$work/orca/README.md"; then
+    echo "Skipped, because the part 'readme' runs this command."
+    return
+  fi
   case "$1" in
     redis-server*) start "Ready to accept connections" "${1%&}" ;;
     *"--project samples/Orca.Samples.Target"*) (cd "$work/orca" && dotnet build samples/Orca.Samples.Target --verbosity quiet 9>&-)
@@ -45,7 +51,7 @@ run() {
     *"--project samples/SlowShop"*) start "^The shop listens" "env --chdir '$work/orca' $1" ;;
     *"&") eval "$1" </dev/null 9>&- ;;
     *)
-      (cd "$folder" && eval "$1") </dev/null >"$work/output" 2>&1 9>&- || code=$?
+      (cd "$folder" && eval "${1/#dotnet test/count_tests}") </dev/null >"$work/output" 2>&1 9>&- || code=$?
       cat "$work/output"
       [ "$code" -eq "$expected" ] || fail "The command ended with $code instead of $expected." ;;
   esac

@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # For the parts that use Orca's packages in an empty folder, against real servers. They continue after a failed check.
 # Each run's report and output stay in $reports. Default: artifacts/PART
-# ORCA_PACKAGES names a folder with packages to use. Without it, this repository is packed.
 # shellcheck source=.ci/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 make_work
@@ -9,20 +8,15 @@ reports="$(realpath -m "${reports:-$root/artifacts/${here##*/}}")" name='' keep_
 export NO_COLOR=1
 
 install_missing nginx redis-server jq curl /usr/lib/python3/dist-packages/django=python3-django
-mkdir -p "$reports" "$work"/{feed,test}
-[ -z "${ORCA_PACKAGES:-}" ] || cp "$ORCA_PACKAGES"/Orca.*.nupkg "$work/feed"
+mkdir -p "$reports" "$work/test"
 cd "$work" || exit
 
 # install_orca PROGRAM: installs the tool, and builds a copy of PROGRAM as test/load.cs.
 install_orca() {
-  [ -n "${ORCA_PACKAGES:-}" ] || pack_orca -p:RunAnalyzers=false
-  version="$(basename feed/Orca.Sdk.*.nupkg .nupkg | cut -d . -f 3-)"
-
-  # NuGet caches by version, so it gets a cache that ends with the script.
-  export NUGET_PACKAGES="$work/nuget"
+  use_packages
   add_feeds feed
   install_tool
-  sed -E "/^#:(sdk|package) Orca\./s/@.*/@$version/" "$1" >test/load.cs
+  sed -E "/^#:(sdk|package) Orca\./s/@.*/@${version:?}/" "$1" >test/load.cs
   dotnet build test/load.cs --verbosity quiet
 }
 

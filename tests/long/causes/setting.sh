@@ -18,7 +18,7 @@ read_options() {
 }
 
 build() {
-  dotnet build "$1" -c Release -v q >&2 || return
+  dotnet build "$1" -c Release -v q -p:RunAnalyzers=false >&2 || return
   dotnet msbuild "$1" -p:Configuration=Release -getProperty:RunCommand | tr -d '\r'
 }
 

@@ -1,23 +1,23 @@
 #:sdk Microsoft.NET.Sdk.Web
+#:property PublishAot=false
 
-// Run `dotnet run tests/long/witness/witness.cs` after a change: it uses Orca as a person does, writes what it saw to record.md, and `git diff` shows what changed.
-// Add `-- --only drone` to print only the runs with that word in their title and leave the record as it is; it needs redis-server, and four minutes on an idle machine.
+// Uses Orca as a person does, and writes what it saw to record.md. The script `run` beside it starts it, and shows what has changed.
+// Its arguments are a folder with Orca's packages, their version, and the options of that script.
 
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
-var only = args is ["--only", var word] ? word : null;
+var (packages, version) = (args[0], args[1]);
+var only = args is [_, _, "--only", var word] ? word : null;
 var here = Path.GetDirectoryName(ThisFile())!;
 var root = Path.GetFullPath(Path.Combine(here, "..", "..", ".."));
 var work = Directory.CreateTempSubdirectory("orca-witness-").FullName;
-var version = "2.5.0-witness." + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(root)))[..8];
 var record = new StringBuilder("# What Orca does, seen from outside\n\nWritten by `witness.cs`; never edited by hand.\n");
 var watch = Stopwatch.StartNew();
 List<Process> started = [];
@@ -153,7 +153,6 @@ finally
     }
 
     Directory.Delete(work, recursive: true);
-    DeletePackages();
 }
 
 static string ThisFile([CallerFilePath] string path = "") => path;
@@ -165,24 +164,16 @@ static int FreePort()
     return ((IPEndPoint)listener.LocalEndpoint).Port;
 }
 
-// Packs Orca as it lies in this checkout, installs the tool and the templates, and packs LoadTests.cs as a test package.
+// Installs the tool and the templates, and packs LoadTests.cs as a test package.
 async Task PrepareAsync()
 {
-    DeletePackages();
     Directory.CreateDirectory($"{work}/cache");
     Directory.CreateDirectory($"{work}/runs");
     File.WriteAllText($"{work}/nuget.config", """<configuration><packageSources><add key="orca" value="feed" /></packageSources></configuration>""");
     File.WriteAllText($"{work}/runs/nuget.config", """<configuration><packageSources><clear /><add key="orca" value="../feed" /></packageSources></configuration>""");
-    var projects = Directory.GetFiles($"{root}/src", "*.csproj", SearchOption.AllDirectories).Concat(Directory.GetFiles($"{root}/templates", "*.csproj"));
-    File.WriteAllText($"{work}/orca.slnx", $"""
-        <Solution>
-          <Configurations><BuildType Name="Witness" /></Configurations>
-          {string.Concat(projects.Select(project => $"<Project Path=\"{project}\" />"))}
-        </Solution>
-        """);
     foreach (var command in new[]
     {
-        $"dotnet pack orca.slnx -c Witness -o feed -p:Version={version} -p:RunAnalyzers=false --nologo -v quiet",
+        $"cp -r '{packages}' feed",
         $"dotnet tool install Orca.Tool --version {version} --tool-path tools",
         $"dotnet new install Orca.Templates@{version} --debug:custom-hive {work}/hive",
         $"dotnet new orca-test -n Witness.LoadTests --debug:custom-hive {work}/hive",
@@ -195,15 +186,6 @@ async Task PrepareAsync()
         {
             throw new InvalidOperationException($"'{command}' ended with {code}:\n{text}");
         }
-    }
-}
-
-void DeletePackages()
-{
-    var packages = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
-    foreach (var folder in Directory.CreateDirectory(packages).GetDirectories("orca.*").Select(package => Path.Combine(package.FullName, version)).Where(Directory.Exists))
-    {
-        Directory.Delete(folder, recursive: true);
     }
 }
 
@@ -370,7 +352,7 @@ static IEnumerable<string> Facts(JsonNode report)
 // Replaces text that differs between runs or machines.
 string Normal(string text)
 {
-    text = text.Replace(work, "WORK").Replace(root, "ROOT").Replace(version, "VERSION");
+    text = text.Replace(work, "WORK").Replace(root, "ROOT");
     text = Regex.Replace(text, @"127\.0\.0\.1:\d+", "127.0.0.1:PORT");
     text = Regex.Replace(text, @"\d{8}-\d{6}-[a-z0-9]{4}(?!-?[a-z])(-\d+)?\b", "RUN");
     text = Regex.Replace(text, @"\d{8}-\d{6}", "DATE");
