@@ -74,13 +74,21 @@ start_gitea() {
 }
 
 start_identity() {
+  local cache
+  cache="$(cached identity "$(hash_files tests/long/pages/{apps.sh,identity/app})" build_identity)"
   sed -i '2,$s/,/@example.com,/' users.csv
-  dotnet new webapp --auth Individual --name Notes --output app --no-restore --no-update-check >>log
-  cp -r "$sources/identity/app" .
+  cp -r "$cache/app" .
   /usr/bin/python3 "$sources/identity/accounts.py" app/app.db users.csv
-  quietly env -u NUGET_PACKAGES dotnet build app --output built --verbosity quiet -p:RunAnalyzers=false
-  serve log "$1" env --chdir app ../built/Notes --urls "http://127.0.0.1:$1" --environment Development
+  serve log "$1" env --chdir app "$cache/built/Notes" --urls "http://127.0.0.1:$1" --environment Development
 }
+
+# The build serves the static files from the folder of its project, so both stay in the cache.
+build_identity() {
+  quietly dotnet new webapp --auth Individual --name Notes --output "$1/app" --no-restore --no-update-check &&
+    cp -r "$sources/identity/app" "$1" && build_into "$1/built" "$1/app"
+}
+
+build_into() { quietly env -u NUGET_PACKAGES dotnet build "$2" --output "$1" --verbosity quiet -p:RunAnalyzers=false; }
 
 # The xsp4 of Debian 12 crashes at its start, so this is XSP's server for FastCGI, behind nginx.
 start_webforms() {
@@ -95,7 +103,9 @@ start_webforms() {
 }
 
 start_openiddict() {
-  cp "$sources/openiddict/app/notes.cs" .
-  quietly env -u NUGET_PACKAGES dotnet build notes.cs --output built --verbosity quiet -p:RunAnalyzers=false
-  serve log "$1" built/notes "http://127.0.0.1:$1" "http://127.0.0.1:$(free_ports 1)"
+  local cache
+  cache="$(cached openiddict "$(hash_files tests/long/pages/{apps.sh,openiddict/app})" build_openiddict)"
+  serve log "$1" "$cache/notes" "http://127.0.0.1:$1" "http://127.0.0.1:$(free_ports 1)"
 }
+
+build_openiddict() { cp "$sources/openiddict/app/notes.cs" . && build_into "$1" notes.cs; }
