@@ -80,9 +80,9 @@ stored_radicale() { find notes -name .Radicale.props | cut -d / -f 3,4 | tr / '|
 
 apps+=(mudblazor)
 start_mudblazor() {
-  quietly env -u NUGET_PACKAGES dotnet publish "${root:?}/tests/long/blazor/mud" --artifacts-path "$PWD/artifacts" --output built \
-    --verbosity quiet -p:RunAnalyzers=false -p:CompressionEnabled=false
-  serve log "$1" built/MudOrders --urls "http://127.0.0.1:$1" --contentRoot "$PWD/built" --accounts users.csv
+  local built
+  built="$(cached_app tests/long/blazor/{mud,orders})"
+  serve log "$1" "$built/MudOrders" --urls "http://127.0.0.1:$1" --contentRoot "$built" --accounts users.csv
 }
 
 start_dokuwiki() {
@@ -131,7 +131,7 @@ start_adminer() {
 stored_adminer() { sql "select concat(owner, '|', title) from shop.notes"; }
 
 start_nodered() {
-  install_npm . node-red@4.0.9
+  link_npm . node-red@4.0.9
   serve log "$1" env "PASSWORD=$password" node_modules/.bin/node-red --settings "$kit/nodered.cjs" --userDir "$PWD/notes" --port "$1"
 }
 
