@@ -9,6 +9,8 @@ namespace Orca.Tests.Tool.Recordings.Generated;
 /// </summary>
 public sealed class GreenMeansStoredTests
 {
+    private const int FewSeeds = 40;
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -39,6 +41,13 @@ public sealed class GreenMeansStoredTests
 
         AssertNone(trials.FindAll(trial => trial.Fault is not null && !trial.Warns), "pass, but are wrong, and have no warning");
         AssertNone(trials.FindAll(trial => !trial.Works && !trial.Warns), "fail, and have no warning");
+
+        // A warning about every test says nothing. About a third of them work without one, but a few seeds can't show that.
+        var quiet = trials.Count(trial => trial is { Works: true, Fault: null, Warns: false });
+        Assert.True(
+            trials.Count < FewSeeds || quiet * 10 >= trials.Count,
+            $"Only {quiet} of {trials.Count} tests work without a warning, which is under 10%. "
+            + $"Repeat it with ORCA_SEED={trials[0].Design.Seed}-{trials[^1].Design.Seed}.");
     }
 
     private static async Task<List<Trial>> TryAsync(bool rehearses)
@@ -46,7 +55,7 @@ public sealed class GreenMeansStoredTests
         var first = Seeds.First(1);
         var range = Environment.GetEnvironmentVariable("ORCA_SEED") is [_, ..] chosen
             ? Array.ConvertAll(chosen.Split('-'), seed => int.Parse(seed, CultureInfo.InvariantCulture))
-            : [first, first + Seeds.Count(few: 40, many: 500) - 1];
+            : [first, first + Seeds.Count(few: FewSeeds, many: 500) - 1];
         var (name, folder) = (rehearses ? "rehearsed" : "unrehearsed", Repository.PathOf("artifacts", "recordings", "seeds"));
         Directory.CreateDirectory(folder);
         List<Trial> trials = [];
