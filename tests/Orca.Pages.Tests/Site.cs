@@ -59,8 +59,9 @@ internal sealed class Site(WebApplication app) : IAsyncDisposable
         return site;
     }
 
+    // The interval is short, because the leader looks twice in each whether the iterations are done.
     public Task<LoadTestResult> RunAsync(Func<VirtualUser, CancellationToken, Task> visit, int times = 1, HttpSettings? http = null) =>
-        LoadTest.Create().Target(Origin).Plan(plan => plan.Http(http ?? new()))
+        LoadTest.Create().Target(Origin).Plan(plan => plan.Http(http ?? new()).Interval(TimeSpan.FromMilliseconds(200)))
             .Scenario("visit", Load.Iterations(times, users: 1).For(minutes: 10), visit)
             .RunAsync(TestContext.Current.CancellationToken);
 

@@ -11,6 +11,9 @@ internal sealed class WrittenTest : IDisposable
 {
     public const int Iterations = 6;
 
+    // The leader looks twice in each interval whether the iterations are done.
+    private const string ShortInterval = ".Plan(plan => plan.Interval(TimeSpan.FromMilliseconds(200)))";
+
     private const string Usings =
         "using System; using System.Collections.Generic; using System.IO; using System.Linq; "
         + "using System.Net.Http; using System.Threading; using System.Threading.Tasks; using Orca;";
@@ -28,7 +31,7 @@ internal sealed class WrittenTest : IDisposable
     {
         var source = File.ReadAllText(file).Replace("#:sdk", "//").Replace("\n#:package", "\n//")
             .Replace("test.Data(\"users.csv\")", "new DataFile(args[0])");
-        source = Replace(source, "LoadTest.Create(args)", "LoadTest.Create(\"visit\")");
+        source = Replace(source, "LoadTest.Create(args)", $"LoadTest.Create(\"visit\"){ShortInterval}");
         source = Replace(source, "Load.Iterations(1, users: 1)", $"Load.Iterations({Iterations}, users: {AppStore.Others.Length})");
         source = Replace(source, "await test.Scenario(", "Last.Result = await test.Scenario(");
         using var image = new MemoryStream();
