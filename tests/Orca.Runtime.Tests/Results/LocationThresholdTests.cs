@@ -227,9 +227,10 @@ public sealed class LocationThresholdTests
     {
         var random = new Random(8);
         string[] words = ["in", "in", "eu", "during", "stage", "during stage 2", "2", "'", "<", "s"];
-        for (var i = 0; i < 10_000; i++)
+        var tails = Enumerable.Range(0, 10_000)
+            .Select(_ => string.Join(' ', Enumerable.Range(0, random.Next(1, 5)).Select(_ => words[random.Next(words.Length)])));
+        foreach (var tail in tails.Distinct())
         {
-            var tail = string.Join(' ', Enumerable.Range(0, random.Next(1, 5)).Select(_ => words[random.Next(words.Length)]));
             var expected = tail.Split(' ') switch
             {
                 ["during", "stage", "2"] => "2/",

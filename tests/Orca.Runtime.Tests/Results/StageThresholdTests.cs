@@ -174,9 +174,10 @@ public sealed class StageThresholdTests
     {
         var random = new Random(4);
         string[] words = ["during", "stage", "during stage", "2", "12", "0", "-1", "eu", "'", "<", "\n", "٢"];
-        for (var i = 0; i < 5_000; i++)
+        var tails = Enumerable.Range(0, 5_000)
+            .Select(_ => string.Join(' ', Enumerable.Range(0, random.Next(1, 4)).Select(_ => words[random.Next(words.Length)])));
+        foreach (var tail in tails.Distinct())
         {
-            var tail = string.Join(' ', Enumerable.Range(0, random.Next(1, 4)).Select(_ => words[random.Next(words.Length)]));
             var expected = tail.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries) switch
             {
                 [] => "none",
