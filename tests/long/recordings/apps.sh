@@ -81,7 +81,7 @@ stored_radicale() { find notes -name .Radicale.props | cut -d / -f 3,4 | tr / '|
 apps+=(mudblazor)
 start_mudblazor() {
   local built
-  built="$(cached_app tests/long/blazor/{mud,orders})"
+  built="$(cached_app tests/long/blazor/mud tests/long/blazor/orders)"
   serve log "$1" "$built/MudOrders" --urls "http://127.0.0.1:$1" --contentRoot "$built" --accounts users.csv
 }
 
