@@ -9,5 +9,6 @@ public sealed class ReleasedApiTests
     [InlineData("2.1")]
     [InlineData("2.2")]
     [InlineData("2.3")]
+    [InlineData("2.4")]
     public void PublicApi_AsBuilt_BreaksNoProgram(string release) => Faults.None(ReleasedRecord.FindBreaks("Orca.Aspire", release));
 }

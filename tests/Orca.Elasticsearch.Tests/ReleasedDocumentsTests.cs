@@ -11,6 +11,7 @@ public sealed class ReleasedDocumentsTests
     [InlineData("2.1", 53)]
     [InlineData("2.2", 370)]
     [InlineData("2.3", 513)]
+    [InlineData("2.4", 392)]
     [Trait("Duration", "Slow")]
     public async Task Replay_UnsentDocuments_StoresEachUnchanged(string release, int documents)
     {
@@ -21,8 +22,9 @@ public sealed class ReleasedDocumentsTests
         var unsent = File.ReadLines(Directory.GetFiles(folder.At("unsent")).Single()).Skip(1).Chunk(2)
             .GroupBy(pair => (string)JsonNode.Parse(pair[0])![0]!["_id"]!).ToDictionary(versions => versions.Key, versions => versions.Last()[1]);
 
-        Workshop.Good(await ElasticsearchStore.ReplayAsync(new() { Url = server.Url }, folder.At("unsent"), TestContext.Current.CancellationToken));
+        var replay = new FolderReplay(new() { Url = server.Url }, folder.At("unsent"), new FastClock());
 
+        Assert.Null(await replay.RunAsync(TestContext.Current.CancellationToken));
         Assert.Equal(documents, server.Documents.Count);
         Assert.All(unsent, document => Assert.Equal(JsonNode.Parse(document.Value)!.ToJsonString(), JsonNode.Parse(server.Documents[document.Key])!.ToJsonString()));
     }
@@ -30,6 +32,7 @@ public sealed class ReleasedDocumentsTests
     [Theory]
     [InlineData("2.1")]
     [InlineData("2.2")]
+    [InlineData("2.4")]
     public void Templates_OfARelease_KeepEveryFieldAndChangeOnlyWithTheirVersion(string release)
     {
         var current = JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))!;

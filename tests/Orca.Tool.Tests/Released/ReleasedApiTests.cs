@@ -19,6 +19,7 @@ public sealed class ReleasedApiTests
     [InlineData("2.1", "4945fc71abe8faf8e4eb2eefffbd5fa9955903240b37082ef0282b92af877ae1")]
     [InlineData("2.2", "207966528f341dc7fe04b6901aae823573c06899946ec69dbacc004a1c5f7498")]
     [InlineData("2.3", "112b01df1d5b41dee58172f2527abbbfe049bd88acbc818656fafd24fd4ae25e")]
+    [InlineData("2.4", "79abe75c171bf16e6537a299817127120a56e0a4037c078e8a6438a297137ddd")]
     public void Record_OfARelease_NeverChanges(string release, string hash)
     {
         var files = ReleasedRecord.ListFiles(release).Select(file => ReleasedRecord.PathOf(file, release));
@@ -49,6 +50,14 @@ public sealed class ReleasedApiTests
     [InlineData("2.3", "Orca.Dashboard")]
     [InlineData("2.3", "Orca.SignalR")]
     [InlineData("2.3", "Orca.Pages")]
+    [InlineData("2.4", "Orca.Abstractions")]
+    [InlineData("2.4", "Orca.Runtime")]
+    [InlineData("2.4", "Orca.Hosting")]
+    [InlineData("2.4", "Orca.Elasticsearch")]
+    [InlineData("2.4", "Orca.Dashboard")]
+    [InlineData("2.4", "Orca.SignalR")]
+    [InlineData("2.4", "Orca.Pages")]
+    [InlineData("2.4", "Orca.Blazor")]
     public void PublicApi_AsBuilt_BreaksNoProgram(string release, string library) =>
         Faults.None(ReleasedRecord.FindBreaks(library, release));
 

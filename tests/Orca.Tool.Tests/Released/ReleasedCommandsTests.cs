@@ -152,3 +152,5 @@ public sealed class ReleasedCommandsOf21Tests() : ReleasedCommandsTests("2.1", "
 public sealed class ReleasedCommandsOf22Tests() : ReleasedCommandsTests("2.2", "1.2.0", "All 6 thresholds held", "959.017757");
 
 public sealed class ReleasedCommandsOf23Tests() : ReleasedCommandsTests("2.3", "1.3.0", "All 7 thresholds held", "63.911949");
+
+public sealed class ReleasedCommandsOf24Tests() : ReleasedCommandsTests("2.4", "1.4.0", "All 9 thresholds held", "375.352772");

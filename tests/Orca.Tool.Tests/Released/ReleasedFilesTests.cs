@@ -5,6 +5,7 @@ using Orca.Packages;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Merging;
+using Orca.Runs;
 using Orca.Swarm;
 using Orca.TestKit;
 using Orca.Tests.Tool;
@@ -19,6 +20,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.1")]
     [InlineData("2.2")]
     [InlineData("2.3")]
+    [InlineData("2.4")]
     public void Report_ReadAndWritten_KeepsEveryFigure(string release)
     {
         var stored = JsonNode.Parse(ReleasedRecord.Read("report.json", release))!.AsObject();
@@ -34,6 +36,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.1")]
     [InlineData("2.2")]
     [InlineData("2.3")]
+    [InlineData("2.4")]
     public void Lock_ReadAndWritten_KeepsEveryHash(string release)
     {
         var pinned = Workshop.Good(PackageLockFile.Read(ReleasedRecord.PathOf("orca.lock.json", release)));
@@ -48,13 +51,14 @@ public sealed class ReleasedFilesTests
     [InlineData("2.1")]
     [InlineData("2.2")]
     [InlineData("2.3")]
+    [InlineData("2.4")]
     public void Plan_WithoutNewSettings_IsWrittenAsTheReleaseWroteIt(string release)
     {
         var announced = Workshop.Good(SwarmJson.ReadRun(ReadRegister("run", release))).Plan;
 
         Assert.Equal(announced, PlanFile.Write(ReadPlan(announced)), ignoreLineEndingDifferences: true);
         var plan = ReadPlan(ReleasedRecord.Read("orca.json", release)) with { Package = ReadPlan(announced).Package };
-        Assert.Equal(announced, PlanFile.Write(plan), ignoreLineEndingDifferences: true);
+        Assert.Equal(announced, PlanFile.Write(AnnouncedPlan.ForDrones(plan)), ignoreLineEndingDifferences: true);
 
         static RunPlan ReadPlan(string json) => Workshop.Good(PlanFile.Read([new PlanLayer("orca.json", json)], new()));
     }
@@ -64,6 +68,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.1")]
     [InlineData("2.2")]
     [InlineData("2.3")]
+    [InlineData("2.4")]
     public void Registers_ReadAndWritten_KeepEveryField(string release) => Faults.None(
     [
         .. FindLosses<RunDocument>("run", release), .. FindLosses<MemberRecord>("member", release),
@@ -91,6 +96,18 @@ public sealed class ReleasedFilesTests
 
         var http = plan.Scenarios.Single().Http;
         Assert.Equal(("/run/shop.sock", "accounts.csv", true), (http.UnixSocket, http.Auth?.Accounts, http.DiscardBodies));
+    }
+
+    [Fact]
+    public void Plan_OtherKeysOf24_AreRead()
+    {
+        string[] files = ["orca.json", "orca.other.json"];
+
+        var plan = Workshop.Good(PlanFile.Read([.. files.Select(file => new PlanLayer(file, ReleasedRecord.Read(file, "2.4")))], new()));
+
+        var scenario = plan.Scenarios.Single();
+        var stage = Assert.IsType<RateStage>(scenario.Load[^1]);
+        Assert.Equal(("user,password", 50, TimeSpan.FromSeconds(2.5)), (scenario.Http.Auth?.Columns, stage.Iterations, stage.Duration));
     }
 
     [Fact]
@@ -166,6 +183,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.1")]
     [InlineData("2.2")]
     [InlineData("2.3")]
+    [InlineData("2.4")]
     public void EventAndInterval_ReadAndWritten_KeepEveryField(string release)
     {
         var (happened, interval) = (ReadBytes("swarm/event.json", release), ReadBytes("swarm/interval.bin", release));

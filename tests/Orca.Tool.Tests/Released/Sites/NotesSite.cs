@@ -4,9 +4,9 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Reply = Microsoft.AspNetCore.Http.Results;
 
-namespace Orca.Tests.Released;
+namespace Orca.Tests.Released.Sites;
 
-/// <summary>The application that the tests of pages in <c>tests/Released</c> were written for. <c>tests/long/released/run</c> runs it too.</summary>
+/// <summary>The application that the tests of pages in <c>tests/Released</c> were written for.</summary>
 internal sealed class NotesSite
 {
     private readonly ConcurrentDictionary<string, string> _tokensBySession = new();

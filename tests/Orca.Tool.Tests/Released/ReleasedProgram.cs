@@ -1,0 +1,38 @@
+using System.IO.Compression;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Orca.TestKit;
+using Orca.Tests.Tool;
+
+namespace Orca.Tests.Released;
+
+/// <summary>Runs a program that a release built, with today's libraries.</summary>
+internal static class ReleasedProgram
+{
+    /// <summary>Starts a site, and runs the program of a package against it on two drones. The run must pass.</summary>
+    public static async Task PassAsync(
+        string release, string package, Action<WebApplication> map, Action<IServiceCollection>? addServices = null)
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Logging.ClearProviders();
+        addServices?.Invoke(builder.Services);
+        await using var target = builder.Build();
+        map(target);
+        await target.StartAsync(TestContext.Current.CancellationToken);
+
+        using var folder = new TempFolder();
+        ZipFile.ExtractToDirectory(ReleasedRecord.PathOf(package, release), folder.At("program"));
+        var program = Directory.GetFiles(folder.At("program", "lib", "net10.0"), "*.dll").Single();
+        foreach (var library in Directory.EnumerateFiles(AppContext.BaseDirectory, "*.dll"))
+        {
+            File.Copy(library, folder.At("program", "lib", "net10.0", Path.GetFileName(library)));
+        }
+
+        var ended = await OrcaProcess.RunProgramAsync(program, folder.Path, ["--target", target.Urls.Single(), "--drones", "2"]);
+
+        Assert.True(ended.ExitCode == ExitCode.Passed, ended.ToString());
+    }
+}
