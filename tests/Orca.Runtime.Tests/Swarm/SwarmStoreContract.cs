@@ -1,5 +1,6 @@
 using System.Text;
 using Orca.Swarm;
+using Orca.TestKit;
 
 namespace Orca.Tests.Swarm;
 
@@ -101,10 +102,11 @@ public abstract class SwarmStoreContract : IAsyncLifetime
         var listening = await Connect().ListenAsync("orca:{contract}:c", heard, Ct);
         await using var elsewhere = await Connect().ListenAsync("orca:{contract}:other", other, Ct);
 
-        Assert.True((await store.PutAsync(Hash, [], [], "orca:{contract}:c", Ct)).TryGet(out _, out _));
-        await heard.WaitAsync(TimeSpan.FromMinutes(1), Ct);
+        async Task SignalAsync() => Assert.True((await store.PutAsync(Hash, [], [], "orca:{contract}:c", Ct)).TryGet(out _, out _));
+
+        await heard.ExpectAsync(SignalAsync);
         await listening.DisposeAsync();
-        Assert.True((await store.PutAsync(Hash, [], [], "orca:{contract}:c", Ct)).TryGet(out _, out _));
+        await SignalAsync();
 
         Assert.False(heard.WaitAsync(TimeSpan.FromHours(1), Ct).IsCompleted);
         Assert.False(other.WaitAsync(TimeSpan.FromHours(1), Ct).IsCompleted);

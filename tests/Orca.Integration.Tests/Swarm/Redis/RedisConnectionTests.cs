@@ -1,5 +1,6 @@
 using Orca.Swarm;
 using Orca.Swarm.Redis;
+using Orca.TestKit;
 using Orca.TestKit.Servers;
 
 namespace Orca.Tests.Swarm.Redis;
@@ -108,7 +109,7 @@ public sealed class RedisConnectionTests : IAsyncDisposable
         {
             await UntilAsync(async () => await eye.ListenersAsync(channel) == 1);
             Assert.Equal(1, await eye.Database.PublishAsync(new(channel, StackExchange.Redis.RedisChannel.PatternMode.Literal), channel));
-            await heard.WaitAsync(TimeSpan.FromMinutes(1), Ct);
+            await heard.ExpectAsync();
         }
     }
 
@@ -200,8 +201,7 @@ public sealed class RedisConnectionTests : IAsyncDisposable
         var heard = new AsyncSignal(TimeProvider.System);
         await using var listening = await store.ListenAsync(Names.DronesChannel, heard, Ct);
 
-        Assert.All(await Task.WhenAll(EveryCallOf(store)), Assert.Null);
-        await heard.WaitAsync(TimeSpan.FromMinutes(1), Ct);
+        await heard.ExpectAsync(async () => Assert.All(await Task.WhenAll(EveryCallOf(store)), Assert.Null));
         Assert.Equal("*0", await server.CommandAsync("ACL", "LOG"));
     }
 
@@ -339,7 +339,7 @@ public sealed class RedisConnectionTests : IAsyncDisposable
         await server.RestartAsync();
         await UntilAsync(async () => await eye.ListenersAsync("c") == 1);
         Assert.Equal(1, await eye.Database.PublishAsync(new("c", StackExchange.Redis.RedisChannel.PatternMode.Literal), "again"));
-        await heard.WaitAsync(TimeSpan.FromMinutes(1), Ct);
+        await heard.ExpectAsync();
         await _members.DisposeAsync();
 
         Assert.True(await host.Database.PingAsync() > TimeSpan.Zero);

@@ -10,7 +10,7 @@ namespace Orca.Tests.Runs.Workers.Child;
 
 public sealed class ChildSessionTests
 {
-    private const string Plan = """{ "package": "Acme.Tests", "seed": 1, "scenarios": { "go": { "test": "sample", "maxUsers": 1, "load": [ { "rate": 1, "for": "1s" } ] } } }""";
+    private const string Plan = """{ "package": "Acme.Tests", "seed": 1, "grace": "1s", "scenarios": { "go": { "test": "sample", "maxUsers": 1, "load": [ { "rate": 1, "for": "1s" } ] } } }""";
 
     [Fact]
     public async Task Send_DroneReadsNoMore_ContinuesUntilTheDroneHasEnded()
