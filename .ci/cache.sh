@@ -3,7 +3,7 @@
 # ORCA_CI_CACHE names the cache, which you can delete at any time. The usual parts of .ci/run don't use it.
 ci_cache="${ORCA_CI_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/orca-ci}"
 
-# hash_files PATH…: prints a hash of the SDK's version and of these files of the repository, committed or not.
+# hash_files PATH…: prints a hash of the SDKs' versions and of these files of the repository, committed or not.
 hash_files() (
   set -euo pipefail
   cd "${root:?}"
@@ -12,7 +12,7 @@ hash_files() (
   cp --preserve=timestamps "$(git rev-parse --git-path index)" "$index"
   export GIT_INDEX_FILE="$index"
   git add --all || exit
-  { dotnet --version && git ls-files --stage -- "$@"; } | sha256sum | cut -c 1-16
+  { dotnet --list-sdks | cut -d ' ' -f 1 && git ls-files --stage -- "$@"; } | sha256sum | cut -c 1-16
 )
 
 # cached NAME KEY COMMAND…: prints the folder that the command has filled for this key. The command gets an empty folder as its last

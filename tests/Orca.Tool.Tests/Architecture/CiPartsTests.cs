@@ -6,6 +6,8 @@ namespace Orca.Tests.Architecture;
 /// <summary>The parts of <c>.ci/run</c> are those in its list of usual ones, and the folders of <c>tests/long</c>.</summary>
 public sealed partial class CiPartsTests
 {
+    private const string Reads = "# Reads: ";
+
     private static readonly string[] LongParts =
         [.. new DirectoryInfo(Repository.PathOf("tests", "long")).EnumerateDirectories().Select(folder => folder.Name)];
 
@@ -24,6 +26,29 @@ public sealed partial class CiPartsTests
 
         Assert.Equal(usual.Concat(LongParts).Order(StringComparer.Ordinal), described.Order(StringComparer.Ordinal));
     }
+
+    // A part keeps its recorded pass until one of its inputs changes.
+    [Fact]
+    public void LongParts_Each_NamesTheTestsAndDocumentsThatItsScriptsUse() => Assert.All(LongParts, part =>
+    {
+        var folder = Repository.PathOf("tests", "long", part);
+        var inputs = File.ReadLines(Path.Combine(folder, "run"))
+            .Where(line => line.StartsWith(Reads, StringComparison.Ordinal))
+            .SelectMany(line => line[Reads.Length..].Split(' '))
+            .Append($"tests/long/{part}")
+            .ToList();
+        var used = Directory.GetFiles(folder, "*.sh").Append(Path.Combine(folder, "run"))
+            .SelectMany(File.ReadLines)
+            .Where(line => !line.TrimStart().StartsWith('#'))
+            .SelectMany(line => OptionalInputs().Matches(line).Select(match => match.Value.TrimEnd('/', '.')))
+            .Where(path => Path.Exists(Repository.PathOf(path)));
+
+        Assert.DoesNotContain(inputs, input => !Path.Exists(Repository.PathOf(input)));
+        Assert.DoesNotContain(used, path => !inputs.Exists(input => $"{path}/".StartsWith($"{input}/", StringComparison.Ordinal)));
+    });
+
+    [GeneratedRegex(@"\b(tests|docs|bench|deploy)/[\w./-]+|\.github/[\w./-]+")]
+    private static partial Regex OptionalInputs();
 
     [GeneratedRegex(@"^usual=\((.*)\)", RegexOptions.Multiline)]
     private static partial Regex UsualParts();

@@ -1,0 +1,114 @@
+using Orca.TestKit;
+using Orca.Tests.Tool;
+
+namespace Orca.Tests.Ci;
+
+/// <summary>Runs the scripts of <c>.ci</c> in a small repository, whose long parts write their names to a file.</summary>
+public sealed class StalePartsTests : IDisposable
+{
+    private const string Both = "one two";
+
+    private readonly TempFolder _folder = new();
+
+    public StalePartsTests()
+    {
+        // It would otherwise install the servers of the real parts.
+        Assert.SkipUnless(Environment.GetEnvironmentVariable("CI") == "true", "Only .ci/run prepares the machine for .ci/run.");
+        Directory.CreateDirectory(_folder.At(".ci"));
+        foreach (var script in Directory.GetFiles(Repository.PathOf(".ci")))
+        {
+            File.Copy(script, _folder.At(".ci", Path.GetFileName(script)));
+        }
+
+        _folder.Write(".gitignore", "artifacts/");
+        _folder.Write("src/code", "first");
+        _folder.Write("docs/page", "first");
+        WritePart("one", "# Reads: docs/page");
+        WritePart("two", "");
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("src/code", Both)]
+    [InlineData("a new folder/file", Both)]
+    [InlineData("docs/page", "one")]
+    [InlineData("tests/long/two/data", "two")]
+    [InlineData("docs/other", "")]
+    public async Task Stale_FileHasChanged_RunsOnlyThePartsThatReadIt(string file, string parts)
+    {
+        await CommitAsync();
+        Assert.Equal((0, Both), await RunAsync($".ci/run --stale 10 {Both}"));
+        _folder.Write(file, "second");
+        await CommitAsync();
+
+        Assert.Equal((0, parts), await RunAsync($".ci/run --stale 10 {Both}"));
+    }
+
+    [Fact]
+    public async Task Run_PartHasAPass_RunsItAndAFailureEndsThePass()
+    {
+        WritePart("one", "[ ! -e artifacts/broken ]");
+        await CommitAsync();
+        Assert.Equal((0, Both), await RunAsync($".ci/run --long {Both}"));
+        Assert.Equal((0, Both), await RunAsync($".ci/run {Both}"));
+        _folder.Write("artifacts/broken", "");
+
+        Assert.Equal((1, Both), await RunAsync($".ci/run --long {Both}"));
+        Assert.Equal((1, "one"), await RunAsync($".ci/run --stale 10 {Both}"));
+    }
+
+    [Theory]
+    [InlineData(".ci/run one")]
+    [InlineData("ORCA_SEED=1 .ci/run --long one")]
+    [InlineData("echo second >src/code && .ci/run --long one && git checkout src")]
+    public async Task Run_NotTheWholePartOfTheLastCommit_LeavesItStale(string command)
+    {
+        await CommitAsync();
+
+        Assert.Equal((0, "one"), await RunAsync(command));
+        Assert.Equal((3, ""), await RunAsync(".ci/run --stale 0 one"));
+    }
+
+    [Fact]
+    public async Task Stale_PartTookLongerThanTheTimeLeft_RunsTheOthers()
+    {
+        _folder.Write("tests/long/passes.tsv", "one\t-\t6000\n");
+        await CommitAsync();
+
+        Assert.Equal((3, "two"), await RunAsync($".ci/run --stale 10 {Both}"));
+    }
+
+    [Theory]
+    [InlineData("PackageTests", "Run_OutOnMissingDrive_IsBadInput", 0)]
+    [InlineData("PackageTests", "Run_OutOnMissingDrive", 1)]
+    [InlineData("OtherTests", "Run_OutOnMissingDrive_IsBadInput", 1)]
+    public async Task Run_TestIsSkipped_FailsUnlessTheListNamesIt(string type, string method, int exitCode)
+    {
+        _folder.Write("report.ctrf", $$"""
+            { "results": { "tests": [
+              { "name": "a test", "status": "skipped", "duration": 1500, "extra": { "type": "Acme.{{type}}", "method": "{{method}}" } }
+            ] } }
+            """);
+        WritePart("one", "source .ci/lib.sh && record_tests report.ctrf");
+        await CommitAsync();
+
+        Assert.Equal((exitCode, "one"), await RunAsync(".ci/run one"));
+        Assert.Equal(["skipped\t1.5\ta test"], File.ReadLines(_folder.At("artifacts", "results", "one.tsv")));
+    }
+
+    private void WritePart(string name, string line) =>
+        _folder.Write($"tests/long/{name}/run", $"#!/usr/bin/env bash\necho {name} >>artifacts/ran\n{line}\n");
+
+    private async Task CommitAsync() => Assert.Equal(
+        (0, ""),
+        await RunAsync("chmod +x tests/long/*/run && git init && git add . && git -c user.name=a -c user.email=a@b commit --message a"));
+
+    private async Task<(int ExitCode, string Parts)> RunAsync(string command)
+    {
+        var log = _folder.Write("artifacts/ran", "");
+        var ended = await OrcaProcess.RunCommandAsync(["bash", "-c", command], _folder.Path, ("ORCA_SEED", ""), ("ORCA_PACKAGES", ""));
+        TestContext.Current.TestOutputHelper!.WriteLine(ended.ToString());
+        return (ended.ExitCode, string.Join(' ', File.ReadLines(log).Order(StringComparer.Ordinal)));
+    }
+}
