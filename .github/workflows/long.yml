@@ -1,12 +1,12 @@
-# Runs parts of '.ci/run --long', each in a separate job.
+# Runs all parts of '.ci/run --long', each in a separate job.
 name: Long parts
 on:
   workflow_call:
     inputs:
-      parts:
-        description: The names of the parts, separated by spaces. By default, all that .ci/run has.
-        type: string
-        default: ""
+      new-seeds:
+        description: Whether randomized tests begin at another seed in each run, and fuzz tests run for longer.
+        type: boolean
+        default: false
 permissions:
   contents: read
 defaults:
@@ -20,9 +20,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - id: list
-        env:
-          PARTS: ${{ inputs.parts }}
-        run: xargs .ci/run --list <<<"$PARTS" | jq --raw-input --raw-output '"parts=\(split(" "))"' >>"$GITHUB_OUTPUT"
+        run: .ci/run --list | jq --raw-input --raw-output '"parts=\(split(" "))"' >>"$GITHUB_OUTPUT"
 
   part:
     name: ${{ matrix.part }}
@@ -74,8 +72,16 @@ jobs:
         run: |
           git config --system --add safe.directory '*' # The checkout belongs to the runner's user.
           apt-get -qq update
+      - name: Choose new seeds
+        if: inputs.new-seeds && (matrix.part == 'tests' || matrix.part == 'integration')
+        run: printf 'ORCA_FIRST_SEED=%s\nORCA_FUZZ_SECONDS=60\n' "$((GITHUB_RUN_ID % 1000000000))" | tee -a "$GITHUB_ENV"
       - name: Run the part
         env:
           PART: ${{ matrix.part }}
           ORCA_STORES: http://opensearch:9200 http://elasticsearch:9200
         run: .ci/run --long "$PART"
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with:
+          name: results-${{ matrix.part }}
+          path: artifacts/results

@@ -13,9 +13,23 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, windows-latest, macos-latest]
+        os: [windows-latest, macos-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: dotnet test
+
+  linux:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    # No test may be skipped, and some need root to mount disks and to create namespaces.
+    container:
+      image: buildpack-deps:bookworm
+      options: --init --privileged --shm-size 1g
     steps:
       - uses: actions/checkout@v5
         with:
@@ -23,9 +37,18 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - name: Test
-        if: runner.os != 'Linux'
-        run: dotnet test
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - name: Test with servers and linters
-        if: runner.os == 'Linux'
-        run: .ci/run
+        run: |
+          git config --system --add safe.directory '*' # The checkout belongs to the runner's user.
+          .ci/run
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with:
+          name: results
+          path: artifacts/results

@@ -8,10 +8,9 @@ on:
 permissions:
   contents: read
 jobs:
+  # All parts, on the tag's own source. No recorded pass counts.
   test:
     uses: ./.github/workflows/long.yml
-    with:
-      parts: tests integration stores lint samples site end-to-end released laws verdicts streams cost network pages blazor recordings causes
 
   release:
     needs: test

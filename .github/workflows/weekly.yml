@@ -8,6 +8,19 @@ permissions:
 jobs:
   long:
     uses: ./.github/workflows/long.yml
+    with:
+      new-seeds: true
+
+  busy:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - name: Test on a busy machine
+        run: .ci/busy
 
   localdb:
     runs-on: windows-latest
