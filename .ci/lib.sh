@@ -151,6 +151,17 @@ CONF
   serve "$work/nginx.log" "$port" nginx -p "$work" -c nginx.conf -e stderr
 }
 
+# start_relay ADDRESS: forwards connections to that address of this machine, and sets its own as $relay.
+# A leader asks no watcher if it finds a .NET process at the target's port.
+start_relay() {
+  local port
+  install_missing node=nodejs || return
+  port="$(free_ports 1)" && relay="http://127.0.0.1:$port"
+  serve "$work/relay.log" "$port" node -e "net.createServer({ noDelay: true }, client =>
+    stream.pipeline(client, net.connect({ host: '127.0.0.1', port: new URL('$1').port, noDelay: true }), client, () => {}))
+    .listen($port, '127.0.0.1')"
+}
+
 # start_target: starts the sample shop. Sets its addresses $target and $echo.
 start_target() {
   local shop
