@@ -51,11 +51,19 @@ public sealed class ElasticsearchSinkTests
     [Fact]
     public async Task EndAsync_LargeRequestsRejected_SendsSmallerOnes()
     {
+        using var isEnding = new ManualResetEventSlim();
         await using var server = await FakeElasticsearch.StartAsync();
-        server.Fault = (_, ids) => ids.Count > 40 ? new() { Status = 429 } : null;
+        server.Fault = (_, ids) =>
+        {
+            isEnding.Wait(CancellationToken.None);
+            return ids.Count > 40 ? new() { Status = 429 } : null;
+        };
         await using var setting = new StoreSetting(server.Url, new FastClock());
 
-        var sink = await setting.StoreAsync(Run);
+        // All documents wait before the first response. A sink that keeps up with the run would send each interval alone.
+        var storing = setting.StoreAsync(Run);
+        isEnding.Set();
+        var sink = await storing;
 
         Assert.Empty(sink.Problems);
         Assert.Equal(StoreSetting.Expect(Run), server.Documents);
