@@ -12,7 +12,8 @@ hash_files() (
   cp --preserve=timestamps "$(git rev-parse --git-path index)" "$index"
   export GIT_INDEX_FILE="$index"
   git add --all || exit
-  { dotnet --list-sdks | cut -d ' ' -f 1 && git ls-files --stage -- "$@"; } | sha256sum | cut -c 1-16
+  listing="$(dotnet --list-sdks | cut -d ' ' -f 1 && git -c core.quotePath=true ls-files --stage -- "$@")" || exit
+  sha256sum <<<"$listing" | cut -c 1-16
 )
 
 # cached NAME KEY COMMAND…: prints the folder that the command has filled for this key. The command gets an empty folder as its last

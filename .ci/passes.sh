@@ -22,14 +22,17 @@ hash_inputs() {
   [ -n "$changes" ] || hash_files "${inputs[@]}"
 }
 
+# read_passes: prints the first whole line of each part. A merge can leave several, and its marks.
+read_passes() { [ ! -e "$passes" ] || awk '{ sub(/\r$/, "") } NF == 3 && $3 ~ /^[0-9]+$/ && !seen[$1]++' "$passes"; }
+
 # recorded PART COLUMN
-recorded() { [ ! -e "$passes" ] || awk -v part="$1" -v column="$2" '{ sub(/\r$/, "") } $1 == part { print $column }' "$passes"; }
+recorded() { read_passes | awk -v part="$1" -v column="$2" '$1 == part { print $column }'; }
 
 # record_part PART HASH SECONDS
 record_part() (
   exec 8>>"$passes"
   flock 8
-  others="$(grep -v "^$1[[:space:]]" "$passes" || true)"
+  others="$(read_passes | awk -v part="$1" '$1 != part')"
   printf '%s\n%s\t%s\t%s\n' "$others" "$@" | grep . | LC_ALL=C sort >"$passes"
 )
 
@@ -66,7 +69,7 @@ run_stale() {
     left=$((deadline - SECONDS)) code=0
     [ "$seconds" -lt "$left" ] || continue
     [ -n "$(hash_inputs "$part")" ] || { echo "$part doesn't run, because its inputs aren't committed."; continue; }
-    run_within "$left" "$root/.ci/run" --long "$part" || code=$?
+    ORCA_RESULTS="${results:?}/$part" run_within "$left" "$root/.ci/run" --long "$part" || code=$?
     case "$code" in
       0) ;;
       124) echo "The time ended during $part."; record_part "$part" - "$left" ;;
@@ -85,10 +88,21 @@ run_stale() {
 
 # run_within SECONDS COMMAND…: 'timeout' stops the command with its children. They are in a separate group, which Ctrl-C doesn't reach.
 run_within() {
-  local code=0
+  local code=0 group
   timeout "$1" env --default-signal=INT,QUIT "${@:2}" &
-  trap 'kill $!; wait; exit 130' INT TERM
-  wait $! || code=$?
-  trap - INT TERM
+  group=$!
+  trap 'end_group "$group"; exit 130' HUP INT TERM
+  wait "$group" || code=$?
+  if [ "$code" -eq 124 ]; then await_group "$group"; else end_group "$group"; fi
+  trap - HUP INT TERM
   return "$code"
+}
+
+end_group() { if kill -TERM -- "-$1" 2>/dev/null; then await_group "$1"; fi; }
+
+# await_group ID: gives its processes a minute to clean up, and then kills them.
+await_group() {
+  local deadline=$((SECONDS + 60))
+  while [ "$SECONDS" -lt "$deadline" ] && kill -0 -- "-$1" 2>/dev/null; do sleep 0.2; done
+  kill -KILL -- "-$1" 2>/dev/null || :
 }

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Keeps what ran in artifacts/results. PART.tsv has each test's status, seconds, and name.
-results="${root:?}/artifacts/results"
+# With --stale, ORCA_RESULTS gives each part a separate folder there.
+results="${ORCA_RESULTS:-${root:?}/artifacts/results}"
 
 # count_tests OPTION…: runs 'dotnet test', and records its tests.
 count_tests() {

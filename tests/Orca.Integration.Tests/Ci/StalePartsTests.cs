@@ -56,11 +56,13 @@ public sealed class StalePartsTests : IDisposable
 
         Assert.Equal((1, Both), await RunAsync($".ci/run --long {Both}"));
         Assert.Equal((1, "one"), await RunAsync($".ci/run --stale 10 {Both}"));
+        Assert.StartsWith("failed", File.ReadAllText(_folder.At("artifacts", "results", "one", "parts.txt")));
     }
 
     [Theory]
     [InlineData(".ci/run one")]
     [InlineData("ORCA_SEED=1 .ci/run --long one")]
+    [InlineData("dotnet() { false; }; export -f dotnet; .ci/run --long one && ! grep -v -e - tests/long/passes.tsv")]
     [InlineData("echo second >src/code && .ci/run --long one && git checkout src")]
     public async Task Run_NotTheWholePartOfTheLastCommit_LeavesItStale(string command)
     {
@@ -77,6 +79,16 @@ public sealed class StalePartsTests : IDisposable
         await CommitAsync();
 
         Assert.Equal((3, "two"), await RunAsync($".ci/run --stale 10 {Both}"));
+    }
+
+    [Fact]
+    public async Task Stale_RecordHasAConflict_RepairsIt()
+    {
+        var record = _folder.Write("tests/long/passes.tsv", "<<<<<<< HEAD\none\ta\t1\n=======\none\tb\t2\n>>>>>>> other\n");
+        await CommitAsync();
+
+        Assert.Equal((0, Both), await RunAsync($".ci/run --stale 10 {Both}"));
+        Assert.Equal(["one", "two"], File.ReadLines(record).Select(line => line.Split('\t')[0]));
     }
 
     [Theory]
@@ -107,7 +119,8 @@ public sealed class StalePartsTests : IDisposable
     private async Task<(int ExitCode, string Parts)> RunAsync(string command)
     {
         var log = _folder.Write("artifacts/ran", "");
-        var ended = await OrcaProcess.RunCommandAsync(["bash", "-c", command], _folder.Path, ("ORCA_SEED", ""), ("ORCA_PACKAGES", ""));
+        var ended = await OrcaProcess.RunCommandAsync(
+            ["bash", "-c", command], _folder.Path, ("ORCA_SEED", ""), ("ORCA_PACKAGES", ""), ("ORCA_RESULTS", ""));
         TestContext.Current.TestOutputHelper!.WriteLine(ended.ToString());
         return (ended.ExitCode, string.Join(' ', File.ReadLines(log).Order(StringComparer.Ordinal)));
     }
