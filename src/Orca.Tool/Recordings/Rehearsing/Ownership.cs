@@ -94,7 +94,7 @@ internal sealed class Ownership
         var (wanted, places) = (choice.Wanted, choice.Candidates.FindAll(evidence.Has));
         if (choice.Taken is { } taken && evidence.HasChanged(taken))
         {
-            return IsAccountedFor(choice, taken, places, evidence) ? null : taken;
+            return !evidence.Refutes(taken, wanted, places) && IsAccountedFor(choice, taken, places, evidence) ? null : taken;
         }
 
         // The recorded value is that of the recorded account, if this account has got another one under its name.

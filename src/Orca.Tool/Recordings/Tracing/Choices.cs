@@ -100,7 +100,8 @@ internal sealed class Choices(Journey journey, Sources sources, Learned evidence
         // Of equal ones, the latest stays first.
         return wanted.IsDistinct
             ? [.. usable.OrderBy(place => (place.IsEcho, place.IsByPosition, HasStayed(place), place.IsInList))]
-            : [.. usable.OrderBy(place => (!place.Fits(wanted), claimed.Contains(place), place.Key != used?.Key))
+            : [.. usable.OrderBy(place => evidence.Refutes(place, wanted, candidates))
+                .ThenBy(place => (!place.Fits(wanted), claimed.Contains(place), place.Key != used?.Key))
                 .ThenBy(place => (place.IsInList || !wanted.Fits(place.Name, ""), place.IsEcho))
                 .ThenBy(place => place.Creator is null)
                 .ThenBy(HasStayed)

@@ -34,4 +34,12 @@ internal sealed record Learned
     public bool HasChanged(Place place) => Has(place) && !HasStayed(place);
 
     public bool HasStayed(Place place) => Seen.GetValueOrDefault(place.Key) == place.Text;
+
+    /// <summary>Returns whether a response to a change named something else, such as a job, than the item with the stored text.</summary>
+    public bool Refutes(Place place, Wanted wanted, List<Place> candidates)
+    {
+        var items = candidates.FindAll(item => item is { IsInList: true, IsByPosition: false, LooksLikeId: true, Creator: not null }
+            && item.Creator == place.Creator && item.Fits(wanted) && Has(item));
+        return Has(place) && items is not [] && items.TrueForAll(item => Seen[item.Key] != Seen[place.Key]);
+    }
 }

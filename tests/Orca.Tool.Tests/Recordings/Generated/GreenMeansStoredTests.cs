@@ -25,6 +25,15 @@ public sealed class GreenMeansStoredTests
     }
 
     [Fact]
+    public async Task Rehearsal_JobWithTheIdAndTheNameOfItsList_WritesToTheList()
+    {
+        var trial = await Trial.RunAsync(349, rehearses: true);
+
+        Assert.True(trial is { Fault: null, Trespasses: [] }, trial.Story);
+        Assert.Contains("$\"/api/spiski/{spiskiId}/zapisi\"", trial.Story);
+    }
+
+    [Fact]
     [Trait("Duration", "Slow")]
     public async Task RehearsedTest_OfAnySeed_StoresWhatItCountsOrFails()
     {
