@@ -123,18 +123,33 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         ];
         parameters.Add((PlanFingerprint.RequestsParameter, PlanFingerprint.Hash(List.Requests.Select(request => request.Name))));
         parameters.ForEach(parameter => builder.Parameter(parameter.Key, parameter.Value));
-        return parameters.Sum(parameter => parameter.Value.Length) > PlanLimits.MaxLayerLength - PlanLimits.MaxTextLength * 4 ? new Problem(RequestFiles.TooLarge)
-            : !ConfiguredRun.ReadOverrides(options).TryGet(out var overrides, out var problems) || !builder.Build(overrides).TryGet(out var plan, out problems) ? problems
-            : IsUrl && plan.Scenarios[0].Http.Auth is { User: null, Accounts: null, Scheme: not AuthScheme.OAuth2 }
-                ? new Problem("The login has no account.") { Advice = "Add --account name:password, and leave them out of the URL." }
-            : plan.Scenarios[0].Http.RenewsLogin && LoginToken.Find(List.Requests) is null
-                ? new Problem("'--renew-login' finds no token: no request sends a value from --login in a header.")
-                {
-                    Advice = "Add --login login.http, and a header such as 'Authorization: Bearer {{login.response.body.$.accessToken}}'.",
-                }
-            : plan.Target is { Scheme: "http" or "https" } ? plan with { Package = new(BuiltInPackage.Id, OrcaVersion.Number) }
-            : new Problem("The first request has no HTTP server.") { Advice = "Write its whole address, or add --target https://localhost:5001." };
+        if (parameters.Sum(parameter => parameter.Value.Length) > PlanLimits.MaxLayerLength - PlanLimits.MaxTextLength * 4)
+        {
+            return new Problem(RequestFiles.TooLarge);
+        }
+
+        if (!ConfiguredRun.ReadOverrides(options).TryGet(out var overrides, out var problems)
+            || !builder.Build(overrides).TryGet(out var plan, out problems))
+        {
+            return problems;
+        }
+
+        return FindProblem(plan) is { } problem ? problem : plan with { Package = new(BuiltInPackage.Id, OrcaVersion.Number) };
     }
+
+    private Problem? FindProblem(RunPlan plan) => plan.Scenarios[0].Http switch
+    {
+        { Auth: { User: null, Accounts: null, Scheme: not AuthScheme.OAuth2 } } when IsUrl =>
+            new("The login has no account.") { Advice = "Add --account name:password, and leave them out of the URL." },
+        { RenewsLogin: true } when LoginToken.Find(List.Requests) is null =>
+            new("'--renew-login' finds no token: no request sends a value from --login in a header.")
+            {
+                Advice = "Add --login login.http, and a header such as 'Authorization: Bearer {{login.response.body.$.accessToken}}'.",
+            },
+        _ when plan.Target is not { Scheme: "http" or "https" } =>
+            new("The first request has no HTTP server.") { Advice = "Write its whole address, or add --target https://localhost:5001." },
+        _ => null,
+    };
 
     public Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) =>
         Task.FromResult(Prepare(options, drones));
