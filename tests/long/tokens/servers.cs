@@ -1,5 +1,6 @@
 #:sdk Microsoft.NET.Sdk.Web
 #:property PublishAot=false
+#:package Grpc.AspNetCore.HealthChecks@2.85.0
 #:package Microsoft.AspNetCore.Authentication.JwtBearer@10.0.*
 #:package Microsoft.AspNetCore.Identity.EntityFrameworkCore@10.0.*
 #:package Microsoft.AspNetCore.OpenApi@10.0.*
@@ -9,12 +10,14 @@
 // With --role provider, OpenIddict. Otherwise, an API that takes the tokens of --openiddict, of --oidc, and of its own MapIdentityApi.
 // Tokens live for --seconds. Each request adds a line of JSON to the file --log.
 using System.Collections.Concurrent;
+using System.Net.WebSockets;
 using System.Security.Claims;
 using System.Text.Json;
 using Microsoft.AspNetCore;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.AspNetCore.Identity.EntityFrameworkCore;
+using Microsoft.AspNetCore.SignalR;
 using Microsoft.EntityFrameworkCore;
 using OpenIddict.Abstractions;
 using static OpenIddict.Abstractions.OpenIddictConstants;
@@ -98,9 +101,11 @@ WebApplication CreateApi()
     builder.Services.Configure<PasswordHasherOptions>(options => options.IterationCount = 1);
     builder.Services.Configure<Microsoft.AspNetCore.Authentication.BearerToken.BearerTokenOptions>(
         IdentityConstants.BearerScheme, options => options.BearerTokenExpiration = lifetime);
+    builder.Services.AddSignalR();
+    builder.Services.AddGrpcHealthChecks().AddCheck("api", () => new(Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus.Healthy));
     var app = builder.Build();
     UseLog(app, context => new { run = context.Request.Headers["X-Run"].ToString(), user = context.User.Identity?.Name });
-    app.UseAuthentication().UseAuthorization();
+    app.UseWebSockets().UseAuthentication().UseAuthorization();
     app.MapOpenApi();
     app.MapIdentityApi<IdentityUser>().ExcludeFromDescription();
     app.MapGet("/callback", () => Results.Content("<title>Notes</title>", "text/html")).ExcludeFromDescription();
@@ -109,6 +114,17 @@ WebApplication CreateApi()
         await Task.Delay(wait ?? 0);
         return "3 orders";
     }).RequireAuthorization(policy => policy.AddAuthenticationSchemes("openiddict", "oidc").RequireAuthenticatedUser());
+
+    var streams = app.MapGroup("").ExcludeFromDescription()
+        .RequireAuthorization(policy => policy.AddAuthenticationSchemes("openiddict").RequireAuthenticatedUser());
+    streams.MapGrpcHealthChecksService();
+    streams.MapHub<EchoHub>("/hub");
+    streams.Map("/socket", async context =>
+    {
+        using var socket = await context.WebSockets.AcceptWebSocketAsync();
+        await socket.ReceiveAsync(new byte[16], context.RequestAborted);
+        await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, context.RequestAborted);
+    });
 
     var notes = new ConcurrentDictionary<Guid, (string? Owner, Note Note)>();
     var group = app.MapGroup("/notes").RequireAuthorization(policy =>
@@ -136,5 +152,10 @@ void UseLog(WebApplication app, Func<HttpContext, object?> describe) => app.Use(
 });
 
 internal sealed record Note(Guid? Id, string Text);
+
+internal sealed class EchoHub : Hub
+{
+    public string Echo(string text) => $"{text} {Context.User?.Identity?.IsAuthenticated}";
+}
 
 internal sealed class Store(DbContextOptions<Store> options) : IdentityDbContext(options);
