@@ -21,13 +21,13 @@ await LoadTest.Create(args)
     .Target(shop.Urls.Single())
     .Scenario("health", Load.Rate(200).For(seconds: 5), async (user, ct) =>
     {
-        // All users share the drone's HTTP/2 connections. Use the client that your own .proto file generates in the same way.
         using var channel = GrpcChannel.ForAddress(user.Context.Target!, new() { HttpHandler = user.HttpHandler });
         var client = new Health.HealthClient(channel);
-        var answer = await client.CheckAsync(new(), cancellationToken: ct);
+        var deadline = DateTime.UtcNow.AddSeconds(10);
+        var answer = await client.CheckAsync(new(), deadline: deadline, cancellationToken: ct);
         user.Check("serving", answer.Status == HealthCheckResponse.Types.ServingStatus.Serving);
 
-        using var watch = client.Watch(new(), cancellationToken: ct);
+        using var watch = client.Watch(new(), deadline: deadline, cancellationToken: ct);
         await watch.ResponseStream.MoveNext(ct);
     })
     .Threshold("health p99 < 100ms")

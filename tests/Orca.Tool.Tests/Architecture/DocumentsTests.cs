@@ -18,7 +18,7 @@ public sealed partial class DocumentsTests
     // What is no command of Orca's: run by tests/long/end-to-end/run, or the machine's own.
     private static readonly string[] OtherCommands =
         ["dotnet", ".ci/", "tests/long/", "deploy/", "kubectl", "redis-server", "prometheus", "vmagent", "systemctl", "systemd-analyze", "install", "useradd", "curl", "cd", "git", "export", "for file in", "ORCA_", "npm", "docker", "kill", "apt-get", "bash", "jq", "bench/", "mv", "mkdir",
-            "micromamba"];
+            "micromamba", "cp"];
 
     // The index, and the addresses that the READMEs of released packages name.
     private static readonly string[] Signposts = ["docs/README.md", "docs/install.md", "docs/diagnose.md"];
