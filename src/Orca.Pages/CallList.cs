@@ -7,6 +7,13 @@ using Orca.Pages.Values;
 namespace Orca.Pages;
 
 /// <summary>The calls that pages send by themselves, from the data file of a recorded test. Thread-safe.</summary>
+/// <remarks>
+/// Each line is a JSON object with a <c>part</c> (the number of its group) and an <c>address</c>. It can also have a <c>method</c>,
+/// <c>headers</c>, a body in <c>json</c> or URL-encoded in <c>form</c>, the seconds to <c>think</c> before it, <c>together</c> to send it
+/// beside the line above, the expected <c>status</c>, and expected JSON values in <c>ensure</c>. To omit a request, delete its line.
+/// <c>{{token}}</c> stands for a value that the test passes. Orca fills in <c>{{$guid}}</c>, <c>{{$cookie name}}</c>, and the current
+/// time: <c>{{$timestamp}}</c>, <c>{{$milliseconds}}</c>, and <c>{{$now}}</c> (ISO 8601 in UTC, without the Z).
+/// </remarks>
 public sealed partial class CallList
 {
     private readonly string _file;
