@@ -38,7 +38,8 @@ internal sealed class BacklogGrowth(ScenarioMeasurement work, ScenarioMeasuremen
 
     /// <summary>Decides it.</summary>
     /// <param name="distanceSpread">By how many milliseconds the round trips of the drones differ.</param>
-    public FellBehind Judge(double distanceSpread)
+    /// <param name="drones">The parts of the work that each drone has measured.</param>
+    public FellBehind Judge(double distanceSpread, List<ScenarioSnapshot> drones)
     {
         // A test may go on after a request's timeout.
         var unanswered = Lost + Math.Max(0, work.Requests.Sum(http => WorkRates.CountTimeouts(http.Errors)) - _timeouts);
@@ -53,15 +54,18 @@ internal sealed class BacklogGrowth(ScenarioMeasurement work, ScenarioMeasuremen
             return FellBehind.No;
         }
 
-        var (beginnings, delay) = (ListBeginnings(), FindOwnDelay(distanceSpread));
-        var surplus = beginnings.Max(beginning => CountSurplus(beginning, delay));
+        var delay = FindOwnDelay(distanceSpread);
+        var surplus = ListBeginnings().Max(beginning => CountSurplus(beginning, delay));
         if (!Exceeds(surplus, Notable))
         {
             // On a saturated link or processor, later arrivals hold up the first ones too, whose times then explain anything.
             return Exceeds(left, MostLeft) ? FellBehind.Possibly : FellBehind.No;
         }
 
-        if (beginnings.Max(beginning => WeighQuickBeginning(beginning, delay)) + WeighSlowEnd(delay) > SureEvidence)
+        // A backlog on one drone's link hides among the quick times of the others. But each drone gives chance one more try.
+        var ofDrones = drones.Select(drone => new BacklogGrowth(drone.Measured, drone.WarmUp, planned, measured))
+            .Select(own => own.WeighQuickBeginning(own.FindOwnDelay(distanceSpread: 0)) - Math.Log(drones.Count));
+        if (ofDrones.Append(WeighQuickBeginning(delay)).Max() + WeighSlowEnd(delay) > SureEvidence)
         {
             return FellBehind.Yes;
         }
@@ -82,9 +86,10 @@ internal sealed class BacklogGrowth(ScenarioMeasurement work, ScenarioMeasuremen
     }
 
     // An arrival isn't in a backlog because the drone started it late, its user had to log in, or a far drone took over the load.
+    // But a backlog also holds up logins, so only the quickest one counts.
     private long FindOwnDelay(double distanceSpread)
     {
-        var login = work.Steps.GetValueOrDefault(StepMeasurement.StartUser)?.Service?.ValueAt(25) ?? 0;
+        var login = work.Steps.GetValueOrDefault(StepMeasurement.StartUser)?.Service?.Min ?? 0;
         var requests = Math.Max(1, work.Requests.Sum(http => http.Requests) / Math.Max(1.0, work.Started));
         return work.Lateness.ValueAt(99) + login + (long)(1e6 * distanceSpread * requests);
     }
@@ -100,6 +105,8 @@ internal sealed class BacklogGrowth(ScenarioMeasurement work, ScenarioMeasuremen
     }
 
     /// <summary>Weighs the evidence that more of the later arrivals exceeded some time than of those at the beginning.</summary>
+    private double WeighQuickBeginning(long delay) => ListBeginnings().Max(beginning => WeighQuickBeginning(beginning, delay));
+
     private double WeighQuickBeginning(Beginning beginning, long delay)
     {
         // An iteration that failed sooner than any other ended didn't wait in the backlog.

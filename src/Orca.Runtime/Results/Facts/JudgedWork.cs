@@ -34,6 +34,9 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     /// <summary>Gets by how many milliseconds the round trips of the drones differ.</summary>
     public double DistanceSpread { get; init; }
 
+    /// <summary>Gets the newest snapshot of each drone.</summary>
+    public List<Snapshot> Drones { get; init; } = [];
+
     /// <summary>Gets what finds the work of a location, or null.</summary>
     public Func<string, JudgedWork>? Locate { get; init; }
 
@@ -113,6 +116,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         _rates[scenario] ??= new(work.Measured[scenario], work.WarmUp[scenario], planned[scenario], WindowOf(scenario, to))
         {
             DistanceSpread = DistanceSpread,
+            Drones = Drones.Count < 2 ? [] : [.. Drones.Select(drone => work.FindScenario(drone, scenario)).OfType<ScenarioSnapshot>()],
         };
 
     /// <summary>Gets how often the target finished an iteration, a step, a request, or a metric's value in a second.</summary>

@@ -89,6 +89,7 @@ internal sealed class RunOutcome(
     {
         IsDone = ending.IsDone,
         DistanceSpread = Drones.Count == 0 ? 0 : Drones.Max(drone => drone.Distance) - Drones.Min(drone => drone.Distance),
+        Drones = [.. Drones.Select(drone => drone.Member.Newest!)],
         Locate = Whole is null ? location => In(location).Judged : null,
         Part = Whole is null ? null : new(Whole.Judged, Share, LacksDrones || Cut.Count > 0, Whole.Locations),
         Uncut = Uncut?.Judged,

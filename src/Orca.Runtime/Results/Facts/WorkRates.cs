@@ -18,8 +18,11 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
     /// <inheritdoc cref="JudgedWork.DistanceSpread"/>
     public double DistanceSpread { get; init; }
 
+    /// <summary>Gets each drone's part of the work, if there are several.</summary>
+    public List<ScenarioSnapshot> Drones { get; init; } = [];
+
     public FellBehind FellBehind => _fellBehind ??= planned.IsOpen && Times.Length > TimeSpan.Zero
-        ? new BacklogGrowth(work, warmUp, planned, measured).Judge(DistanceSpread)
+        ? new BacklogGrowth(work, warmUp, planned, measured).Judge(DistanceSpread, Drones)
         : FellBehind.No;
 
     private LoadTimes Times => field ??= planned.Times.Within(measured.From, measured.To);
