@@ -40,15 +40,23 @@ var processes = new List<Process>();
 foreach (var step in job["steps"]!.AsArray().OfType<JsonNode>())
 {
     var name = (step["name"] ?? step["uses"] ?? step["run"])!.GetValue<string>();
-    if (failed && step["if"]?.GetValue<string>().Contains("!cancelled()") != true)
+    var condition = step["if"]?.GetValue<string>() ?? "";
+    var onlyOn = Regex.Match(condition, @"github\.event_name == '(\w+)'").Groups[1].Value;
+    if ((failed && !condition.Contains("!cancelled()")) || (onlyOn != "" && onlyOn != Environment.GetEnvironmentVariable("GITHUB_EVENT_NAME")))
     {
         Console.WriteLine($"--- {name}: skipped");
         continue;
     }
 
-    // Of the actions, only the upload uses what the commands made.
-    var action = step["uses"]?.GetValue<string>() ?? "";
-    var command = action.StartsWith("actions/upload-artifact@") ? $"ls -l {step["with"]!["path"]}" : step["run"]?.GetValue<string>();
+    // Of the actions, only these use what the commands made. The cache has one entry.
+    var path = step["with"]?["path"];
+    var command = step["uses"]?.GetValue<string>().Split('@')[0] switch
+    {
+        "actions/upload-artifact" => $"ls -l {path}",
+        "actions/cache/save" => $"tar -cf cache.tar {path}",
+        "actions/cache/restore" => $"tar -xf cache.tar {path}",
+        _ => step["run"]?.GetValue<string>(),
+    };
     if (command is null)
     {
         continue;

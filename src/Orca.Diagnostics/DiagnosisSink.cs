@@ -1,4 +1,5 @@
 using Orca.Diagnostics.Claims;
+using Orca.Diagnostics.Counting;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Rules;
 using Orca.Plans;
@@ -18,17 +19,27 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
     private RunPlan? _plan;
     private DateTimeOffset? _start;
     private int _nextInterval;
+    private Observations? _seen;
 
     public string Name => "diagnosis";
 
     /// <summary>Gets the swarm whose clock times the run, or null if that is this machine's.</summary>
     public WatcherList? Swarm { get; init; }
 
+    public WatchGoal Goal { get => _model.Goal; init => _model.Goal = value; }
+
     public TimeSpan Delay => sources.Max(source => source.Delay);
 
     private TimeSpan SwarmAhead => Swarm?.StoreAhead ?? default;
 
-    public RunPlan Prepare(RunPlan plan) => _plan = plan with { Traces = plan.Traces ?? new() };
+    private bool Counts => Goal != WatchGoal.Diagnosis;
+
+    public RunPlan Prepare(RunPlan plan)
+    {
+        var traces = plan.Traces ?? new();
+        BeginCounting(plan);
+        return _plan = plan with { Traces = Counts ? traces with { PerEndpoint = true } : traces };
+    }
 
     // Counters of waiters begin at zero, so the sources start before the load. A leader that takes over has no plan yet.
     public async ValueTask<Problem?> CheckAsync(CancellationToken ct)
@@ -72,7 +83,9 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
             return;
         }
 
-        _model.NoteGap("The leader was replaced, so causes come only from the time after that.");
+        BeginCounting(started.Plan);
+        _model.Add(new Observation.Gap(
+            $"The leader was replaced, so {(Counts ? "counts" : "causes")} come only from the time after that.", At: null, IsLoss: Counts));
         foreach (var source in sources)
         {
             if (await source.StartAsync(_model, started.Plan, ct).ConfigureAwait(false) is { } problem)
@@ -103,24 +116,25 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
         }
     }
 
+    public async ValueTask<TargetWork?> CountAsync(RunReport report, CancellationToken ct) =>
+        Counts && await CompleteAsync(report, ct).ConfigureAwait(false) is { } seen
+            ? WorkSummary.Create(_model.ReadWork(report.StartTime!.Value - SwarmAhead), seen.Services, report)
+            : null;
+
     public async ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct)
     {
-        // Sinks get the last intervals only after the report is stored.
-        foreach (var interval in report.Intervals.Where(interval => interval.Detail is not null))
-        {
-            AddRequests(interval);
-        }
-
-        var figures = RunFigures.Of(report);
-        var isWrong = new Trouble(figures).Exists;
-        await Task.WhenAll(sources.Select(source => source.CompleteAsync(isWrong, ct))).ConfigureAwait(false);
-        if (report.StartTime is not { } start)
+        if (await CompleteAsync(report, ct).ConfigureAwait(false) is not { } seen)
         {
             return report;
         }
 
         report = report with { Intervals = [.. report.Intervals.Select(AddLateValues)] };
-        var seen = _model.Complete(start - SwarmAhead);
+        if (Goal == WatchGoal.Counts)
+        {
+            return report;
+        }
+
+        var figures = RunFigures.Of(report);
         if (Environment.GetEnvironmentVariable(StoredRun.FolderVariable) is [_, ..] folder)
         {
             StoredRun.Write(Path.Combine(Directory.CreateDirectory(folder).FullName, report.RunId + StoredRun.Extension), seen, figures);
@@ -135,6 +149,33 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
         {
             await source.DisposeAsync().ConfigureAwait(false);
         }
+    }
+
+    private void BeginCounting(RunPlan plan)
+    {
+        if (Counts)
+        {
+            _model.BeginCounting(plan.WarmUp);
+        }
+    }
+
+    /// <summary>Stops the sources, once. Returns what they saw, or null if the load never began.</summary>
+    private async Task<Observations?> CompleteAsync(RunReport report, CancellationToken ct)
+    {
+        if (_seen is not null)
+        {
+            return _seen;
+        }
+
+        // Sinks get the last intervals only after the report is stored.
+        foreach (var interval in report.Intervals.Where(interval => interval.Detail is not null))
+        {
+            AddRequests(interval);
+        }
+
+        var isWrong = Goal != WatchGoal.Counts && new Trouble(RunFigures.Of(report)).Exists;
+        await Task.WhenAll(sources.Select(source => source.CompleteAsync(isWrong, ct))).ConfigureAwait(false);
+        return _seen = report.StartTime is { } start ? _model.Complete(start - SwarmAhead) : null;
     }
 
     // A watcher's values come late until it counts, and in a long run.

@@ -31,7 +31,16 @@ internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDispo
             sources.Add(new OtlpSource(receiver, clock));
         }
 
-        return new DiagnosisSink(sources, options.WatchedBefore) { Swarm = WatchChannel.Open(swarm, options.Swarm, clock)?.Watchers };
+        return new DiagnosisSink(sources, options.WatchedBefore)
+        {
+            Swarm = WatchChannel.Open(swarm, options.Swarm, clock)?.Watchers,
+            Goal = (options.CountWork, options.Diagnoses) switch
+            {
+                (false, _) => WatchGoal.Diagnosis,
+                (true, false) => WatchGoal.Counts,
+                _ => WatchGoal.Both,
+            },
+        };
     }
 
     public Task WatchAsync(OrcaOptions options, ISwarmConnector swarm, ILogger logger, CancellationToken ct)

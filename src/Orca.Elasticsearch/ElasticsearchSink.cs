@@ -203,7 +203,7 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
             Add(happened);
         }
 
-        foreach (var endpoint in _documents!.CreateEndpoints(report))
+        foreach (var endpoint in _documents!.CreateEndpoints(report).Concat(_documents.CreateWork(report)))
         {
             Add(endpoint);
         }

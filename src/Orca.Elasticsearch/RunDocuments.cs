@@ -6,6 +6,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Orca.Plans;
 using Orca.Results;
 
 namespace Orca.Elasticsearch;
@@ -202,6 +203,7 @@ internal sealed class RunDocuments
             Lateness = Times(totals.Lateness),
             Load = new { totals.Dropped, totals.Missed, totals.Interrupted, Delivered = report.Completeness.Scenarios.Select(scenario => scenario.Delivered).DefaultIfEmpty(0).Min() },
             Thresholds = new { Total = report.Thresholds.Length, Failed = report.Thresholds.Count(threshold => !threshold.Passed) },
+            Work = report.Work?.Allocated is { } bytes ? new { AllocatedBytes = bytes } : null,
             Completeness = new { report.Completeness.IntervalsMissing, DeadLetters = rejected },
         });
     }
@@ -229,6 +231,27 @@ internal sealed class RunDocuments
             _start,
             new { Id = _runId, Name = _runName },
             new { Scope = "endpoint", Phase = "measured", Scenario = new { scenario.Name }, Endpoint = figures },
+            null);
+
+    /// <summary>Creates a document with the target's work for each request to an endpoint, or for each click.</summary>
+    public IEnumerable<byte[]> CreateWork(RunReport report) =>
+        from endpoint in report.Work?.Endpoints ?? []
+        let figures = new
+        {
+            Endpoint = endpoint.Name,
+            endpoint.IsClick,
+            endpoint.Counted,
+            Gap = endpoint.Gap ?? report.Work!.Gaps.FirstOrDefault(gap => gap.Kind != WorkKind.Allocated)?.Text,
+            Queries = endpoint.Queries?.Mean,
+            Calls = endpoint.Calls?.Mean,
+            Exceptions = endpoint.Exceptions?.Mean,
+        }
+        let id = CreateId(endpoint.IsClick ? "click" : "work", endpoint.Scenario, endpoint.Name)
+        select Write(
+            new { create = new { _index = _names.Intervals, _id = id } },
+            _start,
+            new { Id = _runId, Name = _runName },
+            new { Scope = "work", Phase = "measured", Scenario = new { Name = endpoint.Scenario }, Work = figures },
             null);
 
     private IEnumerable<byte[]> CreateScenario(Subject scenario, IntervalFigures figures, object? users)

@@ -68,6 +68,10 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets whether to profile the .NET process under test, on this or another machine, and report why it is slow. Default: no.</summary>
     public bool Diagnose { get; set; }
 
+    /// <summary>Gets or sets whether to count the queries, calls, exceptions, and allocations of the service under test. Default: no.</summary>
+    /// <remarks>The options for a diagnosis then only say where that service is, unless <see cref="Diagnose"/> is set too.</remarks>
+    public bool CountWork { get; set; }
+
     /// <summary>Gets .NET processes that Orca profiles to report why they are slow, by ID, name, or the URL that they listen on. Default: none.</summary>
     public IList<string> DiagnoseProcesses { get; } = [];
 
@@ -130,7 +134,16 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets whether Orca is all that runs in this process.</summary>
     internal bool OwnsProcess { get; set; }
 
-    internal bool FindsListener => Diagnose || (DiagnoseProcesses.Count == 0 && !string.IsNullOrWhiteSpace(DiagnoseRedis));
+    /// <summary>Gets or sets whether a program asks for a diagnosis of the processes that it names.</summary>
+    internal bool DiagnosesNamed { get; set; }
+
+    /// <summary>Gets or sets whether a program's setup has failed, so that there is no target to look for.</summary>
+    internal bool HasNoTarget { get; set; }
+
+    internal bool Diagnoses => Diagnose || DiagnosesNamed || !CountWork;
+
+    internal bool FindsListener => Diagnose || (DiagnoseProcesses.Count == 0
+        && (!string.IsNullOrWhiteSpace(DiagnoseRedis) || (CountWork && !HasNoTarget && string.IsNullOrWhiteSpace(DiagnoseOtlp))));
 
     internal bool WatchesTarget => FindsListener || DiagnoseProcesses.Count > 0 || !string.IsNullOrWhiteSpace(DiagnoseOtlp);
 

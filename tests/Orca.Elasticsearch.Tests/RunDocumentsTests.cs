@@ -85,6 +85,23 @@ public sealed class RunDocumentsTests
     }
 
     [Fact]
+    public void CreateWork_OneKindIsUnknown_HasMappedFieldsForTheOthers()
+    {
+        var endpoint = new EndpointWork { Scenario = "shop", Name = "GET /orders", Queries = new() { Mean = 41 }, Calls = new() };
+        var report = SampleReport.Make() with { Work = new() { Endpoints = [endpoint], Gaps = [new("No exceptions were seen.")] } };
+
+        var lines = Assert.Single(new RunDocuments(report).CreateWork(report));
+
+        var document = JsonElement.Parse(lines.AsSpan(Array.IndexOf(lines, (byte)'\n')));
+        using var templates = JsonDocument.Parse(StoreFiles.Read(StoreFiles.Templates));
+        Assert.Equal((41, 0), (Number(document, "orca.work.queries"), Number(document, "orca.work.calls")));
+        Assert.Null(Find(document, "orca.work.exceptions"));
+        Assert.All(
+            Find(document, "orca.work")!.Value.EnumerateObject(),
+            field => Assert.Contains($"\"orca.work.{field.Name}\"", templates.RootElement.GetRawText(), StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Create_AnyDocument_HasOnlyFieldsOfTemplate()
     {
         using var templates = JsonDocument.Parse(StoreFiles.Read(StoreFiles.Templates));

@@ -19,14 +19,21 @@ internal sealed class CircuitActions
     /// <summary>Returns whether the spans of a source are those of handlers, which the action already stands for.</summary>
     public static bool IsOfBlazor(string source) => source.StartsWith("Microsoft.AspNetCore.Components", StringComparison.Ordinal);
 
+    /// <summary>Returns whether a message to a hub belongs to a traced action.</summary>
+    public static bool IsOfUser(Dictionary<string, string> fields) =>
+        fields.GetValueOrDefault("State") is { Length: <= MaxState } user
+        && user.StartsWith(TracedRequest.StateOfUser, StringComparison.Ordinal);
+
+    /// <summary>Returns the trace of the action that a user began last, or null.</summary>
+    public string? FindTrace(string state) => _traces.GetValueOrDefault(state);
+
     /// <summary>Takes the fields of a message to a hub. Returns its span if it begins a traced action.</summary>
     public ReceivedSpan? Begin(Dictionary<string, string> fields)
     {
         string Field(string name) => fields.GetValueOrDefault(name, "");
 
         var (user, trace) = (Field("State"), Field("TraceId"));
-        var isOfOrca = user.Length <= MaxState && user.StartsWith(TracedRequest.StateOfUser, StringComparison.Ordinal);
-        if (!isOfOrca || _traces.GetValueOrDefault(user) == trace
+        if (!IsOfUser(fields) || _traces.GetValueOrDefault(user) == trace
             || !long.TryParse(Field("Start"), CultureInfo.InvariantCulture, out var start) || start <= 0 || start > DateTime.MaxValue.Ticks)
         {
             return null;

@@ -43,6 +43,7 @@ internal sealed class EventPipeSource(bool findsListener, IReadOnlyList<string> 
             return [new("", new($"Orca watches at most {ObservationSink.MaxServices} processes.") { Advice = "Name them by ID." })];
         }
 
+        List<Task> preparing = [];
         foreach (var (process, name) in processes)
         {
             var attached = await ProcessWatch.StartAsync(process, NameAmong(process, [.. processes.Keys]), sink, clock, ct)
@@ -57,8 +58,11 @@ internal sealed class EventPipeSource(bool findsListener, IReadOnlyList<string> 
             {
                 _watches.Add(watch);
             }
+
+            preparing.Add(watch.PrepareCountingAsync(ct));
         }
 
+        await Task.WhenAll(preparing).ConfigureAwait(false);
         return missing;
     }
 

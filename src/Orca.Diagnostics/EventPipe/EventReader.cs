@@ -30,6 +30,9 @@ internal sealed partial class EventReader(
     private TimeSpan _paused;
     private TimeSpan _locked;
 
+    /// <summary>Gets what counts the work, or null.</summary>
+    public WorkEvents? Work { get; init; }
+
     /// <summary>Reads until the stream ends. Blocks.</summary>
     public void Read(Stream stream)
     {
@@ -47,6 +50,12 @@ internal sealed partial class EventReader(
         source.Clr.ContentionStop += stop =>
             _locked += _lockedSince.Remove(stop.ThreadID, out var since) ? stop.TimeStamp - since : default;
         heap.Follow(source);
+        if (Work is { } work)
+        {
+            source.Clr.ExceptionStart += thrown => work.TakeException(thrown.ExceptionType, thrown, ByClockOfSpans(thrown), _actions);
+            source.Clr.GCAllocationTick += tick => work.TakeAllocation(tick.TypeName, tick.AllocationAmount64, tick);
+        }
+
         source.Dynamic.All += Take;
         source.Process();
         if (source.EventsLost > 0)
@@ -96,7 +105,10 @@ internal sealed partial class EventReader(
         switch (data.ProviderName, data.EventName)
         {
             case (Providers.Spans, "ActivityStart" or "Activity/Start"):
-                TakeMessage(data);
+                TakeStart(data);
+                break;
+            case (Providers.Spans, "Activity1Start" or "Activity1/Start"):
+                Work?.BeginRequest(ReadArguments(data), data);
                 break;
             case (Providers.Spans, "ActivityStop" or "Activity/Stop") when data.PayloadValue(0) is not Providers.Hubs:
                 TakeSpan(data);
@@ -168,6 +180,11 @@ internal sealed partial class EventReader(
         {
             feed.Add(instrument, from, to, value);
             trigger.Notice(instrument.Signal, value);
+            if (instrument.Signal == Signal.Allocated)
+            {
+                Work?.NoteReading(to);
+            }
+
             heap.HasCircuits |= instrument.Signal == Signal.Circuits;
         }
     }
@@ -201,21 +218,35 @@ internal sealed partial class EventReader(
             && inner is IDictionary<string, object> counter && counter.TryGetValue("Name", out var name)
             && (counter.TryGetValue("Mean", out var value) || counter.TryGetValue("Increment", out value)))
         {
-            Add(Instrument.Find(name as string ?? ""), data.TimeStamp - Second, data.TimeStamp, Number(value));
+            // On a busy machine, a late period is followed by a short one.
+            var period = counter.TryGetValue("IntervalSec", out var given) && Number(given) is > 0 and < 60 and var seconds ? seconds : 1;
+            Add(Instrument.Find(name as string ?? ""), data.TimeStamp - (Second * period), data.TimeStamp, Number(value));
         }
     }
 
     private void TakeQuery(TraceEvent data)
     {
         schedule.CountEvent();
-        var (fields, now) = (_actions.Assign(ReadArguments(data)), new DateTimeOffset(data.TimeStamp) - (_lag ?? default));
-        if (_listeners.Take($"{data.PayloadValue(0)}", $"{data.PayloadValue(1)}", fields, now) is { } span)
+        var (fields, now) = (_actions.Assign(ReadArguments(data)), ByClockOfSpans(data));
+        var (listener, name) = ($"{data.PayloadValue(0)}", $"{data.PayloadValue(1)}");
+        if (QueryListeners.IsBeginning(name))
+        {
+            Work?.TakeCommand(fields, data, now);
+            return;
+        }
+
+        var site = listener == QueryListeners.SqlClient && fields.ContainsKey("Text") && QueryListeners.ReadParent(fields) is var (trace, _)
+            ? Work?.FindSite(trace, listener, data)
+            : null;
+        if (_listeners.Take(listener, name, fields, now, site ?? 0) is { } span)
         {
             feed.Add(span);
             timer.Add(span, data);
             schedule.Notice(span.TraceId, hasEndedQuickly: false);
         }
     }
+
+    private DateTimeOffset ByClockOfSpans(TraceEvent data) => new DateTimeOffset(data.TimeStamp) - (_lag ?? default);
 
     // Events and spans have different clocks. The event that follows its span soonest shows by how much, and the clocks can drift.
     private void CompareClocks(TimeSpan lag)
@@ -224,9 +255,17 @@ internal sealed partial class EventReader(
         _lag = known < lag || lag.Duration() > TimeSpan.FromMinutes(1) ? known : lag;
     }
 
-    private void TakeMessage(TraceEvent data)
+    private void TakeStart(TraceEvent data)
     {
-        if (_actions.Begin(ReadArguments(data)) is { } message)
+        var fields = ReadArguments(data);
+        if (data.PayloadValue(0) is not Providers.Hubs)
+        {
+            Work?.BeginSpan(_actions.Assign(fields), data);
+            return;
+        }
+
+        Work?.BeginMessage(fields, data);
+        if (_actions.Begin(fields) is { } message)
         {
             feed.Add(message);
             CompareClocks(data.TimeStamp - message.Start);
@@ -268,7 +307,10 @@ internal sealed partial class EventReader(
 
             var span = new ReceivedSpan(
                 Field("TraceId"), Field("SpanId"), Field("ParentSpanId"), Field("DisplayName"), kind,
-                new(start, TimeSpan.Zero), new(ticks), tags);
+                new(start, TimeSpan.Zero), new(ticks), tags)
+            {
+                Site = Work?.EndSpan(Field("SpanId"), kind, data) ?? 0,
+            };
             feed.Add(span);
             timer.Add(span, data);
             _hasDriverSpans |= data.PayloadValue(0) is "Npgsql" or "MySqlConnector";

@@ -14,7 +14,7 @@ internal sealed class ListenerSchedule
     private const double FirstMoment = 5;
 
     // A context of EF Core remembers for this long that nobody listens.
-    private const double Unnoticed = 1;
+    public const double Unnoticed = 1;
 
     // A moment ends early once its first traced requests have all ended quickly.
     private const int EnoughRequests = 20;

@@ -25,12 +25,14 @@ internal sealed class ProcessWatch
     private readonly AwaitTrigger _awaitTrigger = new();
     private readonly ListenerSchedule _schedule = new();
     private readonly HeapReader _heap;
+    private readonly WorkEvents? _work;
     private readonly Moments _stacks;
     private readonly Moments _awaits;
     private readonly bool _isOld;
     private readonly CancellationTokenSource _ending = new();
     private readonly Task _reading;
     private readonly Task _probing;
+    private bool _isReadWhole;
     private Task _capturing = Task.CompletedTask;
     private Task _switching = Task.CompletedTask;
     private (EventPipeSession Session, Task Draining)? _switch;
@@ -40,6 +42,7 @@ internal sealed class ProcessWatch
         (_client, _session, _isOld) = opened;
         (_process, _model, _feed, _clock, _heap) = (process, model, feed, clock, new(feed));
         (_stacks, _awaits) = (new(Providers.Stacks(), maxBytes: 2 << 20, clock), new(Providers.Awaits(), maxBytes: 4 << 20, clock));
+        _work = model.Goal == WatchGoal.Diagnosis ? null : new(feed);
         _reading = OnOwnThread(Read);
         _probing = ProbeAsync();
     }
@@ -56,7 +59,7 @@ internal sealed class ProcessWatch
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
         {
-            var opened = await OpenAsync(process, either.Token).ConfigureAwait(false);
+            var opened = await OpenAsync(process, model.Goal, either.Token).ConfigureAwait(false);
             var what = process.IsOrca ? "spans and moments of stacks" : "meters, spans, pauses, locks, and moments of stacks";
             var whose = process.HiddenSocket is null ? $"process {process.Id}" : "a process that shares only its socket";
             if (model.Watch(name, $"{what} of {whose}, over EventPipe, {EndsListeners}", process.IsOrca, process.Name) is { } feed)
@@ -77,6 +80,12 @@ internal sealed class ProcessWatch
         }
     }
 
+    /// <summary>Waits until all work of the next request counts.</summary>
+    public Task PrepareCountingAsync(CancellationToken ct) => _work is null ? Task.CompletedTask : Task.WhenAll(
+        TryAsync(timeout => ReadOnceAsync(Providers.ActivityIds(), "activities", stream => stream.CopyTo(Stream.Null), timeout)),
+        WaitForBytesAsync(after: default, ct),
+        Task.Delay(TimeSpan.FromSeconds(ListenerSchedule.Unnoticed), _clock, ct));
+
     /// <summary>Reads the last events, and switches everything off.</summary>
     /// <param name="needsStacks">Whether to look up the methods of the captured stacks, which takes the target about a second.</param>
     /// <param name="ct">Cancels the waiting.</param>
@@ -94,9 +103,11 @@ internal sealed class ProcessWatch
                 // The next count of circuits shows how many are left.
                 var weighsCircuits = _heap.HasCircuits && !_process.IsOrca && !_model.IsTentative;
                 await Task.Delay(TimeSpan.FromSeconds(weighsCircuits ? 1.1 : 0), _clock, either.Token).ConfigureAwait(false);
+                await WaitForBytesAsync(_clock.GetUtcNow() - IDiagnosisSource.MeterDelay, either.Token).ConfigureAwait(false);
                 await _session.StopAsync(either.Token).ConfigureAwait(false);
                 await _reading.WaitAsync(either.Token).ConfigureAwait(false);
                 await EndSwitchAsync(either.Token).ConfigureAwait(false);
+                await CompleteCountsAsync(either.Token).ConfigureAwait(false);
                 await (weighsCircuits ? CollectAsync(either.Token) : Task.CompletedTask).ConfigureAwait(false);
                 await (needsStacks && _stacks.Captures.Count > 0 ? AddStacksAsync(either.Token) : Task.CompletedTask).ConfigureAwait(false);
             }
@@ -112,7 +123,7 @@ internal sealed class ProcessWatch
         }
     }
 
-    private static async Task<Opened> OpenAsync(LocalProcess process, CancellationToken ct)
+    private static async Task<Opened> OpenAsync(LocalProcess process, WatchGoal goal, CancellationToken ct)
     {
         var client = process.PrivateSocket is { } socket
             ? (await DiagnosticsClientConnector.FromDiagnosticPort($"{socket},connect", ct).ConfigureAwait(false)).Instance
@@ -129,7 +140,7 @@ internal sealed class ProcessWatch
 
         async Task<Opened> StartAsync(bool isOld)
         {
-            var events = Providers.Steady(isOld, isHidden: process.HiddenSocket is not null);
+            var events = Providers.Steady(isOld, isHidden: process.HiddenSocket is not null, goal);
             return new(client, await client.StartEventPipeSessionAsync(events, ct).ConfigureAwait(false), isOld);
         }
     }
@@ -146,7 +157,9 @@ internal sealed class ProcessWatch
         var what = "exited or restarted, and isn't watched after that.";
         try
         {
-            new EventReader(_model, _feed, _trigger, _schedule, new(_awaitTrigger, _stacks, _awaits), _heap).Read(_session.EventStream);
+            new EventReader(_model, _feed, _trigger, _schedule, new(_awaitTrigger, _stacks, _awaits), _heap) { Work = _work }
+                .Read(_session.EventStream);
+            _isReadWhole = true;
         }
         catch (Exception e)
         {
@@ -193,12 +206,12 @@ internal sealed class ProcessWatch
 
     private void LookCloser(double now, SlowSigns signs)
     {
-        if (_switching.IsCompleted && _schedule.Next(now, signs) is { } isOn)
+        if (_work is null && _switching.IsCompleted && _schedule.Next(now, signs) is { } isOn)
         {
             _switching = TryAsync(ct => SwitchListenersAsync(isOn, ct));
         }
 
-        if (!_capturing.IsCompleted || _model.IsTentative)
+        if (!_capturing.IsCompleted || _model.IsTentative || _model.Goal == WatchGoal.Counts)
         {
             return;
         }
@@ -250,6 +263,21 @@ internal sealed class ProcessWatch
             await last.Draining.WaitAsync(ct).ConfigureAwait(false);
         }
     }
+
+    // The counter of bytes must be read before the load, and after it. A runtime without one leaves them unknown.
+    private async Task WaitForBytesAsync(DateTimeOffset after, CancellationToken ct)
+    {
+        if (_work is not null && !_process.IsOrca)
+        {
+            using var timeout = new CancellationTokenSource(Timeout / 3, _clock);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
+            await _work.WaitForReadingAsync(after, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private Task CompleteCountsAsync(CancellationToken ct) => _work is { HasTraces: true } && _isReadWhole
+        ? ReadOnceAsync(Providers.Methods(), "methods", stream => _work.Complete(MethodTable.Read(stream, ProcessFiles.Find(_process))), ct)
+        : Task.CompletedTask;
 
     private Task CollectAsync(CancellationToken ct) => ReadOnceAsync(Providers.Collection(), "heap", _heap.ReadEnd, ct);
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.Tracing;
 using Microsoft.Diagnostics.NETCore.Client;
 using Microsoft.Diagnostics.Tracing.Parsers;
+using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Profiling;
 using Keywords = Microsoft.Diagnostics.Tracing.Parsers.ClrTraceEventParser.Keywords;
 
@@ -13,6 +14,7 @@ internal static class Providers
     public const string Spans = "Microsoft-Diagnostics-DiagnosticSource";
     public const string Sampler = "Microsoft-DotNETCore-SampleProfiler";
     public const string Hubs = "Microsoft.AspNetCore.SignalR.Server";
+    public const string HttpClient = "System.Net.Http";
 
     private const string SpanFields = "-TraceId;SpanId;ParentSpanId;Kind;DisplayName;Recorded;State=TraceStateString;"
         + "Start=StartTimeUtc.Ticks;Ticks=Duration.Ticks;Tags=TagObjects.*Enumerate";
@@ -20,6 +22,15 @@ internal static class Providers
     // On .NET 8, the span of a call has no address. This event comes just before it.
     private const string CallEnds = "HttpHandlerDiagnosticListener/System.Net.Http.HttpRequestOut.Stop:"
         + "-Method=Request.Method;Address=Request.RequestUri;Status=Response.StatusCode";
+
+    // It begins an activity of EventSource, whose ID the exceptions of that request then have.
+    private const string RequestBegins =
+        "Microsoft.AspNetCore/Microsoft.AspNetCore.Hosting.HttpRequestIn.Start@Activity1Start:-Parent=*Activity.Id";
+
+    private const string Allocated = @"System.Runtime\dotnet.gc.heap.total_allocated";
+
+    // The start of a request's span must have no event. The end of any other span would end its activity, and all inside it.
+    private static readonly string[] Callees = ["Npgsql", "MySqlConnector", "MongoDB.Driver", HttpClient];
 
     private static readonly string[] Instruments =
     [
@@ -36,8 +47,12 @@ internal static class Providers
     /// <summary>Returns the session that stays on during the run.</summary>
     /// <param name="isOld">Whether the runtime is .NET 8, which has no meter, can't sample spans, and adds a stack to each event.</param>
     /// <param name="isHidden">Whether the system doesn't show the process, so that it has to report its processor time itself.</param>
-    public static EventPipeSessionConfiguration Steady(bool isOld, bool isHidden)
+    /// <param name="goal">What it is for. Counting needs a stack for each event, and few meters.</param>
+    public static EventPipeSessionConfiguration Steady(bool isOld, bool isHidden, WatchGoal goal)
     {
+        var (diagnoses, counts) = (goal != WatchGoal.Counts, goal != WatchGoal.Diagnosis);
+        var instruments = diagnoses ? Instruments : [Allocated];
+        var runtime = Keywords.GC | (diagnoses ? Keywords.Contention : 0) | (counts ? Keywords.Exception : 0);
         List<EventPipeProvider> providers =
         [
             new(Metrics, EventLevel.Informational, 0x2, new Dictionary<string, string>
@@ -45,25 +60,28 @@ internal static class Providers
                 // Tools share this session if they agree on the limits. These are the defaults of dotnet-counters.
                 ["SessionId"] = "SHARED",
                 ["ClientId"] = Guid.NewGuid().ToString(),
-                ["Metrics"] = string.Join(',', isHidden ? [.. Instruments, @"System.Runtime\dotnet.process.cpu.time"] : Instruments),
+                ["Metrics"] = string.Join(',', isHidden ? [.. instruments, @"System.Runtime\dotnet.process.cpu.time"] : instruments),
                 ["RefreshInterval"] = "1",
                 ["MaxTimeSeries"] = "1000",
                 ["MaxHistograms"] = "10",
             }),
 
             // The keyword 0x800 turns off the default events.
-            new(Spans, EventLevel.Informational, 0x802, Filter(isOld, hasListeners: true)),
-            new(ClrTraceEventParser.ProviderName, EventLevel.Informational, (long)(Keywords.GC | Keywords.Contention)),
-            Counters("Microsoft.Data.SqlClient.EventSource"),
-            Counters("System.Net.Sockets"),
+            new(Spans, EventLevel.Informational, 0x802, Filter(isOld, hasListeners: diagnoses, counts)),
+            new(ClrTraceEventParser.ProviderName, counts ? EventLevel.Verbose : EventLevel.Informational, (long)runtime),
+            .. diagnoses ? [Counters("Microsoft.Data.SqlClient.EventSource"), Counters("System.Net.Sockets")] : (EventPipeProvider[])[],
         ];
         if (isOld)
         {
             providers.Add(Counters("System.Runtime"));
         }
 
-        return new(providers, circularBufferSizeMB: 32, requestRundown: false, requestStackwalk: isOld);
+        return new(providers, circularBufferSizeMB: counts ? 64 : 32, requestRundown: false, requestStackwalk: isOld || counts);
     }
+
+    /// <summary>Returns a session that makes activity IDs follow awaits. They go on after it, and it would slow each await.</summary>
+    public static EventPipeSessionConfiguration ActivityIds() =>
+        new([new(StackReader.TaskProvider, EventLevel.Informational, 0x80)], circularBufferSizeMB: 1, requestRundown: false);
 
     /// <summary>Returns a session that changes what the steady one gets: a process has one filter, set by its latest session.</summary>
     /// <remarks>Its counters make the runtime write to it, and so notice if Orca is killed.</remarks>
@@ -103,12 +121,22 @@ internal static class Providers
         requestRundown: true);
 
     // With the ratio 0, only the children of a sampled traceparent are recorded.
-    private static Dictionary<string, string> Filter(bool isOld, bool hasListeners)
+    private static Dictionary<string, string> Filter(bool isOld, bool hasListeners, bool counts = false)
     {
-        var spans = isOld
-            ? $"[AS]*/Stop-Record:{SpanFields}\n{CallEnds}"
-            : $"[AS]*/Stop-ParentRatioSampler(0):{SpanFields}\n[AS]{Hubs}/Start-ParentRatioSampler(0):{SpanFields}";
-        return new() { ["FilterAndPayloadSpecs"] = hasListeners ? $"{spans}\n{QueryListeners.Filter}" : spans };
+        var spans = $"{(isOld ? "Record" : "ParentRatioSampler(0)")}:{SpanFields}";
+        List<string> lines = [$"[AS]*/Stop-{spans}", isOld ? CallEnds : $"[AS]{Hubs}/Start-{spans}"];
+        if (hasListeners)
+        {
+            lines.Add(QueryListeners.Filter);
+        }
+
+        if (counts)
+        {
+            lines.AddRange([RequestBegins, .. Callees.Select(source => $"[AS]{source}/-{spans}"), .. QueryListeners.Beginnings]);
+            lines.AddRange(hasListeners ? [] : QueryListeners.SqlCommands);
+        }
+
+        return new() { ["FilterAndPayloadSpecs"] = string.Join('\n', lines) };
     }
 
     private static IEnumerable<string> Of(string meter, string prefix, params string[] names) =>

@@ -32,17 +32,39 @@ internal sealed class QueryListeners
         .. OfEntityFramework("Command.DataReader", Timed, "Disposing"),
         .. OfEntityFramework("Connection.Connection", $"{Timed};Type=Connection", "Opened", "Error"),
         .. OfEntityFramework("Transaction.Transaction", $"{Timed};Type=Transaction;Action", "Started", "Committed", "RolledBack", "Error"),
-        .. Texts.SelectMany(text => OfSqlClient($"{Parent};OperationId;ConnectionId;{text}", "CommandBefore")),
+        .. SqlCommands,
         .. OfSqlClient($"{Parent};OperationId", "ConnectionOpenBefore"),
         .. OfSqlClient($"{Parent};OperationId", "TransactionCommitBefore", "TransactionRollbackBefore"),
         .. OfSqlClient("OperationId", "TransactionCommitAfter", "TransactionCommitError"),
         .. OfSqlClient("OperationId", "TransactionRollbackAfter", "TransactionRollbackError"),
         .. OfSqlClient("OperationId;ConnectionId", "ConnectionOpenAfter"),
-        .. OfSqlClient("OperationId", "CommandAfter", "CommandError", "ConnectionOpenError"),
+        .. OfSqlClient("OperationId", "ConnectionOpenError"),
     ]);
 
+    /// <summary>Gets the events that begin EF Core's work, and so have its caller on their stack.</summary>
+    public static IEnumerable<string> Beginnings =>
+    [
+        .. OfEntityFramework("Command.Command", $"{Parent};ConnectionId;Type=Connection;{Texts[0]}", "Executing"),
+        .. OfEntityFramework("Connection.Connection", $"{Parent};ConnectionId", "Opening"),
+    ];
+
+    public static IEnumerable<string> SqlCommands =>
+    [
+        .. Texts.SelectMany(text => OfSqlClient($"{Parent};OperationId;ConnectionId;{text}", "CommandBefore")),
+        .. OfSqlClient("OperationId", "CommandAfter", "CommandError"),
+    ];
+
+    public static bool IsBeginning(string name) =>
+        name.EndsWith(".CommandExecuting", StringComparison.Ordinal) || name.EndsWith(".ConnectionOpening", StringComparison.Ordinal);
+
+    /// <summary>Returns the trace and the span in which an event occurred, or null if that isn't sampled.</summary>
+    public static (string Trace, string Span)? ReadParent(IReadOnlyDictionary<string, string> fields) =>
+        fields.GetValueOrDefault("Parent", "").Split('-') is [_, var trace, var span, "01" or "03"]
+            ? (fields.GetValueOrDefault("TraceId", trace), span)
+            : null;
+
     /// <summary>Returns the span that an event ends, or null.</summary>
-    public ReceivedSpan? Take(string listener, string name, IReadOnlyDictionary<string, string> fields, DateTimeOffset now)
+    public ReceivedSpan? Take(string listener, string name, IReadOnlyDictionary<string, string> fields, DateTimeOffset now, int site = 0)
     {
         string Field(string key) => fields.GetValueOrDefault(key, "");
 
@@ -51,12 +73,12 @@ internal sealed class QueryListeners
             return End(Field("OperationId"), Field("ConnectionId"), now);
         }
 
-        if (Field("Parent").Split('-') is not [_, var trace, var parent, "01" or "03"] || ReadText(name, fields) is not { } text)
+        if (ReadParent(fields) is not var (trace, parent) || ReadText(name, fields) is not { } text)
         {
             return null;
         }
 
-        var begun = new Begun(fields.GetValueOrDefault("TraceId", trace), parent, text[..Math.Min(text.Length, TargetText.MaxInput)], now);
+        var begun = new Begun(trace, parent, text[..Math.Min(text.Length, TargetText.MaxInput)], now) { Site = site };
         if (listener == SqlClient)
         {
             Begin(Field("OperationId"), Field("ConnectionId"), begun);
@@ -102,7 +124,7 @@ internal sealed class QueryListeners
     private static IEnumerable<string> OfSqlClient(string fields, params string[] names) =>
         SqlClients.SelectMany(_ => names, (client, name) => $"{SqlClient}/{client}.Write{name}:-{fields}");
 
-    private static string DatabaseOf(string type) => type.Split('.')[^1] switch
+    public static string DatabaseOf(string type) => type.Split('.')[^1] switch
     {
         "NpgsqlConnection" or "NpgsqlTransaction" => "postgresql",
         "MySqlConnection" or "MySqlTransaction" => "mysql",
@@ -159,12 +181,15 @@ internal sealed class QueryListeners
         return new(begun.Trace, $"{++_lastId:x16}", begun.Parent, TargetSpan.Open, ActivityKind.Client, begun.At, end - begun.At, tags)
         {
             Origin = origin,
+            Site = begun.Site,
         };
     }
 
     /// <summary>The start of a query or, without a text, of an opening.</summary>
     private sealed record Begun(string Trace, string Parent, string Text, DateTimeOffset At)
     {
+        public int Site { get; init; }
+
         public (string Connection, DateTimeOffset At)? NextQuery { get; set; }
     }
 }

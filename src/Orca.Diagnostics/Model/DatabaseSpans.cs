@@ -21,7 +21,7 @@ internal static class DatabaseSpans
 
         // Rows come by their end.
         List<TargetSpan> joined = [];
-        var kept = spans.Where(span => span.Kind != SpanKind.Transaction && !IsCopy(span));
+        var kept = spans.Where(span => span.Kind != SpanKind.Transaction && span.Origin != SpanOrigin.Count && !IsCopy(span));
         foreach (var span in kept.OrderBy(span => span.Origin == SpanOrigin.Rows ? span.End : span.Start))
         {
             if (span.Origin == SpanOrigin.Rows)
@@ -42,7 +42,8 @@ internal static class DatabaseSpans
         return joined;
     }
 
-    private static bool Replaces(TargetSpan other, TargetSpan span) =>
+    /// <summary>Returns whether a span's reporter only repeats what that of another span reports.</summary>
+    public static bool Replaces(TargetSpan other, TargetSpan span) =>
         other.Origin < span.Origin && other.Kind == span.Kind && other.Service == span.Service
         && (other.Database == span.Database || (span.Database == Unknown && other.Database is not ("redis" or "mongodb")));
 

@@ -41,6 +41,12 @@ internal sealed class Feed(ObservationSink sink, string name, bool sharesProcess
         }
     }
 
+    /// <summary>Adds an exception that was thrown for a request.</summary>
+    public void AddException(string traceId, string id, string type, DateTimeOffset at, int site) => sink.Add(new Observation.Span(
+        traceId, new(name, id, "", SpanKind.Exception, type, at.UtcTicks, at.UtcTicks) { Origin = SpanOrigin.Count, Site = site }));
+
+    public void Add(CountedInstance counted) => sink.Add(new Observation.Counted(name, counted));
+
     /// <summary>Notes that queries of a request are missing, after its span.</summary>
     public void NoteUnheard(string traceId) => sink.Add(new Observation.Unheard(traceId));
 

@@ -5,8 +5,11 @@ namespace Orca.Diagnostics.Model;
 /// <summary>Feeds the model during one run. Disposing it ends that, and leaves nothing on in the target.</summary>
 internal interface IDiagnosisSource : IAsyncDisposable
 {
-    /// <summary>Gets how long the values of a moment take to arrive. Meters report once a second.</summary>
-    TimeSpan Delay => TimeSpan.FromSeconds(1.2);
+    /// <summary>Meters report once a second.</summary>
+    static readonly TimeSpan MeterDelay = TimeSpan.FromSeconds(1.2);
+
+    /// <summary>Gets how long the values of a moment take to arrive.</summary>
+    TimeSpan Delay => MeterDelay;
 
     /// <summary>Begins to feed the model, as far as it can. Returns the first problem, or null. Further ones are gaps.</summary>
     Task<Problem?> StartAsync(TargetModel model, RunPlan plan, CancellationToken ct);

@@ -14,6 +14,7 @@ namespace Orca.Diagnostics.Model;
 [JsonDerivedType(typeof(Awaits), "awaits")]
 [JsonDerivedType(typeof(Span), "span")]
 [JsonDerivedType(typeof(Unheard), "unheard")]
+[JsonDerivedType(typeof(Counted), "counted")]
 internal abstract record Observation
 {
     /// <summary>Returns it by another clock. Only the lengths of spans and their order matter, so they keep their service's.</summary>
@@ -56,4 +57,7 @@ internal abstract record Observation
 
     /// <summary>Queries of a request are missing. It comes after the request's span.</summary>
     internal sealed record Unheard(string TraceId) : Observation;
+
+    /// <summary>An instance's work was counted to the end of the run. Without this, its counts are incomplete.</summary>
+    internal sealed record Counted(string Instance, CountedInstance Value) : Observation;
 }

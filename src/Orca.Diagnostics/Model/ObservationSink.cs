@@ -12,6 +12,9 @@ internal abstract class ObservationSink
 
     public abstract SlowSigns Signs { get; }
 
+    /// <summary>Gets or sets what to watch for. It is set before the sources start.</summary>
+    public WatchGoal Goal { get; set; }
+
     /// <summary>Gets whether the processes may have nothing to do with the run. Sources then spare them all that is costly.</summary>
     public virtual bool IsTentative => false;
 

@@ -22,6 +22,9 @@ internal sealed record ReceivedSpan(
     IReadOnlyDictionary<string, string> Attributes)
 {
     public SpanOrigin Origin { get; init; }
+
+    /// <inheritdoc cref="TargetSpan.Site"/>
+    public int Site { get; init; }
 }
 
 /// <summary>What reported a span. Several can report one query, and then the first of these counts.</summary>
@@ -36,4 +39,7 @@ internal enum SpanOrigin
 
     /// <summary>The first message of an action on a circuit. It doesn't wait for the handler, so it has no length.</summary>
     Circuit,
+
+    /// <summary>The start of one of EF Core's commands, or an exception. It has no length, and is only counted.</summary>
+    Count,
 }

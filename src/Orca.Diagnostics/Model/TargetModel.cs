@@ -16,6 +16,9 @@ internal sealed class TargetModel : ObservationSink
     // A few spans get lost whenever a process changes its filter.
     private const int UnseenForLead = 5, MaxCalledHosts = 100;
 
+    private const string SharedIds = "Requests share one trace ID, so Orca can't tell their spans apart. "
+        + "Remove the test's traceparent header, or give each request a new ID.";
+
     // The first request to a service can take almost that long.
     private static readonly TimeSpan ShortestHang = TimeSpan.FromSeconds(2);
 
@@ -24,7 +27,8 @@ internal sealed class TargetModel : ObservationSink
     private readonly List<Observation.Gap> _gaps = [];
     private readonly TraceStore _traces = new();
     private readonly HashSet<string> _calledHosts = [];
-    private bool _hasLoss;
+    private readonly Dictionary<string, CountedInstance> _counted = [];
+    private Observation.Gap? _firstLoss;
     private SlowSigns _signs;
 
     public override SlowSigns Signs
@@ -64,7 +68,17 @@ internal sealed class TargetModel : ObservationSink
                 case Observation.Awaits awaits: Find(awaits.Instance)?.Add(awaits.Capture); break;
                 case Observation.Span span: _traces.Add(span.TraceId, span.Value); break;
                 case Observation.Unheard unheard: _traces.NoteUnheard(unheard.TraceId); break;
+                case Observation.Counted counted when Find(counted.Instance) is not null: _counted[counted.Instance] = counted.Value; break;
             }
+        }
+    }
+
+    /// <summary>Counts the work of the requests that begin after a warm-up.</summary>
+    public void BeginCounting(TimeSpan warmUp)
+    {
+        lock (_lock)
+        {
+            (_traces.Tally, _traces.KeepsPaths) = (new(warmUp), Goal != WatchGoal.Counts);
         }
     }
 
@@ -179,17 +193,26 @@ internal sealed class TargetModel : ObservationSink
 
             if (_traces.HasSharedIds)
             {
-                NoteGap("Requests share one trace ID, so Orca can't tell their spans apart. "
-                    + "Remove the test's traceparent header, or give each request a new ID.");
+                NoteGap(SharedIds);
             }
 
             return new([.. _services.Select(service => service.ToView(Seconds(start)))], requests)
             {
                 Traces = new(_traces.Sent, _traces.Arrived),
                 Slowest = _traces.Slowest,
-                HasLoss = _hasLoss,
+                HasLoss = _firstLoss is not null,
                 Gaps = [.. _gaps.Select(gap => Describe(gap, Seconds(start)))],
             };
+        }
+    }
+
+    /// <summary>Returns what was counted. Call it after <see cref="Complete"/>.</summary>
+    public SeenWork ReadWork(DateTimeOffset start)
+    {
+        lock (_lock)
+        {
+            var loss = _firstLoss ?? (_traces.HasSharedIds ? new(SharedIds, null, IsLoss: true) : null);
+            return new(_traces.Tally!, new(_counted), loss is null ? null : Describe(loss, Seconds(start)));
         }
     }
 
@@ -200,7 +223,7 @@ internal sealed class TargetModel : ObservationSink
 
     private void Add(Observation.Gap gap)
     {
-        _hasLoss |= gap.IsLoss;
+        _firstLoss ??= gap.IsLoss ? gap : null;
         if (_gaps.Count < MaxGaps && !_gaps.Exists(known => known.Text == gap.Text))
         {
             _gaps.Add(gap);
@@ -220,3 +243,9 @@ internal sealed record Observations(ImmutableArray<ServiceView> Services, Immuta
     /// <summary>Gets whether one of the gaps explains why traces didn't arrive.</summary>
     public bool HasLoss { get; init; }
 }
+
+/// <summary>What was counted until the end of a run.</summary>
+/// <param name="Tally">The work of the traced requests.</param>
+/// <param name="Instances">The instances that were counted to the end.</param>
+/// <param name="Loss">The first reason why spans can be missing, or null.</param>
+internal sealed record SeenWork(WorkTally Tally, Dictionary<string, CountedInstance> Instances, string? Loss);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json.Serialization;
 
 namespace Orca.Diagnostics.Model;
 
@@ -39,6 +40,10 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
     /// <summary>Gets the last part of a query's time, in which its rows were read. Only EF Core reports it.</summary>
     public long Rows { get; init; }
 
+    /// <summary>Gets the number of the stack that began it, or 0. Its instance names the methods after the load.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Site { get; init; }
+
     public long Length => End - Start;
 
     public static TargetSpan From(string service, ReceivedSpan span)
@@ -49,6 +54,7 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
         return new(service, span.Id, span.ParentId, kind, name, span.Start.UtcTicks, span.Start.UtcTicks + length)
         {
             Origin = span.Origin,
+            Site = span.Site,
             Failure = status is null or [< '4', _, _] ? "" : TargetText.Name(status),
             Database = First(span, SystemKeys) switch
             {
@@ -127,4 +133,7 @@ internal enum SpanKind
 
     /// <summary>All from the start of a transaction to its end, which says nothing about where the time went.</summary>
     Transaction,
+
+    /// <summary>An exception, named by its type.</summary>
+    Exception,
 }

@@ -26,6 +26,7 @@ internal sealed class TraceStore
     private readonly Queue<TracedRequest> _answered = [];
     private readonly PriorityQueue<RequestPath, double> _slowest = new();
     private readonly List<RequestPath> _sampled = [];
+    private readonly HashSet<string> _forgotten = [];
     private readonly Random _random = new(0);
     private long _others;
     private int _spans;
@@ -51,6 +52,12 @@ internal sealed class TraceStore
 
     /// <summary>Gets or sets which of the next requests count.</summary>
     public Thinning Thinning { get; set; }
+
+    /// <summary>Gets or sets what counts the work of each request, or null.</summary>
+    public WorkTally? Tally { get; set; }
+
+    /// <summary>Gets or sets whether paths are kept. Only a diagnosis needs them.</summary>
+    public bool KeepsPaths { get; set; } = true;
 
     public bool HasRequest(string traceId) => _open.GetValueOrDefault(traceId)?.Request is not null;
 
@@ -94,6 +101,7 @@ internal sealed class TraceStore
 
     public void Add(TracedRequest request)
     {
+        Tally?.Expect(request);
         if (!Thinning.Keeps(request.TraceId))
         {
             return;
@@ -159,7 +167,14 @@ internal sealed class TraceStore
             return;
         }
 
-        Forget(_unclaimed.First!.Value);
+        // The rest of such a trace would look complete.
+        if (_forgotten.Count >= MaxSpans)
+        {
+            _forgotten.Clear();
+        }
+
+        _forgotten.Add(_unclaimed.First!.Value.Id);
+        Forget(_unclaimed.First.Value);
         _unclaimed.RemoveFirst();
     }
 
@@ -172,6 +187,18 @@ internal sealed class TraceStore
     private void Close(OpenTrace trace)
     {
         Forget(trace);
+
+        // A watcher can have begun to thin out in the middle of a trace.
+        if (Thinning.Keeps(trace.Id))
+        {
+            Tally?.Add(trace.Request!, trace.Spans, trace.LacksSpans || _forgotten.Contains(trace.Id));
+        }
+
+        if (!KeepsPaths)
+        {
+            return;
+        }
+
         var tree = new SpanTree(trace.Request!, trace.Spans, trace.LacksSpans);
         var hasArrived = trace.Spans.Exists(span => span.Kind == SpanKind.Server);
         Sent++;

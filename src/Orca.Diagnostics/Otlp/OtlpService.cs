@@ -1,4 +1,6 @@
 using Orca.Diagnostics.Model;
+using Orca.Plans;
+using Orca.Results;
 
 namespace Orca.Diagnostics.Otlp;
 
@@ -48,6 +50,9 @@ internal sealed class OtlpService(TargetModel model, Feed feed)
     /// <summary>Notes what was missing until the end of the load.</summary>
     public void Complete(DateTimeOffset end)
     {
+        var exceptions = new WorkGap("OTLP doesn't show the exceptions that a service catches.", WorkKind.Exceptions);
+        var bytes = new WorkGap($"Over OTLP, Orca reads the bytes of only one instance of {feed.Name}.", WorkKind.Allocated);
+        feed.Add(new CountedInstance([], [], _tracing.Count > 1 ? [exceptions, bytes] : [exceptions]));
         if (!(_shortestPeriod <= UsualDelay + Second))
         {
             model.NoteGap($"{feed.Name} sent runtime metrics rarely or never. Turn them on, and set OTEL_METRIC_EXPORT_INTERVAL=1000.");

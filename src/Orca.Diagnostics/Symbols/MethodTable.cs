@@ -24,6 +24,9 @@ internal sealed class MethodTable
         _modules = new(files, [.. entries.Select(code => moduleById.GetValueOrDefault(code.Module)).OfType<Module>()]);
     }
 
+    /// <summary>Gets how many methods were called so often that the JIT has compiled them again.</summary>
+    public int Optimized { get; private init; }
+
     /// <summary>Reads the list that a session ends with. Blocks.</summary>
     public static MethodTable Read(Stream stream, ProcessFiles files)
     {
@@ -37,8 +40,10 @@ internal sealed class MethodTable
         rundown.MethodILToNativeMapDCStop += data => map = (data.MethodID, data.CountOfMapEntries >= MaxOffsets
             ? []
             : [.. Enumerable.Range(0, data.CountOfMapEntries).Select(index => (data.NativeOffset(index), data.ILOffset(index)))]);
+        var optimized = 0;
         rundown.MethodDCStopVerbose += method =>
         {
+            optimized += method.OptimizationTier == OptimizationTier.OptimizedTier1 ? 1 : 0;
             if (methods.Count < MaxMethods)
             {
                 var frame = new CallFrame(method.MethodNamespace, method.MethodName) { Token = method.MethodToken };
@@ -51,8 +56,11 @@ internal sealed class MethodTable
         rundown.LoaderModuleDCStop += module =>
             modules[module.ModuleID] = new(module.ModuleILPath, module.ManagedPdbSignature, module.ManagedPdbBuildPath);
         source.Process();
-        return new(methods, modules, files);
+        return new(methods, modules, files) { Optimized = optimized };
     }
+
+    /// <summary>Returns whether the process has code for such a method, which it gets when it first calls it.</summary>
+    public bool HasRun(Func<CallFrame, bool> isWanted) => _methods.Exists(code => isWanted(code.Frame));
 
     /// <summary>Returns the frame of a return address. That can be the start of the next line, so the byte before it counts.</summary>
     public CallFrame? FindCaller(ulong address) => Find(address - 1);

@@ -31,8 +31,13 @@ internal sealed class Bounds(DateTimeOffset start, DateTimeOffset end)
         Observation.Span { Value: var it } => Enum.IsDefined(it.Kind) && Enum.IsDefined(it.Origin)
             && it.Start >= 0 && it.End >= it.Start && it.End <= DateTime.MaxValue.Ticks
             && it.Length <= TimeSpan.TicksPerDay && it.Rows is >= 0 and <= TimeSpan.TicksPerDay,
+        Observation.Counted { Value: var it } => Holds(it),
         _ => true,
     };
+
+    private static bool Holds(CountedInstance counted) => All(counted.Sites, site => !site.Numbers.IsDefault)
+        && All(counted.Allocations, allocation => IsAmount(allocation.Bytes))
+        && All(counted.Gaps, gap => Enum.IsDefined(gap.Kind ?? default)) && counted.OptimizedMethods is null or >= 0;
 
     private bool Holds(Sample sample) =>
         sample.Length > 0 && IsPeriod(sample.From, sample.To) && IsAmount(sample.Mean) && IsAmount(sample.Max);

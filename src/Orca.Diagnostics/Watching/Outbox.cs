@@ -32,7 +32,7 @@ internal sealed class Outbox(double start) : ObservationSink
 
     private Thinning Thinning => _order?.Thinning ?? default;
 
-    public void Follow(WatchOrder order) => (_order, SlowFrom) = (order, order.SlowFrom);
+    public void Follow(WatchOrder order) => (_order, SlowFrom, Goal) = (order, order.SlowFrom, order.Goal);
 
     /// <summary>Drops spans and series from now on, and names the gap.</summary>
     public void Close(string why, DateTimeOffset now)

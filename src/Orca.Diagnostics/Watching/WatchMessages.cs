@@ -104,6 +104,10 @@ internal sealed record WatchOrder(int Format, string Session, string Label, Time
 
     public Thinning Thinning { get; init; }
 
+    /// <summary>Gets what to watch for. A watcher of 2.4 skips it, and so never says that it has counted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public WatchGoal Goal { get; init; }
+
     /// <summary>Gets the latest trace IDs that the watcher saw, with spaces between them, or null once it counts for the run.</summary>
     public string? SeenTraces { get; init; }
 

@@ -128,6 +128,7 @@ internal sealed class WatcherLink(WatchChannel channel, ListedWatcher watcher, T
             Beat = ++_beats,
             Taken = _taken,
             SlowFrom = model.SlowFrom,
+            Goal = model.Goal,
             Signs = feed.Counts ? model.Signs : default,
             Thinning = feed.Counts ? model.Thin(_budget.Thinning) : _budget.Thinning,
             SeenTraces = feed.Counts ? null : string.Join(' ', feed.LatestTraces),

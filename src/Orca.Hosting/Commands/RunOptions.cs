@@ -102,6 +102,12 @@ internal static class RunOptions
         "Watch the .NET process that listens on the target's port, here or through 'orca watch', and report why it is slow.",
         (options, _) => options.Diagnose = true);
 
+    public static readonly CommandOption CountWork = new(
+        "--count-work",
+        null,
+        "Count the service's queries, calls, exceptions, and bytes for each request. Orca finds the service as for --diagnose.",
+        (options, _) => options.CountWork = true);
+
     public static readonly CommandOption DiagnoseProcess = new(
         "--diagnose-process",
         "id, name, or url",
@@ -151,7 +157,7 @@ internal static class RunOptions
         [.. Load, Scenario, Set, Target, Quorum, Location, Param, Environment, .. HttpOptions.All];
     public static readonly CommandOption[] Connection = [Redis, Swarm, Tenant];
     public static readonly CommandOption[] Packages = [Feed, Cache];
-    public static readonly CommandOption[] Diagnosis = [Diagnose, DiagnoseProcess, DiagnoseRedis, DiagnoseOtlp];
+    public static readonly CommandOption[] Diagnosis = [Diagnose, CountWork, DiagnoseProcess, DiagnoseRedis, DiagnoseOtlp];
     public static readonly CommandOption[] Output = [Out, Quiet, Open, Live, Verbose, Json, Elastic, Kibana, Otlp, .. Diagnosis];
     public static readonly CommandOption[] All = [.. Plan, Once, Drones, .. Connection, Push, NoPush, .. Packages, .. Output];
 

@@ -19,7 +19,7 @@ internal static class SeriesOptions
         IsPrivate = true,
     };
 
-    public static readonly CommandOption Rounds = new("--rounds", "n", "How many runs of each side --against compares. A result about latency needs at least 4. Default: 5.")
+    public static readonly CommandOption Rounds = new("--rounds", "n", "How many runs of each side --against compares. A result about latency needs at least 4. Default: 5, or 2 with --count-work.")
     {
         Check = CommandOption.Between(1, ComparisonSeries.MostRounds, "isn't a number of rounds. Write 1 to 100."),
     };
@@ -70,7 +70,12 @@ internal static class SeriesOptions
     }
 
     public static ComparisonSeries ReadComparison(ParseResult parsed, string baseline, ComparisonSeries? inCode = null) =>
-        new(baseline, parsed.Get(Rounds) is { } rounds ? CommandOption.Read<int>(rounds) : inCode?.Rounds ?? ComparisonSeries.DefaultRounds, ReadTolerance(parsed, inCode?.Tolerance));
+        new(baseline, parsed.Get(Rounds) is { } rounds ? CommandOption.Read<int>(rounds) : inCode?.Rounds ?? CountRounds(parsed), ReadTolerance(parsed, inCode?.Tolerance));
+
+    // The comparison of two checkouts leaves the option to their tests.
+    private static int CountRounds(ParseResult parsed) => parsed.Tokens.Any(token => token.Value == RunOptions.CountWork.Name)
+        ? ComparisonSeries.DefaultRoundsOfCounts
+        : ComparisonSeries.DefaultRounds;
 
     public static Tolerance ReadTolerance(ParseResult parsed, Tolerance? inCode = null) => parsed.GetAll(Within).Aggregate(inCode ?? new(), (tolerance, text) => Change(tolerance, text)!);
 

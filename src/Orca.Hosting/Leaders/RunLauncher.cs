@@ -9,6 +9,7 @@ using Orca.Hosting.Telemetry;
 using Orca.Hosting.Watchers;
 using Orca.Isolation;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.Results.Comparing;
 using Orca.Results.Console;
@@ -81,6 +82,11 @@ internal sealed class RunLauncher(
             if (!(await PrepareAsync(options, tests, run.Stopping).ConfigureAwait(false)).TryGet(out prepared, out var problems))
             {
                 return new(ExitCode.BadInput, null, problems);
+            }
+
+            if (!options.Once && WorkLimits.Check(prepared.Plan, options.CountWork) is { } uncounted)
+            {
+                return new(ExitCode.BadInput, null, [uncounted]);
             }
 
             var plan = leading.Sinks.OfType<ISeriesSource>().Aggregate(prepared.Plan, (before, source) => source.Prepare(before));

@@ -26,7 +26,7 @@ using Orca.Swarm;
 namespace Orca;
 
 /// <summary>A load test written in code: target, scenarios, and thresholds. It runs in this process, or on a swarm if <c>orca run</c> starts the program.</summary>
-public sealed class LoadTest
+public sealed partial class LoadTest
 {
     private readonly string _name;
     private readonly ProgramArguments? _arguments;
@@ -38,7 +38,6 @@ public sealed class LoadTest
     private Func<SetUpContext, CancellationToken, Task>? _setUp;
     private Func<SetUpContext, CancellationToken, Task>? _tearDown;
     private Action<OrcaLeaderBuilder>? _results;
-    private Action<OrcaOptions>? _diagnose;
     private Action? _restoreOutput;
     private IRunSeries? _series;
 
@@ -264,22 +263,6 @@ public sealed class LoadTest
     /// <inheritdoc cref="RunPlanBuilder.Traces"/>
     public LoadTest Traces(string? link = null) => Plan(plan => plan.Traces(link));
 
-    /// <summary>Watches the target during the run, so that the report says why it is slow.</summary>
-    /// <param name="processes">
-    /// The IDs or names of .NET processes on this machine. Default: the one that listens on the target's port or, with
-    /// <see cref="HttpTransport"/>, this one.
-    /// </param>
-    public LoadTest Diagnose(params string[] processes)
-    {
-        ArgumentNullException.ThrowIfNull(processes);
-        _diagnose += options =>
-        {
-            options.Diagnose |= processes is [];
-            Array.ForEach(processes, options.DiagnoseProcesses.Add);
-        };
-        return this;
-    }
-
     /// <summary>Sets the plan's other settings, such as warm-up, seed, and tags.</summary>
     /// <param name="rest">Changes the plan.</param>
     public LoadTest Plan(Action<RunPlanBuilder> rest)
@@ -467,21 +450,7 @@ public sealed class LoadTest
             options.Package ??= ProgramRun.GetPackageId(_name);
             options.Console = parsed is null ? ConsoleOutput.None : options.Console;
             options.Once = parsed?.Has(RunOptions.Once) == true;
-            _diagnose?.Invoke(options);
-            if (options.Diagnose && _http.Transport is not null && options.DiagnoseRedis is null)
-            {
-                // No port is involved, and the handler usually leads into this process.
-                options.Diagnose = false;
-                options.DiagnoseProcesses.Add(Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
-            }
-
-            if (run.Lifecycle?.Stop is not null)
-            {
-                // The setup may not have started the target.
-                options.Diagnose = false;
-                options.DiagnoseProcesses.Clear();
-                options.DiagnoseRedis = null;
-            }
+            ChooseWatched(options, run);
 
             // The plan already has what the command line sets.
             options.Load.IsApplied = true;

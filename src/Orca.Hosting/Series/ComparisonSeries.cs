@@ -15,6 +15,9 @@ namespace Orca.Hosting.Series;
 internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance Tolerance) : IRunSeries
 {
     public const int DefaultRounds = 5;
+
+    /// <summary>Counts decide in one round, and a second shows whether the bytes are steady.</summary>
+    public const int DefaultRoundsOfCounts = 2;
     public const int MostRounds = 100;
 
     private const string Uncounted = "uncounted";

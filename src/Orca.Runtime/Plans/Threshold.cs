@@ -76,6 +76,9 @@ public sealed record Statistic(StatisticKind Kind)
     /// <summary>Gets which figure of streams or stamps the statistic is about, or null. A channel is in <see cref="Name"/>.</summary>
     internal StreamFigure? Of { get; init; }
 
+    /// <summary>Gets which of the target's work the statistic is about, or null.</summary>
+    internal WorkKind? Work { get; init; }
+
     /// <summary>Gets the percentile, also that of a metric, or 0 for other statistics.</summary>
     internal double Rank => MetricStatistic is ['p', .. var digits] && double.TryParse(digits, CultureInfo.InvariantCulture, out var rank)
         ? rank
@@ -123,6 +126,25 @@ public enum StatisticKind
 
     /// <summary>Streams that failed, or messages that were lost, repeated, or out of order, as a count or a share.</summary>
     StreamErrors,
+
+    /// <summary>What the target does for each request, such as <c>target.queries</c>.</summary>
+    TargetWork,
+}
+
+/// <summary>The kinds of work that Orca counts inside the target.</summary>
+public enum WorkKind
+{
+    /// <summary>Commands to a database. A batch is one, and the steps of a transaction are none.</summary>
+    Queries,
+
+    /// <summary>Calls to other services.</summary>
+    Calls,
+
+    /// <summary>Exceptions that are thrown, also those that the service catches or throws again.</summary>
+    Exceptions,
+
+    /// <summary>The bytes that the whole service allocates.</summary>
+    Allocated,
 }
 
 internal enum StreamFigure

@@ -9,6 +9,9 @@ public sealed record TraceSettings
     /// <summary>Gets the address of a trace in your viewer, such as <c>https://jaeger.example/trace/{id}</c>. Default: none.</summary>
     public string? Link { get; init; }
 
+    /// <summary>Gets whether each endpoint gets an equal share of up to 200 traces a second. Counting work sets it. Default: no.</summary>
+    public bool PerEndpoint { get; init; }
+
     /// <summary>Returns whether a text is an http or https address with a place for the trace ID.</summary>
     internal static bool IsLink(string text) =>
         text.Contains(Id, StringComparison.Ordinal) && IsWebAddress(text.Replace(Id, "0", StringComparison.Ordinal));

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Orca.Plans;
 using Orca.Results.Comparing;
 
 namespace Orca.Results;
@@ -18,10 +19,10 @@ public sealed record RunComparison
     /// <summary>Gets the finding in words, with its reason.</summary>
     public string Sentence { get; internal init; } = "";
 
-    /// <summary>Gets the exit code: 1 if the candidate is slower or fails more often, 4 if the runs can't be compared, and otherwise 0.</summary>
+    /// <summary>Gets the exit code: 1 if the candidate is slower, fails more often, or does more work, 4 if the runs can't be compared, and otherwise 0.</summary>
     public int ExitCode => Finding switch
     {
-        Finding.Slower or Finding.MoreFailures => Orca.ExitCode.Failed,
+        Finding.Slower or Finding.MoreFailures or Finding.MoreWork => Orca.ExitCode.Failed,
         Finding.NotComparable => Orca.ExitCode.Invalid,
         _ => Orca.ExitCode.Passed,
     };
@@ -42,6 +43,9 @@ public sealed record RunComparison
 
     /// <summary>Gets the scenarios, each followed by its steps and endpoints, as far as all runs have them.</summary>
     public ImmutableArray<ComparedRow> Rows { get; internal init; } = [];
+
+    /// <summary>Gets the target's work on both sides; <see langword="null"/> unless all runs have counted it.</summary>
+    public ImmutableArray<ComparedWork>? Work { get; internal init; }
 
     [JsonInclude]
     internal IEnumerable<string> BaselineRuns => Baseline.Select(run => run.RunId);
@@ -65,7 +69,7 @@ public sealed record RunComparison
     public string ToHtml() => new ComparisonAnswer(this).ToHtml();
 }
 
-/// <summary>What a comparison found. If several apply, the last one in this list wins.</summary>
+/// <summary>What a comparison found. If several apply, the last one up to <see cref="NotComparable"/> wins. The others are about counted work.</summary>
 public enum Finding
 {
     /// <summary>The figures only stand side by side.</summary>
@@ -88,6 +92,35 @@ public enum Finding
 
     /// <summary>The runs differ in more than the build, or one of them says nothing about its target.</summary>
     NotComparable,
+
+    /// <summary>The candidate does the same work. Its times weren't judged, or can't tell.</summary>
+    SameWork,
+
+    /// <summary>The candidate does less work somewhere, and more nowhere.</summary>
+    LessWork,
+
+    /// <summary>The candidate does more work, but holds a limit that allows it.</summary>
+    AcceptedWork,
+
+    /// <summary>The candidate runs more queries, makes more calls, throws more exceptions, or allocates more.</summary>
+    MoreWork,
+}
+
+/// <summary>One kind of the target's work on both sides of a comparison.</summary>
+/// <param name="Kind">The kind of work.</param>
+/// <param name="Name">The endpoint, with its scenario if there are several, or <c>The service</c> for bytes.</param>
+/// <param name="Baseline">The mean for each request to the baseline.</param>
+/// <param name="Candidate">The same for the candidate.</param>
+public sealed record ComparedWork(WorkKind Kind, string Name, double Baseline, double Candidate)
+{
+    /// <summary>Gets the finding. It is <see cref="Finding.NotComparable"/> if the counts are incomplete.</summary>
+    public Finding Finding { get; init; }
+
+    /// <summary>Gets the candidate's threshold that accepts more work, or <see langword="null"/>.</summary>
+    public string? AcceptedBy { get; init; }
+
+    /// <summary>Gets the change in words, with the code behind more work.</summary>
+    public string Text { get; init; } = "";
 }
 
 /// <summary>The smallest difference between times that matters. A difference must reach both values.</summary>

@@ -90,6 +90,9 @@ public sealed record RunReport
     /// <summary>Gets the scenarios, in the order of the plan.</summary>
     public ImmutableArray<ScenarioReport> Scenarios { get; init; } = [];
 
+    /// <summary>Gets the target's queries, calls, exceptions, and bytes; <see langword="null"/> without <c>--count-work</c>.</summary>
+    public TargetWork? Work { get; init; }
+
     /// <summary>Gets the intervals, in order. They add up to the totals and the warm-up.</summary>
     public ImmutableArray<RunInterval> Intervals { get; init; } = [];
 

@@ -51,10 +51,12 @@ public static class RunReportJson
         typeof(CamelCaseConverter<InvalidCause>),
         typeof(CamelCaseConverter<RunEventKind>),
         typeof(CamelCaseConverter<SeriesKind>),
+        typeof(CamelCaseConverter<Plans.WorkKind>),
     ])]
 [JsonSerializable(typeof(RunReport))]
 [JsonSerializable(typeof(RunInterval))]
 [JsonSerializable(typeof(RunEvent))]
+[JsonSerializable(typeof(TargetWork))]
 [JsonSerializable(typeof(Files.Page.StoredPage))]
 [JsonSerializable(typeof(string))]
 internal sealed partial class ReportJsonContext : JsonSerializerContext;

@@ -20,7 +20,7 @@ public sealed record ThresholdResult
     /// <summary>Gets the limit that the value was compared with, in <see cref="Unit"/>.</summary>
     public double Limit { get; init; }
 
-    /// <summary>Gets the unit of the value and the limit: <c>ms</c>, <c>%</c>, <c>/s</c>, or empty for a plain number.</summary>
+    /// <summary>Gets the unit of the value and the limit: <c>ms</c>, <c>%</c>, <c>/s</c>, <c>B</c>, or empty for a plain number.</summary>
     public string Unit { get; init; } = "";
 
     /// <summary>Gets the distance between the value and the limit, as a share of the limit: 0.2 is 20%. Negative if the threshold failed; <see langword="null"/> if there is no such share.</summary>

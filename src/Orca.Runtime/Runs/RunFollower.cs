@@ -83,7 +83,8 @@ internal sealed class RunFollower : IAsyncDisposable
 
             // The run may have ended hours ago.
             ending = RunOutline.End(_options, _plan!, last, _view, elapsed);
-            ending = ending with { EndTime = now - elapsed + ending.RunTime };
+            var work = _plan!.Traces is { PerEndpoint: true } ? await _results.ReadWorkAsync(ct) : null;
+            ending = ending with { EndTime = now - elapsed + ending.RunTime, Work = work };
         }
         else
         {

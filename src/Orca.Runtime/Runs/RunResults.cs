@@ -7,6 +7,7 @@ using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Merging;
 using Orca.Results.Reporting;
+using Orca.Results.Series;
 using Orca.Results.Sinks;
 using Orca.Swarm;
 
@@ -16,6 +17,7 @@ namespace Orca.Runs;
 internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
 {
     private const int PageSize = 200;
+    private const string WorkEntry = "work";
 
     // Redis and its client each keep a whole answer in memory, and a snapshot can have 100 KB.
     private const int SnapshotsPerRead = 50;
@@ -193,8 +195,17 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             await PublishSeriesAsync(end + delay, end, ct);
         }
 
-        return await _sinks.StoreAsync(_ledger!.Complete(ending), ct);
+        var report = _ledger!.Complete(ending);
+        var work = report.StartTime is null || ending.Work is not null ? null : await CountAsync(report, ct);
+        return await _sinks.StoreAsync(work is null ? report : _ledger.AddWork(work), ct);
     }
+
+    /// <summary>Reads what the leader has counted inside the target, for a follower. Returns null if there is nothing.</summary>
+    public async Task<TargetWork?> ReadWorkAsync(CancellationToken ct) =>
+        (await options.Store.ReadAsync(_log, [WorkEntry], ct)).TryGet(out var entries, out _)
+            && entries.TryGetValue(WorkEntry, out var entry)
+            ? StoredResults.DecodeWork(entry.Value)
+            : null;
 
     /// <summary>Sends the report to all sinks and waits for them. Returns their problems.</summary>
     public Task<IReadOnlyList<Problem>> EndAsync(RunReport report, CancellationToken ct)
@@ -218,6 +229,22 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         }
 
         await _sinks.DisposeAsync();
+    }
+
+    // Followers judge the run by themselves, so they need the counts too.
+    private async Task<TargetWork?> CountAsync(RunReport report, CancellationToken ct)
+    {
+        foreach (var source in options.Sinks.OfType<ISeriesSource>())
+        {
+            if (await source.CountAsync(report, ct) is { } work)
+            {
+                Register entry = new(WorkEntry, RunVersion.Count(_version, 1), StoredResults.Encode(work));
+                await options.Store.PutAsync(_log, [entry], [], null, ct);
+                return work;
+            }
+        }
+
+        return null;
     }
 
     private async Task PublishSeriesAsync(TimeSpan runTime, TimeSpan end, CancellationToken ct)

@@ -28,6 +28,18 @@ public sealed class RunDecisionsTests
     }
 
     [Fact]
+    public void Announcing_OldDroneDeclinesAPlanThatCountsWork_IsToldToUpdate()
+    {
+        var run = Announced("a");
+        var member = Member("a") with { Record = Record("a", MemberState.Declined) with { Level = 0, Reason = "its own reason" } };
+        var plan = run.Plan with { Traces = new() { PerEndpoint = true } };
+
+        var events = RunEvents.GetAll(run with { Plan = plan, Members = Members(member) });
+
+        Assert.Contains(events, happened => happened.Text.Contains("--count-work does, which needs Orca 2.5", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Announcing_QuorumHasNotJoinedInTime_AbortsTheRun()
     {
         var decision = Decide(Announced("a") with { SinceLastStep = Long });

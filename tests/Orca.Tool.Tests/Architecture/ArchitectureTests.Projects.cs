@@ -21,7 +21,8 @@ public sealed partial class ArchitectureTests
         ],
         ["Orca.Pages"] = ["Failures", "Values", "Html", "Forms", "Loading", Root],
         ["Orca.Blazor"] = ["Rendering", "Circuits", "Acting", Root],
-        ["Orca.Diagnostics"] = ["Model", "Processes", "Symbols", "Profiling", "EventPipe", "Otlp", "Watching", "Claims", "Rules", Root],
+        ["Orca.Diagnostics"] =
+            ["Model", "Processes", "Symbols", "Profiling", "Counting", "EventPipe", "Otlp", "Watching", "Claims", "Rules", Root],
     };
 
     /// <summary>Types that use a later folder. This list may only get shorter.</summary>

@@ -41,6 +41,7 @@ start_partner() {
   serve "$work/partner.log" "$partner" "$1" --tds "$port" --partner "$partner"
 }
 
+# shellcheck disable=SC2120 # Only some callers have options for the server.
 start_mariadb() {
   local port
   install_missing mariadbd=mariadb-server-core
@@ -48,17 +49,18 @@ start_mariadb() {
   database="Server=127.0.0.1;Port=$port;User ID=root;SslMode=None"
   mkdir "$work/mariadb"
   serve "$work/mariadb.log" "$port" mariadbd --no-defaults --user="$(id -un)" --datadir="$work/mariadb" \
-    --socket="$work/mariadb/socket" --bind-address=127.0.0.1 --port="$port" --skip-grant-tables
+    --socket="$work/mariadb/socket" --bind-address=127.0.0.1 --port="$port" --skip-grant-tables "$@"
 }
 
 # Transactions need a replica set.
+# shellcheck disable=SC2120
 start_mongodb() {
   local port
   install_conda mongod=mongodb
   port="$(free_ports 1)"
   database="mongodb://127.0.0.1:$port/?directConnection=true"
   mkdir "$work/mongodb"
-  serve "$work/mongodb.log" "$port" mongod --dbpath "$work/mongodb" --bind_ip 127.0.0.1 --port "$port" --nounixsocket --replSet depot
+  serve "$work/mongodb.log" "$port" mongod --dbpath "$work/mongodb" --bind_ip 127.0.0.1 --port "$port" --nounixsocket --replSet depot "$@"
   "${program:?}" --initiate "$database"
 }
 

@@ -44,7 +44,7 @@ internal sealed class LoadEngine : IAsyncDisposable
         var seed = SeededRandom.Mix((ulong)(options.Plan.Seed ?? 0), (ulong)options.Drone.Index);
         _run = new RunState(_clock, _cut.Token, _dispatcher)
         {
-            Traces = options.Plan.Traces is null ? null : new(_clock, seed),
+            Traces = options.Plan.Traces is { } traces ? new(_clock, seed, traces.PerEndpoint) : null,
             Mark = (uint)SeededRandom.Hash(options.RunId),
         };
         _drain = new LoadDrain(_run, options.Plan.Grace, Cut, Abandon, options.Logger);

@@ -393,7 +393,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     }
 
     /// <summary>Returns the trace of a request that is chosen for one, and adds its header unless the test has set that.</summary>
-    private TraceParent? ChooseTrace(HttpRequestMessage request, TraceSampler sampler)
+    private TraceParent? ChooseTrace(HttpRequestMessage request, TraceShares sampler)
     {
         // After a redirect, or if a handler sends the message again, it still has the header of the last time.
         var own = TraceParent.TextOf(request);
@@ -404,7 +404,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         }
 
         // The server's span of a request that carries a stream ends only with the stream.
-        if (!Origins.AreSame(request.RequestUri!, _scenario.Target) || http.IsCarrier(request) || !sampler.Pick())
+        if (!Origins.AreSame(request.RequestUri!, _scenario.Target) || http.IsCarrier(request) || _meter.PickTrace(sampler) is not { } trace)
         {
             return null;
         }
@@ -414,7 +414,6 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
             return TraceParent.Parse(own) is { IsSampled: true } ofTest ? ofTest : null;
         }
 
-        var trace = TraceParent.Create();
         added = trace.ToString();
         request.Headers.TryAddWithoutValidation(TraceParent.Header, added);
         request.Options.Set(AddedTrace, added);

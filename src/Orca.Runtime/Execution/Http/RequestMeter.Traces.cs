@@ -20,6 +20,15 @@ internal sealed partial class RequestMeter
         }
     }
 
+    /// <summary>Returns a new trace if the request is chosen for one.</summary>
+    public TraceParent? PickTrace(TraceShares shares)
+    {
+        // The table of endpoints keeps a name for good, so it gets none before the request's secrets are known.
+        var method = (_request as UserRequest)?.MethodOverride ?? _request!.Method;
+        var name = shares.IsPerEndpoint ? _endpoint ?? EndpointTable.Name(method.Method, _request!.RequestUri!) : "";
+        return shares.Pick(user.Load.Recorder.Name, name, _owner.Part);
+    }
+
     private void StopWaiting(TraceParent? trace)
     {
         if (trace is not null)
@@ -34,6 +43,7 @@ internal sealed partial class RequestMeter
         var (recorder, taken) = (user.Load.Recorder, TimeSpan.FromTicks(Math.Max(0, time) / TimeSpan.NanosecondsPerTick));
         var request = new TracedRequest(trace.TraceId, recorder.Name, recorder.Endpoints.NameOf(measured.Endpoint), SentAt, taken,
             measured.Status);
-        recorder.Traces.Add(request with { SpanId = trace.SpanId }, RecentTraces.KeepFor(user.Load.Interval));
+        recorder.Traces.Add(
+            request with { SpanId = trace.SpanId, Step = recorder.NameOfStep(_step) }, RecentTraces.KeepFor(user.Load.Interval));
     }
 }

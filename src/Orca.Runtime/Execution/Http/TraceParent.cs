@@ -14,6 +14,13 @@ internal sealed record TraceParent(string TraceId, string SpanId, bool IsSampled
     public static TraceParent Create() =>
         new(ActivityTraceId.CreateRandom().ToHexString(), ActivitySpanId.CreateRandom().ToHexString(), IsSampled: true);
 
+    /// <summary>Begins a trace that watchers send even after they have thinned out the others, which they do by the end of the ID.</summary>
+    public static TraceParent CreateLasting()
+    {
+        var trace = Create();
+        return trace with { TraceId = $"{trace.TraceId[..^3]}000" };
+    }
+
     /// <summary>Returns the text of a request's header, or null.</summary>
     public static string? TextOf(HttpRequestMessage request) =>
         request.Headers.NonValidated.TryGetValues(Header, out var values) ? values.ToString() : null;

@@ -1,9 +1,8 @@
 using Orca.Execution.Users;
-using Orca.Plans.Schedule;
 
 namespace Orca.Execution.Http;
 
-/// <summary>Chooses the requests that a drone traces, in all its scenarios. Thread-safe.</summary>
+/// <summary>Chooses some requests in each second for a trace. Thread-safe.</summary>
 /// <remarks>
 /// A request's chance is the traces left in this second, divided by the requests still expected in it (selection sampling). So all have
 /// the same chance. Taking the first ones, or every n-th, would prefer some of the requests that an iteration sends in turn.
@@ -26,8 +25,8 @@ internal sealed class TraceSampler(RunClock clock, ulong seed)
     private long _seenBefore;
     private int _left = PerSecond;
 
-    /// <summary>Takes the drone's part of the swarm's traces.</summary>
-    public void Follow(Share share) => Volatile.Write(ref _perSecond, (double)PerSecond * share.Slots.Count / share.Slots.Total);
+    /// <summary>Sets how many requests to choose, from the next second on.</summary>
+    public void Follow(double perSecond) => Volatile.Write(ref _perSecond, perSecond);
 
     /// <summary>Counts a request, and returns whether to trace it.</summary>
     public bool Pick()

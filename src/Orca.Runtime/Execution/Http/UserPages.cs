@@ -111,13 +111,14 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     public override ActionTrace? TraceAction(Uri server)
     {
         if (user.Load.Run.Traces is not { } sampler || user.CurrentStep is not { } step
-            || !Origins.AreSame(server, user.Load.Http.Target) || !sampler.Pick())
+            || !Origins.AreSame(server, user.Load.Http.Target)
+            || sampler.Pick(user.Load.Recorder.Name, user.Load.Recorder.NameOfStep(step.Number), user.Part) is not { } trace)
         {
             return null;
         }
 
         _traceState ??= TracedRequest.StateOfUser + TraceParent.Create().SpanId;
-        return new TracedAction(user.Load, step.Number, _traceState);
+        return new TracedAction(trace, user.Load, step.Number, _traceState);
     }
 
     public override void SentAsRecorded(string value) => user.NoteRecorded(value);
@@ -127,14 +128,14 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     /// <summary>To a diagnosis, an action is a request whose endpoint is the name of its step.</summary>
     private sealed class TracedAction : ActionTrace
     {
-        private readonly TraceParent _trace = TraceParent.Create();
+        private readonly TraceParent _trace;
         private readonly ScenarioLoad _load;
         private readonly int _step;
         private readonly TimeSpan _start;
 
-        public TracedAction(ScenarioLoad load, int step, string state)
+        public TracedAction(TraceParent trace, ScenarioLoad load, int step, string state)
         {
-            (_load, _step) = (load, step);
+            (_trace, _load, _step) = (trace, load, step);
             _start = Now;
             Headers = new Dictionary<string, string> { [TraceParent.Header] = $"{_trace}", ["tracestate"] = state };
             load.Recorder.Traces.NoteWaiting(_trace, _start);
@@ -149,7 +150,8 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
             var (recorder, status) = (_load.Recorder, time is null ? 0 : 200);
             var action = new TracedRequest(_trace.TraceId, recorder.Name, recorder.NameOfStep(_step), _start, time ?? Now - _start, status);
             recorder.Traces.NoteAnswered(_trace);
-            recorder.Traces.Add(action with { SpanId = _trace.SpanId }, RecentTraces.KeepFor(_load.Interval));
+            recorder.Traces.Add(
+                action with { SpanId = _trace.SpanId, Step = action.Endpoint, IsClick = true }, RecentTraces.KeepFor(_load.Interval));
         }
     }
 }

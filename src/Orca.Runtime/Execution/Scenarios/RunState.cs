@@ -46,7 +46,7 @@ internal sealed class RunState
     public LoadLease Lease { get; } = new();
 
     /// <summary>Gets what chooses the requests to trace, or null if the plan has no <c>traces</c>.</summary>
-    public Http.TraceSampler? Traces { get; init; }
+    public Http.TraceShares? Traces { get; init; }
 
     public RunQueue Queue { get; }
 

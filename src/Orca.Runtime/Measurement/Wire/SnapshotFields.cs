@@ -21,7 +21,7 @@ internal static class SnapshotFields
 
     public static class OfTrace
     {
-        public const int TraceId = 1, SpanId = 2, Endpoint = 3, Start = 4, Time = 5, Status = 6;
+        public const int TraceId = 1, SpanId = 2, Endpoint = 3, Start = 4, Time = 5, Status = 6, Step = 7, IsClick = 8;
     }
 
     public static class OfHistogram

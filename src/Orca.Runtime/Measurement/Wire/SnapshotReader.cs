@@ -138,6 +138,7 @@ internal sealed class SnapshotReader
     private TracedRequest Trace(WireReader fields)
     {
         var (trace, span, endpoint, start, time, status) = ("", "", 0, 0L, 0L, 0);
+        var (step, isClick) = ("", false);
         while (fields.Next())
         {
             switch (fields.Field)
@@ -148,11 +149,18 @@ internal sealed class SnapshotReader
                 case SnapshotFields.OfTrace.Start: start = fields.Count(MostTicks); break;
                 case SnapshotFields.OfTrace.Time: time = fields.Count(MostTicks); break;
                 case SnapshotFields.OfTrace.Status: status = (int)fields.Count(999); break;
+                case SnapshotFields.OfTrace.Step: step = fields.Text(); break;
+                case SnapshotFields.OfTrace.IsClick: isClick = fields.Count(1) == 1; break;
             }
         }
 
         FailIf(fields.Failed || !_budget.Take(CostOfPart));
-        return new(trace, "", TryName(endpoint, out var name) ? name : "", new(start), new(time), status) { SpanId = span };
+        return new(trace, "", TryName(endpoint, out var name) ? name : "", new(start), new(time), status)
+        {
+            SpanId = span,
+            Step = step,
+            IsClick = isClick,
+        };
     }
 
     private void Health(WireReader fields)

@@ -86,6 +86,12 @@ internal sealed class SnapshotWriter : IDisposable
         Body.Number(SnapshotFields.OfTrace.Start, request.Start.Ticks);
         Body.Number(SnapshotFields.OfTrace.Time, request.Time.Ticks);
         Body.Number(SnapshotFields.OfTrace.Status, request.Status);
+        Body.Number(SnapshotFields.OfTrace.IsClick, request.IsClick ? 1 : 0);
+        if (request.Step.Length > 0)
+        {
+            Body.Text(SnapshotFields.OfTrace.Step, request.Step);
+        }
+
         Body.End(start);
     }
 

@@ -16,8 +16,9 @@ internal static class PlanKeys
         .Add("latenessOfService", Fraction(1000), x => x.LatenessOfService, (x, value) => x with { LatenessOfService = value })
         .Add("delivered", Fraction(1), x => x.Delivered, (x, value) => x with { Delivered = value });
 
-    public static KeyList<TraceSettings> Traces { get; } = new KeyList<TraceSettings>()
-        .Add("link", Text(PlanReader.ReadLink), x => x.Link, (x, value) => x with { Link = value });
+    public static KeyList<TraceSettings> Traces { get; } = new KeyList<TraceSettings>(new())
+        .Add("link", Text(PlanReader.ReadLink), x => x.Link, (x, value) => x with { Link = value })
+        .Add("perEndpoint", Flag, x => x.PerEndpoint, (x, value) => x with { PerEndpoint = value });
 
     public static KeyList<RunPlan> Root { get; } = new KeyList<RunPlan>()
         .AddNames("$schema", "format", "name", "package", "target", "quorum", "scenarios", "thresholds", "parameters", "tags")

@@ -17,7 +17,7 @@ internal static partial class StatisticText
         ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "active.p99", "ok.p99", "failed.p99", "rate", "count",
             "errors", "http.errors", "dropped", "stuck", "checks", "checks.<name>", "metric.<name>.<statistic>", "messages.sent",
             "messages.received", "messages.sent.rate", "messages.received.rate", "first.p95", "gap.p99", "streams.errors",
-            "delivery.<channel>.<statistic>"];
+            "delivery.<channel>.<statistic>", "target.queries", "target.calls", "target.exceptions", "target.allocated"];
 
     public static bool IsTime(Statistic statistic) =>
         statistic.Kind is StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Min or StatisticKind.Max;
@@ -42,6 +42,7 @@ internal static partial class StatisticText
         IsTime(statistic) ? "a time with its unit, such as 250ms or 1.5s"
         : statistic.Kind == StatisticKind.Stuck ? "a share of at most 100%, such as 5%"
         : IsShare(statistic) ? "a share of at most 100%, such as 0.5%, or a count"
+        : statistic.Work == WorkKind.Allocated ? "a size, such as 80kB or 1.5MB"
         : IsRate(statistic) ? "a rate, such as 150/s"
         : CanBeTime(statistic) ? "a number without a unit, or a time such as 500ms"
         : "a number without a unit";
@@ -79,9 +80,9 @@ internal static partial class StatisticText
             return forStep || channel.Length == 0 ? null : OfDelivery(UsualSpelling(last), channel);
         }
 
-        if (OfStreams(text.ToLowerInvariant().Split('.', 2)) is { } ofStreams)
+        if (OfGroup(text.ToLowerInvariant().Split('.', 2)) is { } ofGroup)
         {
-            return ofStreams;
+            return ofGroup;
         }
 
         var (time, ok, figure) = Prefixes(text);
@@ -99,6 +100,8 @@ internal static partial class StatisticText
 
         return plain with { OfService = time == ServicePrefix, OfActive = time == ActivePrefix, Ok = ok };
     }
+
+    private static Statistic? OfGroup(string[] words) => words is ["target", var name] ? WorkLimits.Find(name) : OfStreams(words);
 
     private static Statistic? OfStreams(string[] words) => words switch
     {

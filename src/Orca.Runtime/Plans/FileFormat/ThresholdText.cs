@@ -145,7 +145,7 @@ internal sealed partial class ThresholdText
         }
 
         var isMetricTime = StatisticText.CanBeTime(statistic) && !isNumber;
-        if (Value(statistic, limit, isMetricTime) is not { } value)
+        if ((statistic.Work == WorkKind.Allocated ? Size(limit) : Value(statistic, limit, isMetricTime)) is not { } value)
         {
             return Fail(column, $"expected {StatisticText.DescribeValue(statistic)}, found {Rest()}");
         }
@@ -239,6 +239,8 @@ internal sealed partial class ThresholdText
 
         return token;
     }
+
+    private static (double Amount, bool InPercent)? Size(string text) => WorkLimits.ReadSize(text) is { } bytes ? (bytes, false) : null;
 
     private static (double Amount, bool InPercent)? Value(Statistic statistic, string text, bool isMetricTime)
     {

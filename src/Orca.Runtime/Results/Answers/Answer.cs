@@ -91,7 +91,11 @@ internal abstract class Answer
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     WriteIndented = true,
     NewLine = "\n",
-    Converters = [typeof(MillisecondsConverter), typeof(CamelCaseConverter<Finding>), typeof(CamelCaseConverter<Verdict>), typeof(CamelCaseConverter<CapacityLimit>), typeof(CamelCaseConverter<TrialKind>)])]
+    Converters =
+    [
+        typeof(MillisecondsConverter), typeof(CamelCaseConverter<Finding>), typeof(CamelCaseConverter<Verdict>),
+        typeof(CamelCaseConverter<CapacityLimit>), typeof(CamelCaseConverter<TrialKind>), typeof(CamelCaseConverter<Plans.WorkKind>),
+    ])]
 [JsonSerializable(typeof(RunComparison))]
 [JsonSerializable(typeof(CapacityReport))]
 internal sealed partial class AnswerJson : JsonSerializerContext

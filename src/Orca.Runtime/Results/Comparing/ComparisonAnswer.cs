@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Orca.Plans.FileFormat;
 using Orca.Results.Answers;
 using Orca.Results.Files;
 using Orca.Results.Text;
@@ -18,7 +19,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
 
     public override Tone Tone => comparison.Finding switch
     {
-        Finding.Same => Tone.Good,
+        Finding.Same or Finding.SameWork or Finding.AcceptedWork => Tone.Good,
         Finding.CannotTell => Tone.Plain,
         var finding => ToneOf(finding),
     };
@@ -34,11 +35,25 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     public override string Title => comparison.Candidate.Concat(comparison.Baseline).FirstOrDefault()?.Name ?? "comparison";
 
     public override IReadOnlyList<JUnitCase> Cases =>
-        [CreateWhole("the comparison as a whole", comparison.ExitCode), .. ListRows().Select(named => ToCase(named.Name, named.Row))];
+    [
+        CreateWhole("the comparison as a whole", comparison.ExitCode),
+        .. (comparison.Work ?? []).Select(ToCase),
+        .. ListRows().Select(named => ToCase(named.Name, named.Row)),
+    ];
 
     // The gravest findings come first.
-    public override Table Table => CreateTable(
-        "Findings", ListRows().OrderByDescending(named => named.Row.Finding).Select(named => (named.Name, named.Row.Decisive)));
+    public override Table Table
+    {
+        get
+        {
+            // Beside the work, only the times and failures that have changed are news.
+            var rows = ListRows().Where(named => comparison.Work is null || named.Row.Finding > Finding.CannotTell)
+                .OrderByDescending(named => named.Row.Finding).Select(named => (named.Name, named.Row.Decisive));
+            var table = CreateTable("Findings", rows);
+            var work = (comparison.Work ?? []).Where(row => row.Baseline + row.Candidate > 0).Select(ToRow);
+            return table with { Rows = [.. table.Rows, .. work] };
+        }
+    }
 
     private HashSet<string> Thinking { get; } = Subject.FindThinking([.. comparison.Baseline, .. comparison.Candidate]);
 
@@ -86,11 +101,35 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         return new(name) { Group = $"{row.Kind}s", Result = result, Type = Word(row.Finding), Message = text, Lines = [text] };
     }
 
+    private static JUnitCase ToCase(ComparedWork row) => new($"{row.Name} {WorkLimits.NameOf(row.Kind)}")
+    {
+        Group = "work",
+        Result = row.Finding switch { Finding.MoreWork => JUnitCase.Failure, Finding.NotComparable => JUnitCase.Error, _ => null },
+        Type = Word(row.Finding),
+        Message = row.Text,
+        Lines = [row.Text],
+    };
+
+    private static TableRow ToRow(ComparedWork row)
+    {
+        var change = row.Baseline > 0 ? (row.Candidate / row.Baseline) - 1 : (double?)null;
+        return new()
+        {
+            Cells =
+            [
+                row.Name, WorkLimits.NameOf(row.Kind),
+                CountTables.ToCell(row.Kind, row.Baseline), CountTables.ToCell(row.Kind, row.Candidate),
+                change is null ? null : Cell.Figure(Signed(change), change), null,
+                new(row.Finding == Finding.NotJudged ? "not judged" : Word(row.Finding), ToneOf(row.Finding)),
+            ],
+        };
+    }
+
     private static Tone ToneOf(Finding finding) => finding switch
     {
-        Finding.Slower or Finding.MoreFailures => Tone.Bad,
+        Finding.Slower or Finding.MoreFailures or Finding.MoreWork => Tone.Bad,
         Finding.CannotTell or Finding.NotComparable => Tone.Doubtful,
-        Finding.Faster => Tone.Good,
+        Finding.Faster or Finding.LessWork => Tone.Good,
         _ => Tone.Plain,
     };
 

@@ -12,12 +12,14 @@ internal sealed class ComparisonJudge
     private readonly Sides<RunReport> _runs;
     private readonly List<OrderedDictionary<Subject, Reading>> _earlier;
     private readonly bool _canShuffle;
+    private readonly bool _withTimes;
     private readonly List<Figure> _figures = [];
     private readonly List<Subject> _notInAllRuns = [];
     private readonly List<(Subject Subject, Percentile Percentile)> _tooFewSamples = [];
 
-    private ComparisonJudge(RunComparison sides, IEnumerable<RunReport> earlier)
+    private ComparisonJudge(RunComparison sides, IEnumerable<RunReport> earlier, bool withTimes = true)
     {
+        _withTimes = withTimes;
         var rename = RenamedEndpoints.For([.. sides.Baseline, .. sides.Candidate]);
         (_tolerance, _runs) = (sides.Tolerance, new([.. sides.Baseline.Select(rename)], [.. sides.Candidate.Select(rename)]));
         var thinking = Subject.FindThinking(_runs.All);
@@ -33,21 +35,30 @@ internal sealed class ComparisonJudge
     /// <summary>Completes a comparison with its findings.</summary>
     /// <param name="sides">The runs and the tolerance.</param>
     /// <param name="earlier">Further runs that equal the baseline. They show the noise if the sides have too few runs.</param>
-    public static RunComparison Judge(RunComparison sides, IReadOnlyList<RunReport> earlier)
+    /// <param name="inTurn">Whether the runs are known to have been made in turn.</param>
+    public static RunComparison Judge(RunComparison sides, IReadOnlyList<RunReport> earlier, bool inTurn = false)
     {
-        if (Comparability.FindObstacle(sides.Baseline, sides.Candidate) is { } obstacle)
+        if (sides.Baseline.Concat(sides.Candidate).Any(run => run.Work is not null))
         {
-            return Refuse(sides, obstacle);
+            return WorkComparison.Judge(sides, inTurn);
         }
 
-        var judge = new ComparisonJudge(sides, earlier);
+        return Comparability.FindObstacle(sides.Baseline, sides.Candidate) is { } obstacle
+            ? Refuse(sides, obstacle)
+            : JudgeRuns(sides, earlier, withTimes: true);
+    }
+
+    /// <summary>Judges the failures and thresholds of runs that can be compared, and maybe their times.</summary>
+    public static RunComparison JudgeRuns(RunComparison sides, IReadOnlyList<RunReport> earlier, bool withTimes)
+    {
+        var judge = new ComparisonJudge(sides, earlier, withTimes);
         var rows = judge.ToRows(judge.JudgeFigures());
         if (rows.IsEmpty)
         {
             return Refuse(sides, "They have no scenario in common.");
         }
 
-        var broken = Obvious.ListBrokenThresholds(judge._runs);
+        var broken = Obvious.ListBrokenThresholds(judge._runs).FindAll(threshold => withTimes || FindingOf(threshold) != Finding.Slower);
         var judged = sides with { Rows = rows, Finding = rows.Select(row => row.Finding).Concat(broken.Select(FindingOf)).Max() };
         var decisive = rows.Any(row => row.Finding == judged.Finding) ? null : broken.MaxBy(FindingOf);
         return judged with
@@ -57,7 +68,7 @@ internal sealed class ComparisonJudge
             [
                 .. broken.Where(threshold => threshold != decisive).Select(threshold => ComparisonWording.Describe(judged, threshold)),
                 .. ComparisonWording.ListNotes(judged, earlier.Count),
-                .. ComparisonWording.ListLeftOut(judge._notInAllRuns, judge._tooFewSamples),
+                .. withTimes ? ComparisonWording.ListLeftOut(judge._notInAllRuns, judge._tooFewSamples) : [],
             ],
         };
     }
@@ -77,8 +88,12 @@ internal sealed class ComparisonJudge
         };
     }
 
-    private static Finding FindingOf(ThresholdResult broken) =>
-        broken.Unit == "ms" || (broken.Unit == "/s" && broken.Value < broken.Limit) ? Finding.Slower : Finding.MoreFailures;
+    private static Finding FindingOf(ThresholdResult broken) => broken switch
+    {
+        _ when Obvious.LimitsWork(broken) => Finding.MoreWork,
+        { Unit: "ms" } => Finding.Slower,
+        _ => broken.Unit == "/s" && broken.Value < broken.Limit ? Finding.Slower : Finding.MoreFailures,
+    };
 
     private void AddFigures(Subject subject, Sides<Reading> readings)
     {
@@ -86,7 +101,7 @@ internal sealed class ComparisonJudge
         {
             _notInAllRuns.Add(subject);
         }
-        else
+        else if (_withTimes)
         {
             AddTimes(subject, readings.Select(run => run.Times ?? new()));
         }

@@ -21,7 +21,12 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance)
     private Turn Current => new(_done.Count, _rows.Next);
 
     /// <summary>Finds why the report of the next run says nothing about its target, if that run counts.</summary>
-    public string? FindFlaw(RunReport report) => Current.Round > 0 ? Comparability.FindFlaw(report) : null;
+    public string? FindFlaw(RunReport report) => (Current.Round, report.Work) switch
+    {
+        (0, _) => null,
+        (_, null) => Comparability.FindFlaw(report),
+        _ => WorkComparison.FindFlaw(report),
+    };
 
     /// <summary>Takes the report of the next run. One with a flaw is repeated, with rows that the target hasn't seen.</summary>
     public void Add(RunReport report)
@@ -48,7 +53,9 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance)
     public RunComparison Conclude()
     {
         var sides = new RunComparison([.. ListRuns(ofBaseline: true)], [.. ListRuns(ofBaseline: false)], tolerance);
-        var comparison = _obstacle is null ? ComparisonJudge.Judge(sides, earlier: []) : ComparisonJudge.Refuse(sides, _obstacle);
+        var comparison = _obstacle is null
+            ? ComparisonJudge.Judge(sides, earlier: [], inTurn: true)
+            : ComparisonJudge.Refuse(sides, _obstacle);
         var early = $"The comparison ended early, after {sides.Baseline.Length + sides.Candidate.Length} of {2 * rounds} runs.";
         return Next is null ? comparison : comparison with { Notes = [early, .. comparison.Notes] };
     }

@@ -36,8 +36,9 @@ internal static class ComparisonWording
         var (least, most) = (Figures.Value(results[0]), Figures.Value(results[^1]));
         var values = least == most ? least : $"{least} to {most}";
         var detail = results.Exists(one => one.Value is null || one.Unknown) ? broken.Reason : $"In those runs, it was {values}.";
-        return $"The new build broke '{broken.Text}' in all {comparison.Candidate.Length} runs, and the baseline in none. {detail}"
-            .TrimEnd();
+        return results is [var only]
+            ? $"The new build broke '{broken.Text}' with {Figures.Value(only)}, and the baseline didn't."
+            : $"The new build broke '{broken.Text}' in all {results.Count} runs, and the baseline in none. {detail}".TrimEnd();
     }
 
     public static IEnumerable<string> ListNotes(RunComparison comparison, int earlier)
@@ -50,6 +51,11 @@ internal static class ComparisonWording
                 yield return $"The {side} had failures or broke a threshold in {troubled.Count} of {Figures.Count(runs.Length, "run")}"
                     + $"{(troubled.Count > 1 ? ". In the first of them" : "")}: {first.Sentence.Text}";
             }
+        }
+
+        if (comparison.Rows.All(row => row.Figures.Length == 1) && baseline[0].Work is not null)
+        {
+            yield break;
         }
 
         if (Subject.FindThinking([.. baseline, .. candidate]) is { Count: > 0 } thinking)
@@ -107,6 +113,10 @@ internal static class ComparisonWording
         Finding.CannotTell => "cannot tell",
         Finding.MoreFailures => "more failures",
         Finding.NotComparable => "not comparable",
+        Finding.SameWork => "same work",
+        Finding.LessWork => "less work",
+        Finding.AcceptedWork => "accepted",
+        Finding.MoreWork => "more work",
         _ => finding.ToString().ToLowerInvariant(),
     };
 

@@ -1,3 +1,4 @@
+using Orca.Plans.FileFormat;
 using Orca.Results.Statistics;
 
 namespace Orca.Results.Comparing;
@@ -50,17 +51,17 @@ internal static class Obvious
     /// <summary>Lists the thresholds that the baseline always holds and the new build always breaks, as of its last run.</summary>
     public static List<ThresholdResult> ListBrokenThresholds(Sides<RunReport> runs)
     {
-        if (runs.Runs < Permutation.FewestRuns)
-        {
-            return [];
-        }
-
         return [.. runs.Candidate[^1].Thresholds.Where(threshold =>
-            runs.Baseline.All(run => Find(run, threshold.Text) is { Passed: true })
+            (runs.Runs >= Permutation.FewestRuns || LimitsWork(threshold))
+            && runs.Baseline.All(run => Find(run, threshold.Text) is { Passed: true })
             && runs.Candidate.All(run => Find(run, threshold.Text) is { Passed: false, Undecided: false }))];
 
         static ThresholdResult? Find(RunReport run, string text) => run.Thresholds.FirstOrDefault(threshold => threshold.Text == text);
     }
+
+    /// <summary>Returns whether a threshold is on the target's work, which is so steady that one run decides.</summary>
+    public static bool LimitsWork(ThresholdResult threshold) =>
+        ThresholdText.Parse(threshold.Text).TryGet(out var planned, out _) && planned.Statistic.Work is not null;
 
     private static bool IsAlwaysFarAbove(FailureShare[] runs, FailureShare[] others) =>
         runs.Min(run => run.Share) >= others.Max(run => run.Share) + FailureRise && IsFarAbove(FailureShare.Mean(runs), others);

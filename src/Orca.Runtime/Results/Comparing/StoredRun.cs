@@ -18,7 +18,11 @@ internal sealed record StoredRun(
     public static IEnumerable<StoredRun> ListAlike(string root, RunReport report)
     {
         var fingerprint = report.Fingerprint;
-        return List(root).Take(200).Where(run => run.RanItsPlan && PlanFingerprint.Of(run.Plan) == fingerprint);
+        return List(root).Take(200).Where(run => run.RanItsPlan && PlanFingerprint.Of(run.Plan) == fingerprint)
+            .Where(run => Counts(run.Plan) == Counts(report.Plan));
+
+        // Counting work makes a target slower.
+        static bool Counts(JsonElement plan) => plan.Member("traces").Member("perEndpoint").ValueKind == JsonValueKind.True;
     }
 
     private static StoredRun? Read(string path)

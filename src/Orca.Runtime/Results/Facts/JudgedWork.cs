@@ -31,6 +31,9 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     /// <summary>Whether all work was done before the plan's end. The iterations of all stages are then expected.</summary>
     public bool IsDone { get; init; }
 
+    /// <summary>Gets what was counted inside the target, or null. It is known only at the end of a run.</summary>
+    public TargetWork? Target { get; init; }
+
     /// <summary>Gets by how many milliseconds the round trips of the drones differ.</summary>
     public double DistanceSpread { get; init; }
 

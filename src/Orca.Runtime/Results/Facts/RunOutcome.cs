@@ -88,6 +88,7 @@ internal sealed class RunOutcome(
         Plan, planned, totals, series.LastFinished, ending.RunTime, new(started, members, LacksDrones))
     {
         IsDone = ending.IsDone,
+        Target = ending.Work,
         DistanceSpread = Drones.Count == 0 ? 0 : Drones.Max(drone => drone.Distance) - Drones.Min(drone => drone.Distance),
         Drones = [.. Drones.Select(drone => drone.Member.Newest!)],
         Locate = Whole is null ? location => In(location).Judged : null,

@@ -41,6 +41,7 @@ internal static class JUnitFile
             [
                 .. headlines,
                 .. LocationTables.Lines(report),
+                .. CountText.Lines(report),
                 .. RequestText.Failures(report)
                     .Select(failure => $"{Figures.Count(failure.Error.Count)} × {failure.Error.Kind}: {failure.Where}"),
             ],

@@ -12,6 +12,7 @@ internal static partial class SummaryFile
     // GitHub accepts comments of up to 65,536 characters.
     private const int LongestTable = 8_000;
     private const int LongestTables = 48_000;
+    private const int MostUnfoldedCounts = 10;
 
     public static string Write(RunReport report)
     {
@@ -68,7 +69,10 @@ internal static partial class SummaryFile
         // Two more parts need room: the thresholds, and the scenarios above the fold of their steps.
         var longest = Math.Min(LongestTable, LongestTables / (tables.Count + 2));
         return MarkdownTable.Write(RunTables.Thresholds(report), (_, _) => true, longest).Concat(
-            tables.SelectMany(table => MarkdownTable.Write(table, (row, _) => row.Kind is RowKind.Group or RowKind.Aspect, longest)));
+            tables.SelectMany(table => MarkdownTable.Write(table, (row, index) => IsUnfolded(table, row, index), longest)));
+
+        static bool IsUnfolded(Table table, TableRow row, int index) =>
+            row.Kind is RowKind.Group or RowKind.Aspect || (table.Title == CountTables.Title && index < MostUnfoldedCounts);
     }
 
     private static string Icon(Verdict verdict) => verdict switch

@@ -37,6 +37,12 @@ internal static class ThresholdAdvice
                 : Charts;
         }
 
+        if (statistic.Work is { } kind && result.Value is not null)
+        {
+            var lead = CountText.Lead(kind, WorkThresholds.ListItems(planned, judged)) ?? "See the target's work in the report.";
+            return new("look-at-code", lead) { Subject = planned.Step, Statistic = result.Subject };
+        }
+
         if (planned.Location is not null && work.Started == 0)
         {
             return new("load-location", "That location ran no iteration. Give the scenario more users, or the location a larger share.");

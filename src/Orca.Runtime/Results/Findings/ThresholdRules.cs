@@ -52,8 +52,14 @@ internal sealed record BrokenThreshold(Threshold Planned, ThresholdResult Result
     {
         { Value: null } => Result.Reason!,
         { Unknown: true } => $"{Result.Subject} {Result.Predicate}",
-        _ => $"{Result.Subject} {Result.Predicate} It must be {Name(Planned.Operator)}{Figures.Limit(Result)}.",
+        _ => $"{DescribeValue()} It must be {Name(Planned.Operator)}{Figures.Limit(Result)}.",
     };
+
+    private string DescribeValue() => Planned.Statistic.Work is { } kind
+        ? $"{Planned.Step ?? "The target"} {CountText.Did(kind, Figures.Value(Result))} for each request{OfScenario}."
+        : $"{Result.Subject} {Result.Predicate}";
+
+    private string OfScenario => Planned is { Step: null, Scenario: not JudgedWork.SwarmName } ? $" of '{Planned.Scenario}'" : "";
 
     private static string Name(string comparison) => comparison switch
     {

@@ -43,6 +43,9 @@ internal sealed record RunEnding
     /// <summary>What failed outside the iterations.</summary>
     public IReadOnlyCollection<PartFailure> Failures { get; init; } = [];
 
+    /// <summary>What was counted inside the target, or null.</summary>
+    public TargetWork? Work { get; init; }
+
     /// <summary>Returns whether a failure fails the run. An exception that nothing awaited usually aborts it instead.</summary>
     public bool IsFatal(PartFailure failure) => failure.Code == ProblemCode.Unhandled
         ? Aborted is null

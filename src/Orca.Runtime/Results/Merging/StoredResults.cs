@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.IO.Compression;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Orca.Measurement;
@@ -25,6 +26,12 @@ internal static class StoredResults
 
     public static Outcome<SeriesSample> DecodeSample(ReadOnlyMemory<byte> bytes) =>
         Decode("a sample", bytes, () => JsonSerializer.Deserialize(bytes.Span, StoredJsonContext.Default.SeriesSample));
+
+    public static byte[] Encode(TargetWork work) => JsonSerializer.SerializeToUtf8Bytes(work, ReportJsonContext.Default.TargetWork);
+
+    /// <summary>Returns null if the data isn't valid.</summary>
+    public static TargetWork? DecodeWork(ReadOnlyMemory<byte> bytes) =>
+        ReportReader.ReadPart<TargetWork>(Encoding.UTF8.GetString(bytes.Span));
 
     /// <summary>Encodes an interval returned by <see cref="RunLedger.CloseIntervals"/>, as JSON compressed by zlib. The checksum of zlib detects damaged data.</summary>
     public static byte[] Encode(RunInterval interval)

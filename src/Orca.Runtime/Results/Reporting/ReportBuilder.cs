@@ -53,6 +53,7 @@ internal static class ReportBuilder
             Totals = BuildMeasured(run.Judged, JudgedWork.SwarmName),
             TracesSent = plan.Traces is null ? null : run.Members.Sum(member => member.Newest?.Scenarios.Sum(one => one.Traces.Count)),
             Scenarios = [.. plan.Scenarios.Select((scenario, i) => BuildScenario(run, scenario, i))],
+            Work = ending.Work,
             Intervals = [.. run.Series.Closed.SkipLast(last.Count), .. last],
             Drones = [.. run.Members.Select(member => BuildDrone(run, member, roster.GetValueOrDefault(member.Key)))],
             Locations = ending.Started && run.Locations.Count > 0 ? [.. run.Locations.Select(name => BuildLocation(run, name))] : null,

@@ -32,6 +32,7 @@ internal sealed class RunLedger
     private readonly IntervalSeries _series;
     private ImmutableArray<LoadChange> _changes = [];
     private TimeSpan _reportedTo;
+    private Func<TargetWork, RunReport>? _withWork;
 
     public RunLedger(RunStarted started)
     {
@@ -231,8 +232,12 @@ internal sealed class RunLedger
             });
         }
 
+        _withWork = work => Report(ending with { Work = work }, totals, last);
         return Report(ending, totals, last);
     }
+
+    /// <summary>Judges a completed run again, with what was counted inside its target.</summary>
+    public RunReport AddWork(TargetWork work) => _withWork!(work);
 
     /// <summary>Creates a report up to the last closed interval, with the verdict that the run would get if it ended there.</summary>
     public RunReport ReportSoFar(TimeSpan loadEnd)

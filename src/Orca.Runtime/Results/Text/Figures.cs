@@ -89,11 +89,20 @@ internal static class Figures
         return (unit == 0 ? bytes.ToString(Plain) : Digits(size)) + " " + units[unit];
     }
 
+    /// <summary>Bytes in the decimal units of thresholds: <c>512 B</c>, <c>66.5 kB</c>, <c>1.2 MB</c>.</summary>
+    public static string Size(double bytes) => bytes switch
+    {
+        < 999.5 => Digits(bytes) + " B",
+        < 999_500 => Digits(bytes / 1e3) + " kB",
+        _ => Digits(bytes / 1e6) + " MB",
+    };
+
     /// <summary>A threshold's value in its unit.</summary>
     public static string InUnit(double value, string unit) => unit switch
     {
         "ms" => Time(value),
         "%" => Percent(value / 100),
+        "B" => Size(value),
         _ => Number(value) + unit,
     };
 
@@ -140,6 +149,9 @@ internal static class Figures
 
         var (scale, name) = (unit, size) switch
         {
+            ("B", < 1e3) => (1, " B"),
+            ("B", < 1e6) => (1e-3, " kB"),
+            ("B", _) => (1e-6, " MB"),
             (not "ms", _) => (1, unit),
             (_, < 0.001) => (1e6, " ns"),
             (_, < 1) => (1e3, " µs"),

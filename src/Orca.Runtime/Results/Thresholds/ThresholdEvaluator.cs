@@ -35,6 +35,11 @@ internal static class ThresholdEvaluator
             return StreamThresholds.Read(threshold, work);
         }
 
+        if (statistic.Work is not null)
+        {
+            return WorkThresholds.Read(threshold, work);
+        }
+
         // All users can have logged in by the end of the warm-up. A rate or count must still be that of the measured time.
         if (threshold.Step is { } named && statistic.Kind is not (StatisticKind.Rate or StatisticKind.Count) && set.CountOf(named) == 0
             && !IsCutInIterations(set, named))

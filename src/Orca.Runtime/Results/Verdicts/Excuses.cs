@@ -22,6 +22,7 @@ internal sealed class Excuses(RunOutcome run)
         new(Excuse.OldDrones, one => one.Planned is { Stage: not null } planned && WorkOf(one).FindStage(planned) is null),
         new(Excuse.Clocks, IsWithinClockError) { EvenIfHeld = true },
         new(Excuse.TooManySenders, HeldWithUnfollowedSenders) { EvenIfHeld = true },
+        new(Excuse.Uncounted, LacksCounts) { EvenIfHeld = true },
 
         // Load is missing. That explains too little work, but no failure, and no time that is too long. A stopped drone counts as lost.
         new(Excuse.NoLeader, one => run.Ending.GaveUp.Count > 0 && IsTooLittleWork(one)),
@@ -92,6 +93,8 @@ internal sealed class Excuses(RunOutcome run)
 
     private bool HeldWithUnfollowedSenders(Violation one) =>
         one is { Rule: Rule.ThresholdHeld, Planned.Statistic.Kind: StatisticKind.StreamErrors } && ChannelOf(one)?.Unfollowed > 0;
+
+    private bool LacksCounts(Violation one) => one.Planned is { } planned && WorkThresholds.IsInDoubt(planned, one.Result!, run.Judged);
 
     private bool IsUnknownOnlyForCutThinking(Violation one) => one.Result is { Unknown: true, Value: { } value } && Holds(one, value)
         && !ThresholdJudge.StaysUnknown(AsJudged(one), WorkOf(one), withoutThinking: true);
@@ -251,6 +254,7 @@ internal enum Excuse
     OldDrones,
     Clocks,
     TooManySenders,
+    Uncounted,
     NoLeader,
     RedisAway,
     LostDrone,

@@ -73,6 +73,7 @@ internal sealed class Rules(RunOutcome run, int scenario)
     /// <summary>Whether the run ended before the threshold's scenario or stage was measured, or goes on and can still reach it.</summary>
     private static bool IsOpen(RunOutcome run, Threshold planned, ThresholdResult result) => run.Ending.Limit is null && result switch
     {
+        _ when planned.Statistic.Work is not null => run.Ending.IsProvisional,
         { Value: null } => (run.EndedEarly && run.Judged.GetSpan(planned.Scenario) == TimeSpan.Zero)
             || ((run.EndedEarly || run.Ending.IsProvisional) && !StageThresholds.HasBegun(planned, run.Judged)),
         _ => run.Ending.IsProvisional && ThresholdJudge.CanStillBeReached(planned, result, run.Judged),

@@ -19,6 +19,7 @@ internal static class RunTables
             RequestTables.Endpoints(report), DiagnosisTables.SlowParts(report), RequestTables.Slowest(report),
             RequestTables.Steps(report), RequestTables.Connections(report), RequestTables.Tokens(report),
         ]),
+        new("work", "Work", CountTables.List(report)),
         new("messages", "Streams", [StreamTables.Messages(report), StreamTables.Ends(report), StreamTables.Delivery(report)]),
         new("findings", "Errors and checks",
             [FailedRequests(report), Errors(report), BriefErrors(report), Outcomes(report), Checks(report), Metrics(report)]),

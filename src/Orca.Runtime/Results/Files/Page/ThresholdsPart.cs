@@ -74,6 +74,7 @@ internal static class ThresholdsPart
             { Of: StreamFigure.Errors } => "failed streams",
             { Of: StreamFigure.Delivery } when StatisticText.IsTime(threshold.Statistic) => "time from sender to receiver",
             { Of: not null } => "messages",
+            { Work: not null } => "the target's work for each request",
             { Kind: StatisticKind.Rate or StatisticKind.Count } => things,
             { Kind: StatisticKind.Errors } => $"failed {things}",
             { Kind: StatisticKind.HttpErrors } => "failed requests",
@@ -93,6 +94,7 @@ internal static class ThresholdsPart
         var state = threshold switch
         {
             { Unknown: true } => "unknown: too much work was dropped, missed, or interrupted",
+            { Undecided: true } when !isLive => "undecided",
             { Value: null } => isLive ? "not measured yet" : "never occurred",
             { Undecided: true } => "undecided",
             _ => null,

@@ -1,0 +1,26 @@
+using System.Collections.Immutable;
+using Orca.Results;
+
+namespace Orca.Diagnostics.Model;
+
+/// <summary>What is only known about an instance's work after the load.</summary>
+/// <param name="Sites">The code behind <see cref="TargetSpan.Site"/>.</param>
+/// <param name="Allocations">What samples of its allocations found.</param>
+/// <param name="Gaps">What its source can't give.</param>
+internal sealed record CountedInstance(ImmutableArray<CodeSite> Sites, ImmutableArray<Allocation> Allocations, ImmutableArray<WorkGap> Gaps)
+{
+    /// <summary>Gets whether all of its calls are seen, so that none means zero.</summary>
+    public bool SeesCalls { get; init; }
+
+    /// <summary>Gets whether its exceptions are seen.</summary>
+    public bool SeesExceptions { get; init; }
+
+    /// <inheritdoc cref="TargetWork.UsesDatabase"/>
+    public bool? UsesDatabase { get; init; }
+
+    /// <inheritdoc cref="TargetWork.OptimizedMethods"/>
+    public int? OptimizedMethods { get; init; }
+}
+
+/// <summary>A place in the application, and the numbers that spans have for it.</summary>
+internal sealed record CodeSite(string Method, string? CalledBy, ImmutableArray<int> Numbers);

@@ -1,0 +1,48 @@
+using System.Text.RegularExpressions;
+using Orca.Measurement;
+using Orca.Plans;
+
+namespace Orca.Diagnostics.Model;
+
+/// <summary>Finds the queries, calls, and exceptions among the spans of one request, each once.</summary>
+internal static partial class RequestWork
+{
+    public static ILookup<WorkKind, TargetSpan> Find(TracedRequest request, IReadOnlyList<TargetSpan> spans)
+    {
+        // A timer that a click has started keeps its user's state, and would count for all later clicks.
+        if (spans.Where(span => span.Origin == SpanOrigin.Circuit).Min(span => (long?)span.Start) is { } first)
+        {
+            spans = [.. spans.Where(span => span.Start >= first && span.Start <= first + request.Time.Ticks)];
+        }
+
+        // What a driver sends to open a connection depends on its pool. EF Core's other events repeat its commands for a diagnosis.
+        var openings = spans.Where(span => span.Kind == SpanKind.Connection || span.Name == TargetSpan.Connecting).ToList();
+        var skipped = openings.Select(span => span.Id).ToHashSet(StringComparer.Ordinal);
+        var work = spans.Where(span => span is { Kind: SpanKind.Query or SpanKind.Call or SpanKind.Exception }
+            && span.Origin is not (SpanOrigin.EntityFramework or SpanOrigin.Rows)
+            && !skipped.Contains(span.Id) && !skipped.Contains(span.ParentId)).ToList();
+
+        // Of nested spans, such as an operation of MongoDB and its commands, the inner ones count. A query's calls are a part of it.
+        var byId = work.Where(span => span.Kind != SpanKind.Exception).ToDictionary(span => span.Id, StringComparer.Ordinal);
+        var inner = work.FindAll(span => span.Kind != SpanKind.Call || byId.GetValueOrDefault(span.ParentId)?.Kind != SpanKind.Query);
+        var outer = inner.Where(span => span.Origin == SpanOrigin.Span).Select(span => span.ParentId).ToHashSet(StringComparer.Ordinal);
+        inner.RemoveAll(span => outer.Contains(span.Id) || (span.Kind == SpanKind.Query && TransactionStep().IsMatch(span.Name)));
+
+        var reporters = inner.Where(span => span.Database.Length > 0)
+            .DistinctBy(span => (span.Service, span.Database, span.Origin)).ToList();
+        return inner.Where(span => span.Origin == SpanOrigin.Span || !reporters.Exists(other => DatabaseSpans.Replaces(other, span)))
+            .ToLookup(span => span.Kind switch
+            {
+                SpanKind.Query => WorkKind.Queries,
+                SpanKind.Call => WorkKind.Calls,
+                _ => WorkKind.Exceptions,
+            });
+    }
+
+    // Only some drivers report these, so they count for none.
+    [GeneratedRegex(
+        @"^(begin( transaction)?|start transaction[^;]*|commit|rollback( to [^;]*)?|(release )?savepoint [^;]*"
+        + @"|set (session )?transaction [^;]*(; ?start transaction[^;]*)?|(commit|abort)transaction( \S+)?);?$",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex TransactionStep();
+}

@@ -1,0 +1,12 @@
+namespace Orca.Diagnostics.Model;
+
+/// <summary>What a run watches its target for.</summary>
+internal enum WatchGoal
+{
+    /// <summary>Why it is slow. That is all that Orca 2.4 knows.</summary>
+    Diagnosis,
+
+    /// <summary>Its work for each request.</summary>
+    Counts,
+    Both,
+}

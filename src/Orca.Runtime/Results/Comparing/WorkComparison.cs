@@ -1,0 +1,92 @@
+using Orca.Results.Text;
+
+namespace Orca.Results.Comparing;
+
+/// <summary>Judges runs with counts: by their work and their failures, and by their times only if they ran in turn.</summary>
+internal static class WorkComparison
+{
+    private const int MostChanges = 5;
+
+    /// <summary>Finds why a run's counts say nothing. They don't mind if the drones were late.</summary>
+    public static string? FindFlaw(RunReport run) =>
+        run.Verdict == Verdict.Aborted || run.Totals.Finished == 0 ? Comparability.FindFlaw(run) : null;
+
+    public static RunComparison Judge(RunComparison sides, bool inTurn)
+    {
+        var runs = new Sides<RunReport>([.. sides.Baseline], [.. sides.Candidate]);
+        if (FindObstacle(runs) is { } obstacle)
+        {
+            return ComparisonJudge.Refuse(sides, obstacle);
+        }
+
+        inTurn |= RanInTurn(runs);
+        var work = new WorkJudge(runs, inTurn);
+        var whyNoTimes = inTurn ? Comparability.FindObstacle(runs.Baseline, runs.Candidate) : "The runs weren't made in turn.";
+        var rest = ComparisonJudge.JudgeRuns(sides, earlier: [], withTimes: whyNoTimes is null) with { Work = work.Rows };
+        var (finding, sentence) = Conclude(work);
+        var isDecidedByRest = rest.Finding switch
+        {
+            Finding.MoreFailures or Finding.NotComparable => true,
+            Finding.Slower or Finding.MoreWork => finding != Finding.MoreWork,
+            _ => false,
+        };
+        var aboutTimes = whyNoTimes is null ? DescribeTimes(rest) : $"Times aren't judged. {whyNoTimes}";
+        var changes = work.Rows.Where(row => row.Finding > Finding.SameWork).Take(MostChanges).Select(row => row.Text);
+        string?[] notes =
+        [
+            sentence, .. changes, isDecidedByRest ? null : aboutTimes, .. work.Notes, WorkWording.ListLeftOut(work.LeftOut),
+            WorkWording.NoteOtherPlan(runs), .. rest.Notes,
+        ];
+        var judged = isDecidedByRest ? rest : rest with
+        {
+            Finding = finding == Finding.SameWork && whyNoTimes is null && rest.Finding == Finding.Faster ? Finding.Faster : finding,
+            Sentence = sentence,
+        };
+        return judged with { Notes = [.. notes.OfType<string>().Except([judged.Sentence])] };
+    }
+
+    private static (Finding, string) Conclude(WorkJudge work)
+    {
+        var rows = work.Rows;
+        if (rows is [{ Finding: Finding.MoreWork } more, ..])
+        {
+            return (Finding.MoreWork, more.Text);
+        }
+
+        var counted = rows.Where(row => row.Kind != Plans.WorkKind.Allocated).DistinctBy(row => row.Name).Count();
+        if ((work.Gaps.OfType<string>().FirstOrDefault() ?? (counted == 0 ? "They have no endpoint in common." : null)) is { } gap)
+        {
+            return (Finding.NotComparable, $"The work of these runs can't be compared. {gap}");
+        }
+
+        return rows[0].Finding == Finding.SameWork
+            ? (Finding.SameWork, WorkWording.SayTheSame(work.Kinds, counted))
+            : (rows[0].Finding, rows[0].Text);
+    }
+
+    private static string DescribeTimes(RunComparison rest) =>
+        rest.Finding == Finding.CannotTell ? $"The times can't tell. {rest.Sentence}" : rest.Sentence;
+
+    private static string? FindObstacle(Sides<RunReport> runs)
+    {
+        if (runs.Runs == 0 || runs.All.DistinctBy(run => (run.RunId, run.StartTime)).Count() < runs.All.Length)
+        {
+            return Comparability.FindObstacle(runs.Baseline, runs.Candidate);
+        }
+
+        return runs.All.Select(FindFlaw).OfType<string>().FirstOrDefault()
+            ?? runs.All.Where(run => run.Work is null).Select(DescribeUncounted).FirstOrDefault()
+            ?? Comparability.FindBrokenBaseline(runs.Baseline);
+
+        string DescribeUncounted(RunReport run) =>
+            $"Run {run.RunId} of the {(runs.Baseline.Contains(run) ? "baseline" : "new build")} has no counts of work, "
+            + "and counting changes the times of the others. Make the runs of both sides with --count-work, or without it.";
+    }
+
+    private static bool RanInTurn(Sides<RunReport> runs)
+    {
+        var ends = runs.Select(run => run.EndTime);
+        var hosts = runs.All.Select(run => Phrases.List(run.Drones.Select(drone => drone.Host ?? "").Order(StringComparer.Ordinal)));
+        return ends.Baseline.Max() > ends.Candidate.Min() && ends.Candidate.Max() > ends.Baseline.Min() && hosts.Distinct().Count() == 1;
+    }
+}

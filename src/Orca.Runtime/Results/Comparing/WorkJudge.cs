@@ -1,0 +1,173 @@
+using System.Collections.Immutable;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results.Statistics;
+using Orca.Results.Text;
+
+namespace Orca.Results.Comparing;
+
+/// <summary>Compares the work that all runs of a comparison have counted inside their targets.</summary>
+internal sealed class WorkJudge
+{
+    private const double MoreBytes = 1.1, EquallyWarm = 0.75;
+
+    private readonly Sides<RunReport> _runs;
+    private readonly List<ComparedWork> _rows = [];
+
+    /// <param name="runs">The runs, each with its counts.</param>
+    /// <param name="inTurn">Whether they ran in turn on one machine. Only then bytes are judged.</param>
+    public WorkJudge(Sides<RunReport> runs, bool inTurn)
+    {
+        _runs = runs;
+        Kinds = [.. EndpointWork.Kinds.Where(IsVisible)];
+        Gaps.AddRange(from run in runs.All from kind in Kinds select WorkWording.In(run, FindGap(run, kind)));
+        if (Kinds is [])
+        {
+            Gaps.Add(WorkWording.In(runs.Candidate[0], runs.Candidate[0].Work!.Gaps.FirstOrDefault()?.Text ?? "No request was traced."));
+        }
+
+        foreach (var endpoint in runs.All.SelectMany(run => run.Work!.Endpoints).DistinctBy(one => (one.Scenario, one.Name, one.IsClick)))
+        {
+            AddCounts(endpoint);
+        }
+
+        Notes.AddRange(
+            from run in runs.All
+            from gap in run.Work!.Gaps
+            where gap.Kind is { } kind && (!Kinds.Contains(kind) || FindGap(run, kind) is null)
+            select gap.Text);
+        AddBytes(inTurn);
+    }
+
+    /// <summary>Gets the kinds of counts that were compared.</summary>
+    public List<WorkKind> Kinds { get; }
+
+    /// <summary>Gets the rows, the gravest and largest changes first.</summary>
+    public ImmutableArray<ComparedWork> Rows =>
+    [
+        .. _rows.OrderByDescending(row => row.Finding).ThenBy(row => row.Kind == WorkKind.Allocated)
+            .ThenByDescending(row => row.Finding == Finding.SameWork ? 0 : Math.Abs(row.Candidate - row.Baseline)),
+    ];
+
+    /// <summary>Gets why the counts can't show that there is no more work. Nulls stand for no reason.</summary>
+    public List<string?> Gaps { get; } = [];
+
+    /// <summary>Gets the names of the endpoints that only some runs have.</summary>
+    public List<string> LeftOut { get; } = [];
+
+    public List<string> Notes { get; } = [];
+
+    // Only a service that has used no driver at all is taken to have no query.
+    private static bool HasNoDatabase(RunReport run, WorkKind kind) => kind == WorkKind.Queries && run.Work!.UsesDatabase == false;
+
+    private static string? FindGap(RunReport run, WorkKind kind) =>
+        HasNoDatabase(run, kind) ? run.Work!.Gaps.FirstOrDefault(gap => gap.Kind is null)?.Text : run.Work!.FindGap(kind);
+
+    private static WorkCount? Read(RunReport run, EndpointWork? endpoint, WorkKind kind) => endpoint switch
+    {
+        not { Counted: > 0 } => null,
+        _ when endpoint.Of(kind) is { Spread.IsEmpty: false } count => count,
+        _ => HasNoDatabase(run, kind) ? new() { Spread = ImmutableSortedDictionary<int, long>.Empty.Add(0, endpoint.Counted) } : null,
+    };
+
+    private static EndpointWork? Find(RunReport run, EndpointWork like) =>
+        run.Work!.Endpoints.FirstOrDefault(one => (one.Scenario, one.Name, one.IsClick) == (like.Scenario, like.Name, like.IsClick));
+
+    private static bool HasSent(RunReport run, EndpointWork like) => !like.IsClick && run.Scenarios
+        .Any(scenario => scenario.Name == like.Scenario && scenario.Measured.Endpoints.Any(endpoint => endpoint.Name == like.Name));
+
+    private static CountSample Sum(WorkCount[] counts) =>
+        CountSample.Sum([.. counts.Select(count => new CountSample(count.Mean, count.Spread.ToDictionary()))]);
+
+    // What no run can see, such as exceptions over OTLP, is only named. The queries of an unknown driver must not be left out.
+    private bool IsVisible(WorkKind kind) => _runs.All.Any(run => (kind == WorkKind.Queries && run.Work!.UsesDatabase == true)
+        || run.Work!.Endpoints.Any(endpoint => endpoint.Of(kind) is not null));
+
+    private void AddCounts(EndpointWork endpoint)
+    {
+        var name = CountText.Name(endpoint, _runs.Candidate[0]);
+        var runs = _runs.Where(run => Find(run, endpoint) is not null || HasSent(run, endpoint));
+        if (runs.Runs == 0)
+        {
+            LeftOut.Add(name);
+            return;
+        }
+
+        var gaps = runs.Select(run => WorkWording.In(run, Find(run, endpoint) is { } own ? own.Gap : $"No request to {name} was traced."));
+        Gaps.AddRange(gaps.All);
+        foreach (var kind in Kinds)
+        {
+            var read = runs.Select(run => Read(run, Find(run, endpoint), kind));
+            var counts = new Sides<WorkCount>([.. read.Baseline.OfType<WorkCount>()], [.. read.Candidate.OfType<WorkCount>()]);
+            if (counts.Runs == 0)
+            {
+                continue;
+            }
+
+            // Missing work can only lower a count. So a rise above a complete baseline is certain.
+            var (before, after) = (Sum(counts.Baseline), Sum(counts.Candidate));
+            var finding = (IsComplete(runs.Baseline, gaps.Baseline, kind), IsComplete(runs.Candidate, gaps.Candidate, kind)) switch
+            {
+                (true, _) when after.IsAbove(before) => Finding.MoreWork,
+                (true, true) => before.IsAbove(after) ? Finding.LessWork : Finding.SameWork,
+                _ => Finding.NotComparable,
+            };
+            Add(new(kind, name, before.Mean, after.Mean) { Finding = finding }, counts.Select(count => count.Items), endpoint);
+        }
+
+        static bool IsComplete(RunReport[] side, string?[] gaps, WorkKind kind) =>
+            side.All(run => FindGap(run, kind) is null) && gaps.All(gap => gap is null);
+    }
+
+    // The JIT removes allocations as it optimizes, at times even half of them.
+    private void AddBytes(bool inTurn)
+    {
+        var works = _runs.Select(run => run.Work!);
+        if (works.All.Any(work => work.Allocated is null || work.FindGap(WorkKind.Allocated) is not null))
+        {
+            return;
+        }
+
+        var (bytes, optimized) = (works.Select(work => work.Allocated!.Value), works.Select(work => work.OptimizedMethods));
+        var (before, after) = (optimized.Baseline.Average(), optimized.Candidate.Average());
+        var isJudged = inTurn && before >= EquallyWarm * after && after >= EquallyWarm * before;
+        var change = bytes switch
+        {
+            _ when bytes.Candidate.Min() >= MoreBytes * bytes.Baseline.Max() => Finding.MoreWork,
+            _ when bytes.Baseline.Min() >= MoreBytes * bytes.Candidate.Max() => Finding.LessWork,
+            _ => Finding.SameWork,
+        };
+        var row = new ComparedWork(WorkKind.Allocated, "The service", bytes.Baseline.Average(), bytes.Candidate.Average());
+        Add(row with { Finding = change }, works.Select(work => work.Allocations), endpoint: null);
+        if (!isJudged)
+        {
+            _rows[^1] = _rows[^1] with { Finding = Finding.NotJudged };
+            Notes.AddRange(change == Finding.SameWork ? [] : [$"{_rows[^1].Text} {WorkWording.WhyBytesAreNotJudged(inTurn)}"]);
+        }
+    }
+
+    private void Add(ComparedWork row, Sides<ImmutableArray<WorkItem>> items, EndpointWork? endpoint)
+    {
+        if (row.Finding == Finding.MoreWork && FindLimit(row.Kind, endpoint) is { } limit)
+        {
+            row = row with { Finding = Finding.AcceptedWork, AcceptedBy = limit };
+        }
+
+        _rows.Add(row with { Text = WorkWording.Describe(row, items) });
+    }
+
+    /// <summary>Finds an upper limit on just this work that all runs of the new build hold.</summary>
+    private string? FindLimit(WorkKind kind, EndpointWork? endpoint) => _runs.Candidate[0].Thresholds.Select(result => result.Text)
+        .Where(text => _runs.Candidate.All(run => run.Thresholds.Any(result => result.Text == text && result.Passed)))
+        .FirstOrDefault(text => ThresholdText.Parse(text).TryGet(out var limit, out _)
+            && limit.Statistic.Work == kind && limit.Operator is "<" or "<=" or "==" && (endpoint is null || IsOn(endpoint, limit)));
+
+    // A step that is the endpoint's only sender, and sends nothing else, is another name for it.
+    private bool IsOn(EndpointWork endpoint, Threshold limit)
+    {
+        var all = _runs.Candidate[0].Work!.Endpoints.Where(one => one.Scenario == endpoint.Scenario);
+        var ofStep = all.Where(one => one.Steps.Any(step => step.Name == limit.Step)).ToList();
+        return limit.IsAbout(endpoint.Scenario)
+            && (limit.Step == endpoint.Name || (ofStep is [{ Steps.Length: 1 } only] && only.Name == endpoint.Name));
+    }
+}

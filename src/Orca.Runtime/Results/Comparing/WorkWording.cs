@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results.Text;
+
+namespace Orca.Results.Comparing;
+
+/// <summary>Puts a comparison of work into words.</summary>
+internal static class WorkWording
+{
+    /// <summary>Such as <c>GET /orders went from 3 queries to 41. New: SELECT …, 20 times, in Orders.Load (Orders.cs:18).</c></summary>
+    public static string Describe(ComparedWork row, Sides<ImmutableArray<WorkItem>> items)
+    {
+        var (kind, each) = (row.Kind, row.Kind == WorkKind.Allocated ? " for each request" : "");
+        var (before, after) = (CountText.Amount(kind, CountText.Value(kind, row.Baseline)), CountText.Value(kind, row.Candidate));
+        var accepted = row.AcceptedBy is null ? "" : $", which '{row.AcceptedBy}' accepts";
+        var leads = row.Finding is Finding.MoreWork or Finding.AcceptedWork ? ListRises(kind, items) : [];
+        return Phrases.Join([$"{row.Name} went from {before} to {after}{each}{accepted}.", .. leads])!;
+    }
+
+    public static string SayTheSame(List<WorkKind> kinds, int endpoints) =>
+        $"The new build does the same work as the baseline: as many {Phrases.List(kinds.Select(WorkLimits.NameOf))} "
+        + $"for each request to {(endpoints == 2 ? "both endpoints" : Phrases.All(endpoints, "endpoint"))}.";
+
+    public static string WhyBytesAreNotJudged(bool inTurn) => inTurn
+        ? "That isn't judged, because the sides aren't known to be equally warm. Restart both services."
+        : "That isn't judged, because bytes depend on how warm a service is. To judge them, use --against.";
+
+    public static string? In(RunReport run, string? gap) => gap is null ? null : $"In run {run.RunId}: {gap}";
+
+    public static string? ListLeftOut(List<string> names) =>
+        names is [] ? null : $"The work of {Phrases.List(names)} isn't compared, because only one side has it.";
+
+    public static string? NoteOtherPlan(Sides<RunReport> runs) =>
+        PlanFingerprint.FindDifference(runs.Baseline[0].Plan, runs.Candidate[0].Plan) is { } setting
+            ? $"The plans differ, which can change the work: {setting}."
+            : null;
+
+    // Lines move from build to build, so names decide what has grown. Bytes have few types, so their methods do.
+    private static IEnumerable<string> ListRises(WorkKind kind, Sides<ImmutableArray<WorkItem>> runs)
+    {
+        var (before, after) = (Mean(runs.Baseline).ToLookup(KeyOf), Mean(runs.Candidate));
+        var rises = from item in after
+                    group item by KeyOf(item) into same
+                    let old = before[same.Key].ToList()
+                    let place = same.MaxBy(one => (one.Method is not null, one.Each - MostIn(old, one.Method), one.Each))
+                    select (Item: place, Before: old.Sum(one => one.Each), After: same.Sum(one => one.Each));
+        return CountText.Largest(rises, rise => rise.After - rise.Before).Select(rise =>
+        {
+            var (name, often) = (CountText.Shorten(rise.Item.Name), CountText.Often(kind, rise.After));
+            var place = CountText.Place(rise.Item) is { } method ? $", in {method}" : "";
+            return rise.Before == 0
+                ? $"New: {name}, {often}{place}."
+                : $"More: {name}, {often} instead of {CountText.Often(kind, rise.Before)}{place}.";
+        });
+
+        (string, string?) KeyOf(WorkItem item) => (item.Name, kind == WorkKind.Allocated ? WithoutLine(item.Method) : null);
+    }
+
+    private static double MostIn(List<WorkItem> items, string? method) =>
+        items.Where(item => WithoutLine(item.Method) == WithoutLine(method)).Select(item => item.Each).DefaultIfEmpty().Max();
+
+    private static string? WithoutLine(string? method) => method?.Split(" (")[0];
+
+    private static IEnumerable<WorkItem> Mean(ImmutableArray<WorkItem>[] runs) => runs.SelectMany(items => items)
+        .GroupBy(item => (item.Name, item.Method), (_, same) => same.First() with { Each = same.Sum(item => item.Each) / runs.Length });
+}

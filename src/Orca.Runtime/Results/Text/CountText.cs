@@ -1,0 +1,79 @@
+using Orca.Plans;
+
+namespace Orca.Results.Text;
+
+/// <summary>What all outputs say about the target's work, in the same words.</summary>
+internal static class CountText
+{
+    private const int LongestName = 100, MostLeads = 3;
+
+    public static string Name(EndpointWork endpoint, RunReport report) =>
+        (report.Scenarios.Length > 1 ? $"{endpoint.Scenario} / " : "") + endpoint.Name + (endpoint.IsClick ? " (click)" : "");
+
+    public static string Value(WorkKind kind, double value) =>
+        kind == WorkKind.Allocated ? Figures.Size(value) : Figures.Number(value < 0.1 ? value : Math.Round(value, 2));
+
+    /// <summary>Such as <c>41 queries</c>, <c>1 call</c>, or <c>66.5 kB</c>.</summary>
+    public static string Amount(WorkKind kind, string value) => kind switch
+    {
+        WorkKind.Queries => value == "1" ? "1 query" : $"{value} queries",
+        WorkKind.Calls => Figures.Count(value, "call"),
+        WorkKind.Exceptions => Figures.Count(value, "exception"),
+        _ => value,
+    };
+
+    /// <summary>Such as <c>ran 41 queries</c>.</summary>
+    public static string Did(WorkKind kind, string value) => $"{(kind == WorkKind.Calls ? "made" : Verb(kind))} {Amount(kind, value)}";
+
+    /// <summary>Such as <c>once</c>, <c>20 times</c>, or <c>61 kB</c>.</summary>
+    public static string Often(WorkKind kind, double each) => (kind, Value(kind, each)) switch
+    {
+        (WorkKind.Allocated, var size) => size,
+        (_, "1") => "once",
+        (_, var number) => $"{number} times",
+    };
+
+    public static string Shorten(string name) => name.Length <= LongestName ? name : PlainText.Cut(name, LongestName);
+
+    /// <summary>Returns an item's method and its caller, or null.</summary>
+    public static string? Place(WorkItem item) => item.CalledBy is null ? item.Method : $"{item.Method}, called by {item.CalledBy}";
+
+    /// <summary>Keeps the few items that make up most of the work, the largest first.</summary>
+    public static List<T> Largest<T>(IEnumerable<T> items, Func<T, double> size)
+    {
+        var ranked = items.Where(item => size(item) > 0).OrderByDescending(size).Take(MostLeads).ToList();
+        return ranked.FindAll(item => size(item) >= size(ranked[0]) / 4);
+    }
+
+    /// <summary>Says which code does most of some work, or returns null if there is none.</summary>
+    public static string? Lead(WorkKind kind, IEnumerable<WorkItem> items) =>
+        Phrases.Join([.. Largest(items, item => item.Each).Select(item => Describe(kind, item))]);
+
+    /// <summary>Returns a line for each endpoint, and the gaps, for outputs without tables.</summary>
+    public static IEnumerable<string> Lines(RunReport report) => report.Work is not { } work ? [] :
+    [
+        .. from endpoint in work.Endpoints
+           let counts = EndpointWork.Kinds.Select(kind => Amount(kind, endpoint.Of(kind) is { } it ? Value(kind, it.Mean) : "unknown"))
+           select $"{Name(endpoint, report)}: {string.Join(", ", counts)} for each request.",
+        .. Notes(work),
+    ];
+
+    /// <summary>Returns the service's bytes, and why counts are missing.</summary>
+    public static IEnumerable<string> Notes(TargetWork work) =>
+    [
+        .. work.Allocated is { } bytes ? [$"The service allocated {Figures.Size(bytes)} for each request, with tracing."] : (string[])[],
+        .. work.Gaps.Select(gap => gap.Text).Distinct(),
+        .. work.Endpoints.Select(endpoint => endpoint.Gap).OfType<string>().Take(MostLeads),
+    ];
+
+    private static string Describe(WorkKind kind, WorkItem item)
+    {
+        var (name, often) = (Shorten(item.Name), Often(kind, item.Each));
+        var what = kind == WorkKind.Allocated ? $"{often} of {name}" : $"{name} {often}";
+        var who = item.CalledBy is null ? item.Method : $"{Place(item)},";
+        return $"{(who is [_, ..] ? Phrases.Capitalize(who) : "It")} {Verb(kind)} {what}.";
+    }
+
+    private static string Verb(WorkKind kind) =>
+        kind switch { WorkKind.Queries => "ran", WorkKind.Calls => "called", WorkKind.Exceptions => "threw", _ => "allocated" };
+}

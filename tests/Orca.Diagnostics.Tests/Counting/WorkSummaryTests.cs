@@ -1,0 +1,159 @@
+using System.Diagnostics;
+using Orca.Diagnostics.Counting;
+using Orca.Diagnostics.Model;
+using Orca.Measurement;
+using Orca.Plans;
+using Orca.Results;
+
+namespace Orca.Tests.Diagnostics.Counting;
+
+/// <summary>Feeds a model as the sources do, and reads the report's counts.</summary>
+public sealed class WorkSummaryTests
+{
+    private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    private readonly TargetModel _model = new() { Goal = WatchGoal.Counts };
+    private readonly Feed _feed;
+    private int _traces, _spans;
+
+    public WorkSummaryTests()
+    {
+        _model.BeginCounting(warmUp: TimeSpan.FromSeconds(1));
+        _feed = _model.Watch("shop", "all")!;
+    }
+
+    [Fact]
+    public void Create_ParallelQueries_CountEachAndNameItsLine()
+    {
+        var request = Request();
+        Enumerable.Repeat("SELECT a FROM t", 3).ToList().ForEach(text => Query(request, text));
+
+        var queries = Finish().Endpoints[0].Queries!;
+
+        Assert.Equal([new("SELECT a FROM t", 3) { Method = "Orders.Load (Orders.cs:18)" }], queries.Items);
+    }
+
+    [Fact]
+    public void Create_DriverAndEntityFrameworkReportOneCommand_CountsItOnceWithoutItsTransaction()
+    {
+        var request = Request();
+        foreach (var text in new[] { "BEGIN TRANSACTION", "INSERT INTO t; INSERT INTO u", "COMMIT" })
+        {
+            Query(request, text);
+        }
+
+        Query(request, "INSERT INTO t; INSERT INTO u", SpanOrigin.Count);
+        Query(request, "INSERT INTO t; INSERT INTO u", SpanOrigin.EntityFramework);
+        Query(request, "SELECT b FROM other", SpanOrigin.Count, "sqlite");
+
+        Assert.Equal(2, Finish().Endpoints[0].Queries!.Mean);
+    }
+
+    [Fact]
+    public void Create_WarmUpAndBackgroundJob_CountForNoRequest()
+    {
+        Query(Request(second: 0.5), "SELECT cold");
+        Query(new Parent(999, 999), "SELECT job");
+        Request();
+
+        var endpoint = Finish().Endpoints[0];
+
+        Assert.Equal((1, 0), (endpoint.Counted, endpoint.Queries!.Mean));
+    }
+
+    [Fact]
+    public void Create_NoQueryWasSeen_LeavesThemUnknown()
+    {
+        Request();
+
+        var work = Finish();
+
+        Assert.Null(work.Endpoints[0].Queries);
+        Assert.StartsWith("Orca saw no query", work.FindGap(WorkKind.Queries), StringComparison.Ordinal);
+        Assert.Equal((0, null), (work.Endpoints[0].Calls!.Mean, work.FindGap(WorkKind.Calls)));
+    }
+
+    [Theory]
+    [InlineData("none", null)]
+    [InlineData("overflow", "Events were lost.")]
+    [InlineData("replica", "No watched process saw 1 of 2 traced requests.")]
+    [InlineData("old watcher", "shop wasn't counted to the end.")]
+    public void Create_EachCountedRequestLooksComplete_StillNamesALoss(string trouble, string? gap)
+    {
+        Query(Request(), "SELECT a");
+        switch (trouble)
+        {
+            case "overflow": _model.NoteLoss("Events were lost."); break;
+            case "replica": Request(isSeen: false); break;
+        }
+
+        var found = Finish(isCounted: trouble != "old watcher").FindGap(WorkKind.Queries);
+
+        Assert.Equal(gap, found?[..(gap?.Length ?? found.Length)]);
+    }
+
+    [Fact]
+    public void Create_SamplesFindOtherBytesThanTheCounter_OnlyDivideThem()
+    {
+        Request();
+        Request();
+        _feed.Add(Instrument.Find("dotnet.gc.heap.total_allocated"), Start, Start.AddSeconds(1), 1e6);
+        _feed.Add(Instrument.Find("dotnet.gc.heap.total_allocated"), Start.AddSeconds(1), Start.AddSeconds(3), 8000);
+
+        var work = Finish();
+
+        Assert.Equal(4000, work.Allocated);
+        Assert.Equal([("Byte[]", 3000), ("String", 1000)], work.Allocations.Select(item => (item.Name, item.Each)));
+    }
+
+    private Parent Request(double second = 2, bool isSeen = true)
+    {
+        var request = new Parent(++_traces, ++_spans);
+        var start = TimeSpan.FromSeconds(second);
+        _model.AddRequests([new TracedRequest($"{request.Trace:x32}", "shop", "GET /", start, TimeSpan.FromMilliseconds(9), 200)]);
+        if (isSeen)
+        {
+            _feed.Add(new ReceivedSpan(
+                $"{request.Trace:x32}", $"{request.Span:x16}", "", "", ActivityKind.Server, Start, TimeSpan.FromMilliseconds(8),
+                new Dictionary<string, string>()));
+        }
+
+        return request;
+    }
+
+    private void Query(Parent parent, string text, SpanOrigin origin = SpanOrigin.Span, string system = "postgresql") => _feed.Add(
+        new ReceivedSpan(
+            $"{parent.Trace:x32}", $"{++_spans:x16}", $"{parent.Span:x16}", "", ActivityKind.Client, Start, TimeSpan.FromMilliseconds(5),
+            new Dictionary<string, string> { ["db.system.name"] = system, ["db.query.text"] = text })
+        {
+            Origin = origin,
+            Site = 7,
+        });
+
+    private TargetWork Finish(bool isCounted = true)
+    {
+        if (isCounted)
+        {
+            var site = new CodeSite("Orders.Load (Orders.cs:18)", null, [7]);
+            _feed.Add(new CountedInstance([site], [new("Byte[]", "", 3e5), new("String", "", 1e5)], [])
+            {
+                SeesCalls = true,
+                SeesExceptions = true,
+            });
+        }
+
+        var report = new RunReport
+        {
+            RunId = "run",
+            Verdict = Verdict.Passed,
+            ExitCode = 0,
+            EndTime = Start,
+            WarmUp = TimeSpan.FromSeconds(1),
+            RunTime = TimeSpan.FromSeconds(3),
+        };
+        var services = _model.Complete(Start).Services;
+        return WorkSummary.Create(_model.ReadWork(Start), services, report);
+    }
+
+    private sealed record Parent(int Trace, int Span);
+}

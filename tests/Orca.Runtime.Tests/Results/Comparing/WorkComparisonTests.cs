@@ -1,0 +1,106 @@
+using Orca.Plans;
+using Orca.Results;
+using Orca.Results.Comparing;
+using Orca.Results.Statistics;
+using static Orca.Tests.Results.CountedRuns;
+
+namespace Orca.Tests.Results;
+
+public sealed class WorkComparisonTests
+{
+    private readonly Random _random = new(1);
+
+    [Theory]
+    [InlineData(3, Finding.SameWork, 0, "The new build does the same work as the baseline")]
+    [InlineData(2, Finding.LessWork, 0, "GET /orders went from 3 queries to 2.")]
+    [InlineData(4, Finding.MoreWork, 1, "GET /orders went from 3 queries to 4. More: SELECT a, 4 times instead of 3 times, in Orders.Load")]
+    public void Of_OneStoredRunEach_IsDecidedByTheCounts(int queries, Finding finding, int exitCode, string sentence)
+    {
+        Assert.True(RunReportJson.Read(RunReportJson.Write(Run(Orders(3)))).TryGet(out var stored, out _));
+
+        var comparison = RunComparison.Of([stored], [Run(Orders(queries))]);
+
+        Assert.Equal((finding, exitCode), (comparison.Finding, comparison.ExitCode));
+        Assert.StartsWith(sentence, comparison.Sentence, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("shop/'GET /orders' target.queries <= 4", Finding.AcceptedWork)]
+    [InlineData("shop/list target.queries == 4", Finding.AcceptedWork)]
+    [InlineData("shop/'GET /orders' target.queries <= 3", Finding.MoreWork)]
+    [InlineData("shop/'GET /orders' target.queries >= 1", Finding.MoreWork)]
+    [InlineData("shop/'GET /orders' target.calls <= 4", Finding.MoreWork)]
+    [InlineData("target.queries <= 4", Finding.MoreWork)]
+    public void Of_MoreQueries_AreAcceptedOnlyByALimitOnThem(string limit, Finding finding) =>
+        Assert.Equal(finding, RunComparison.Of([Run(Orders(3))], [Run(Orders(4), limit)]).Finding);
+
+    [Fact]
+    public void Of_OnlyTheNewBuildBreaksALimitOnBytes_IsMoreWorkAndNotMoreFailures()
+    {
+        const string limit = "target.allocated < 70kB";
+
+        var comparison = RunComparison.Of([Run(Orders(3), limit)], [Run(Orders(3) with { Allocated = 71_000 }, limit)]);
+
+        Assert.Equal(Finding.MoreWork, comparison.Finding);
+    }
+
+    [Theory]
+    [InlineData(false, 3, Finding.NotComparable)]
+    [InlineData(false, 2, Finding.NotComparable)]
+    [InlineData(false, 4, Finding.MoreWork)]
+    [InlineData(true, 4, Finding.NotComparable)]
+    public void Of_OneSideLostEvents_NeverPasses(bool isBaseline, int queries, Finding finding)
+    {
+        var comparison = RunComparison.Of([Run(Lose(Orders(3), isBaseline))], [Run(Lose(Orders(queries), !isBaseline))]);
+
+        Assert.Equal(finding, comparison.Finding);
+
+        static TargetWork Lose(TargetWork work, bool loses) => loses ? work with { Gaps = [new("Events were lost.")] } : work;
+    }
+
+    [Fact]
+    public void Of_BaselineHasNoCounts_SaysSo()
+    {
+        var comparison = RunComparison.Of([Run(null)], [Run(Orders(3))]);
+
+        Assert.Equal(ExitCode.Invalid, comparison.ExitCode);
+        Assert.Contains("of the baseline has no counts of work", comparison.Sentence, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, 74_000, 1000, Finding.MoreWork)]
+    [InlineData(true, 72_000, 1000, Finding.SameWork)]
+    [InlineData(true, 99_000, 500, Finding.NotJudged)]
+    [InlineData(false, 99_000, 1000, Finding.NotJudged)]
+    public void Judge_MoreBytes_CountOnlyInTurnAndEquallyWarm(bool inTurn, double bytes, int optimized, Finding finding)
+    {
+        var candidate = Run(Orders(3) with { Allocated = bytes, OptimizedMethods = optimized });
+
+        var comparison = ComparisonJudge.Judge(new([Run(Orders(3))], [candidate], new()), [], inTurn);
+
+        Assert.Equal(finding, comparison.Work!.Value.Single(row => row.Kind == WorkKind.Allocated).Finding);
+        Assert.Equal(finding == Finding.MoreWork ? 1 : 0, comparison.ExitCode);
+    }
+
+    [Theory]
+    [InlineData(0.02, 10)]
+    [InlineData(0.3, 40)]
+    [InlineData(0.5, 10)]
+    [InlineData(0.5, 2000)]
+    public void IsAbove_EqualCaches_RarelyDiffer(double misses, int requests) =>
+        Assert.InRange(Enumerable.Range(0, 500).Count(_ => Cached(misses, requests).IsAbove(Cached(misses, requests))), 0, 1);
+
+    [Fact]
+    public void IsAbove_CacheMissesFarMoreOften_IsFound() =>
+        Assert.InRange(Enumerable.Range(0, 100).Count(_ => Cached(0.7, 60).IsAbove(Cached(0.1, 60))), 98, 100);
+
+    [Fact]
+    public void IsAbove_FirstRequestOfTheBaselineFillsACache_StillFindsOneMoreQuery() =>
+        Assert.True(Sample([.. Enumerable.Repeat(4, 20)]).IsAbove(Sample([500, .. Enumerable.Repeat(3, 19)])));
+
+    private static CountSample Sample(int[] counts) =>
+        new(counts.Average(), counts.CountBy(count => count).ToDictionary(pair => pair.Key, pair => (long)pair.Value));
+
+    private CountSample Cached(double misses, int requests) =>
+        Sample([.. Enumerable.Range(0, requests).Select(_ => _random.NextDouble() < misses ? 3 : 0)]);
+}
