@@ -102,6 +102,7 @@ WebApplication CreateApi()
     builder.Services.Configure<Microsoft.AspNetCore.Authentication.BearerToken.BearerTokenOptions>(
         IdentityConstants.BearerScheme, options => options.BearerTokenExpiration = lifetime);
     builder.Services.AddSignalR();
+    builder.Services.AddGrpc();
     builder.Services.AddGrpcHealthChecks().AddCheck("api", () => new(Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus.Healthy));
     var app = builder.Build();
     UseLog(app, context => new { run = context.Request.Headers["X-Run"].ToString(), user = context.User.Identity?.Name });
