@@ -1,6 +1,7 @@
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Console;
 
 namespace Orca.Tests.Results;
 
@@ -25,6 +26,25 @@ public sealed class GeneratorLimitsTests
         Assert.Equal("The load generator ran out of local ports, which caused 100 failures.", report.Sentence.Text);
         Assert.Contains("ip_local_port_range", report.Sentence.Advice, StringComparison.Ordinal);
         Assert.All(report.Thresholds, threshold => Assert.Equal(expected == Verdict.Invalid, threshold.Undecided));
+    }
+
+    [Fact]
+    public void Summary_FailedRequestsBesideALimit_GetTheirOwnLineAndLeaveNoAlso()
+    {
+        const string Requests = "62 of 100 requests (62%) failed.";
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 1)));
+        run.Drones[0].Iterate(50).Iterate(50, error: LimitKind.OpenFiles);
+        var report = run.Finish(1);
+        report = report with
+        {
+            Reasons = [report.Reasons[0], report.Reasons[0] with { Text = Requests }],
+            Sentence = report.Sentence with { Effect = $"The threshold failed. Also, {Requests}" },
+        };
+
+        var summary = string.Join('\n', new ConsoleSummary(report, new(false), 400).Write(quiet: false));
+
+        Assert.Contains($"· {Requests}", summary, StringComparison.Ordinal);
+        Assert.DoesNotContain("Also,", summary, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -38,7 +38,8 @@ internal sealed partial class ConsoleSummary(RunReport report, ConsoleColors ink
     {
         // A further reason gets a line with its advice, so the sentence needn't mention it too.
         var effect = report.FurtherReasons.Where(reason => reason.Text.Length > 0)
-            .Aggregate(report.Sentence.Effect, (text, reason) => text?.Replace(reason.Text, "", StringComparison.Ordinal));
+            .SelectMany(reason => (string[])[$"Also, {reason.Text}", reason.Text])
+            .Aggregate(report.Sentence.Effect, (text, told) => text?.Replace(told, "", StringComparison.Ordinal));
         foreach (var line in DiagnosisText.Headlines(report with { Sentence = report.Sentence with { Effect = effect } }))
         {
             WriteWrapped(" ", KeepNew(line), ink.Strong);
