@@ -400,6 +400,22 @@ public class VerdictJudgeTests
             report.Notes);
     }
 
+    [Theory]
+    [InlineData(3_200, 3_000, Verdict.Invalid)]
+    [InlineData(5_000, 3_000, Verdict.Failed)]
+    [InlineData(2_000, 3_000, Verdict.Failed)]
+    [InlineData(1_600, 300, Verdict.Failed)]
+    public void Judge_StallOfTheDroneInAShortRun_ExcusesTheTimesThatItExplains(double slowest, double stall, Verdict expected)
+    {
+        var limit = Thresholds.That("browse max < 1500ms", new(StatisticKind.Max), "<", 1_500);
+        var plan = FakeRun.Plan(FakeRun.Closed("browse", 2, 5)) with { Thresholds = [limit] };
+
+        var run = Run(plan, 5, (drone, second) =>
+            drone.Iterate(2, second == 4 ? slowest : 500).UserTime(2).SchedulingDelay(1, second == 4 ? stall : 0.1));
+
+        Assert.Equal(expected, run.Finish(5).Verdict);
+    }
+
     [Fact]
     public void Judge_DelayedUsers_AddsNoteAboutRate()
     {

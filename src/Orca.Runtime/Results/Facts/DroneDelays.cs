@@ -67,7 +67,11 @@ internal sealed class DroneDelays
     /// <summary>Estimates how much of a measured time the drones caused, in milliseconds. Waiting for a thread or for an HTTP/2 stream adds to all times, starting late only to response times.</summary>
     public double EstimateDelay(Statistic time, bool isResponse, ScenarioMeasurement work)
     {
-        var waited = _schedulingDelay.Value.Count >= FewestSamples ? At(_schedulingDelay.Value) : 0;
+        // A stall needs no statistics, if the iterations were long enough to have met it.
+        var scheduling = _schedulingDelay.Value;
+        var isSure = scheduling.Count >= FewestSamples
+            || (At(scheduling) >= SwampingDelay && At(scheduling) <= At(work.ServiceOk.Plus(work.ServiceFailed)));
+        var waited = isSure ? At(scheduling) : 0;
         return (waited + At(MergeWaits(work)) + (isResponse ? At(work.Lateness) : 0)) / 1e6;
 
         double At(Histogram delay) => delay.Count == 0 ? 0 : time.Kind switch
