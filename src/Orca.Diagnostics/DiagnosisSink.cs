@@ -28,6 +28,8 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
 
     public WatchGoal Goal { get => _model.Goal; init => _model.Goal = value; }
 
+    public Sampling Sampling { get; init; }
+
     public TimeSpan Delay => sources.Max(source => source.Delay);
 
     private TimeSpan SwarmAhead => Swarm?.StoreAhead ?? default;
@@ -70,6 +72,8 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
             (_start, _nextInterval) = (started.StartTime - SwarmAhead, Math.Max(_nextInterval, started.EarlierIntervals));
         }
 
+        _model.Begin(Sampling);
+
         // An iteration can have several requests, so one can matter long before it reaches the limit.
         var limits = started.Plan.Thresholds.Where(threshold => threshold.Operator is ['<', ..]
             && threshold.Statistic.Kind is StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Max);
@@ -98,7 +102,9 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
     public ValueTask IntervalAsync(RunInterval interval, CancellationToken ct)
     {
         AddRequests(interval);
-        if (Trouble.IsLikely(interval, _model.SlowFrom))
+
+        // Both sides of a comparison are watched as closely as one that fails.
+        if (Sampling == Sampling.Fixed || Trouble.IsLikely(interval, _model.SlowFrom))
         {
             _model.NoteFailing();
         }
@@ -173,8 +179,8 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
             AddRequests(interval);
         }
 
-        var isWrong = Goal != WatchGoal.Counts && new Trouble(RunFigures.Of(report)).Exists;
-        await Task.WhenAll(sources.Select(source => source.CompleteAsync(isWrong, ct))).ConfigureAwait(false);
+        var needsDetails = Goal != WatchGoal.Counts && (Sampling != Sampling.OnSigns || new Trouble(RunFigures.Of(report)).Exists);
+        await Task.WhenAll(sources.Select(source => source.CompleteAsync(needsDetails, ct))).ConfigureAwait(false);
         return _seen = report.StartTime is { } start ? _model.Complete(start - SwarmAhead) : null;
     }
 

@@ -40,6 +40,7 @@ internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDispo
                 (true, false) => WatchGoal.Counts,
                 _ => WatchGoal.Both,
             },
+            Sampling = options.Sampling,
         };
     }
 

@@ -150,11 +150,16 @@ public sealed partial class OrcaOptions
     /// <summary>Gets whether an earlier run of the series has watched the target. A missing source is then a gap, not bad input.</summary>
     internal bool WatchedBefore { get; private set; } = System.Environment.GetEnvironmentVariable(WatchedBeforeVariable) is "true";
 
+    /// <summary>Gets when a diagnosis samples stacks. Only a comparison of checkouts sets the variable.</summary>
+    internal Results.Sampling Sampling { get; private set; } =
+        System.Environment.GetEnvironmentVariable(WatchedBeforeVariable) is null ? Results.Sampling.Routine : Results.Sampling.Fixed;
+
     /// <summary>Copies the options for one run of a series, which shows its own progress.</summary>
-    internal OrcaOptions ForSeries(string folder, bool watchedBefore)
+    internal OrcaOptions ForSeries(string folder, bool watchedBefore, Results.Sampling sampling)
     {
         var copy = (OrcaOptions)MemberwiseClone();
         (copy.Out, copy.Console, copy.Once, copy.WatchedBefore) = (folder, ConsoleOutput.None, false, watchedBefore);
+        copy.Sampling = sampling;
         return copy;
     }
 }

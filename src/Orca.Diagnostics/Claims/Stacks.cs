@@ -1,4 +1,5 @@
 using Orca.Diagnostics.Model;
+using Orca.Results.Profiles;
 
 namespace Orca.Diagnostics.Claims;
 
@@ -12,6 +13,11 @@ internal sealed class Stacks(Instance at)
     public List<StackCapture> Captures { get; } =
         [.. at.View.Captures.Where(one => one.To > at.Excess.From && one.From < at.Excess.To).Select(one => FindWaits(one, at.View))];
 
+    public List<CallPath> Paths => field ??= [.. Mean(Captures)];
+
+    public static IEnumerable<CallPath> Mean(List<StackCapture> captures) =>
+        captures.SelectMany(capture => capture.ListPaths()).Select(path => path with { Time = path.Time / captures.Count });
+
     public static string? WithoutLine(BusyThreads? busy) => busy?.Method.Split(" (")[0];
 
     /// <summary>Returns the threads of the method that has most. Its lines count together, and the busiest one stands for them.</summary>
@@ -22,6 +28,21 @@ internal sealed class Stacks(Instance at)
         return method?.Sum(busy => busy.Count) / Captures.Count is >= LeastNamedThreads and var count
             ? method!.Largest(busy => busy.Call, busy => busy.Count).MaxBy(busy => busy.Count)! with { Count = count }
             : null;
+    }
+
+    /// <summary>Returns the path on which most threads ran, or null.</summary>
+    public HotPath? Hottest() => HotPath.List(Paths.Where(path => path.Spent == Spent.Ran)).FirstOrDefault();
+
+    /// <summary>Says in which frames of libraries the threads of a method are, if that adds to the method that it calls.</summary>
+    public string? WordInside(BusyThreads? busy)
+    {
+        var spent = busy?.Activity == ThreadActivity.Running ? Spent.Ran : Spent.Blocked;
+        var paths = Paths.Where(path => path.Spent == spent && Has(path)
+            && (path.Frames[^1] == ProfileFrame.LockWait) == (busy!.Activity == ThreadActivity.Locked));
+        return HotPath.Of(paths)?.Describe(busy!.Call) is { } inside ? $"Most of that is {inside}." : null;
+
+        bool Has(CallPath path) => busy is not null
+            && (path.Own is { } own ? own.Place == busy.Method : path.Frames.Any(frame => frame.Name == busy.Method));
     }
 
     public double Count(ThreadActivity activity) => Count(busy => busy.Activity == activity);
@@ -38,7 +59,7 @@ internal sealed class Stacks(Instance at)
     }
 
     // A stack doesn't show whether native code waits. Threads beyond those that had a processor, or waited for one, did.
-    private static StackCapture FindWaits(StackCapture capture, ServiceView service)
+    public static StackCapture FindWaits(StackCapture capture, ServiceView service)
     {
         double? Near(Signal signal) => service.Max(signal, capture.From - Margin, capture.To + Margin);
 
@@ -48,6 +69,10 @@ internal sealed class Stacks(Instance at)
         var waits = native.Sum(busy => busy.Count) >= Math.Max(LeastNativeThreads, NativeBeyondReady * ready ?? double.MaxValue);
         var blocked = native.Select(busy => busy with { Activity = ThreadActivity.Blocked });
         var isPaused = Near(Signal.GcPause) >= Excess.NotableShare || Near(Signal.Throttled) >= Container.Throttling;
-        return waits && !isPaused ? capture with { Threads = [.. capture.Threads.Except(native), .. blocked] } : capture;
+        return !waits || isPaused ? capture : capture with
+        {
+            Threads = [.. capture.Threads.Except(native), .. blocked],
+            NativeCalls = [.. (capture.NativeCalls ?? []).Select(call => call with { Ran = 0, Blocked = call.Ran })],
+        };
     }
 }

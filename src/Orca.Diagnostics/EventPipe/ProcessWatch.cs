@@ -4,6 +4,7 @@ using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Processes;
 using Orca.Diagnostics.Profiling;
 using Orca.Diagnostics.Symbols;
+using Orca.Results;
 
 namespace Orca.Diagnostics.EventPipe;
 
@@ -11,7 +12,7 @@ namespace Orca.Diagnostics.EventPipe;
 internal sealed class ProcessWatch
 {
     // The runtime keeps one filter for all listeners, and doesn't reveal the one that it replaces. So Orca can't restore that.
-    private const string EndsListeners = $"which ends any other listener of {Providers.Spans} until that is enabled again";
+    private const string EndsListeners = "which ends any other listener for its traces until that is enabled again";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
@@ -23,6 +24,7 @@ internal sealed class ProcessWatch
     private readonly TimeProvider _clock;
     private readonly StackTrigger _trigger = new();
     private readonly AwaitTrigger _awaitTrigger = new();
+    private readonly RoutineTrigger _routine = new();
     private readonly ListenerSchedule _schedule = new();
     private readonly HeapReader _heap;
     private readonly WorkEvents? _work;
@@ -60,9 +62,9 @@ internal sealed class ProcessWatch
         try
         {
             var opened = await OpenAsync(process, model.Goal, either.Token).ConfigureAwait(false);
-            var what = process.IsOrca ? "spans and moments of stacks" : "meters, spans, pauses, locks, and moments of stacks";
+            var what = process.IsOrca ? "traces and samples of stacks" : "metrics, traces, and samples of stacks";
             var whose = process.HiddenSocket is null ? $"process {process.Id}" : "a process that shares only its socket";
-            if (model.Watch(name, $"{what} of {whose}, over EventPipe, {EndsListeners}", process.IsOrca, process.Name) is { } feed)
+            if (model.Watch(name, $"{what} of {whose}, {EndsListeners}", process.IsOrca, process.Name) is { } feed)
             {
                 return new ProcessWatch(process, opened, model, feed, clock);
             }
@@ -216,20 +218,27 @@ internal sealed class ProcessWatch
             return;
         }
 
-        if (_trigger.IsDue(now))
+        var followsSigns = signs.Sampling != Sampling.Fixed;
+        if (followsSigns && _trigger.IsDue(now))
         {
             _capturing = TryAsync(ct => _stacks.CaptureAsync(_client, seconds: 0.3, _ending.Token, ct));
         }
-        else if (_awaitTrigger.IsDue(now, signs))
+        else if (followsSigns && _awaitTrigger.IsDue(now, signs))
         {
             // Such requests compute, block, or await. At a low rate, it takes longer to meet one.
-            _capturing = TryAsync(async ct =>
-            {
-                await _stacks.CaptureAsync(_client, seconds: 0.5, _ending.Token, ct).ConfigureAwait(false);
-                await _awaits.CaptureAsync(_client, seconds: 1.5, _ending.Token, ct).ConfigureAwait(false);
-            });
+            _capturing = CaptureBothAsync(stacks: 0.5, awaits: 1.5);
+        }
+        else if (_routine.Next(now, signs.Sampling) is { } seconds)
+        {
+            _capturing = CaptureBothAsync(seconds.Stacks, seconds.Awaits);
         }
     }
+
+    private Task CaptureBothAsync(double stacks, double awaits) => TryAsync(async ct =>
+    {
+        await _stacks.CaptureAsync(_client, stacks, _ending.Token, ct).ConfigureAwait(false);
+        await _awaits.CaptureAsync(_client, awaits, _ending.Token, ct).ConfigureAwait(false);
+    });
 
     private async Task TryAsync(Func<CancellationToken, Task> work)
     {

@@ -15,7 +15,7 @@ internal interface IDiagnosisSource : IAsyncDisposable
     Task<Problem?> StartAsync(TargetModel model, RunPlan plan, CancellationToken ct);
 
     /// <summary>Adds what is still on its way after the load has ended, and stops.</summary>
-    /// <param name="needsDetails">Whether something was wrong, so that costly details are worth the wait.</param>
+    /// <param name="needsDetails">Whether costly details, such as stacks, are worth the wait.</param>
     /// <param name="ct">Cancels the waiting.</param>
     Task CompleteAsync(bool needsDetails, CancellationToken ct);
 }

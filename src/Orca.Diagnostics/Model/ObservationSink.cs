@@ -1,3 +1,5 @@
+using Orca.Results;
+
 namespace Orca.Diagnostics.Model;
 
 /// <summary>What sources feed: the leader's model, or a watcher's messages to it. Thread-safe.</summary>
@@ -69,4 +71,8 @@ internal abstract class ObservationSink
 }
 
 /// <summary>Counts that rise while traced requests are slow, their spans don't say why, the run fails, or a request hangs.</summary>
-internal readonly record struct SlowSigns(long Slow, long Unexplained, long Failing, long Hanging = 0);
+internal readonly record struct SlowSigns(long Slow, long Unexplained, long Failing, long Hanging = 0)
+{
+    /// <summary>Gets when the run wants stacks, from the start of its load on.</summary>
+    public Sampling Sampling { get; init; }
+}

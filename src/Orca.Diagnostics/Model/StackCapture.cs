@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Orca.Results;
+using Orca.Results.Profiles;
 
 namespace Orca.Diagnostics.Model;
 
@@ -11,10 +13,22 @@ internal sealed record StackCapture(double From, double To, ImmutableArray<BusyT
 {
     /// <summary>Gets the method that called for a garbage collection, or null.</summary>
     public string? Collector { get; init; }
+
+    /// <summary>Gets the tree of calls, with mean numbers of threads as its times. A watcher of 2.4 sends none.</summary>
+    public ProfileNode[]? Calls { get; init; }
+
+    /// <summary>Gets the further calls that ended in native code, where a stack doesn't tell running from waiting.</summary>
+    public ProfileNode[]? NativeCalls { get; init; }
+
+    public IEnumerable<CallPath> ListPaths() => CallTree.Paths(Calls).Concat(CallTree.Paths(NativeCalls));
 }
 
 /// <summary>Where the requests that began in a moment awaited something without a span. Times are in seconds.</summary>
-internal sealed record AwaitCapture(double From, double To, ImmutableArray<Awaited> Waits);
+internal sealed record AwaitCapture(double From, double To, ImmutableArray<Awaited> Waits)
+{
+    /// <summary>Gets the tree of all their awaits, with mean numbers of requests as its times, or null.</summary>
+    public ProfileNode[]? Calls { get; init; }
+}
 
 /// <summary>All that one request awaited in one method.</summary>
 /// <param name="Method">The service's innermost method, or else a library's.</param>

@@ -148,6 +148,15 @@ internal sealed class TargetModel : ObservationSink
         }
     }
 
+    /// <summary>Notes that the load begins, and when it wants stacks.</summary>
+    public void Begin(Sampling sampling)
+    {
+        lock (_lock)
+        {
+            _signs = _signs with { Sampling = sampling };
+        }
+    }
+
     /// <summary>Notes that the run is likely to need a cause, which is worth more of the target's time.</summary>
     public void NoteFailing()
     {

@@ -13,6 +13,7 @@ internal sealed class AwaitLog
 {
     private readonly List<TaskWait> _waits = [];
     private readonly Dictionary<int, double> _ends = [];
+    private readonly Dictionary<int, int> _endThreadByTask = [];
     private readonly Dictionary<int, int> _awaiterByTask = [];
     private readonly Dictionary<int, int> _loopByIterator = [];
     private readonly Dictionary<int, int> _resumedByThread = [];
@@ -21,8 +22,12 @@ internal sealed class AwaitLog
     private readonly Dictionary<int, List<TaskWait>> _chains = [];
     private int _madeUp;
 
-    public IEnumerable<TaskWait> Waits =>
-        _waits.Select(wait => wait with { OwnTask = OwnerOf(wait.OwnTask), To = _ends.TryGetValue(wait.Task, out var end) ? end : null });
+    public IEnumerable<TaskWait> Waits => _waits.Select(wait => wait with
+    {
+        OwnTask = OwnerOf(wait.OwnTask),
+        To = _ends.TryGetValue(wait.Task, out var end) ? end : null,
+        EndThread = _endThreadByTask.GetValueOrDefault(wait.Task),
+    });
 
     public void Begin(int thread, IReadOnlyList<CallFrame> stack, int ownTask, int task, double now)
     {
@@ -41,7 +46,8 @@ internal sealed class AwaitLog
             return;
         }
 
-        _waits.Add(new(awaiter, ownTask, task, now, null) { Callers = [.. Callers(frames).Where(frame => !frame.IsOfAsyncBuilder)] });
+        var callers = Callers(frames).Where(frame => !frame.IsOfAsyncBuilder);
+        _waits.Add(new(awaiter, ownTask, task, now, null) { Callers = [.. callers], Thread = thread });
         _awaiterByTask[task] = ownTask;
         _calledByThread[thread] = IsJustCalled(frames) ? ownTask : 0;
         if (!IsIterator(frames) || _loopByIterator.ContainsKey(ownTask))
@@ -66,7 +72,7 @@ internal sealed class AwaitLog
 
     public void End(int thread, int task, double now)
     {
-        _ends[task] = now;
+        (_ends[task], _endThreadByTask[task]) = (now, thread);
         _resumedByThread[thread] = _awaiterByTask.GetValueOrDefault(task);
         _iteratorByThread.Remove(thread);
         _calledByThread.Remove(thread);

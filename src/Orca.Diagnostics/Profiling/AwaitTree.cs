@@ -93,4 +93,10 @@ internal sealed record TaskWait(CallFrame Awaiter, int OwnTask, int Task, double
 
     /// <summary>Gets the address of the await, if its method has runtime async.</summary>
     public ulong Address { get; init; }
+
+    /// <summary>Gets the thread on which it began.</summary>
+    public int Thread { get; init; }
+
+    /// <summary>Gets the thread on which it ended.</summary>
+    public int EndThread { get; init; }
 }

@@ -7,6 +7,7 @@ using Microsoft.Diagnostics.Tracing.EventPipe;
 using Microsoft.Diagnostics.Tracing.Parsers.Clr;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Symbols;
+using Orca.Results.Profiles;
 
 namespace Orca.Diagnostics.Profiling;
 
@@ -17,7 +18,11 @@ internal sealed partial class StackReader(MethodTable methods)
 
     private const int MaxKept = 200, WaitBegins = 10, WaitEnds = 11, Asynchronous = 2;
 
+    // For each tree of a capture.
+    private const int MaxBytes = CallTree.MaxBytes / 4;
+
     private readonly Callers _callers = new();
+    private readonly ProfileFrames _frames = new();
 
     /// <summary>Gets the method behind each query and call of the captures that were read.</summary>
     public IEnumerable<(string Name, string Method)> Callers => _callers.Found;
@@ -63,7 +68,7 @@ internal sealed partial class StackReader(MethodTable methods)
     [GeneratedRegex(@"\w+\.|`\d+")]
     private static partial Regex Namespace();
 
-    private static StackCapture Sum(Stacks stacks, CommonLines busyLines, CommonLines allocatingLines)
+    private StackCapture Sum(Stacks stacks, CommonLines busyLines, CommonLines allocatingLines)
     {
         // Each round samples all threads, so the one with the most samples was in all of them.
         var rounds = stacks.Samples.CountBy(sample => sample.Thread).Max(thread => (int?)thread.Value) ?? 1;
@@ -77,6 +82,7 @@ internal sealed partial class StackReader(MethodTable methods)
                           let kind = new Allocation(ShortName(same.Key.Type), CallFrame.FindOwn(stack)?.Place ?? "", 0)
                           group same.Sum() by kind with { IsQuerying = CallFrame.IsQuerying(stack) } into alike
                           select alike.Key with { Bytes = alike.Sum() };
+        var paths = ThreadPaths.Sum(stacks.Samples, stacks.Locking, busyLines, _frames);
         return new(
             stacks.From,
             stacks.To,
@@ -84,6 +90,8 @@ internal sealed partial class StackReader(MethodTable methods)
             [.. allocations.OrderByDescending(allocation => allocation.Bytes).Take(MaxKept)])
         {
             Collector = stacks.Collector?.Place,
+            Calls = CallTree.Sum(paths[false], MaxBytes),
+            NativeCalls = CallTree.Sum(paths[true], MaxBytes),
         };
     }
 
@@ -128,7 +136,8 @@ internal sealed partial class StackReader(MethodTable methods)
         events.Where(one => one.At >= start && one.At <= end).OrderBy(one => one.At).ToList().ForEach(one => one.Add());
         List<TaskWait> waits = [.. awaits.Waits];
         _callers.Add(spans, waits, end);
-        return new(from, to, [.. AwaitTree.Sum(waits, end, start)]);
+        var paths = AwaitPaths.Sum(waits, start, end, _frames);
+        return new(from, to, [.. AwaitTree.Sum(waits, end, start)]) { Calls = CallTree.Sum(paths, MaxBytes) };
     }
 
     // Both events begin with three numbers, of which the last is the task. A start goes on with its kind, and the awaiter's task.

@@ -16,6 +16,7 @@ internal sealed class Causes
         (Kinds.Machine, at => new MachineRule(at)),
         (Kinds.Gc, at => new GcRule(at)),
         (Kinds.Lock, at => new LockRule(at)),
+        (Kinds.DatabaseLock, at => new DatabaseLockRule(at)),
         (Kinds.Threads, at => new ThreadsRule(at)),
         (Kinds.DatabasePool, at => new DatabasePoolRule(at)),
         (Kinds.HttpPool, at => new HttpPoolRule(at)),
@@ -84,5 +85,6 @@ internal sealed class Causes
 internal static class Kinds
 {
     public const string Cpu = "cpu", Machine = "machine", Gc = "gc", Lock = "lock", Threads = "threads", DatabasePool = "database-pool",
-        HttpPool = "http-pool", ManyQueries = "many-queries", SlowQuery = "slow-query", Downstream = "downstream", Wait = "wait";
+        HttpPool = "http-pool", ManyQueries = "many-queries", SlowQuery = "slow-query", Downstream = "downstream", Wait = "wait",
+        DatabaseLock = "database-lock";
 }

@@ -56,7 +56,15 @@ internal sealed class CpuRule(Instance at) : IRule
     {
         var busy = at.Stacks.Busiest(ThreadActivity.Running);
         var garbage = claim.Mean(Signal.GcPause) >= Excess.SmallShare ? GcRule.MeasureGarbage(claim) : null;
-        return new Figures(claim.Mean(Signal.Cpu), _processors, claim.Mean(Signal.EventLoop), busy, at.FindEndpoint(busy), garbage);
+
+        // A library that works without the application on its stack, as a renderer does, spreads over many methods.
+        var library = at.Stacks.Hottest() is { Own: null } hottest && hottest.Time >= (busy?.Count ?? 0) ? hottest.Describe() : null;
+        busy = library is null ? busy : null;
+        var inside = library is null ? at.Stacks.WordInside(busy) : $"The largest part is {library}.";
+        return new Figures(claim.Mean(Signal.Cpu), _processors, claim.Mean(Signal.EventLoop), busy, at.FindEndpoint(busy), garbage)
+        {
+            Inside = inside,
+        };
     }
 
     // At a low rate, stacks meet few requests. The processor time then has to cover most of their own time.
@@ -99,6 +107,8 @@ internal sealed class CpuRule(Instance at) : IRule
 
     private sealed record Figures(double Used, double Of, double Loop, BusyThreads? Busy, string? Endpoint, Garbage? Garbage) : IFigures
     {
+        public string? Inside { get; init; }
+
         public Wording Word(string service)
         {
             var share = Used > 0 && Of > 0 ? $", with {Share(Used / Of)} of its {Count(Of, "CPU")}" : "";
@@ -107,6 +117,7 @@ internal sealed class CpuRule(Instance at) : IRule
             [
                 Loop > 0 ? loop : $"{service} spent the time computing{share}.",
                 Busy is null ? null : $"Its busiest method is {Code(Busy.Method, Busy.Call)}.",
+                Inside,
                 Longest(Endpoint),
                 Garbage is null ? null : Join($"Garbage collection paused it for {Share(Garbage.Paused)} of the time.", Garbage.Word()),
                 Loop > 0 && Used == 0 ? "That includes any wait for a CPU. Send the metric process.cpu.time to separate the two." : null,

@@ -22,6 +22,11 @@ internal sealed class DatabasePoolRule(Instance at) : IRule
         _ => _share >= LeastShare ? _share * piece.Time : 0,
     };
 
+    // Requests that give up waiting are logged.
+    public bool Causes(string kind) => kind == Kinds.Lock && LockRule.LogsErrors(at)
+        && at.Excess.Whole.Where(piece => piece.Kind == StepKind.Connection && at.WaitsForDatabase(piece)).Size()
+            >= Excess.NotableShare * at.Excess.Total;
+
     // An endpoint that seems to hold far more connections than there are returns them between its queries.
     // An exhausted pool with none in use has a broken counter, which can't show that.
     public IFigures Measure(Claim claim)

@@ -37,7 +37,7 @@ internal static class Diagnoser
             (_, null, _) => "Orca found no cause: after the first seconds, too few traced requests were slow enough.",
             _ => "Orca found no cause that explains enough of the slow requests' time.",
         };
-        var innocent = ruledOut is [] ? null : $"It ruled out {string.Join(", ", ruledOut)}.";
+        var innocent = ruledOut is [] ? null : $"It ruled out {DiagnosisText.NameKinds(ruledOut)}.";
         var warm = Excess.WithoutCold(requests, run.WarmUp).Where(request => request.Start >= run.WarmUp);
         return new()
         {
@@ -51,6 +51,7 @@ internal static class Diagnoser
             Traces = seen.Traces,
             Endpoints = [.. Split(warm.Union(hang?.Placed ?? []))],
             Slowest = seen.Slowest,
+            Profiles = Profiler.Sum(seen.Services, run, excess, trouble),
         };
     }
 
@@ -128,7 +129,7 @@ internal static class Diagnoser
             _ when seen.Requests.Any(request => request.Steps.Any(step => step.Place.Kind == StepKind.Query)) => null,
             _ => "Orca saw no query. If the service has a database, its time counts as own code.",
         };
-        var doubt = $"Orca couldn't rule out {string.Join(", ", open)}: the figures are missing, or aren't small.";
+        var doubt = $"Orca couldn't rule out {DiagnosisText.NameKinds(open)}: the figures are missing, or aren't small.";
         return [.. services, traces, open is [] ? null : doubt];
     }
 }

@@ -1,6 +1,7 @@
 using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
 using Orca.Results;
+using Orca.Results.Profiles;
 using static Orca.Diagnostics.Claims.Words;
 
 namespace Orca.Diagnostics.Rules;
@@ -9,6 +10,8 @@ namespace Orca.Diagnostics.Rules;
 internal sealed record Hang(List<RequestPath> Requests, RequestPath Longest, Place Place, BusyThreads? Waiter)
 {
     private const double LeastSeconds = 2, BeyondOthers = 5, PeersAt = 0.75, LeastThreads = 0.7;
+
+    public bool WaitsForDatabaseLock { get; init; }
 
     public double Size => Requests.Sum(request => request.Weight * request.Time);
 
@@ -37,7 +40,8 @@ internal sealed record Hang(List<RequestPath> Requests, RequestPath Longest, Pla
                      select new BusyThreads(ThreadActivity.Blocked, wait.Method, wait.Call, wait.Time) { IsQuerying = wait.IsQuerying };
         var waiter = awaits.Concat(threads).GroupBy(busy => busy.Method).MaxBy(method => method.Sum(busy => busy.Count))?.First();
         var longest = same.MaxBy(one => one.Time)!;
-        return isSilent && waiter is null ? null : new(same, longest, longest.Steps.MaxBy(step => step.Time)!.Place, waiter);
+        var place = longest.Steps.MaxBy(step => step.Time)!.Place;
+        return isSilent && waiter is null ? null : new(same, longest, place, waiter) { WaitsForDatabaseLock = IsLocked(waiter, services) };
 
         // In a queue, the requests that did end were slow too.
         bool IsOvertaken(RequestPath request)
@@ -58,7 +62,12 @@ internal sealed record Hang(List<RequestPath> Requests, RequestPath Longest, Pla
         [
             $"{Count(Math.Round(Requests.Sum(request => request.Weight)), "request")} to {Longest.Endpoint} never ended.",
             $"The longest waited {Time(Longest.Time)} {(Waiter is null ? where : $"in {Code(Waiter.Method, Waiter.Call)}")}.",
+            WaitsForDatabaseLock ? "It waited for SQLite's write lock." : null,
         ];
         return new Wording(text, []).ToFinding(Kinds.Wait, Requests.Min(request => request.Start), Requests.Max(request => request.End));
     }
+
+    private static bool IsLocked(BusyThreads? waiter, IEnumerable<ServiceView> services) => waiter is not null && services
+        .SelectMany(service => service.Captures).SelectMany(capture => capture.ListPaths())
+        .Any(path => path.Frames[^1] == ProfileFrame.DatabaseLockWait && path.Own?.Place == waiter.Method);
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
 using static Orca.Diagnostics.Claims.Words;
@@ -5,7 +6,7 @@ using static Orca.Diagnostics.Claims.Words;
 namespace Orca.Diagnostics.Rules;
 
 /// <summary>A query is slow. A heavy one takes the processors: in a database on this machine, or in the service, for its rows.</summary>
-internal sealed class SlowQueryRule : IRule
+internal sealed partial class SlowQueryRule : IRule
 {
     // Any query fills the processors if it runs often enough. An ordinary run takes far less than this.
     private const double HeavySeconds = 0.01, HeavyBytes = 1e6;
@@ -39,8 +40,13 @@ internal sealed class SlowQueryRule : IRule
 
     public double Explain(Piece piece) => piece.Place.IsQuery && _at.StandsOut(piece) ? piece.Time : 0;
 
-    public bool Causes(string kind) =>
-        _main is not null && (_isDatabaseBusy || _isServiceBusy ? CanFill(_at, kind) : kind == Kinds.Gc && _makesGarbage);
+    // Queries that time out are logged, and a database that fills the machine keeps a library's lock from being released.
+    public bool Causes(string kind) => _main is not null && kind switch
+    {
+        Kinds.Lock => LockRule.LogsErrors(_at) || (_isDatabaseBusy && _at.Stacks.Busiest(ThreadActivity.Locked) is { IsOfLibrary: true }),
+        _ when _isDatabaseBusy || _isServiceBusy => CanFill(_at, kind),
+        _ => kind == Kinds.Gc && _makesGarbage,
+    };
 
     public IFigures Measure(Claim claim)
     {
@@ -55,11 +61,15 @@ internal sealed class SlowQueryRule : IRule
         var work = at.Excess.Whole.FindAll(piece => at.Has(piece) && piece.Place.Name != TargetSpan.Connecting
             && piece.Kind is not (StepKind.BeforeServer or StepKind.Unknown or StepKind.Connection)
             && !at.WaitsForDatabase(piece));
+        work = LockRule.LogsErrors(at) ? work.FindAll(piece => !piece.Place.IsOwn) : work;
         var queries = work.Where(piece => piece.Place.IsQuery).GroupBy(piece => piece.Place).ToList();
         var most = queries.Max(query => (double?)query.Size());
         return queries.Where(query => most >= LargeShare * work.Size() && query.Size() >= LargeShare * most)
             .MaxBy(query => query.Average(piece => piece.Step.Time / piece.Step.Count));
     }
+
+    [GeneratedRegex(@"^(UPDATE|DELETE|INSERT|MERGE|BEGIN|LOCK)\b|\bFOR (NO KEY )?UPDATE\b|UPDLOCK|_lock\(", RegexOptions.IgnoreCase)]
+    private static partial Regex TakesLocks();
 
     private sealed record Figures(SlowStep Query, bool IsAlone, double DatabaseCpu, double ServiceCpu) : IFigures
     {
@@ -72,8 +82,15 @@ internal sealed class SlowQueryRule : IRule
                 { ServiceCpu: > 0 } => $"{service} itself computed for it, with {Count(ServiceCpu, "CPU")}.",
                 _ => null,
             };
+
+            // A client can't see the locks of a server.
+            var canBeQuick = Query.Best < Excess.NotableShare * Query.Typical.Step.Time;
+            var locks = heavy is null && canBeQuick && TakesLocks().IsMatch(Query.Place.Name)
+                ? $"It needs a lock, and can take only {Time(Query.Best)}, so it probably waited for the lock of another transaction."
+                : null;
             var rows = Query.Typical.Step.Rows > 0 ? "If the service works on each row while it reads them, that is included." : null;
-            return new([text, Query.Took, Caller(Query.Caller), heavy], [Query.Usual, rows], heavy is null ? [] : [Signal.Cpu]);
+            string?[] sentences = [text, Query.Took, Caller(Query.Caller), locks, heavy];
+            return new(sentences, [Query.Usual, rows], heavy is null ? [] : [Signal.Cpu]);
         }
     }
 }

@@ -42,17 +42,17 @@ internal sealed class ThreadsRule(Instance at) : IRule
     public IFigures Measure(Claim claim)
     {
         var busy = at.Stacks.Busiest(ThreadActivity.Blocked);
-        return new Figures(busy, at.FindEndpoint(busy), Pool.Measure(at));
+        return new Figures(busy, at.FindEndpoint(busy), Pool.Measure(at), at.Stacks.WordInside(busy));
     }
 
-    private sealed record Figures(BusyThreads? Busy, string? Endpoint, Pool Pool) : IFigures
+    private sealed record Figures(BusyThreads? Busy, string? Endpoint, Pool Pool, string? Inside) : IFigures
     {
         public Wording Word(string service)
         {
             var text = Busy is var (_, method, call, threads)
                 ? $"{method} blocks {Count(threads, "thread")} of the thread pool in {(call is [] ? "native code" : call)}."
                 : $"The thread pool of {service} was starved.";
-            return new([text, Longest(Endpoint), Pool.Word()], [], Signal.Threads) { StartsWithName = Busy is not null };
+            return new([text, Inside, Longest(Endpoint), Pool.Word()], [], Signal.Threads) { StartsWithName = Busy is not null };
         }
     }
 }

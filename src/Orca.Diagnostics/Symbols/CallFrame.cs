@@ -33,6 +33,9 @@ internal sealed partial record CallFrame(string Type, string Method)
     /// <summary>Gets its file and line, such as <c>Store.cs:41</c>, or null.</summary>
     public string? Line { get; init; }
 
+    /// <summary>Gets the assembly of a library's method, or null.</summary>
+    public string? Package { get; init; }
+
     public CallFrame WithoutLine => this with { Line = null };
 
     /// <summary>Gets its name, with its line if it has one.</summary>
@@ -43,6 +46,16 @@ internal sealed partial record CallFrame(string Type, string Method)
         Type is [] or ['<', ..] || IsIn("ILStubClass", "System.Text.RegularExpressions.Generated.", "Microsoft.AspNetCore.Http.Generated.");
 
     public bool IsOfAspNet => IsIn("Microsoft.AspNetCore.");
+
+    public bool IsMiddleware => IsOfAspNet && Type.Contains("Middleware", StringComparison.Ordinal);
+
+    /// <summary>Gets whether it serves a WebSocket, a hub, or a circuit.</summary>
+    public bool IsOfConnection => IsIn(
+        "Microsoft.AspNetCore.Http.Connections.", "Microsoft.AspNetCore.SignalR.", "Microsoft.AspNetCore.Components.Server.");
+
+    public bool IsBasic => IsIn(Basics);
+
+    public bool IsOfOrca => OfOrca().IsMatch(Type);
 
     public bool IsOfHttpClient => IsIn("System.Net.Http.HttpClient+");
 
@@ -71,6 +84,13 @@ internal sealed partial record CallFrame(string Type, string Method)
     /// <summary>Gets whether it suspends or resumes methods with runtime async.</summary>
     public bool IsOfRuntimeAsync => IsIn("System.Runtime.CompilerServices.AsyncHelpers");
 
+    public bool Waits => Type switch
+    {
+        "System.Threading.Thread" => Has("Sleep") || Has("Join"),
+        "System.Net.Sockets.Socket" => Method is "Connect" or "Receive" or "Poll" or "Select",
+        _ => IsIn(WaitingTypes) || Method.Equals("SniReadSyncOverAsync", StringComparison.OrdinalIgnoreCase),
+    };
+
     private bool IsLibrary => !IsOwn;
 
     private bool IsOfPool => Type is "System.Threading.ThreadPoolWorkQueue" or "System.Threading.PortableThreadPool+WorkerThread";
@@ -88,13 +108,6 @@ internal sealed partial record CallFrame(string Type, string Method)
     };
 
     private bool WaitsForTask => Type == "System.Threading.Tasks.Task" && Has("Wait");
-
-    private bool Waits => Type switch
-    {
-        "System.Threading.Thread" => Has("Sleep") || Has("Join"),
-        "System.Net.Sockets.Socket" => Method is "Connect" or "Receive" or "Poll" or "Select",
-        _ => IsIn(WaitingTypes) || Method.Equals("SniReadSyncOverAsync", StringComparison.OrdinalIgnoreCase),
-    };
 
     /// <summary>Gets the name as the source has it: <c>Shop.Cart+&lt;AddAsync&gt;d__3.MoveNext</c> is <c>Cart.AddAsync</c>.</summary>
     public string Name
@@ -120,14 +133,15 @@ internal sealed partial record CallFrame(string Type, string Method)
     /// <param name="locking">The methods that are known to wait for locks. On .NET 8, that leaves no frame.</param>
     public static BusyThreads? Classify(IReadOnlyList<CallFrame> stack, bool isNative, IReadOnlySet<CallFrame> locking)
     {
+        var (isOfOrca, isOfPool) = (stack.Any(frame => frame.IsOfOrca), stack.Count >= CutFrom || stack.Any(frame => frame.IsOfPool));
+        stack = SinceResumed(stack);
         var inner = stack.TakeWhile(frame => frame.IsLibrary).ToList();
-        if (stack.Any(frame => OfOrca().IsMatch(frame.Type)) || inner.Exists(frame => frame.WaitsForShutdown))
+        if (isOfOrca || inner.Exists(frame => frame.WaitsForShutdown))
         {
             return null;
         }
 
         var own = FindOwn(stack);
-        var isOfPool = stack.Count >= CutFrom || stack.Any(frame => frame.IsOfPool);
 
         // A method that ends by waiting for a task leaves no frame once it is optimized.
         if (own is null && isOfPool && isNative && inner.Exists(frame => frame.WaitsForTask))
@@ -167,6 +181,10 @@ internal sealed partial record CallFrame(string Type, string Method)
         return inner.Exists(frame => frame.Waits) ? busy with { Activity = ThreadActivity.Blocked } : busy;
     }
 
+    /// <summary>Cuts a stack where a method has resumed after an await. What completed its task didn't call it.</summary>
+    public static IReadOnlyList<CallFrame> SinceResumed(IReadOnlyList<CallFrame> stack) =>
+        [.. stack.TakeWhile((frame, index) => index == 0 || !(frame.Resumes && stack[index - 1].IsAsync))];
+
     /// <summary>Returns the service's innermost method, or else a library's, and the method that it calls.</summary>
     /// <param name="stack">At least one frame, the innermost first.</param>
     public static (string Method, string Call) Locate(IReadOnlyList<CallFrame> stack)
@@ -194,19 +212,18 @@ internal sealed partial record CallFrame(string Type, string Method)
         return PassesOn(outer.TakeWhile(frame => frame.IsLibrary)) ? null : FindOwn(outer);
     }
 
+    // An application can have any namespace, also that of a library.
+    public bool IsIn(params string[] prefixes) =>
+        IsLibrary && Array.Exists(prefixes, prefix => Type.StartsWith(prefix, StringComparison.Ordinal));
+
+    public bool Has(string word) => Method.Contains(word, StringComparison.Ordinal);
+
     // The service's middleware further out only passes the request on.
-    private static bool PassesOn(IEnumerable<CallFrame> inner) =>
-        inner.Any(frame => frame.IsOfAspNet && frame.Type.Contains("Middleware", StringComparison.Ordinal));
+    private static bool PassesOn(IEnumerable<CallFrame> inner) => inner.Any(frame => frame.IsMiddleware);
 
     [GeneratedRegex(@"^<+(?<outer>[^<>]+)>+\$?>?(g__(?<local>[^|]+))?")]
     private static partial Regex Generated();
 
     [GeneratedRegex(@"^Orca\.(Execution|Runs|Results|Measurement|Hosting|Swarm|Diagnostics)\.")]
     private static partial Regex OfOrca();
-
-    // An application can have any namespace, also that of a library.
-    private bool IsIn(params string[] prefixes) =>
-        IsLibrary && Array.Exists(prefixes, prefix => Type.StartsWith(prefix, StringComparison.Ordinal));
-
-    private bool Has(string word) => Method.Contains(word, StringComparison.Ordinal);
 }

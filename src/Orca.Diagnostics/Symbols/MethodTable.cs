@@ -81,9 +81,14 @@ internal sealed class MethodTable
             return null;
         }
 
-        if (code.Frame.IsGenerated || !_moduleById.TryGetValue(code.Module, out var module) || !_modules.IsOwn(module))
+        if (code.Frame.IsGenerated || !_moduleById.TryGetValue(code.Module, out var module))
         {
             return code.Frame;
+        }
+
+        if (!_modules.IsOwn(module))
+        {
+            return code.Frame with { Package = module.Name };
         }
 
         return code.Frame with { IsOwn = true, Line = _modules.FindLines(module)?.Find(code.Frame.Token, code.FindOffset(address)) };

@@ -84,4 +84,9 @@ internal sealed class Modules(ProcessFiles files, IReadOnlyList<Module> entries)
 /// <param name="Path">Its file, as the process sees it.</param>
 /// <param name="PdbId">The ID of the PDB that was built with the loaded code.</param>
 /// <param name="PdbPath">Where the compiler wrote that PDB.</param>
-internal sealed record Module(string Path, Guid PdbId, string PdbPath);
+internal sealed record Module(string Path, Guid PdbId, string PdbPath)
+{
+    /// <summary>Gets the name of its file, without the folder and the extension, or null.</summary>
+    public string? Name =>
+        System.IO.Path.GetFileName(Path).Replace(".dll", "", StringComparison.OrdinalIgnoreCase) is [_, ..] name ? name : null;
+}

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Diagnostics.Model;
+using Orca.Results;
+using Orca.Results.Profiles;
 
 namespace Orca.Diagnostics.Watching;
 
@@ -25,9 +27,9 @@ internal sealed class Bounds(DateTimeOffset start, DateTimeOffset end)
         Observation.Reason reason => Enum.IsDefined(reason.Signal) && IsAmount(reason.Amount),
         Observation.Stacks { Capture: var it } => IsPeriod(it.From, it.To)
             && All(it.Threads, busy => Enum.IsDefined(busy.Activity) && busy.Count is >= 0 and <= MostThreads)
-            && All(it.Allocations, allocation => IsAmount(allocation.Bytes)),
+            && All(it.Allocations, allocation => IsAmount(allocation.Bytes)) && AreTrees(it.Calls, it.NativeCalls),
         Observation.Awaits { Capture: var it } => IsPeriod(it.From, it.To)
-            && All(it.Waits, wait => Math.Abs(wait.Began) <= Day && Math.Abs(wait.Time) <= Day),
+            && All(it.Waits, wait => Math.Abs(wait.Began) <= Day && Math.Abs(wait.Time) <= Day) && AreTrees(it.Calls),
         Observation.Span { Value: var it } => Enum.IsDefined(it.Kind) && Enum.IsDefined(it.Origin)
             && it.Start >= 0 && it.End >= it.Start && it.End <= DateTime.MaxValue.Ticks
             && it.Length <= TimeSpan.TicksPerDay && it.Rows is >= 0 and <= TimeSpan.TicksPerDay,
@@ -45,6 +47,12 @@ internal sealed class Bounds(DateTimeOffset start, DateTimeOffset end)
     // A clock that is set during the run must not cost observations.
     private bool IsPeriod(double from, double to) =>
         from <= to && from >= ObservationSink.Seconds(start) - Day && to <= ObservationSink.Seconds(end) + Day;
+
+    private static bool AreTrees(params IEnumerable<ProfileNode[]?> trees) =>
+        trees.All(calls => calls is null || (Array.TrueForAll(calls, IsCall) && CallTree.SizeOf(calls) <= CallTree.MaxBytes));
+
+    private static bool IsCall(ProfileNode? call) =>
+        call is { Ran: >= 0 and <= MostThreads, Blocked: >= 0 and <= MostThreads, Awaited: >= 0 and <= MostThreads };
 
     private static bool IsAmount(double value) => value is >= 0 and <= LargestAmount;
 

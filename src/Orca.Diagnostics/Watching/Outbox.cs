@@ -1,4 +1,6 @@
 using Orca.Diagnostics.Model;
+using Orca.Results;
+using Orca.Results.Profiles;
 
 namespace Orca.Diagnostics.Watching;
 
@@ -15,12 +17,16 @@ internal sealed class Outbox(double start) : ObservationSink
     private const double Settling = 0.2;
     private const int PausesOfPeriod = 20;
 
+    // The trees of all captures, before they are compressed to about a twentieth.
+    private const long MaxBytesOfCalls = 12_000_000;
+
     private readonly Lock _lock = new();
     private readonly Queue<Observation> _waiting = [];
     private readonly Readings _readings = new(PausesOfPeriod);
     private readonly HashSet<string> _gaps = [];
     private WatchOrder? _order;
     private double _periodStart;
+    private long _bytesOfCalls;
 
     public override SlowSigns Signs => _order?.Signs ?? default;
 
@@ -59,6 +65,12 @@ internal sealed class Outbox(double start) : ObservationSink
                 case Observation.Reason reason: _readings.Add(reason); break;
                 case Observation.Span span: AddOfTrace(span.TraceId, span); break;
                 case Observation.Unheard unheard: AddOfTrace(unheard.TraceId, unheard); break;
+                case Observation.Stacks { Capture: var it } stacks when !Admit([.. it.Calls ?? [], .. it.NativeCalls ?? []]):
+                    _waiting.Enqueue(stacks with { Capture = it with { Calls = null, NativeCalls = null } });
+                    break;
+                case Observation.Awaits { Capture: var it } awaits when !Admit(it.Calls ?? []):
+                    _waiting.Enqueue(awaits with { Capture = it with { Calls = null } });
+                    break;
                 case Observation.Gap gap when _gaps.Count >= TargetModel.MaxGaps || !_gaps.Add(gap.Text): break;
                 default: _waiting.Enqueue(observation!); break;
             }
@@ -86,6 +98,17 @@ internal sealed class Outbox(double start) : ObservationSink
 
     private static bool IsContinual(Observation observation) =>
         observation is Observation.Level or Observation.Pause or Observation.Reason or Observation.Span or Observation.Unheard;
+
+    private bool Admit(ProfileNode[] calls)
+    {
+        var fits = (_bytesOfCalls += CallTree.SizeOf(calls)) <= MaxBytesOfCalls;
+        if (!fits)
+        {
+            NoteGap("It had more stacks than one run allows, so the profile lacks some.");
+        }
+
+        return fits;
+    }
 
     private void AddOfTrace(string traceId, Observation observation)
     {

@@ -92,7 +92,7 @@ internal sealed record WatchOrder(int Format, string Session, string Label, Time
 
     public WatchPhase Phase { get; init; }
 
-    /// <summary>Gets whether something was wrong, so that the stacks are worth reading at the end.</summary>
+    /// <summary>Gets whether the stacks are worth reading at the end.</summary>
     public bool NeedsDetails { get; init; }
 
     /// <summary>Gets the number of the last batch that arrived.</summary>

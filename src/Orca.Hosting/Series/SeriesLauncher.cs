@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using Orca.Hosting.Leaders;
 using Orca.Plans;
+using Orca.Results;
 using Orca.Runs;
 
 namespace Orca.Hosting.Series;
@@ -37,7 +38,8 @@ internal sealed class SeriesLauncher(IRunSeries series, RunLauncher launcher, Si
         plan = plan with { Seed = plan.Seed ^ _started++, Quorum = _drones is { } drones ? Quorum.Exactly(drones) : plan.Quorum };
 
         // Each side of a comparison has its own listener, but both have the same named processes.
-        var options = _options.ForSeries(folder, watchedBefore: !_watched.Add(_options.FindsListener ? plan.Target : null));
+        var watchedBefore = !_watched.Add(_options.FindsListener ? plan.Target : null);
+        var options = _options.ForSeries(folder, watchedBefore, series is ComparisonSeries ? Sampling.Fixed : Sampling.OnSigns);
 
         // A program tears down once, after all runs.
         var source = new PreparedSource(prepared with { Plan = plan, TearDown = null }, tests?.Tests);

@@ -44,6 +44,10 @@ public sealed record Diagnosis
     /// </summary>
     [JsonIgnore]
     public DiagnosisFinding? First => Causes.Concat(Patterns).FirstOrDefault();
+
+    /// <summary>Gets where each service spent its time, or <see langword="null"/> if no stacks were sampled.</summary>
+    [JsonInclude]
+    internal ServiceProfile[]? Profiles { get; init; }
 }
 
 /// <summary>A pattern or a cause.</summary>

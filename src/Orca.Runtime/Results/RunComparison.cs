@@ -47,6 +47,14 @@ public sealed record RunComparison
     /// <summary>Gets the target's work on both sides; <see langword="null"/> unless all runs have counted it.</summary>
     public ImmutableArray<ComparedWork>? Work { get; internal init; }
 
+    /// <summary>Gets the cause that most new runs have, if the comparison has failed.</summary>
+    [JsonInclude]
+    internal DiagnosisFinding? Cause { get; init; }
+
+    /// <summary>Gets the methods whose time grew most, if the comparison has failed.</summary>
+    [JsonInclude]
+    internal GrownMethod[]? Grown { get; init; }
+
     [JsonInclude]
     internal IEnumerable<string> BaselineRuns => Baseline.Select(run => run.RunId);
 

@@ -143,7 +143,8 @@ public sealed partial class DiagnoserTests
             run.Diagnose().Unseen,
             first => Assert.Contains("spans and stacks only", first),
             second => Assert.Equal(
-                "Orca couldn't rule out cpu, gc, threads, database-pool: the figures are missing, or aren't small.", second));
+                "Orca couldn't rule out CPU time, garbage collection, blocked threads, a full database pool: "
+                    + "the figures are missing, or aren't small.", second));
     }
 
     [Fact]
@@ -233,7 +234,7 @@ public sealed partial class DiagnoserTests
         var run = new ImaginedRun().Slow(Call, 2).InNode(0.1, 0.1);
 
         AssertOnly("downstream", "includes any wait for a free connection in shop", run);
-        Assert.Matches("couldn't rule out .*gc.*http-pool", run.Diagnose().Unseen[^1]);
+        Assert.Matches("couldn't rule out .*garbage collection.*HTTP connections", run.Diagnose().Unseen[^1]);
     }
 
     [Fact]

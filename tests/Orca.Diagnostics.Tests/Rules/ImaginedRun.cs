@@ -3,6 +3,7 @@ using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Rules;
 using Orca.Results;
+using Orca.Results.Profiles;
 
 namespace Orca.Tests.Diagnostics.Rules;
 
@@ -44,6 +45,10 @@ internal sealed class ImaginedRun
     public double From { get; init; } = Onset;
 
     public ImmutableArray<BusyThreads> Stacks { get; init; } = [];
+
+    public ImmutableArray<CallPath> Paths { get; init; } = [];
+
+    public bool HasIntervals { get; init; }
 
     /// <summary>Gets when the stacks are captured.</summary>
     public double Captured { get; init; } = 15;
@@ -112,9 +117,10 @@ internal sealed class ImaginedRun
                 .AddRange(HasBrokenCounter ? [new(Signal.DatabaseUsed, "negative")] : []),
             Callers = ImmutableDictionary<string, string>.Empty.Add(Query.Name, Querier).Add(Call.Name, Caller),
             Awaits = [new(15, 17, Awaits)],
-            Captures = [new(Captured, Captured + 0.3, Stacks, [garbage])],
+            Captures = [new(Captured, Captured + 0.3, Stacks, [garbage]) { Calls = CallTree.Sum(Paths, CallTree.MaxBytes) }],
         };
         var run = new RunFigures { RunTime = Seconds, Limits = p99 < Limit ? [] : [new(Limit, p99)] };
+        run = HasIntervals ? run with { Intervals = [new(0, Seconds, requests.Length)] } : run;
         var called = Called.Select(place => place.Service).Except(["shop"]).Select(name => new ServiceView(name, "spans", false));
         return Diagnoser.Diagnose(new([service, .. called], requests) { Traces = new(requests.Length, requests.Length) }, run);
     }

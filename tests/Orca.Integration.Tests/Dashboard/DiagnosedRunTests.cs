@@ -67,10 +67,11 @@ public sealed class DiagnosedRunTests(Chromium browser) : DashboardSetting, ICla
 
         await StopByKeyboardAsync(page);
 
-        await Expect(page.Locator("#diagnosis .finding h3").First).ToContainTextAsync(Query);
+        await Expect(page.Locator("#diagnosis .finding > p").First).ToContainTextAsync(Query);
         await page.ClickAsync("summary:text('The slowest traced request')");
         await Expect(page.Locator(".nested").Last).ToHaveTextAsync(Query);
         await Expect(page.Locator(".split .code.in-database")).ToHaveCountAsync(2);
+        await Expect(page.Locator("orca-flame [role=treeitem]").First).ToBeVisibleAsync();
         await Expect(page.Locator("img")).ToHaveCountAsync(0);
         await AssertAccessibleAsync(page, "diagnosis");
         Assert.Empty(browser.Complaints);

@@ -58,7 +58,7 @@ internal sealed partial class ReportSchema
             schema["enum"] = new JsonArray([.. names.Where(name => name is not null).Select(name => name!.DeepClone())]);
         }
 
-        if (type.Namespace == typeof(RunReport).Namespace && !context.Path.IsEmpty)
+        if (type.Namespace == typeof(RunReport).Namespace && !type.IsArray && !context.Path.IsEmpty)
         {
             var name = JsonNamingPolicy.CamelCase.ConvertName(type.Name);
             if (!_definitions.ContainsKey(name))

@@ -69,6 +69,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         }
 
         HtmlTable.Write(Table, page, level: 2);
+        ComparedProfiles.WriteGraphs(comparison, page);
         page.Add($"<section><h2>All runs over each other</h2><div class=\"charts\">");
         foreach (var row in comparison.Rows.Where(row => row is { Finding: Finding.Slower or Finding.Faster } && HasOwnChart(row)).OrderByDescending(row => row.Decisive.Change).Take(MostChangedCharts))
         {

@@ -61,7 +61,7 @@ internal sealed class ComparisonJudge
         var broken = Obvious.ListBrokenThresholds(judge._runs).FindAll(threshold => withTimes || FindingOf(threshold) != Finding.Slower);
         var judged = sides with { Rows = rows, Finding = rows.Select(row => row.Finding).Concat(broken.Select(FindingOf)).Max() };
         var decisive = rows.Any(row => row.Finding == judged.Finding) ? null : broken.MaxBy(FindingOf);
-        return judged with
+        return ComparedProfiles.Explain(judged with
         {
             Sentence = decisive is null ? ComparisonWording.Summarize(judged) : ComparisonWording.Describe(judged, decisive),
             Notes =
@@ -70,7 +70,7 @@ internal sealed class ComparisonJudge
                 .. ComparisonWording.ListNotes(judged, earlier.Count),
                 .. withTimes ? ComparisonWording.ListLeftOut(judge._notInAllRuns, judge._tooFewSamples) : [],
             ],
-        };
+        });
     }
 
     public static RunComparison Refuse(RunComparison sides, string reason) =>

@@ -42,6 +42,7 @@ internal static class ReportFiles
         await page!.KeepAsync(folder, ct);
         await WriteAsync(Path.Combine(folder, SummaryName), target => WriteTextAsync(target, SummaryFile.Write(report), ct), ct);
         await WriteAsync(Path.Combine(folder, JUnitName), target => JUnitFile.WriteAsync(report, target, ct), ct);
+        await SpeedscopeFile.WriteAllAsync(report, folder, ct);
         var hasAllIntervals = !isUnfinished && !report.Intervals.Any(interval => interval.Merged > 0);
         foreach (var csv in IntervalCsv.All.Where(csv => hasAllIntervals || !File.Exists(Path.Combine(folder, csv.Name))))
         {

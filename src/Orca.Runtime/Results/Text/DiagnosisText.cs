@@ -58,6 +58,24 @@ internal static class DiagnosisText
         var sent => $"{Figures.Count(sent.Value, "request")} carried a sampled traceparent.",
     };
 
+    /// <summary>Names kinds of causes or patterns for people.</summary>
+    public static string NameKinds(params IEnumerable<string> kinds) => string.Join(", ", kinds.Select(kind => kind switch
+    {
+        "cpu" => "CPU time",
+        "machine" => "a saturated machine",
+        "gc" => "garbage collection",
+        "lock" => "a lock",
+        "database-lock" => "a lock of the database",
+        "threads" => "blocked threads",
+        "database-pool" => "a full database pool",
+        "http-pool" => "HTTP connections",
+        "many-queries" => "a repeated query",
+        "slow-query" => "a slow query",
+        "downstream" => "a slow call",
+        "wait" or "queue" or "stall" or "cold-start" => $"a {kind.Replace('-', ' ')}",
+        _ => kind,
+    }));
+
     private static string Uncapitalize(DiagnosisFinding cause) =>
         !(cause.StartsWithName ?? LegacyLeader.StartsWithName(cause.Text)) && cause.Text is [var first, .. var rest]
             ? char.ToLowerInvariant(first) + rest

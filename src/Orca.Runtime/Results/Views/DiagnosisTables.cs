@@ -9,18 +9,19 @@ internal static class DiagnosisTables
     private const int FewEndpoints = 5;
 
     // Smaller parts have a place in the bar, but not in the list below it.
-    private const double SmallestListed = 0.01;
+    private const double SmallestListed = 0.2;
 
     /// <summary>For the page: a bar for a typical and for a slow request to each endpoint.</summary>
     public static Table Splits(Diagnosis diagnosis)
     {
+        var longest = diagnosis.Endpoints.SelectMany(one => new[] { one.Typical.Time, one.Slow.Time }).DefaultIfEmpty().Max();
         var table = Table.Of("Where the time goes", SlowestFirst(diagnosis),
         [
             new("endpoint", endpoint => endpoint.Endpoint),
-            new("a typical request", endpoint => Bar(endpoint.Typical)),
-            new("a slow request", endpoint => Bar(endpoint.Slow)),
+            new("a typical request", endpoint => Bar(endpoint.Typical, longest)),
+            new("a slow request", endpoint => Bar(endpoint.Slow, longest)),
         ]);
-        var note = "The traced requests at p50 and at p99, without a cold start, along their critical path. "
+        var note = "The traced requests at p50 and at p99, without a cold start, along their critical path, on one scale. "
             + "Own code includes waiting for locks and database connections.";
         return table with { KeepsOrder = true, Notes = [new(note)] };
     }
@@ -87,7 +88,7 @@ internal static class DiagnosisTables
         [
             .. diagnosis.Watched.Select(text => ("watched", text)),
             ("traces", traces),
-            ("ruled out", string.Join(", ", diagnosis.RuledOut)),
+            ("ruled out", DiagnosisText.NameKinds(diagnosis.RuledOut)),
             .. diagnosis.Unseen.Select(text => ("unseen", text)),
             .. diagnosis.Gaps.Select(text => ("gap", text)),
         ];
@@ -102,13 +103,14 @@ internal static class DiagnosisTables
     private static IEnumerable<EndpointSplit> SlowestFirst(Diagnosis diagnosis) =>
         diagnosis.Endpoints.OrderByDescending(endpoint => endpoint.Slow.Time);
 
-    private static Cell Bar(TimeSplit split)
+    private static Cell Bar(TimeSplit split, TimeSpan longest)
     {
         var parts = Enum.GetValues<TimePart>()
             .Select(part => (Part: part, Time: Of(split, part), Share: Share(Of(split, part), split.Time)))
             .Where(part => part.Share > 0).ToList();
         var cell = new Markup();
-        cell.Add($"<span class=\"split\"><b>{Time(split.Time).Text}</b><span class=\"codes\" aria-hidden=\"true\">");
+        cell.Add($"<span class=\"split\"><b>{Time(split.Time).Text}</b>");
+        cell.Add($"<span class=\"codes\" aria-hidden=\"true\" style=\"width:{100 * Share(split.Time, longest):0.##}%\">");
         parts.ForEach(part => cell.Add($"<i class=\"{Class(part.Part)}\" style=\"flex:{100 * part.Share:0.##}\"></i>"));
         cell.Add($"</span><small>");
         foreach (var (part, time, _) in parts.Where(part => part.Share >= SmallestListed))

@@ -16,8 +16,8 @@ internal static class RunTables
             [WorkTables.Measured(report), .. StageTables.List(report), LocationTables.Times(report), WorkTables.WarmUp(report)]),
         new("requests", "Requests",
         [
-            RequestTables.Endpoints(report), DiagnosisTables.SlowParts(report), RequestTables.Slowest(report),
-            RequestTables.Steps(report), RequestTables.Connections(report), RequestTables.Tokens(report),
+            RequestTables.Endpoints(report), DiagnosisTables.SlowParts(report), ProfileTables.Hottest(report),
+            RequestTables.Slowest(report), RequestTables.Steps(report), RequestTables.Connections(report), RequestTables.Tokens(report),
         ]),
         new("work", "Work", CountTables.List(report)),
         new("messages", "Streams", [StreamTables.Messages(report), StreamTables.Ends(report), StreamTables.Delivery(report)]),

@@ -75,6 +75,8 @@ app.MapGet("/limiter", Faults.PrintAsync).RequireRateLimiting("printing");
 app.MapGet("/blocked", Faults.Block);
 app.MapGet("/synchronous", Faults.Query);
 app.MapGet("/native", Faults.CallDriver);
+app.MapGet("/timed", Timed.ServeAsync);
+app.MapGet("/times", Timed.Take);
 app.MapGet("/collect", Faults.Collect);
 app.MapGet("/retry", (IHttpClientFactory clients) =>
     Faults.GetRatesAsync(clients.CreateClient("partner"), $"http://127.0.0.1:{settings["partner"]}/rates"));

@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Files.Page;
 
 /// <summary>Writes all causes and patterns with their evidence, and what Orca saw inside the target.</summary>
-internal static class DiagnosisPart
+internal static partial class DiagnosisPart
 {
     public static TableSection Section { get; } = new("diagnosis", "Diagnosis", []);
 
@@ -21,6 +22,11 @@ internal static class DiagnosisPart
             Write("Pattern", pattern, hasCharts, page);
         }
 
+        foreach (var profile in diagnosis.Profiles ?? [])
+        {
+            FlamePart.Write(profile, page);
+        }
+
         HtmlTable.Write(DiagnosisTables.Splits(diagnosis), page);
         if (diagnosis.Slowest is { } slowest)
         {
@@ -34,12 +40,21 @@ internal static class DiagnosisPart
     private static void Write(string label, DiagnosisFinding finding, bool hasCharts, Markup page)
     {
         var when = hasCharts && finding.From is { } from ? HtmlTable.PeriodButton(from, finding.To ?? from) : Trusted.None;
-        page.Add($"<div class=\"card finding\"><small>{label}: {finding.Kind} {when}</small><h3>{finding.Text}</h3><ul>");
+        page.Add($"<div class=\"card finding\"><header><h3>{label}: {DiagnosisText.NameKinds(finding.Kind)}</h3>{when}</header>");
+        page.Add($"<p>{MarkCode(finding.Text)}</p><ul>");
         foreach (var sentence in finding.Evidence)
         {
-            page.Add($"<li>{sentence}</li>");
+            page.Add($"<li>{MarkCode(sentence)}</li>");
         }
 
         page.Add($"</ul></div>");
     }
+
+    // Splitting at a group puts what it matched at the odd places.
+    private static Trusted MarkCode(string text) => new(string.Concat(Code().Split(text)
+        .Select((part, index) => index % 2 == 0 ? Markup.Escape(part) : $"<code>{Markup.Escape(part)}</code>")));
+
+    // A query in quotes, which can have quotes itself; or a method, with its line or its package.
+    [GeneratedRegex("""((?<=(?:^|\s)").{1,250}?(?="\.(?: [A-Z]|$))|\b[A-Z]\w*(?:\.\.?[A-Za-z]\w*)+(?: \([\w.]+(?::\d+)?\))?)""")]
+    private static partial Regex Code();
 }

@@ -13,6 +13,7 @@ internal static class OverviewPart
         var namesErrors = sentence.Code is "iterations-failed" or "requests-failed" or "rows-ran-out";
         (string Label, string? Text)[] lines =
         [
+            ("Cause", DescribeCauses(report)),
             ("Slowest", namesSlowest ? sentence.Advice : DescribeSlowest(report)),
             ("Errors", namesErrors ? null : DescribeErrors(report)),
             ("Next", (namesSlowest ? null : sentence.Advice) ?? Suggest(report)),
@@ -26,6 +27,10 @@ internal static class OverviewPart
 
         page.Add($"</dl>");
     }
+
+    private static string? DescribeCauses(RunReport report) => report.Diagnosis is { Causes: [_, ..] causes }
+        ? Phrases.Capitalize($"{DiagnosisText.NameKinds(causes.Select(cause => cause.Kind).Distinct())}. The diagnosis below has more.")
+        : null;
 
     private static string? DescribeSlowest(RunReport report)
     {

@@ -40,6 +40,7 @@ internal static class ReportPage
     private static void WriteParts(RunReport report, List<TableSection> sections, Markup page, PageExtras extras)
     {
         VerdictPart.Write(report, page, extras);
+        ThresholdsPart.Write(report, page, extras.IsLive);
 
         // A cause comes before the charts. A pattern describes the charts, so it follows them.
         var hasCause = report.Diagnosis is { Causes.IsEmpty: false };
@@ -48,7 +49,6 @@ internal static class ReportPage
             DiagnosisPart.Write(report.Diagnosis!, DiagnosisPart.Section.Title, hasCharts: true, page);
         }
 
-        ThresholdsPart.Write(report, page, extras.IsLive);
         if (report.StartTime is not null)
         {
             ChartsPart.WriteFirst(report, page, extras);

@@ -16,7 +16,7 @@ internal static class ThresholdsPart
         }
 
         // On a live page, they keep their places.
-        page.Add($"<section class=\"limits\" aria-label=\"Thresholds\">");
+        page.Add($"<section class=\"limits\" aria-label=\"Thresholds\"><h2 class=\"full\">Thresholds</h2>");
         foreach (var threshold in report.Thresholds.OrderBy(threshold => !isLive && threshold.Passed))
         {
             Write(threshold, report, page, isLive);
@@ -39,7 +39,7 @@ internal static class ThresholdsPart
             _ => 0,
         };
 
-        page.Add($"<div class=\"{state}\"><h2 title=\"{threshold.Text}\">{threshold.Subject}{(isLive ? ", so far" : "")}</h2>");
+        page.Add($"<div class=\"{state}\"><h3 title=\"{threshold.Text}\">{threshold.Subject}{(isLive ? ", so far" : "")}</h3>");
         page.Add($"<p><b>{Figures.Value(threshold)}</b> <span>{relation} {Figures.Limit(threshold)}</span></p>");
         page.Add($"<span class=\"room\"><i style=\"width:{Math.Clamp(used * 100, 0, 100):0.#}%\"></i></span>");
         if (planned is not null)

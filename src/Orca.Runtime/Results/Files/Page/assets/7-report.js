@@ -95,7 +95,7 @@ const describeCharts = () => {
     const of = s()[shownBase()], limits = shownLimits();
     return {
       format: time, height: 190, limits, y: view.log ? { distr: 3, range: logRange } : { range: withLimits(limits, fromZero) }, nothing: 'No iteration finished.',
-      lines: [line('p99', of.p99, 'p99', time, { width: 2 }), line('p95', of.p95, 'p95', time), line('p90', of.p90, 'p90', time, { show: false }), line('p50', of.p50, 'p50', time), line('max', of.max, 'faint', time, { width: 1, show: false, dash: [4, 3] })],
+      lines: [line('p99', of.p99, 'p99', time, { width: 2 }), line('p95', of.p95, 'p95', time, { dash: [7, 3] }), line('p90', of.p90, 'p90', time, { show: false }), line('p50', of.p50, 'p50', time), line('max', of.max, 'faint', time, { width: 1, show: false, dash: [4, 3] })],
     };
   });
   chart('chart-errors', () => ({
