@@ -60,28 +60,29 @@ check_against() {
   shows 'The service went from .* for each request\. New: Byte\[\], [0-9.]+ kB, in Chores\.Pad \(Chores\.cs:[0-9]+\)'
 }
 
-# Each stored run has a new process, and is the baseline of each other one, up to 100 pairs.
+keep_busy() { for _ in 1 2 3 4; do nice -n "${BUSY_NICENESS:-0}" bash -c 'while :; do :; done' & done; }
+
+# Every fourth stored run has a new process, so some are cold and some are warm. Each is the baseline of each other one.
 check_equal() {
-  local one other pairs=0 same=0
-  for one in 1 2 3 4; do nice -n "${BUSY_NICENESS:-0}" bash -c 'while :; do :; done' & done
+  local one
+  keep_busy
   visit "${everything[@]}"
-  for one in $(seq "${LIVE:-2}"); do
-    against "live-$one" 0
-    holds "the seconds of a comparison" "$seconds <= ${MOST_SECONDS:-60}"
+  for one in {0..10}; do
+    [ $((one % 4)) -ne 0 ] || open sqlite
+    count "equal-$one" 0 20
   done
-  for one in $(seq "${RUNS:-11}"); do fresh "equal-$one"; done
   stop_jobs
-  for one in $(seq "${RUNS:-11}"); do
-    for other in $(seq "${RUNS:-11}"); do
-      [ "$pairs" -lt 100 ] || break
-      [ "$one" != "$other" ] || continue
-      compare "pair" 0 "equal-$one" "equal-$other"
-      pairs=$((pairs + 1))
-      [ "$(compared .finding)" != sameWork ] || same=$((same + 1))
-    done
-  done
-  echo "equal: $same of $pairs comparisons of stored runs found the same work"
-  holds "the comparisons that find the same work" "$same >= 0.95 * $pairs"
+  begin equal
+  in_xunit EqualBuilds
+  cat "$reports/equal/findings.txt"
+}
+
+check_live() {
+  keep_busy
+  visit "${everything[@]}"
+  against live 0
+  expect "the finding" "$(compared .finding)" sameWork
+  holds "the seconds of a comparison" "$seconds <= 60"
 }
 
 # The service's CPU time for 200 requests a second, with all that counting does before and after the load.

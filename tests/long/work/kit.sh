@@ -25,7 +25,7 @@ use_runtime() {
   local runtime built="$shop"
   case "$1" in
     8 | 9)
-      runtime="$(eleven="$1.0.11" cached "runtime-$1" "$1.0.11" install_eleven)"
+      runtime="$(eleven="$1.0.22" cached "runtime-$1" "$1.0.22" install_eleven)"
       built="$(cached work-old-shop "$(hash_files "${inputs[@]}")" publish_app dotnet "$here/Bookshop" -p:Old=true --output)" ;;
     11) runtime="$(cached_eleven)" ;;
     *) return 0 ;;
