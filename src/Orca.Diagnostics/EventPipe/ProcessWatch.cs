@@ -57,7 +57,7 @@ internal sealed class ProcessWatch
             return problem;
         }
 
-        using var timeout = new CancellationTokenSource(Timeout, clock);
+        using var timeout = new CancellationTokenSource(Timeout * model.Patience, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
         {
@@ -94,7 +94,7 @@ internal sealed class ProcessWatch
     public async Task CompleteAsync(bool needsStacks, CancellationToken ct)
     {
         await _ending.CancelAsync().ConfigureAwait(false);
-        using var timeout = new CancellationTokenSource(Timeout * 2, _clock);
+        using var timeout = new CancellationTokenSource(Timeout * 2 * _model.Patience, _clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
         {
@@ -242,7 +242,7 @@ internal sealed class ProcessWatch
 
     private async Task TryAsync(Func<CancellationToken, Task> work)
     {
-        using var timeout = new CancellationTokenSource(Timeout, _clock);
+        using var timeout = new CancellationTokenSource(Timeout * _model.Patience, _clock);
         try
         {
             await work(timeout.Token).ConfigureAwait(false);
@@ -278,7 +278,7 @@ internal sealed class ProcessWatch
     {
         if (_work is not null && !_process.IsOrca)
         {
-            using var timeout = new CancellationTokenSource(Timeout / 3, _clock);
+            using var timeout = new CancellationTokenSource(Timeout, _clock);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
             await _work.WaitForReadingAsync(after, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

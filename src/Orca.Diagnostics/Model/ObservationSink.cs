@@ -17,6 +17,9 @@ internal abstract class ObservationSink
     /// <summary>Gets or sets what to watch for. It is set before the sources start.</summary>
     public WatchGoal Goal { get; set; }
 
+    /// <summary>Gets how many times longer to wait for processes and watchers. Counts decide verdicts, also on a starved machine.</summary>
+    public int Patience => Goal == WatchGoal.Diagnosis ? 1 : 6;
+
     /// <summary>Gets whether the processes may have nothing to do with the run. Sources then spare them all that is costly.</summary>
     public virtual bool IsTentative => false;
 

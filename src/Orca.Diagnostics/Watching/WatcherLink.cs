@@ -40,7 +40,7 @@ internal sealed class WatcherLink(WatchChannel channel, ListedWatcher watcher, T
 
     /// <summary>Returns whether it is worth waiting for it to reach a phase.</summary>
     public bool IsOnItsWayTo(WatchPhase phase) =>
-        _phase < phase && Silence < LostAfter && (_order.Phase == WatchPhase.Finishing ? _lease.IsHeld : !IsBusy);
+        _phase < phase && Silence < LostAfter * model.Patience && (_order.Phase == WatchPhase.Finishing ? _lease.IsHeld : !IsBusy);
 
     public void Finish(bool needsDetails)
     {

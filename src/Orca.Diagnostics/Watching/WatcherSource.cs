@@ -164,7 +164,7 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
     private async Task WaitAsync(WatchPhase phase, TimeSpan longest, CancellationToken ct)
     {
         var began = channel.Clock.GetTimestamp();
-        while (Links.Any(link => link.IsOnItsWayTo(phase)) && channel.Clock.GetElapsedTime(began) < longest)
+        while (Links.Any(link => link.IsOnItsWayTo(phase)) && channel.Clock.GetElapsedTime(began) < longest * _wish!.Model.Patience)
         {
             await Task.Delay(Glance, channel.Clock, ct).ConfigureAwait(false);
         }
