@@ -6,6 +6,7 @@ using Orca.Diagnostics.Watching;
 using Orca.Hosting;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Watchers;
+using Orca.Plans;
 using Orca.Results;
 
 namespace Orca.Diagnostics;
@@ -44,11 +45,16 @@ internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDispo
         };
     }
 
+    public Task<Outcome<IHeapProbe>> OpenHeapsAsync(OrcaOptions options, RunPlan plan, ISwarmConnector watchers, CancellationToken ct) =>
+        HeapProbe.OpenAsync(options, plan, WatchChannel.Open(watchers, options.Swarm, clock), clock, ct);
+
     public Task WatchAsync(OrcaOptions options, ISwarmConnector swarm, ILogger logger, CancellationToken ct)
     {
         var name = string.IsNullOrWhiteSpace(options.Name) ? Environment.MachineName : options.Name;
         var watcher = new Watcher(WatchChannel.Open(swarm, options.Swarm, clock)!, name, [.. options.WatchedProcesses], logger)
         {
+            AllowsLeakTests = options.AllowLeakTests,
+
             // An idle process would keep the memory that reading stacks took.
             AfterRun = options.OwnsProcess ? () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, true, true) : null,
         };

@@ -6,7 +6,7 @@ namespace Orca;
 
 /// <summary>The result of a load test.</summary>
 /// <param name="ExitCode">The exit code for the process, see <see cref="Orca.ExitCode"/>.</param>
-/// <param name="Report">The report, or <see langword="null"/> if the run didn't start, or was a comparison or a search.</param>
+/// <param name="Report">The report, or <see langword="null"/> if the run didn't start, or was a series of runs.</param>
 /// <param name="Problems">What prevented the run, or failed besides the load. Empty if nothing did.</param>
 public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableArray<Problem> Problems)
 {
@@ -16,10 +16,13 @@ public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableAr
     /// <summary>Gets the result of a search for the highest rate, or <see langword="null"/> if none was asked for.</summary>
     public CapacityReport? Capacity { get; init; }
 
+    /// <summary>Gets the result of a test for leaks, or <see langword="null"/> if none was asked for.</summary>
+    public LeakReport? Leaks { get; init; }
+
     /// <summary>Gets the folder with <c>report.html</c> and <c>summary.md</c>, or <see langword="null"/>.</summary>
     public string? Folder { get => field ?? Report?.Folder; internal init; }
 
-    /// <summary>Gets the comparison or the search, ready to be shown.</summary>
+    /// <summary>Gets the answer of a series, ready to be shown.</summary>
     internal Results.Answers.Answer? Answer { get; init; }
 
     /// <summary>Gets the figures of a step, by its name (<c>home</c>) or its scenario and name (<c>browse/home</c>).</summary>
@@ -59,7 +62,7 @@ public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableAr
         : throw new LoadTestFailedException(string.Join(Environment.NewLine, [
             .. Report is null ? [Answer?.Sentence ?? "The load test didn't start."] : DiagnosisText.Headlines(Report),
             .. Report?.FurtherReasons.Select(reason => reason.Text) ?? [],
-            .. Capacity is null ? DiagnosisText.Remarks(Report) : Answer!.Notes,
+            .. Capacity is null && Leaks is null ? DiagnosisText.Remarks(Report) : Answer!.Notes,
             .. Problems.Select(problem => problem.ToString()),
             .. Folder is { } folder ? [$"Report: {Path.Combine(folder, "report.html")}"] : Array.Empty<string>()]));
 }

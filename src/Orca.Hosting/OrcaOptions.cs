@@ -87,6 +87,12 @@ public sealed partial class OrcaOptions
     /// <summary>Gets the only .NET processes that this host's watcher may profile, by name or ID. Default: none.</summary>
     public IList<string> WatchedProcesses { get; } = [];
 
+    /// <summary>
+    /// Gets or sets whether this host's watcher serves tests for leaks. Anyone who can write to Redis can then pause its processes.
+    /// Default: no.
+    /// </summary>
+    public bool AllowLeakTests { get; set; }
+
     /// <summary>Gets or sets how many drones this process runs, 1 to 100. Default: 1.</summary>
     public int Drones { get; set; } = 1;
 
@@ -134,6 +140,9 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets whether Orca is all that runs in this process.</summary>
     internal bool OwnsProcess { get; set; }
 
+    /// <summary>Gets or sets whether the options of a diagnosis name the service for a test for leaks, whose runs aren't watched.</summary>
+    internal bool FindsLeaks { get; set; }
+
     /// <summary>Gets or sets whether a program asks for a diagnosis of the processes that it names.</summary>
     internal bool DiagnosesNamed { get; set; }
 
@@ -143,7 +152,8 @@ public sealed partial class OrcaOptions
     internal bool Diagnoses => Diagnose || DiagnosesNamed || !CountWork;
 
     internal bool FindsListener => Diagnose || (DiagnoseProcesses.Count == 0
-        && (!string.IsNullOrWhiteSpace(DiagnoseRedis) || (CountWork && !HasNoTarget && string.IsNullOrWhiteSpace(DiagnoseOtlp))));
+        && (FindsLeaks || !string.IsNullOrWhiteSpace(DiagnoseRedis)
+            || (CountWork && !HasNoTarget && string.IsNullOrWhiteSpace(DiagnoseOtlp))));
 
     internal bool WatchesTarget => FindsListener || DiagnoseProcesses.Count > 0 || !string.IsNullOrWhiteSpace(DiagnoseOtlp);
 

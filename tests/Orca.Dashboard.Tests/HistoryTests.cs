@@ -230,6 +230,7 @@ public sealed class HistoryTests : HostedDashboard
     [InlineData("run", 1, "running", "1 run in progress.")]
     [InlineData("run", -1, "unfinished", "No run is in progress.")]
     [InlineData("20260102-030405-shop-find/trials/run", 1, "running", "1 run in progress.")]
+    [InlineData("20260102-030405-shop-leaks/rounds/run", -1, "unfinished", "No run is in progress.")]
     [InlineData("20260102-030405-shop-compare-2/new/run", -1, "unfinished", "No run is in progress.")]
     public async Task History_WithoutAnEnd_TellsRunningFromKilled(string folder, int hours, string word, string headline)
     {

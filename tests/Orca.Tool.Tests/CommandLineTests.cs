@@ -35,10 +35,11 @@ public sealed class CommandLineTests
     [Theory]
     [InlineData("run", "Load:")]
     [InlineData("find", "Search:")]
+    [InlineData("leaks", "Rounds:")]
     public async Task Help_OfARun_HasExamplesFirstAndTheGroupsOfAProgram(string name, string firstGroup)
     {
         var tool = ListNames((await OrcaHere.RunAsync(Path.GetTempPath(), name, "--help")).Output);
-        var program = ListNames(new ProgramArguments(name == "find" ? [name] : []).FormatHelp("load.cs"));
+        var program = ListNames(new ProgramArguments(name == "run" ? [] : [name]).FormatHelp("load.cs"));
 
         var options = OrcaCommand.Build().Subcommands.Single(command => command.Name == name).Options.Select(option => option.Name);
         Assert.Equal(["Examples:", "Arguments:", firstGroup], tool[..3]);

@@ -6,14 +6,15 @@ using Orca.Results;
 using Orca.Results.Capacity;
 using Orca.Results.Comparing;
 using Orca.Results.Files;
+using Orca.Results.Leaks;
 using Orca.Results.Text;
 
 namespace Orca.Dashboard.History;
 
-/// <summary>A comparison or a search in the history, with the runs in its folder.</summary>
+/// <summary>A comparison, a search, or a test for leaks in the history, with the runs in its folder.</summary>
 internal sealed partial class PastSeries : HistoryEntry
 {
-    private static readonly string[] AnswerNames = ["comparison.json", "capacity.json"];
+    private static readonly string[] AnswerNames = ["comparison.json", "capacity.json", "leaks.json"];
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
     {
         Converters = { new JsonStringEnumConverter() },
@@ -45,7 +46,12 @@ internal sealed partial class PastSeries : HistoryEntry
 
     public IReadOnlyList<PastRun> Runs { get; }
 
-    public string Kind => (_file is null ? _name.Groups["kind"].Value == "find" : _file.Name == AnswerNames[1]) ? "search" : "comparison";
+    public string Kind => (_file?.Name ?? _name.Groups["kind"].Value) switch
+    {
+        "find" or "capacity.json" => "search",
+        "leaks" or "leaks.json" => "leak test",
+        _ => "comparison",
+    };
 
     /// <summary>Gets the page that was stored with the answer, or null.</summary>
     public FileInfo? Page =>
@@ -59,6 +65,7 @@ internal sealed partial class PastSeries : HistoryEntry
     {
         { Finding: { } finding } => ComparisonWording.Word(finding),
         { Limit: { } limit } => CapacityAnswer.Word(limit, _answer.Rate),
+        { Result: { } result } => LeakWording.Word(result),
         _ => IsUnfinished ? "unfinished" : "damaged",
     };
 
@@ -101,7 +108,7 @@ internal sealed partial class PastSeries : HistoryEntry
         try
         {
             var answer = file is null ? null : JsonSerializer.Deserialize<StoredAnswer>(File.ReadAllText(file.FullName), Options);
-            return answer?.Schema is "orca.comparison/1" or "orca.capacity/1" ? answer : null;
+            return answer?.Schema is "orca.comparison/1" or "orca.capacity/1" or "orca.leaks/1" ? answer : null;
         }
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
         {
@@ -109,9 +116,10 @@ internal sealed partial class PastSeries : HistoryEntry
         }
     }
 
-    [GeneratedRegex(@"\A(?<time>\d{8}-\d{6})-(?<plan>.+)-(?<kind>compare|find)(-\d+)?\z", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"\A(?<time>\d{8}-\d{6})-(?<plan>.+)-(?<kind>compare|find|leaks)(-\d+)?\z", RegexOptions.ExplicitCapture)]
     private static partial Regex FolderName();
 
     private sealed record StoredAnswer(
-        string Schema, string Sentence, int ExitCode, Finding? Finding = null, CapacityLimit? Limit = null, decimal? Rate = null);
+        string Schema, string Sentence, int ExitCode, Finding? Finding = null, CapacityLimit? Limit = null, decimal? Rate = null,
+        LeakResult? Result = null);
 }

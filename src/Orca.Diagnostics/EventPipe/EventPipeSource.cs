@@ -71,7 +71,7 @@ internal sealed class EventPipeSource(bool findsListener, IReadOnlyList<string> 
 
     public async ValueTask DisposeAsync() => await CompleteAsync(needsDetails: false, CancellationToken.None).ConfigureAwait(false);
 
-    private string NameAmong(LocalProcess process, List<LocalProcess> all)
+    public string NameAmong(LocalProcess process, List<LocalProcess> all)
     {
         var alike = all.FindAll(other => other.Name == process.Name);
         var number = process.HiddenSocket is null ? process.Id : alike.IndexOf(process) + 1;
@@ -79,7 +79,7 @@ internal sealed class EventPipeSource(bool findsListener, IReadOnlyList<string> 
         return Host is null ? name : $"{name} on {Host}";
     }
 
-    private async Task<List<(string? Name, Outcome<LocalProcess[]> Found)>> SearchAsync(RunPlan? plan, CancellationToken ct)
+    public async Task<List<(string? Name, Outcome<LocalProcess[]> Found)>> SearchAsync(RunPlan? plan, CancellationToken ct)
     {
         List<(string?, Outcome<LocalProcess[]>)> searches = [];
         if (findsListener && plan is not null)

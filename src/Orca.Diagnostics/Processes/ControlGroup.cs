@@ -36,16 +36,21 @@ internal sealed class ControlGroup
         : default;
 
     /// <summary>Returns the share of its memory limit that is in use, without cached files, which the system can drop. Or null.</summary>
-    public double? ReadMemoryUse()
+    public double? ReadMemoryUse() => ReadUsedMemory() / _memory?.Limit;
+
+    /// <summary>Returns the bytes that are left below its memory limit, or null.</summary>
+    public long? ReadFreeMemory() => _memory?.Limit - ReadUsedMemory() is { } free ? (long)Math.Max(0, free) : null;
+
+    private double? ReadUsedMemory()
     {
-        if (_memory is not var (folder, limit))
+        if (_memory is not var (folder, _))
         {
             return null;
         }
 
         var parts = _read($"{folder}/memory.stat") ?? "";
         var files = ((string[])["inactive_file", "active_file"]).Sum(kind => Find(parts, $"total_{kind}") ?? Find(parts, kind) ?? 0);
-        return ((ReadNumber($"{folder}/memory.current") ?? ReadNumber($"{folder}/memory.usage_in_bytes")) - files) / limit;
+        return (ReadNumber($"{folder}/memory.current") ?? ReadNumber($"{folder}/memory.usage_in_bytes")) - files;
     }
 
     // The limit of each parent holds too. A path with ".." is that of another container, whose own mount begins with its group.

@@ -96,7 +96,19 @@ internal sealed record LocalProcess(int Id, string Name)
     /// <summary>Reads a file of Linux's /proc. Returns null if it can't.</summary>
     public static string? ReadProc(string path) => OperatingSystem.IsLinux() ? KernelFiles.Read($"/proc/{path}") : null;
 
-    public TimeSpan? ReadProcessorTime()
+    public TimeSpan? ReadProcessorTime() => Read(process => process.TotalProcessorTime);
+
+    /// <summary>Returns the memory that it shares with no other process. On Linux, .NET's figure includes untouched pages.</summary>
+    public long? ReadPrivateBytes() => OperatingSystem.IsLinux()
+        ? ReadBytes("RssAnon") + (ReadBytes("VmSwap") ?? 0)
+        : Read(process => OperatingSystem.IsWindows() ? process.PrivateMemorySize64 : process.WorkingSet64);
+
+    public override string ToString() => HiddenSocket is null ? $"{Name} (process {Id})" : Name;
+
+    private long? ReadBytes(string key) => (long?)KernelFiles.Parse(ReadStatus($"{Id}", key)?[0].Trim().Split(' ')[0]) * 1024;
+
+    private T? Read<T>(Func<Process, T> read)
+        where T : struct
     {
         if (HiddenSocket is not null)
         {
@@ -106,15 +118,13 @@ internal sealed record LocalProcess(int Id, string Name)
         try
         {
             using var process = Process.GetProcessById(Id);
-            return process.TotalProcessorTime;
+            return read(process);
         }
         catch (Exception e) when (e is ArgumentException or InvalidOperationException or Win32Exception)
         {
             return null;
         }
     }
-
-    public override string ToString() => HiddenSocket is null ? $"{Name} (process {Id})" : Name;
 
     // The process's name comes before it, in parentheses, and can have any character.
     private static string? ReadStartTime(string process) => ReadProc($"{process}/stat")?.Split(") ")[^1].Split(' ').ElementAtOrDefault(19);

@@ -111,6 +111,10 @@ internal sealed record WatchOrder(int Format, string Session, string Label, Time
     /// <summary>Gets the latest trace IDs that the watcher saw, with spaces between them, or null once it counts for the run.</summary>
     public string? SeenTraces { get; init; }
 
+    /// <summary>Gets the question of a test for leaks, or null in a diagnosis. Only a watcher that allows such tests gets one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public HeapOrder? Heap { get; init; }
+
     /// <summary>Gets whether the run only tries the watcher. The orders of 2.4 never say so.</summary>
     [JsonIgnore]
     public bool IsTentative => SeenTraces is not null;

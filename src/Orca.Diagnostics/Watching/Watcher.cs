@@ -23,6 +23,9 @@ internal sealed class Watcher(WatchChannel channel, string name, ImmutableArray<
     /// <summary>Gets what to call after each run.</summary>
     public Action? AfterRun { get; init; }
 
+    /// <summary>Gets whether a leader may have it force garbage collections and take snapshots.</summary>
+    public bool AllowsLeakTests { get; init; }
+
     /// <summary>Returns when the token is canceled.</summary>
     public async Task RunAsync(CancellationToken ct)
     {
@@ -67,7 +70,10 @@ internal sealed class Watcher(WatchChannel channel, string name, ImmutableArray<
         while (true)
         {
             var entry = new ListedWatcher(
-                _id, name, Environment.MachineName, OrcaVersion.Number, WatchMessages.Format, processes, _isWatching);
+                _id, name, Environment.MachineName, OrcaVersion.Number, WatchMessages.Format, processes, _isWatching)
+            {
+                AllowsLeakTests = AllowsLeakTests,
+            };
             await channel.Watchers.AnnounceAsync(entry, ct).ConfigureAwait(false);
             await Task.Delay(WatcherList.Heartbeat, channel.Clock, ct).ConfigureAwait(false);
         }
@@ -81,7 +87,7 @@ internal sealed class Watcher(WatchChannel channel, string name, ImmutableArray<
         while (true)
         {
             var order = WatchMessages.ReadOrder(await channel.Mail.ReadAsync(channel.Names.Order(_id), ct).ConfigureAwait(false));
-            if (order is not { Phase: WatchPhase.Watching } || order.Session == last)
+            if (order is not { Phase: WatchPhase.Watching } || order.Session == last || (order.Heap is not null && !AllowsLeakTests))
             {
                 await _signal.WaitAsync(WatcherList.Heartbeat, ct).ConfigureAwait(false);
                 continue;
@@ -89,7 +95,9 @@ internal sealed class Watcher(WatchChannel channel, string name, ImmutableArray<
 
             (last, _isWatching) = (order.Session, true);
             WatcherLog.Began(logger, name);
-            var ending = await new WatchSession(channel, _id, order, _signal).RunAsync(processes, ct).ConfigureAwait(false);
+            var ending = order.Heap is null
+                ? await new WatchSession(channel, _id, order, _signal).RunAsync(processes, ct).ConfigureAwait(false)
+                : await new HeapSession(channel, _id, order, _signal).RunAsync(processes, ct).ConfigureAwait(false);
             WatcherLog.Ended(logger, name, ending);
             await channel.Mail.RemoveAsync(channel.Names.Batch(_id), ct).ConfigureAwait(false);
             _isWatching = false;

@@ -15,6 +15,7 @@ internal static class CommandHelp
     private static readonly (string Title, CommandOption[] Options)[] Groups =
     [
         ("Search", SeriesOptions.Search),
+        ("Rounds", SeriesOptions.LeakRounds),
         ("Load", [Target, .. RunOptions.Load, RunOptions.Scenario, Once]),
         ("Plan", [Param, RunOptions.Environment, Set, ProgramArguments.WritePlan]),
         ("URL or .http file", RequestOptions.All),

@@ -49,7 +49,7 @@ internal static class CommandHost
 
         var (isOnce, isVerbose) = (parsed?.Has(RunOptions.Once) == true, parsed?.Has(RunOptions.Verbose) == true);
         var builder = Create(isVerbose ? LogLevel.Information : LogLevel.Warning, isOnce);
-        configure = (options => parsed?.Apply(options)) + configure;
+        configure = (options => (parsed?.Apply(options) ?? options).FindsLeaks = series is LeakSeries) + configure;
         var leader = isSwarm ? builder.AddOrcaLeader(configure).UseRedis(redis => Apply(parsed!, redis)) : builder.AddOrcaSwarm(configure);
         if (parsed is not null && !isOnce)
         {
@@ -65,7 +65,8 @@ internal static class CommandHost
 
         if (series is not null)
         {
-            builder.Services.AddSingleton(series).AddSingleton<SeriesLauncher>()
+            builder.Services.AddSingleton(services => series is LeakSeries leaks ? leaks with { Services = services } : series)
+                .AddSingleton<SeriesLauncher>()
                 .AddSingleton<LeadSeries>(services => services.GetRequiredService<SeriesLauncher>().RunAsync);
         }
 

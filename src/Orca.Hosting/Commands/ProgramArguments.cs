@@ -18,15 +18,15 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
     // A parameter wins over any other option of its name. Never add to this list: existing programs may use the name.
     private static readonly string[] Reserved = ["target", "once", "drones", "set", "out", "open", "quiet", "redis", "quorum", "help", "write-plan"];
 
-    private readonly bool _isSearch = args is [SeriesOptions.Find, ..];
-    private readonly List<string> _rest = [.. args is [SeriesOptions.Find, .. var rest] ? rest : args];
+    private readonly string _command = args is [SeriesOptions.Find or SeriesOptions.Leaks, ..] ? args[0] : "load-test";
+    private readonly List<string> _rest = [.. args is [SeriesOptions.Find or SeriesOptions.Leaks, .. var rest] ? rest : args];
     private readonly OrderedDictionary<string, (string Default, string? Given)> _declared = [];
     private readonly List<Problem> _problems = [];
 
     /// <summary>Gets how a program's arguments are split. The tool must split those that it passes on alike.</summary>
     public static ParserConfiguration Syntax => new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
 
-    private CommandOption[] Options => [.. SeriesOptions.List(_isSearch), WritePlan, Help];
+    private CommandOption[] Options => [.. SeriesOptions.List(_command), WritePlan, Help];
 
     /// <summary>Removes an option from a list of arguments. Returns its last value, an empty text if it has none, or null if it isn't there.</summary>
     public static string? Take(List<string> arguments, string name, bool isSwitch = false)
@@ -53,7 +53,7 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
     // A drone's zone must not change a time. Only a DateTime that was local on the leader, and so has an offset, stays local.
     public static Notation NotationOf<T>(string text) => new() { IsLocalTime = typeof(T) == typeof(DateTime) && !text.EndsWith('Z') };
 
-    public ParseResult Parse() => new Command(_isSearch ? SeriesOptions.Find : "load-test").AddOptions(Options).Parse(_rest, Syntax);
+    public ParseResult Parse() => new Command(_command).AddOptions(Options).Parse(_rest, Syntax);
 
     /// <summary>Declares a parameter of the test, and gets its value: from its option, or from a setting of the plan.</summary>
     public T Declare<T>(string name, T defaultValue)
@@ -66,7 +66,8 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
         }
 
         // A search keeps its own options, so that a parameter can't take away its maximum.
-        var own = _isSearch && Array.Exists(SeriesOptions.Search, option => option.Name == $"--{name}") ? null : Take(_rest, $"--{name}", defaultValue is bool);
+        var isOfSearch = _command == SeriesOptions.Find && Array.Exists(SeriesOptions.Search, option => option.Name == $"--{name}");
+        var own = isOfSearch ? null : Take(_rest, $"--{name}", defaultValue is bool);
         var (shown, given) = _declared[$"--{name}"] =
             (Redaction.HideCredentials(name, ValueText.Format(defaultValue)), own ?? _declared.GetValueOrDefault($"--{name}").Given);
         if ((given ?? FindSetting(name)) is not { } text)
@@ -121,7 +122,12 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
             new("Parameters", [.. _declared.Select(one => new HelpRow($"{one.Key} <value>", $"Default: {one.Value.Default}"))]),
             .. CommandHelp.Group(Options.Where(option => !_declared.ContainsKey(option.Name)).Select(option => option.Create())),
         ];
-        if (_isSearch)
+        if (_command == SeriesOptions.Leaks)
+        {
+            return CommandHelp.Format($"{start} {_command} [options]", SeriesOptions.LeaksDescription, [$"{start} {_command}"], sections);
+        }
+
+        if (_command == SeriesOptions.Find)
         {
             return CommandHelp.Format($"{start} {SeriesOptions.Find} [options]", SeriesOptions.FindDescription, [search], sections);
         }

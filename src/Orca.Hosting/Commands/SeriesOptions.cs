@@ -4,7 +4,7 @@ using Orca.Results;
 
 namespace Orca.Hosting.Commands;
 
-/// <summary>The options that turn a run into a comparison or a search. They mean the same for the orca command and for a program.</summary>
+/// <summary>The options that turn a run into a series of runs. They mean the same for the orca command and for a program.</summary>
 internal static class SeriesOptions
 {
     /// <summary>The command of the tool, and the first argument of a program, that starts a search.</summary>
@@ -12,6 +12,12 @@ internal static class SeriesOptions
 
     public const string FindDescription =
         "Finds the highest throughput that the target sustains. The search overloads the target, at rates up to --max.";
+
+    /// <summary>The same for a test for leaks.</summary>
+    public const string Leaks = "leaks";
+
+    public const string LeaksDescription = "Looks for a memory leak in the .NET service under test. It forces garbage collections there, "
+        + "and pauses a suspect for two snapshots of its heap.";
 
     public static readonly CommandOption Against = new("--against", "url|folder", "Alternate runs with a baseline, and compare them. Give its URL or, for 'orca run', the folder of another checkout.")
     {
@@ -35,13 +41,35 @@ internal static class SeriesOptions
     public static readonly CommandOption Max = new("--max", "rate", "The rate that the search never exceeds. Default: 10,000/s.") { Check = RunOptions.Rate.Check };
     public static readonly CommandOption For = new("--for", "time", "How long each rate is measured. Orca confirms the result in a run that is 12 times as long. Default: 5s.") { Check = RunOptions.For.Check };
 
+    public static readonly CommandOption Iterations =
+        new("--iterations -n", "n", "The iterations of each scenario in a round. Default: as many as send 500 requests, or take 10 s.")
+        {
+            Check = RunOptions.Iterations.Check,
+        };
+
+    public static readonly CommandOption Users =
+        new("--users", "n", "The users that share them. Default: the scenario's own, or 4 in place of a rate.")
+        {
+            Check = RunOptions.Users.Check,
+        };
+
+    public static readonly CommandOption[] LeakRounds = [Iterations, Users];
     public static readonly CommandOption[] Comparison = [Against, Rounds, Within];
     public static readonly CommandOption[] Search = [Until, Scenario, From, Max, For];
 
-    /// <summary>Lists all options of a search, or of a run that may be a comparison.</summary>
-    public static CommandOption[] List(bool isSearch) => isSearch
-        ? [.. Search, .. RunOptions.All.Except([.. RunOptions.Load, RunOptions.Scenario, RunOptions.Once])]
-        : [.. RunOptions.All, .. Comparison];
+    /// <summary>Lists all options of a command. Any other than a search or a test for leaks is a run that may be a comparison.</summary>
+    public static CommandOption[] List(string command) => command switch
+    {
+        Find => [.. Search, .. RunOptions.All.Except([.. RunOptions.Load, RunOptions.Scenario, RunOptions.Once])],
+        Leaks =>
+        [
+            .. LeakRounds,
+            .. RunOptions.All.Except([.. RunOptions.Load, .. RunOptions.Diagnosis, RunOptions.Once]),
+            RunOptions.DiagnoseProcess,
+            RunOptions.DiagnoseRedis,
+        ],
+        _ => [.. RunOptions.All, .. Comparison],
+    };
 
     /// <summary>Checks that valid options fit each other, and the series that a program's code asks for.</summary>
     public static Problem? Check(ParseResult parsed, IRunSeries? inCode) =>
@@ -54,19 +82,16 @@ internal static class SeriesOptions
     {
         if (parsed.CommandResult.Command.Name == Find)
         {
-            var search = inCode as CapacitySeries;
-            return new CapacitySeries(
-                parsed.Has(Until) ? string.Join(", ", parsed.GetAll(Until)) : search?.Until,
-                parsed.Get(Scenario) ?? search?.Scenario,
-                ReadRate(From) ?? search?.From,
-                ReadRate(Max) ?? search?.Max,
-                parsed.Get(For) is { } time ? CommandOption.Read<TimeSpan>(time) : search?.Length);
+            return ReadSearch(parsed, inCode as CapacitySeries);
+        }
+
+        if (parsed.CommandResult.Command.Name == Leaks || (inCode is LeakSeries && !parsed.Has(RunOptions.Once) && !parsed.Has(Against)))
+        {
+            return ReadLeaks(parsed, inCode as LeakSeries);
         }
 
         var comparison = inCode as ComparisonSeries;
         return parsed.Has(RunOptions.Once) ? null : (parsed.Get(Against) ?? comparison?.Baseline) is { } baseline ? ReadComparison(parsed, baseline, comparison) : inCode;
-
-        decimal? ReadRate(CommandOption option) => ValueText.TryParseRate(parsed.Get(option) ?? "", out var rate, out _) ? rate : null;
     }
 
     public static ComparisonSeries ReadComparison(ParseResult parsed, string baseline, ComparisonSeries? inCode = null) =>
@@ -78,6 +103,23 @@ internal static class SeriesOptions
         : ComparisonSeries.DefaultRounds;
 
     public static Tolerance ReadTolerance(ParseResult parsed, Tolerance? inCode = null) => parsed.GetAll(Within).Aggregate(inCode ?? new(), (tolerance, text) => Change(tolerance, text)!);
+
+    private static CapacitySeries ReadSearch(ParseResult parsed, CapacitySeries? search)
+    {
+        return new(
+            parsed.Has(Until) ? string.Join(", ", parsed.GetAll(Until)) : search?.Until,
+            parsed.Get(Scenario) ?? search?.Scenario,
+            ReadRate(From) ?? search?.From,
+            ReadRate(Max) ?? search?.Max,
+            parsed.Get(For) is { } time ? CommandOption.Read<TimeSpan>(time) : search?.Length);
+
+        decimal? ReadRate(CommandOption option) => ValueText.TryParseRate(parsed.Get(option) ?? "", out var rate, out _) ? rate : null;
+    }
+
+    // A program that calls FindLeaks has the options of a run.
+    private static LeakSeries ReadLeaks(ParseResult parsed, LeakSeries? inCode) => new(
+        (parsed.Get(Iterations) ?? parsed.Get(RunOptions.Iterations)) is { } count ? CommandOption.Read<long>(count) : inCode?.Iterations,
+        (parsed.Get(Users) ?? parsed.Get(RunOptions.Users)) is { } users ? CommandOption.Read<int>(users) : inCode?.Users);
 
     private static Tolerance? Change(Tolerance tolerance, string text) => text.Trim() switch
     {

@@ -32,7 +32,7 @@ internal static class RunCommands
     public static bool IsRunCommand(string[] words) => words is [var program, var first, ..] && Path.GetFileName(program) switch
     {
         "dotnet" => first == "run" || first.EndsWith(".cs", StringComparison.Ordinal) || IsRunCommand(words[1..]),
-        "orca" or "Orca.Tool" or "Orca.Tool.dll" => first is "run" or "find",
+        "orca" or "Orca.Tool" or "Orca.Tool.dll" => first is "run" or "find" or "leaks",
         _ => false,
     };
 

@@ -62,7 +62,7 @@ internal sealed class RunLauncher(
         IRunSink? diagnosis = null;
         try
         {
-            if (options.WatchesTarget
+            if (options is { WatchesTarget: true, FindsLeaks: false }
                 && !(await diagnostics.CreateSinkAsync(options, shared, run.Stopping).ConfigureAwait(false))
                     .TryGet(out diagnosis, out var missing))
             {

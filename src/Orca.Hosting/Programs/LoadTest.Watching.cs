@@ -41,7 +41,7 @@ public sealed partial class LoadTest
         if (run.Lifecycle?.Stop is not null)
         {
             // The setup may not have started the target.
-            (options.Diagnose, options.DiagnoseRedis, options.HasNoTarget) = (false, null, true);
+            (options.Diagnose, options.DiagnoseRedis, options.FindsLeaks, options.HasNoTarget) = (false, null, false, true);
             options.DiagnoseProcesses.Clear();
         }
     }

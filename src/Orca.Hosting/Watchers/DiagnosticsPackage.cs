@@ -5,7 +5,9 @@ using Microsoft.Extensions.Logging;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
 using Orca.Packages;
+using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Leaks;
 
 namespace Orca.Hosting.Watchers;
 
@@ -30,6 +32,20 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
 
         return (await LoadAsync(options, ct).ConfigureAwait(false)).TryGet(out var diagnostics, out problems)
             ? diagnostics.CreateSink(options, swarm, separate ?? swarm)
+            : problems;
+    }
+
+    /// <summary>Finds the service for a test for leaks.</summary>
+    public async Task<Outcome<IHeapProbe>> OpenHeapsAsync(OrcaOptions options, RunPlan plan, ISwarmConnector swarm, CancellationToken ct)
+    {
+        RedisConnector? separate = null;
+        if (!string.IsNullOrWhiteSpace(options.DiagnoseRedis) && !watchers.Connect(options).TryGet(out separate, out var problems))
+        {
+            return problems;
+        }
+
+        return (await LoadAsync(options, ct).ConfigureAwait(false)).TryGet(out var diagnostics, out problems)
+            ? await diagnostics.OpenHeapsAsync(options, plan, separate ?? swarm, ct).ConfigureAwait(false)
             : problems;
     }
 
@@ -88,7 +104,7 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
             packages = packages with { ConfigurationRoot = folder };
         }
 
-        var request = new Plans.PackageRequest(Name, OrcaVersion.Package);
+        var request = new PackageRequest(Name, OrcaVersion.Package);
         var resolved = await new PackageResolver(packages, clock).ResolveAsync(request, ct).ConfigureAwait(false);
         return resolved.TryGet(out var pinned, out var problems)
             ? await new PackageInstaller(packages, clock: clock).InstallAsync(pinned, ct).ConfigureAwait(false)
@@ -125,6 +141,16 @@ internal interface IDiagnostics
     /// <param name="watchers">Where the watchers are, if that is on Redis.</param>
     Outcome<IRunSink> CreateSink(OrcaOptions options, ISwarmConnector swarm, ISwarmConnector watchers);
 
+    /// <summary>Finds the service for a test for leaks, on this machine or through the watchers.</summary>
+    Task<Outcome<IHeapProbe>> OpenHeapsAsync(OrcaOptions options, RunPlan plan, ISwarmConnector watchers, CancellationToken ct);
+
     /// <summary>Runs a watcher on a swarm on Redis, until the token is canceled.</summary>
     Task WatchAsync(OrcaOptions options, ISwarmConnector swarm, ILogger logger, CancellationToken ct);
+}
+
+/// <summary>Reads the heaps of a service's processes. Disposing it frees their watchers.</summary>
+internal interface IHeapProbe : IAsyncDisposable
+{
+    /// <summary>Weighs each heap after full garbage collections, or takes a snapshot of each that was just weighed.</summary>
+    Task<HeapReading[]> ReadAsync(bool takesSnapshot, CancellationToken ct);
 }

@@ -71,4 +71,8 @@ internal sealed class WatcherList(ISwarmStore store, SwarmNames names, TimeProvi
 /// <param name="Processes">The names or IDs of the processes that it may watch.</param>
 /// <param name="IsWatching">Whether a run has it now.</param>
 internal sealed record ListedWatcher(
-    string Id, string Name, string Host, string Version, int Format, ImmutableArray<string> Processes, bool IsWatching);
+    string Id, string Name, string Host, string Version, int Format, ImmutableArray<string> Processes, bool IsWatching)
+{
+    /// <summary>Gets whether its options allow tests for leaks. Those of 2.4 never do.</summary>
+    public bool AllowsLeakTests { get; init; }
+}

@@ -14,6 +14,7 @@ internal static class OrcaCommand
         {
             new RunCommand(),
             new FindCommand(),
+            new LeaksCommand(),
             new CompareCommand(),
             new NewCommand(),
             new RecordCommand(),
@@ -85,7 +86,7 @@ internal static class OrcaCommand
     // A program is recognized as the first argument, but options can come before it: orca run --drones 3 load.cs.
     private static string[] MoveSourceFirst(string[] args)
     {
-        if (args is not ["run" or SeriesOptions.Find, ['-', ..], ..])
+        if (args is not ["run" or SeriesOptions.Find or SeriesOptions.Leaks, ['-', ..], ..])
         {
             return args;
         }

@@ -20,7 +20,7 @@ internal static class ProgramCommand
 {
     /// <summary>Finds the program that a command line runs: the first argument after <c>run</c>, or the project in the current folder. Returns null if it runs something else.</summary>
     public static RunSource? Find(IReadOnlyList<string> args) =>
-        args is ["run" or SeriesOptions.Find, ..] && args is not [_, "--help" or "-h" or "-?", ..]
+        args is ["run" or SeriesOptions.Find or SeriesOptions.Leaks, ..] && args is not [_, "--help" or "-h" or "-?", ..]
         && RunSource.Read(NamesSource(args) ? args[1] : ".").TryGet(out var source, out _) && source.Kind == RunSourceKind.Program
             ? source
             : null;
@@ -28,7 +28,7 @@ internal static class ProgramCommand
     /// <summary>Runs the program with the arguments that follow it. On a swarm, packs it first, for the drones.</summary>
     public static async Task<int> RunAsync(RunSource program, IReadOnlyList<string> args, CancellationToken ct)
     {
-        List<string> arguments = [.. args.Take(args[0] == SeriesOptions.Find ? 1 : 0), .. args.Skip(NamesSource(args) ? 2 : 1)];
+        List<string> arguments = [.. args.Take(args[0] == "run" ? 0 : 1), .. args.Skip(NamesSource(args) ? 2 : 1)];
 
         // Only the program knows its parameters, so only it can judge the other arguments.
         var parsed = new Command("load-test").AddOptions(RunOptions.Redis, RunOptions.Json, RunOptions.NoPush, ProgramArguments.Help).Parse(arguments, ProgramArguments.Syntax);

@@ -13,6 +13,12 @@ internal sealed class WatchCommand : ToolCommand
         "The .NET process to watch during a run with --diagnose. Required. Can be repeated.",
         (options, text) => options.WatchedProcesses.Add(text));
 
+    private static readonly CommandOption AllowLeakTests = new(
+        "--allow-leak-tests",
+        null,
+        "Let 'orca leaks' force garbage collections in that process, and pause it for snapshots of its heap.",
+        (options, _) => options.AllowLeakTests = true);
+
     private static readonly CommandOption WatcherName = new(
         "--name -n", "name", "The name of this replica in reports. Default: the machine's.", (options, text) => options.Name = text);
 
@@ -22,7 +28,7 @@ internal sealed class WatchCommand : ToolCommand
             "Starts a watcher, which profiles a service on this machine. During a run with --diagnose, it reports to the leader why the service is slow.",
             "orca watch --redis redis.internal:6379 --process Shop",
             "orca watch --redis redis.internal:6379 --swarm staging --process Shop --process Payments") =>
-        this.AddOptions([Process, .. RunOptions.Connection, WatcherName, DroneCommand.Quiet]);
+        this.AddOptions([Process, AllowLeakTests, .. RunOptions.Connection, WatcherName, DroneCommand.Quiet]);
 
     protected override Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) =>
         DroneCommand.ServeAsync(parsed, builder => builder.AddOrcaWatcher(options => parsed.Apply(options).OwnsProcess = true), ct);

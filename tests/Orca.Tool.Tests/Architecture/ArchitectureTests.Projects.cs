@@ -22,7 +22,7 @@ public sealed partial class ArchitectureTests
         ["Orca.Pages"] = ["Failures", "Values", "Html", "Forms", "Loading", Root],
         ["Orca.Blazor"] = ["Rendering", "Circuits", "Acting", Root],
         ["Orca.Diagnostics"] =
-            ["Model", "Processes", "Symbols", "Profiling", "Counting", "EventPipe", "Otlp", "Watching", "Claims", "Rules", Root],
+            ["Model", "Processes", "Symbols", "Profiling", "Counting", "EventPipe", "Heaps", "Otlp", "Watching", "Claims", "Rules", Root],
     };
 
     /// <summary>Types that use a later folder. This list may only get shorter.</summary>

@@ -58,6 +58,7 @@ public sealed partial class ArchitectureTests
             (["Answers"], ["Text", "Views", "Files", "Console"]),
             (["Comparing"], ["Text", "Findings", "Profiles", "Views", "Files", "Statistics", "Answers"]),
             (["Capacity"], ["Text", "Facts", "Thresholds", "Views", "Files", "Console", "Statistics", "Answers", "Comparing"]),
+            (["Leaks"], ["Text", "Views", "Files", "Statistics", "Answers", "Comparing"]),
         ],
     };
 

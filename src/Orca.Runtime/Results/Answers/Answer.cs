@@ -95,9 +95,11 @@ internal abstract class Answer
     [
         typeof(MillisecondsConverter), typeof(CamelCaseConverter<Finding>), typeof(CamelCaseConverter<Verdict>),
         typeof(CamelCaseConverter<CapacityLimit>), typeof(CamelCaseConverter<TrialKind>), typeof(CamelCaseConverter<Plans.WorkKind>),
+        typeof(CamelCaseConverter<LeakResult>), typeof(CamelCaseConverter<LeakRoundKind>),
     ])]
 [JsonSerializable(typeof(RunComparison))]
 [JsonSerializable(typeof(CapacityReport))]
+[JsonSerializable(typeof(LeakReport))]
 internal sealed partial class AnswerJson : JsonSerializerContext
 {
     public static AnswerJson Readable => field ??= new(new(Default.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });

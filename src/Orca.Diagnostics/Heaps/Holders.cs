@@ -1,0 +1,58 @@
+using Orca.Diagnostics.Model;
+using Orca.Results.Leaks;
+
+namespace Orca.Diagnostics.Heaps;
+
+/// <summary>Says which objects can be named as the holder of others, and how.</summary>
+internal static class Holders
+{
+    // These form linked lists, into which all their owners point. A path through such a list says nothing about its entries.
+    private static readonly Dictionary<string, string> ListNodes = new()
+    {
+        ["System.Threading.TimerQueueTimer"] = "a running timer",
+        ["System.+CallbackNode"] = "a registration on a CancellationToken",
+    };
+
+    private static readonly string[] Plumbing = ["System.Collections.", "System.Threading.", "System.Runtime.", "System.Linq."];
+
+    public static bool IsListNode(string type) => ListNodes.ContainsKey(type);
+
+    /// <summary>Names the objects of a type as holders. Returns null if they only pass on what their own holder keeps.</summary>
+    /// <param name="type">The type's full name.</param>
+    /// <param name="isCommon">Whether it has so many objects that they may be a part of the leak.</param>
+    public static string? Name(string type, bool isCommon)
+    {
+        if (ListNodes.TryGetValue(type, out var node) || isCommon || type.Length == 0 || type.EndsWith("[]", StringComparison.Ordinal))
+        {
+            return node;
+        }
+
+        if (TypeNames.IsAsyncMethod(type))
+        {
+            return $"a running {TypeNames.Shorten(type)}";
+        }
+
+        var name = type.Split('`', '[')[0];
+        if (name.Split('.') is ["System", _] or [_, ['+', ..]]
+            || Array.Exists(Plumbing, prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+        {
+            return null;
+        }
+
+        return name switch
+        {
+            "Microsoft.Extensions.DependencyInjection.ServiceLookup.ServiceProviderEngineScope" => "a scope of the service provider",
+            ['<', '>', 'c', ..] => "a closure",
+            _ => TypeNames.Shorten(name),
+        };
+    }
+
+    /// <summary>Names a root as a holder, or returns null. The runtime keeps its own references in arrays with a handle.</summary>
+    public static string? Name(HeapRoot root, string type) => root.Kind switch
+    {
+        RootKind.Static => $"the static field {TargetText.Clean(root.Field!.Split('>')[0].TrimStart('<'))}",
+        RootKind.Handle when type != "System.Object[]" => "a GCHandle",
+        RootKind.Finalizer => "the finalizer queue",
+        _ => null,
+    };
+}

@@ -1,0 +1,165 @@
+using Microsoft.Extensions.Options;
+using Orca.Hosting.Connectors;
+using Orca.Hosting.Watchers;
+using Orca.Plans;
+using Orca.Results;
+using Orca.Results.Leaks;
+
+namespace Orca.Hosting.Series;
+
+/// <summary>Runs the rounds of one test for leaks, and has the service's heap weighed after each.</summary>
+internal sealed class LeakTest(
+    LeakSeries series,
+    RunPlan plan,
+    SeriesOutput output,
+    IOptions<OrcaOptions> configured,
+    DiagnosticsPackage diagnostics,
+    ISwarmConnector swarm,
+    OrcaRun whole,
+    TimeProvider clock)
+{
+    private readonly LeakLoad _load = new(plan, series.Iterations, series.Users);
+    private readonly LeakSearch _search = new(isTimed: series.Iterations is null);
+    private readonly long _began = clock.GetTimestamp();
+    private LeakReport _report = new() { Name = plan.Name };
+    private HeapReading[] _heaps = [];
+    private int? _stopped;
+
+    private LeakWording Wording => new(_search, _load);
+
+    public async Task<LoadTestResult> RunAsync(Func<RunPlan, string, Task<LoadTestResult>> run)
+    {
+        if (!configured.Value.FindsLeaks)
+        {
+            // A program's setup has failed, and a run reports that.
+            return await run(plan, configured.Value.Out).ConfigureAwait(false);
+        }
+
+        var opened = await diagnostics.OpenHeapsAsync(configured.Value, plan, swarm, whole.Stopping).ConfigureAwait(false);
+        if (!opened.TryGet(out var probe, out var problems))
+        {
+            return new(ExitCode.BadInput, null, problems);
+        }
+
+        await using var _ = probe.ConfigureAwait(false);
+        var obstacle = await WeighAsync(probe).ConfigureAwait(false);
+        if (obstacle is not null && !_heaps.Any(heap => heap.SharesProcess))
+        {
+            return new(ExitCode.BadInput, null, [new(obstacle)]);
+        }
+
+        if (!output.CreateFolder(plan.Name, "leaks").TryGet(out var folder, out problems))
+        {
+            return new(ExitCode.BadInput, null, problems);
+        }
+
+        _report = _report with { Services = [.. _heaps.Select(heap => heap.Service)] };
+        obstacle ??= await RunRoundsAsync(probe, next => run(next, Path.Combine(folder, "rounds"))).ConfigureAwait(false);
+        if (_stopped is { } exitCode && _search.Rounds is [])
+        {
+            return output.GiveUp(folder, exitCode);
+        }
+
+        var report = Wording.Conclude(_report with { Result = _stopped is null ? LeakResult.CannotTell : LeakResult.Stopped }, obstacle);
+        var finished = await output.FinishAsync(new LeakAnswer(report), folder, _stopped ?? report.ExitCode).ConfigureAwait(false);
+        return finished with { Leaks = report };
+    }
+
+    /// <summary>Returns what ended the test early, or null.</summary>
+    private async Task<string?> RunRoundsAsync(IHeapProbe probe, Func<RunPlan, Task<LoadTestResult>> run)
+    {
+        output.WriteLine($"Looking for leaks in {string.Join(", ", _report.Services)}. Each round ends with forced garbage collections.");
+        try
+        {
+            while (_search.Next is { } kind)
+            {
+                if (await RunRoundAsync(kind, probe, run).ConfigureAwait(false) is { } obstacle)
+                {
+                    return obstacle;
+                }
+
+                if (_search.WantsSnapshot && _report.Notes.IsEmpty)
+                {
+                    await TakeSnapshotAsync(probe).ConfigureAwait(false);
+                }
+            }
+
+            return null;
+        }
+        catch (OperationCanceledException) when (whole.Stopping.IsCancellationRequested)
+        {
+            // Without its last snapshot, a leak lacks only its names.
+            _stopped = whole.StoppedExitCode;
+            _report = _search.Next is null ? _report with { Notes = ["The test was stopped during its last snapshot."] } : _report;
+            return _search.Next is null ? null : "The test was stopped before it had a result.";
+        }
+    }
+
+    private async Task<string?> RunRoundAsync(LeakRoundKind kind, IHeapProbe probe, Func<RunPlan, Task<LoadTestResult>> run)
+    {
+        if (kind == LeakRoundKind.AfterRest)
+        {
+            output.WriteLine("The heap grows. The service now rests for a minute, so that caches can expire.");
+            await Task.Delay(LeakSearch.Rest, clock, whole.Stopping).ConfigureAwait(false);
+        }
+
+        var (title, planned, before) = ($"{LeakAnswer.Name(kind),-10}", _load.CreatePlan(kind), _heaps);
+        var result = await output.WatchAsync(title, default, run(planned)).ConfigureAwait(false);
+        whole.Stopping.ThrowIfCancellationRequested();
+        if (result.Report is not { Verdict: not Verdict.Aborted } report)
+        {
+            // A run also aborts if the service is gone.
+            var gone = _search.Rounds is [] ? null : await WeighAsync(probe).ConfigureAwait(false);
+            _stopped = gone is null ? result.ExitCode : null;
+            return gone ?? "A round was aborted before the test had a result.";
+        }
+
+        // A restart also makes requests fail, and is the better reason.
+        if ((await WeighAsync(probe).ConfigureAwait(false) ?? LeakLoad.FindFlaw(report, planned)) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        _load.Add(kind, report);
+        _search.Add(new(kind, LeakLoad.CountRequests(report), _heaps.Sum(heap => heap.Bytes))
+        {
+            NativeBytes = _heaps.Any(heap => heap.NativeBytes is null) ? null : _heaps.Sum(heap => heap.NativeBytes),
+            End = clock.GetElapsedTime(_began),
+            RunId = report.RunId,
+        });
+        output.WriteLine($"{title} {Wording.DescribeRound()}");
+        return kind == LeakRoundKind.Load && _search.Next is not null ? FindFull(before) : null;
+    }
+
+    // The test must not be what kills the service.
+    private string? FindFull(HeapReading[] before) => (
+        from heap in _heaps
+        join earlier in before on heap.Service equals earlier.Service
+        where heap.FreeBytes < 2 * (heap.Bytes - earlier.Bytes + Math.Max(0, heap.NativeBytes - earlier.NativeBytes ?? 0))
+        let free = LeakWording.Size(heap.FreeBytes!.Value)
+        select $"The test ended early, because {heap.Service} has only {free} left below its memory limit.").FirstOrDefault();
+
+    /// <summary>Returns why a heap couldn't be read, or null.</summary>
+    private async Task<string?> WeighAsync(IHeapProbe probe)
+    {
+        _heaps = await probe.ReadAsync(takesSnapshot: false, whole.Stopping).ConfigureAwait(false);
+        return _heaps.Select(heap => heap.Fault).FirstOrDefault(fault => fault is not null);
+    }
+
+    // A missing snapshot costs only the names.
+    private async Task TakeSnapshotAsync(IHeapProbe probe)
+    {
+        output.WriteLine("Orca asks for a snapshot of the heap, which pauses the service for seconds, and takes memory in it.");
+        var heaps = await probe.ReadAsync(takesSnapshot: true, whole.Stopping).ConfigureAwait(false);
+        var requests = Growth.CountRequests(_search.SinceRest);
+        var kept =
+            from objects in heaps.SelectMany(heap => heap.Kept ?? [])
+            group objects by (objects.Type, objects.Holder) into same
+            select same.First() with { Count = same.Sum(one => one.Count), Bytes = same.Sum(one => one.Bytes), Requests = requests };
+        _report = _report with
+        {
+            Kept = [.. kept.OrderByDescending(objects => objects.Bytes)],
+            Notes = [.. heaps.Select(heap => heap.Fault ?? heap.NoSnapshot).OfType<string>()],
+        };
+    }
+}

@@ -1,0 +1,112 @@
+using Orca.Results.Text;
+
+namespace Orca.Results.Leaks;
+
+/// <summary>Words a test for leaks. No short test can tell a leak from a large bound, so the words say only what was seen.</summary>
+internal sealed class LeakWording(LeakSearch search, LeakLoad load)
+{
+    private string Unit => load.CountsIterations ? "iteration" : "request";
+
+    private string AllRequests => Figures.Count(search.Rounds.Sum(round => round.Requests), Unit);
+
+    public static string Word(LeakResult result) => result switch
+    {
+        LeakResult.NoLeak => "no leak found",
+        LeakResult.Leaks => "leaks",
+        LeakResult.NativeGrowth => "native memory grows",
+        LeakResult.Stopped => "stopped",
+        _ => "cannot tell",
+    };
+
+    /// <summary>Formats bytes that can be negative.</summary>
+    public static string Size(double bytes) => (bytes <= -0.5 ? "-" : "") + Figures.Bytes((long)Math.Round(Math.Abs(bytes)));
+
+    /// <summary>Words the latest round for a line of progress.</summary>
+    public string DescribeRound()
+    {
+        var round = search.Rounds[^1];
+        var change = round.Kind switch
+        {
+            LeakRoundKind.Load => $"{Size(Growth.Of([search.Rounds[^2], round])),9} for each",
+            LeakRoundKind.AfterRest => $"{Size(round.HeapBytes - search.Rounds[^2].HeapBytes),9} in all",
+            _ => "",
+        };
+        return $"{Figures.Count(round.Requests, Unit),15}  heap {Size(round.HeapBytes),-9} {change}";
+    }
+
+    /// <summary>Adds the result and its words to a report.</summary>
+    /// <param name="report">The services, what they kept, and notes on missing snapshots.</param>
+    /// <param name="obstacle">What ended the test early, or null.</param>
+    public LeakReport Conclude(LeakReport report, string? obstacle)
+    {
+        report = report with
+        {
+            Result = obstacle is null ? search.Result : report.Result,
+            Rounds = [.. search.Rounds],
+            BytesPerRequest = search.BytesPerRequest is { } bytes ? Math.Round(bytes, 1) : null,
+            NativeBytesPerRequest = search.NativeBytesPerRequest is { } native ? Math.Round(native) : null,
+        };
+        string?[] sentences = report.Result switch
+        {
+            _ when obstacle is not null => [obstacle, report.BytesPerRequest is { } soFar ? $"Until then, {SayGrowth(soFar)}." : null],
+            LeakResult.Leaks => SayLeak(report),
+            LeakResult.NoLeak => SayNoLeak(report),
+            LeakResult.NativeGrowth =>
+            [
+                $"The native memory of {NameOf(report)} grows by {Size(report.NativeBytesPerRequest!.Value)} for each {Unit}.",
+                $"It was still growing after {AllRequests}, and the managed heap wasn't. "
+                    + "Orca can't see into native memory, so it can't tell a leak from a cache there.",
+            ],
+            _ =>
+            [
+                $"The heap of {NameOf(report)} neither stayed level nor grew steadily in {AllRequests}.",
+                $"At the end, {SayGrowth(report.BytesPerRequest!.Value)}. A pool may vary, or a cache may still be filling. "
+                    + "Try longer rounds with --iterations, or fewer --users.",
+            ],
+        };
+        return report with { Sentence = sentences[0]!, Notes = [.. sentences.Skip(1).OfType<string>(), .. report.Notes] };
+    }
+
+    private static string NameOf(LeakReport report) =>
+        report.Services is [var only] ? only : $"the {report.Services.Length} processes";
+
+    private string SayGrowth(double bytes) => $"the heap {(bytes < 0 ? "shrank" : "grew")} by {Size(Math.Abs(bytes))} for each {Unit}";
+
+    private string?[] SayLeak(LeakReport report)
+    {
+        var bytes = report.BytesPerRequest!.Value;
+        var main = report.Kept is [var first, ..] && first.Bytes >= bytes * first.Requests / 4 ? first : null;
+        var perIteration = load.RequestsPerIteration;
+        var beforeRest = search.Rounds.SkipLast(search.SinceRest.Length).Sum(round => round.Requests);
+        return
+        [
+            $"Each {Unit} keeps {Size(bytes)}{(main is null ? "" : $": {SayKept(main)}")}.",
+            $"It was still growing after {Figures.Count(beforeRest, Unit)} and a minute's rest.",
+            perIteration < 1.5 ? null : $"An iteration has {Figures.Number(Math.Round(perIteration, 1))} requests, "
+                + $"and keeps {Size(bytes * perIteration)}.",
+            search.FreedByRest > 1.25 * bytes ? $"Under load, {SayGrowth(search.FreedByRest.Value)}. A rest freed a part of that." : null,
+            main is { Holder: null } ? "No single holder keeps these objects alive, so Orca names none." : null,
+            main is null && report.Notes.IsEmpty ? "In the snapshots, no single holder has a quarter of that." : null,
+        ];
+    }
+
+    private string SayKept(KeptObjects kept)
+    {
+        var (each, type) = ((double)kept.Count / kept.Requests, TypeNames.Shorten(kept.Type));
+        var objects = each switch
+        {
+            <= 0 => $"a growing {type}",
+            < 0.75 => $"one {type} for every {Figures.Number(Math.Round(1 / each, each > 0.4 ? 1 : 0))} {Unit}s",
+            < 1.5 => $"one {type}",
+            _ => $"{Figures.Count((long)Math.Round(each))} of {type}",
+        };
+        return kept.Holder is null ? objects : $"{objects}, held by {kept.Holder}";
+    }
+
+    private string?[] SayNoLeak(LeakReport report) =>
+    [
+        $"The managed heap of {NameOf(report)} showed no leak above {Growth.Least} bytes for each {Unit}, in {AllRequests}.",
+        search.FreedByRest is { } loaded ? $"Under load, {SayGrowth(loaded)}, but a minute's rest freed that." : null,
+        report.NativeBytesPerRequest is null ? "Orca couldn't see the service's native memory, so that may still grow." : null,
+    ];
+}

@@ -1,0 +1,123 @@
+using System.Text.Json.Nodes;
+using Orca.Plans;
+using Orca.Results;
+using Orca.Results.Leaks;
+using Orca.TestKit;
+
+namespace Orca.Tests.Results.Leaks;
+
+public sealed class LeakSearchTests
+{
+    private const long Base = 20 << 20;
+
+    [Fact]
+    public void Search_SeededLeaksWithNoiseAndCaches_FindsTheirSize() => Seeds.Each(1, Seeds.Count(300, 5_000), seed =>
+    {
+        var random = new Random(seed);
+        var (leak, expiring, noise) = (200 * Math.Pow(100, random.NextDouble()), random.Next(2) * random.Next(9_000), random.Next(15_000));
+
+        var search = Run((sent, sinceRest) => (leak * sent) + (expiring * sinceRest) + random.Next(noise));
+
+        Assert.Equal(LeakResult.Leaks, search.Result);
+        Assert.InRange(search.BytesPerRequest!.Value, 0.74 * leak, 1.35 * leak);
+    });
+
+    // A cache that still fills after the first rest, 3,020 requests in, can't be told from a leak.
+    [Fact]
+    public void Search_SeededHealthyServices_NeverAccuses() => Seeds.Each(1, Seeds.Count(300, 5_000), seed =>
+    {
+        var random = new Random(seed);
+        var (bound, expiring, noise) = (random.Next(3_020), random.Next(2) * random.Next(9_000), random.Next(80_000));
+
+        var search = Run((sent, sinceRest) => (2_000.0 * Math.Min(sent, bound)) + (expiring * sinceRest) + random.Next(noise));
+
+        Assert.NotEqual(LeakResult.Leaks, search.Result);
+    });
+
+    [Fact]
+    public void Search_SeededLeaksUnderAnyNoise_NeverPasses() => Seeds.Each(1, Seeds.Count(300, 5_000), seed =>
+    {
+        var random = new Random(seed);
+        var noise = random.Next(300_000);
+
+        Assert.NotEqual(LeakResult.NoLeak, Run((sent, _) => (400.0 * sent) + random.Next(noise)).Result);
+    });
+
+    [Fact]
+    public void Search_LevelHeap_EndsAfterFiveRoundsWithoutRestOrSnapshot()
+    {
+        var search = Run((sent, _) => 30.0 * sent, out var snapshots);
+
+        Assert.Equal((LeakResult.NoLeak, 7, 0, 30.0), (search.Result, search.Rounds.Count, snapshots, search.BytesPerRequest));
+    }
+
+    [Fact]
+    public void Search_Leak_RestsOnceAndTakesTwoSnapshots()
+    {
+        var search = Run((sent, _) => 2_000.0 * sent, out var snapshots);
+
+        Assert.Equal((LeakResult.Leaks, 2, 2_000.0), (search.Result, snapshots, search.BytesPerRequest));
+        Assert.Single(search.Rounds, round => round.Kind == LeakRoundKind.AfterRest);
+    }
+
+    [Theory]
+    [InlineData(1_000)]
+    [InlineData(3_400)]
+    public void Search_CacheThatFillsUp_IsNoLeak(int bound) =>
+        Assert.Equal(LeakResult.NoLeak, Run((sent, _) => 2_000.0 * Math.Min(sent, bound)).Result);
+
+    [Fact]
+    public void Search_ListThatDoublesItsArray_DoesNotPass() =>
+        Assert.Equal(LeakResult.CannotTell, Run((sent, _) => 400 * Math.Pow(2, Math.Ceiling(Math.Log2(sent)))).Result);
+
+    [Fact]
+    public void Search_NativeMemoryGrows_SaysSoUnlessItEnds()
+    {
+        Assert.Equal(LeakResult.NativeGrowth, Run((_, _) => 0, out _, sent => 5_000 * sent).Result);
+        Assert.Equal(LeakResult.NoLeak, Run((_, _) => 0, out _, sent => 5_000 * Math.Min(sent, 4_000)).Result);
+    }
+
+    [Theory]
+    [InlineData(1_000, "PriceCache", "Each request keeps 2 KiB: one List<Cart.Line>, held by PriceCache.")]
+    [InlineData(250, null, "Each request keeps 2 KiB: one List<Cart.Line> for every 4 requests.")]
+    [InlineData(0, "<b>", "Each request keeps 2 KiB: a growing List<Cart.Line>, held by <b>.")]
+    public void Answer_Leak_NamesWhatWasKeptAsText(long count, string? holder, string sentence)
+    {
+        KeptObjects kept = new("System.Collections.Generic.List`1[Shop.Cart+Line]", holder, count, 2_048_000) { Requests = 1_000 };
+        var plan = new RunPlan { Name = "shop", Scenarios = [] };
+        var wording = new LeakWording(Run((sent, _) => 2_048.0 * sent), new(plan, null, null));
+
+        var answer = new LeakAnswer(wording.Conclude(new() { Name = "shop", Services = ["Shop"], Kept = [kept] }, obstacle: null));
+
+        Assert.Equal(sentence, answer.Sentence);
+        Assert.Equal("It was still growing after 3,020 requests and a minute's rest.", answer.Notes[0]);
+        Assert.Equal("leaks", (string?)JsonNode.Parse(answer.ToJson())!["result"]);
+        Assert.DoesNotContain("held by <b>", answer.ToHtml(), StringComparison.Ordinal);
+        Assert.Contains("<polyline", answer.ToHtml(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("System.Byte[]", "Byte[]")]
+    [InlineData("Entry[System.String,Shop.Order[]][]", "Entry<String,Order[]>[]")]
+    [InlineData("<>c__DisplayClass3_0", "closure")]
+    [InlineData("<RunAsync>d__3", "RunAsync call")]
+    [InlineData("AsyncStateMachineBox`1[System.Int32,Shop.Worker+<RunAsync>d__3]", "Worker.RunAsync call")]
+    public void Shorten_NameOfTheRuntime_ReadsAsInTheSource(string type, string name) => Assert.Equal(name, TypeNames.Shorten(type));
+
+    private static LeakSearch Run(Func<long, long, double> heap) => Run(heap, out _);
+
+    /// <summary>Tests a service whose heap follows from all its requests, and from those since its last rest.</summary>
+    private static LeakSearch Run(Func<long, long, double> heap, out int snapshots, Func<long, long>? native = null)
+    {
+        var (search, sent, sinceRest) = (new LeakSearch(isTimed: false), 0L, 0L);
+        for (snapshots = 0; search.Next is { } kind; snapshots += search.WantsSnapshot ? 1 : 0)
+        {
+            var requests = kind == LeakRoundKind.AfterRest || sent == 0 ? 20 : 500;
+            (sent, sinceRest) = (sent + requests, (kind == LeakRoundKind.AfterRest ? 0 : sinceRest) + requests);
+            search.Add(new(kind, requests, Base + (long)heap(sent, sinceRest)) { NativeBytes = Base + (native?.Invoke(sent) ?? 0) });
+            Assert.InRange(search.Rounds.Count, 1, 2 * LeakSearch.MostRounds);
+        }
+
+        return search;
+    }
+}
