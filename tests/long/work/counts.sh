@@ -96,7 +96,7 @@ check_rare() {
   totals
   begins '^GET /orders ran 41 queries for each request\. It must be at most 3\.'
   shows 'Shelf.ListOrdersAsync \(Shelf.cs:[0-9]+\) ran SELECT .*"Customers".* 20 times'
-  has '[.thresholds[1] | .passed, (.value * 101 | round)] | tojson' '[true,41]'
+  has "[${limits}[1] | .passed, (.value * 101 | round)] | tojson" '[true,41]'
   has '[.work.endpoints[] | .counted < .requests] | first' true
   holds "the bytes" "$(report .work.allocated) * 3030 / ($bytes - $first) | . > 0.9 and . < 1.01"
   echo "$name: $(report '[.work.endpoints[] | "\(.name): \(.counted) of \(.requests)"] | join(", ")');" \
@@ -110,7 +110,7 @@ check_otlp() {
   visit orders save quote parse
   count otlp 4 12 --diagnose-otlp "127.0.0.1:$port" --threshold "requests/'GET /orders' target.queries == 3" \
     --threshold "requests/'GET /quote' target.calls == 2" --threshold 'target.exceptions < 9'
-  has '[.thresholds[] | [.passed, .value]] | tojson' '[[true,3],[true,2],[false,null]]'
+  has "[${limits}[] | [.passed, .value]] | tojson" '[[true,3],[true,2],[false,null]]'
   begins "OTLP doesn't show the exceptions"
 }
 

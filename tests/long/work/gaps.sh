@@ -4,10 +4,10 @@
 # shellcheck disable=SC2317 # Some functions are passed on.
 generous=(--threshold "requests/'GET /orders' target.queries <= 100")
 
-# undecided PATTERN: the last run's first threshold is undecided for this reason.
+# undecided PATTERN: the last run's first threshold on work is undecided for this reason.
 undecided() {
-  has '.thresholds[0] | [.passed, .undecided] | tojson' '[false,true]'
-  matches "the reason" "$(report '.thresholds[0].reason')" "$1"
+  has "${limits}[0] | [.passed, .undecided] | tojson" '[false,true]'
+  matches "the reason" "$(report "${limits}[0].reason")" "$1"
   echo "$name: $(report .sentence.text)"
 }
 

@@ -2,6 +2,7 @@
 # What the checks share.
 # shellcheck disable=SC2034,SC2154 # The scripts share their variables.
 inputs=(tests/long/work/Bookshop 'Directory.*' tests/Directory.Build.props)
+limits='(.thresholds | map(select(.text | contains("target."))))'
 patience=(--set limits.lateness=30s --set limits.delivered=0 --set limits.notStarted=1 --set http.timeout=2m --for 5m)
 
 # open DRIVER [OPTION…]: starts a shop, with the command in $launcher if that is set. Sets its $address and its $server.

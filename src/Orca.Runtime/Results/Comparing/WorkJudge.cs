@@ -113,6 +113,10 @@ internal sealed class WorkJudge
                 _ => Finding.NotComparable,
             };
             Add(new(kind, name, before.Mean, after.Mean) { Finding = finding }, counts.Select(count => count.Items), endpoint);
+            if (finding == Finding.SameWork && after.SeemsAbove(before))
+            {
+                Notes.Add($"{_rows[^1].Text} With so few requests, that can be chance. Run more iterations.");
+            }
         }
 
         static bool IsComplete(RunReport[] side, string?[] gaps, WorkKind kind) =>

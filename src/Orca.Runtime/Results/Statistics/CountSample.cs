@@ -5,8 +5,8 @@ namespace Orca.Results.Statistics;
 /// <param name="Spread">How many requests had each count. At least one did.</param>
 internal sealed record CountSample(double Mean, Dictionary<int, long> Spread)
 {
-    // Chance exceeds that once in 30,000 times, which leaves room for many endpoints.
-    private const double LeastErrors = 4;
+    // Chance exceeds the first once in 4,000 times, which leaves room for many endpoints, and the second once in 100.
+    private const double LeastErrors = 3.5, LikelyErrors = 2.3;
 
     // A cache that expires by the clock misses a little more often in a slower run, and that isn't chance.
     private const double LeastRise = 0.2, LeastOftenHigher = 0.6;
@@ -21,7 +21,12 @@ internal sealed record CountSample(double Mean, Dictionary<int, long> Spread)
 
     /// <summary>Returns whether its counts are higher than those of another sample, beyond chance.</summary>
     /// <remarks>It compares ranks (Mann and Whitney), so that a first request that fills a cache hides nothing.</remarks>
-    public bool IsAbove(CountSample other)
+    public bool IsAbove(CountSample other) => IsAbove(other, LeastErrors);
+
+    /// <summary>Returns whether more requests would probably show that its counts are higher.</summary>
+    public bool SeemsAbove(CountSample other) => IsAbove(other, LikelyErrors);
+
+    private bool IsAbove(CountSample other, double errors)
     {
         if (Spread.Count == 1 && other.Spread.Count == 1 && Spread.Keys.First() == other.Spread.Keys.First())
         {
@@ -39,6 +44,6 @@ internal sealed record CountSample(double Mean, Dictionary<int, long> Spread)
         var higher = Spread.Sum(own => other.Spread.Sum(its => (Math.Sign(own.Key - its.Key) + 1) / 2.0 * own.Value * its.Value)) / pairs;
         var ties = Sum([this, other]).Spread.Values.Sum(count => Math.Pow(count, 3) - count);
         var error = Math.Sqrt((all + 1 - (ties / (all * (all - 1)))) / (12 * pairs));
-        return higher - 0.5 >= LeastErrors * error && (Mean - other.Mean >= LeastRise || higher >= LeastOftenHigher);
+        return higher - 0.5 >= errors * error && (Mean - other.Mean >= LeastRise || higher >= LeastOftenHigher);
     }
 }

@@ -98,6 +98,20 @@ public sealed class WorkComparisonTests
     public void IsAbove_FirstRequestOfTheBaselineFillsACache_StillFindsOneMoreQuery() =>
         Assert.True(Sample([.. Enumerable.Repeat(4, 20)]).IsAbove(Sample([500, .. Enumerable.Repeat(3, 19)])));
 
+    [Theory]
+    [InlineData(10, Finding.MoreWork)]
+    [InlineData(6, Finding.SameWork)]
+    public void Of_ShortRunsAndALostCache_FindsItOrAsksForMoreIterations(int requests, Finding finding)
+    {
+        var cached = Orders(0) with { Endpoints = [Endpoint("GET /orders", [7, .. new int[requests - 1]])] };
+        var uncached = Orders(0) with { Endpoints = [Endpoint("GET /orders", [.. Enumerable.Repeat(7, requests)])] };
+
+        var comparison = RunComparison.Of([Run(cached)], [Run(uncached)]);
+
+        var asks = comparison.Notes.Any(note => note.EndsWith("Run more iterations.", StringComparison.Ordinal));
+        Assert.Equal((finding, finding == Finding.SameWork), (comparison.Finding, asks));
+    }
+
     private static CountSample Sample(int[] counts) =>
         new(counts.Average(), counts.CountBy(count => count).ToDictionary(pair => pair.Key, pair => (long)pair.Value));
 
