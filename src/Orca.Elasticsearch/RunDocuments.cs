@@ -203,7 +203,7 @@ internal sealed class RunDocuments
             Lateness = Times(totals.Lateness),
             Load = new { totals.Dropped, totals.Missed, totals.Interrupted, Delivered = report.Completeness.Scenarios.Select(scenario => scenario.Delivered).DefaultIfEmpty(0).Min() },
             Thresholds = new { Total = report.Thresholds.Length, Failed = report.Thresholds.Count(threshold => !threshold.Passed) },
-            Work = report.Work?.Allocated is { } bytes ? new { AllocatedBytes = bytes } : null,
+            Work = Describe(report.Work),
             Completeness = new { report.Completeness.IntervalsMissing, DeadLetters = rejected },
         });
     }
@@ -253,6 +253,8 @@ internal sealed class RunDocuments
             new { Id = _runId, Name = _runName },
             new { Scope = "work", Phase = "measured", Scenario = new { Name = endpoint.Scenario }, Work = figures },
             null);
+
+    private static object? Describe(TargetWork? work) => work?.Allocated is { } bytes ? new { AllocatedBytes = bytes } : null;
 
     private IEnumerable<byte[]> CreateScenario(Subject scenario, IntervalFigures figures, object? users)
     {

@@ -65,9 +65,7 @@ internal static class CommandHost
 
         if (series is not null)
         {
-            builder.Services.AddSingleton(services => series is LeakSeries leaks ? leaks with { Services = services } : series)
-                .AddSingleton<SeriesLauncher>()
-                .AddSingleton<LeadSeries>(services => services.GetRequiredService<SeriesLauncher>().RunAsync);
+            AddSeries(builder.Services, series);
         }
 
         add?.Invoke(leader);
@@ -148,6 +146,11 @@ internal static class CommandHost
 
     public static Problem? AddElasticsearch(ParseResult parsed, OrcaLeaderBuilder leader) =>
         OptionalPackage.Elasticsearch.AddTo(leader, ("Url", parsed.Get(RunOptions.Elastic)), ("Kibana", parsed.Get(RunOptions.Kibana)));
+
+    private static void AddSeries(IServiceCollection all, IRunSeries series) =>
+        all.AddSingleton(services => series is LeakSeries leaks ? leaks with { Services = services } : series)
+            .AddSingleton<SeriesLauncher>()
+            .AddSingleton<LeadSeries>(services => services.GetRequiredService<SeriesLauncher>().RunAsync);
 
     /// <summary>Adds the optional packages that the options ask for. Returns a problem if one is missing.</summary>
     private static Problem? AddPackages(ParseResult parsed, OrcaLeaderBuilder leader, ConfigurationManager configuration)
