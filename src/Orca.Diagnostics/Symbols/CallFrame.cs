@@ -119,7 +119,8 @@ internal sealed partial record CallFrame(string Type, string Method)
             var generated = Array.Find([Method, types[^1]], name => name.StartsWith('<'));
             if (generated is null || Generated().Match(generated) is not { Success: true } match)
             {
-                return TargetText.Name($"{type}.{Method}");
+                // A method that implements an interface explicitly begins with that interface's full name.
+                return TargetText.Name($"{type}.{(Method.LastIndexOf('.') is > 0 and var dot ? Method[(dot + 1)..] : Method)}");
             }
 
             var method = match.Groups["local"].Success ? match.Groups["local"].Value : match.Groups["outer"].Value;

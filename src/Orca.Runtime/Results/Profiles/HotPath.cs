@@ -37,9 +37,12 @@ internal sealed partial class HotPath
     public ProfileFrame? Own { get; }
 
     /// <summary>Gets the path in a line, from the application's method to the library's.</summary>
-    public string Text => string.Join(" > ", Own is null && _trunk is [] ? ["(various libraries)"] : Ends.Select(frame => frame.Place));
-
-    private IEnumerable<ProfileFrame> Ends => Own is null ? ChooseFrames() : ChooseFrames().Prepend(Own);
+    public string Text => (Own, ChooseFrames()) switch
+    {
+        ({ } own, var frames) => Join([own, .. frames]),
+        (_, []) => "(various libraries)",
+        (_, var frames) => Join(frames),
+    };
 
     /// <summary>Lists the paths of stacks, the hottest first. Those without a method of the application are grouped by package.</summary>
     public static List<HotPath> List(IEnumerable<CallPath> paths) =>
@@ -57,8 +60,12 @@ internal sealed partial class HotPath
     {
         var frames = ChooseFrames().FindAll(frame => frame.Name != known && frame != ProfileFrame.LockWait);
         var doing = _trunk.Select(VerbOf).LastOrDefault(verb => verb is not null) is { } last ? $"{ToGerund(last)}, " : "";
-        return frames is [] ? null : $"{doing}in {string.Join(" > ", frames.Select(frame => frame.Place))}";
+        return frames is [] ? null : $"{doing}in {Join(frames)}";
     }
+
+    // A package is named once, and the runtime's not at all.
+    private static string Join(List<ProfileFrame> frames) => string.Join(" > ", frames.Select((frame, index) =>
+        !frame.IsOwn && (IsBasic(frame) || frames.ElementAtOrDefault(index + 1)?.Package == frame.Package) ? frame.Name : frame.Place));
 
     private static string? VerbOf(ProfileFrame frame) => Verb().Match(frame.Name) is { Success: true } verb ? verb.Value : null;
 

@@ -42,10 +42,10 @@ public sealed class ProfileTests
 
     [Theory]
     [InlineData("~Pool.Run Shop.List Ef.ToList Ef.CompileQuery Ef.Visit Ef.Visit",
-        "Shop.List (A.cs:1) > Ef.CompileQuery (Ef) > Ef.Visit (Ef)")]
+        "Shop.List (A.cs:1) > Ef.CompileQuery > Ef.Visit (Ef)")]
     [InlineData("Shop.Get Di.Resolve Shop.New Options.Create Binder.Bind",
         "Shop.New (A.cs:1) > Options.Create (Options) > Binder.Bind (Binder)")]
-    [InlineData("~Pool.Run Blazor.RenderBatch Blazor.Diff", "Blazor.RenderBatch (Blazor) > Blazor.Diff (Blazor)")]
+    [InlineData("~Pool.Run Blazor.RenderBatch Blazor.Diff", "Blazor.RenderBatch > Blazor.Diff (Blazor)")]
     [InlineData("~Pool.Run ~Kestrel.Read", "(web server and runtime)")]
     public void Text_Stack_NamesBothEnds(string stack, string text) => Assert.Equal(text, HotPath.Of([Parse(stack, 1)])!.Text);
 

@@ -14,8 +14,8 @@
 
 const FLAME_KINDS = ['ran', 'blocked', 'awaited'];
 const FLAME_ROW = 22;
-// Narrower boxes appear once the reader zooms in.
-const FLAME_NARROWEST = 0.003;
+// In pixels. Narrower boxes, and their labels, appear once the reader zooms in.
+const FLAME_NARROWEST = 5, FLAME_NARROWEST_LABEL = 30;
 let flameCount = 0;
 
 /** @type {(tag: string, properties: object, ...children: (Node | string | null)[]) => HTMLElement} */
@@ -56,6 +56,7 @@ class FlameGraph {
     this.data = data;
     this.id = `flame-${++flameCount}`;
     this.kind = -1;
+    this.pixels = 0;
     this.isFolded = true;
     this.root = this.top = this.current = flameTree(data, -1, true);
     /** @type {Map<FlameNode, HTMLElement>} */
@@ -122,6 +123,7 @@ class FlameGraph {
 
   draw() {
     this.boxes.clear();
+    this.pixels = this.graph.clientWidth || innerWidth;
     /** @type {FlameNode[]} */
     const callers = [];
     for (let node = this.top.caller; node; node = node.caller) callers.unshift(node);
@@ -129,7 +131,7 @@ class FlameGraph {
     /** @type {(node: FlameNode, depth: number, left: number) => void} */
     const add = (node, depth, left) => {
       this.addBox(node, depth, left, node.total / this.top.total);
-      for (const call of flameCalls(node).filter(one => one.total >= FLAME_NARROWEST * this.top.total)) {
+      for (const call of flameCalls(node).filter(one => this.pixels * one.total >= FLAME_NARROWEST * this.top.total)) {
         add(call, depth + 1, left);
         left += call.total / this.top.total;
       }
@@ -149,12 +151,15 @@ class FlameGraph {
     const [name, where, isOwn] = node.frame, growth = node.total - node.before;
     const hasChanged = this.data.baseline && Math.abs(growth) >= Math.max(0.2 * node.before, 0.02 * this.root.total);
     const change = hasChanged && (growth > 0 ? 'grew' : 'shrank');
+    const label = change ? `${growth > 0 ? '+' : '−'}${time(Math.abs(growth))} ${name} ` : `${name} `;
     const box = flameElement('div', {
       class: [isOwn && 'own', change, this.matches(node) && 'match'].filter(Boolean).join(' '), id: `${this.id}-${this.boxes.size}`,
-      role: 'treeitem', 'aria-level': depth + 1, 'aria-selected': 'false', 'aria-label': `${flamePlace(node)}: ${this.measure(node)}`,
+      role: 'treeitem', 'aria-level': depth + 1, 'aria-selected': 'false', 'aria-description': this.measure(node),
       style: { top: `${depth * FLAME_ROW}px`, left: `${100 * left}%`, width: `${100 * width}%` },
       onclick: () => this.zoom(node), onmouseenter: () => this.describe(node),
-    }, flameElement('span', {}, change ? `${growth > 0 ? '+' : '−'}${time(Math.abs(growth))} ${name} ` : `${name} `, flameElement('small', {}, where)));
+    });
+    if (width * this.pixels < FLAME_NARROWEST_LABEL) box.ariaLabel = label + where;
+    else box.append(label, flameElement('small', {}, where));
     const [ran, blocked] = node.times.map(part => 100 * part / node.total);
     box.style.setProperty('--ran-to', `${ran}%`);
     box.style.setProperty('--blocked-to', `${ran + blocked}%`);
