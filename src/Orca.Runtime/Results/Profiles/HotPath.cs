@@ -60,7 +60,9 @@ internal sealed partial class HotPath
     {
         var frames = ChooseFrames().FindAll(frame => frame.Name != known && frame != ProfileFrame.LockWait);
         var doing = _trunk.Select(VerbOf).LastOrDefault(verb => verb is not null) is { } last ? $"{ToGerund(last)}, " : "";
-        return frames is [] ? null : $"{doing}in {Join(frames)}";
+
+        // The runtime's own frames below a method that is known add nothing.
+        return frames is [] || (known is [_, ..] && frames.TrueForAll(IsBasic)) ? null : $"{doing}in {Join(frames)}";
     }
 
     // A package is named once, and the runtime's not at all.

@@ -58,6 +58,14 @@ public sealed class ProfileTests
     }
 
     [Fact]
+    public void Describe_OnlyTheRuntimeBelowAKnownCall_AddsNothing()
+    {
+        var path = HotPath.Of([new([new("Shop.Pay", IsOwn: true), new("Task.InternalWait")], Spent.Blocked, 1)])!;
+
+        Assert.Equal(("in Task.InternalWait", null), (path.Describe(), path.Describe(known: "TaskAwaiter.GetResult")));
+    }
+
+    [Fact]
     public async Task Outputs_HostileNames_ShowThemAsText()
     {
         const string Name = "\"><x-target>[a](b)@team";
