@@ -1,3 +1,4 @@
+using Orca.Results.Statistics;
 using Orca.Results.Text;
 
 namespace Orca.Results.Comparing;
@@ -21,7 +22,7 @@ internal static class WorkComparison
 
         inTurn |= RanInTurn(runs);
         var work = new WorkJudge(runs, inTurn);
-        var whyNoTimes = inTurn ? Comparability.FindObstacle(runs.Baseline, runs.Candidate) : "The runs weren't made in turn.";
+        var whyNoTimes = inTurn ? FindObstacleToTimes(runs) : "The runs weren't made in turn.";
         var rest = ComparisonJudge.JudgeRuns(sides, earlier: [], withTimes: whyNoTimes is null) with { Work = work.Rows };
         var (finding, sentence) = Conclude(work);
         var isDecidedByRest = rest.Finding switch
@@ -63,6 +64,11 @@ internal static class WorkComparison
             ? (Finding.SameWork, WorkWording.SayTheSame(work.Kinds, counted))
             : (rows[0].Finding, rows[0].Text);
     }
+
+    // On the busy machines that counts are for, one run can take six times as long as the next.
+    private static string? FindObstacleToTimes(Sides<RunReport> runs) => runs.Runs < Permutation.FewestRuns
+        ? $"They need at least {Permutation.FewestRuns} rounds."
+        : Comparability.FindObstacle(runs.Baseline, runs.Candidate);
 
     private static string DescribeTimes(RunComparison rest) =>
         rest.Finding == Finding.CannotTell ? $"The times can't tell. {rest.Sentence}" : rest.Sentence;

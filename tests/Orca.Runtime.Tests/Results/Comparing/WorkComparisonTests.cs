@@ -59,6 +59,14 @@ public sealed class WorkComparisonTests
     }
 
     [Fact]
+    public void Judge_TwoRounds_LeavesTheTimesOut()
+    {
+        var sides = new RunComparison([Run(Orders(3)), Run(Orders(3))], [Run(Orders(3)), Run(Orders(3))], new());
+
+        Assert.Contains("Times aren't judged. They need at least 4 rounds.", ComparisonJudge.Judge(sides, [], inTurn: true).Notes);
+    }
+
+    [Fact]
     public void Of_BaselineHasNoCounts_SaysSo()
     {
         var comparison = RunComparison.Of([Run(null)], [Run(Orders(3))]);
