@@ -47,7 +47,7 @@ public sealed class StageThresholdTests
         Assert.Matches(@"^shop p95 during stage 2 was 4\.\d+ s\. It must be less than 300 ms\.$", report.Reasons[0].Text);
         Assert.Matches($"✗ {Text}", string.Join('\n', new ConsoleSummary(report, new(false), 100).Write(quiet: false)));
         Assert.Contains("name=\"shop p95 &lt; 300ms during stage 2\"", Encoding.UTF8.GetString(junit.ToArray()), StringComparison.Ordinal);
-        Assert.Matches(@"shop p95 during stage 2</h2>\s*<p>.*limit 300 ms", Encoding.UTF8.GetString(page.ToArray()));
+        Assert.Matches(@"shop p95 during stage 2</h3>\s*<p>.*limit 300 ms", Encoding.UTF8.GetString(page.ToArray()));
         Assert.Equal(Text, Orca.TestKit.Workshop.Good(RunReportJson.Read(RunReportJson.Write(report))).Thresholds[0].Text);
     }
 
