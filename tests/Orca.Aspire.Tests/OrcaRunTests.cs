@@ -70,7 +70,7 @@ public sealed class OrcaRunTests
 
         var diagnosis = (await app.RunOrcaAsync("load", Ct)).Report!.Diagnosis!;
 
-        Assert.StartsWith("Shop: meters", Assert.Single(diagnosis.Watched));
+        Assert.StartsWith("Shop: metrics", Assert.Single(diagnosis.Watched));
         Assert.Equal("GET /products", Assert.Single(diagnosis.Endpoints).Endpoint);
         Assert.Contains(Find(app).Properties, property => property.Value is IEnumerable<string> args
             && args.SkipWhile(word => word != "--diagnose-process").ElementAtOrDefault(1)?.Contains("://") == true);
