@@ -140,6 +140,16 @@ public sealed class HostsExampleTests
             note.Text!.StartsWith("These are the most unusual of 1,000 drones.", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Remarks_NarrowLinkBesideOutliersOfAllDrones_NameItsDrone()
+    {
+        var run = Shop(Near, Near, new(0.001, Trouble.Narrow)) with { Target = new() { OutlierEvery = 4, Outlier = 0.4 }, Timeout = 30 };
+
+        var slow = Assert.Single(Run(run).Remarks, remark => remark.Code == "drone-slow");
+
+        Assert.Contains("on drone d2", slow.Text, StringComparison.Ordinal);
+    }
+
     private static Case Shop(params Link[] links) =>
         new([new("shop", [Load.Rate(4 * links.Length).For(seconds: 10)], [new Get("/home", Handling.Ensure)])], new())
         {

@@ -13,7 +13,7 @@ internal sealed class DroneComparison(RunOutcome run)
     private const double MostChance = 0.01;
 
     // A request is slow if it takes this many times as long as usual, and this many milliseconds more.
-    private const double SlowFactor = 3, SlowExcess = 100;
+    private const double SlowFactor = 3, SlowExcess = 100, FarSlower = 10;
 
     /// <summary>The milliseconds from which a difference in distance is no noise.</summary>
     private const double LeastDistance = 20;
@@ -93,9 +93,9 @@ internal sealed class DroneComparison(RunOutcome run)
 
         var usual = drones.Select(one => (one.Times.ValueAt(50) / 1e6) - one.Drone.Distance).Order().ElementAt(drones.Count / 4);
         var slow = Math.Max(SlowFactor * usual, usual + SlowExcess);
-        var shares = drones.Select(one => new Share(
-            one.Drone, new(one.Times.CountAbove((long)((slow + one.Drone.AllowanceFor(scenario, one.Http)) * 1e6)), one.Times.Count)));
-        if (Concentrate(shares, chance) is not { Of: >= FewestTimes, Others.Of: >= FewestTimes } found)
+
+        // On a busy target, all drones have some slow requests. These must not hide a drone whose requests are far slower still.
+        if ((Above(slow) ?? Above(FarSlower * slow)) is not { Of: >= FewestTimes, Others.Of: >= FewestTimes } found)
         {
             return null;
         }
@@ -106,6 +106,12 @@ internal sealed class DroneComparison(RunOutcome run)
             Where = $" to {name}",
             Times = (ValueAt(sides[true], 100 - (50.0 * found.Count / found.Of)), ValueAt(sides[false], 50)),
         };
+
+        Concentration? Above(double milliseconds) => Concentrate(
+            from one in drones
+            let bound = (long)((milliseconds + one.Drone.AllowanceFor(scenario, one.Http)) * 1e6)
+            select new Share(one.Drone, new(one.Times.CountAbove(bound), one.Times.Count)),
+            chance);
 
         double ValueAt(IEnumerable<Histogram> parts, double percentile)
         {
