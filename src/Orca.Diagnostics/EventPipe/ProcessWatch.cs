@@ -132,6 +132,13 @@ internal sealed class ProcessWatch
             : new(process.Id);
         try
         {
+            if (goal != WatchGoal.Diagnosis)
+            {
+                // The session for counts has stacks, so any runtime would accept it.
+                using var trial = await client.StartEventPipeSessionAsync(Providers.WithoutStacks(), ct).ConfigureAwait(false);
+                await trial.StopAsync(ct).ConfigureAwait(false);
+            }
+
             return await StartAsync(isOld: false).ConfigureAwait(false);
         }
         catch (UnsupportedCommandException)
@@ -172,7 +179,9 @@ internal sealed class ProcessWatch
 
         if (!_ending.IsCancellationRequested)
         {
-            _model.NoteLoss($"{_process} {what}", _clock.GetUtcNow());
+            // Only the process knows the names of its methods, and Orca asks for them at the end.
+            var stacks = _stacks.Captures.Count > 0 ? " Its samples of stacks are lost." : "";
+            _model.NoteLoss($"{_process} {what}{stacks}", _clock.GetUtcNow());
         }
     }
 

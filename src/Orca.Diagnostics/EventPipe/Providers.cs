@@ -79,6 +79,13 @@ internal static class Providers
         return new(providers, circularBufferSizeMB: counts ? 64 : 32, requestRundown: false, requestStackwalk: isOld || counts);
     }
 
+    /// <summary>Returns a session with no events, which .NET 8 refuses.</summary>
+    public static EventPipeSessionConfiguration WithoutStacks() => new(
+        [new(ClrTraceEventParser.ProviderName, EventLevel.Critical, (long)Keywords.Contention)],
+        circularBufferSizeMB: 1,
+        requestRundown: false,
+        requestStackwalk: false);
+
     /// <summary>Returns a session that makes activity IDs follow awaits. They go on after it, and it would slow each await.</summary>
     public static EventPipeSessionConfiguration ActivityIds() =>
         new([new(StackReader.TaskProvider, EventLevel.Informational, 0x80)], circularBufferSizeMB: 1, requestRundown: false);
