@@ -7,7 +7,7 @@ using Orca.Results.Text;
 
 namespace Orca.Diagnostics.Counting;
 
-/// <summary>Turns what was counted into the report's figures, and says what is missing. It is a pure function.</summary>
+/// <summary>Turns what was counted into the report's figures, and says what is missing.</summary>
 internal sealed class WorkSummary
 {
     private const int MaxItems = 20, MaxAllocations = 40;
@@ -30,6 +30,8 @@ internal sealed class WorkSummary
                 _sites[(name, number)] = site;
             }
         }
+
+        seen.Tally.KeepOwnExceptionsOfClicks(thrown => thrown.Site == 0 || _sites.ContainsKey((thrown.Service, thrown.Site)));
     }
 
     private bool? UsesDatabase => _instances switch

@@ -9,6 +9,7 @@ internal sealed class WorkTally(TimeSpan warmUp)
     // Of all endpoints together. Beyond that, work still counts, but without its names.
     private const int MaxItems = 100_000, MaxRows = 5_000, SwitchingProtocols = 101;
 
+    private readonly List<(EndpointTally Endpoint, StepTally Step, TargetSpan[] Exceptions)> _throwingClicks = [];
     private int _items;
 
     public OrderedDictionary<(string Scenario, string Name, bool IsClick), EndpointTally> Endpoints { get; } = [];
@@ -42,6 +43,12 @@ internal sealed class WorkTally(TimeSpan warmUp)
         Instances.UnionWith(spans.Select(span => span.Service));
         endpoint.Cut += lacksSpans ? 1 : 0;
         step.Counted++;
+        if (request.IsClick && work[WorkKind.Exceptions].ToArray() is [_, ..] thrown && _items < MaxItems)
+        {
+            _items += thrown.Length;
+            _throwingClicks.Add((endpoint, step, thrown));
+        }
+
         foreach (var kind in Results.EndpointWork.Kinds)
         {
             var count = work[kind].Count();
@@ -57,8 +64,31 @@ internal sealed class WorkTally(TimeSpan warmUp)
         }
     }
 
-    private static void Increase<T>(Dictionary<T, long> counts, T key)
-        where T : notnull => counts[key] = counts.GetValueOrDefault(key) + 1;
+    /// <summary>Takes back the exceptions of clicks that have no method of the application, which is known only at the end.</summary>
+    /// <remarks>Blazor throws some as a circuit closes. A busy service does that so late that they would count for the last click.</remarks>
+    public void KeepOwnExceptionsOfClicks(Func<TargetSpan, bool> isOwn)
+    {
+        const int Kind = (int)WorkKind.Exceptions;
+        foreach (var (endpoint, step, thrown) in _throwingClicks)
+        {
+            var others = Array.FindAll(thrown, span => !isOwn(span));
+            step.Sums[Kind] -= others.Length;
+            Increase(endpoint.Spreads[Kind], Round(thrown.Length - others.Length));
+            Increase(endpoint.Spreads[Kind], Round(thrown.Length), -1);
+            Array.ForEach(others, span => endpoint.Items.Remove((WorkKind.Exceptions, span.Name, span.Service, span.Site)));
+        }
+
+        _throwingClicks.Clear();
+    }
+
+    private static void Increase<T>(Dictionary<T, long> counts, T key, int by = 1)
+        where T : notnull
+    {
+        if ((counts[key] = counts.GetValueOrDefault(key) + by) == 0)
+        {
+            counts.Remove(key);
+        }
+    }
 
     private static int Round(int count) => count < 100 ? count : 10 * Round(count / 10);
 

@@ -106,11 +106,29 @@ public sealed class WorkSummaryTests
         Assert.Equal([("Byte[]", 3000), ("String", 1000)], work.Allocations.Select(item => (item.Name, item.Each)));
     }
 
-    private Parent Request(double second = 2, bool isSeen = true)
+    [Theory]
+    [InlineData(false, 1.5, "0:1 3:1", 2)]
+    [InlineData(true, 0.5, "0:1 1:1", 1)]
+    public void Create_ExceptionsWithoutAMethodOfTheApplication_CountOnlyForRequests(bool isClick, double mean, string spread, int items)
+    {
+        var trace = $"{Request(isClick: isClick).Trace:x32}";
+        Request(isClick: isClick);
+        _feed.AddException(trace, "a", "FormatException", Start, site: 7);
+        _feed.AddException(trace, "b", "TaskCanceledException", Start, site: 8);
+        _feed.AddException(trace, "c", "TaskCanceledException", Start, site: 8);
+
+        var thrown = Finish().Endpoints[0].Exceptions!;
+
+        Assert.Equal((mean, items), (thrown.Mean, thrown.Items.Length));
+        Assert.Equal(spread, string.Join(' ', thrown.Spread.Select(pair => $"{pair.Key}:{pair.Value}")));
+    }
+
+    private Parent Request(double second = 2, bool isSeen = true, bool isClick = false)
     {
         var request = new Parent(++_traces, ++_spans);
         var start = TimeSpan.FromSeconds(second);
-        _model.AddRequests([new TracedRequest($"{request.Trace:x32}", "shop", "GET /", start, TimeSpan.FromMilliseconds(9), 200)]);
+        var traced = new TracedRequest($"{request.Trace:x32}", "shop", "GET /", start, TimeSpan.FromMilliseconds(9), 200);
+        _model.AddRequests([traced with { IsClick = isClick }]);
         if (isSeen)
         {
             _feed.Add(new ReceivedSpan(
