@@ -61,7 +61,7 @@ internal static class WorkComparison
         }
 
         return rows[0].Finding == Finding.SameWork
-            ? (Finding.SameWork, WorkWording.SayTheSame(work.Kinds, counted))
+            ? (Finding.SameWork, work.HasDoubt ? WorkWording.NoSureRise : WorkWording.SayTheSame(work.Kinds, counted))
             : (rows[0].Finding, rows[0].Text);
     }
 

@@ -57,6 +57,9 @@ internal sealed class WorkJudge
 
     public List<string> Notes { get; } = [];
 
+    /// <summary>Gets whether a count rose, but within chance.</summary>
+    public bool HasDoubt { get; private set; }
+
     // Only a service that has used no driver at all is taken to have no query.
     private static bool HasNoDatabase(RunReport run, WorkKind kind) => kind == WorkKind.Queries && run.Work!.UsesDatabase == false;
 
@@ -115,12 +118,27 @@ internal sealed class WorkJudge
             Add(new(kind, name, before.Mean, after.Mean) { Finding = finding }, counts.Select(count => count.Items), endpoint);
             if (finding == Finding.SameWork && after.SeemsAbove(before))
             {
+                HasDoubt = true;
                 Notes.Add($"{_rows[^1].Text} With so few requests, that can be chance. Run more iterations.");
             }
+
+            NoteMixedBuilds(counts.Baseline, "the baseline", name, kind);
+            NoteMixedBuilds(counts.Candidate, "the new build", name, kind);
         }
 
         static bool IsComplete(RunReport[] side, string?[] gaps, WorkKind kind) =>
             side.All(run => FindGap(run, kind) is null) && gaps.All(gap => gap is null);
+    }
+
+    // A folder keeps the runs of earlier builds, and all of them count.
+    private void NoteMixedBuilds(WorkCount[] runs, string side, string endpoint, WorkKind kind)
+    {
+        var (least, most) = (runs.MinBy(count => count.Mean)!, runs.MaxBy(count => count.Mean)!);
+        if (Sum([most]).IsAbove(Sum([least])) && most.Mean >= least.Mean + 1)
+        {
+            Notes.Add($"The runs of {side} disagree: {endpoint} has {CountText.Amount(kind, CountText.Value(kind, least.Mean))} in one, "
+                + $"and {CountText.Value(kind, most.Mean)} in another. If they are of different builds, delete the old runs.");
+        }
     }
 
     // The JIT removes allocations as it optimizes, at times even half of them.
@@ -133,14 +151,17 @@ internal sealed class WorkJudge
         }
 
         var (bytes, optimized) = (works.Select(work => work.Allocated!.Value), works.Select(work => work.OptimizedMethods));
-        var (before, after) = (optimized.Baseline.Average(), optimized.Candidate.Average());
-        var isJudged = inTurn && before >= EquallyWarm * after && after >= EquallyWarm * before;
         var change = bytes switch
         {
             _ when bytes.Candidate.Min() >= MoreBytes * bytes.Baseline.Max() => Finding.MoreWork,
             _ when bytes.Baseline.Min() >= MoreBytes * bytes.Candidate.Max() => Finding.LessWork,
             _ => Finding.SameWork,
         };
+
+        // A rise holds for every pair of runs, so one pair in which the new side isn't the colder one proves it.
+        var isJudged = inTurn
+            && (change == Finding.LessWork || optimized.Candidate.Max() >= EquallyWarm * optimized.Baseline.Min())
+            && (change == Finding.MoreWork || optimized.Baseline.Max() >= EquallyWarm * optimized.Candidate.Min());
         var row = new ComparedWork(WorkKind.Allocated, "The service", bytes.Baseline.Average(), bytes.Candidate.Average());
         Add(row with { Finding = change }, works.Select(work => work.Allocations), endpoint: null);
         if (!isJudged)

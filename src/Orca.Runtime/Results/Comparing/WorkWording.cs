@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results.Text;
@@ -6,8 +7,10 @@ using Orca.Results.Text;
 namespace Orca.Results.Comparing;
 
 /// <summary>Puts a comparison of work into words.</summary>
-internal static class WorkWording
+internal static partial class WorkWording
 {
+    public const string NoSureRise = "No count of the new build's work rose beyond chance.";
+
     /// <summary>Such as <c>GET /orders went from 3 queries to 41. New: SELECT …, 20 times, in Orders.Load (Orders.cs:18).</c></summary>
     public static string Describe(ComparedWork row, Sides<ImmutableArray<WorkItem>> items)
     {
@@ -54,8 +57,17 @@ internal static class WorkWording
                 : $"More: {name}, {often} instead of {CountText.Often(kind, rise.Before)}{place}.";
         });
 
-        (string, string?) KeyOf(WorkItem item) => (item.Name, kind == WorkKind.Allocated ? WithoutLine(item.Method) : null);
+        (string, string?) KeyOf(WorkItem item) => kind switch
+        {
+            WorkKind.Allocated => (item.Name, WithoutLine(item.Method)),
+            WorkKind.Calls => (LocalPort().Replace(item.Name, ""), null),
+            _ => (item.Name, null),
+        };
     }
+
+    // A stub on the same machine often has another port in each run.
+    [GeneratedRegex(@"(?<=localhost|127\.0\.0\.1|\[::1\]):\d+")]
+    private static partial Regex LocalPort();
 
     private static double MostIn(List<WorkItem> items, string? method) =>
         items.Where(item => WithoutLine(item.Method) == WithoutLine(method)).Select(item => item.Each).DefaultIfEmpty().Max();

@@ -24,7 +24,8 @@ internal sealed record CountSample(double Mean, Dictionary<int, long> Spread)
     public bool IsAbove(CountSample other) => IsAbove(other, LeastErrors);
 
     /// <summary>Returns whether more requests would probably show that its counts are higher.</summary>
-    public bool SeemsAbove(CountSample other) => IsAbove(other, LikelyErrors);
+    /// <remarks>Ranks hardly notice a few requests with far more, but the mean does.</remarks>
+    public bool SeemsAbove(CountSample other) => IsAbove(other, LikelyErrors) || Mean >= (2 * other.Mean) + 1;
 
     private bool IsAbove(CountSample other, double errors)
     {

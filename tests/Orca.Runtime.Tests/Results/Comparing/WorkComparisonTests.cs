@@ -79,8 +79,10 @@ public sealed class WorkComparisonTests
     [InlineData(true, 74_000, 1000, Finding.MoreWork)]
     [InlineData(true, 72_000, 1000, Finding.SameWork)]
     [InlineData(true, 99_000, 500, Finding.NotJudged)]
+    [InlineData(true, 99_000, 2000, Finding.MoreWork)]
+    [InlineData(true, 72_000, 2000, Finding.NotJudged)]
     [InlineData(false, 99_000, 1000, Finding.NotJudged)]
-    public void Judge_MoreBytes_CountOnlyInTurnAndEquallyWarm(bool inTurn, double bytes, int optimized, Finding finding)
+    public void Judge_MoreBytes_CountOnlyInTurnAndIfTheNewSideIsNotColder(bool inTurn, double bytes, int optimized, Finding finding)
     {
         var candidate = Run(Orders(3) with { Allocated = bytes, OptimizedMethods = optimized });
 
@@ -118,6 +120,43 @@ public sealed class WorkComparisonTests
 
         var asks = comparison.Notes.Any(note => note.EndsWith("Run more iterations.", StringComparison.Ordinal));
         Assert.Equal((finding, finding == Finding.SameWork), (comparison.Finding, asks));
+    }
+
+    [Theory]
+    [InlineData(50, Finding.SameWork, "No count of the new build's work rose beyond chance.")]
+    [InlineData(200, Finding.MoreWork, "GET /orders went from 1 query to 11.")]
+    public void Of_EveryTenthRequestHasFarMore_NeverSaysAsMany(int requests, Finding finding, string sentence)
+    {
+        RunReport Counted(int tenth) => Run(Orders(0) with
+        {
+            Endpoints = [Endpoint("GET /orders", [.. Enumerable.Range(0, requests).Select(i => i % 10 == 0 ? tenth : 1)])],
+        });
+
+        var comparison = RunComparison.Of([Counted(1)], [Counted(101)]);
+
+        Assert.Equal(finding, comparison.Finding);
+        Assert.StartsWith(sentence, comparison.Sentence, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Of_FolderStillHasARunOfAnEarlierBuild_SaysSo() => Assert.Contains(
+        "The runs of the new build disagree: GET /orders has 1 query in one, and 21 in another. "
+            + "If they are of different builds, delete the old runs.",
+        RunComparison.Of([Run(Orders(1))], [Run(Orders(21)), Run(Orders(1))]).Notes);
+
+    [Fact]
+    public void Of_StubHasAnotherPort_ItsCallsAreMoreAndNotNew()
+    {
+        RunReport Calling(int port, int calls)
+        {
+            var endpoint = Endpoint("GET /orders", [.. Enumerable.Repeat(calls, 20)]);
+            var count = endpoint.Queries! with { Items = [new($"GET 127.0.0.1:{port}/rates", calls)] };
+            return Run(Orders(0) with { Endpoints = [endpoint with { Calls = count, Queries = endpoint.Calls }] });
+        }
+
+        var comparison = RunComparison.Of([Calling(5001, 2)], [Calling(5002, 5)]);
+
+        Assert.EndsWith("More: GET 127.0.0.1:5002/rates, 5 times instead of 2 times.", comparison.Sentence, StringComparison.Ordinal);
     }
 
     private static CountSample Sample(int[] counts) =>
