@@ -21,6 +21,8 @@ check_changes() {
     echo "$name: $(compared .sentence)"
   done
   shows 'GET /parse went from 2 exceptions to 3\. More: FormatException, 3 times instead of 2 times, in Chores\.Parse \(Chores\.cs:[0-9]+\)'
+  name='more-quote'
+  shows 'GET /quote went from 2 calls to 5\. More: GET [^ ]+/empty, 5 times instead of 2 times'
   name='more-orders'
   shows 'GET /orders went from 3 queries to 41\. New: SELECT .*"Customers".*, 20 times, in Shelf\.ListOrdersAsync \(Shelf\.cs:[0-9]+\)'
   matches junit.xml "$(cat "$reports/$name"/*/junit.xml)" 'name="GET /orders queries"[^>]*>[[:space:]]*<failure'
@@ -37,7 +39,7 @@ check_changes() {
 
   open sqlite
   begin uncounted
-  record 0 "$orca" run "$work/visit.http" --target "$address" --iterations 40 --users 4 "${patience[@]}"
+  record 0 "$orca" run "$work/visit.http" --target "$address" --iterations 40 --users 4 --for 5m "${patience[@]}"
   compare mixed 4 uncounted main
   shows 'of the baseline has no counts of work'
 }
@@ -45,7 +47,7 @@ check_changes() {
 # against NAME EXIT-CODE: starts a baseline and a new shop, and compares them. Sets the $seconds that that takes.
 against() {
   local baseline old start
-  open sqlite && baseline="$address" old="$server"
+  open sqlite --more nothing && baseline="$address" old="$server"
   open sqlite --more "${more:-nothing}"
   start="$SECONDS"
   count "$1" "$2" 40 --against "$baseline"

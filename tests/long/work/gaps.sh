@@ -86,7 +86,7 @@ check_leader() {
   visit orders
   for option in --count-work --quiet; do
     Orca__RunId="run$option" "$orca" run "$work/visit.http" --target "$address" --rate 5 --for 25s --count-work "${generous[@]}" \
-      "${swarm[@]}" --set joinTimeout=5m --set leaderTimeout=2m "${patience[@]:0:8}" --out "$work/first" >"$reports/leader.log" 2>&1 &
+      "${swarm[@]}" --set joinTimeout=5m --set leaderTimeout=2m "${patience[@]}" --out "$work/first" >"$reports/leader.log" 2>&1 &
     first=$!
     during_load kill -9 "$first"
     wait "$first" || :

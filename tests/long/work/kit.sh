@@ -3,7 +3,7 @@
 # shellcheck disable=SC2034,SC2154 # The scripts share their variables.
 inputs=(tests/long/work/Bookshop 'Directory.*' tests/Directory.Build.props)
 limits='(.thresholds | map(select(.text | contains("target."))))'
-patience=(--set limits.lateness=30s --set limits.delivered=0 --set limits.notStarted=1 --set http.timeout=2m --for 5m)
+patience=(--set limits.lateness=30s --set limits.delivered=0 --set limits.notStarted=1 --set http.timeout=2m)
 
 # open DRIVER [OPTION…]: starts a shop, with the command in $launcher if that is set. Sets its $address and its $server.
 open() {
@@ -27,7 +27,7 @@ use_runtime() {
   case "$1" in
     8 | 9)
       runtime="$(eleven="$1.0.22" cached "runtime-$1" "$1.0.22" install_eleven)"
-      built="$(cached work-old-shop "$(hash_files "${inputs[@]}")" publish_app dotnet "$here/Bookshop" -p:Old=true --output)" ;;
+      built="$(cached work-old-shop "$(hash_files "${inputs[@]}")" publish_app dotnet "$here/Bookshop" -p:Old=true --output)" || exit ;;
     11) runtime="$(cached_eleven)" ;;
     *) return 0 ;;
   esac
@@ -37,10 +37,12 @@ use_runtime() {
 # visit PATH…: writes the test that the next runs send.
 visit() { printf 'GET /%s\n\n###\n' "$@" >"$work/visit.http"; }
 
-# count NAME EXIT-CODE ITERATIONS [OPTION…]: runs it against the latest shop.
+# count NAME EXIT-CODE ITERATIONS [OPTION…]: runs it against the latest shop, with four users unless it has a rate.
 count() {
+  local users=(--users 4 --for 5m)
+  [[ " $* " != *" --rate "* ]] || users=()
   begin "$1"
-  record "$2" "$orca" run "$work/visit.http" --target "$address" --iterations "$3" --users 4 --count-work "${patience[@]}" "${@:4}"
+  record "$2" "$orca" run "$work/visit.http" --target "$address" --iterations "$3" "${users[@]}" --count-work "${patience[@]}" "${@:4}"
   forbid "a value of a query is shown" -rl hunter "$reports/$name"
 }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 
 namespace Bookshop;
 
@@ -35,6 +36,8 @@ public sealed class Chores(IConfiguration settings, IHttpClientFactory clients)
         return first + await Task.Run(() => Parse("two") + Parse(_more == "parse" ? "three" : "3"));
     }
 
+    // Inlined into the code that ASP.NET Core generates, it would be on no stack.
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public string Pad() => Convert.ToHexString(Keep(new byte[_more == "report" ? 60_000 : 16]), 0, 16); // report
 
     private static byte[] Keep(byte[] bytes)
