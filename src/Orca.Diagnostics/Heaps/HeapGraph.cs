@@ -118,6 +118,7 @@ internal sealed record HeapGraph(
             {
                 var kind = root.GCRootKind switch
                 {
+                    GCRootKind.Stack => RootKind.Stack,
                     GCRootKind.Handle => RootKind.Handle,
                     GCRootKind.Finalizer => RootKind.Finalizer,
                     _ => RootKind.Other,
@@ -136,6 +137,7 @@ internal readonly record struct HeapRoot(int Object, RootKind Kind, string? Fiel
 internal enum RootKind
 {
     Static,
+    Stack,
     Other,
     Handle,
     Finalizer,

@@ -32,8 +32,10 @@ internal static class Holders
             return $"a running {TypeNames.Shorten(type)}";
         }
 
+        // .NET's generic types are containers.
         var name = type.Split('`', '[')[0];
         if (name.Split('.') is ["System", _] or [_, ['+', ..]]
+            || (name.StartsWith("System.", StringComparison.Ordinal) && type.Contains('`', StringComparison.Ordinal))
             || Array.Exists(Plumbing, prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
         {
             return null;
@@ -51,6 +53,7 @@ internal static class Holders
     public static string? Name(HeapRoot root, string type) => root.Kind switch
     {
         RootKind.Static => $"the static field {TargetText.Clean(root.Field!.Split('>')[0].TrimStart('<'))}",
+        RootKind.Stack => "a local variable",
         RootKind.Handle when type != "System.Object[]" => "a GCHandle",
         RootKind.Finalizer => "the finalizer queue",
         _ => null,

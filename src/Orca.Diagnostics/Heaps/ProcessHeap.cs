@@ -13,7 +13,7 @@ namespace Orca.Diagnostics.Heaps;
 internal sealed class ProcessHeap(LocalProcess process, string name, TimeProvider clock)
 {
     /// <summary>The largest heap that gets snapshots.</summary>
-    public const long LargestHeap = 512 << 20;
+    public const long LargestHeap = 500_000_000;
 
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
@@ -30,7 +30,7 @@ internal sealed class ProcessHeap(LocalProcess process, string name, TimeProvide
     /// <param name="ownFree">The same for this process, which may share it with the service.</param>
     public static string? RefuseSnapshot(long heap, long? serviceFree, long ownFree) => heap switch
     {
-        > LargestHeap => $"its heap of {Figures.Bytes(heap)} exceeds {Figures.Bytes(LargestHeap)}",
+        > LargestHeap => $"its heap of {Figures.Size(heap)} exceeds {Figures.Size(LargestHeap)}",
         _ when serviceFree < BufferFor(heap) * 5 / 4 => "it is too near its memory limit",
         _ when ownFree < BufferFor(heap) * 3 => "the process that would read it is too near its memory limit",
         _ => null,

@@ -19,6 +19,7 @@ public sealed class HeapCensusTests
     // The runtime names a nested type without its outer type, and only the module shows whose it is.
     [Theory]
     [InlineData("System.Collections.Concurrent.ConcurrentDictionary`2[System.Guid,Shop.Order]", "the static field s_orders")]
+    [InlineData("System.Diagnostics.SynchronizedList`1[Shop.Order]", "the static field s_orders")]
     [InlineData("Microsoft.Extensions.Caching.Memory.MemoryCache", "MemoryCache")]
     public void FindGrowth_NestedTypesOfDotnet_AreNeitherTypeNorHolder(string owner, string holder)
     {
@@ -57,6 +58,10 @@ public sealed class HeapCensusTests
     }).Holder);
 
     [Fact]
+    public void FindGrowth_ListOnAThreadsStack_NamesALocalVariable() =>
+        Assert.Equal("a local variable", Grow((heap, count) => heap.AddOrders(heap.AddRoot(List, RootKind.Stack), count)).Holder);
+
+    [Fact]
     public void FindGrowth_ListBehindOneTimer_DoesNotBlameTimers() =>
         Assert.Null(Grow((heap, count) => heap.AddOrders(heap.Add(List, heap.AddRoot(Timer, RootKind.Other)), count)).Holder);
 
@@ -67,7 +72,7 @@ public sealed class HeapCensusTests
 
     [Theory]
     [InlineData(100, null, 8_000, null)]
-    [InlineData(513, null, 80_000, "exceeds 512 MiB")]
+    [InlineData(477, null, 80_000, "exceeds 500 MB")]
     [InlineData(100, 200, 8_000, "it is too near")]
     [InlineData(100, 8_000, 500, "would read it is too near")]
     public void RefuseSnapshot_SizesInMiB_SaysWhy(long heap, int? serviceFree, long ownFree, string? why) =>

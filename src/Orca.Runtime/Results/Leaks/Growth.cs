@@ -7,7 +7,7 @@ internal static class Growth
     public const int Least = 100;
 
     /// <summary>The same for native memory, which also grows while the JIT compiles.</summary>
-    public const int LeastNative = 2 << 10;
+    public const int LeastNative = 2_000;
 
     public const int Parts = 5;
 

@@ -85,7 +85,7 @@ internal sealed class LeakAnswer(LeakReport report) : Answer
     private void WriteChart(string what, Func<LeakRound, long> read, int least, Markup page)
     {
         var lowest = report.Rounds.Min(read);
-        var (unit, unitName) = report.Rounds.Max(read) - lowest < 4 << 20 ? (1024.0, "KiB") : (1024.0 * 1024, "MiB");
+        var (unit, unitName) = report.Rounds.Max(read) - lowest < 4_000_000 ? (1e3, "kB") : (1e6, "MB");
         var sent = 0.0;
         var points = report.Rounds.Select(round => (round.Kind, X: sent += round.Requests, Y: (read(round) - lowest) / unit)).ToList();
         var (_, x, y) = points.FindLast(point => point.Kind == LeakRoundKind.WarmUp);

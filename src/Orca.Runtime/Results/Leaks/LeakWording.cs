@@ -19,7 +19,7 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
     };
 
     /// <summary>Formats bytes that can be negative.</summary>
-    public static string Size(double bytes) => (bytes <= -0.5 ? "-" : "") + Figures.Bytes((long)Math.Round(Math.Abs(bytes)));
+    public static string Size(double bytes) => (bytes <= -0.5 ? "-" : "") + Figures.Size(Math.Round(Math.Abs(bytes)));
 
     /// <summary>Words the latest round for a line of progress.</summary>
     public string DescribeRound()
@@ -85,7 +85,7 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
             perIteration < 1.5 ? null : $"An iteration has {Figures.Number(Math.Round(perIteration, 1))} requests, "
                 + $"and keeps {Size(bytes * perIteration)}.",
             search.FreedByRest > 1.25 * bytes ? $"Under load, {SayGrowth(search.FreedByRest.Value)}. A rest freed a part of that." : null,
-            main is { Holder: null } ? "No single holder keeps these objects alive, so Orca names none." : null,
+            main is { Holder: null } ? "Orca found no single holder that keeps these objects alive." : null,
             main is null && report.Notes.IsEmpty ? "In the snapshots, no single holder has a quarter of that." : null,
         ];
     }

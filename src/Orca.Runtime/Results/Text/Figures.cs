@@ -94,7 +94,8 @@ internal static class Figures
     {
         < 999.5 => Digits(bytes) + " B",
         < 999_500 => Digits(bytes / 1e3) + " kB",
-        _ => Digits(bytes / 1e6) + " MB",
+        < 999_500_000 => Digits(bytes / 1e6) + " MB",
+        _ => Digits(bytes / 1e9) + " GB",
     };
 
     /// <summary>A threshold's value in its unit.</summary>

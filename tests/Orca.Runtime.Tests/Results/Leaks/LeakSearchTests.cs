@@ -78,9 +78,9 @@ public sealed class LeakSearchTests
     }
 
     [Theory]
-    [InlineData(1_000, "PriceCache", "Each request keeps 2 KiB: one List<Cart.Line>, held by PriceCache.")]
-    [InlineData(250, null, "Each request keeps 2 KiB: one List<Cart.Line> for every 4 requests.")]
-    [InlineData(0, "<b>", "Each request keeps 2 KiB: a growing List<Cart.Line>, held by <b>.")]
+    [InlineData(1_000, "PriceCache", "Each request keeps 2.05 kB: one List<Cart.Line>, held by PriceCache.")]
+    [InlineData(250, null, "Each request keeps 2.05 kB: one List<Cart.Line> for every 4 requests.")]
+    [InlineData(0, "<b>", "Each request keeps 2.05 kB: a growing List<Cart.Line>, held by <b>.")]
     public void Answer_Leak_NamesWhatWasKeptAsText(long count, string? holder, string sentence)
     {
         KeptObjects kept = new("System.Collections.Generic.List`1[Shop.Cart+Line]", holder, count, 2_048_000) { Requests = 1_000 };
