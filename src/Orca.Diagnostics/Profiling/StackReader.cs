@@ -79,7 +79,7 @@ internal sealed partial class StackReader(MethodTable methods)
                       select alike.Key with { Count = (double)alike.Sum() / rounds };
         var allocations = from same in stacks.Ticks.GroupBy(tick => (tick.Type, tick.Stack), tick => tick.Bytes)
                           let stack = allocatingLines.Apply(same.Key.Stack)
-                          let kind = new Allocation(ShortName(same.Key.Type), CallFrame.FindOwn(stack)?.Place ?? "", 0)
+                          let kind = new Allocation(ShortName(same.Key.Type), CallFrame.FindCaller(stack)?.Place ?? "", 0)
                           group same.Sum() by kind with { IsQuerying = CallFrame.IsQuerying(stack) } into alike
                           select alike.Key with { Bytes = alike.Sum() };
         var paths = ThreadPaths.Sum(stacks.Samples, stacks.Locking, busyLines, _frames);

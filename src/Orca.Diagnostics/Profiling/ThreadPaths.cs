@@ -47,6 +47,13 @@ internal static class ThreadPaths
     // Threads that serve no request, such as a logger's or a job's, count as long as they are known to work.
     private static ThreadActivity? Classify(IReadOnlyList<CallFrame> stack, bool isNative, IReadOnlySet<CallFrame> locking)
     {
+        // A job that waits for work delays no request.
+        if (isNative && stack.Any(frame => frame.IsIn("System.Collections.Concurrent.BlockingCollection") && !frame.Has("Add"))
+            && stack is [{ Waits: true }, ..] && !stack.Any(frame => frame.IsOfAspNet))
+        {
+            return null;
+        }
+
         if (CallFrame.Classify(stack, isNative, locking) is { } busy)
         {
             return busy.Activity;

@@ -41,6 +41,16 @@ public sealed class PathsTests
     }
 
     [Theory]
+    [InlineData("Shop.Jobs:Run", 0)]
+    [InlineData("Shop.A:Borrow Microsoft.AspNetCore.Routing.EndpointMiddleware:Invoke", 1)]
+    public void ThreadPaths_ThreadWaitsAtAnEmptyQueue_CountsOnlyForARequest(string callers, int paths)
+    {
+        var frames = Frames.Parse($"System.Threading.Monitor:Wait System.Collections.Concurrent.BlockingCollection:Take {callers} {Pool}");
+
+        Assert.Equal(paths, Sum([new(1, 0, frames, true), new(1, 1, frames, true)]).Count());
+    }
+
+    [Theory]
     [InlineData(1, 0.2)]
     [InlineData(2, 0.3)]
     public void AwaitPaths_BetweenTwoAwaits_CountsOnlyIfTheThreadChanges(int thread, double seconds)
