@@ -49,7 +49,12 @@ internal static class CommandHost
 
         var (isOnce, isVerbose) = (parsed?.Has(RunOptions.Once) == true, parsed?.Has(RunOptions.Verbose) == true);
         var builder = Create(isVerbose ? LogLevel.Information : LogLevel.Warning, isOnce);
-        configure = (options => (parsed?.Apply(options) ?? options).FindsLeaks = series is LeakSeries) + configure;
+        Action<OrcaOptions> apply = options =>
+        {
+            parsed?.Apply(options);
+            options.FindsLeaks = series is LeakSeries;
+        };
+        configure = apply + configure;
         var leader = isSwarm ? builder.AddOrcaLeader(configure).UseRedis(redis => Apply(parsed!, redis)) : builder.AddOrcaSwarm(configure);
         if (parsed is not null && !isOnce)
         {

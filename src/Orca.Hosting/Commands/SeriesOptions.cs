@@ -95,7 +95,9 @@ internal static class SeriesOptions
     }
 
     public static ComparisonSeries ReadComparison(ParseResult parsed, string baseline, ComparisonSeries? inCode = null) =>
-        new(baseline, parsed.Get(Rounds) is { } rounds ? CommandOption.Read<int>(rounds) : inCode?.Rounds ?? CountRounds(parsed), ReadTolerance(parsed, inCode?.Tolerance));
+        new(baseline,
+            parsed.Get(Rounds) is { } rounds ? CommandOption.Read<int>(rounds) : inCode?.Rounds ?? CountRounds(parsed),
+            ReadTolerance(parsed, inCode?.Tolerance));
 
     // The comparison of two checkouts leaves the option to their tests.
     private static int CountRounds(ParseResult parsed) => parsed.Tokens.Any(token => token.Value == RunOptions.CountWork.Name)

@@ -34,6 +34,8 @@ internal sealed class BacklogGrowth(ScenarioMeasurement work, ScenarioMeasuremen
     // Arrivals of the warm-up can be left at the end too, so what is expected there goes by the whole load.
     private LoadTimes Times => field ??= planned.Times.Within(TimeSpan.Zero, measured.To);
 
+    private List<Beginning> Beginnings => field ??= ListBeginnings();
+
     private long WithWarmUp => _arrivals + planned.ArrivalsStarted(warmUp);
 
     /// <summary>Decides it.</summary>
@@ -55,7 +57,7 @@ internal sealed class BacklogGrowth(ScenarioMeasurement work, ScenarioMeasuremen
         }
 
         var delay = FindOwnDelay(distanceSpread);
-        var surplus = ListBeginnings().Max(beginning => CountSurplus(beginning, delay));
+        var surplus = Beginnings.Max(beginning => CountSurplus(beginning, delay));
         if (!Exceeds(surplus, Notable))
         {
             // On a saturated link or processor, later arrivals hold up the first ones too, whose times then explain anything.
@@ -105,7 +107,7 @@ internal sealed class BacklogGrowth(ScenarioMeasurement work, ScenarioMeasuremen
     }
 
     /// <summary>Weighs the evidence that more of the later arrivals exceeded some time than of those at the beginning.</summary>
-    private double WeighQuickBeginning(long delay) => ListBeginnings().Max(beginning => WeighQuickBeginning(beginning, delay));
+    private double WeighQuickBeginning(long delay) => Beginnings.Max(beginning => WeighQuickBeginning(beginning, delay));
 
     private double WeighQuickBeginning(Beginning beginning, long delay)
     {

@@ -33,7 +33,7 @@ internal static class CountText
         (_, var number) => $"{number} times",
     };
 
-    public static string Shorten(string name) => name.Length <= LongestName ? name : PlainText.Cut(name, LongestName);
+    public static string Shorten(string name) => PlainText.Cut(name, LongestName);
 
     /// <summary>Returns an item's method and its caller, or null.</summary>
     public static string? Place(WorkItem item) => item.CalledBy is null ? item.Method : $"{item.Method}, called by {item.CalledBy}";
