@@ -46,6 +46,16 @@ public sealed class WorkThresholdTests
     }
 
     [Fact]
+    public void AddWork_NobodySawTheEndpoint_SaysThatAndDoesNotBlameTheDriver()
+    {
+        var unseen = Endpoint("GET /orders", new int[20]) with { Gap = "Nobody saw it." };
+
+        var report = Run(new() { Endpoints = [unseen], Gaps = [new("Its driver reports none.", WorkKind.Queries)] }, AtMostThree);
+
+        Assert.EndsWith("Nobody saw it.", report.Sentence.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Complete_LeaderDidNotCount_IsInvalid() => Assert.Equal(Verdict.Invalid, Run(null, AtMostThree).Verdict);
 
     [Theory]

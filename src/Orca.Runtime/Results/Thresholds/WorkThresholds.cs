@@ -43,7 +43,10 @@ internal static class WorkThresholds
         var few = parts.Sum(part => part.Step.Counted) < Math.Min(EndpointWork.FewestCounted, Math.Max(1, parts.Sum(part => part.Weight)))
             ? $"Too few requests of {ThresholdEvaluator.Name(threshold)} were traced."
             : null;
-        return target.FindGap(kind) ?? parts.Select(part => part.Endpoint.Gap).OfType<string>().FirstOrDefault() ?? few;
+
+        // If nobody saw an endpoint, that is also why none of its queries were seen.
+        var ofEndpoint = parts.Select(part => part.Endpoint.Gap).OfType<string>().FirstOrDefault();
+        return target.Gaps.FirstOrDefault(gap => gap.Kind is null)?.Text ?? ofEndpoint ?? target.FindGap(kind) ?? few;
     }
 
     /// <summary>Returns what the work of a threshold consists of, for each of its requests.</summary>
