@@ -31,7 +31,7 @@ internal static class AwaitTree
         var awaited = all.Select(wait => wait.Task).ToHashSet();
         HashSet<TaskWait> visited = new(ReferenceEqualityComparer.Instance);
         var sums = from root in all
-                   where root.Awaiter.IsOfAspNet && !awaited.Contains(root.OwnTask)
+                   where root.Awaiter is { IsOfAspNet: true, AwaitsBrowser: false } && !awaited.Contains(root.OwnTask)
                    from place in Walk(root, []).GroupBy(part => part.Place, part => part.Wait)
                    let time = place.Sum(part => part.Time)
                    where time >= Shortest

@@ -53,6 +53,9 @@ internal sealed partial record CallFrame(string Type, string Method)
     public bool IsOfConnection => IsIn(
         "Microsoft.AspNetCore.Http.Connections.", "Microsoft.AspNetCore.SignalR.", "Microsoft.AspNetCore.Components.Server.");
 
+    /// <summary>Gets whether Blazor waits in it until the browser has shown a change. The user already sees that change.</summary>
+    public bool AwaitsBrowser => IsOfAspNet && Name == "Renderer.InvokeRenderCompletedCallsAfterUpdateDisplayTask";
+
     public bool IsBasic => IsIn(Basics);
 
     public bool IsOfOrca => OfOrca().IsMatch(Type);

@@ -34,6 +34,17 @@ public sealed class AwaitLogTests
     }
 
     [Fact]
+    public void Waits_BlazorAwaitsTheBrowsersAcknowledgment_HoldUpNoClick()
+    {
+        const string renderer = "Microsoft.AspNetCore.Components.RenderTree.Renderer";
+        CallFrame awaiter = new($"{renderer}+<InvokeRenderCompletedCallsAfterUpdateDisplayTask>d__7", "MoveNext");
+
+        _log.Begin(thread: 1, [awaiter, Start], ownTask: 1, task: 2, now: 0);
+
+        Assert.Empty(Sum());
+    }
+
+    [Fact]
     public void Waits_LoopFollowsAnAwait_NameTheIterator()
     {
         _log.Begin(thread: 1, [Loop, Start], ownTask: 2, task: 3, now: 0);
