@@ -30,7 +30,7 @@ var (cache, feed) = (app.Services.GetRequiredService<IMemoryCache>(), app.Servic
 var ballast = Enumerable.Range(0, settings.GetValue("ballast", 0) << 12).Select(_ => new byte[224]).ToArray();
 var (failAfter, exitAfter) = (settings.GetValue("fail-after", int.MaxValue), settings.GetValue("exit-after", int.MaxValue));
 var (requests, heapAtStart) = (0, 0L);
-using var database = kind == "ef" ? Store.Create() : null;
+using var database = kind!.Split('+').Contains("ef") ? Store.Create() : null;
 
 app.Use((context, next) =>
 {
