@@ -180,8 +180,8 @@ internal sealed class ProcessWatch
         if (!_ending.IsCancellationRequested)
         {
             // Only the process knows the names of its methods, and Orca asks for them at the end.
-            var stacks = _stacks.Captures.Count > 0 ? " Its samples of stacks are lost." : "";
-            _model.NoteLoss($"{_process} {what}{stacks}", _clock.GetUtcNow());
+            var profile = _model.Goal == WatchGoal.Counts ? "" : " It has no profile.";
+            _model.NoteLoss($"{_process} {what}{profile}", _clock.GetUtcNow());
         }
     }
 

@@ -47,9 +47,7 @@ internal static class ThreadPaths
     // Threads that serve no request, such as a logger's or a job's, count as long as they are known to work.
     private static ThreadActivity? Classify(IReadOnlyList<CallFrame> stack, bool isNative, IReadOnlySet<CallFrame> locking)
     {
-        // A job that waits for work delays no request.
-        if (isNative && stack.Any(frame => frame.IsIn("System.Collections.Concurrent.BlockingCollection") && !frame.Has("Add"))
-            && stack is [{ Waits: true }, ..] && !stack.Any(frame => frame.IsOfAspNet))
+        if (isNative && IsIdleJob(stack))
         {
             return null;
         }
@@ -62,6 +60,11 @@ internal static class ThreadPaths
         var works = isNative ? CallFrame.FindOwn(stack) is not null && CallFrame.IsQuerying(stack) : stack.Any(frame => !frame.IsBasic);
         return works && !stack.Any(frame => frame.IsOfOrca) ? ThreadActivity.Running : null;
     }
+
+    // A job that waits at an empty queue delays no request.
+    private static bool IsIdleJob(IReadOnlyList<CallFrame> stack) => stack is [{ Waits: true }, ..]
+        && stack.Any(frame => frame.IsIn("System.Collections.Concurrent.BlockingCollection") && !frame.Has("Add"))
+        && !stack.Any(frame => frame.IsOfAspNet);
 
     // A driver of SQLite sleeps for one reason only: another connection has the lock.
     private static ProfileFrame[] NameWait(IReadOnlyList<CallFrame> stack, ThreadActivity activity) => activity switch

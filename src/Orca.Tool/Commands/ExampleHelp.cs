@@ -20,8 +20,8 @@ internal sealed class ExampleHelp : SynchronousCommandLineAction
 
         Run tests:
           run        Run a URL, a .http file, a C# file, a project, or a package
-          find       Find the highest rate that the target takes
           leaks      Find a memory leak in the target
+          find       Find the highest rate that the target takes
 
         Write and check tests:
           new        Write a test in C# from a URL, a .http file, or a .har file

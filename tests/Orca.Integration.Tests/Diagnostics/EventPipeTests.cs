@@ -195,7 +195,7 @@ public sealed class EventPipeTests : IDisposable
         await Shop.UntilAsync(() => !model.Complete(Now()).Gaps.IsEmpty);
 
         var gap = Assert.Single(model.Complete(Now()).Gaps);
-        Assert.Equal($"SlowShop (process {shop.ProcessId}) exited or restarted, and isn't watched after that.", gap);
+        Assert.Equal($"SlowShop (process {shop.ProcessId}) exited or restarted, and isn't watched after that. It has no profile.", gap);
     }
 
     [Fact]
