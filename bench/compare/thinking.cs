@@ -6,6 +6,7 @@ var (users, rate, seconds) = (test.Parameter("users", 64), test.Parameter("rate"
 Func<VirtualUser, CancellationToken, ValueTask> iteration = test.Parameter("work", "idle") switch
 {
     "block" => BlockAsync,
+    "browse" => BrowseAsync,
 #if STREAMS
     "listen" => ListenAsync,
 #endif
@@ -29,6 +30,12 @@ static async ValueTask BlockAsync(VirtualUser user, CancellationToken ct)
         await user.ThinkAsync(TimeSpan.FromMilliseconds(10));
         user.Record("others", Stopwatch.GetElapsedTime(began).TotalMilliseconds - 10);
     }
+}
+
+static async ValueTask BrowseAsync(VirtualUser user, CancellationToken ct)
+{
+    await user.Http.GetStringAsync("/", ct);
+    await user.ThinkAsync(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(9));
 }
 
 static async ValueTask IdleAsync(VirtualUser user, CancellationToken ct)

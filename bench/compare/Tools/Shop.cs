@@ -62,6 +62,17 @@ internal static class Shop
             import http from 'k6/http';
             export default () => http.get(__ENV.URL);
             """);
+        await File.WriteAllTextAsync($"{folder}/rate.js", """
+            import http from 'k6/http';
+            const load = { executor: 'constant-arrival-rate', rate: +__ENV.RATE, duration: `${__ENV.SECONDS}s`, preAllocatedVUs: 20 };
+            export const options = { scenarios: { load } };
+            export default () => http.get(__ENV.URL);
+            """);
+        await File.WriteAllTextAsync($"{folder}/browse.js", """
+            import http from 'k6/http';
+            import { sleep } from 'k6';
+            export default () => { http.get(__ENV.URL); sleep(1 + 8 * Math.random()); };
+            """);
         await File.WriteAllTextAsync($"{folder}/shop.proto", """
             syntax = "proto3"; package shop; message Empty {} service Shop { rpc Check (Empty) returns (Empty); }
             """);
