@@ -2,6 +2,9 @@
 # The checks of the counts themselves.
 # shellcheck disable=SC2016,SC2034,SC2154 # The filters of jq have variables, and the scripts share theirs.
 
+# The counts of an endpoint that the application alone decides. MongoDB's driver throws and catches exceptions now and then.
+steady='.queries, .calls, (select(.queries.mean == 0 or $ENV.DRIVER_THROWS == null) | .exceptions)'
+
 # logged LOG PATH: prints how many statements of that endpoint the database has logged.
 logged() {
   if [[ "$1" == *mongodb* ]]; then
@@ -27,7 +30,7 @@ witness() {
   done
   holds "the job's queries" "$(logged "$2" job) > ${before[job]}"
   expect "the other endpoints" "$(mean empty queries) $(mean empty exceptions) $(mean quote calls) $(mean parse exceptions)" '0 0 2 2'
-  has '[.work.endpoints[] | .queries, .calls, .exceptions | .spread | length] | max' 1
+  has "[.work.endpoints[] | $steady | .spread | length] | max" 1
   totals
   expect "the service's own count of exceptions" "$thrown" $((2 * iterations))
   check_lines
@@ -42,7 +45,7 @@ check_lines() {
     [[ "$method" =~ \(([A-Za-z]+\.cs):([0-9]+)\)$ ]] || { fail "some work of /$path has no line: $method"; continue; }
     line="$(sed -n "${BASH_REMATCH[2]}p" "$here/Bookshop/${BASH_REMATCH[1]}")"
     matches "the line $method" "$line" "(of_|// )$path" "$table"
-  done < <(report '.work.endpoints[] | .name[5:] as $path | (.queries, .calls, .exceptions).items[]?
+  done < <(report '.work.endpoints[] | .name[5:] as $path | ('"$steady"').items[]?
     | select(.method or $path != "quote" or .each > 4 / 29)
     | ((select($path == "orders" or $path == "parallel").name | capture("FROM .(?<it>[A-Z]\\w+)").it) // ".") as $table
     | [$path, .method // "none", $table] | @tsv')
@@ -73,7 +76,7 @@ check_mongodb() {
   program="$shop/Bookshop" start_mongodb --slowms -1
   await "a primary" grep -q 'ransition to primary complete' "$work/mongodb.log"
   open mongodb --job true
-  witness mongodb "$work/mongodb.log" 3 2 ''
+  DRIVER_THROWS=yes witness mongodb "$work/mongodb.log" 3 2 ''
 }
 
 # A diagnosis has more events for each query, and turns them off in a busy service. Neither may change a count.
