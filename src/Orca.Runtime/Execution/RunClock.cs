@@ -37,6 +37,11 @@ internal sealed class RunClock
         }
 
         var units = timestamp - start;
+        if (_unitsPerTick != 0 && units >= 0)
+        {
+            return TimeSpan.FromTicks(units / _unitsPerTick);
+        }
+
         var ticks = Math.BigMul(units, TimeSpan.TicksPerSecond);
         var (quotient, remainder) = Int128.DivRem(ticks, _frequency);
         var floor = remainder < 0 ? quotient - 1 : quotient;

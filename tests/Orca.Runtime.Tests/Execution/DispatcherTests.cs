@@ -34,6 +34,36 @@ public sealed class DispatcherTests
         Assert.Equal(100, health.Sample().SchedulingDelay.Count);
     }
 
+    [Fact]
+    public async Task WakeNow_WithNothingDue_EndsTheSleep()
+    {
+        using var called = new SemaphoreSlim(0);
+        await using var dispatcher = new Dispatcher(new RunClock(TimeProvider.System));
+        var (asked, seen) = (0, 0);
+        dispatcher.Start(Advance, _ => { });
+
+        // Without a request, the dispatcher calls once a second.
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        for (var i = 1; i <= 500; i++)
+        {
+            Volatile.Write(ref asked, i);
+            dispatcher.WakeNow();
+            await called.WaitAsync(limit.Token);
+            Assert.Equal(i, seen);
+        }
+
+        long Advance(long now)
+        {
+            if (Volatile.Read(ref asked) > seen)
+            {
+                seen++;
+                called.Release();
+            }
+
+            return long.MaxValue;
+        }
+    }
+
     private sealed class Recording(int backlog) : Dispatcher(new RunClock(TimeProvider.System))
     {
         public TaskCompletionSource<bool> RanFromPool { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

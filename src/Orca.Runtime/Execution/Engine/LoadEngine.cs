@@ -321,7 +321,8 @@ internal sealed class LoadEngine : IAsyncDisposable
             _ = Headroom.HasRoomForThread();
         }
 
-        return _checkHeadroomAt;
+        // During the load, a call for the drone's health comes first.
+        return _checkHeadroomAt + _clock.Units(DroneHealthProbe.Period);
     }
 
     private void EndAtLimit(string kind)

@@ -90,7 +90,8 @@ internal sealed class OpenLoadScheduler
         // The threads get enough to stay busy until the next call, and to speed up.
         var left = Volatile.Read(ref _queued);
         var taken = _queuedBefore - left;
-        var next = StartArrivals(now, !IsOver && _run.Dispatcher.Backlog > LeastQueue / 2 ? 0 : LeastQueue + (2 * taken));
+        var isDue = !IsOver && _arrivals.TryPeek(out var arrival) && arrival.Due <= _run.Clock.At(now);
+        var next = StartArrivals(now, isDue && _run.Dispatcher.Backlog > LeastQueue / 2 ? 0 : LeastQueue + (2 * taken));
         _queuedBefore = Volatile.Read(ref _queued);
 
         // While users are still waiting, an earlier call would only interrupt the threads that run them.

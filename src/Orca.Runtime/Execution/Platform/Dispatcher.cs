@@ -8,6 +8,7 @@ namespace Orca.Execution.Platform;
 internal class Dispatcher(RunClock clock) : IAsyncDisposable
 {
     private readonly AutoResetEvent _wake = new(initialState: false);
+    private readonly Futex? _preciseWake = Futex.IsSupported ? new() : null;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly long _shortestSleep = clock.Units(TimeSpan.FromMicroseconds(100));
     private readonly long _millisecond = clock.Units(TimeSpan.FromMilliseconds(1));
@@ -32,9 +33,18 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
     /// <summary>Requests a call no later than a timestamp. Thread-safe.</summary>
     public virtual void WakeBy(long timestamp)
     {
-        if (TryLower(timestamp))
+        if (!TryLower(timestamp))
+        {
+            return;
+        }
+
+        if (_preciseWake is null)
         {
             _wake.Set();
+        }
+        else
+        {
+            _preciseWake.Set();
         }
     }
 
@@ -153,7 +163,11 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
             return;
         }
 
-        if (left > 2 * _millisecond)
+        if (left > 2 * _millisecond && _preciseWake is not null)
+        {
+            _preciseWake.WaitUntil(TimeProvider.System.GetTimestamp() + clock.Nanoseconds(Math.Min(left, 1000 * _millisecond)));
+        }
+        else if (left > 2 * _millisecond)
         {
             // The event can end this sleep but is coarse, so the sleep ends early and the loop sleeps the rest precisely.
             _wake.WaitOne((int)Math.Min((left / _millisecond) - 1, 1000));

@@ -38,7 +38,8 @@ internal static partial class OpenFiles
         get
         {
             // A new descriptor has the lowest free number. If there is none, the exception of whoever needs one ends the load.
-            var lowest = Open("/dev/null", 0);
+            // Opening a file takes several times as long as copying a descriptor, but the process may have no standard input.
+            var lowest = Duplicate(0) is >= 0 and var copy ? copy : Open("/dev/null", 0);
             _ = Close(lowest);
             return (int)Original.Soft - KeptFromLoad - lowest;
         }
@@ -116,6 +117,9 @@ internal static partial class OpenFiles
 
     [LibraryImport("libc", EntryPoint = "close")]
     public static partial int Close(int file);
+
+    [LibraryImport("libc", EntryPoint = "dup")]
+    private static partial int Duplicate(int file);
 }
 
 /// <summary>Orca has refused to open a connection, while the process still has descriptors for other work.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Orca.Measurement;
 
 namespace Orca.Execution.Platform;
 
@@ -84,7 +85,16 @@ internal sealed class Reactor
     private bool IsBusy => _blocked == 0 && (_arrived.Count > 0 || _ready.Count > 0 || _hasMore || _hasDeferred);
 
     /// <summary>Adds up <see cref="Blocked"/> of all reactors.</summary>
-    public static int CountBlocked() => Started.Sum(reactor => reactor?.Blocked ?? 0);
+    public static int CountBlocked()
+    {
+        var blocked = 0;
+        foreach (var reactor in Started)
+        {
+            blocked += reactor?.Blocked ?? 0;
+        }
+
+        return blocked;
+    }
 
     /// <summary>Returns the reactors in turn.</summary>
     public static Reactor Next()
@@ -235,7 +245,13 @@ internal sealed class Reactor
 
         var began = _lastBegan = Math.Max(_lastBegan + 1, now);
         Interlocked.Exchange(ref _workingSince, began);
-        _watch.Renew(began);
+
+        // A probe never blocks. Under light load, most alarms would ring for one.
+        if (work is not SchedulingProbe)
+        {
+            _watch.Renew(began);
+        }
+
         _hasMore = false;
         work.Execute();
 
