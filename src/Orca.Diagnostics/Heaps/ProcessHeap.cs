@@ -4,6 +4,7 @@ using Microsoft.Diagnostics.NETCore.Client;
 using Microsoft.Diagnostics.Tracing.Parsers;
 using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Processes;
+using Orca.Measurement;
 using Orca.Results.Leaks;
 using Orca.Results.Text;
 
@@ -90,7 +91,7 @@ internal sealed class ProcessHeap(LocalProcess process, string name, TimeProvide
         {
             Bytes = _last!.Bytes,
             NativeBytes = process.ReadPrivateBytes() - _last.Committed is { } native ? Math.Max(0, native) : null,
-            FreeBytes = ControlGroup.Of(process).ReadFreeMemory(),
+            FreeBytes = process.ReadGroup().ReadFreeMemory(),
         };
     }
 
@@ -99,9 +100,9 @@ internal sealed class ProcessHeap(LocalProcess process, string name, TimeProvide
         var memory = GC.GetGCMemoryInfo();
         var ownFree = Math.Min(
             memory.TotalAvailableMemoryBytes - memory.MemoryLoadBytes,
-            ControlGroup.Of(new(Environment.ProcessId, "")).ReadFreeMemory() ?? long.MaxValue);
+            ControlGroup.Own.ReadFreeMemory() ?? long.MaxValue);
         var refusal = process.HiddenSocket is null
-            ? RefuseSnapshot(_last!.Bytes, ControlGroup.Of(process).ReadFreeMemory(), ownFree)
+            ? RefuseSnapshot(_last!.Bytes, process.ReadGroup().ReadFreeMemory(), ownFree)
             : "it shares only its socket, so its memory limit is unknown";
         if (refusal is not null)
         {

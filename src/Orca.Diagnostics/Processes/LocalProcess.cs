@@ -96,6 +96,9 @@ internal sealed record LocalProcess(int Id, string Name)
     /// <summary>Reads a file of Linux's /proc. Returns null if it can't.</summary>
     public static string? ReadProc(string path) => OperatingSystem.IsLinux() ? KernelFiles.Read($"/proc/{path}") : null;
 
+    // A sidecar has other mounts, in which the groups are its own.
+    public ControlGroup ReadGroup() => new(ReadProc($"{Id}/cgroup") ?? "", path => ReadProc($"{Id}/root{path}"));
+
     public TimeSpan? ReadProcessorTime() => Read(process => process.TotalProcessorTime);
 
     /// <summary>Returns the memory that it shares with no other process. On Linux, .NET's figure includes untouched pages.</summary>

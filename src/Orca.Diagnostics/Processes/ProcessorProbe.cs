@@ -10,7 +10,7 @@ internal sealed partial class ProcessorProbe(LocalProcess process, Feed feed)
 {
     private static readonly string[] Databases = ["postgres", "mariadbd", "mysqld", "sqlservr", "mongod", "redis-server", "valkey-server"];
 
-    private readonly ControlGroup _group = ControlGroup.Of(process);
+    private readonly ControlGroup _group = process.ReadGroup();
     private Dictionary<int, double>? _databases;
     private Reading? _last;
 

@@ -61,7 +61,7 @@ internal sealed class DroneHealthProbe
             Processor = Environment.CpuUsage.TotalTime - _processor,
             Elapsed = _clock.GetElapsedTime(_started),
             Processors = Environment.ProcessorCount,
-            Quota = KernelFiles.OwnQuota,
+            Quota = ControlGroup.Own.Processors ?? 0,
             MachineBusy = machine.Busy - _machine.Busy,
             MachineTotal = machine.Total - _machine.Total,
             GcPause = GC.GetTotalPauseDuration() - _gcPause,

@@ -5,18 +5,6 @@ namespace Orca.Measurement;
 /// <summary>Reads what Linux tells about processor time.</summary>
 internal static class KernelFiles
 {
-    /// <summary>Gets the limit of this process in processors, or 0. <see cref="Environment.ProcessorCount"/> rounds it up.</summary>
-    public static double OwnQuota { get; } = FindQuota("/sys/fs/cgroup");
-
-    /// <summary>Returns the limit at the root of the control groups, version 2 or 1; 0 without one.</summary>
-    public static double FindQuota(string root) => Math.Max(0, ReadQuota(root, Read) ?? ReadQuota($"{root}/cpu", Read) ?? 0);
-
-    /// <summary>Returns the processors that one control group may use. Without a limit, that is null or negative.</summary>
-    public static double? ReadQuota(string folder, Func<string, string?> read) =>
-        read($"{folder}/cpu.max")?.Split(' ') is [var quota, var period]
-            ? Parse(quota) / Parse(period)
-            : Parse(read($"{folder}/cpu.cfs_quota_us")) / Parse(read($"{folder}/cpu.cfs_period_us"));
-
     /// <summary>Returns the machine's processor time since it started, or null. Only Linux has a file for it.</summary>
     public static (TimeSpan Busy, TimeSpan Total)? ReadMachine()
     {

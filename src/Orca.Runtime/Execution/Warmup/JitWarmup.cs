@@ -23,16 +23,18 @@ namespace Orca.Execution.Warmup;
 internal static class JitWarmup
 {
     // Enough for a snapshot with all kinds of figures.
-    private const int FirstAnswers = 100;
+    private const int FirstAnswers = 100, FirstIterations = 8;
 
+    // The first calls take seconds with a small CPU quota. If they were cut short, the load would wait for the rest.
+    private static readonly TimeSpan Length = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MostQuietCompiling = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan Length = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(20);
     private static readonly RunClock Clock = new(TimeProvider.System);
     private static readonly Lock _lock = new();
     private static Task<Exception?>? _run;
     private static Task? _loggedRun;
-    private static Task? _longRun;
+    private static Task _longRun = Task.CompletedTask;
+    private static double _longRunShare;
 
     /// <summary>Starts the warm-up, or returns the running one. The result is its failure, if any.</summary>
     public static Task<Exception?> Begin()
@@ -52,15 +54,19 @@ internal static class JitWarmup
         }
     }
 
-    /// <summary>Gets whether this process has waited for the compiler, which it needs only once.</summary>
-    public static bool IsOptimized => _longRun is { IsCompleted: true };
+    /// <summary>Returns whether this process has waited for the compiler for that share of the longest time, or more.</summary>
+    public static bool HasWaited(double share) => share <= _longRunShare && _longRun.IsCompleted;
 
     /// <summary>Warms up until the optimizing compiler is done, for load that would share its processors with it for seconds.</summary>
-    public static async Task OptimizeAsync(WarmupWork work, Func<RunPlan, Snapshot, Task>? warmUpResults, ILogger logger)
+    public static async Task OptimizeAsync(WarmupWork work, double share, Func<RunPlan, Snapshot, Task>? warmUpResults, ILogger logger)
     {
         lock (_lock)
         {
-            _longRun ??= LogFailureAsync(Task.Run(() => RunAsync(work.Longest, work, warmUpResults)), logger);
+            if (share > _longRunShare)
+            {
+                _longRunShare = share;
+                _longRun = LogFailureAsync(Task.Run(() => RunAsync(work.Longest * share, work, warmUpResults)), logger);
+            }
         }
 
         await Task.WhenAll(OnceAsync(logger), _longRun);
@@ -89,18 +95,23 @@ internal static class JitWarmup
         }
     }
 
-    /// <summary>Warms up for at most a time, and returns the failure, if any. Tells <paramref name="ended"/> what it measured.</summary>
+    /// <summary>Warms up, and returns the failure, if any. Tells <paramref name="ended"/> what it measured.</summary>
+    /// <remarks>With the work of a heavy load, it also waits for the optimizing compiler, for at most that length.</remarks>
     internal static async Task<Exception?> RunAsync(
-        TimeSpan length, WarmupWork work = default, Func<RunPlan, Snapshot, Task>? warmUpResults = null, Action<Snapshot>? ended = null)
+        TimeSpan length, WarmupWork? work = null, Func<RunPlan, Snapshot, Task>? warmUpResults = null, Action<Snapshot>? ended = null)
     {
         try
         {
             // The first failure of the load is masked on a thread that others wait for.
             _ = new SecretMask(["warm-up"]).Hide("> Cookie: a=b\n> http://a:b@host/?token=warm%2Dup <a> bearer …");
 
-            await using var server = new JitWarmupServer(work);
-            var recorder = await RunLoadAsync(server, length, work, warmUpResults);
-            ended?.Invoke(Cut(recorder));
+            await using var server = new JitWarmupServer(work ?? default);
+            if (await RunLoadAsync(server, length, work, warmUpResults) is { } measured)
+            {
+                ProcessSnapshot(measured);
+                ended?.Invoke(measured);
+            }
+
             return null;
         }
         catch (Exception e)
@@ -109,11 +120,11 @@ internal static class JitWarmup
         }
     }
 
-    private static async Task<Recorder> RunLoadAsync(
-        JitWarmupServer server, TimeSpan length, WarmupWork work, Func<RunPlan, Snapshot, Task>? warmUpResults)
+    private static async Task<Snapshot?> RunLoadAsync(
+        JitWarmupServer server, TimeSpan wait, WarmupWork? heavy, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
-        var isLong = length > Length;
-        var (pause, rate) = isLong ? (8, 2_500) : (4, 200);
+        var (isLong, work, length) = (heavy is not null, heavy ?? default, wait > Length ? wait : Length);
+        var (pause, rate, atOnce) = isLong ? (8, 2_500, 50) : (4, 200, 4);
         var http = new HttpSettings { Trust = HttpSettings.TrustAny, Proxy = HttpSettings.ProxyNone };
         http = work.UsesHttp2 ? http with { Version = HttpVersion.Version20 } : http;
         var users = work.HasOnlyUsers ? 16 : 4;
@@ -126,7 +137,7 @@ internal static class JitWarmup
             Scenarios =
             [
                 new() { Name = "closed", Test = "warm-up", MaxUsers = users, Load = [new UsersStage(users, users, length)], Http = http },
-                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(rate, rate, length)], Http = http },
+                new() { Name = "open", Test = "warm-up", MaxUsers = atOnce, Load = [new RateStage(rate, rate, length)], Http = http },
             ],
         };
         plan = work.HasOnlyUsers ? plan with { Scenarios = [plan.Scenarios[0]] } : plan;
@@ -150,27 +161,39 @@ internal static class JitWarmup
             Logger = NullLogger.Instance,
         });
         var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(0, 1));
-        if (await engine.SetUpAsync(share, CancellationToken.None) is null)
+        if (await engine.SetUpAsync(share, CancellationToken.None) is not null)
         {
-            var began = Clock.Now;
-            engine.ExtendLease(isLong ? began + Clock.Units(Turn) : long.MaxValue);
-            _ = engine.MeasureHealth();
-            engine.Start(share, began);
-            if (isLong)
-            {
-                var until = began + Clock.Units(length);
-                await TakeTurnsWithCompilerAsync(engine, server, FirstAnswers, until);
-                await (warmUpResults?.Invoke(plan, Cut(recorder)) ?? Task.CompletedTask);
-                await TakeTurnsWithCompilerAsync(engine, server, work.QuietAnswers, until);
-                engine.Stop();
-            }
-
-            await engine.Completion;
-            await engine.TearDownAsync(CancellationToken.None);
-            ProcessSnapshot(recorder);
+            return null;
         }
 
-        return recorder;
+        var (health, began) = (engine.MeasureHealth(), Clock.Now);
+        engine.ExtendLease(isLong ? began + Clock.Units(Turn) : long.MaxValue);
+        engine.Start(share, began);
+        if (isLong)
+        {
+            await TakeTurnsWithCompilerAsync(engine, server, FirstAnswers, began + Clock.Units(length));
+            await (warmUpResults?.Invoke(plan, Cut()) ?? Task.CompletedTask);
+            await TakeTurnsWithCompilerAsync(engine, server, work.QuietAnswers, began + Clock.Units(wait));
+        }
+        else
+        {
+            await WaitForFirstIterationsAsync(engine, Cut);
+        }
+
+        engine.Stop();
+        await engine.Completion;
+        await engine.TearDownAsync(CancellationToken.None);
+        return Cut();
+
+        Snapshot Cut() => recorder.Cut(new("warm-up", "1", 0, 1, engine.RunTime, Final: true), health.Sample());
+    }
+
+    private static async Task WaitForFirstIterationsAsync(LoadEngine engine, Func<Snapshot> cut)
+    {
+        while (!engine.Completion.IsCompleted && cut().Scenarios.Any(scenario => scenario.Measured.Finished < FirstIterations))
+        {
+            await Task.Delay(Turn, TimeProvider.System);
+        }
     }
 
     /// <summary>Lets the load run only while the compiler has no work, until so many answers have given it little more.</summary>
@@ -195,15 +218,13 @@ internal static class JitWarmup
         }
     }
 
-    private static Snapshot Cut(Recorder recorder) => recorder.Cut(new("warm-up", "1", 0, 1, Length, Final: true), new() { SchedulingDelay = new(recorder.Precision) });
-
     // Does what a drone and its leader do with a snapshot.
-    private static void ProcessSnapshot(Recorder recorder)
+    private static void ProcessSnapshot(Snapshot measured)
     {
-        var bytes = SnapshotCodec.Encode(Cut(recorder));
+        var bytes = SnapshotCodec.Encode(measured);
         if (SnapshotCodec.Decode(bytes).TryGet(out var snapshot, out _))
         {
-            var sum = new ScenarioMeasurement(recorder.Precision);
+            var sum = new ScenarioMeasurement(measured.Scenarios[0].Measured.Precision);
             foreach (var scenario in snapshot.Scenarios)
             {
                 sum.Add(scenario.Measured);

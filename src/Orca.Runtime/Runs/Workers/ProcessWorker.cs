@@ -4,7 +4,9 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
+using Orca.Execution.Warmup;
 using Orca.Isolation;
+using Orca.Measurement;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Plans.Schedule;
@@ -65,6 +67,8 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             return problems[0];
         }
 
+        // Only the child can tell whether users think. If they don't, they soon make enough calls for the compiler.
+        host = host with { SparesCompiler = options.Processors < 1 && CompilerWait.FindShare(Plan, _ => true, options.Processors) == 0 };
         _output = new TestOutput(assignment.RunId, _logger) { Mask = _mask };
         if (!ChildProcess.Start(host, options.Environment, options.MemoryLimit, _output, options.Clock, Receive).TryGet(out _child, out problems))
         {
@@ -339,6 +343,9 @@ internal sealed record ProcessWorkerOptions
 
     /// <summary>The limit of the child's managed heap, in bytes. Default: none.</summary>
     public long? MemoryLimit { get; init; }
+
+    /// <summary>The processors that the drone may use. Default: those of this process.</summary>
+    public double Processors { get; init; } = ControlGroup.OwnProcessors;
 
     /// <summary>The environment variables that the child gets. Default: those that most programs need.</summary>
     public ChildEnvironment Environment { get; init; } = ChildEnvironment.Default;

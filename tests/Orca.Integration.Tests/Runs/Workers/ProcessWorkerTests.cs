@@ -73,7 +73,31 @@ public sealed class ProcessWorkerTests : IDisposable
         Assert.True(File.Exists(note));
     }
 
-    private async Task<ITestWorker> PrepareAsync(string load, TestPackage? package = null)
+    [Theory]
+    [InlineData(0.1, 50, 10_000)]
+    [InlineData(1, 50, 1_000)]
+    [InlineData(0.5, 2_000, 1_000)]
+    public async Task PrepareAsync_LightLoadOnAFractionOfAProcessor_PutsOffTheOptimizingCompiler(double processors, int rate, int calls)
+    {
+        using var notes = new TempFolder();
+        var note = Path.Combine(notes.Path, "calls");
+        var package = new TestPackage("Acme.Tests").Source($$"""
+            public sealed class SampleLoadTest : ILoadTest
+            {
+                public SampleLoadTest() =>
+                    System.IO.File.WriteAllText(@"{{note}}", Environment.GetEnvironmentVariable("DOTNET_TC_CallCountThreshold"));
+
+                public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => default;
+            }
+            """);
+
+        await using var worker = await PrepareAsync(
+            $$"""{ "rate": {{rate}}, "for": "10s" }""", package, processors, new("http://127.0.0.1:9/"));
+
+        Assert.Equal(calls, Convert.ToInt32(await File.ReadAllTextAsync(note, Ct), 16));
+    }
+
+    private async Task<ITestWorker> PrepareAsync(string load, TestPackage? package = null, double processors = 2, Uri? target = null)
     {
         _shop.Add(package ?? TestPackage.WithTest("Acme.Tests"));
         var pinned = await _shop.ResolveAsync("Acme.Tests");
@@ -85,10 +109,11 @@ public sealed class ProcessWorkerTests : IDisposable
             Host = Workshop.Good(ChildHost.Find()),
             Packages = _shop.Options,
             Secrets = new Dictionary<string, string>(),
+            Processors = processors,
             Clock = Clock,
             Loggers = NullLoggerFactory.Instance,
         }).Create();
-        Assert.Null(await worker.PrepareAsync(new("run-1", "drone", "life", plan, pinned), Ct));
+        Assert.Null(await worker.PrepareAsync(new("run-1", "drone", "life", plan with { Target = target }, pinned), Ct));
         return worker;
     }
 

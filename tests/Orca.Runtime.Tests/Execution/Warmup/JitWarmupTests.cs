@@ -21,6 +21,16 @@ public sealed class JitWarmupTests
         Assert.Empty(log.Lines);
     }
 
+    [Fact]
+    public async Task RunAsync_WithoutTime_StillFinishesIterationsOfEachKind()
+    {
+        Snapshot? measured = null;
+
+        Assert.Null(await JitWarmup.RunAsync(TimeSpan.Zero, ended: all => measured = all));
+
+        Assert.Equal([true, true], measured!.Scenarios.Select(scenario => scenario.Measured.ResponseOk.Count > 0));
+    }
+
     [Theory]
     [InlineData(false, false, false)]
     [InlineData(true, false, false)]

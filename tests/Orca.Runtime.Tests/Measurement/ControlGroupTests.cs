@@ -1,6 +1,6 @@
-using Orca.Diagnostics.Processes;
+using Orca.Measurement;
 
-namespace Orca.Tests.Diagnostics.Processes;
+namespace Orca.Tests.Measurement;
 
 public sealed class ControlGroupTests
 {
@@ -29,6 +29,22 @@ public sealed class ControlGroupTests
         var group = new ControlGroup(groups, Host.GetValueOrDefault);
 
         Assert.Equal((processors, memoryUse), (group.Processors, group.ReadMemoryUse()));
+    }
+
+    [Theory]
+    [InlineData("0::/", "cpu.max", "50000 100000\n", 0.5)]
+    [InlineData("0::/", "cpu.max", "max 100000\n", null)]
+    [InlineData("1:cpu:/docker/4f2a", "cpu/cpu.cfs_quota_us", "150000\n", 1.5)]
+    [InlineData("1:cpu:/docker/4f2a", "cpu/cpu.cfs_quota_us", "-1\n", null)]
+    public void Processors_InAContainer_AreThoseAtTheRootOfItsMount(string groups, string file, string text, double? processors)
+    {
+        Dictionary<string, string> files = new()
+        {
+            ["/sys/fs/cgroup/cpu/cpu.cfs_period_us"] = "100000\n",
+            [$"/sys/fs/cgroup/{file}"] = text,
+        };
+
+        Assert.Equal(processors, new ControlGroup(groups, files.GetValueOrDefault).Processors);
     }
 
     [Fact]

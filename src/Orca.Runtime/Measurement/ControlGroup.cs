@@ -1,6 +1,4 @@
-using Orca.Measurement;
-
-namespace Orca.Diagnostics.Processes;
+namespace Orca.Measurement;
 
 /// <summary>Reads the limits of a process's container or unit from Linux's control groups, in version 1 or 2.</summary>
 internal sealed class ControlGroup
@@ -17,7 +15,7 @@ internal sealed class ControlGroup
     public ControlGroup(string groups, Func<string, string?> read)
     {
         _read = read;
-        _processors = FindLowest(groups, "cpu", folder => KernelFiles.ReadQuota(folder, read));
+        _processors = FindLowest(groups, "cpu", ReadQuota);
         _memory = FindLowest(
             groups, "memory", folder => ReadNumber($"{folder}/memory.max") ?? ReadNumber($"{folder}/memory.limit_in_bytes"));
     }
@@ -25,10 +23,11 @@ internal sealed class ControlGroup
     /// <summary>Gets the processors that it may use, or null. .NET rounds this up.</summary>
     public double? Processors => _processors?.Limit;
 
-    // A sidecar has other mounts, in which the groups are its own.
-    public static ControlGroup Of(LocalProcess process) => new(
-        LocalProcess.ReadProc($"{process.Id}/cgroup") ?? "",
-        path => LocalProcess.ReadProc($"{process.Id}/root{path}"));
+    /// <summary>Gets the group of this process. On other systems than Linux, it has no limits.</summary>
+    public static ControlGroup Own { get; } = new(KernelFiles.Read("/proc/self/cgroup") ?? "", KernelFiles.Read);
+
+    /// <summary>Gets the processors that this process may use, with or without a quota.</summary>
+    public static double OwnProcessors => Math.Min(Own.Processors ?? double.MaxValue, Environment.ProcessorCount);
 
     /// <summary>Returns how many periods its quota has had so far, and in how many it was used up.</summary>
     public (double All, double Throttled) ReadPeriods() => _processors is { Folder: var folder } && _read($"{folder}/cpu.stat") is { } text
@@ -40,6 +39,11 @@ internal sealed class ControlGroup
 
     /// <summary>Returns the bytes that are left below its memory limit, or null.</summary>
     public long? ReadFreeMemory() => _memory?.Limit - ReadUsedMemory() is { } free ? (long)Math.Max(0, free) : null;
+
+    // Without a limit, this is null or negative.
+    private double? ReadQuota(string folder) => _read($"{folder}/cpu.max")?.Split(' ') is [var quota, var period]
+        ? KernelFiles.Parse(quota) / KernelFiles.Parse(period)
+        : ReadNumber($"{folder}/cpu.cfs_quota_us") / ReadNumber($"{folder}/cpu.cfs_period_us");
 
     private double? ReadUsedMemory()
     {
