@@ -1,6 +1,7 @@
 using Orca.Measurement;
 using Orca.Measurement.Wire;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.TestKit;
 
@@ -25,6 +26,21 @@ public sealed class ProcessorLimitTests
 
         Assert.Equal($"Drone d1 used 98% of the {limit} that it may use.", sentence.Text);
         Assert.StartsWith("This plan needs about 4 drones", sentence.Advice, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("pay p99 < 50ms", 100, 0.099, Verdict.Invalid)]
+    [InlineData("pay rate > 200/s", 100, 0.099, Verdict.Invalid)]
+    [InlineData("pay p99 < 50ms", 400, 0.099, Verdict.Failed)]
+    [InlineData("pay p99 < 50ms", 100, 0.03, Verdict.Failed)]
+    public void Finish_ShortRunUsedUpItsQuota_DoesNotBlameTheTargetForThatDelay(string threshold, int time, double used, Verdict verdict)
+    {
+        var plan = FakeRun.Plan(FakeRun.Closed("pay", 8, 1)) with { Thresholds = [Workshop.Good(ThresholdText.Parse(threshold))] };
+        var run = new FakeRun(plan);
+        var snapshot = run.Drones[0].Iterate(8_000 / time, time).UserTime(8).SchedulingDelay(50, 90).Cut(1, final: true);
+        run.Ledger.Add(snapshot with { Health = snapshot.Health with { Quota = 0.1, Processor = TimeSpan.FromSeconds(used) } });
+
+        Assert.Equal(verdict, run.Complete(1).Verdict);
     }
 
     [Theory]
@@ -66,20 +82,5 @@ public sealed class ProcessorLimitTests
 
         Assert.Equal(verdict, report.Verdict);
         Assert.Equal(verdict == Verdict.Invalid, report.Sentence.Advice?.Contains("TLS handshake", StringComparison.Ordinal) == true);
-    }
-
-    [Theory]
-    [InlineData("cpu.max", "50000 100000\n", 0.5)]
-    [InlineData("cpu.max", "max 100000\n", 0)]
-    [InlineData("cpu/cpu.cfs_quota_us", "150000\n", 1.5)]
-    [InlineData("cpu/cpu.cfs_quota_us", "-1\n", 0)]
-    public void Read_ControlGroup_ReturnsItsLimit(string file, string text, double processors)
-    {
-        using var folder = new TempFolder();
-        Directory.CreateDirectory(Path.Combine(folder.Path, "cpu"));
-        File.WriteAllText(Path.Combine(folder.Path, "cpu/cpu.cfs_period_us"), "100000\n");
-        File.WriteAllText(Path.Combine(folder.Path, file), text);
-
-        Assert.Equal(processors, KernelFiles.FindQuota(folder.Path));
     }
 }

@@ -261,6 +261,8 @@ public class VerdictJudgeTests
     [InlineData(10, 400, Verdict.Invalid)]
     [InlineData(10, 1000, Verdict.Passed)]
     [InlineData(11, 1000, Verdict.Invalid)]
+    [InlineData(5, 10, Verdict.Passed)]
+    [InlineData(9, 10, Verdict.Invalid)]
     public void Judge_MoreThanOnePercentAndTenArrivalsMissed_IsInvalid(int missed, int planned, Verdict verdict)
     {
         var run = Run(FakeRun.Plan(FakeRun.Open("pay", planned, 1)), 1, (drone, _) => Miss(drone.Iterate(planned - missed), missed));

@@ -69,7 +69,7 @@ internal sealed class DroneDelays
     {
         // A stall needs no statistics, if the iterations were long enough to have met it.
         var scheduling = _schedulingDelay.Value;
-        var isSure = scheduling.Count >= FewestSamples
+        var isSure = IsReliable(scheduling)
             || (At(scheduling) >= SwampingDelay && At(scheduling) <= At(work.ServiceOk.Plus(work.ServiceFailed)));
         var waited = isSure ? At(scheduling) : 0;
         return (waited + At(MergeWaits(work)) + (isResponse ? At(work.Lateness) : 0)) / 1e6;
@@ -165,7 +165,11 @@ internal sealed class DroneDelays
 
     private static string WholePercent(double share) => Figures.Percent(Math.Round(share, 2));
 
-    private bool IsOver(Histogram delay, ScenarioMeasurement work) => delay.Count >= FewestSamples && delay.ValueAt(99) > DelayLimit(work);
+    private bool IsOver(Histogram delay, ScenarioMeasurement work) => IsReliable(delay) && delay.ValueAt(99) > DelayLimit(work);
+
+    // Linux stops a process that has used up its quota, so its delays are no accident, however short the run.
+    private bool IsReliable(Histogram delay) =>
+        delay.Count >= FewestSamples || _members.Any(member => member.Newest!.Health is { Quota: > 0, ProcessorShare: >= BusyMachine });
 
     private static Histogram MergeWaits(ScenarioMeasurement work)
     {

@@ -8,7 +8,7 @@ namespace Orca.Results.Verdicts;
 /// <summary>The rules that a run must keep, as docs/reference/how-it-measures.md lists them. They don't ask who is to blame.</summary>
 internal sealed class Rules(RunOutcome run, int scenario)
 {
-    /// <summary>The minimum number of missing arrivals or iterations that makes a run invalid.</summary>
+    /// <summary>The fewest missing arrivals or iterations that make a run invalid, unless most arrivals are missing.</summary>
     private const int FewestUndelivered = 10;
 
     private readonly string _name = run.Plan.Scenarios[scenario].Name;
@@ -108,7 +108,8 @@ internal sealed class Rules(RunOutcome run, int scenario)
     }
 
     private bool AreArrivalsMissing() => run.Ending.Aborted is null && _load.Missed + Math.Max(0, _load.ArrivalsUnaccounted) is var missing
-        && missing >= FewestUndelivered && missing > (1 - Limits.Delivered) * _load.ArrivalsPlanned;
+        && (missing >= FewestUndelivered || 2 * missing > _load.ArrivalsPlanned)
+        && missing > (1 - Limits.Delivered) * _load.ArrivalsPlanned;
 
     /// <summary>Returns how much more user time is missing than may be. Zero or less keeps the rule.</summary>
     private TimeSpan FindMissingUserTime()
