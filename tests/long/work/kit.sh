@@ -26,9 +26,9 @@ use_runtime() {
   local runtime built="$shop"
   case "$1" in
     8 | 9)
-      runtime="$(eleven="$1.0.22" cached "runtime-$1" "$1.0.22" install_eleven)"
+      runtime="$(cached_runtime "$1")"
       built="$(cached work-old-shop "$(hash_files "${inputs[@]}")" publish_app dotnet "$here/Bookshop" -p:Old=true --output)" || exit ;;
-    11) runtime="$(cached_eleven)" ;;
+    11) runtime="$(cached_runtime 11)" ;;
     *) return 0 ;;
   esac
   launcher=("$runtime/dotnet" "$built/Bookshop.dll")
