@@ -27,6 +27,19 @@ public class ActiveTimeOutputTests
     }
 
     [Fact]
+    public void Progress_UsersStillThinkAfterAStop_SaysOnceWhatItWaitsFor()
+    {
+        var (progress, interval) = (new ConsoleProgress(new(false)), Thinking().Intervals[0]);
+        int CountNotes(int intervals) =>
+            Enumerable.Repeat(interval, intervals).SelectMany(progress.Interval).Count(line => line.Contains("grace period"));
+        Assert.Equal(0, CountNotes(5));
+
+        Assert.Single(progress.Event(new(RunEventKind.StopRequested, default, "Ctrl-C") { Code = "stop-requested" }));
+
+        Assert.Equal((0, 1), (CountNotes(2), CountNotes(28)));
+    }
+
+    [Fact]
     public async Task Tables_UsersThink_HaveBothTimes()
     {
         var report = Thinking();

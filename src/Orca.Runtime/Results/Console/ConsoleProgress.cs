@@ -8,9 +8,10 @@ namespace Orca.Results.Console;
 /// <summary>Writes the lines that appear during a run.</summary>
 internal sealed class ConsoleProgress(ConsoleColors ink)
 {
-    private const int LinesToHeader = 20;
+    private const int LinesToHeader = 20, LinesToGraceNote = 3;
 
     private int _lines;
+    private int? _linesAtStop;
     private bool _hasNamedActive;
 
     /// <summary>Whether to highlight an event.</summary>
@@ -63,6 +64,11 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
             lost > 0 ? Figures.Count(lost) : "–",
             Figures.Count(interval.Drones.Select(drone => drone.Drone).Distinct().Count()));
         yield return lost > 0 || total.Failed > 0 ? ink.Doubtful(line) : line;
+        if (_lines == _linesAtStop + LinesToGraceNote)
+        {
+            yield return ink.Faint($"{"",8} · Running iterations may use their grace period. A second Ctrl-C loses the report.");
+        }
+
         var streams = interval.Series.Where(StreamSeries.IsSummed).ToLookup(value => value.Figure ?? value.Name, value => value.Value);
         if (streams.Count > 0)
         {
@@ -88,6 +94,11 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
 
     public IEnumerable<string> Event(RunEvent happened)
     {
+        if (happened.Code == "stop-requested")
+        {
+            _linesAtStop ??= _lines;
+        }
+
         var grave = IsGrave(happened);
         var time = Column.Right(happened.RunTime is { } at && at >= TimeSpan.Zero ? Figures.Clock(at) : "", 8);
         var (first, margin) = (true, new string(' ', 11));
