@@ -50,6 +50,17 @@ public sealed class FirstScreenTests
         Assert.Contains($"<small>{meaning}</small>", page);
     }
 
+    [Theory]
+    [InlineData("localhost", "localhost <small>on port 5000</small>")]
+    [InlineData("checkout", "checkout <small>on localhost:5000</small>")]
+    public void Overview_WithATarget_NamesItsHostOnce(string name, string title)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("shop", 10, 1)) with { Name = name, Target = new("http://localhost:5000/") });
+        run.Drones[0].Iterate(10);
+
+        Assert.Contains(title, Write(run.Finish(1)));
+    }
+
     private static RunReport Run(string thresholds, string status = "200")
     {
         var limits = thresholds.Split(", ").Select(text => Workshop.Good(ThresholdText.Parse(text)));

@@ -9,7 +9,7 @@ internal static class VerdictPart
     public static void Write(RunReport report, Markup page, PageExtras extras)
     {
         var (verdict, sentence) = (report.Verdict.ToString().ToLowerInvariant(), report.Sentence);
-        var target = Uri.TryCreate(report.Plan.Target(), UriKind.Absolute, out var parsed) ? $"on {parsed.Authority}" : "";
+        var target = Uri.TryCreate(report.Plan.Target(), UriKind.Absolute, out var parsed) ? NameTarget(parsed, report.Name) : "";
         var name = report.Name.Length > 0 ? report.Name : report.RunId;
         var advice = extras.IsLive ? sentence.Advice : null;
         page.Add($"<section class=\"lead {new Trusted(verdict)}{Trusted.If(sentence.IsWarning, " warned")}\" id=\"overview\">");
@@ -106,4 +106,7 @@ internal static class VerdictPart
 
         page.Add($"</p>");
     }
+
+    // The run of a URL is named after its host.
+    private static string NameTarget(Uri target, string run) => target.Host == run ? $"on port {target.Port}" : $"on {target.Authority}";
 }
