@@ -26,6 +26,9 @@ public sealed record TargetWork
 
     /// <summary>Returns why a kind of work is incomplete for all endpoints, or null.</summary>
     internal string? FindGap(WorkKind kind) => Gaps.FirstOrDefault(gap => (gap.Kind ?? kind) == kind)?.Text;
+
+    /// <summary>Returns why the counts of all kinds are incomplete, or null.</summary>
+    internal string? FindGapOfAll() => Gaps.FirstOrDefault(gap => gap.Kind is null)?.Text;
 }
 
 /// <summary>The work for the requests to one endpoint.</summary>

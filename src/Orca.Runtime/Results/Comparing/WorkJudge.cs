@@ -64,7 +64,7 @@ internal sealed class WorkJudge
     private static bool HasNoDatabase(RunReport run, WorkKind kind) => kind == WorkKind.Queries && run.Work!.UsesDatabase == false;
 
     private static string? FindGap(RunReport run, WorkKind kind) =>
-        HasNoDatabase(run, kind) ? run.Work!.Gaps.FirstOrDefault(gap => gap.Kind is null)?.Text : run.Work!.FindGap(kind);
+        HasNoDatabase(run, kind) ? run.Work!.FindGapOfAll() : run.Work!.FindGap(kind);
 
     private static WorkCount? Read(RunReport run, EndpointWork? endpoint, WorkKind kind) => endpoint switch
     {

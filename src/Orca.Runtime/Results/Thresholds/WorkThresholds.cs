@@ -46,7 +46,7 @@ internal static class WorkThresholds
 
         // If nobody saw an endpoint, that is also why none of its queries were seen.
         var ofEndpoint = parts.Select(part => part.Endpoint.Gap).OfType<string>().FirstOrDefault();
-        return target.Gaps.FirstOrDefault(gap => gap.Kind is null)?.Text ?? ofEndpoint ?? target.FindGap(kind) ?? few;
+        return target.FindGapOfAll() ?? ofEndpoint ?? target.FindGap(kind) ?? few;
     }
 
     /// <summary>Returns what the work of a threshold consists of, for each of its requests.</summary>
