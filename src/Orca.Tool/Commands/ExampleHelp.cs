@@ -16,7 +16,13 @@ internal sealed class ExampleHelp : SynchronousCommandLineAction
         Start with the address of your service:
           orca run http://localhost:5000/ --rate 50 --for 10s   Put it under load
           orca new load.cs --from http://localhost:5000/        Write that test in C#
-          orca run load.cs                                      Run the test
+
+        Then ask a question:
+          Does it hold?            orca run load.cs
+          Why is it slow?          orca run load.cs --diagnose
+          What did my change do?   orca run load.cs --count-work --against OLD-URL
+          Does it leak?            orca leaks load.cs
+          How much can it take?    orca find load.cs
 
         Run tests:
           run        Run a URL, a .http file, a C# file, a project, or a package

@@ -13,9 +13,9 @@ internal static class OrcaCommand
         var root = new RootCommand
         {
             new RunCommand(),
-            new FindCommand(),
-            new LeaksCommand(),
             new CompareCommand(),
+            new LeaksCommand(),
+            new FindCommand(),
             new NewCommand(),
             new RecordCommand(),
             new ValidateCommand(),
