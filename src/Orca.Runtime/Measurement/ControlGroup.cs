@@ -58,17 +58,29 @@ internal sealed class ControlGroup
     }
 
     // The limit of each parent holds too. A path with ".." is that of another container, whose own mount begins with its group.
-    private static (string, double)? FindLowest(string groups, string controller, Func<string, double?> readLimit) =>
-        (from line in groups.Split('\n')
-         let fields = line.Split(':', 3)
-         where fields is [_, var kinds, _] && (kinds.Length == 0 || kinds.Split(',').Contains(controller))
-         let names = $"{fields[1]}{fields[2]}".Split('/', StringSplitOptions.RemoveEmptyEntries).TakeWhile(name => name != "..").ToArray()
-         from depth in Enumerable.Range(0, names.Length + 1)
-         let folder = string.Join('/', names[..depth].Prepend("/sys/fs/cgroup"))
-         let limit = readLimit(folder)
-         where limit is > 0 and < Unlimited
-         orderby limit
-         select ((string, double)?)(folder, limit.Value)).FirstOrDefault();
+    private static (string, double)? FindLowest(string groups, string controller, Func<string, double?> readLimit)
+    {
+        (string Folder, double Limit)? lowest = null;
+        foreach (var line in groups.Split('\n'))
+        {
+            if (line.Split(':', 3) is not [_, var kinds, var path] || (kinds.Length > 0 && !kinds.Split(',').Contains(controller)))
+            {
+                continue;
+            }
+
+            var folder = "/sys/fs";
+            foreach (var name in $"cgroup/{kinds}{path}".Split('/', StringSplitOptions.RemoveEmptyEntries).TakeWhile(name => name != ".."))
+            {
+                folder += $"/{name}";
+                if (readLimit(folder) is { } limit and > 0 && limit < (lowest?.Limit ?? Unlimited))
+                {
+                    lowest = (folder, limit);
+                }
+            }
+        }
+
+        return lowest;
+    }
 
     private static double? Find(string lines, string key) =>
         KernelFiles.Parse(Array.Find(lines.Split('\n'), line => line.StartsWith($"{key} ", StringComparison.Ordinal))?[key.Length..]);

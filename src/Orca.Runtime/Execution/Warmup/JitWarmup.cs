@@ -23,10 +23,13 @@ namespace Orca.Execution.Warmup;
 internal static class JitWarmup
 {
     // Enough for a snapshot with all kinds of figures.
-    private const int FirstAnswers = 100, FirstIterations = 8;
+    private const int FirstAnswers = 100;
 
     // The first calls take seconds with a small CPU quota. If they were cut short, the load would wait for the rest.
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(10);
+
+    // Measured at 3,000 arrivals per second on two processors: after only a few iterations, the first arrivals are twice as late.
+    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan MostQuietCompiling = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(20);
     private static readonly RunClock Clock = new(TimeProvider.System);
@@ -124,7 +127,7 @@ internal static class JitWarmup
         JitWarmupServer server, TimeSpan wait, WarmupWork? heavy, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
         var (isLong, work, length) = (heavy is not null, heavy ?? default, wait > Length ? wait : Length);
-        var (pause, rate, atOnce) = isLong ? (8, 2_500, 50) : (4, 200, 4);
+        var (pause, rate) = isLong ? (8, 2_500) : (4, 200);
         var http = new HttpSettings { Trust = HttpSettings.TrustAny, Proxy = HttpSettings.ProxyNone };
         http = work.UsesHttp2 ? http with { Version = HttpVersion.Version20 } : http;
         var users = work.HasOnlyUsers ? 16 : 4;
@@ -137,7 +140,7 @@ internal static class JitWarmup
             Scenarios =
             [
                 new() { Name = "closed", Test = "warm-up", MaxUsers = users, Load = [new UsersStage(users, users, length)], Http = http },
-                new() { Name = "open", Test = "warm-up", MaxUsers = atOnce, Load = [new RateStage(rate, rate, length)], Http = http },
+                new() { Name = "open", Test = "warm-up", MaxUsers = 50, Load = [new RateStage(rate, rate, length)], Http = http },
             ],
         };
         plan = work.HasOnlyUsers ? plan with { Scenarios = [plan.Scenarios[0]] } : plan;
@@ -190,7 +193,7 @@ internal static class JitWarmup
 
     private static async Task WaitForFirstIterationsAsync(LoadEngine engine, Func<Snapshot> cut)
     {
-        while (!engine.Completion.IsCompleted && cut().Scenarios.Any(scenario => scenario.Measured.Finished < FirstIterations))
+        while (!engine.Completion.IsCompleted && (engine.RunTime < Shortest || cut().Scenarios.Any(one => one.Measured.Finished == 0)))
         {
             await Task.Delay(Turn, TimeProvider.System);
         }
