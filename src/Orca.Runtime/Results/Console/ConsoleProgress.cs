@@ -64,6 +64,14 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
             lost > 0 ? Figures.Count(lost) : "–",
             Figures.Count(interval.Drones.Select(drone => drone.Drone).Distinct().Count()));
         yield return lost > 0 || total.Failed > 0 ? ink.Doubtful(line) : line;
+        foreach (var note in NotesOn(interval))
+        {
+            yield return note;
+        }
+    }
+
+    private IEnumerable<string> NotesOn(RunInterval interval)
+    {
         if (_lines == _linesAtStop + LinesToGraceNote)
         {
             yield return ink.Faint($"{"",8} · Running iterations may use their grace period. A second Ctrl-C loses the report.");
@@ -82,7 +90,7 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
             yield return ink.Doubtful($"{"",8} ! Starting a user failed {Figures.Count(starts, "time")}.");
         }
 
-        if (total.Http is { } http && http.Failed > total.Failed)
+        if (interval.Total.Http is { } http && http.Failed > interval.Total.Failed)
         {
             // A request can count as failed in a later interval than the one in which it ended.
             var failed = http.Failed > http.Requests
