@@ -41,6 +41,15 @@ internal static class Growth
         .Select(skipped => rounds[skipped..])
         .LastOrDefault(last => last.Max(round => round.HeapBytes) - last.Min(round => round.HeapBytes) < Least * CountRequests(last));
 
+    /// <summary>Returns the later half of the rounds if the heap only stayed level or shrank in them, as when pools shrink.</summary>
+    /// <remarks>It takes two level rounds, because a pool that shrinks in every round could hide a leak.</remarks>
+    public static LeakRound[]? FindShrinking(LeakRound[] rounds)
+    {
+        var half = LaterHalf(rounds);
+        var changes = OfEach(half);
+        return changes.Max() < Least && changes.Count(change => change > -Least) >= 2 ? half : null;
+    }
+
     public static LeakRound[] LaterHalf(LeakRound[] rounds) => rounds[Math.Max(0, (rounds.Length / 2) - 1)..];
 
     /// <summary>Returns the native bytes for each request in the later half, by two measures, the lower first. Null if unknown.</summary>
@@ -53,9 +62,11 @@ internal static class Growth
         }
 
         LeakRound[] native = [.. half.Select(round => round with { HeapBytes = round.NativeBytes!.Value })];
-        var (mean, median) = (Of(native), Median([.. native.Zip(native[1..], (before, after) => Of([before, after]))]));
+        var (mean, median) = (Of(native), Median(OfEach(native)));
         return (Math.Min(mean, median), Math.Max(mean, median));
     }
+
+    private static double[] OfEach(LeakRound[] rounds) => [.. rounds.Zip(rounds[1..], (before, after) => Of([before, after]))];
 
     private static double Median(double[] values) => values.Order().ElementAt((values.Length - 1) / 2);
 }

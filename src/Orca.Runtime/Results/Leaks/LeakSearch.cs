@@ -79,7 +79,12 @@ internal sealed class LeakSearch(bool isTimed)
             return Acquit(Growth.Of(flat));
         }
 
-        return isLast ? null : LeakRoundKind.Load;
+        if (!isLast)
+        {
+            return LeakRoundKind.Load;
+        }
+
+        return Growth.FindShrinking(rounds) is { } shrinking ? Acquit(Growth.Of(shrinking)) : null;
     }
 
     private LeakRoundKind? Confirm(SteadyGrowth suspect, LeakRound[] rounds)

@@ -48,7 +48,14 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
         };
         string?[] sentences = report.Result switch
         {
-            _ when obstacle is not null => [obstacle, report.BytesPerRequest is { } soFar ? $"Until then, {SayGrowth(soFar)}." : null],
+            _ when obstacle is not null =>
+            [
+                obstacle,
+                report.BytesPerRequest is { } soFar ? $"Until then, {SayGrowth(soFar)}." : null,
+                report is { Result: LeakResult.CannotTell, BytesPerRequest: >= Growth.Least }
+                    ? "If the service lacks memory, restart it, and try shorter rounds, such as --iterations 50."
+                    : null,
+            ],
             LeakResult.Leaks => SayLeak(report),
             LeakResult.NoLeak => SayNoLeak(report),
             LeakResult.NativeGrowth =>
@@ -62,6 +69,9 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
                 $"The heap of {NameOf(report)} neither stayed level nor grew steadily in {AllRequests}.",
                 $"At the end, {SayGrowth(report.BytesPerRequest!.Value)}. A pool may vary, or a cache may still be filling. "
                     + "Try longer rounds with --iterations, or fewer --users.",
+                report.NativeBytesPerRequest is { } outside and >= Growth.LeastNative
+                    ? $"Native memory grew by {Size(outside)} for each {Unit}."
+                    : null,
             ],
         };
         return report with { Sentence = sentences[0]!, Notes = [.. sentences.Skip(1).OfType<string>(), .. report.Notes] };

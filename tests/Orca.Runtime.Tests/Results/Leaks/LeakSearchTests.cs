@@ -70,6 +70,24 @@ public sealed class LeakSearchTests
     public void Search_ListThatDoublesItsArray_DoesNotPass() =>
         Assert.Equal(LeakResult.CannotTell, Run((sent, _) => 400 * Math.Pow(2, Math.Ceiling(Math.Log2(sent)))).Result);
 
+    [Theory]
+    [InlineData(0, 1_000, LeakResult.NoLeak)]
+    [InlineData(200, 1_000, LeakResult.CannotTell)]
+    [InlineData(200, 500, LeakResult.CannotTell)]
+    public void Search_PoolShrinksInSteps_PassesOnlyIfTheHeapIsLevelBetweenThem(int leak, int every, LeakResult result) =>
+        Assert.Equal(result, Run((sent, _) => (leak * sent) - (sent / every * 500_000)).Result);
+
+    [Theory]
+    [InlineData(-500, null, "Native memory grew by 5 kB for each request.")]
+    [InlineData(400_000, "A round failed.", "If the service lacks memory, restart it, and try shorter rounds, such as --iterations 50.")]
+    public void Answer_CannotTell_GivesTheLeadThatItHas(int growth, string? obstacle, string note)
+    {
+        var search = Run((sent, _) => growth * sent, out _, sent => 5_000 * sent);
+        var wording = new LeakWording(search, new(new RunPlan { Name = "shop", Scenarios = [] }, null, null));
+
+        Assert.Contains(note, wording.Conclude(new() { Name = "shop", Services = ["Shop"] }, obstacle).Notes);
+    }
+
     [Fact]
     public void Search_NativeMemoryGrows_SaysSoUnlessItEnds()
     {
