@@ -214,7 +214,13 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
             }
             else if (threshold.Scenario != ScenarioReader.AllScenarios && !names.Contains(threshold.Scenario))
             {
-                _problems.Add(path, node?.Source, $"The plan has no scenario '{Redaction.ForDisplay(threshold.Scenario)}'", NearestName.Advice(threshold.Scenario, [.. names, ScenarioReader.AllScenarios]));
+                // An endpoint such as 'GET /orders' was split at its slash.
+                var isEndpoint = threshold is { Scenario: [.., ' '], Step: not null };
+                var name = Redaction.ForDisplay(isEndpoint ? $"{threshold.Scenario}/{threshold.Step}" : threshold.Scenario);
+                var advice = isEndpoint
+                    ? $"Put the endpoint's scenario first: {names.FirstOrDefault()}/'{name}'."
+                    : NearestName.Advice(threshold.Scenario, [.. names, ScenarioReader.AllScenarios]);
+                _problems.Add(path, node?.Source, $"The plan has no scenario '{name}'", advice);
             }
             else
             {

@@ -22,7 +22,7 @@ internal static class WorkComparison
 
         inTurn |= RanInTurn(runs);
         var work = new WorkJudge(runs, inTurn);
-        var whyNoTimes = inTurn ? FindObstacleToTimes(runs) : "The runs weren't made in turn.";
+        var whyNoTimes = inTurn ? FindObstacleToTimes(runs) : "That takes --against, which runs the builds alternately.";
         var rest = ComparisonJudge.JudgeRuns(sides, earlier: [], withTimes: whyNoTimes is null) with { Work = work.Rows };
         var (finding, sentence) = Conclude(work);
         var isDecidedByRest = rest.Finding switch

@@ -93,6 +93,12 @@ internal sealed class WorkJudge
         if (runs.Runs == 0)
         {
             LeftOut.Add(name);
+            if (runs.Candidate.Length > 0 && endpoint.Queries is { Mean: > 1 } queries)
+            {
+                var amount = CountText.Amount(WorkKind.Queries, CountText.Value(WorkKind.Queries, queries.Mean));
+                Notes.Add($"{name} is new, and runs {amount}. To limit that, give it a threshold.");
+            }
+
             return;
         }
 

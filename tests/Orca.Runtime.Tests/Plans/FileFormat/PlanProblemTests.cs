@@ -57,6 +57,7 @@ public sealed class PlanProblemTests
         { "\"thresholds\": [ 5 ]", "thresholds[0]", "Expected a threshold" },
         { "\"thresholds\": [ \"\" ]", "thresholds[0]", "empty" },
         { "\"thresholds\": [ \"browse p99 < 1s\", \"browse p99 250ms\" ]", "thresholds[1]", "at column 12, expected <, <=, >, >=, == or !=, found '250ms'" },
+        { "\"thresholds\": [ \"'GET /a/b' p99 < 1s\" ]", "thresholds[0]", "Put the endpoint's scenario first: browse/'GET /a/b'." },
         { "\"thresholds\": [ \"brwose p99 < 1s\" ]", "thresholds[0]", "The plan has no scenario 'brwose' (orca.json). Did you mean 'browse'?" },
         { "\"thresholds\": [ { \"after\": \"1s\" } ]", "thresholds[0].expect", "'expect' is missing" },
         { "\"thresholds\": [ { \"that\": \"browse p99 < 1s\", \"abort\": 2 } ]", "thresholds[0].abort", "Expected true or false" },

@@ -139,6 +139,16 @@ public sealed class WorkComparisonTests
     }
 
     [Fact]
+    public void Of_EndpointOfOneSide_HasItsQueriesNamedIfItIsNew()
+    {
+        const string note = "GET /articles is new, and runs 22 queries. To limit that, give it a threshold.";
+        var more = Run(Orders(1) with { Endpoints = [.. Orders(1).Endpoints, Endpoint("GET /articles", [22, 22])] });
+
+        Assert.Contains(note, RunComparison.Of([Run(Orders(1))], [more]).Notes);
+        Assert.DoesNotContain(note, RunComparison.Of([more], [Run(Orders(1))]).Notes);
+    }
+
+    [Fact]
     public void Of_FolderStillHasARunOfAnEarlierBuild_SaysSo() => Assert.Contains(
         "The runs of the new build disagree: GET /orders has 1 query in one, and 21 in another. "
             + "If they are of different builds, delete the old runs.",
