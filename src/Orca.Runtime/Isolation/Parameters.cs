@@ -26,7 +26,7 @@ internal static class Parameters
             {
                 problems[key] = new Problem($"Parameter '{key}' of scenario '{scenario.Name}' is the secret '{secret}', which this drone doesn't have.")
                 {
-                    Advice = $"Set Orca:Secrets:{secret} in the drone's configuration.",
+                    Advice = $"Set Orca:Secrets:{secret} in the drone's configuration, or the variable Orca__Secrets__{secret}.",
                 };
             }
         }
@@ -36,7 +36,7 @@ internal static class Parameters
             problems[$"http.{secret}"] = new(
                 $"The requests of scenario '{scenario.Name}' need the secret '{secret}', which this drone doesn't have.")
             {
-                Advice = $"Set Orca:Secrets:{secret} in the drone's configuration.",
+                Advice = $"Set Orca:Secrets:{secret} in the drone's configuration, or the variable Orca__Secrets__{secret}.",
             };
         }
 

@@ -1,8 +1,5 @@
 #:sdk Orca.Sdk@2.5.0
 #:package Orca.Pages@2.5.0
-using System.Buffers.Text;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using System.Web;
 
@@ -17,9 +14,13 @@ async Task<long> StartAsync(VirtualUser user, CancellationToken ct)
     Dictionary<string, string>? refresh = null;
     await user.UseTokenAsync(async (login, ct) =>
     {
-        (var form, refresh) = (refresh ?? await SignInAsync(login, ct), null);
-        form["client_id"] = "web";
-        var response = await login.Http.PostAsync($"{provider}/token", new FormUrlEncodedContent(form), ct);
+        (var form, refresh) = (refresh, null);
+        var response = form is null ? null : await RedeemAsync(login, form, ct);
+        if (response is not { IsSuccessStatusCode: true })
+        {
+            response = await RedeemAsync(login, await SignInAsync(login, ct), ct);
+        }
+
         var json = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>(ct);
         if (json.TryGetProperty("refresh_token", out var next))
         {
@@ -31,10 +32,12 @@ async Task<long> StartAsync(VirtualUser user, CancellationToken ct)
     return user.Id;
 }
 
+Task<HttpResponseMessage> RedeemAsync(VirtualUser login, Dictionary<string, string> form, CancellationToken ct) =>
+    login.Http.PostAsync($"{provider}/token", new FormUrlEncodedContent(form.Append(new("client_id", "web"))), ct);
+
 async Task<Dictionary<string, string>> SignInAsync(VirtualUser login, CancellationToken ct)
 {
-    var verifier = RandomNumberGenerator.GetHexString(64);
-    var challenge = Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes(verifier)));
+    var (verifier, challenge) = login.NewPkce();
     var callback = new Uri(login.Context.Target!, "/callback").AbsoluteUri;
     login.Cookies.Clear();
     var page = await login.OpenPageAsync(
