@@ -13,10 +13,11 @@ internal sealed class Comparison(Options options)
         Usage: bench/compare/run [--rows cost,rate] [--rounds 5] [--seconds 3] [--json results.jsonl]
           --rows     the rows to run, by their names in docs/reference/performance.md. Default: all
           --rounds   how often to run each subject
-          --seconds  how long to measure the rows without a target, and the soak
+          --seconds  how long to measure the rows without a target, the soak, and the rows light, drone, and quota
           --packages a folder with Orca's packages. Default: packs the repository
           --before   a folder with the packages of another version, to compare with
           --works    for the row change: get, visit, http2 (the default), step, gzip, chunks, length, grpc
+          --loads    for the row light: rates, or users. Default: 10,100,1000,users
           --openssl  a folder with the libraries of another OpenSSL, for the row openssl
           --json     a file to append each figure to, as a line {"name","figure","unit","yardstick","ratio"}
         """;

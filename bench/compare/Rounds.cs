@@ -35,6 +35,10 @@ internal sealed class Rounds
     public double Ratio(string name, string yardstick, Func<Reading, double> figure) =>
         Middle(_readings[name].Zip(_readings[yardstick], (own, other) => figure(own) / figure(other)));
 
+    /// <summary>Gets a figure of the subject <c>orca</c>, with its ratio to another subject if that ran.</summary>
+    public Figure Beside(string row, string what, string unit, string other) =>
+        new($"{row}.{what}", Median("orca", r => r[what]), unit, other, Has(other) ? Ratio("orca", other, r => r[what]) : null);
+
     private static double Middle(IEnumerable<double> values)
     {
         var sorted = values.Order().ToArray();

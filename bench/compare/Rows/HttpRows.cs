@@ -70,16 +70,14 @@ internal static class HttpRows
         return reading;
     }
 
-    // Redis and the leader share the target's processor.
     private static async Task<Reading> MeasureDroneAsync(Nginx target, Installation orca, string load)
     {
         using var awake = Machine.KeepAwake();
-        var (port, before) = (Nginx.FreePort(), await target.SettleAsync());
-        using var redis = new Observed($"redis-server --bind 127.0.0.1 --port {port} --save ''", Machine.Target, orca.Folder);
-        using var drone = new Observed($"{orca.Tool} drone --redis 127.0.0.1:{port} --allow load --feed {orca.Folder}/feed --cache {orca.Folder}/drone", folder: orca.Folder);
-        using var leader = new Observed($"{orca.Tool} run load.cs --redis 127.0.0.1:{port} --push {orca.Folder}/feed {load}", Machine.Target, orca.Folder);
+        var before = await target.SettleAsync();
+        using var swarm = new OneDrone(orca);
+        using var leader = swarm.Lead(load);
         await leader.WaitForLoadAsync(target, before);
-        return await SampleAsync(target, drone);
+        return await SampleAsync(target, swarm.Drone);
     }
 
     private static async Task<Reading> SampleAsync(Nginx target, Observed generator)

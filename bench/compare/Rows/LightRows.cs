@@ -1,59 +1,87 @@
 using System.Diagnostics;
 using System.Globalization;
 using Orca.Compare.Tools;
+using Subject = (string Name, System.Func<System.Threading.Tasks.Task<Orca.Compare.Reading>> RunAsync);
 
 namespace Orca.Compare.Rows;
 
 /// <summary>The rows on loads that leave the processor idle, where the fixed costs of a tool count most.</summary>
 internal static class LightRows
 {
-    private const int Seconds = 30;
-    private const string Timed = "/usr/bin/time -f 'used %U %S %M'", K6 = "k6 run --no-usage-report --quiet";
+    private const string Timed = "/usr/bin/time -f 'used %U %S %M'";
+
+    // The part 'cost' fails above these ratios to k6 at 100/s. They leave room for the spread of the rounds.
+    private const double MostSteadyRatio = 1.7, MostWholeRatio = 3;
 
     public static async Task<IReadOnlyList<Figure>> LightAsync(RowSettings settings)
     {
-        if (!Yardstick.All.Single(tool => tool.Name == "k6").IsThere)
+        if (!Yardstick.K6.IsThere)
         {
             return [];
         }
 
-        var orca = await settings.InstallAsync();
-        var thinking = await orca.BuildAsync("thinking");
+        var (orca, before) = (await settings.InstallAsync(), await settings.InstallBeforeAsync());
         await using var target = await Nginx.StartAsync();
-        (string Name, string Orca, string K6)[] loads =
-        [
-            .. ((int[])[10, 100, 1_000]).Select(rate => ($"{rate}", $"{orca.Program} --rate {rate}", $"-e RATE={rate} rate.js")),
-            ("users", $"{thinking} --work browse --users 1000", $"--vus 1000 --duration {Seconds}s browse.js"),
-        ];
+        var seconds = settings.LightSeconds;
         List<Figure> figures = [];
-        foreach (var load in loads)
+        foreach (var load in settings.Loads)
         {
-            var rounds = await Rounds.RunAsync(
-                settings.Rounds,
-                ("orca", () => MeasureAsync(target, $"{load.Orca} --seconds {Seconds} --target {target.Url}")),
-                ("k6", () => MeasureAsync(target, $"{K6} -e URL={target.Url} -e SECONDS={Seconds} {load.K6}")));
-            figures.AddRange(Beside("steady", "ms/s"), Beside("whole", "s of CPU"), Beside("memory", "MB"), Beside("start", "s"));
-
-            Figure Beside(string what, string unit) => new(
-                $"light.{load.Name}.{what}", rounds.Median("orca", r => r[what]), unit, "k6", rounds.Ratio("orca", "k6", r => r[what]));
+            Subject[] ofBefore = before is null ? [] : [("before", () => MeasureOrcaAsync(target, before, load, seconds))];
+            var rounds = await Rounds.RunAsync(settings.Rounds,
+            [
+                ("orca", () => MeasureOrcaAsync(target, orca, load, seconds)),
+                ("k6", () => MeasureK6Async(target, load, seconds)),
+                .. ofBefore,
+            ]);
+            var (row, isGuarded) = ($"light.{load}", load == "100");
+            figures.AddRange(
+                rounds.Beside(row, "steady", "ms/s", "k6") with { MostRatio = isGuarded ? MostSteadyRatio : null },
+                rounds.Beside(row, "whole", "s of CPU", "k6") with { MostRatio = isGuarded ? MostWholeRatio : null },
+                rounds.Beside(row, "memory", "MB", "k6"),
+                rounds.Beside(row, "start", "s", "k6"),
+                rounds.Beside(row, "first-second", "ms, p99", "before"));
+            figures.AddRange(load == "users" ? [] : [rounds.Beside(row, "lateness", "ms, p99", "before")]);
         }
 
         return figures;
     }
 
-    // The steady cost is that of the load's second half, without its last second.
-    private static async Task<Reading> MeasureAsync(Nginx target, string line)
+    public static Task<Reading> MeasureK6Async(Nginx target, string load, int seconds)
     {
-        var half = TimeSpan.FromSeconds((Seconds / 2) - 1);
+        var script = load == "users" ? $"--vus 1000 --duration {seconds}s browse.js" : $"-e RATE={load} -e SECONDS={seconds} rate.js";
+        return MeasureAsync(target, $"k6 run --no-usage-report --quiet -e URL={target.Url} {script}", seconds);
+    }
+
+    /// <summary>Returns the milliseconds of processor time in each second of a load's second half, without its end.</summary>
+    public static async Task<double> MeasureSteadyAsync(Observed generator, int seconds)
+    {
+        var half = TimeSpan.FromSeconds((seconds / 2) - 1);
+        await Task.Delay(half);
+        return await generator.MeasureUseAsync(half);
+    }
+
+    private static async Task<Reading> MeasureOrcaAsync(Nginx target, Installation orca, string load, int seconds)
+    {
+        var line = load == "users" ? $"{await orca.BuildAsync("thinking")} --work browse --users 1000" : $"{orca.Program} --rate {load}";
+        var reports = new Reports(orca);
+        var reading = await MeasureAsync(target, $"{line} --seconds {seconds} --target {target.Url} {reports.Option}", seconds);
+        var report = await reports.ReadAsync();
+
+        // Users who think finish no iteration in the first second. They all send a request then, and those are the run's slowest.
+        var first = load == "users" ? report.Scenarios[0].Measured.Endpoints[0].Http.Total : report.Intervals[0].Total.Response;
+        reading["first-second"] = first!.P99;
+        reading["lateness"] = report.Drones[0].Lateness?.P99 ?? 0;
+        return reading;
+    }
+
+    private static async Task<Reading> MeasureAsync(Nginx target, string line, int seconds)
+    {
         using var awake = Machine.KeepAwake();
         var (before, began) = (await target.SettleAsync(), Stopwatch.GetTimestamp());
         using var generator = new Observed($"{Timed} {line}", folder: target.Folder);
         await generator.WaitForLoadAsync(target, before);
         var start = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        await Task.Delay(half);
-        var cpu = generator.Cpu;
-        await Task.Delay(half);
-        var steady = (generator.Cpu - cpu) * 1e3 / half.TotalSeconds;
+        var steady = await MeasureSteadyAsync(generator, seconds);
         var output = await generator.WaitForEndAsync();
         double[] used = [.. output.Split("used ")[^1].Split(' ').Select(number => double.Parse(number, CultureInfo.InvariantCulture))];
         return new() { ["steady"] = steady, ["whole"] = used[0] + used[1], ["memory"] = used[2] * 1024 / 1e6, ["start"] = start };

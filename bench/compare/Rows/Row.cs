@@ -29,6 +29,8 @@ internal sealed record Row(string Name, string Work, Func<RowSettings, Task<IRea
         new("handshake", "13 bytes over a new TLS connection", WorkRows.HandshakeAsync),
         new("openssl", "the same beside a bare HttpClient, also with the OpenSSL of --openssl", WorkRows.OpenSslAsync),
         new("light", "10, 100, and 1,000 requests a second, and 1,000 users who think, beside k6", LightRows.LightAsync),
+        new("drone", "a drone that is idle, and that sends 10 requests a second", DroneRows.LightAsync),
+        new("quota", "50 requests a second from a drone with a tenth of a processor", DroneRows.QuotaAsync) { IsLong = true },
         new("rate", "the highest rate that it keeps, and twice what it can do", FaultRows.RateAsync),
         new("freeze", "a target that stands still for 1 s in 10 s at 2,000/s", FaultRows.FreezeAsync),
         new("blocking", "one user in 17 blocks its thread for 100 ms", FaultRows.BlockingAsync),

@@ -12,6 +12,10 @@ internal sealed class RowSettings(Options options) : IDisposable
 
     public int Seconds { get; } = options.Number("seconds", 3);
 
+    public int LightSeconds { get; } = options.Number("seconds", 30);
+
+    public string[] Loads { get; } = options.Text("loads", "10,100,1000,users").Split(',');
+
     public string[] Works { get; } = options.Text("works", "get,visit,http2").Split(',');
 
     /// <summary>Gets the folder of another OpenSSL's libraries, or an empty text.</summary>

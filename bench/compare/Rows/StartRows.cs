@@ -1,5 +1,4 @@
 using Orca.Compare.Tools;
-using Orca.Results;
 using Subject = (string Name, System.Func<System.Threading.Tasks.Task<Orca.Compare.Reading>> RunAsync);
 
 namespace Orca.Compare.Rows;
@@ -47,12 +46,11 @@ internal static class StartRows
 
         async Task<Reading> MeasureAsync(Installation of, string options)
         {
-            var (line, reports) = (await command(of, target.Url), Path.Combine(of.Folder, Path.GetRandomFileName()));
+            var (line, reports) = (await command(of, target.Url), new Reports(of));
             using var awake = Machine.KeepAwake();
-            using var generator = new Observed($"{line} {options} --for 5s --out {reports}", processors, of.Folder);
-            var output = await generator.WaitForEndAsync();
-            var json = await File.ReadAllTextAsync(Path.Combine(Directory.GetDirectories(reports)[0], "report.json"));
-            var report = RunReportJson.Read(json).TryGet(out var read, out _) ? read : throw new InvalidOperationException(output);
+            using var generator = new Observed($"{line} {options} --for 5s {reports.Option}", processors, of.Folder);
+            await generator.WaitForEndAsync();
+            var report = await reports.ReadAsync();
             var (first, later) = (report.Intervals[0].Total, report.Intervals[3].Total);
             return new() { ["p99"] = first.Response!.P99, ["later p99"] = later.Response!.P99, ["count"] = first.Ok / (double)later.Ok };
         }

@@ -80,23 +80,16 @@ internal static class WorkRows
         await using var target = await Nginx.StartAsync();
         var lines = describe(program, name is "download" ? await orca.InstallToolAsync() : "", target);
         var peer = lines.Peer.Split(' ')[0];
-        Subject[] ofK6 = Yardstick.All.Single(tool => tool.Name == "k6").IsThere ? [("k6", () => MeasureAsync(target, lines.K6))] : [];
+        Subject[] ofK6 = Yardstick.K6.IsThere ? [("k6", () => MeasureAsync(target, lines.K6))] : [];
         var rounds = await Rounds.RunAsync(
             settings.Rounds, [("orca", () => MeasureAsync(target, lines.Orca)), (peer, () => MeasureAsync(target, lines.Peer)), .. ofK6]);
         return
         [
-            Beside("cost", peer, "µs/request") with { Goal = bound is null ? "" : $"ratio ≤ {bound}" },
-            Beside("cost", "k6", "µs/request"),
-            Beside("memory", "k6", "MB"),
-            Beside("start", "k6", "s"),
+            rounds.Beside(name, "cost", "µs/request", peer) with { Goal = bound is null ? "" : $"ratio ≤ {bound}" },
+            rounds.Beside(name, "cost", "µs/request", "k6"),
+            rounds.Beside(name, "memory", "MB", "k6"),
+            rounds.Beside(name, "start", "s", "k6"),
         ];
-
-        Figure Beside(string what, string other, string unit) => new(
-            $"{name}.{what}",
-            rounds.Median("orca", r => r[what]),
-            unit,
-            other,
-            rounds.Has(other) ? rounds.Ratio("orca", other, r => r[what]) : null);
     }
 
     private static async Task<Reading> MeasureAsync(Nginx target, string line)

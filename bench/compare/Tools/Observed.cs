@@ -20,7 +20,8 @@ internal sealed class Observed : IDisposable
     /// <summary>Gets the processor time so far, in seconds, from the fields utime and stime of proc_pid_stat(5).</summary>
     public double Cpu => Family(_process.Id).Sum(id => File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1].Split(' ')[11..13].Sum(Parse)) / 100;
 
-    public double Megabytes => Parse(File.ReadAllText($"/proc/{_process.Id}/statm").Split(' ')[1]) * Environment.SystemPageSize / 1e6;
+    public double Megabytes =>
+        Family(_process.Id).Sum(id => Parse(File.ReadAllText($"/proc/{id}/statm").Split(' ')[1])) * Environment.SystemPageSize / 1e6;
 
     public double PeakMegabytes =>
         Parse(File.ReadLines($"/proc/{_process.Id}/status").First(line => line.StartsWith("VmHWM:", StringComparison.Ordinal))[6..^2])
@@ -43,6 +44,14 @@ internal sealed class Observed : IDisposable
 
             await Task.Delay(10);
         }
+    }
+
+    /// <summary>Returns the milliseconds of processor time in each second, from now on.</summary>
+    public async Task<double> MeasureUseAsync(TimeSpan length)
+    {
+        var before = Cpu;
+        await Task.Delay(length);
+        return (Cpu - before) * 1e3 / length.TotalSeconds;
     }
 
     public Task<string> WaitForEndAsync() => _output;

@@ -12,6 +12,8 @@ internal sealed record Yardstick(string Name, Func<Uri, int, string> Line)
         new("k6", (url, s) => $"k6 run --no-usage-report --quiet --vus 64 --duration {s}s - <<< 'import http from \"k6/http\"; export default () => http.get(\"{url}\")'"),
     ];
 
+    public static Yardstick K6 => All.Single(tool => tool.Name == "k6");
+
     /// <summary>Gets whether the tool is installed.</summary>
     public bool IsThere => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => File.Exists(Path.Combine(folder, Name)));
 }
