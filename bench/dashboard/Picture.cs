@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Orca.TestKit;
 using Orca.Tests.Dashboard;
 using Orca.Tests.Results;
@@ -7,6 +8,7 @@ namespace Orca.DashboardBench;
 /// <summary>Takes the pictures of the docs, from real runs against small shops.</summary>
 internal static class Picture
 {
+    private const string Shop = "Orca.Samples.Target";
     private const string Load = """[{ "rate": 10, "to": 120, "for": "20s" }, { "rate": 120, "for": "50s" }, { "rate": 120, "to": 160, "for": "10s" }, { "rate": 160, "for": "20s" }, { "rate": 160, "to": 10, "for": "20s" }]""";
 
     /// <summary>Shows a live run, while a new load is dragged.</summary>
@@ -24,32 +26,29 @@ internal static class Picture
         await page.ScreenshotAsync(new() { Path = Repository.PathOf("docs", "images", "dashboard.png") });
     }
 
+    /// <summary>Runs the first example of the tutorial.</summary>
     public static async Task ReportAsync(Bench bench)
     {
-        await using var shop = await Bench.StartTargetAsync(_ => WorkAsync(1, 1.5));
-        await TakeAsync(bench, bench.Start("run", $"{shop.Urls.First()}/search?q=tea", "--rate", "50", "--for", "5s"), "report", 900);
+        await using var shop = await StartSampleAsync(bench, Shop, port: 5000);
+        await TakeAsync(bench, bench.Start("run", "http://localhost:5000/search?q=tea", "--rate", "50", "--for", "5s"), "report", 900);
     }
 
+    /// <summary>Runs the example of docs/guide/baseline.md.</summary>
     public static async Task ComparisonAsync(Bench bench)
     {
-        await using var baseline = await Bench.StartTargetAsync(_ => WorkAsync(15, 4));
-        await using var slower = await Bench.StartTargetAsync(context => WorkAsync(context.Request.Method == "POST" ? 45 : 15, 4));
-        var requests = bench.Folder.Write("Shop.http", "GET /products\n###\nPOST /checkout");
-        string[] sides = ["--target", slower.Urls.First(), "--against", baseline.Urls.First()];
-        var orca = bench.Start(["run", requests, "--rate", "20", "--for", "3s", .. sides]);
-        await TakeAsync(bench, orca, "comparison", 1085);
+        await using var baseline = await StartSampleAsync(bench, Shop, port: 5000);
+        await using var slower = await StartSampleAsync(bench, Shop, port: 5001, "--delay", "30");
+        string[] request = ["http://localhost:5001/checkout", "-X", "POST", "--set", "http.expect=409"];
+        var orca = bench.Start(["run", .. request, "--rate", "50", "--for", "1s", "--against", "http://localhost:5000/"]);
+        await TakeAsync(bench, orca, "comparison", 900);
     }
 
+    /// <summary>Runs the example of docs/guide/capacity.md.</summary>
     public static async Task CapacityAsync(Bench bench)
     {
-        using var connections = new SemaphoreSlim(8);
-        await using var shop = await Bench.StartTargetAsync(async _ =>
-        {
-            await connections.WaitAsync();
-            await WorkAsync(40, 2);
-            connections.Release();
-        });
-        var orca = bench.Start("find", $"{shop.Urls.First()}/products", "--until", "p99 < 200ms", "--from", "40", "--for", "1s");
+        await using var shop = await StartSampleAsync(bench, "SlowShop", port: 5080, "--fault", "wait");
+        var requests = Repository.PathOf("samples", "SlowShop", "shop.http");
+        var orca = bench.Start("find", requests, "--until", "p95 < 500ms, errors < 1%", "--max", "100", "--for", "2s");
         await TakeAsync(bench, orca, "capacity", 660);
     }
 
@@ -60,13 +59,27 @@ internal static class Picture
         "diagnosis",
         height: 860);
 
+    // Each sample prints its address when it listens.
+    private static async Task<RunningOrca> StartSampleAsync(Bench bench, string name, int port, params string[] options)
+    {
+        var (program, url) = (Repository.PathOf("samples", name, "bin", "Release", "net10.0", $"{name}.dll"), $"http://127.0.0.1:{port}");
+        var sample = new RunningOrca(bench.Folder.Path, ["dotnet", program, "--urls", url, .. options]);
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (!Regex.IsMatch(sample.Output, $"(ready http=|listens on ){url}"))
+        {
+            await Task.Delay(100, limit.Token);
+        }
+
+        return sample;
+    }
+
     private static Task WorkAsync(double least, double meanExtra) =>
         Task.Delay(TimeSpan.FromMilliseconds(least - (meanExtra * Math.Log(1 - Random.Shared.NextDouble()))));
 
     private static async Task TakeAsync(Bench bench, RunningOrca started, string name, int height)
     {
         await using var orca = started;
-        await orca.ExitAsync();
+        await orca.ExitAsync(TimeSpan.FromMinutes(10));
         Console.WriteLine(orca.Output);
         var folder = Directory.GetDirectories(bench.Folder.At("orca-reports")).Single();
         var page = await bench.Browser.NewPageAsync();

@@ -37,9 +37,9 @@ internal sealed partial class RunningOrca : IAsyncDisposable
         return _address.Task.IsCompleted ? await _address.Task : throw new InvalidOperationException($"Orca ended without an address:\n{Output}");
     }
 
-    public async Task<int> ExitAsync()
+    public async Task<int> ExitAsync(TimeSpan? timeout = null)
     {
-        await _process.WaitForExitAsync().WaitAsync(Timeout);
+        await _process.WaitForExitAsync().WaitAsync(timeout ?? Timeout);
         return _process.ExitCode;
     }
 
