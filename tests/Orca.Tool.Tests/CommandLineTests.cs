@@ -62,7 +62,8 @@ public sealed class CommandLineTests
         var commands = OrcaCommand.Build().Subcommands.Select(command => command.Name);
         Assert.Equal(0, help.ExitCode);
         Assert.All(groups[0], example => Assert.True(ParsesAsWritten(example), example));
-        Assert.Equal(commands.Order(), groups[1..^1].SelectMany(names => names).Order());
+        Assert.Equal(["Does it hold?", "Why is it slow?", "What did my change do?", "Does it leak?", "How much can it take?"], groups[1]);
+        Assert.Equal(commands.Order(), groups[2..^1].SelectMany(names => names).Order());
         Assert.All(groups, group => Assert.InRange(group.Count, 1, 5));
     }
 
