@@ -26,9 +26,6 @@ internal sealed class ControlGroup
     /// <summary>Gets the group of this process. On other systems than Linux, it has no limits.</summary>
     public static ControlGroup Own { get; } = new(KernelFiles.Read("/proc/self/cgroup") ?? "", KernelFiles.Read);
 
-    /// <summary>Gets the processors that this process may use, with or without a quota.</summary>
-    public static double OwnProcessors => Math.Min(Own.Processors ?? double.MaxValue, Environment.ProcessorCount);
-
     /// <summary>Returns how many periods its quota has had so far, and in how many it was used up.</summary>
     public (double All, double Throttled) ReadPeriods() => _processors is { Folder: var folder } && _read($"{folder}/cpu.stat") is { } text
         ? (Find(text, "nr_periods") ?? 0, Find(text, "nr_throttled") ?? 0)

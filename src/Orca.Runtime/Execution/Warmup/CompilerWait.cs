@@ -10,25 +10,23 @@ internal static class CompilerWait
     // What fills one processor while the code isn't optimized.
     private const double UsersOfProcessor = 16, ArrivalsOfProcessor = 10_000;
 
+    // Measured at this rate on one processor: after a wait of only 1 s, p99 of the first second is 4.2 ms instead of 1.7 ms.
     private const double FewestArrivals = 1_000;
-
-    // A load below this share of its processor leaves the compiler time, so less must be compiled before it.
-    private const double LoadOfLongestWait = 0.5;
     private static readonly TimeSpan ShortestStage = TimeSpan.FromSeconds(5);
     private static readonly string[] Pauses =
         [nameof(VirtualUser.ThinkAsync), nameof(VirtualUser.PaceAsync), nameof(VirtualUser.ListenAsync)];
 
     private static readonly string[] Json = ["GetFromJsonAsync", "ReadFromJsonAsync", "PostAsJsonAsync", "PutAsJsonAsync"];
 
-    /// <summary>Returns how much of the longest wait pays before a plan's load, from 0 to 1.</summary>
+    /// <summary>Returns whether to wait before a plan's load.</summary>
     /// <param name="plan">The plan.</param>
     /// <param name="pauses">Tells whether the test of the scenario with an index thinks.</param>
-    /// <param name="processors">The processors of this drone, which a quota can make a fraction.</param>
-    public static double FindShare(RunPlan plan, Func<int, bool> pauses, double processors)
+    /// <param name="processors">The processors of this drone.</param>
+    public static bool Pays(RunPlan plan, Func<int, bool> pauses, int processors)
     {
         if (plan.Target is null || plan.WarmUp > TimeSpan.Zero)
         {
-            return 0;
+            return false;
         }
 
         var needed = plan.Scenarios.Index().Where(each => each.Item.Load[0].Duration >= ShortestStage).Sum(each => each.Item.Load[0] switch
@@ -38,8 +36,7 @@ internal static class CompilerWait
                 users.From / UsersOfProcessor,
             _ => 0,
         });
-        var own = needed / plan.Quorum.Min;
-        return own > Math.Ceiling(processors) - 1 ? Math.Min(1, own / Math.Min(1, processors) / LoadOfLongestWait) : 0;
+        return needed / plan.Quorum.Min > processors - 1;
     }
 
     /// <summary>Returns whether code of an assembly makes users think. That can't be tried out, because a test has effects.</summary>

@@ -36,8 +36,7 @@ internal static class JitWarmup
     private static readonly Lock _lock = new();
     private static Task<Exception?>? _run;
     private static Task? _loggedRun;
-    private static Task _longRun = Task.CompletedTask;
-    private static double _longRunShare;
+    private static Task? _longRun;
 
     /// <summary>Starts the warm-up, or returns the running one. The result is its failure, if any.</summary>
     public static Task<Exception?> Begin()
@@ -57,19 +56,15 @@ internal static class JitWarmup
         }
     }
 
-    /// <summary>Returns whether this process has waited for the compiler for that share of the longest time, or more.</summary>
-    public static bool HasWaited(double share) => share <= _longRunShare && _longRun.IsCompleted;
+    /// <summary>Gets whether this process has waited for the compiler, which it needs only once.</summary>
+    public static bool IsOptimized => _longRun is { IsCompleted: true };
 
     /// <summary>Warms up until the optimizing compiler is done, for load that would share its processors with it for seconds.</summary>
-    public static async Task OptimizeAsync(WarmupWork work, double share, Func<RunPlan, Snapshot, Task>? warmUpResults, ILogger logger)
+    public static async Task OptimizeAsync(WarmupWork work, Func<RunPlan, Snapshot, Task>? warmUpResults, ILogger logger)
     {
         lock (_lock)
         {
-            if (share > _longRunShare)
-            {
-                _longRunShare = share;
-                _longRun = LogFailureAsync(Task.Run(() => RunAsync(work.Longest * share, work, warmUpResults)), logger);
-            }
+            _longRun ??= LogFailureAsync(Task.Run(() => RunAsync(work.Longest, work, warmUpResults)), logger);
         }
 
         await Task.WhenAll(OnceAsync(logger), _longRun);

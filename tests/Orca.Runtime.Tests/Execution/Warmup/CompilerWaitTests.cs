@@ -9,39 +9,36 @@ public sealed class CompilerWaitTests
     private static readonly Scenario Busy = FakeRun.Closed("browse", 64, 10);
 
     [Theory]
-    [InlineData(64, 1, 1)]
-    [InlineData(64, 4, 1)]
-    [InlineData(64, 5, 0)]
-    [InlineData(16, 1, 1)]
-    [InlineData(16, 2, 0)]
-    [InlineData(15, 1, 0)]
-    public void FindShare_UsersWithoutPauses_OnlyIfNoProcessorIsFree(int users, double processors, double share) =>
-        Assert.Equal(share, CompilerWait.FindShare(PlanOf(FakeRun.Closed("browse", users, 10)), _ => false, processors));
+    [InlineData(64, 1, true)]
+    [InlineData(64, 4, true)]
+    [InlineData(64, 5, false)]
+    [InlineData(16, 1, true)]
+    [InlineData(16, 2, false)]
+    [InlineData(15, 1, false)]
+    public void Pays_UsersWithoutPauses_OnlyIfNoProcessorIsFree(int users, int processors, bool pays) =>
+        Assert.Equal(pays, CompilerWait.Pays(PlanOf(FakeRun.Closed("browse", users, 10)), _ => false, processors));
 
     [Theory]
-    [InlineData(999, 1, 0)]
-    [InlineData(1_000, 1, 0.2)]
-    [InlineData(1_000, 0.25, 0.8)]
-    [InlineData(5_000, 1, 1)]
-    [InlineData(10_000, 1.5, 0)]
-    [InlineData(10_000, 2, 0)]
-    [InlineData(35_000, 4, 1)]
-    public void FindShare_Arrivals_GrowsWithTheRateIfNoProcessorIsFree(int rate, double processors, double share) =>
-        Assert.Equal(share, CompilerWait.FindShare(PlanOf(FakeRun.Open("pay", rate, 10)), _ => true, processors));
+    [InlineData(999, 1, false)]
+    [InlineData(1_000, 1, true)]
+    [InlineData(10_000, 2, false)]
+    [InlineData(35_000, 4, true)]
+    public void Pays_Arrivals_OnlyIfNoProcessorIsFree(int rate, int processors, bool pays) =>
+        Assert.Equal(pays, CompilerWait.Pays(PlanOf(FakeRun.Open("pay", rate, 10)), _ => true, processors));
 
     [Fact]
-    public void FindShare_UsersThinkOrArePaced_IsZero()
+    public void Pays_UsersThinkOrArePaced_IsFalse()
     {
-        Assert.Equal(0, CompilerWait.FindShare(PlanOf(Busy), _ => true, processors: 1));
-        Assert.Equal(0, CompilerWait.FindShare(PlanOf(Busy with { Pace = TimeSpan.FromSeconds(1) }), _ => false, processors: 1));
+        Assert.False(CompilerWait.Pays(PlanOf(Busy), _ => true, processors: 1));
+        Assert.False(CompilerWait.Pays(PlanOf(Busy with { Pace = TimeSpan.FromSeconds(1) }), _ => false, processors: 1));
     }
 
     [Fact]
-    public void FindShare_WarmUpOrShortStageOrManyDrones_IsZero()
+    public void Pays_WarmUpOrShortStageOrManyDrones_IsFalse()
     {
-        Assert.Equal(0, CompilerWait.FindShare(PlanOf(Busy) with { WarmUp = TimeSpan.FromSeconds(1) }, _ => false, processors: 1));
-        Assert.Equal(0, CompilerWait.FindShare(PlanOf(FakeRun.Closed("browse", 64, 4)), _ => false, processors: 1));
-        Assert.Equal(0, CompilerWait.FindShare(PlanOf(Busy) with { Quorum = Quorum.Exactly(4) }, _ => false, processors: 2));
+        Assert.False(CompilerWait.Pays(PlanOf(Busy) with { WarmUp = TimeSpan.FromSeconds(1) }, _ => false, processors: 1));
+        Assert.False(CompilerWait.Pays(PlanOf(FakeRun.Closed("browse", 64, 4)), _ => false, processors: 1));
+        Assert.False(CompilerWait.Pays(PlanOf(Busy) with { Quorum = Quorum.Exactly(4) }, _ => false, processors: 2));
     }
 
     [Fact]
