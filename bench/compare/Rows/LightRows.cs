@@ -10,9 +10,6 @@ internal static class LightRows
 {
     private const string Timed = "/usr/bin/time -f 'used %U %S %M'";
 
-    // The part 'cost' fails above these ratios to k6 at 100/s. They leave room for the spread of the rounds.
-    private const double MostSteadyRatio = 1.7, MostWholeRatio = 3;
-
     public static async Task<IReadOnlyList<Figure>> LightAsync(RowSettings settings)
     {
         if (!Yardstick.K6.IsThere)
@@ -33,10 +30,12 @@ internal static class LightRows
                 ("k6", () => MeasureK6Async(target, load, seconds)),
                 .. ofBefore,
             ]);
-            var (row, isGuarded) = ($"light.{load}", load == "100");
+            var row = $"light.{load}";
             figures.AddRange(
-                rounds.Beside(row, "steady", "ms/s", "k6") with { MostRatio = isGuarded ? MostSteadyRatio : null },
-                rounds.Beside(row, "whole", "s of CPU", "k6") with { MostRatio = isGuarded ? MostWholeRatio : null },
+                rounds.Beside(row, "steady", "ms/s", "k6"),
+                rounds.Beside(row, "steady", "ms/s", "before") with { MostRatio = PairedRows.MostRatio },
+                rounds.Beside(row, "whole", "s of CPU", "k6"),
+                rounds.Beside(row, "whole", "s of CPU", "before") with { MostRatio = PairedRows.MostRatio },
                 rounds.Beside(row, "memory", "MB", "k6"),
                 rounds.Beside(row, "start", "s", "k6"),
                 rounds.Beside(row, "first-second", "ms, p99", "before"));

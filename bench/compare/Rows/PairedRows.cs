@@ -6,7 +6,8 @@ namespace Orca.Compare.Rows;
 internal static class PairedRows
 {
     public const int FromSecond = 3, ToSecond = 9;
-    private const double MostRatio = 1.1, MostRatioOfToken = 1.05;
+    public const double MostRatio = 1.1;
+    private const double MostRatioOfToken = 1.05;
 
     public static async Task<IReadOnlyList<Figure>> ChangeAsync(RowSettings settings)
     {
