@@ -30,7 +30,7 @@ internal static class Picture
     public static async Task ReportAsync(Bench bench)
     {
         await using var shop = await StartSampleAsync(bench, Shop, port: 5000);
-        await TakeAsync(bench, bench.Start("run", "http://localhost:5000/search?q=tea", "--rate", "50", "--for", "5s"), "report", 900);
+        await TakeAsync(bench, bench.Start("run", "http://localhost:5000/search?q=tea", "--rate", "50", "--for", "5s"), "report", 878);
     }
 
     /// <summary>Runs the example of docs/guide/baseline.md.</summary>
@@ -40,7 +40,7 @@ internal static class Picture
         await using var slower = await StartSampleAsync(bench, Shop, port: 5001, "--delay", "30");
         string[] request = ["http://localhost:5001/checkout", "-X", "POST", "--set", "http.expect=409"];
         var orca = bench.Start(["run", .. request, "--rate", "50", "--for", "1s", "--against", "http://localhost:5000/"]);
-        await TakeAsync(bench, orca, "comparison", 900);
+        await TakeAsync(bench, orca, "comparison", 800);
     }
 
     /// <summary>Runs the example of docs/guide/capacity.md.</summary>
