@@ -34,11 +34,14 @@ public sealed class DispatcherTests
         Assert.Equal(100, health.Sample().SchedulingDelay.Count);
     }
 
-    [Fact]
-    public async Task WakeNow_WithNothingDue_EndsTheSleep()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task WakeNow_WithNothingDue_EndsTheSleep(bool isPortable)
     {
         using var called = new SemaphoreSlim(0);
-        await using var dispatcher = new Dispatcher(new RunClock(TimeProvider.System));
+        var clock = new RunClock(TimeProvider.System);
+        await using var dispatcher = new Dispatcher(clock, new Alarm(clock, isPortable));
         var (asked, seen) = (0, 0);
         dispatcher.Start(Advance, _ => { });
 

@@ -5,10 +5,9 @@ namespace Orca.Execution.Platform;
 /// The thread sleeps at least 100 µs at a time, so that events close together are handled in one call. Tests derive from this class
 /// to run an engine on the thread that advances their clock.
 /// </remarks>
-internal class Dispatcher(RunClock clock) : IAsyncDisposable
+internal class Dispatcher(RunClock clock, Alarm? alarm = null) : IAsyncDisposable
 {
-    private readonly AutoResetEvent _wake = new(initialState: false);
-    private readonly Futex? _preciseWake = Futex.IsSupported ? new() : null;
+    private readonly Alarm _alarm = alarm ?? new(clock);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly long _shortestSleep = clock.Units(TimeSpan.FromMicroseconds(100));
     private readonly long _millisecond = clock.Units(TimeSpan.FromMilliseconds(1));
@@ -33,18 +32,9 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
     /// <summary>Requests a call no later than a timestamp. Thread-safe.</summary>
     public virtual void WakeBy(long timestamp)
     {
-        if (!TryLower(timestamp))
+        if (TryLower(timestamp))
         {
-            return;
-        }
-
-        if (_preciseWake is null)
-        {
-            _wake.Set();
-        }
-        else
-        {
-            _preciseWake.Set();
+            _alarm.Ring();
         }
     }
 
@@ -109,8 +99,6 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
             WakeNow();
             await _ended.Task;
         }
-
-        // The event is left to its finalizer: an abandoned iteration can still request a call.
     }
 
     private void Loop(Func<long, long> advance, Action<Exception> failed)
@@ -118,17 +106,17 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
         try
         {
             PreciseSleep.PrepareThread();
-            using var timer = WindowsTimer.TryCreate(_wake);
             for (var due = clock.Now; !_isStopping;)
             {
-                // From here on, any request sets the event and so ends the sleep below.
+                // From here on, any request rings the alarm and so ends the sleep below.
                 Interlocked.Exchange(ref _wakeAt, long.MaxValue);
                 var began = clock.Now;
 
                 // A late wake-up means that users keep the processors busy. Sleeping as long again leaves them that time.
                 var sleep = Math.Clamp(began - due, _shortestSleep, _millisecond);
                 due = Math.Max(Call(advance, began), began + sleep);
-                SleepUntil(due, timer);
+                TryLower(due);
+                _alarm.SleepUntil(due);
             }
         }
         catch (Exception e)
@@ -151,30 +139,6 @@ internal class Dispatcher(RunClock clock) : IAsyncDisposable
         {
             // The next call has the headroom, and ends the load.
             return now;
-        }
-    }
-
-    private void SleepUntil(long due, WindowsTimer? timer)
-    {
-        TryLower(due);
-        var left = due - clock.Now;
-        if (left > 0 && timer?.TrySleep(clock.Duration(Math.Min(left, 1000 * _millisecond))) == true)
-        {
-            return;
-        }
-
-        if (left > 2 * _millisecond && _preciseWake is not null)
-        {
-            _preciseWake.WaitUntil(TimeProvider.System.GetTimestamp() + clock.Nanoseconds(Math.Min(left, 1000 * _millisecond)));
-        }
-        else if (left > 2 * _millisecond)
-        {
-            // The event can end this sleep but is coarse, so the sleep ends early and the loop sleeps the rest precisely.
-            _wake.WaitOne((int)Math.Min((left / _millisecond) - 1, 1000));
-        }
-        else if (left > 0)
-        {
-            PreciseSleep.Until(due, clock);
         }
     }
 
