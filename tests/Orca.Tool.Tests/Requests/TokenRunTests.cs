@@ -131,6 +131,21 @@ public sealed class TokenRunTests : IDisposable
         Assert.DoesNotContain("Expect(401)", ended.Output);
     }
 
+    [Theory]
+    [InlineData("invalid_grant", "'login' returned 400 with invalid_grant")]
+    [InlineData("S3cret_is_wrong", "'login' returned 400(?! with)")]
+    [Trait("Duration", "Slow")]
+    public async Task Once_ProviderRefusesTheLogin_NamesOnlyItsErrorCode(string error, string expected)
+    {
+        await using var server = await StartAsync();
+        _folder.Write("login.http", $"# @name login\nPOST {server.Urls.Single()}/token?error={error}");
+        _folder.Write("a.http", $"GET {server.Urls.Single()}/orders\nAuthorization: Bearer " + "{{login.response.body.$.access_token}}");
+
+        var ended = await RunAsync("run a.http --login login.http --renew-login --once");
+
+        Assert.Matches(expected.Replace(" ", @"\s+", StringComparison.Ordinal), ended.Output);
+    }
+
     private Task<OrcaProcess> RunAsync(string line) => OrcaHere.RunAsync(_folder.Path, line.Split(' '));
 
     private void WriteRider(string origin, string grant)
@@ -171,6 +186,12 @@ public sealed class TokenRunTests : IDisposable
         {
             var (path, header) = (context.Request.Path.Value, context.Request.Headers.Authorization.ToString());
             _seen.Enqueue($"{path} {header}");
+            if (context.Request.Query["error"] is [var error])
+            {
+                context.Response.StatusCode = 400;
+                return context.Response.WriteAsJsonAsync(new { error });
+            }
+
             context.Response.StatusCode = path == "/refused" ? 401 : 200;
             return context.Response.WriteAsync(path == "/token"
                 ? $$"""{"access_token":"{{Token}}","refresh_token":"opaque-value-of-the-refresh","expires_in":3600}"""

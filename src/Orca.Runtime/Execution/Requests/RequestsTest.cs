@@ -142,12 +142,12 @@ internal class RequestsTest : ITestWithoutCode
             await prepared.Events.ReadAsync(user, events, ct);
         }
 
+        var body = prepared.ReadsBody ? await response.Content.ReadAsStringAsync(ct) : "";
         if (template is { IsLogin: true, Expected: null } && (int)response.StatusCode >= 400)
         {
-            throw new HttpRequestException($"'{template.Name}' returned {(int)response.StatusCode}.", null, response.StatusCode);
+            throw LoginRefusal.Create(template.Name, response.StatusCode, body);
         }
 
-        var body = prepared.ReadsBody ? await response.Content.ReadAsStringAsync(ct) : "";
         if (template.Handler is { } handler)
         {
             new HandlerRun(visit.User, step, request, response) { Values = visit.Values, BodyText = body, SentBody = sent }.Apply(handler);

@@ -233,7 +233,7 @@ internal sealed record FailureCause(string What, Advice Advice)
         "401" or "403" or "grpc:Unauthenticated" or "grpc:PermissionDenied" =>
             new(Advice.CheckLogin, "Check the login or the token that the test sends.")
             {
-                WithoutCode = "Check the login. To send a token, add -H \"Authorization: Bearer TOKEN\".",
+                WithoutCode = "Check the login. To send a token, add -H \"Authorization: Bearer TOKEN\". To get one, add --auth oauth2.",
                 ForFile = "Check the login or the token that the file sends. To log each user in once, add --login FILE.",
             },
         "404" or "grpc:Unimplemented" => new("check-path", "Check the target's address and the path in the test.")
