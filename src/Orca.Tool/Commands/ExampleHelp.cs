@@ -8,7 +8,7 @@ namespace Orca.Tool.Commands;
 internal sealed class ExampleHelp : SynchronousCommandLineAction
 {
     private const string ExitCodes =
-        "Exit codes: 0 passed, 1 failed, 2 bad input, 3 aborted, 4 invalid (the drones didn't produce the planned load), 130 Ctrl-C.";
+        "Exit codes: 0 passed, 1 failed, 2 bad input, 3 aborted, 4 invalid (the planned load was missed) or inconclusive, 130 Ctrl-C.";
 
     private const string Overview = """
         Orca runs load tests, on this machine or on a swarm of machines.
