@@ -20,9 +20,10 @@ internal sealed class CpuQuota(string folder) : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // A killed process needs processor time to end.
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         while (await File.ReadAllTextAsync($"{folder}/cgroup.procs") is not "")
         {
-            await Task.Delay(100);
+            await Task.Delay(100, limit.Token);
         }
 
         Directory.Delete(folder);
