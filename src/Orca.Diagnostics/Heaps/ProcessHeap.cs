@@ -100,7 +100,7 @@ internal sealed class ProcessHeap(LocalProcess process, string name, TimeProvide
         var memory = GC.GetGCMemoryInfo();
         var ownFree = Math.Min(
             memory.TotalAvailableMemoryBytes - memory.MemoryLoadBytes,
-            ControlGroup.Own.ReadFreeMemory() ?? long.MaxValue);
+            ControlGroup.ReadOwn().ReadFreeMemory() ?? long.MaxValue);
         var refusal = process.HiddenSocket is null
             ? RefuseSnapshot(_last!.Bytes, process.ReadGroup().ReadFreeMemory(), ownFree)
             : "it shares only its socket, so its memory limit is unknown";

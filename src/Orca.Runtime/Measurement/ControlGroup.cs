@@ -23,8 +23,8 @@ internal sealed class ControlGroup
     /// <summary>Gets the processors that it may use, or null. .NET rounds this up.</summary>
     public double? Processors => _processors?.Limit;
 
-    /// <summary>Gets the group of this process. On other systems than Linux, it has no limits.</summary>
-    public static ControlGroup Own { get; } = new(KernelFiles.Read("/proc/self/cgroup") ?? "", KernelFiles.Read);
+    /// <summary>Reads the group of this process. On other systems than Linux, it has no limits.</summary>
+    public static ControlGroup ReadOwn() => new(KernelFiles.Read("/proc/self/cgroup") ?? "", KernelFiles.Read);
 
     /// <summary>Returns how many periods its quota has had so far, and in how many it was used up.</summary>
     public (double All, double Throttled) ReadPeriods() => _processors is { Folder: var folder } && _read($"{folder}/cpu.stat") is { } text

@@ -7,6 +7,8 @@ internal sealed class DroneHealthProbe
 {
     public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(20);
 
+    private static readonly double Quota = ControlGroup.ReadOwn().Processors ?? 0;
+
     private readonly TimeProvider _clock;
     private readonly Histogram _delays;
     private readonly SchedulingProbe _probe;
@@ -61,7 +63,7 @@ internal sealed class DroneHealthProbe
             Processor = Environment.CpuUsage.TotalTime - _processor,
             Elapsed = _clock.GetElapsedTime(_started),
             Processors = Environment.ProcessorCount,
-            Quota = ControlGroup.Own.Processors ?? 0,
+            Quota = Quota,
             MachineBusy = machine.Busy - _machine.Busy,
             MachineTotal = machine.Total - _machine.Total,
             GcPause = GC.GetTotalPauseDuration() - _gcPause,

@@ -39,6 +39,13 @@ internal static class CompilerWait
         return needed / plan.Quorum.Min > processors - 1;
     }
 
+    /// <summary>Returns whether a drone's share of the rates stays too low to need optimized code, in every stage.</summary>
+    public static bool HasLowRates(RunPlan plan)
+    {
+        var peaks = plan.Scenarios.Select(each => each.Load.Max(stage => stage is RateStage rate ? Math.Max(rate.From, rate.To) : 0));
+        return (double)peaks.Sum() / plan.Quorum.Min < FewestArrivals;
+    }
+
     /// <summary>Returns whether code of an assembly makes users think. That can't be tried out, because a test has effects.</summary>
     public static bool HasPauses(Assembly assembly) => Calls(assembly, Pauses);
 

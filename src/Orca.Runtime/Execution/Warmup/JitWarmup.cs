@@ -121,7 +121,9 @@ internal static class JitWarmup
     private static async Task<Snapshot?> RunLoadAsync(
         JitWarmupServer server, TimeSpan wait, WarmupWork? heavy, Func<RunPlan, Snapshot, Task>? warmUpResults)
     {
-        var (isLong, work, length) = (heavy is not null, heavy ?? default, wait > Length ? wait : Length);
+        var isLong = heavy is not null;
+        var work = heavy ?? default;
+        var length = wait > Length ? wait : Length;
         var (pause, rate) = isLong ? (8, 2_500) : (4, 200);
         var http = new HttpSettings { Trust = HttpSettings.TrustAny, Proxy = HttpSettings.ProxyNone };
         http = work.UsesHttp2 ? http with { Version = HttpVersion.Version20 } : http;

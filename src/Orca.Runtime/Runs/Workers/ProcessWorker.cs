@@ -68,7 +68,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         }
 
         // Only the child can tell whether users think. If they don't, they soon make enough calls for the compiler.
-        host = host with { SparesCompiler = options.Processors < 1 && !CompilerWait.Pays(Plan, _ => true, processors: 1) };
+        host = host with { SparesCompiler = options.Processors < 1 && CompilerWait.HasLowRates(Plan) };
         _output = new TestOutput(assignment.RunId, _logger) { Mask = _mask };
         if (!ChildProcess.Start(host, options.Environment, options.MemoryLimit, _output, options.Clock, Receive).TryGet(out _child, out problems))
         {
@@ -345,7 +345,7 @@ internal sealed record ProcessWorkerOptions
     public long? MemoryLimit { get; init; }
 
     /// <summary>The processors that the drone may use. Default: those of this process.</summary>
-    public double Processors { get; init; } = ControlGroup.Own.Processors ?? System.Environment.ProcessorCount;
+    public double Processors { get; init; } = ControlGroup.ReadOwn().Processors ?? System.Environment.ProcessorCount;
 
     /// <summary>The environment variables that the child gets. Default: those that most programs need.</summary>
     public ChildEnvironment Environment { get; init; } = ChildEnvironment.Default;

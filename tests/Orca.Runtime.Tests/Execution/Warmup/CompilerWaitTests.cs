@@ -41,6 +41,19 @@ public sealed class CompilerWaitTests
         Assert.False(CompilerWait.Pays(PlanOf(Busy) with { Quorum = Quorum.Exactly(4) }, _ => false, processors: 2));
     }
 
+    [Theory]
+    [InlineData(50, 50, 1, true)]
+    [InlineData(1_000, 1_000, 1, false)]
+    [InlineData(1_000, 1_000, 20, true)]
+    [InlineData(0, 5_000, 2, false)]
+    [InlineData(5_000, 0, 2, false)]
+    public void HasLowRates_RampInALaterStage_JudgesTheDronesShareOfItsPeak(int from, int to, int drones, bool isLow)
+    {
+        var ramp = Busy with { Load = [new PauseStage(TimeSpan.FromSeconds(1)), new RateStage(from, to, TimeSpan.FromSeconds(10))] };
+
+        Assert.Equal(isLow, CompilerWait.HasLowRates(PlanOf(ramp) with { Quorum = Quorum.Exactly(drones) }));
+    }
+
     [Fact]
     public void HasPauses_Assembly_TellsWhetherItsCodeThinks()
     {
