@@ -6,7 +6,7 @@
 #:package Microsoft.EntityFrameworkCore.Sqlite@8.0.*
 // A service whose every request to / keeps memory in the way that --keep names, with a payload of --bytes. It runs on .NET 8 and later.
 // --ballast adds MiB of small objects. After --fail-after requests it answers 500, and after --exit-after it exits.
-// /count is its own measure: the bytes that its heap has kept for each request since the 1,000th.
+// /count is its own measure of the bytes that a request keeps.
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
@@ -45,17 +45,38 @@ app.Use((context, next) =>
 });
 app.UseAntiforgery();
 app.MapRazorComponents<Site>().AddInteractiveServerRenderMode();
-app.MapGet("/count", () => (GC.GetTotalMemory(forceFullCollection: true) - heapAtStart) / Math.Max(1, requests - CountFrom));
-app.MapGet("/", async (HttpContext context) =>
+app.MapGet("/count", CountAsync);
+app.MapGet("/", HandleAsync);
+app.Run();
+
+// The server's pools shrink by some 150 kB in a rest, which would hide a part of a small leak. So this calls the handler itself.
+// Only circuits need real requests.
+async Task<long> CountAsync(HttpRequest request)
+{
+    const int Calls = 3_000;
+    var heap = GC.GetTotalMemory(forceFullCollection: true);
+    if (kind == "blazor")
+    {
+        return (heap - heapAtStart) / Math.Max(1, requests - CountFrom);
+    }
+
+    for (var call = 0; call < Calls; call++)
+    {
+        await HandleAsync(request);
+    }
+
+    return (GC.GetTotalMemory(forceFullCollection: true) - heap) / Calls;
+}
+
+async Task<int> HandleAsync(HttpRequest request)
 {
     foreach (var part in kind!.Split('+'))
     {
-        await KeepAsync(part, context);
+        await KeepAsync(part, request.HttpContext);
     }
 
     return ballast.Length;
-});
-app.Run();
+}
 
 async Task KeepAsync(string part, HttpContext context)
 {
