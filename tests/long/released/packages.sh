@@ -1,11 +1,19 @@
 # shellcheck shell=bash
-# The packages of released versions, for the parts 'released' and 'cost'.
+# The packages of released versions, for the parts that run one.
 
 # release_packages COMMIT CONFIGURATION: prints a folder with the packages of that commit.
 release_packages() {
   local commit
-  commit="$(git -C "${root:?}" rev-parse --verify "$1^{commit}")" || return
+  (cd "${root:?}" && fetch_history "$1") || return
+  commit="$(git -C "$root" rev-parse --verify "$1^{commit}")" || return
   cached "release-${commit:0:8}-$2" "$(dotnet --version)" pack_release "$commit" "$2"
+}
+
+# install_tool_2_4 FOLDER
+install_tool_2_4() {
+  local packages
+  packages="$(release_packages ea16b6d0 Debug)" || return
+  quietly dotnet tool install Orca.Tool --version 2.4.0 --tool-path "$1" --source "$packages"
 }
 
 # pack_release COMMIT CONFIGURATION FOLDER

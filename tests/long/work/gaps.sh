@@ -66,9 +66,7 @@ check_unwatched() {
 }
 
 check_released() {
-  local packages
-  packages="$(release_packages ea16b6d0 Debug)"
-  quietly dotnet tool install Orca.Tool --version 2.4.0 --tool-path "$work/released" --source "$packages"
+  install_tool_2_4 "$work/released"
   watcher="$work/released/orca" open_replicas 3
   visit orders
   count released 4 30 "${options[@]}" "${generous[@]}"
