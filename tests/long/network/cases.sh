@@ -73,6 +73,8 @@ case_cut_off() {
 
 # Only a third of the requests are slow, and they hold each other up. In 10 s, a long tail could explain that, so Orca would only warn.
 case_full_link() {
+  # If the full queue also dropped the packets of Redis, chance would decide whether the drone is lost. The case cut_off covers that.
+  narrow_shop asia 5mbit
   run failed --page /export.bin --rate 12 --for 30s --set http.timeout=90s --set grace=90s --threshold 'admin rate > 11/s'
   agrees near eu
 

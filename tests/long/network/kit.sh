@@ -79,6 +79,16 @@ narrow() {
   if [ "$2" = up ]; then on "$1" tc qdisc replace dev eth0 "${limit[@]}"; else tc qdisc replace dev "$1" "${limit[@]}"; fi
 }
 
+# narrow_shop HOST RATE: limits only what the host receives from the shop. Other packets pass that queue.
+narrow_shop() {
+  tc -batch - <<BATCH
+qdisc replace dev $1 root handle 1: htb
+class add dev $1 parent 1: classid 1:1 htb rate 1gbit quantum 1514
+qdisc add dev $1 parent 1:1 tbf rate $2 burst 4k latency 200ms
+filter add dev $1 parent 1: protocol ip u32 match ip src ${address[shop]} flowid 1:1
+BATCH
+}
+
 # firewall HOST RULE…: adds a rule of nftables for what the host receives. lossy HOST PERCENT: drops that share of it, evenly.
 firewall() { on "$1" nft add rule ip lab input "${@:2}"; }
 lossy() { firewall "$1" iifname eth0 numgen inc mod $((100 / $2)) == $((100 / $2 - 1)) drop; }
