@@ -57,7 +57,8 @@ internal static class Picture
         bench,
         new(bench.Folder.Path, ["dotnet", "run", Repository.PathOf("samples", "diagnose.cs")]),
         "diagnosis",
-        height: 860);
+        height: 860,
+        lastPart: ".card:has(orca-flame)");
 
     // Each sample prints its address when it listens.
     private static async Task<RunningOrca> StartSampleAsync(Bench bench, string name, int port, params string[] options)
@@ -76,7 +77,7 @@ internal static class Picture
     private static Task WorkAsync(double least, double meanExtra) =>
         Task.Delay(TimeSpan.FromMilliseconds(least - (meanExtra * Math.Log(1 - Random.Shared.NextDouble()))));
 
-    private static async Task TakeAsync(Bench bench, RunningOrca started, string name, int height)
+    private static async Task TakeAsync(Bench bench, RunningOrca started, string name, int height, string? lastPart = null)
     {
         await using var orca = started;
         await orca.ExitAsync(TimeSpan.FromMinutes(10));
@@ -86,6 +87,12 @@ internal static class Picture
         await page.SetViewportSizeAsync(1280, height);
         await page.GotoAsync(new Uri(Path.Combine(folder, "report.html")).AbsoluteUri);
         await page.UntilAsync("!document.getElementById('block-run') || document.documentElement.dataset.ready");
+        if (lastPart is not null)
+        {
+            var box = await page.Locator(lastPart).First.BoundingBoxAsync();
+            await page.SetViewportSizeAsync(1280, (int)(box!.Y + box.Height) + 16);
+        }
+
         await page.ScreenshotAsync(new() { Path = Repository.PathOf("docs", "images", $"{name}.png") });
     }
 }
