@@ -20,6 +20,9 @@ numbers() { awk -F '[ /]' -v scenario="$1" '$5 == "numbered" && $6 == scenario {
 restart_twice() {
   local round host
   await_load
+
+  # All hosts share the processors. New processes would starve the drones while those compile, and open their first connections.
+  sleep 4
   for round in 2 3; do
     for host in "${drones[@]}"; do add_drone "$host" "$host-$round"; done
     for host in "${drones[@]}"; do logs_line "$host-$round" 'is idle'; done
