@@ -18,10 +18,11 @@ export Orca__Redis__Password=swarm-password Orca__Redis__TlsAuthority="$server/a
 # on HOST [VARIABLE=VALUE…] COMMAND…: runs the command with the host's network, name, and home.
 on() { nsenter --target "${holder[$1]}" --net --uts --mount --wd="$PWD" env HOME="$work/homes/$1" "${@:2}"; }
 
-# start HOST LOG COMMAND…: runs it in the background. Real hosts have their own processors, so it gets them before other programs.
-start() {
-  on "$1" nice -n -15 setsid sh -c 'echo -15 >/proc/self/autogroup; exec env "$@"' - "${@:3}" >>"$logs/$2.log" 2>&1 &
-}
+# favor HOST COMMAND…: real hosts have their own processors, so this command gets them before other programs.
+favor() { on "$1" nice -n -15 setsid --wait sh -c 'echo -15 >/proc/self/autogroup; exec env "$@"' - "${@:2}"; }
+
+# start HOST LOG COMMAND…: runs it in the background.
+start() { favor "$1" "${@:3}" >>"$logs/$2.log" 2>&1 & }
 
 # signal HOST SIGNAL: sends it to all programs of the host.
 signal() { pgrep --ns "${holder[$1]}" --nslist net | grep -vx "${holder[$1]}" | xargs --no-run-if-empty kill "-$2"; }
@@ -156,7 +157,7 @@ run() {
   local -A exit_code=([passed]=0 [failed]=1 [aborted]=3 [invalid]=4)
   for each in "${drones[@]}"; do [[ " ${running[*]} " == *" $each "* ]] || start_drone "$each"; done
   : >"$server/access.log"
-  record "${exit_code[$1]}" on laptop timeout --signal KILL 600 \
+  record "${exit_code[$1]}" favor laptop timeout --signal KILL 600 \
     orca run "${test:-load.cs}" --redis rediss://redis.test ${wanted:+--quorum "$wanted"} "${@:2}"
   cp "$server/access.log" "$reports/$name"
   compgen -G "$reports/$name/*/report.json" >/dev/null || { fail "it wrote no report"; exit 1; }
