@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Microsoft.Playwright;
 using Orca.TestKit;
 using Orca.Tests.Dashboard;
 using Orca.Tests.Results;
@@ -9,7 +10,7 @@ namespace Orca.DashboardBench;
 internal static class Picture
 {
     private const string Shop = "Orca.Samples.Target";
-    private const string Load = """[{ "rate": 10, "to": 120, "for": "20s" }, { "rate": 120, "for": "50s" }, { "rate": 120, "to": 160, "for": "10s" }, { "rate": 160, "for": "20s" }, { "rate": 160, "to": 10, "for": "20s" }]""";
+    private const string Load = """[{ "rate": 120, "for": "70s" }, { "rate": 120, "to": 160, "for": "10s" }, { "rate": 160, "for": "20s" }, { "rate": 160, "to": 10, "for": "20s" }]""";
 
     /// <summary>Shows a live run, while a new load is dragged.</summary>
     public static async Task DashboardAsync(Bench bench)
@@ -17,7 +18,7 @@ internal static class Picture
         await using var shop = await Bench.StartTargetAsync(_ => WorkAsync(15, 22));
         var requests = bench.Folder.Write("checkout.http", $"GET {shop.Urls.First()}/products\n###\nPOST {shop.Urls.First()}/checkout");
         var page = await bench.Browser.NewPageAsync();
-        await page.SetViewportSizeAsync(1280, 936);
+        await page.SetViewportSizeAsync(1280, 1050);
         await using var orca = bench.Start("run", requests, "--set", $"scenarios.requests.load={Load}", "--drones", "3", "--threshold", "p99 < 400ms", "--threshold", "p50 < 200ms", "--live");
         await page.GotoAsync(await orca.GetAddressAsync());
         await page.UntilAsync("document.documentElement.dataset.until >= 55");
@@ -52,13 +53,13 @@ internal static class Picture
         await TakeAsync(bench, orca, "capacity", 660);
     }
 
-    /// <summary>Shows the result of the README's command: the verdict, the cause with its line, and where the time went.</summary>
+    /// <summary>Shows the result of the README's command: the cause with its line, and where the time went.</summary>
     public static Task DiagnosisAsync(Bench bench) => TakeAsync(
         bench,
         new(bench.Folder.Path, ["dotnet", "run", Repository.PathOf("samples", "diagnose.cs")]),
         "diagnosis",
-        height: 860,
-        lastPart: ".card:has(orca-flame)");
+        height: 2000,
+        parts: ("section:has(orca-flame) > h2", ".card:has(orca-flame)"));
 
     // Each sample prints its address when it listens.
     private static async Task<RunningOrca> StartSampleAsync(Bench bench, string name, int port, params string[] options)
@@ -77,7 +78,7 @@ internal static class Picture
     private static Task WorkAsync(double least, double meanExtra) =>
         Task.Delay(TimeSpan.FromMilliseconds(least - (meanExtra * Math.Log(1 - Random.Shared.NextDouble()))));
 
-    private static async Task TakeAsync(Bench bench, RunningOrca started, string name, int height, string? lastPart = null)
+    private static async Task TakeAsync(Bench bench, RunningOrca started, string name, int height, (string First, string Last)? parts = null)
     {
         await using var orca = started;
         await orca.ExitAsync(TimeSpan.FromMinutes(10));
@@ -87,12 +88,13 @@ internal static class Picture
         await page.SetViewportSizeAsync(1280, height);
         await page.GotoAsync(new Uri(Path.Combine(folder, "report.html")).AbsoluteUri);
         await page.UntilAsync("!document.getElementById('block-run') || document.documentElement.dataset.ready");
-        if (lastPart is not null)
+        Clip? clip = null;
+        if (parts is var (first, last))
         {
-            var box = await page.Locator(lastPart).First.BoundingBoxAsync();
-            await page.SetViewportSizeAsync(1280, (int)(box!.Y + box.Height) + 16);
+            var (top, bottom) = (await page.Locator(first).BoundingBoxAsync(), await page.Locator(last).BoundingBoxAsync());
+            clip = new() { Y = top!.Y - 16, Width = 1280, Height = bottom!.Y + bottom.Height - top.Y + 32 };
         }
 
-        await page.ScreenshotAsync(new() { Path = Repository.PathOf("docs", "images", $"{name}.png") });
+        await page.ScreenshotAsync(new() { Path = Repository.PathOf("docs", "images", $"{name}.png"), Clip = clip });
     }
 }
