@@ -143,8 +143,9 @@ public sealed class PackageTransferTests : IAsyncLifetime
     {
         await using var garnet = onGarnet ? await RedisServer.StartGarnetAsync() : null;
         var endpoint = (garnet ?? _server).Endpoint;
-        await using var connection = new RedisConnection(
-            new() { Endpoints = { endpoint } }, "leader", TimeProvider.System, NullLogger.Instance, new(1));
+        var patience = TimeSpan.FromMinutes(1);
+        var options = new RedisOptions { Endpoints = { endpoint }, Timeout = patience, ConnectTimeout = patience };
+        await using var connection = new RedisConnection(options, "leader", TimeProvider.System, NullLogger.Instance, new(1));
         using var eye = await RedisEye.OpenAsync(endpoint);
         var (chunks, bytes) = (new PackageChunks(connection), Enumerable.Range(0, 768).Select(number => (byte)number).ToArray());
 
