@@ -65,6 +65,13 @@ internal sealed class IssuedToken
         }
     }
 
+    /// <summary>Reads a text, or returns null if it is missing or empty.</summary>
+    public static string? ReadText(JsonElement json, string name) =>
+        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value)
+        && value.ValueKind == JsonValueKind.String && value.GetString() is { Length: > 0 } text
+            ? text
+            : null;
+
     /// <summary>Reads a number, which some providers write as a text.</summary>
     public static double? ReadNumber(JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value)

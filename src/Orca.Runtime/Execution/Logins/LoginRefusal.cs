@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using System.Text.Json;
 
 namespace Orca.Execution.Logins;
 
@@ -14,13 +13,7 @@ internal static class LoginRefusal
     // Only a code such as invalid_grant, because free text could repeat a password.
     private static string? FindCode(string body)
     {
-        var json = IssuedToken.Parse(Encoding.UTF8.GetBytes(body));
-        if (json.ValueKind != JsonValueKind.Object || !json.TryGetProperty("error", out var error))
-        {
-            return null;
-        }
-
-        var code = error.ToString();
-        return code.Length <= 40 && code.Contains('_') && code.All(letter => letter is '_' or (>= 'a' and <= 'z')) ? code : null;
+        var code = IssuedToken.ReadText(IssuedToken.Parse(Encoding.UTF8.GetBytes(body)), "error");
+        return code is { Length: <= 40 } && code.Contains('_') && code.All(letter => letter is '_' or (>= 'a' and <= 'z')) ? code : null;
     }
 }

@@ -140,10 +140,7 @@ internal sealed class ProviderResponse(Uri address, HttpStatusCode status, byte[
     private TokenException Returned(string what, string advice) =>
         new($"{Show(address)} returned {what}.") { Advice = advice, RetryAfter = RetryAfter };
 
-    private string? Text(string name) =>
-        _json.ValueKind == JsonValueKind.Object && _json.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String
-            ? value.GetString() is { Length: > 0 } text ? text : null
-            : null;
+    private string? Text(string name) => IssuedToken.ReadText(_json, name);
 
     private string Quote(string text)
     {
