@@ -36,14 +36,14 @@ internal static class CompilerWait
                 users.From / UsersOfProcessor,
             _ => 0,
         });
-        return needed / plan.Quorum.Min > processors - 1;
+        return OfBusiestDrone(needed, plan) > processors - 1;
     }
 
     /// <summary>Returns whether a drone's share of the rates stays too low to need optimized code, in every stage.</summary>
     public static bool HasLowRates(RunPlan plan)
     {
         var peaks = plan.Scenarios.Select(each => each.Load.Max(stage => stage is RateStage rate ? Math.Max(rate.From, rate.To) : 0));
-        return (double)peaks.Sum() / plan.Quorum.Min < FewestArrivals;
+        return OfBusiestDrone((double)peaks.Sum(), plan) < FewestArrivals;
     }
 
     /// <summary>Returns whether code of an assembly makes users think. That can't be tried out, because a test has effects.</summary>
@@ -54,6 +54,10 @@ internal static class CompilerWait
 
     /// <summary>Returns whether code of an assembly opens a gRPC channel, which speaks HTTP/2 whatever the plan says.</summary>
     public static bool HasGrpc(Assembly assembly) => Calls(assembly, ["ForAddress"]);
+
+    // A location can have a single drone, whatever the quorum is.
+    private static double OfBusiestDrone(double load, RunPlan plan) =>
+        plan.Locations.Length > 1 ? load * plan.Locations.Max(location => location.Share) : load / plan.Quorum.Min;
 
     private static bool Calls(Assembly assembly, string[] methods) => CompiledCode.FindUses(assembly, methods).Count > 0;
 }

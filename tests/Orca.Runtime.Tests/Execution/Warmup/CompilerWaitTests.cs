@@ -54,6 +54,16 @@ public sealed class CompilerWaitTests
         Assert.Equal(isLow, CompilerWait.HasLowRates(PlanOf(ramp) with { Quorum = Quorum.Exactly(drones) }));
     }
 
+    [Theory]
+    [InlineData(0.5, true)]
+    [InlineData(0.9, false)]
+    public void HasLowRates_Locations_JudgesTheLargestShare(double share, bool isLow)
+    {
+        var plan = PlanOf(FakeRun.Open("pay", 1_500, 10)) with { Quorum = Quorum.Exactly(2) };
+
+        Assert.Equal(isLow, CompilerWait.HasLowRates(plan with { Locations = [new("asia", 1 - share), new("europe", share)] }));
+    }
+
     [Fact]
     public void HasPauses_Assembly_TellsWhetherItsCodeThinks()
     {
