@@ -250,7 +250,7 @@ install_npm_into() { install_npm "${@: -1}" "${@:1:$#-1}"; }
 
 # fetch_history COMMIT: completes a shallow clone that lacks the commit.
 fetch_history() {
-  git cat-file -e "$1^{commit}" 2>/dev/null || git fetch --quiet --unshallow
+  git -C "$root" cat-file -e "$1^{commit}" 2>/dev/null || git -C "$root" fetch --quiet --unshallow
 }
 
 # unpack_debian_13 FOLDER PACKAGE…: extracts these packages of Debian 13 into the folder, without their dependencies.

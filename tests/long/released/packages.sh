@@ -4,8 +4,8 @@
 # release_packages COMMIT CONFIGURATION: prints a folder with the packages of that commit.
 release_packages() {
   local commit
-  (cd "${root:?}" && fetch_history "$1") || return
-  commit="$(git -C "$root" rev-parse --verify "$1^{commit}")" || return
+  fetch_history "$1" || return
+  commit="$(git -C "${root:?}" rev-parse --verify "$1^{commit}")" || return
   cached "release-${commit:0:8}-$2" "$(dotnet --version)" pack_release "$commit" "$2"
 }
 
