@@ -30,6 +30,7 @@ await LoadTest.Create(args)
             user.Check("answered", await socket.ReceiveTextAsync(ct) == "hello");
         })
     .Pace("chat", TimeSpan.FromSeconds(0.1))
+    .Plan(plan => plan.WarmUp(TimeSpan.FromSeconds(2)))
     .Threshold("chat p99 < 100ms")
     .Threshold("chat checks.answered > 99%")
     .RunAsync();

@@ -25,6 +25,7 @@ await LoadTest.Create(args)
         var prices = await SseParser.Create(stream).EnumerateAsync(ct).Take(10).CountAsync(ct);
         user.Check("ten prices", prices == 10);
     })
+    .Plan(plan => plan.WarmUp(TimeSpan.FromSeconds(2)))
     .Threshold("prices first.p95 < 500ms")
     .Threshold("prices gap.p99 < 500ms")
     .Threshold("prices checks.'ten prices' > 99%")

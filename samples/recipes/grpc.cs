@@ -30,6 +30,7 @@ await LoadTest.Create(args)
         using var watch = client.Watch(new(), deadline: deadline, cancellationToken: ct);
         await watch.ResponseStream.MoveNext(ct);
     })
+    .Plan(plan => plan.WarmUp(TimeSpan.FromSeconds(2)))
     .Threshold("health p99 < 100ms")
     .Threshold("health first.p95 < 100ms")
     .Threshold("health http.errors < 1%")

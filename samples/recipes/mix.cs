@@ -21,6 +21,7 @@ await LoadTest.Create(args)
             _ => await user.Http.PostAsJsonAsync("/orders", new { product = "tea" }, ct),
         };
     })
+    .Plan(plan => plan.WarmUp(TimeSpan.FromSeconds(2)))
     .Threshold("shop/'GET /products/{id}' p95 < 200ms")
     .Threshold("shop http.errors < 1%")
     .RunAsync();

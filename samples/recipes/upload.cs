@@ -19,6 +19,7 @@ await LoadTest.Create(args)
         var answer = await user.Http.PostAsync("/photos", form, ct);
         user.Check("complete", await answer.Content.ReadAsStringAsync(ct) == "200000");
     })
+    .Plan(plan => plan.WarmUp(TimeSpan.FromSeconds(2)))
     .Threshold("upload p95 < 500ms")
     .Threshold("upload http.errors < 1%")
     .Threshold("upload checks.complete > 99%")
