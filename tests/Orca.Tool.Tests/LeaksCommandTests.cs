@@ -23,8 +23,11 @@ public sealed class LeaksCommandTests : IDisposable
             Directory.GetFiles(_folder.At("out"), "*", SearchOption.AllDirectories).Select(Path.GetFileName).Order());
     }
 
+    [Fact]
+    public Task Leaks_UnknownProcess_SaysWhyAndLeavesNothing() =>
+        Leaks_BadInput_SaysWhyAndLeavesNothing("--diagnose-process 2147483647", "No process has the ID 2147483647");
+
     [Theory]
-    [InlineData("--diagnose-process 2147483647", "No process has the ID 2147483647")]
     [InlineData("--rate 5", "'orca leaks' has no option '--rate'")]
     [InlineData("-n 0", "isn't a number of iterations")]
     public async Task Leaks_BadInput_SaysWhyAndLeavesNothing(string options, string expected)
