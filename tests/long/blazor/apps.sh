@@ -21,7 +21,7 @@ build_app() {
 dotnet_of() {
   local folder
   case "$1" in
-    net8 | net9) folder="$(cached "dotnet-${1#net}" conda install_sdk "${1#net}")" && echo "$folder/sdk/lib/dotnet/dotnet" ;;
+    net8 | net9) folder="$(cached "sdk-${1#net}" conda install_sdk "${1#net}")" && echo "$folder/sdk/lib/dotnet/dotnet" ;;
     net11) folder="$(cached_runtime 11)" && echo "$folder/dotnet" ;;
     *) echo dotnet ;;
   esac
