@@ -58,6 +58,31 @@ public sealed class LivePageTests(Chromium browser) : DashboardSetting, IClassFi
     }
 
     [Fact]
+    public async Task Live_BrowserIsSlowToShowTheEnd_DoesNotConnectAgain()
+    {
+        var orca = Start("run", Target, "--rate", "5", "--for", "4m", "--set", "limits.lateness=10s", "--live");
+        var page = await browser.NewPageAsync();
+        await page.GotoAsync(await orca.GetAddressAsync());
+        await ReachAsync(page, 1);
+
+        // The last event closes the stream. Unpacking it then takes longer than the page waits for news.
+        await page.EvaluateAsync("""
+            () => {
+                const { close } = EventSource.prototype, { json } = Response.prototype;
+                EventSource.prototype.close = function () {
+                    close.call(this);
+                    const delay = new Promise(done => setTimeout(done, 8000));
+                    Response.prototype.json = function () { return delay.then(() => json.call(this)); };
+                };
+            }
+            """);
+        await StopByKeyboardAsync(page);
+
+        await Expect(page.Locator(".verdict")).ToHaveTextAsync("aborted");
+        Assert.Single(browser.Requests, url => url.Contains("/events", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Live_TargetFreezesAndContinues_IsStalledInBetween()
     {
         var orca = Start("run", Target, "--rate", "5", "--for", "4m", "--set", "limits.lateness=10s", "--live");

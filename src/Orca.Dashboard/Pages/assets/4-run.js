@@ -13,6 +13,7 @@ const feed = {
   firstCount: 0,
   width: 0,
   heard: performance.now(),
+  isOver: false,
   showing: Promise.resolve(),
 };
 
@@ -113,6 +114,7 @@ const listen = () => {
   source.onmessage = ({ data, lastEventId }) => {
     const news = JSON.parse(data);
     if (news.isOver) source.close();
+    feed.isOver ||= news.isOver;
     feed.heard = performance.now();
     feed.showing = feed.showing.then(() => showNews(news, lastEventId, source, scope)).catch(reportError);
   };
@@ -124,7 +126,7 @@ const listenFromStart = () => {
 };
 
 const checkSilence = () => {
-  if (!view.live || performance.now() - feed.heard < NO_NEWS_AFTER) return;
+  if (feed.isOver || performance.now() - feed.heard < NO_NEWS_AFTER) return;
   const isRefused = feed.source?.readyState === EventSource.CLOSED;
   if (isRefused) listen();
   if (one('.verdict').textContent !== 'no news') one('.verdict').textContent = 'no news';
