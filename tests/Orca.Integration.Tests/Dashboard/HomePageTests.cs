@@ -3,11 +3,13 @@ using Orca.Results;
 using Orca.Results.Files;
 using Orca.TestKit;
 using Orca.Tests.Results;
+using Orca.Tests.Runs;
 using static Microsoft.Playwright.Assertions;
 
 namespace Orca.Tests.Dashboard;
 
 /// <summary><c>orca dashboard</c> without another server, in a browser.</summary>
+[Collection(MachineAlone.Name)]
 public sealed class HomePageTests(Chromium browser) : DashboardSetting, IClassFixture<Chromium>
 {
     private const string WithMarkup = "</title><img src=x>\"'";

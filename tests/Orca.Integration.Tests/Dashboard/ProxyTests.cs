@@ -6,11 +6,13 @@ using Orca.Results.Files;
 using Orca.TestKit;
 using Orca.TestKit.Servers;
 using Orca.Tests.Results;
+using Orca.Tests.Runs;
 using static Microsoft.Playwright.Assertions;
 
 namespace Orca.Tests.Dashboard;
 
 /// <summary><c>orca dashboard</c> behind nginx, as docs/guide/dashboard.md shows it, and with the probes of deploy.</summary>
+[Collection(MachineAlone.Name)]
 public sealed class ProxyTests(Chromium browser) : DashboardSetting, IClassFixture<Chromium>
 {
     private const string Token = "0123456789abcdef";
