@@ -28,11 +28,11 @@ start_postgres() {
 
 in_redis() { on redis redis-cli --tls --insecure --no-auth-warning -a "$Orca__Redis__Password" "$@"; }
 
-# diagnose VERDICT LIMIT: a visit of eu takes 240 ms on its way.
+# diagnose VERDICT LIMIT [OPTION…]: a visit of eu takes 240 ms on its way.
 diagnose() {
   local drones=(near eu)
-  test="$work/SlowShop/shop.http" run "$1" --target http://shop.test:5080 --rate 20 --for 10s --set grace=4s \
-    --threshold "p99 < $2" --diagnose
+  test="$work/SlowShop/shop.http" run "$1" --target http://shop.test:5080 --rate 20 --for "${duration:-10s}" --set grace=4s \
+    --threshold "p99 < $2" --diagnose "${@:3}"
 }
 
 # while_watched SECONDS COMMAND…: runs the command that long after the watcher has begun.
@@ -46,8 +46,12 @@ case_watched_faults() {
   start_watcher
   while read -r -u 3 fault place; do
     begin "watched_faults/$fault"
-    start_slow_shop --database 'Host=127.0.0.1;Username=postgres' --fault "$fault" --strength 1.8
-    diagnose failed 600ms
+
+    # Without call counting, the JIT doesn't recompile the shop. It would inline some of the methods that the causes must name.
+    DOTNET_TC_CallCounting=0 start_slow_shop --database 'Host=127.0.0.1;Username=postgres' --fault "$fault" --strength 1.8
+
+    # All hosts share the processors, which the new processes can saturate in their first seconds.
+    duration=20s diagnose failed 600ms --set warmUp=8s
     has '.diagnosis.causes[0].kind' "$fault"
     has '.diagnosis.gaps | length' 0
     matches "the cause" "$(report '.diagnosis.causes[0].text')" "$place"
