@@ -1,5 +1,5 @@
-#:sdk Orca.Sdk@2.5.0
-#:package Orca.Blazor@2.5.0
+#:sdk Orca.Sdk@2.6.0
+#:package Orca.Blazor@2.6.0
 
 using System.Diagnostics;
 

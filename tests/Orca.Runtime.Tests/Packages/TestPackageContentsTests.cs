@@ -105,7 +105,7 @@ public sealed class TestPackageContentsTests : IDisposable
         var nuspec = Path.Combine(installed.Folder, "acme.tests.nuspec");
         await File.WriteAllTextAsync(nuspec, (await File.ReadAllTextAsync(nuspec, TestContext.Current.CancellationToken)).Replace("\"Orca.Abstractions\" version=\"2.0.0\"", "\"Orca.Abstractions\" version=\"2.7.0\""), TestContext.Current.CancellationToken);
 
-        Assert.Equal("Acme.Tests 1.0.0 is built against Orca.Abstractions 2.7.0, but this Orca has 2.5.0.", Workshop.OnlyProblem(TestPackageContents.Read(installed)).What);
+        Assert.Equal("Acme.Tests 1.0.0 is built against Orca.Abstractions 2.7.0, but this Orca has 2.6.0.", Workshop.OnlyProblem(TestPackageContents.Read(installed)).What);
     }
 
     [Fact]
