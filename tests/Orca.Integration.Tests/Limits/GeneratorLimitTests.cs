@@ -79,6 +79,7 @@ public sealed class GeneratorLimitTests(HogProgram program) : IClassFixture<HogP
     [InlineData("sockets")]
     [InlineData("sockets at the start")]
     [InlineData("files, caught")]
+    [InlineData("files, but for a gap")]
     public async Task Program_TestUsesUpTheOpenFiles_IsInvalid(string hog) =>
         AssertInvalid(await RunProgramAsync(FewFiles, hog), "open files", "ulimit -n");
 

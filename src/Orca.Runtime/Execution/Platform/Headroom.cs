@@ -199,7 +199,7 @@ internal static class Headroom
         _checkFilesAt = OpenFiles.CanReserve ? 0 : long.MaxValue;
 
         // A limit below what is open already would leave nothing for the engine's own thread.
-        if (OpenFiles.CanReserve && OpenFiles.Left <= 0)
+        if (OpenFiles.CanReserve && !OpenFiles.HasRoomForLoad)
         {
             Volatile.Write(ref _exhausted, LimitKind.OpenFiles);
             return;

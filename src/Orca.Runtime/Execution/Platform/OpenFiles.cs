@@ -45,22 +45,12 @@ internal static partial class OpenFiles
         }
     }
 
-    /// <summary>Gets whether the process can open no more than one file, which is too few for a thread.</summary>
-    public static bool AreUsedUp
-    {
-        get
-        {
-            if (Original.IsNone)
-            {
-                return false;
-            }
+    /// <summary>Gets whether descriptors would be left for threads after <see cref="Reserve"/>.</summary>
+    /// <remarks><see cref="Left"/> can't tell, because it takes the gap that one closed file leaves for the end of those in use.</remarks>
+    public static bool HasRoomForLoad => CanOpen(KeptFromLoad - Reserved + 1, below: (int)Original.Soft - Reserved);
 
-            var (first, second) = (Open("/dev/null", 0), Open("/dev/null", 0));
-            _ = Close(first);
-            _ = Close(second);
-            return second < 0;
-        }
-    }
+    /// <summary>Gets whether the process can open no more than one file, which is too few for a thread.</summary>
+    public static bool AreUsedUp => !Original.IsNone && !CanOpen(2, below: int.MaxValue);
 
     /// <summary>Returns why Orca can't start in this process, or null. It loads few assemblies, as each takes two files.</summary>
     public static string? RefuseStart() => Original.IsNone || Original.Soft >= LeastToStart
@@ -110,6 +100,14 @@ internal static partial class OpenFiles
         {
             Original.Set(Resource);
         }
+    }
+
+    private static bool CanOpen(int count, int below)
+    {
+        var file = Open("/dev/null", 0);
+        var can = file >= 0 && file < below && (count == 1 || CanOpen(count - 1, below));
+        _ = Close(file);
+        return can;
     }
 
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
