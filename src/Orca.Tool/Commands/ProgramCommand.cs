@@ -54,13 +54,12 @@ internal static class ProgramCommand
             return output.Problem(unreachable);
         }
 
-        if (ProjectInputs.IsFile(program.Name) && output.Json
-            && await DotnetCommand.BuildAsync(program.Name, [], ct).ConfigureAwait(false) is ( > 0, var errors))
+        if (!(await GetCommandAsync(program.Name, inputs, output.Json, ct).ConfigureAwait(false)).TryGet(out var start, out var errors))
         {
-            return output.Problem(new($"Building {program.Name} failed: {DotnetCommand.Errors(errors)}"));
+            return output.Problems(errors);
         }
 
-        string[] command = [.. await GetCommandAsync(program.Name, inputs, output.Json, ct).ConfigureAwait(false), .. arguments];
+        string[] command = [.. start, .. arguments];
         var environment = new Dictionary<string, string>
         {
             [StartingTool.Variable] = Path.Combine(AppContext.BaseDirectory, "Orca.Elasticsearch.dll"),
@@ -88,7 +87,25 @@ internal static class ProgramCommand
 
         return await reaching.ConfigureAwait(false) is { } away
             ? output.Problem(away)
-            : await RunAsync(new("dotnet", command), environment, ct).ConfigureAwait(false);
+            : await RunProgramAsync(command, environment, inputs, output, ct).ConfigureAwait(false);
+    }
+
+    // 'dotnet run' also exits with 1 if its build fails. Building first would tell the two apart, but delay each run by seconds.
+    private static async Task<int> RunProgramAsync(
+        string[] command, Dictionary<string, string> environment, Lazy<ProjectInputs> inputs, CommandOutput output, CancellationToken ct)
+    {
+        var running = RunAsync(new("dotnet", command), environment, ct);
+        var built = command is ["run", "--file", _, "--", ..] ? inputs.Value : null;
+        var fingerprint = built?.Fingerprint;
+        var code = await running.ConfigureAwait(false);
+        if (code != ExitCode.Failed || built is null || ProjectInputs.Find(built.Project).Fingerprint != fingerprint)
+        {
+            return code;
+        }
+
+        return await BuiltProgram.BuildAsync(built.Project, [], ct).ConfigureAwait(false) is null
+            ? code
+            : output.Problem(new($"{Path.GetFileName(built.Project)} doesn't build.") { Advice = "Fix the errors above." });
     }
 
     private static async Task<Outcome<PackedProject>> DeliverAsync(ProjectInputs inputs, bool isPushed, string? feed, CancellationToken ct)
@@ -121,16 +138,17 @@ internal static class ProgramCommand
         }
     }
 
-    private static async Task<string[]> GetCommandAsync(string program, Lazy<ProjectInputs> inputs, bool writesJson, CancellationToken ct)
+    private static async Task<Outcome<string[]>> GetCommandAsync(
+        string program, Lazy<ProjectInputs> inputs, bool writesJson, CancellationToken ct)
     {
-        if (ProjectInputs.IsFile(program))
+        if (!ProjectInputs.IsFile(program))
         {
-            // A build would write the compiler's warnings into the JSON.
-            return writesJson ? ["run", "--file", program, "--no-build", "--"] : ["run", "--file", program, "--"];
+            return await BuiltProgram.GetCommandAsync(inputs.Value, ct).ConfigureAwait(false);
         }
 
-        var built = await BuiltProgram.GetAsync(inputs.Value, ct).ConfigureAwait(false);
-        return built is null ? ["run", "--project", program, "--"] : [built];
+        // A build would write the compiler's warnings into the JSON.
+        string[] command = writesJson ? ["run", "--file", program, "--no-build", "--"] : ["run", "--file", program, "--"];
+        return writesJson && await BuiltProgram.BuildAsync(program, [], ct).ConfigureAwait(false) is { } problem ? problem : command;
     }
 
     private static Problem? Check(RunSource program, ParseResult parsed, string? push) =>

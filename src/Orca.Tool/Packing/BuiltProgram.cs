@@ -5,26 +5,36 @@ namespace Orca.Tool.Packing;
 /// <summary>Finds the program that a project was built to, and builds it only if the project has changed.</summary>
 internal static class BuiltProgram
 {
-    /// <summary>Returns the path of the program's assembly, or null if the build fails or doesn't create exactly one program.</summary>
-    public static async Task<string?> GetAsync(ProjectInputs inputs, CancellationToken ct)
+    /// <summary>Returns the arguments with which <c>dotnet</c> starts the program, or the errors of its build.</summary>
+    public static async Task<Outcome<string[]>> GetCommandAsync(ProjectInputs inputs, CancellationToken ct)
     {
         var folder = Path.GetDirectoryName(inputs.Project)!;
         var record = Path.Combine(folder, "obj", "orca.inputs");
         var built = Find(folder);
         if (built is null || inputs.HasUnknownFiles || !IsCurrent(built, inputs, record))
         {
-            var (exitCode, _) = await DotnetCommand.BuildAsync(inputs.Project, inputs.GetBuildOptions(record), ct).ConfigureAwait(false);
-            built = exitCode == 0 ? Find(folder) : null;
+            if (await BuildAsync(inputs.Project, inputs.GetBuildOptions(record), ct).ConfigureAwait(false) is { } problem)
+            {
+                return problem;
+            }
+
+            built = Find(folder);
         }
 
-        if (built is not null)
+        if (built is null)
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(record)!);
-            await File.WriteAllTextAsync(record, inputs.Fingerprint, ct).ConfigureAwait(false);
+            return new[] { "run", "--project", inputs.Project, "--" };
         }
 
-        return built;
+        Directory.CreateDirectory(Path.GetDirectoryName(record)!);
+        await File.WriteAllTextAsync(record, inputs.Fingerprint, ct).ConfigureAwait(false);
+        return new[] { built };
     }
+
+    public static async Task<Problem?> BuildAsync(string program, string[] options, CancellationToken ct) =>
+        await DotnetCommand.BuildAsync(program, options, ct).ConfigureAwait(false) is (not 0, var errors)
+            ? new($"Building {program} failed: {DotnetCommand.Errors(errors)}")
+            : null;
 
     // Only times can judge a build that somebody else has made since the record.
     private static bool IsCurrent(string built, ProjectInputs inputs, string record)

@@ -73,8 +73,9 @@ public sealed class BuiltProgramTests : IDisposable
 
     private async Task<string[]> GetAsync()
     {
-        var built = await BuiltProgram.GetAsync(ProjectInputs.Find(_folder.At("Load.csproj")), TestContext.Current.CancellationToken);
-        Assert.Equal(Path.GetFullPath(_folder.At("bin/Debug/net10.0/Load.dll")), built);
+        var inputs = ProjectInputs.Find(_folder.At("Load.csproj"));
+        Assert.True((await BuiltProgram.GetCommandAsync(inputs, TestContext.Current.CancellationToken)).TryGet(out var command, out _));
+        Assert.Equal([Path.GetFullPath(_folder.At("bin/Debug/net10.0/Load.dll"))], command);
         return File.ReadAllLines(_folder.At("obj/builds.txt"));
     }
 }
