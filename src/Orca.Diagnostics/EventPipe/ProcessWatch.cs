@@ -52,7 +52,7 @@ internal sealed class ProcessWatch
     public static async Task<Outcome<ProcessWatch>> StartAsync(
         LocalProcess process, string name, ObservationSink model, TimeProvider clock, CancellationToken ct)
     {
-        if (OperatingSystem.IsWindows() && ProcessSearch.CheckOnWindows(process, [.. ProcessSearch.FindDotnet()]) is { } problem)
+        if (OperatingSystem.IsWindows() && ProcessSearch.CheckOnWindows(process, ProcessSearch.FindDotnet()) is { } problem)
         {
             return problem;
         }

@@ -30,7 +30,7 @@ internal sealed record LocalHeaps(List<ProcessHeap> Found, List<MissingProcess> 
 
         if (OperatingSystem.IsWindows())
         {
-            var unfit = found.Select(process => ProcessSearch.CheckOnWindows(process, [.. ProcessSearch.FindDotnet()]));
+            var unfit = found.Select(process => ProcessSearch.CheckOnWindows(process, ProcessSearch.FindDotnet()));
             missing.AddRange(unfit.OfType<Problem>().Select(problem => new MissingProcess(null, problem)));
         }
 

@@ -34,7 +34,11 @@ internal static class ProcessSearch
                 : new Problem($"No process has the ID {id}.") { Advice = List(FindDotnet()) };
         }
 
-        var all = FindDotnet().ToList();
+        if (FindDotnet() is not { } all)
+        {
+            return new Problem($"This system can't list its .NET processes, such as '{text}'.") { Advice = "Name it by its ID." };
+        }
+
         if (!all.Exists(process => IsSameName(process.Name, text)))
         {
             all.AddRange(await SharedSockets.FindAsync(clock, ct).ConfigureAwait(false));
@@ -84,8 +88,8 @@ internal static class ProcessSearch
 
     /// <summary>Says why a process can't be watched, or returns null. On Windows, connecting would wait for its pipe to appear.</summary>
     /// <param name="process">The process.</param>
-    /// <param name="dotnet">The processes that have a diagnostics pipe.</param>
-    public static Problem? CheckOnWindows(LocalProcess process, IReadOnlyList<LocalProcess> dotnet)
+    /// <param name="dotnet">The processes that have a diagnostics pipe, or null if they are unknown.</param>
+    public static Problem? CheckOnWindows(LocalProcess process, IReadOnlyList<LocalProcess>? dotnet)
     {
         if (process.Id == WindowsKernel)
         {
@@ -95,7 +99,7 @@ internal static class ProcessSearch
             };
         }
 
-        return dotnet.Any(other => other.Id == process.Id) ? null : NotDotnet(process);
+        return dotnet is null || dotnet.Any(other => other.Id == process.Id) ? null : NotDotnet(process);
     }
 
     public static Problem NotDotnet(LocalProcess process) => new($"{process} isn't a .NET process, or its diagnostics are switched off.")
@@ -173,13 +177,29 @@ internal static class ProcessSearch
         Path.GetExtension(name).ToUpperInvariant() is ".DLL" or ".EXE" ? name[..^".dll".Length] : name;
 
     // A process that is killed leaves the file of its socket behind, and another process or a thread can get its ID.
-    public static IEnumerable<LocalProcess> FindDotnet() =>
-        FindAll(DiagnosticsClient.GetPublishedProcesses().Union(FindInProc())).Where(process => !process.LacksDiagnostics);
+    // Returns null if the system can't list them.
+    public static List<LocalProcess>? FindDotnet(Func<IEnumerable<int>>? listPublished = null)
+    {
+        var ids = FindInProc().ToList();
+        try
+        {
+            ids.InsertRange(0, (listPublished ?? DiagnosticsClient.GetPublishedProcesses)());
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or DiagnosticsClientException)
+        {
+            if (ids.Count == 0)
+            {
+                return null;
+            }
+        }
+
+        return [.. FindAll(ids.Distinct()).Where(process => !process.LacksDiagnostics)];
+    }
 
     // In another container, a process has its socket in another temporary folder.
     private static IEnumerable<int> FindInProc() => LocalProcess.ListProc().Where(id => new LocalProcess(id, "").HasRuntime);
 
-    private static string List(IEnumerable<LocalProcess> dotnet) => dotnet.Where(one => !one.IsOrca).Take(10).ToList() is [_, ..] running
+    private static string List(IEnumerable<LocalProcess>? dotnet) => dotnet?.Where(one => !one.IsOrca).Take(10).ToList() is [_, ..] running
         ? $"These .NET processes run: {string.Join(", ", running.Select(one => one.Id == 0 ? one.Name : $"{one.Name} ({one.Id})"))}."
         : "Start the service first.";
 

@@ -24,7 +24,7 @@ internal static class SharedSockets
 
         using var timeout = new CancellationTokenSource(Timeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
-        var sockets = Directory.EnumerateFiles(Path.GetTempPath(), "dotnet-diagnostic-*-socket")
+        var sockets = Directory.EnumerateFiles(Path.GetTempPath(), "dotnet-diagnostic-*-socket", new EnumerationOptions())
             .Where(path => !LocalProcess.OwnsSocket(path))
             .OrderByDescending(File.GetLastWriteTimeUtc).Take(MaxSockets);
         var found = await Task.WhenAll(sockets.Select(path => AskAsync(path, either.Token))).ConfigureAwait(false);

@@ -16,6 +16,15 @@ public sealed class ProcessSearchTests
         Assert.EndsWith($"These .NET processes run: w3wp ({int.MaxValue}).", kernel.Advice);
         Assert.StartsWith("If it is a proxy", ProcessSearch.CheckOnWindows(new(80, "nginx"), dotnet)!.Advice);
         Assert.Null(ProcessSearch.CheckOnWindows(dotnet[0], dotnet));
+        Assert.Null(ProcessSearch.CheckOnWindows(dotnet[0], dotnet: null));
+    }
+
+    [Fact]
+    public void FindDotnet_SystemCannotListTheEndpoints_FallsBackToProc()
+    {
+        var found = ProcessSearch.FindDotnet(() => throw new DirectoryNotFoundException());
+
+        Assert.Equal(OperatingSystem.IsLinux() ? true : null, found?.Exists(process => process.Id == Environment.ProcessId));
     }
 
     [Theory]
