@@ -8,7 +8,7 @@ namespace Orca.Tests.Tool;
 public sealed class SystemProxyTests
 {
     [Theory]
-    [InlineData("http://shop.example/a --rate 2 --for 1s", 2)]
+    [InlineData("http://shop.example/a --iterations 2", 2)]
     [InlineData("https://localhost:PORT/ --rate 1000 --for 5s", 0)]
     public async Task Run_ShortOrLongWarmUp_SendsTheProxyOnlyTheLoad(string load, int proxied)
     {
@@ -58,7 +58,7 @@ public sealed class SystemProxyTests
     {
         using var folder = new TempFolder();
         var run = await OrcaProcess.RunProgramAsync(
-            OrcaProcess.Program, folder.Path, $"run {target} --rate 2 --for 1s --json {RunOptionsTests.AnySpeed}".Split(' '),
+            OrcaProcess.Program, folder.Path, $"run {target} --iterations 2 --json {RunOptionsTests.AnySpeed}".Split(' '),
             ("http_proxy", proxy), ("https_proxy", proxy), ("no_proxy", noProxy));
         return JsonElement.Parse(run.Output);
     }
