@@ -171,6 +171,7 @@ public sealed class CsvFileTests
     });
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Fuzz_MutatedFile_IsReadOrExplainedInOneLine() => Fuzz.Run(2000, random =>
     {
         var text = Fuzz.Mutate(random, "sep=;\nTitle;;\nname;price;day\nA;1,5;04.03.2026\n", "name,\"price\",day,\r\n\"a\"\"\nb\",\"1,000\",3/4/2026,\r\n,,", "name\tprice|day");

@@ -51,6 +51,7 @@ public sealed partial class JsonRowsTests
     public void Read_WrongRow_NamesPlaceAndCause(string text, string message) => Assert.StartsWith($"f.jsonl{message}", Assert.Throws<DataFileException>(() => Read<Item>(text)).Message);
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Fuzz_MutatedFile_IsReadOrExplainedInOneLine() => Fuzz.Run(2000, random =>
     {
         var text = Fuzz.Mutate(random, Nested, $"[\n{Nested},\n{Nested}]", "{\"items\":null,\"paid\":true,\"count\":3.0}\n/* a */\n{}");

@@ -11,8 +11,8 @@ public sealed class ActionTests
 
     [Theory]
     [InlineData(Mode.PerPage, "/counter")]
-    [InlineData(Mode.Global, "/counter")]
-    [InlineData(Mode.PerPage, "/classic")]
+    [InlineData(Mode.Global, "/counter", Traits = ["Duration", "Slow"])]
+    [InlineData(Mode.PerPage, "/classic", Traits = ["Duration", "Slow"])]
     public async Task Click_MoreOftenThanTheServerBuffersBatches_ShowsEachCount(Mode mode, string address)
     {
         await using var server = await Server.StartAsync(mode);
@@ -32,6 +32,7 @@ public sealed class ActionTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Form_WithEachKindOfField_ReachesTheServersModel()
     {
         await using var server = await Server.StartAsync();
@@ -45,6 +46,7 @@ public sealed class ActionTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Keys_TypedAndPressed_ReachTheirHandlersOneByOne()
     {
         await using var server = await Server.StartAsync();
@@ -61,6 +63,7 @@ public sealed class ActionTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Files_UpAndDown_TravelWhole()
     {
         await using var server = await Server.StartAsync();
@@ -82,6 +85,7 @@ public sealed class ActionTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Click_ByRowTextOrSelector_BubblesUnlessItIsStopped()
     {
         await using var server = await Server.StartAsync();
@@ -105,6 +109,7 @@ public sealed class ActionTests
     [InlineData("Print", "'Print' on /counter reaches no handler, link, or form.")]
     [InlineData("Count: 0, live", "'Count: 0, live' on /counter reaches no handler, link, or form.")]
     [InlineData("Ad", "No link or button 'Ad' on /counter. It has 'Add',")]
+    [Trait("Duration", "Slow")]
     public async Task Click_WithoutAnEffect_Fails(string text, string message)
     {
         await using var server = await Server.StartAsync();
@@ -117,6 +122,7 @@ public sealed class ActionTests
     [Theory]
     [InlineData(null)]
     [InlineData("Saved")]
+    [Trait("Duration", "Slow")]
     public async Task Form_WithValidationMessages_IsRefusedEachTime(string? until)
     {
         await using var server = await Server.StartAsync();
@@ -141,6 +147,7 @@ public sealed class ActionTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Dialog_ThatAHandlerAwaits_EndsTheClickAndTakesTheNext()
     {
         await using var server = await Server.StartAsync();
@@ -156,6 +163,7 @@ public sealed class ActionTests
     [Theory]
     [InlineData(Mode.PerPage, "GET /counter, GET /order, GET /counter")]
     [InlineData(Mode.Global, "GET /counter")]
+    [Trait("Duration", "Slow")]
     public async Task Links_WithinTheApplication_KeepTheCircuit(Mode mode, string loads)
     {
         await using var server = await Server.StartAsync(mode);
@@ -177,6 +185,7 @@ public sealed class ActionTests
     [InlineData(Mode.PerPage, "Prevented", "/events")]
     [InlineData(Mode.PerPage, "Too late", "/about")]
     [InlineData(Mode.Global, "Too late", "/events")]
+    [Trait("Duration", "Slow")]
     public async Task Link_WithPreventDefault_StaysUnlessItIsEnhanced(Mode mode, string text, string path)
     {
         await using var server = await Server.StartAsync(mode);
@@ -191,6 +200,7 @@ public sealed class ActionTests
     [Theory]
     [InlineData(Mode.PerPage)]
     [InlineData(Mode.Global)]
+    [Trait("Duration", "Slow")]
     public async Task Fragments_OfAddressesAndLinks_AreTreatedAsInABrowser(Mode mode)
     {
         await using var server = await Server.StartAsync(mode);
@@ -206,6 +216,7 @@ public sealed class ActionTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EnterAndStreams_InTheirRareForms_DoWhatABrowserDoes()
     {
         await using var server = await Server.StartAsync();
@@ -222,6 +233,7 @@ public sealed class ActionTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Navigation_WithAGuardOrAForcedLoad_DoesWhatTheServerSays()
     {
         await using var server = await Server.StartAsync(Mode.Global);
@@ -239,6 +251,7 @@ public sealed class ActionTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Form_WithoutAHandler_IsPostedWithItsToken()
     {
         await using var server = await Server.StartAsync();

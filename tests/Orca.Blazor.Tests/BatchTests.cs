@@ -12,6 +12,7 @@ using Orca.Tests.App;
 namespace Orca.Tests;
 
 // Blazor's own renderer and writer make the batches.
+[Trait("Duration", "Slow")]
 public sealed class BatchTests
 {
     private static readonly Uri Address = new("http://shop.example/");
@@ -57,7 +58,6 @@ public sealed class BatchTests
     }
 
     [Fact]
-    [Trait("Duration", "Slow")]
     public void Batch_ThatRepeatsAFrameWithoutEnd_IsRefused()
     {
         // One component with 100,000 edits, each of which inserts a region of 100,000 frames that show nothing.

@@ -7,6 +7,7 @@ using Orca.Tests.App;
 
 namespace Orca.Tests;
 
+[Trait("Duration", "Slow")]
 public sealed class CircuitTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -105,7 +106,6 @@ public sealed class CircuitTests
     }
 
     [Fact]
-    [Trait("Duration", "Slow")]
     public async Task Circuit_WithoutRoots_EndsAndAnotherStartsLater()
     {
         await using var server = await Server.StartAsync();

@@ -2,6 +2,7 @@ using Orca.Tests.App;
 
 namespace Orca.Tests;
 
+[Trait("Duration", "Slow")]
 public sealed class FormTests
 {
     /// <summary>Gets what a user does, the handlers that Chromium runs, as its own tests check, and those that Orca runs.</summary>

@@ -3,6 +3,7 @@ using Orca.Tests.App;
 namespace Orca.Tests;
 
 // A busy machine can only make these times longer. The long part 'blazor' holds them within a tenth.
+[Trait("Duration", "Slow")]
 public sealed class TimeTests
 {
     // A histogram keeps three digits.
@@ -79,7 +80,6 @@ public sealed class TimeTests
     }
 
     [Fact]
-    [Trait("Duration", "Slow")]
     public async Task Timer_ThatNeverStops_IsAcknowledgedAndWarnedOf()
     {
         await using var server = await Server.StartAsync();
@@ -100,7 +100,6 @@ public sealed class TimeTests
     [Theory]
     [InlineData("Ready", "/delays showed 'Ready' before 'Nothing', and hasn't changed within 3 s. Wait for a new text.")]
     [InlineData("Done", "No text 'Done' on /delays within 3 s. The last action changed no text. The page shows 'Await")]
-    [Trait("Duration", "Slow")]
     public async Task Until_ThatNoChangeShows_FailsAtTheTimeout(string until, string message)
     {
         await using var server = await Server.StartAsync();

@@ -47,6 +47,7 @@ public sealed class FileTests : HostedDashboard
     [InlineData("""{ "package": "./shop.http" }""", "package", "Choose it under File.")]
     [InlineData("""{ "package": "other/load-test.cs" }""", "package", "orca run FILE --live")]
     [InlineData("""{ "package": "Acme.http" }""", "package", "orca run FILE --live")]
+    [Trait("Duration", "Slow")]
     public async Task Start_UnfitFile_SaysWhyBesideItsField(string form, string field, string words) =>
         Assert.Contains(words, await RejectAsync(JsonNode.Parse(form)!.AsObject(), field), StringComparison.Ordinal);
 

@@ -69,6 +69,7 @@ public sealed class HistoryTests : HostedDashboard
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Report_WithAnyLineChanged_BreaksNoPage()
     {
         var (random, lines) = (new Random(31), Json.Split('\n'));
@@ -109,6 +110,7 @@ public sealed class HistoryTests : HostedDashboard
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Report_OfALongRun_LooksAsFromItsJsonAlone()
     {
         var run = RichReport.Make(seconds: 130, steps: 20);
@@ -163,6 +165,7 @@ public sealed class HistoryTests : HostedDashboard
     [InlineData("?q=pr=4", 1)]
     [InlineData("?q=SOAK+failed", 20)]
     [InlineData("?plan=none", 0)]
+    [Trait("Duration", "Slow")]
     public async Task History_Filtered_ShowsOnePageOfTheMatches(string query, int rows)
     {
         for (var i = 0; i < 60; i++)

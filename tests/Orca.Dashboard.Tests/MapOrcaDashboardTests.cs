@@ -27,6 +27,7 @@ public sealed class MapOrcaDashboardTests : HostedDashboard
     [InlineData("guest", 403, 403)]
     [InlineData("developer", 200, 403)]
     [InlineData("tester", 200, 200)]
+    [Trait("Duration", "Slow")]
     public async Task User_WithARole_GetsTheRightsOfThePolicies(string role, int looking, int operating)
     {
         Client.DefaultRequestHeaders.Authorization = new("Bearer", (await Client.GetFromJsonAsync<AccessTokenResponse>($"/sign-in/{role}", Ct))!.AccessToken);

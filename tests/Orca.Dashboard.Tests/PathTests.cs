@@ -55,6 +55,7 @@ public sealed class PathTests : HostedDashboard
 }
 
 /// <summary>An application that embeds the dashboard, behind a proxy that adds a path.</summary>
+[Trait("Duration", "Slow")]
 public sealed class EmbeddedPathTests : HostedDashboard
 {
     [Theory]

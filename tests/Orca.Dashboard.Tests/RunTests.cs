@@ -8,6 +8,7 @@ using Orca.TestKit;
 namespace Orca.Tests.Dashboard;
 
 /// <summary>Runs that a script checks, starts, follows, and stops.</summary>
+[Trait("Duration", "Slow")]
 public sealed class RunTests : HostedDashboard
 {
     private static readonly TestPackage Package = TestPackage.WithTest("Acme.Shop").File("orca.warm.json", """{ "warmUp": "1m" }""").File("orca.json", """

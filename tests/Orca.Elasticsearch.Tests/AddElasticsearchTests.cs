@@ -39,6 +39,7 @@ public sealed class AddElasticsearchTests
     [InlineData("UserName", "me", "Orca:Elasticsearch:UserName needs Password, and the other way round. Set both.")]
     [InlineData("Fingerprint", "12:34", "Orca:Elasticsearch:Fingerprint is '12:34', but a SHA-256 fingerprint has 64 hexadecimal digits.")]
     [InlineData("CaFile", "/no/such.pem", "Orca:Elasticsearch:CaFile is '/no/such.pem', which can't be read:")]
+    [Trait("Duration", "Slow")]
     public async Task RunOrcaAsync_InvalidOption_ReturnsOneProblem(string option, string value, string expected)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());

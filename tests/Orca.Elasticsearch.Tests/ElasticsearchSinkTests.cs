@@ -15,6 +15,7 @@ public sealed class ElasticsearchSinkTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_ServerWithoutTemplates_StoresEachDocumentOnce()
     {
         await using var server = await FakeElasticsearch.StartAsync();
@@ -49,6 +50,7 @@ public sealed class ElasticsearchSinkTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_LargeRequestsRejected_SendsSmallerOnes()
     {
         using var isEnding = new ManualResetEventSlim();
@@ -71,6 +73,7 @@ public sealed class ElasticsearchSinkTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_RequestsTooLarge_SendsSmallerOnes()
     {
         await using var server = new FakeElasticsearch { MostBytes = 20_000 };
@@ -84,6 +87,7 @@ public sealed class ElasticsearchSinkTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_SomeDocumentsRejectedForNow_SendsOnlyThoseAgain()
     {
         await using var server = await FakeElasticsearch.StartAsync();
@@ -172,6 +176,7 @@ public sealed class ElasticsearchSinkTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_CredentialsRejected_KeepsDocumentsForReplay()
     {
         await using var server = new FakeElasticsearch { Authorization = "ApiKey aWQ6a2V5" };
@@ -228,6 +233,7 @@ public sealed class ElasticsearchSinkTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_SeveralNodesAndOneDown_UsesOthers()
     {
         await using var server = await FakeElasticsearch.StartAsync();
@@ -243,6 +249,7 @@ public sealed class ElasticsearchSinkTests
     [InlineData(true, "127.0.0.1", true)]
     [InlineData(true, "192.0.2.1", false)]
     [InlineData(false, "127.0.0.1", false)]
+    [Trait("Duration", "Slow")]
     public async Task EndAsync_OwnAuthority_TrustsItsCertificatesForTheirAddresses(bool isTrusted, string address, bool stores)
     {
         using var authority = Certificates.Authority();

@@ -3,6 +3,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Elasticsearch;
 
+[Trait("Duration", "Slow")]
 public sealed class KibanaDashboardsTests
 {
     [Theory]

@@ -55,6 +55,7 @@ public sealed class RunDocumentsTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Create_Report_ContainsItsFigures()
     {
         var (documents, report) = CreateSample();

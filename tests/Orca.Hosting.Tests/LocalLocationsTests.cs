@@ -14,6 +14,7 @@ public sealed class LocalLocationsTests
     [Theory]
     [InlineData(1, 2)]
     [InlineData(3, 3)]
+    [Trait("Duration", "Slow")]
     public async Task RunAsync_NoSwarm_GivesEachLocationDronesAndJustEnoughRows(int asked, int drones)
     {
         using var folder = new TempFolder();

@@ -18,6 +18,7 @@ public sealed class SecretTests : IDisposable
     private readonly LogLines _log = new();
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_TestUsesSecretsEverywhere_GetsThemButNoFileOrLogHasThem()
     {
         var received = "";
@@ -52,6 +53,7 @@ public sealed class SecretTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_SetUpThrowsWithAPassword_HidesIt()
     {
         var result = await RunAsync(LoadTest.Create().SetUp(_ => throw new IOException("rejected S3cretToo")).Scenario("visit", Twice, (_, _) => ValueTask.CompletedTask));

@@ -6,6 +6,7 @@ using Orca.TestKit;
 namespace Orca.Tests.Hosting;
 
 /// <summary>Stages that follow each other, with a real leader and a real drone in this process.</summary>
+[Trait("Duration", "Slow")]
 public sealed class StageOrderTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Orca.Tests.Witnessed;
 
 namespace Orca.Tests;
 
+[Trait("Duration", "Slow")]
 public sealed class AssetTests
 {
     [Fact]

@@ -2,6 +2,7 @@ using Orca.Tests.Witnessed;
 
 namespace Orca.Tests;
 
+[Trait("Duration", "Slow")]
 public sealed class BlazorTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests;
 
+[Trait("Duration", "Slow")]
 public sealed class CallListTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -34,6 +34,7 @@ public sealed class CompressionTests
     [Theory]
     [InlineData(0.01, 0)]
     [InlineData(1, 1)]
+    [Trait("Duration", "Slow")]
     public async Task Think_BetweenTwoFields_CompressesAfterASecondAndSendsBoth(double seconds, int expected)
     {
         var text = string.Concat(Enumerable.Repeat("<p>Grüner Tee</p>", 1000));

@@ -6,6 +6,7 @@ using Orca.Pages.Html;
 namespace Orca.Tests;
 
 /// <summary>What the generated pages leave out: actions that Orca can't send, those that need no script, and refusals.</summary>
+[Trait("Duration", "Slow")]
 public sealed class LibraryTests
 {
     [Theory]

@@ -24,6 +24,7 @@ public sealed class LimitTests
     [InlineData("<a", " a#", 100_000, "1,000 attributes in one tag")]
     [InlineData("", "<br a=#>", 700_000, "50 MB of memory for its elements", 5)]
     [InlineData("<meta http-equiv=refresh content=0>", "", 0, "20 refreshes in a row")]
+    [Trait("Duration", "Slow")]
     public async Task Page_BeyondALimit_FailsOnlyItsIteration(string start, string part, int times, string limit, int seconds = 1)
     {
         var block = Encoding.ASCII.GetBytes(
@@ -65,6 +66,7 @@ public sealed class LimitTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Text_ThatLooksLikeMarkup_StaysTextInEveryFile()
     {
         using var folder = new TempFolder();

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 namespace Orca.Tests;
 
 /// <summary>The members that recorded tests are written with.</summary>
+[Trait("Duration", "Slow")]
 public sealed class RecordedCallTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Orca.Pages.Html;
 
 namespace Orca.Tests;
 
+[Trait("Duration", "Slow")]
 public sealed class RefusalTests
 {
     private const string Note = "<form method=post><input name=a><button>Go</button>";

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 namespace Orca.Tests;
 
 /// <summary>Links and forms that work without their library: the report warns just when <c>http.libraries</c> changes a request.</summary>
+[Trait("Duration", "Slow")]
 public sealed class SkippedLibraryTests
 {
     private const string Turbo = "<script src=/assets/turbo.min-1a2b.js></script>";

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Orca.Tests;
 
+[Trait("Duration", "Slow")]
 public sealed class TurboTests
 {
     private const string Script = "<script src=/turbo.js></script>";

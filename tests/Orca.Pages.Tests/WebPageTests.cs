@@ -28,6 +28,7 @@ public sealed class WebPageTests
     public Task PublicApi_AsBuilt_MatchesSnapshot() => Verify(PublicApi.Of(typeof(WebPage).Assembly));
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Actions_ByWhatAPersonSees_AreSentAndNamedAsSteps()
     {
         await using var site = await Site.StartAsync(
@@ -51,6 +52,7 @@ public sealed class WebPageTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Actions_ThatCannotBeDone_SayWhatThePageHas()
     {
         await using var site = await Site.StartAsync(("GET /", "/shop"), ("GET /shop", Shop));
@@ -79,6 +81,7 @@ public sealed class WebPageTests
     [InlineData("<p>Tea<p>Tea", "Since the last action, it shows 'Tea'.")]
     [InlineData("", "Since the last action, it has only lost 'Tea'.")]
     [InlineData("<p>Tea", "The last action changed no text. The page shows 'Go Tea'.")]
+    [Trait("Duration", "Slow")]
     public async Task EnsureText_AfterAClick_QuotesWhatChangedAndNotTheMenu(string after, string message)
     {
         const string Top = "<nav>Home Downloads</nav><div><a href=/b>Go</a></div>";
@@ -96,6 +99,7 @@ public sealed class WebPageTests
     [InlineData("<input type=hidden name=b>", false)]
     [InlineData("<input name=b><button>Go</button>", false)]
     [InlineData("<input name=b>", true)]
+    [Trait("Duration", "Slow")]
     public async Task Form_ResetAndSentWithEnter_HasItsDefaultsAndWarnsIfABrowserWouldNot(string others, bool warns)
     {
         await using var site = await Site.StartAsync(("GET /", $"<form><input name=a value=old><input type=reset value=Clear>{others}"));
@@ -116,6 +120,7 @@ public sealed class WebPageTests
     [InlineData("""<button name=b onclick='W(new WebForm_PostBackOptions("b", "", true, "", "", false, false))'>Go""",
         "&__EVENTARGUMENT=&b=")]
     [InlineData("""<select name=s onchange="setTimeout('__doPostBack(\'s\',\'\')', 0)"><option>1<option>2""", "s&__EVENTARGUMENT=&s=2")]
+    [Trait("Duration", "Slow")]
     public async Task PostBack_OfWebForms_NamesItsControl(string control, string sent)
     {
         var form = "<form method=post><input type=hidden name=__EVENTTARGET><input type=hidden name=__EVENTARGUMENT>" + control;
@@ -133,6 +138,7 @@ public sealed class WebPageTests
     [InlineData("<noscript><meta http-equiv=refresh content='0;url=/next'></noscript>", "/")]
     [InlineData("<body onload=document.forms[0].submit()><form method=post action=/next><input type=hidden name=code>", "/next")]
     [InlineData("<form method=post action=/next><input type=hidden name=code><button>Confirm</button>", "/")]
+    [Trait("Duration", "Slow")]
     public async Task Open_PageThatMayForward_EndsWhereAVisitorWould(string html, string end)
     {
         await using var site = await Site.StartAsync(("GET /", html), ("GET /next", ""), ("POST /next", ""));
@@ -144,6 +150,7 @@ public sealed class WebPageTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Refresh_WithADelay_WaitsAsThinkTimeAndLeavesItsPageReadable()
     {
         await using var site = await Site.StartAsync(
@@ -162,6 +169,7 @@ public sealed class WebPageTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Text_InNoscriptOrAClosedDialog_IsNotShown()
     {
         await using var site = await Site.StartAsync(
@@ -175,6 +183,7 @@ public sealed class WebPageTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Fill_ByALegendOrReadOnly_IsSentAndTheTranscriptSaysSo()
     {
         const string Form = """
@@ -195,6 +204,7 @@ public sealed class WebPageTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Pages_OverATransport_KeepTheTestsStepsAndExpectations()
     {
         var builder = WebApplication.CreateEmptyBuilder(new());

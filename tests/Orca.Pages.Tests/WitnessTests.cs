@@ -3,6 +3,7 @@ using Orca.Tests.Witnessed;
 
 namespace Orca.Tests;
 
+[Trait("Duration", "Slow")]
 public sealed class WitnessTests
 {
     [Fact]

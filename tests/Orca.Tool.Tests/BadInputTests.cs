@@ -119,6 +119,7 @@ public sealed class BadInputTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Lines))]
+    [Trait("Duration", "Slow")]
     public async Task Command_WithAMistake_SaysWhichAndEndsWithTwo(string line, string words)
     {
         var closed = $"{Ports.Free()}";

@@ -53,6 +53,7 @@ public sealed class CompareCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Fuzz_ReportWithOddValues_IsRefusedOrCompared() => Fuzz.Run(150, random =>
     {
         var report = Released("2.0");

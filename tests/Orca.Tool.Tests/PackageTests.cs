@@ -146,6 +146,7 @@ public sealed class PackageTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_OfALockedPlanWhoseVersionWasPushedAnew_RunsThePinnedBytesOrIsRefusedNamingTheFeed()
     {
         var plan = Path.Combine(_shop.Folder, "nightly.json");

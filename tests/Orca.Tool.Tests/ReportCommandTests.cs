@@ -14,6 +14,7 @@ public sealed class ReportCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Report_WithAnEscapeCodeInAnyText_PrintsNone()
     {
         var json = RunReportJson.Write(RichReport.Make(10));
@@ -29,6 +30,7 @@ public sealed class ReportCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Report_OfAFolderWithoutAPage_ShowsItAndWritesThePage()
     {
         await WriteAsync();

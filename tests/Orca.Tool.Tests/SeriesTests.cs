@@ -66,6 +66,7 @@ public sealed class SeriesTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_SamePlanAgain_SaysTheP99OfLastTime()
     {
         await using var target = await RecordingTarget.StartAsync();

@@ -4,6 +4,7 @@ using Orca.TestKit;
 namespace Orca.Tests.Build;
 
 /// <summary>The check that a test package's build makes, started as the build starts it.</summary>
+[Trait("Duration", "Slow")]
 public sealed class PlanCheckTests : IDisposable
 {
 #if DEBUG

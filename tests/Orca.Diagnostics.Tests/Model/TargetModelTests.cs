@@ -68,6 +68,7 @@ public sealed class TargetModelTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Add_FloodOfOtherTraces_DropsThemAndKeepsOrcas()
     {
         AddSpan(-2, 0, ActivityKind.Server);

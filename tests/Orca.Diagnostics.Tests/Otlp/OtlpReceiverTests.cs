@@ -47,6 +47,7 @@ public sealed class OtlpReceiverTests : IAsyncDisposable
     [Theory]
     [InlineData(OtlpExportProtocol.Grpc, MetricReaderTemporalityPreference.Cumulative)]
     [InlineData(OtlpExportProtocol.HttpProtobuf, MetricReaderTemporalityPreference.Delta)]
+    [Trait("Duration", "Slow")]
     public async Task Receive_FromTheExporterOfDotNet_GivesItsSpansAndMetrics(
         OtlpExportProtocol protocol, MetricReaderTemporalityPreference preference)
     {
@@ -150,6 +151,7 @@ public sealed class OtlpReceiverTests : IAsyncDisposable
     [InlineData(Grpc, true, 8)]
     [InlineData(Protobuf, false, 413)]
     [InlineData(Protobuf, true, 413)]
+    [Trait("Duration", "Slow")]
     public async Task Receive_TooLargeAsSentOrDecompressed_IsRefused(string type, bool isCompressed, int expected)
     {
         var (model, source) = await StartRunAsync();
@@ -167,6 +169,7 @@ public sealed class OtlpReceiverTests : IAsyncDisposable
     [InlineData(Protobuf, "/v1/traces", 400)]
     [InlineData(Protobuf, "/v1/metrics", 400)]
     [InlineData(Json, "/v1/logs", 400)]
+    [Trait("Duration", "Slow")]
     public async Task Receive_GzipThatIsCutAnywhere_IsRefused(string type, string path, int expected)
     {
         var (model, source) = await StartRunAsync();

@@ -6,6 +6,7 @@ using Orca.TestKit;
 namespace Orca.Tests.Diagnostics.Rules;
 
 /// <summary>Replays what Orca observed in real runs of SlowShop, Clinic, and Depot.</summary>
+[Trait("Duration", "Slow")]
 public sealed class RealRunTests
 {
     private static readonly List<RealRun> Runs = RealRun.ReadAll(Repository.PathOf("tests/Orca.Diagnostics.Tests/Rules/Runs"));

@@ -266,6 +266,7 @@ public sealed class LoadTestHostTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task RunOnceAsync_Cancelled_TearsDownAndThrows()
     {
         using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(Ct);
@@ -286,6 +287,7 @@ public sealed class LoadTestHostTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task RunOnceAsync_IterationPastTheTimeLimit_IsCancelledAndTold()
     {
         var (clock, limit) = (new FakeTimeProvider(), TimeSpan.FromSeconds(3));
@@ -307,6 +309,7 @@ public sealed class LoadTestHostTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task RunOnceAsync_SetUpPastTheTimeLimit_IsCancelledAndTold()
     {
         var script = new Script { SetUp = async (_, ct) => await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, ct) };

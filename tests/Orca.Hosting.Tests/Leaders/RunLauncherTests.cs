@@ -10,6 +10,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Hosting.Leaders;
 
+[Trait("Duration", "Slow")]
 public sealed class RunLauncherTests
 {
     [Fact]

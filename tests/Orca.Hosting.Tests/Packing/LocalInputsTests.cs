@@ -74,6 +74,7 @@ public sealed class LocalInputsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Find_PackageWithLibraries_ReadsAllManagedCode()
     {
         var library = """public static class Shop { public static string? Search => Environment.GetEnvironmentVariable("PATH"); }""";

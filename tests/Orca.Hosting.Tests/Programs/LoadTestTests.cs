@@ -46,6 +46,7 @@ public sealed class LoadTestTests
     [Theory]
     [InlineData(0)]
     [InlineData(100)]
+    [Trait("Duration", "Slow")]
     public async Task RunAsync_UsersLogInBeforeTheLoad_ReportAndThresholdsHaveIt(int warmUp)
     {
         await using var server = new LoopbackServer();
@@ -70,6 +71,7 @@ public sealed class LoadTestTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Duration", "Slow")]
     public async Task RunAsync_OneIteration_HasATranscriptInOrder(bool isVerbose)
     {
         await using var server = new LoopbackServer();
@@ -97,6 +99,7 @@ public sealed class LoadTestTests
     [Theory]
     [InlineData(false, "The basket is empty")]
     [InlineData(true, "HttpRequestException.ConnectionError")]
+    [Trait("Duration", "Slow")]
     public async Task RunAsync_OneIterationFailsInNestedSteps_TranscriptShowsTheErrorOnce(bool isRequest, string error)
     {
         using var folder = new TempFolder();
@@ -118,6 +121,7 @@ public sealed class LoadTestTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task RunAsync_OneIterationWithALongStepName_TranscriptKeepsItsEnd()
     {
         using var folder = new TempFolder();
@@ -134,6 +138,7 @@ public sealed class LoadTestTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task EnsurePassed_FailedThreshold_ThrowsWithTheThreshold()
     {
         using var folder = new TempFolder();
@@ -150,6 +155,7 @@ public sealed class LoadTestTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Scenario_UserState_IsDisposedWithTheUser()
     {
         using var folder = new TempFolder();
@@ -174,6 +180,7 @@ public sealed class LoadTestTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Scenario_TestClass_RunsTheTest()
     {
         await using var server = new LoopbackServer();
@@ -191,6 +198,7 @@ public sealed class LoadTestTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task RunAsync_ProgramWithConfiguredConsole_KeepsIt()
     {
         using var folder = new TempFolder();
@@ -222,6 +230,7 @@ public sealed class LoadTestTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task SetUp_RunsOnceBeforeTheLoad()
     {
         using var folder = new TempFolder();
@@ -261,6 +270,7 @@ public sealed class LoadTestTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Scenario_LambdaOfAnyTaskType_Compiles()
     {
         await using var server = new LoopbackServer();

@@ -13,6 +13,7 @@ namespace Orca.Tests.Hosting.Programs;
 public sealed class OwnClientTests
 {
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task RunAsync_FactoryClientHandlersAndServerInMemory_SendsAsTheCallingUser()
     {
         var (token, seen) = (TestContext.Current.CancellationToken, new ConcurrentQueue<(string Path, string Via)>());
@@ -52,6 +53,7 @@ public sealed class OwnClientTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Duration", "Slow")]
     public async Task RunAsync_OneFactoryClientForTwoUsers_KeepsTheirSessionsApart(bool inMemory)
     {
         var (token, seen) = (TestContext.Current.CancellationToken, new ConcurrentQueue<string>());

@@ -39,6 +39,7 @@ public sealed class ProgramLifecycleTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_AThresholdAndTheTearDownFail_TheSentenceHasBoth()
     {
         var result = await Faulty("program throws").Threshold("count > 5").RunAsync(Ct);

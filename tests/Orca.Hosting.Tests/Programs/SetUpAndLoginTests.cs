@@ -6,6 +6,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Hosting.Programs;
 
+[Trait("Duration", "Slow")]
 public sealed class SetUpAndLoginTests : IDisposable
 {
     private static readonly Stages Twice = Load.Iterations(2, users: 2).For(minutes: 1);

@@ -20,6 +20,7 @@ public sealed class RunOrcaTests : IDisposable
     [Theory]
     [InlineData(TestIsolation.InProcess)]
     [InlineData(TestIsolation.Process)]
+    [Trait("Duration", "Slow")]
     public async Task RunOrcaAsync_ShortRun_ReturnsTheReportAndCallsTheSink(TestIsolation isolation)
     {
         var builder = Builder("""{ "quorum": 2, "scenarios": { "sample": { "load": [ { "iterations": 50, "users": 2, "for": "1m" } ] } } }""", drones: 2);
@@ -58,6 +59,7 @@ public sealed class RunOrcaTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Stop_WhileTheLoadRuns_EndsTheHostWithTheReason()
     {
         var builder = Builder(LongPlan);
@@ -101,6 +103,7 @@ public sealed class RunOrcaTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task RunAsync_FailedRun_SetsTheExitCodeOfTheProcess()
     {
         var builder = Builder("""{ "scenarios": { "sample": { "load": [ { "iterations": 5, "users": 1, "for": "1m" } ] } }, "thresholds": [ "sample count > 5" ], "limits": { "lateness": "30s", "notStarted": 1, "delivered": 0 } }""");

@@ -138,6 +138,7 @@ public sealed class TelemetrySinkTests
     [Theory]
     [InlineData(false, 15)]
     [InlineData(true, 5)]
+    [Trait("Duration", "Slow")]
     public async Task Export_RunIsTakenOver_ContinuesFromTheEarlierLeader(bool sendsDeltas, long expected)
     {
         using var monitor = new Monitoring(exports: true) { SendsDeltas = sendsDeltas };

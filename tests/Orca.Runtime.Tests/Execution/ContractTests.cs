@@ -10,6 +10,7 @@ using Orca.Plans.Schedule;
 namespace Orca.Tests.Execution;
 
 /// <summary>Checks what the contract promises to test authors, from a test's call to the measurements.</summary>
+[Trait("Duration", "Slow")]
 public sealed class ContractTests
 {
     [Theory]

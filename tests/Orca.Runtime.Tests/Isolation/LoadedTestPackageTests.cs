@@ -193,6 +193,7 @@ public sealed class LoadedTestPackageTests : IDisposable
     [InlineData("Activator.CreateInstance(typeof(System.Collections.Generic.List<>).MakeGenericType(typeof(Payload)))")]
     [InlineData("ActivatorUtilities.CreateInstance<Payload>(new ServiceCollection().BuildServiceProvider())")]
     [InlineData("Enum.Parse<Size>(typeof(Payload).GetProperty(nameof(Payload.Size)).GetValue(new Payload()).ToString())")]
+    [Trait("Duration", "Slow")]
     public async Task UnloadAsync_TestThatUsesReflection_LeavesNothing(string call)
     {
         var installed = await _shop.InstallAsync(new TestPackage("Acme.Tests").Source($$"""
@@ -219,6 +220,7 @@ public sealed class LoadedTestPackageTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task UnloadAsync_TestThatIsHeld_TellsWhichAndWhatToLookFor()
     {
         var installed = await _shop.InstallAsync(new TestPackage("Acme.Tests").Source(

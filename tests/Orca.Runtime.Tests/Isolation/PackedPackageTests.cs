@@ -10,6 +10,7 @@ using Orca.TestKit;
 namespace Orca.Tests.Isolation;
 
 /// <summary>A package made by <c>dotnet pack</c>, whose closure comes from this machine's feeds.</summary>
+[Trait("Duration", "Slow")]
 public sealed class PackedPackageTests : IDisposable
 {
     private static readonly string Feed = Path.GetFullPath(

@@ -8,6 +8,7 @@ namespace Orca.Tests.Oracles;
 public sealed class SeriesOracleTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Comparisons_KnownDifference_EndWithItsExitCode() =>
         Check(ComparisonCase.Kinds * Seeds.Count(few: 1, many: 20), seed => ComparisonCase.Draw(seed).FindFault(seed));
 

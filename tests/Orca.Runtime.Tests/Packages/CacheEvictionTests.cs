@@ -13,6 +13,7 @@ public sealed class CacheEvictionTests : IDisposable
     public void Dispose() => _shop.Dispose();
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task KeepBelow_TooMuch_RemovesWhatWasUnusedForLongestAndIsNotHeld()
     {
         var (held, old, recent) = (await InstallAsync("Held"), await InstallAsync("Old"), await InstallAsync("Recent"));

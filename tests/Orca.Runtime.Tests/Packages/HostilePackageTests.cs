@@ -40,6 +40,7 @@ public sealed class HostilePackageTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    [Trait("Duration", "Slow")]
     public async Task InstallAsync_HostilePackageOfAHostileLeader_WritesNothingOutside(string kind)
     {
         var bytes = HostilePackage.Kinds[kind]();

@@ -129,6 +129,7 @@ public sealed class PackageInstallerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task InstallAsync_ManyAtOnceOverADamagedEntry_AllSucceed()
     {
         var pinned = await ResolveAsync();
@@ -256,6 +257,7 @@ public sealed class PackageInstallerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task StagingFolder_ManyMadeAndRemovedAtOnce_EachStaysUntilItsOwnEnd()
     {
         var cache = _shop.Drone("drone").CacheFolder;

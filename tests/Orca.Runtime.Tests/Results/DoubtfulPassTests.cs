@@ -81,6 +81,7 @@ public sealed class DoubtfulPassTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void FindLikely_AnyNumbers_GivesAShareOrAHigherPercentileOfTheSamePlace()
     {
         var random = new Random(9);

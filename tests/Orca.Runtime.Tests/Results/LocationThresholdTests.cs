@@ -26,6 +26,7 @@ public sealed class LocationThresholdTests
     [InlineData("shop rate > 29/s in asia", false, 10)]
     [InlineData("count == 200 in asia", true, 200)]
     [InlineData("dropped < 1% in asia", true, 0)]
+    [Trait("Duration", "Slow")]
     public void Judge_TwoLocations_ReadsOnlyItsOwn(string threshold, bool holds, double value)
     {
         var report = Run(With(Near, Far), threshold);
@@ -107,6 +108,7 @@ public sealed class LocationThresholdTests
     [InlineData("shop/home errors <= 100% in asia")]
     [InlineData("http.errors <= 100% in asia")]
     [InlineData("shop/'GET /home' errors <= 100% in asia")]
+    [Trait("Duration", "Slow")]
     public void Judge_LimitOnFailures_ExcusesOnlyItsLocation(string threshold)
     {
         var (own, other, both) = (With(Near, FailingFar), With(FailingNear, Far), With(FailingNear, FailingFar));
@@ -205,6 +207,7 @@ public sealed class LocationThresholdTests
         $"expected 'in' and one location, {found}", Assert.Single(ThresholdText.Parse(text).Problems).What, StringComparison.Ordinal);
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Parse_AnyName_ComesBackWithItsStageAndLimit()
     {
         var random = new Random(7);
@@ -223,6 +226,7 @@ public sealed class LocationThresholdTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Parse_AnyWordsAfterTheLimit_NeverDropsThem()
     {
         var random = new Random(8);

@@ -17,6 +17,7 @@ public sealed class RequestVerdictTests
     [InlineData("text/plain", true, true)]
     [InlineData("text/event-stream", false, true)]
     [InlineData("text/event-stream", true, false)]
+    [Trait("Duration", "Slow")]
     public async Task Bodies_ClosedEarlyBesideAQuickFailure_KeepTheirTimes(string type, bool readsSome, bool isNoted)
     {
         await using var server = await KestrelAsync(async context =>

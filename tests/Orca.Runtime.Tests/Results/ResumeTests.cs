@@ -31,6 +31,7 @@ public class ResumeTests
     public void Restore_LeaderChangesAtAnyTime_KeepsTotalsThresholdsAndVerdict() => ForSeeds(Seeds.Count(few: 10, many: 250), random => new ResumedRun(Plan, RunSeconds, random).Run());
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Restore_DamagedIntervals_KeepsTotals() => ForSeeds(Seeds.Count(few: 10, many: 250), random => new ResumedRun(Plan, RunSeconds, random) { Damaged = true }.Run());
 
     [Fact]

@@ -69,6 +69,7 @@ public sealed class StageTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Stages_OfGeneratedCases_AddUpToTheirScenario()
     {
         var staged = Enumerable.Range(1, 25)

@@ -13,6 +13,7 @@ namespace Orca.Tests.Results;
 public sealed class StepOrderTests
 {
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Outputs_AnyVisitOnAnyDrones_ListItsStepsInOrder() => Fuzz.Run(20, random =>
     {
         string[] visit = [.. Enumerable.Range(0, random.Next(2, 9)).Select(i => $"step{i}").OrderBy(_ => random.Next())];

@@ -16,6 +16,7 @@ public sealed class LeaderAndDronesTests
     [InlineData(3)]
     [InlineData(7)]
     [InlineData(60)] // More than one read of snapshots.
+    [Trait("Duration", "Slow")]
     public async Task Run_WithAQuorum_StartsEveryArrivalOnceAndReportsIt(int drones)
     {
         _swarm.AddDrones(drones);

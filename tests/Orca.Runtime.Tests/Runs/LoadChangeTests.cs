@@ -96,6 +96,7 @@ public sealed class LoadChangeTests
     [InlineData("mixed", "3 users", "at most the plan's 2 users")]
     [InlineData("swarm", "pause", "'fixed' has a fixed number of iterations")]
     [InlineData("closed", "pause", "'closed' ends after 4s, before the change could apply.")]
+    [Trait("Duration", "Slow")]
     public async Task ChangeLoad_Impossible_SaysWhyAndChangesNothing(string scenario, string load, string problem)
     {
         var open = Plan.Scenarios[0];

@@ -79,6 +79,7 @@ public sealed class OutageTests
 
     [Theory]
     [MemberData(nameof(Sleeps))]
+    [Trait("Duration", "Slow")]
     public async Task Leader_SleepsAndLosesItsCalls_RedisIsNotTheCause(double before, double sleep, double after)
     {
         var swarm = new DrivenSwarm(new Weather(new Random(1), slowMs: 2, requestLoss: 0, answerLoss: 0, messageLoss: 0));
@@ -162,6 +163,7 @@ public sealed class OutageTests
 
     [Theory]
     [MemberData(nameof(Standstills))]
+    [Trait("Duration", "Slow")]
     public async Task TestsProcess_StandsStillAboutAsLongAsItsLease_MissesAtMostSevenAndAHalfSeconds(double seconds, double later)
     {
         Wait(later);

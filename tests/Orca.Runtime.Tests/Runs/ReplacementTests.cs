@@ -20,6 +20,7 @@ public sealed class ReplacementTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Duration", "Slow")]
     public async Task RollingRestart_NewDronesFirst_RunsEachArrivalOnceAndPasses(int drones)
     {
         var following = _swarm.FollowAsync();
@@ -200,6 +201,7 @@ public sealed class ReplacementTests
     [InlineData(2.3)]
     [InlineData(4.0)]
     [InlineData(8.0)]
+    [Trait("Duration", "Slow")]
     public async Task ReleasedLeader_TakesOverDuringAReplacement_NoArrivalTwiceAndTheTotalsAreRight(double after)
     {
         _swarm.AddDrones(3);
@@ -223,6 +225,7 @@ public sealed class ReplacementTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void IdleDrone_AnotherRunWaitsForItsQuorum_JoinsThatOne()
     {
         _ = Begin(2);

@@ -16,6 +16,7 @@ public sealed class WaitingRunsTests
 
     // Leaders before Orca 2.2 don't guard their roster against moves.
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Runs_LeadersWithoutTheGuard_AllGetTheirQuorum() =>
         AssertNoFaults(Seeds.Count(few: 10, many: 1_000), Mutation.MovesNotCompared, delaysRoster: false);
 

@@ -22,6 +22,7 @@ public sealed class BrowserProfileTests : IDisposable
     [InlineData("usr/bin/chromium-browser", "#!/bin/sh\nexec /snap/bin/chromium \"$@\"", "snap/chromium/common")]
     [InlineData("flatpak/exports/bin/com.google.Chrome", "", ".var/app/com.google.Chrome/cache")]
     [UnsupportedOSPlatform("windows")]
+    [Trait("Duration", "Slow")]
     public async Task Create_BrowserInASandbox_UsesAFolderThatBothSee(string program, string text, string shared)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The stand-in for the browser is a shell script.");

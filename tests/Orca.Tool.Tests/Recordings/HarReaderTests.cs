@@ -45,6 +45,7 @@ public sealed class HarReaderTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Fuzz_DamagedFile_GivesValidCodeOrOneProblem() => Fuzz.Run(300, random =>
     {
         var har = Visit();

@@ -164,6 +164,7 @@ public sealed class RehearsalTests : IDisposable
     [InlineData("POST", "y|bob|b", "bob")]
     [InlineData("DELETE", "y|", null)]
     [InlineData("DELETE", "y|yes|", "ann")]
+    [Trait("Duration", "Slow")]
     public async Task Record_InATerminal_RehearsesOnlyAfterAYes(string method, string typed, string? account)
     {
         await using var app = await SmallApp.StartAsync(_ => Ok);
@@ -311,6 +312,7 @@ public sealed class RehearsalTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Rehearse_PolledJob_WaitsForItsResult()
     {
         var (polls, job) = (0, 6160);

@@ -293,6 +293,7 @@ public sealed class HttpFileTests : IDisposable
     [InlineData("GET /{{v0}}\n@v0 = ", "{{%vN}}\n@vN = ", "end", 19)]
     [InlineData("GET /\n", "A: b\n", "", 50_000)]
     [InlineData("curl http://a/", " -s", "", 50_000)]
+    [Trait("Duration", "Slow")]
     public void Read_AtALimit_IsAcceptedButNotPastIt(string start, string piece, string end, int limit)
     {
         Assert.Empty(Read(Repeat(limit)).Problems);
@@ -357,6 +358,7 @@ public sealed class HttpFileTests : IDisposable
         select JsonSerializer.Serialize(Workshop.Good(Read((margin + RequestRunTests.Shop + margin).ReplaceLineEndings(end), encoding: encoding)))).Distinct());
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Fuzz_MutatedFile_IsRefusedOrSendable() => Fuzz.Run(500, random =>
     {
         var text = Fuzz.Mutate(random, Samples);

@@ -64,6 +64,7 @@ public sealed class RequestRunTests : IDisposable
     [Theory]
     [InlineData("{{$dotenv HOOK}}")]
     [InlineData("{{hook}}")]
+    [Trait("Duration", "Slow")]
     public async Task RunAndNew_PrivateAddress_IsSentButNeverWritten(string address)
     {
         await using var target = await RecordingTarget.StartAsync();
@@ -109,6 +110,7 @@ public sealed class RequestRunTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_UrlThatFails_SendsTheBodyAndShowsNoCredential()
     {
         await using var target = await RecordingTarget.StartAsync();
@@ -126,6 +128,7 @@ public sealed class RequestRunTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_ResponseWithoutAValue_FailsAndSendsNothingWrong()
     {
         await using var target = await RecordingTarget.StartAsync();
@@ -139,6 +142,7 @@ public sealed class RequestRunTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Run_OnceWithoutAValue_DoesNotAdviseOnce()
     {
         await using var target = await RecordingTarget.StartAsync();

@@ -6,6 +6,7 @@ using Orca.TestKit;
 namespace Orca.Tests.Tool;
 
 /// <summary>What the run of a URL or a .http file says, against the log of a real server.</summary>
+[Trait("Duration", "Slow")]
 public sealed class WithoutCodeTests : IAsyncLifetime
 {
     private const string Articles = """
@@ -98,7 +99,6 @@ public sealed class WithoutCodeTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Duration", "Slow")]
     public async Task Run_ValuesInPaths_ShareAnEndpoint()
     {
         await RunAsync(Articles, "-n", "25");
@@ -120,7 +120,6 @@ public sealed class WithoutCodeTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Duration", "Slow")]
     public async Task Compare_WithARunOfAnEarlierVersion_MatchesTheEndpointsAndWritesJUnit()
     {
         // Thresholds on single values give the names that 2.4 gave.
@@ -142,7 +141,6 @@ public sealed class WithoutCodeTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Duration", "Slow")]
     public async Task Run_WholeAddressFromAResponse_NotesTheManyEndpoints()
     {
         await RunAsync("# @name create\nPOST /articles\n###\nGET {{create.response.headers.Location}}", "-n", "25");

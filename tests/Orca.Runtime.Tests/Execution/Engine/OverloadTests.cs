@@ -8,6 +8,7 @@ using Orca.Plans.Schedule;
 
 namespace Orca.Tests.Execution.Engine;
 
+[Trait("Duration", "Slow")]
 public sealed class OverloadTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using static Orca.Tests.Execution.Http.HttpRun;
 namespace Orca.Tests.Execution.Http;
 
 /// <summary>What a real server sees, and what is recorded, when the plan is done with a user.</summary>
+[Trait("Duration", "Slow")]
 public sealed class EndOfLoadTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

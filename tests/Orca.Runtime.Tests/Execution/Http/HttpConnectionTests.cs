@@ -19,6 +19,7 @@ using Orca.Plans;
 namespace Orca.Tests.Execution.Http;
 
 /// <summary>Checks how <c>user.Http</c> uses connections, with real servers.</summary>
+[Trait("Duration", "Slow")]
 public class HttpConnectionTests
 {
     [Fact]

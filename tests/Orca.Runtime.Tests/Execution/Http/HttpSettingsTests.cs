@@ -14,6 +14,7 @@ using Orca.TestKit;
 namespace Orca.Tests.Execution.Http;
 
 /// <summary>The plan's HTTP settings, with a server that has a self-signed certificate and compresses its responses.</summary>
+[Trait("Duration", "Slow")]
 public class HttpSettingsTests
 {
     private static readonly string _text = string.Concat(Enumerable.Range(0, 1000));

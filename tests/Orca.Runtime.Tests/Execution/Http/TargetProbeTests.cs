@@ -13,6 +13,7 @@ using Orca.TestKit.Servers;
 namespace Orca.Tests.Execution.Http;
 
 /// <summary>The check before the load, against a socket that shows every byte that arrives.</summary>
+[Trait("Duration", "Slow")]
 public sealed class TargetProbeTests : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

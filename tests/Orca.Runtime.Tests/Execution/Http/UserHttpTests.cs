@@ -319,6 +319,7 @@ public class UserHttpTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Request_TakesTooLong_FailsAsTimeout()
     {
         using var hold = new ManualResetEventSlim();

@@ -6,6 +6,7 @@ using Orca.Execution.Platform;
 namespace Orca.Tests.Execution.Platform;
 
 /// <summary>What the users of one reactor may do to each other. Each test has a reactor of its own.</summary>
+[Trait("Duration", "Slow")]
 public sealed class ReactorTests : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

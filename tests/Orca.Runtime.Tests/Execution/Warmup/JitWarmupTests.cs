@@ -6,6 +6,7 @@ using Orca.Tests.Isolation;
 namespace Orca.Tests.Execution.Warmup;
 
 [CollectionDefinition(DisableParallelization = true)] // Its load takes all processors.
+[Trait("Duration", "Slow")]
 public sealed class JitWarmupTests
 {
     [Fact]
@@ -38,7 +39,6 @@ public sealed class JitWarmupTests
     [InlineData(false, true, false)]
     [InlineData(true, true, true)]
     [InlineData(false, false, false, true)]
-    [Trait("Duration", "Slow")]
     public async Task RunAsync_ForHeavyLoad_FailsNeitherIterationsNorResults(
         bool usesTls, bool usesHttp2, bool usesJson, bool hasOnlyUsers = false)
     {

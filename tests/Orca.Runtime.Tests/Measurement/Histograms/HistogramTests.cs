@@ -195,6 +195,7 @@ public class HistogramTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Add_OtherIsRecording_SeesOnlyRecordedValues()
     {
         const int Values = 300_000;
@@ -251,6 +252,7 @@ public class HistogramTests
 
     [Theory]
     [MemberData(nameof(DecodedSeeds))]
+    [Trait("Duration", "Slow")]
     public void Decode_AnyReadFirst_EqualsTheRecorded(int seed)
     {
         var random = new Random(seed);

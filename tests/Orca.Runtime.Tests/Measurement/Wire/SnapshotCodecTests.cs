@@ -112,6 +112,7 @@ public class SnapshotCodecTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Duration", "Slow")]
     public void Decode_ChangedBytes_NeverThrows(int seed)
     {
         var random = new Random(seed);

@@ -92,6 +92,7 @@ public sealed class ThresholdTextTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Parse_AnyText_NeverThrows()
     {
         Seeds.Each(0, 5_000, seed =>

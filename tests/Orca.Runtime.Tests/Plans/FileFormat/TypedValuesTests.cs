@@ -59,6 +59,7 @@ public sealed class TypedValuesTests
     public void Open_DataFileWithABackslash_FindsTheSubfolder() => Assert.Equal(Path.Combine("data", "sub", "x.csv"), DataFolder.Open("data", "sub\\x.csv").Path);
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Fuzz_MutatedPlan_IsRejectedOrWrittenSoThatItReadsTheSame() => Fuzz.Run(1000, random =>
     {
         var threshold = Fuzz.Mutate(random, "p(95)<500", "browse/'a b' Median < 1,5 s", "errors < 1 %", "metric.q.rate > 1,000/min");

@@ -14,6 +14,7 @@ public sealed class BacklogGrowthTests
         LoggedRun.ReadAll(Repository.PathOf("tests", "Orca.Runtime.Tests", "Results", "Backlogs", "Runs"));
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Judge_RealRunsThatWereHealthy_FindsNoBacklog()
     {
         var healthy = Runs.FindAll(run => run.IsHealthy);
@@ -32,6 +33,7 @@ public sealed class BacklogGrowthTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public Task Judge_RealRuns_ScoresAsAccepted() => Verify(string.Join('\n',
         from run in Runs
         let truth = run.IsHealthy ? "healthy" : run.Shortfall >= 0.2 ? "behind by a fifth" : "in between"

@@ -23,6 +23,7 @@ public sealed class RateSearchTests
     });
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Fuzz_AnyVerdicts_EndTheSearchWithinItsBounds() => Fuzz.Run(100, random =>
     {
         var search = Usual with { From = Fuzz.OneOf(random, 0.016666m, 10, 777), Max = Fuzz.OneOf(random, 777, 777.5m, 5000) };

@@ -43,6 +43,7 @@ public sealed class PatternsTests
     [InlineData(OutliersPattern.Kind)]
     [InlineData(DriftPattern.Kind)]
     [InlineData(ColdStartPattern.Kind)]
+    [Trait("Duration", "Slow")]
     public void Find_PlantedTrouble_FindsOnlyItsPattern(string kind) => Fuzz.Run(Seeds.Count(few: 2, many: 60), random =>
     {
         var (rate, at) = (Fuzz.OneOf(random, 12, 20), 5 + (8 * random.NextDouble()));

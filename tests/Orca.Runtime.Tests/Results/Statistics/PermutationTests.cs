@@ -31,6 +31,7 @@ public sealed class PermutationTests
     [InlineData(4)]
     [InlineData(5)]
     [InlineData(8)]
+    [Trait("Duration", "Slow")]
     public void Compare_KnownDifference_IsInsideAbout95OfHundredIntervals(int runs)
     {
         var random = new Random(1);

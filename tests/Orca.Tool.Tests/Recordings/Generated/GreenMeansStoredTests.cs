@@ -8,6 +8,7 @@ namespace Orca.Tests.Tool.Recordings.Generated;
 /// Its rehearsal has changed nothing of another user.
 /// <c>ORCA_SEED=17</c> or <c>ORCA_SEED=1-50</c> chooses the seeds. Each that doesn't work gets a file in artifacts/recordings/seeds.
 /// </summary>
+[Trait("Duration", "Slow")]
 public sealed class GreenMeansStoredTests
 {
     private const int FewSeeds = 40;
@@ -34,7 +35,6 @@ public sealed class GreenMeansStoredTests
     }
 
     [Fact]
-    [Trait("Duration", "Slow")]
     public async Task RehearsedTest_OfAnySeed_StoresWhatItCountsOrFails()
     {
         var trials = await TryAsync(rehearses: true);
@@ -46,7 +46,6 @@ public sealed class GreenMeansStoredTests
     }
 
     [Fact]
-    [Trait("Duration", "Slow")]
     public async Task UnrehearsedTest_OfAnySeed_HasAWarningIfItIsWrong()
     {
         var trials = await TryAsync(rehearses: false);
