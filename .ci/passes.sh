@@ -1,39 +1,47 @@
 # shellcheck shell=bash
 # Records which parts have passed with --long, so that '.ci/run --stale' can resume. No other command reads the record.
-# Each line has a part, the hash of its inputs when it passed (or '-'), and its seconds.
+# Each line has a part, the hash of its inputs when it passed (or '-'), its seconds, and the commit of that pass.
 passes="${root:?}/tests/long/passes.tsv"
 
-# list_inputs PART: prints the paths on which its result depends, one on each line.
-# A usual part depends on all files. A long part names the tests and documents that it uses in its lines '# Reads:'.
-list_inputs() {
-  local script="$root/tests/long/$1/run"
-  echo ':!tests/long/passes.tsv'
-  [ -e "$script" ] || { echo .; return; }
+# list_named LABEL SCRIPT…: prints the paths in their lines '# LABEL:', one on each line. They are pathspecs of git.
+list_named() { sed -nE "s/^# ($1): //p" "${@:2}" | xargs --no-run-if-empty -n 1; }
+
+# list_own PART: prints its folder, the code that it covers, and the tests and documents that it reads.
+list_own() {
   echo "tests/long/$1"
-  sed -n 's/^# Reads: //p' "$script" | xargs --no-run-if-empty -n 1
+  [ ! -e "$root/tests/long/$1/run" ] || list_named 'Covers|Reads' "$root/tests/long/$1/run"
+}
+
+# list_common: prints the code on which all parts depend, because none names it as covered.
+list_common() {
   git -C "$root" ls-tree --name-only HEAD | grep -vxE 'tests|docs|bench|deploy|\.github|.*\.md|llms\.txt'
+  list_named Covers "$root"/tests/long/*/run | sed 's/^/:!/'
 }
 
 # hash_inputs PART: prints nothing if an input isn't committed, because some parts test a clone of the last commit.
 hash_inputs() {
-  local inputs changes
-  mapfile -t inputs < <(list_inputs "$1")
-  changes="$(git -C "$root" status --porcelain --untracked-files=all -- "${inputs[@]}")" || return
-  [ -n "$changes" ] || hash_files "${inputs[@]}"
+  local list inputs changes hashes=''
+  for list in list_own list_common; do
+    mapfile -t inputs < <("$list" "$1")
+    changes="$(git -C "$root" status --porcelain --untracked-files=all -- "${inputs[@]}")" || return
+    [ -z "$changes" ] || return 0
+    hashes+="$(hash_files "${inputs[@]}")" || return
+  done
+  sha256sum <<<"$hashes" | cut -c 1-16
 }
 
 # read_passes: prints the first whole line of each part. A merge can leave several, and its marks.
-read_passes() { [ ! -e "$passes" ] || awk '{ sub(/\r$/, "") } NF == 3 && $3 ~ /^[0-9]+$/ && !seen[$1]++' "$passes"; }
+read_passes() { [ ! -e "$passes" ] || awk '{ sub(/\r$/, "") } $3 ~ /^[0-9]+$/ && !seen[$1]++' "$passes"; }
 
 # recorded PART COLUMN
 recorded() { read_passes | awk -v part="$1" -v column="$2" '$1 == part { print $column }'; }
 
-# record_part PART HASH SECONDS
+# record_part PART HASH SECONDS [COMMIT]
 record_part() (
   exec 8>>"$passes"
   flock 8
   others="$(read_passes | awk -v part="$1" '$1 != part')"
-  printf '%s\n%s\t%s\t%s\n' "$others" "$@" | grep . | LC_ALL=C sort >"$passes"
+  printf '%s\n%s\t%s\t%s\t%s\n' "$others" "$1" "$2" "$3" "${4:--}" | grep . | LC_ALL=C sort >"$passes"
 )
 
 # run_and_record PART COMMAND…: a part loses its pass when it starts, so a failure or an interruption leaves it stale.
@@ -47,7 +55,7 @@ run_and_record() {
   elif [[ -z "$hash" || "$hash" != "$(hash_inputs "$1")" ]]; then
     echo "The pass of $1 isn't recorded, because its inputs weren't committed, or changed while it ran."
   else
-    record_part "$1" "$hash" $((SECONDS - began))
+    record_part "$1" "$hash" $((SECONDS - began)) "$(git -C "$root" rev-parse --short HEAD)"
   fi
 }
 
@@ -79,7 +87,8 @@ run_stale() {
 
   [ ${#failed[@]} -eq 0 ] || echo "These parts failed: ${failed[*]}"
   mapfile -t stale < <(list_stale "${@:2}")
-  [ ${#stale[@]} -gt 0 ] || { echo "Each part has passed on this source."; return; }
+  for part in "${@:2}"; do [[ " ${stale[*]}" == *" $part "* ]] || echo "$part passed at $(recorded "$part" 4)."; done
+  [ ${#stale[@]} -gt 0 ] || { echo "No part is stale."; return; }
   echo "These parts are stale:"
   printf '%s\n' "${stale[@]}" | awk '{ print "  " $1 ($2 ? " (" int(($2 + 59) / 60) " min)" : "") }'
   [ ${#failed[@]} -eq 0 ] || return 1

@@ -23,8 +23,9 @@ public sealed class StalePartsTests : IDisposable
         _folder.Write(".gitignore", "artifacts/");
         _folder.Write("src/code", "first");
         _folder.Write("docs/page", "first");
-        WritePart("one", "# Reads: docs/page");
-        WritePart("two", "");
+        _folder.Write("src/two/code", "first");
+        WritePart("one", "# Reads: docs/page\n# Covers: src/*One* src/both");
+        WritePart("two", "# Covers: src/two src/both");
     }
 
     public void Dispose() => _folder.Dispose();
@@ -35,6 +36,11 @@ public sealed class StalePartsTests : IDisposable
     [InlineData("docs/page", "one")]
     [InlineData("tests/long/two/data", "two")]
     [InlineData("docs/other", "")]
+    [InlineData("src/two/code", "two")]
+    [InlineData("src/two/new", "two")]
+    [InlineData("src/twofold", Both)]
+    [InlineData("src/deep/OneMore", "one")]
+    [InlineData("src/both", Both)]
     public async Task Stale_FileHasChanged_RunsOnlyThePartsThatReadIt(string file, string parts)
     {
         await CommitAsync();
@@ -43,6 +49,26 @@ public sealed class StalePartsTests : IDisposable
         await CommitAsync();
 
         Assert.Equal((0, parts), await RunAsync($".ci/run --stale 10 {Both}"));
+    }
+
+    [Theory]
+    [InlineData("src/Orca.Diagnostics/Heaps/HeapWeight.cs", "leaks")]
+    [InlineData("src/Orca.Runtime/Results/Leaks/LeakSearch.cs", "leaks")]
+    [InlineData("src/Orca.Runtime/Execution/Logins/Token.cs", "real-apps tokens")]
+    [InlineData("src/Orca.Runtime/Results/Comparing/WorkJudge.cs", "work")]
+    [InlineData("src/Orca.Runtime/Runs/Leader.cs", "all")]
+    public async Task Inputs_OfThisRepository_HaveAFileOnlyForThePartsThatCoverIt(string file, string parts)
+    {
+        const string Script = """
+            root="$PWD" && source .ci/passes.sh
+            list_common | xargs git ls-files -- | grep -qxF "$0" && echo all
+            for part in $(ls tests/long); do list_own "$part" | xargs git ls-files -- | grep -qxF "$0" && echo "$part"; done
+            list_named Covers tests/long/*/run | xargs git ls-files --error-unmatch -- >/dev/null
+            """;
+
+        var ended = await OrcaProcess.RunCommandAsync(["bash", "-c", Script, file], Repository.PathOf("."));
+
+        Assert.Equal((0, parts), (ended.ExitCode, ended.Output.Trim().Replace('\n', ' ')));
     }
 
     [Fact]

@@ -16,11 +16,10 @@ public sealed partial class CiPartsTests
         Assert.All(LongParts, part => Assert.True(File.Exists(Repository.PathOf("tests", "long", part, "run"))));
 
     [Fact]
-    public void Parts_AsAWhole_AreTheRowsOfContributing()
+    public void Parts_AsAWhole_AreTheRowsOfTheirReadme()
     {
         var usual = UsualParts().Match(File.ReadAllText(Repository.PathOf(".ci", "run"))).Groups[1].Value.Split(' ');
-        var rows = File.ReadLines(Repository.PathOf("CONTRIBUTING.md"))
-            .SkipWhile(line => line != "### The parts of CI")
+        var rows = File.ReadLines(Repository.PathOf(".ci", "README.md"))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal));
         var described = rows.SelectMany(row => row.Split('|')[1].Split(',')).Select(name => name.Trim(' ', '`'));
 
