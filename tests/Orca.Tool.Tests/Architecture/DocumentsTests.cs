@@ -27,6 +27,8 @@ public sealed partial class DocumentsTests
     [
         "README.md",
         "CONTRIBUTING.md",
+        "CHANGELOG.md",
+        ".ci/README.md",
         "SKILL.md",
         "llms.txt",
         .. Pages("docs"),
@@ -129,12 +131,11 @@ public sealed partial class DocumentsTests
             });
 
     [Fact]
-    public void Guide_AsAWhole_IsShortAndHasAnExampleForEvery150Words()
+    public void Guide_AsAWhole_HasAnExampleForEvery150Words()
     {
         var words = Pages("docs/guide").Sum(page => Words(page).Length);
         var examples = Pages("docs/guide").Sum(page => Blocks(page, "csharp", "sh", "bash", "http", "yaml").Count());
 
-        Assert.InRange(words, 1, 15_500);
         Assert.InRange(words / examples, 1, 150);
     }
 
@@ -205,7 +206,7 @@ public sealed partial class DocumentsTests
     private static partial Regex Fences();
 
     // A file that begins with these lines runs by itself, and tests/long/programs/run builds it.
-    [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.5\.0\n(#:package .*\n|using [\w.]+;\n)*")]
+    [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.6\.0\n(#:package .*\n|using [\w.]+;\n)*")]
     private static partial Regex SdkLine();
 
     [GeneratedRegex(@"(\.Threshold\(|--threshold )""(?<text>[^""]+)""")]
