@@ -27,6 +27,17 @@ public sealed class ExampleTests
     }
 
     [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void Rate_BacklogInCallsThatOrcaCannotSee_DoesNotBlameTheTarget(double warmUp, bool advises)
+    {
+        var report = Run(Shop(Twenty, Queue, new InStep("store") { Parts = [new Call("/store")] }) with { WarmUp = warmUp });
+
+        Assert.Matches(@"^The run finished \S+ of the 20/s asked\. Orca can't see whether", report.Sentence.Text);
+        Assert.Equal(advises, report.Sentence.Advice?.Contains("give the plan a warmUp") == true);
+    }
+
+    [Theory]
     [InlineData(12, 0)]
     [InlineData(10, 0)]
     [InlineData(7, 0)]

@@ -43,9 +43,10 @@ internal static class QueuePattern
             .MaxBy(point => point.Times.P50)!;
         var (seconds, dropped) = (later.Sum(moment => moment.Interval.Seconds), course.Scenario.Measured.Dropped);
         var (from, to) = (Figures.Clock(later[0].From), Figures.Clock(later[^1].To));
+        var hasRequests = course.Scenario.Measured.Steps.Any(step => step.Http is not null);
         string?[] evidence =
         [
-            $"From {from} to {to}, the target finished {Rate(finished)} of {Rate(asked)}.",
+            $"From {from} to {to}, the {(hasRequests ? "target" : "run")} finished {Rate(finished)} of {Rate(asked)}.",
             course.DescribeSpared(growth),
             dropped > 0 ? $"{Figures.Count(dropped, "arrival")} found no free user." : null,
         ];

@@ -1,4 +1,5 @@
 using Orca.Measurement;
+using Orca.Plans;
 using Orca.Results.Facts;
 using static Orca.Results.Text.Phrases;
 
@@ -18,7 +19,15 @@ internal static class BacklogRules
         where Throughput.FallsShort(finished, asked)
             && LoadRules.WhoseLimit(run, scenario.Index, run.Judged.ArrivalsDue(name), run.Planned[scenario.Index].MaxUsers) is var limit
             && (limit == LimitOwner.Target || run.Totals.Measured[scenario.Index].Dropped == 0)
-        select new GrownBacklog(finished, asked, run.Plan.Scenarios.Length > 1) { Scenario = name, Mention = Mention.Context };
+        let isOpaque = run.Plan.Kind == TestKind.Code && IsMostlyOpaque(run.Totals.Measured[scenario.Index])
+        select new GrownBacklog(finished, asked, run.Plan.Scenarios.Length > 1, isOpaque)
+        {
+            Scenario = name,
+            Mention = Mention.Context,
+            Advice = isOpaque && run.Plan.WarmUp == TimeSpan.Zero
+                ? new("warm-up-clients", "If a client library starts slowly, as EF Core does, give the plan a warmUp.")
+                : null,
+        };
 
     public static IEnumerable<RunFinding> RunShouldShowABacklog(RunOutcome run) =>
         from scenario in run.Plan.Scenarios.Index()
@@ -33,15 +42,21 @@ internal static class BacklogRules
             Scenario = name,
             Advice = new("lengthen-load", "Run the load several times as long as its slowest iterations take."),
         };
+
+    // Whether most of the iterations' time passed outside requests, streams, think time, and the wait for their start.
+    private static bool IsMostlyOpaque(ScenarioMeasurement work) => work.Streams.Count == 0
+        && 2 * work.Requests.Sum(http => (double)(http.Total.Sum + http.Waited.Sum)) <= (double)(work.Active().Sum - work.Lateness.Sum)
+        && !work.Requests.Any(http => http.Broken > 0);
 }
 
-internal sealed record GrownBacklog(double Finished, double Asked, bool NamesScenario) : RunFinding("backlog", Severity.Warning)
+internal sealed record GrownBacklog(double Finished, double Asked, bool NamesScenario, bool IsOpaque) : RunFinding("backlog", Severity.Warning)
 {
     public override (string, double?)[] Values => [("finishedRate", Finished), ("askedRate", Asked)];
 
     public override string Describe() =>
-        $"{(IsOfDrones ? "The run" : "The target")} finished {Rate(Finished)} of the {Rate(Asked)} asked"
-        + $"{(NamesScenario ? $" by '{Scenario}'" : "")}.";
+        $"{(IsOfDrones || IsOpaque ? "The run" : "The target")} finished {Rate(Finished)} of the {Rate(Asked)} asked"
+        + $"{(NamesScenario ? $" by '{Scenario}'" : "")}."
+        + (IsOpaque ? " Orca can't see whether its steps spent their time in the target or in the test's own code." : "");
 
     public override bool YieldsTo(RunFinding earlier) => earlier is StuckWork;
 }
