@@ -39,7 +39,9 @@ internal static class PackageLoadContext
             builder.AddResourceProbingPath(folder);
         }
 
-        return builder.Build();
+        var context = builder.Build();
+        context.Resolving += BundledExtensions.Load;
+        return context;
     }
 
     /// <summary>Adds the newest copy, as NuGet and the SDK do, unless the host shares its own, or the framework has one that's as new.</summary>

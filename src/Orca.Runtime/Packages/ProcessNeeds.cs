@@ -4,13 +4,17 @@ using NuGet.Versioning;
 namespace Orca.Packages;
 
 /// <summary>What the assemblies of a test package need from the process that loads them. .NET can only add these when a process starts.</summary>
-/// <param name="UsesAspNetCore">Whether they need the shared framework of ASP.NET Core.</param>
+/// <param name="OfAspNetCore">The assemblies that they expect from the shared framework of ASP.NET Core.</param>
 /// <param name="Common">The package's copies of assemblies whose types the test exchanges with Orca or ASP.NET Core. All must use the latest copy, as in one program.</param>
-internal sealed record ProcessNeeds(bool UsesAspNetCore, ImmutableArray<PackagedAssembly> Common)
+internal sealed record ProcessNeeds(ImmutableArray<string> OfAspNetCore, ImmutableArray<PackagedAssembly> Common)
 {
+    /// <summary>Gets one of <see cref="OfAspNetCore"/> that neither this process nor Orca has, or null.</summary>
+    public string? Missing => OfAspNetCore.Except(FrameworkPackages.HostFiles.Select(Path.GetFileNameWithoutExtension))
+        .FirstOrDefault(name => !BundledExtensions.Has(name!));
+
     /// <summary>Names what this process lacks, or is null.</summary>
     public string? Unmet =>
-        UsesAspNetCore && !FrameworkPackages.HasAssembly("Microsoft.AspNetCore") ? "ASP.NET Core"
+        Missing is { } missing ? $"ASP.NET Core (for {missing})"
         : Common.FirstOrDefault(copy => copy.Version.Major > SharedAssemblies.All.GetValueOrDefault(copy.Name)?.Major) is { } later ? $"{later.Name} {later.Version.Major}"
         : null;
 
@@ -27,7 +31,9 @@ internal sealed record ProcessNeeds(bool UsesAspNetCore, ImmutableArray<Packaged
         }
 
         var references = all.SelectMany(user => user.References).ToList();
-        var usesAspNetCore = references.Exists(used => !latest.ContainsKey(used.Name) && !IsInEveryHost(used.Name) && FrameworkPackages.AspNetCore.ContainsKey(used.Name));
+        var ofAspNetCore = references.Select(used => used.Name).Distinct()
+            .Where(name => !latest.ContainsKey(name) && !IsInEveryHost(name) && FrameworkPackages.AspNetCore.ContainsKey(name)).ToList();
+        var usesAspNetCore = ofAspNetCore.Count > 0;
         var hasCommon = usesAspNetCore || references.Exists(used => SharedAssemblies.IsReplaced(used.Name, used.Version.Major));
         var common = latest.Values.Where(copy => hasCommon && (IsInEveryHost(copy.Name) || (usesAspNetCore && FrameworkPackages.AspNetCore.ContainsKey(copy.Name)))).ToList();
 
@@ -37,7 +43,7 @@ internal sealed record ProcessNeeds(bool UsesAspNetCore, ImmutableArray<Packaged
             common.AddRange([.. common[i].References.Select(used => latest.GetValueOrDefault(used.Name)).OfType<PackagedAssembly>().Except(common)]);
         }
 
-        return new ProcessNeeds(usesAspNetCore, [.. common]);
+        return new ProcessNeeds([.. ofAspNetCore], [.. common]);
     }
 
     /// <summary>Whether a drone provides an assembly without a package.</summary>

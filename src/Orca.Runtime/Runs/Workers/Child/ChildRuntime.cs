@@ -24,15 +24,19 @@ internal sealed class ChildRuntime : IDisposable
     {
         var (needs, major) = (contents.Needs, Environment.Version.Major);
         var framework = new DirectoryInfo(Path.Combine(Path.GetDirectoryName(host.Dotnet)!, "shared", AspNetCore));
-        if (needs.UsesAspNetCore && !(framework.Exists && framework.EnumerateDirectories($"{major}.*").Any()))
+        var isInstalled = framework.Exists && framework.EnumerateDirectories($"{major}.*").Any();
+        if (!isInstalled && needs.Missing is { } missing)
         {
-            return new Problem($"{package.Lock.Root} uses ASP.NET Core, which isn't installed on this drone.") { Advice = $"Install the ASP.NET Core Runtime {major}.0 there." };
+            return new Problem($"{package.Lock.Root} uses ASP.NET Core, which isn't installed on this drone. It needs {missing}.")
+            {
+                Advice = $"Install the ASP.NET Core Runtime {major}.0 there.",
+            };
         }
 
         try
         {
             var options = ReadOptions(host.RuntimeConfig);
-            if (needs.UsesAspNetCore)
+            if (isInstalled && !needs.OfAspNetCore.IsEmpty)
             {
                 AddAspNetCore(options);
             }
