@@ -31,6 +31,13 @@ public abstract class VirtualUser
     /// <summary>Gets or sets the test's state for this user. Default: <see langword="null"/>.</summary>
     public abstract object? State { get; set; }
 
+    /// <summary>Gets the services of a scope for the current iteration, such as a <c>DbContext</c>.</summary>
+    /// <remarks>
+    /// Orca creates the scope at its first use, and disposes it after the iteration, outside the measured time. In the user's start and
+    /// stop, it is one scope that lasts until the user has stopped.
+    /// </remarks>
+    public virtual IServiceProvider Services => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(Services)}.");
+
     /// <summary>Gets this user's HTTP client, which measures every request. It has its own cookies, the target as the base address, and a timeout (default: 30 s).</summary>
     /// <remarks>
     /// A request counts in the step whose action sent it, also in parallel branches, or in <c>(http)</c> outside any step.

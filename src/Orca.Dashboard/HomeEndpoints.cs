@@ -1,17 +1,26 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.Extensions.Logging;
 using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
 using Orca.Dashboard.Pages;
 using Orca.Dashboard.Runs;
 using Orca.Dashboard.Starting;
+using Orca.Hosting;
+using Orca.Hosting.Leaders;
 using Orca.Results;
 
 namespace Orca.Dashboard;
 
 /// <summary>The first page, the history, and the commands that start a run.</summary>
 internal sealed class HomeEndpoints(
-    RunBoard board, SwarmWatch swarm, ReportHistory history, StartChecker checker, RunStarter starter, TimeProvider clock)
+    RunBoard board,
+    SwarmWatch swarm,
+    ReportHistory history,
+    StartChecker checker,
+    OrcaRunner runner,
+    TimeProvider clock,
+    ILogger<HomeEndpoints> logger)
 {
     private const int MostCompared = 20;
 
@@ -95,8 +104,27 @@ internal sealed class HomeEndpoints(
     private async Task<IResult> StartAsync(Visit visit, StartForm form)
     {
         var check = await checker.CheckAsync(form, visit.Aborted);
-        return check.Problems.Count > 0 ? Visit.Json(check, StatusCodes.Status400BadRequest)
-            : (await starter.StartAsync(check.Options, check.Prepared!, visit.User)).TryGet(out var run, out var problems) ? Visit.Json(new { Run = run }, StatusCodes.Status201Created)
-            : visit.Reject(StatusCodes.Status409Conflict, problems[0].ToString());
+        if (check.Problems.Count > 0)
+        {
+            return Visit.Json(check, StatusCodes.Status400BadRequest);
+        }
+
+        try
+        {
+            var run = await runner.StartAsync(check.Options, check.Prepared!, CancellationToken.None);
+            DashboardLog.Commanded(logger, run.Id, visit.User, $"starts {check.Prepared!.Lock.Root}.");
+
+            // The browser opens the run's page next.
+            while (board.Find(run.Id)?.View.Progress is null && !run.Completion.IsCompleted)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(20), clock);
+            }
+
+            return Visit.Json(new { Run = run.Id }, StatusCodes.Status201Created);
+        }
+        catch (OrcaStartException e)
+        {
+            return visit.Reject(StatusCodes.Status409Conflict, e.Problems[0].ToString());
+        }
     }
 }

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orca.Dashboard;
@@ -10,7 +9,6 @@ using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
 using Orca.Dashboard.Runs;
 using Orca.Dashboard.Starting;
-using Orca.Hosting.Connectors;
 using Orca.Hosting.Leaders;
 
 namespace Orca.Hosting;
@@ -29,11 +27,9 @@ public static class OrcaDashboardExtensions
         {
             services.AddOptions<DashboardOptions>().BindConfiguration(DashboardOptions.Section).ValidateOnStart();
             services.AddSingleton<IValidateOptions<DashboardOptions>, DashboardOptionsRules>();
-            services.TryAddSingleton<ISwarmConnector, InMemoryConnector>();
-            services.TryAddSingleton<RunLauncher>();
-            services.TryAddSingleton(provider => new SinkFactory(services, provider));
+            OrcaHostingExtensions.AddRunner(services);
             services.AddSingleton<AccessGuard>().AddSingleton<RunBoard>().AddSingleton<RunEndpoints>().AddSingleton<HomeEndpoints>();
-            services.AddSingleton<ReportHistory>().AddSingleton<RunStarter>().AddSingleton<StartChecker>().AddSingleton<SwarmWatch>();
+            services.AddSingleton<ReportHistory>().AddSingleton<StartChecker>().AddSingleton<SwarmWatch>();
             services.AddSingleton<TestFolder>();
             services.AddSingleton<IRunWatcher>(static provider => provider.GetRequiredService<RunBoard>());
             services.AddHostedService(static provider => provider.GetRequiredService<SwarmWatch>());

@@ -20,6 +20,9 @@ internal static partial class HostingLog
     [LoggerMessage(1810, LogLevel.Warning, "Disposing the sink {Sink} failed: {Reason}")]
     public static partial void SinkNotDisposed(ILogger logger, string sink, string reason);
 
+    [LoggerMessage(1811, LogLevel.Warning, "Run {Run}: {Problem}")]
+    public static partial void RunHadProblem(ILogger logger, string run, Problem problem);
+
     [LoggerMessage(1890, LogLevel.Warning, "Orca:{Option} has no effect any more. Instead, {Replacement}")]
     public static partial void NoEffect(ILogger logger, string option, string replacement);
 }

@@ -57,6 +57,10 @@ internal sealed class LoadOverride
     /// <summary>Quotes a text, because a setting that looks like a number is read as one.</summary>
     public static string Quote(string text) => JsonValue.Create(text).ToJsonString();
 
+    /// <summary>Creates a layer that adds thresholds to those of a plan.</summary>
+    public static Outcome<PlanLayer> AddThresholds(string layer, RunPlan plan, IEnumerable<string> texts) => PlanLayer.FromSettings(
+        layer, texts.Index().ToDictionary(added => $"thresholds[{plan.Thresholds.Length + added.Index}]", added => Quote(added.Item)));
+
     private static bool IsWholeLoad(string path, string value) => PlanPath.Split(path) switch
     {
         ["scenarios", _, "load"] => true,
@@ -77,7 +81,7 @@ internal sealed class LoadOverride
 
         var missing = Thresholds.Where(text => !IsApplied || !plan.Thresholds.Any(threshold => threshold.Text.Trim() == text.Trim()))
             .Where(text => !IsApplied || !IsLeftOut(text));
-        return PlanLayer.FromSettings("command line", missing.Index().ToDictionary(added => $"thresholds[{plan.Thresholds.Length + added.Index}]", added => Quote(added.Item)));
+        return AddThresholds("command line", plan, missing);
     }
 
     private IEnumerable<Scenario> Chosen(RunPlan plan) =>

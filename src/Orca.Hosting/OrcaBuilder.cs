@@ -21,12 +21,21 @@ public sealed class OrcaLeaderBuilder : OrcaBuilder
     {
     }
 
+    /// <summary>Gets whether a sink's constructor gets its services from a scope that ends with the run.</summary>
+    internal bool HasScopes { get; init; }
+
     /// <summary>Adds a sink in addition to the console and the report's files. Adding the same type twice changes nothing.</summary>
     /// <typeparam name="TSink">The sink. Its constructor gets the host's services.</typeparam>
     /// <returns>This builder.</returns>
     public OrcaLeaderBuilder AddSink<TSink>()
         where TSink : class, IRunSink
     {
+        if (HasScopes)
+        {
+            Services.AddSingleton(new ScopedSink(typeof(TSink)));
+            return this;
+        }
+
         Services.TryAddEnumerable(ServiceDescriptor.Singleton<IRunSink, TSink>());
         return this;
     }
@@ -42,3 +51,6 @@ public sealed class OrcaLeaderBuilder : OrcaBuilder
         return this;
     }
 }
+
+/// <summary>A sink of a runner. It isn't registered as a singleton, which couldn't take scoped services.</summary>
+internal sealed record ScopedSink(Type Type);

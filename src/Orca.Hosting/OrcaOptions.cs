@@ -53,6 +53,9 @@ public sealed partial class OrcaOptions
     /// <summary>Gets plan settings by path (<c>scenarios.browse.load[0].for</c> → <c>10s</c>). They override the plan and its environment. Default: none.</summary>
     public IDictionary<string, string> Set { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
+    /// <summary>Gets or sets how many runs a runner or a dashboard leads at once, at most. Default: 20.</summary>
+    public int MaxRuns { get; set; } = 20;
+
     /// <summary>Gets or sets the folder for reports; each run gets a subfolder. Default: <c>orca-reports</c>.</summary>
     public string Out { get; set; } = "orca-reports";
 

@@ -2,16 +2,16 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orca.Dashboard.History;
-using Orca.Dashboard.Starting;
 using Orca.Hosting;
 using Orca.Hosting.Connectors;
+using Orca.Hosting.Leaders;
 using Orca.Runs;
 using Orca.Swarm;
 
 namespace Orca.Dashboard.Runs;
 
 /// <summary>Lists the drones of the swarm, puts its runs on the board, and takes over those that lose their leader.</summary>
-internal sealed class SwarmWatch(IOptions<OrcaOptions> options, ISwarmConnector connector, RunBoard board, RunStarter starter, ReportHistory history, TimeProvider clock, ILogger<SwarmWatch> logger) : BackgroundService
+internal sealed class SwarmWatch(IOptions<OrcaOptions> options, ISwarmConnector connector, RunBoard board, OrcaRunner runner, ReportHistory history, TimeProvider clock, ILogger<SwarmWatch> logger) : BackgroundService
 {
     private readonly HashSet<(string Run, DateTimeOffset Announced)> _seen = [];
     private WatchedRun? _catchingUp;
@@ -29,14 +29,10 @@ internal sealed class SwarmWatch(IOptions<OrcaOptions> options, ISwarmConnector 
     /// <summary>Gets why Redis doesn't answer, or null.</summary>
     public Problem? Outage => _outage;
 
-    public override async Task StopAsync(CancellationToken cancellationToken)
-    {
-        await base.StopAsync(cancellationToken);
-        await starter.StopAllAsync(cancellationToken);
-    }
-
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        runner.StopReason = "the dashboard stops";
+
         // Reads the reports before the first browser asks for them.
         await history.ListAsync(stoppingToken);
         while (IsSwarm)
@@ -87,7 +83,7 @@ internal sealed class SwarmWatch(IOptions<OrcaOptions> options, ISwarmConnector 
             {
                 DashboardLog.TakesOver(logger, run.Id);
                 run.IsLedHere = true;
-                starter.TakeOver(run.Id);
+                runner.TakeOver(run.Id);
             }
         }
     }

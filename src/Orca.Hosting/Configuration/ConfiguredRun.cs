@@ -40,8 +40,29 @@ internal sealed class ConfiguredRun
     /// <param name="plan">The plan to use instead of the package's own. Default: none.</param>
     public async Task<Outcome<PreparedRun>> PrepareAsync(int? drones, CancellationToken ct, bool writesLock = false, PlanLayer? plan = null) =>
         CreateRequest(drones).TryGet(out var request, out var problems)
-            ? await new RunPreparation(_resolver, _installer, static () => RandomNumberGenerator.GetInt32(int.MaxValue)).PrepareAsync(request with { WritesLock = writesLock, Plan = plan }, ct).ConfigureAwait(false)
+            ? await PrepareAsync(request with { WritesLock = writesLock, Plan = plan, IsLedByProgram = plan is not null }, ct).ConfigureAwait(false)
             : problems;
+
+    /// <summary>Does the same for a runner's request, which overrides the options.</summary>
+    public async Task<Outcome<PreparedRun>> PrepareAsync(OrcaRunRequest asked, int? drones, CancellationToken ct)
+    {
+        PlanLayer? plan = null;
+        if (!ReadOverrides(_options).TryGet(out var overrides, out var problems)
+            || (asked.Plan is not null && !asked.WritePlan().TryGet(out plan, out problems)))
+        {
+            return problems;
+        }
+
+        var request = new RunRequest
+        {
+            Package = new(asked.Package, NullIfBlank(asked.Version)),
+            Plan = plan,
+            Environment = NullIfBlank(asked.Environment) ?? NullIfBlank(_options.Environment),
+            Overrides = [.. overrides, .. asked.WriteOverrides()],
+            Drones = drones,
+        };
+        return await PrepareAsync(request, ct).ConfigureAwait(false);
+    }
 
     /// <summary>Reads the plan as a leader would run it. If the plan file names no package, only the file is checked.</summary>
     public async Task<Outcome<RunPlan>> ReadPlanAsync(CancellationToken ct, bool writesLock = false)
@@ -70,6 +91,9 @@ internal sealed class ConfiguredRun
         && TestPackageContents.Read(installed).TryGet(out var contents, out problems)
             ? contents.Tests.ToArray()
             : problems;
+
+    private Task<Outcome<PreparedRun>> PrepareAsync(RunRequest request, CancellationToken ct) =>
+        new RunPreparation(_resolver, _installer, static () => RandomNumberGenerator.GetInt32(int.MaxValue)).PrepareAsync(request, ct);
 
     private Outcome<RunRequest> CreateRequest(int? drones)
     {

@@ -43,7 +43,7 @@ internal sealed class RunLauncher(
     /// <param name="sinks">Get the progress and the report, in addition to console and files. Use each for one run only.</param>
     public OrcaRun Start(OrcaOptions options, ITestSource? tests, params IEnumerable<IRunSink> sinks)
     {
-        var run = new OrcaRun();
+        var run = CreateRun(options.RunId, clock);
         _ = Task.Run(async () =>
         {
             var result = await RunAsync(run, options, tests, sinks).ConfigureAwait(false);
@@ -70,7 +70,7 @@ internal sealed class RunLauncher(
             }
 
             var connector = shared.AcceptsOtherProcesses ? shared : new InMemoryConnector(clock);
-            var leading = CreateOptions(options, connector, diagnosis is null ? sinks : sinks.Append(diagnosis));
+            var leading = CreateOptions(run, options, connector, diagnosis is null ? sinks : sinks.Append(diagnosis));
             PreparedRun? prepared = null;
             working = StartDrones(DroneGroup.GetLocations(options), replaced.Token);
             if (options.Mode != LeaderMode.Start)
@@ -125,10 +125,15 @@ internal sealed class RunLauncher(
         }
     });
 
+    public static OrcaRun CreateRun(string? id, TimeProvider clock) => new(ConfiguredRun.NullIfBlank(id) ?? CreateRunId(clock));
+
+    /// <summary>Returns how many drones a run gets from this process, or null if it uses a swarm.</summary>
+    public int? CountLocalDrones(OrcaOptions options) => shared.AcceptsOtherProcesses ? null : options.Drones;
+
     /// <summary>Reads the plan, and locks its package.</summary>
     public Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, ITestSource? tests, CancellationToken ct)
     {
-        int? local = shared.AcceptsOtherProcesses ? null : options.Drones;
+        var local = CountLocalDrones(options);
         return tests?.PrepareAsync(options, local, clock, ct) ?? new ConfiguredRun(options, clock).PrepareAsync(local, ct);
     }
 
@@ -182,7 +187,7 @@ internal sealed class RunLauncher(
 
     private static async Task<LoadTestResult> RunLeaderAsync(OrcaRun run, LeaderOptions options, PreparedRun? prepared)
     {
-        var leader = new Leader(options, prepared);
+        var leader = new Leader(options, prepared) { Leading = () => run.Announced.TrySetResult() };
         run.Changes = new(options.Store, options.Names, options.RunId, options.Clock);
         await using var stopping = run.Stopping.Register(() =>
         {
@@ -201,20 +206,20 @@ internal sealed class RunLauncher(
     }
 
     // Run IDs sort by time.
-    public string CreateRunId() =>
+    private static string CreateRunId(TimeProvider clock) =>
         clock.GetUtcNow().ToString("yyyyMMdd-HHmmss-", CultureInfo.InvariantCulture) + RandomNumberGenerator.GetString("abcdefghjkmnpqrstuvwxyz23456789", 4);
 
-    private LeaderOptions CreateOptions(OrcaOptions options, ISwarmConnector connector, IEnumerable<IRunSink> sinks) => new()
+    private LeaderOptions CreateOptions(OrcaRun run, OrcaOptions options, ISwarmConnector connector, IEnumerable<IRunSink> sinks) => new()
     {
         // Changes with every restart, even if the process ID is the same.
         Leader = $"{Environment.MachineName}-{Environment.ProcessId}-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(2))}",
-        RunId = ConfiguredRun.NullIfBlank(options.RunId) ?? CreateRunId(),
+        RunId = run.Id,
         StandsBy = options.Mode == LeaderMode.StandBy,
         Names = connector.GetNames(options.Swarm),
         Store = connector.Store,
         Sender = connector.Chunks is { } chunks ? new(chunks, new(ConfiguredRun.GetPackageOptions(options).CacheFolder)) : null,
         LocalDrones = connector.AcceptsOtherProcesses ? null : options.Drones,
-        Sinks = [.. CreateOutputs(options), new TelemetrySink(telemetry, clock), .. sinks],
+        Sinks = [.. CreateOutputs(options), new TelemetrySink(telemetry, clock), run.Feed, .. sinks],
         Clock = clock,
         Random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
         Logger = loggers.CreateLogger<Leader>(),

@@ -9,13 +9,19 @@ namespace Orca.Hosting.Leaders;
 internal sealed class SinkFactory(IServiceCollection registered, IServiceProvider services) : IAsyncDisposable, IDisposable
 {
     private readonly ConcurrentDictionary<IRunSink, bool> _created = new(ReferenceEqualityComparer.Instance);
+    private readonly ConcurrentDictionary<IRunSink, IAsyncDisposable> _scopes = new(ReferenceEqualityComparer.Instance);
 
     public IRunSink[] Create() =>
-        [.. registered.Where(service => service.ServiceType == typeof(IRunSink) && !service.IsKeyedService).Select(service => service.ImplementationInstance as IRunSink ?? Create(service))];
+    [
+        .. registered.Where(service => service.ServiceType == typeof(IRunSink) && !service.IsKeyedService)
+            .Select(service => service.ImplementationInstance as IRunSink ?? Create(service)),
+        .. services.GetServices<ScopedSink>().DistinctBy(sink => sink.Type).Select(Create),
+    ];
 
     /// <summary>Disposes a sink whose run has ended, if it was created for that run.</summary>
     public async Task ReleaseAsync(IRunSink sink)
     {
+        await using var scope = _scopes.TryRemove(sink, out var own) ? own : null;
         if (!_created.TryRemove(sink, out var isFromFactory) || sink is not (IAsyncDisposable or IDisposable))
         {
             return;
@@ -47,6 +53,15 @@ internal sealed class SinkFactory(IServiceCollection registered, IServiceProvide
     }
 
     public void Dispose() => _created.Keys.OfType<IDisposable>().ToList().ForEach(sink => sink.Dispose());
+
+    private IRunSink Create(ScopedSink registration)
+    {
+        var scope = services.CreateAsyncScope();
+        var sink = (IRunSink)ActivatorUtilities.CreateInstance(scope.ServiceProvider, registration.Type);
+        _created.TryAdd(sink, false);
+        _scopes.TryAdd(sink, scope);
+        return sink;
+    }
 
     private IRunSink Create(ServiceDescriptor service)
     {

@@ -38,6 +38,7 @@ public sealed partial class LoadTest
     private Func<SetUpContext, CancellationToken, Task>? _setUp;
     private Func<SetUpContext, CancellationToken, Task>? _tearDown;
     private Action<OrcaLeaderBuilder>? _results;
+    private Action<IServiceCollection>? _register;
     private Action? _restoreOutput;
     private IRunSeries? _series;
 
@@ -82,7 +83,9 @@ public sealed partial class LoadTest
     /// <param name="name">The load test's name. Default: the calling method's.</param>
     /// <exception cref="InvalidOperationException">The caller is the entry point of a program.</exception>
     public static LoadTest Create([CallerMemberName] string name = "") => name is "Main" or "<Main>$"
-        ? throw new InvalidOperationException("Pass the program's arguments: LoadTest.Create(args).")
+        ? throw new InvalidOperationException(
+            "In an application that keeps running, name the test, as in LoadTest.Create(\"shop\"), or use AddOrcaRunner. "
+            + "If the whole program is the load test, use LoadTest.Create(args), which can end the process.")
         : new(name, null);
 
     /// <summary>Sets the address of the system under load.</summary>
@@ -249,6 +252,15 @@ public sealed partial class LoadTest
     {
         ArgumentNullException.ThrowIfNull(create);
         _http.Transport = create;
+        return this;
+    }
+
+    /// <summary>Registers services for <see cref="VirtualUser.Services"/> and for constructors, after those of a startup class.</summary>
+    /// <param name="register">Adds the services. Called once per drone and scenario.</param>
+    public LoadTest Services(Action<IServiceCollection> register)
+    {
+        ArgumentNullException.ThrowIfNull(register);
+        _register += register;
         return this;
     }
 
@@ -460,7 +472,7 @@ public sealed partial class LoadTest
 
     private LoadTest Add(string name, Stages load, TestRegistration test)
     {
-        _tests[name] = test with { Services = [.. test.Services, ServiceDescriptor.Singleton(_http)] };
+        _tests[name] = test with { Services = [.. test.Services, ServiceDescriptor.Singleton(_http)], Register = all => _register?.Invoke(all) };
         _plan.Scenario(name, [.. load]);
         return this;
     }

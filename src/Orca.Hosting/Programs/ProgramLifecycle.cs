@@ -15,7 +15,7 @@ internal sealed class ProgramLifecycle : IDisposable
     // How long canceled code has for its finally blocks.
     private static readonly TimeSpan UnwindTime = TimeSpan.FromSeconds(3);
 
-    private readonly OrcaRun _run = new();
+    private readonly OrcaRun _run = new("setup");
     private readonly SetUpContext _context;
     private readonly TimeProvider _clock;
     private readonly StopSignals _signals;

@@ -29,11 +29,29 @@ public static partial class OrcaHostingExtensions
     {
         var services = AddOrca(builder, configure);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<OrcaOptions>, LeaderOptionsRules>());
-        services.TryAddSingleton(static _ => new OrcaRun());
+        services.TryAddSingleton(static provider =>
+        {
+            var isValid = provider.GetRequiredService<OptionsCheck>().Problems.Count == 0;
+            var id = isValid ? provider.GetRequiredService<IOptions<OrcaOptions>>().Value.RunId : null;
+            return RunLauncher.CreateRun(id, provider.GetRequiredService<TimeProvider>());
+        });
         services.TryAddSingleton<RunLauncher>();
         services.TryAddSingleton(provider => new SinkFactory(services, provider));
         services.AddHostedService<LeaderService>();
         return new(services);
+    }
+
+    /// <summary>Adds <see cref="IOrcaRunner"/>, with which the host starts any number of runs, and keeps running.</summary>
+    /// <param name="builder">The host's builder.</param>
+    /// <param name="configure">Options that override the configuration section <c>Orca</c>; validated when a run starts.</param>
+    /// <returns>A builder to add sinks, and to call <c>UseRedis</c>. Without Redis, each run gets drones on this machine.</returns>
+    public static OrcaLeaderBuilder AddOrcaRunner(this IHostApplicationBuilder builder, Action<OrcaOptions>? configure = null)
+    {
+        // Without health checks, because the application is healthy even if Orca's Redis is down.
+        var services = AddRunner(AddShutdownTime(AddServices(builder, configure)));
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<OrcaOptions>, RunnerOptionsRules>());
+        services.TryAddSingleton<IOrcaRunner>(static provider => provider.GetRequiredService<OrcaRunner>());
+        return new(services) { HasScopes = true };
     }
 
     /// <summary>Adds drones: the host takes part in the runs of its swarm, one after the other, until it is stopped.</summary>
@@ -55,7 +73,7 @@ public static partial class OrcaHostingExtensions
     /// <returns>A builder on which to call <c>UseRedis</c>.</returns>
     public static OrcaBuilder AddOrcaWatcher(this IHostApplicationBuilder builder, Action<OrcaOptions>? configure = null)
     {
-        var services = AddServices(builder, configure);
+        var services = AddChecks(AddServices(builder, configure));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<OrcaOptions>, WatcherOptionsRules>());
         services.AddHostedService<WatcherService>();
         return new(services);
@@ -103,9 +121,32 @@ public static partial class OrcaHostingExtensions
         return run is null ? new(ExitCode.Passed, null, []) : await run.Completion.ConfigureAwait(false);
     }
 
-    internal static IServiceCollection AddOrca(IHostApplicationBuilder builder, Action<OrcaOptions>? configure)
+    internal static IServiceCollection AddOrca(IHostApplicationBuilder builder, Action<OrcaOptions>? configure) =>
+        AddShutdownTime(AddChecks(AddServices(builder, configure)));
+
+    internal static IServiceCollection AddRunner(IServiceCollection services)
     {
-        var services = AddServices(builder, configure);
+        services.TryAddSingleton<ISwarmConnector, InMemoryConnector>();
+        services.TryAddSingleton<RunLauncher>();
+        services.TryAddSingleton(provider => new SinkFactory(services, provider));
+        services.TryAddSingleton<OrcaRunner>();
+        return services.AddHostedService(static provider => provider.GetRequiredService<OrcaRunner>());
+    }
+
+    private static IServiceCollection AddChecks(IServiceCollection services)
+    {
+        if (services.All(service => service.ServiceType != typeof(LiveCheck)))
+        {
+            services.AddSingleton<LiveCheck>().AddHealthChecks()
+                .AddCheck<ReadyCheck>(ReadyCheck.Name, tags: ["ready"])
+                .AddCheck<LiveCheck>(LiveCheck.Name, tags: ["live"]);
+        }
+
+        return services;
+    }
+
+    private static IServiceCollection AddShutdownTime(IServiceCollection services)
+    {
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<HostOptions>, ShutdownTime>());
         return services;
     }
@@ -127,9 +168,6 @@ public static partial class OrcaHostingExtensions
             services.AddSingleton<WatchersRedis>().AddOptions<RedisOptions>(WatchersRedis.OptionsName).BindValues(RedisOptions.Section);
             services.AddMetrics();
             services.AddSingleton<OrcaTelemetry>();
-            services.AddHealthChecks()
-                .AddCheck<ReadyCheck>(ReadyCheck.Name, tags: ["ready"])
-                .AddCheck<LiveCheck>(LiveCheck.Name, tags: ["live"]);
         }
 
         return configure is null ? services : services.Configure(configure);

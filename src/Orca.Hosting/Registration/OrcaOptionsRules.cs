@@ -21,6 +21,7 @@ internal sealed class OrcaOptionsRules(IEnumerable<ISwarmConnector> connectors, 
             checks.Require(false, $"Orca:Swarm is '{options.Swarm}'. {problems[0].Advice}");
         }
 
+        checks.Require(options.MaxRuns >= 1, $"Orca:MaxRuns is {options.MaxRuns}; it must be at least 1.");
         checks.Require(options.CacheLimit >= 0, $"Orca:CacheLimit is {options.CacheLimit}; it is a number of bytes.");
         checks.Require(
             string.IsNullOrWhiteSpace(options.NuGetConfigRoot) || Directory.Exists(options.NuGetConfigRoot),
@@ -37,6 +38,8 @@ internal sealed class OrcaOptionsRules(IEnumerable<ISwarmConnector> connectors, 
 /// <summary>Validates a leader's options. The run reports problems of its plan.</summary>
 internal sealed partial class LeaderOptionsRules : IValidateOptions<OrcaOptions>
 {
+    public const string NoFolder = "Orca:Out is empty: set it to the folder for reports.";
+
     public ValidateOptionsResult Validate(string? name, OrcaOptions options)
     {
         var checks = new OptionsChecks();
@@ -50,7 +53,7 @@ internal sealed partial class LeaderOptionsRules : IValidateOptions<OrcaOptions>
         checks.Require(
             string.IsNullOrWhiteSpace(options.Version) || !string.IsNullOrWhiteSpace(options.Package),
             $"Orca:Version is '{options.Version}', but Orca:Package isn't set: set both, or write package@version in the plan.");
-        checks.Require(!string.IsNullOrWhiteSpace(options.Out), $"Orca:Out is empty: set it to the folder for reports.");
+        checks.Require(!string.IsNullOrWhiteSpace(options.Out), $"{NoFolder}");
         return checks.Result;
     }
 
@@ -99,6 +102,21 @@ internal sealed partial class DroneOptionsRules(IEnumerable<ISwarmConnector> con
 
     [GeneratedRegex("^[A-Za-z0-9._-]{1,60}$")]
     private static partial Regex DroneName();
+}
+
+/// <summary>Validates the options of a runner, which starts drones itself unless it has Redis.</summary>
+internal sealed class RunnerOptionsRules(IEnumerable<ISwarmConnector> connectors) : IValidateOptions<OrcaOptions>
+{
+    public ValidateOptionsResult Validate(string? name, OrcaOptions options)
+    {
+        if (string.IsNullOrWhiteSpace(options.Out))
+        {
+            return ValidateOptionsResult.Fail(LeaderOptionsRules.NoFolder);
+        }
+
+        var isSwarm = connectors.Any(connector => connector.AcceptsOtherProcesses);
+        return isSwarm ? ValidateOptionsResult.Success : new DroneOptionsRules(connectors).Validate(name, options);
+    }
 }
 
 /// <summary>Validates the options of a watcher.</summary>

@@ -26,6 +26,11 @@ internal sealed class ConstructedTest : IAsyncDisposable
 
     public IServiceProvider Services => _services;
 
+    /// <summary>Gets the hosted services that the test wants started, or null.</summary>
+    public HostedServices? Hosted { get; private init; }
+
+    public IReadOnlyList<string> Warnings { get; private init; } = [];
+
     /// <summary>Constructs a test. Registers the services for all tests, then those of the startup class, then those of the test. If one of them throws, returns a problem.</summary>
     public static async Task<Outcome<ConstructedTest>> CreateAsync(Scenario scenario, TestRegistration test, IConfiguration parameters, TimeProvider clock, ILoggerFactory loggers)
     {
@@ -36,6 +41,7 @@ internal sealed class ConstructedTest : IAsyncDisposable
             .AddSingleton(parameters)
             .AddSingleton(clock);
         ServiceProvider? services = null;
+        var where = $"{test.Startup?.FullName}.{nameof(ILoadTestStartup.ConfigureServices)}";
         try
         {
             if (test.Startup is { } startup)
@@ -48,17 +54,22 @@ internal sealed class ConstructedTest : IAsyncDisposable
                 registered.Add(service);
             }
 
+            where = "the lambda of Services";
+            test.Register?.Invoke(registered);
+            var hosted = HostedServices.Prepare(registered);
             services = registered.BuildServiceProvider();
+            where = $"the constructor of {test.Type.FullName}";
             return new ConstructedTest(scenario.Test, (ILoadTest)ActivatorUtilities.CreateInstance(services, test.Type), parameters, logger, services)
             {
                 Code = test.FindCode(),
+                Hosted = hosted,
+                Warnings = [.. ServiceWarnings.Find(test.Type, registered)],
             };
         }
         catch (Exception e)
         {
             IsolationLog.ConstructionFailed(loggers.CreateLogger<ConstructedTest>(), scenario.Test, e);
             await DisposeAsync(services, logger, scenario.Test);
-            var where = services is null ? $"{test.Startup?.FullName}.{nameof(ILoadTestStartup.ConfigureServices)}" : $"the constructor of {test.Type.FullName}";
             return new Problem($"Constructing test '{scenario.Test}' failed: {where} threw {LoadedTestPackage.Describe(e)}")
             {
                 Where = $"scenarios.{scenario.Name}",
@@ -74,6 +85,8 @@ internal sealed class ConstructedTest : IAsyncDisposable
     {
         try
         {
+            // A run that was abandoned has had no teardown.
+            await Task.WhenAny(Hosted?.StopAsync(new(canceled: true)) ?? Task.CompletedTask);
             if (Test is IAsyncDisposable disposable)
             {
                 await disposable.DisposeAsync();

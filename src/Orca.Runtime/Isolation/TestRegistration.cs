@@ -9,6 +9,9 @@ namespace Orca.Isolation;
 /// <param name="Services">More services for its constructor.</param>
 internal sealed record TestRegistration(Type Type, Type? Startup, params IReadOnlyList<ServiceDescriptor> Services)
 {
+    /// <summary>Gets what adds the services of a program, or null.</summary>
+    public Action<IServiceCollection>? Register { get; init; }
+
     /// <summary>Registers a class that isn't loaded from a package. The startup class is the only one in its assembly, as in a package.</summary>
     public static Outcome<TestRegistration> FromClass(Type type)
     {

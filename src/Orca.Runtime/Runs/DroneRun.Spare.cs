@@ -20,7 +20,7 @@ internal sealed partial class DroneRun
             return;
         }
 
-        await membership.JoinAsync(worker.WaitsForCompiler, isSpare: true, ct);
+        await membership.JoinAsync(worker, isSpare: true, ct);
         await TakePartAsync(worker, GetReadyAsync, ct);
 
         async Task<Share?> GetReadyAsync(CancellationToken token) =>

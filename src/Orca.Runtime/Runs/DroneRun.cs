@@ -47,7 +47,7 @@ internal sealed partial class DroneRun(
             return;
         }
 
-        await membership.JoinAsync(worker.WaitsForCompiler, isSpare: false, ct);
+        await membership.JoinAsync(worker, isSpare: false, ct);
         await TakePartAsync(worker, GetReadyAsync, ct);
 
         async Task<Share?> GetReadyAsync(CancellationToken token) =>

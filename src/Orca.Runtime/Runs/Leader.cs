@@ -45,6 +45,9 @@ internal sealed class Leader
         _clock = new(options.Clock);
     }
 
+    /// <summary>Gets what to call when this leader has announced the run, or has taken it over.</summary>
+    public Action? Leading { get; init; }
+
     private RunDocument Document => _view.Document!;
 
     private StopRequest? Stop => _stop ?? _view.Stop;
@@ -89,6 +92,7 @@ internal sealed class Leader
 
     private async Task<RunResult> LeadAsync(CancellationToken ct)
     {
+        Leading?.Invoke();
         ListRun();
         await using var beating = new OwnedLoop(BeatAsync);
         await using var searching = new OwnedLoop(ListDronesAsync);

@@ -56,6 +56,11 @@ internal static class RunEvents
             }
         }
 
+        foreach (var warning in run.Members.Values.SelectMany(member => member.Record.Warnings ?? []).OfType<string>().Distinct())
+        {
+            yield return Create(RunEventKind.Warning, "test-services", warning);
+        }
+
         var checks = run.Members.Values.Select(member => member.Record).Where(record => record.Check is not null)
             .ToLookup(record => record.Check!.Failure is null);
         foreach (var record in checks.Contains(true) ? checks[false] : [])

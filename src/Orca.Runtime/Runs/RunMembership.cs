@@ -133,8 +133,14 @@ internal sealed class RunMembership
     });
 
     /// <summary>Joins the run: the leader sees the drone from now on.</summary>
-    public Task JoinAsync(bool waitsForCompiler, bool isSpare, CancellationToken ct) =>
-        ShowAsync(own => own with { WaitsForCompiler = waitsForCompiler ? true : null, IsSpare = isSpare ? true : null }, ct);
+    public Task JoinAsync(ITestWorker worker, bool isSpare, CancellationToken ct) => ShowAsync(
+        own => own with
+        {
+            WaitsForCompiler = worker.WaitsForCompiler ? true : null,
+            Warnings = worker.Warnings,
+            IsSpare = isSpare ? true : null,
+        },
+        ct);
 
     /// <summary>Changes what the drone says about itself, and returns when the store has it.</summary>
     public async Task ShowAsync(Func<MemberRecord, MemberRecord> change, CancellationToken ct)

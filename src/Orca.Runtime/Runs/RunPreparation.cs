@@ -85,7 +85,7 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
         }
 
         var unknown = UnknownTests(plan, contents, pinned.Root);
-        var skipped = request.Plan is null && plan.Scenarios.Any(scenario => scenario.Test == contents.Program?.Name) ? contents.LeaderCalls : [];
+        var skipped = !request.IsLedByProgram && plan.Scenarios.Any(scenario => scenario.Test == contents.Program?.Name) ? contents.LeaderCalls : [];
         return unknown.IsEmpty ? Finish(plan, pinned, request.Drones, skipped) with { NeedsProcess = contents.Needs.Unmet is not null } : unknown;
     }
 
@@ -218,8 +218,11 @@ internal sealed record RunRequest
     /// <summary>The test package. Default: the one that the plan file names.</summary>
     public PackageRequest? Package { get; init; }
 
-    /// <summary>The plan of a program. Default: the package's own <c>orca.json</c>.</summary>
+    /// <summary>The plan of a program or a host. Default: the package's own <c>orca.json</c>.</summary>
     public PlanLayer? Plan { get; init; }
+
+    /// <summary>Whether the package's own program leads the run, and so runs its setup and teardown.</summary>
+    public bool IsLedByProgram { get; init; }
 
     /// <summary>The path of a plan file. Default: the package's own <c>orca.json</c>.</summary>
     public string? PlanFile { get; init; }

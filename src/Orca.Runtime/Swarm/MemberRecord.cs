@@ -83,6 +83,9 @@ internal sealed record MemberRecord
     /// <summary>True if its setup waits for .NET's optimizing compiler, or null. A leader before Orca 2.2 skips it.</summary>
     public bool? WaitsForCompiler { get; init; }
 
+    /// <summary>Warnings about the services of the tests, or null. A leader before Orca 2.6 skips them.</summary>
+    public string[]? Warnings { get; init; }
+
     /// <summary>The run time at this heartbeat, once the start is known.</summary>
     public double? RunTimeMs { get; init; }
 

@@ -74,7 +74,7 @@ internal sealed class DrivenEngine : IAsyncDisposable
     {
         RunId = "run-1",
         Plan = plan,
-        Tests = [.. plan.Scenarios.Select(s => new ScenarioTest(s, test, setting.Parameters ?? new ConfigurationBuilder().Build(), NullLogger.Instance))],
+        Tests = [.. plan.Scenarios.Select(s => new ScenarioTest(s, test, setting.Parameters ?? new ConfigurationBuilder().Build(), NullLogger.Instance) { Services = setting.Services })],
         Drone = new DroneInfo(setting.Rank, setting.Drones),
         Recorder = recorder,
         Clock = clock,

@@ -43,6 +43,8 @@ internal sealed record Setting
 
     public IConfigurationRoot? Parameters { get; init; }
 
+    public IServiceProvider? Services { get; init; }
+
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
     public string DataFolder { get; init; } = Orca.Execution.DataFolder.OfThisProgram;

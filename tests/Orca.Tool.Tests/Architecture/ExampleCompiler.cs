@@ -6,10 +6,14 @@ namespace Orca.Tests.Architecture;
 /// <summary>Compiles a document's example as a program, with the imports and variables that the documents take for granted.</summary>
 internal static class ExampleCompiler
 {
+    // An example may consist of classes alone.
+    private const string NoEntryPoint = "CS5001";
+
     private const string Given = """
         global using System; global using System.Collections.Generic; global using System.IO; global using System.Linq;
         global using System.Net.Http; global using System.Net.Http.Json; global using System.Threading; global using System.Threading.Tasks;
         global using Microsoft.AspNetCore.Builder; global using Microsoft.Extensions.Hosting;
+        global using Microsoft.AspNetCore.Http; global using Microsoft.Extensions.DependencyInjection;
         global using Orca; global using Orca.Hosting; global using Xunit; global using static Given;
 
         static class Given
@@ -31,5 +35,5 @@ internal static class ExampleCompiler
     public static IEnumerable<Diagnostic> FindErrors(string code) =>
         Surroundings.AddSyntaxTrees(CSharpSyntaxTree.ParseText(code.Replace("#:", "//", StringComparison.Ordinal)))
             .GetDiagnostics(TestContext.Current.CancellationToken)
-            .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
+            .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error && diagnostic.Id != NoEntryPoint);
 }

@@ -47,7 +47,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         // Set first, so that a failed setup is torn down as well.
         _isSetUp = true;
         provisional = Shift(provisional);
-        var problem = _load.Http.SetUp() ?? await _hooks.SetUpAsync(ct);
+        var problem = _load.Http.SetUp() ?? await _hooks.StartHostedAsync(ct) ?? await _hooks.SetUpAsync(ct);
         _load.Test = SimulatedUser.TrackCallers(_load.Test);
         _arrivals.SkipPast();
         if (problem is not null)
@@ -136,14 +136,18 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         var stopped = await _hooks.StopUsersAsync(AllUsers(), ct);
         _load.Senders.Record(_load.Recorder, _load.Run.Clock);
         _load.Rows.Report();
-        return _load.StopsUsers && (lost ?? dismissed ?? stopped) is { } problem ? problem with { Code = ProblemCode.FailedStop } : null;
+        var undisposed = await _hooks.CloseScopesAsync(ct);
+        var problem = (_load.StopsUsers ? lost ?? dismissed ?? stopped : null) ?? undisposed;
+        return problem is null ? null : problem with { Code = ProblemCode.FailedStop };
     }
 
     public async Task<Problem?> TearDownAsync(CancellationToken ct)
     {
         var isDue = _isSetUp && _hasTearDown;
         _isSetUp = false;
-        return isDue && await _hooks.TearDownAsync(ct) is { } problem ? problem with { Code = ProblemCode.FailedTearDown } : null;
+        var ofTest = isDue ? await _hooks.TearDownAsync(ct) : null;
+        var ofHosted = await _hooks.StopHostedAsync(ct);
+        return (ofTest ?? ofHosted) is { } problem ? problem with { Code = ProblemCode.FailedTearDown } : null;
     }
 
     public async ValueTask DisposeAsync()
@@ -156,6 +160,8 @@ internal sealed class ScenarioEngine : IAsyncDisposable
             user.Release();
         }
 
+        // A run that was abandoned has had no teardown, and doesn't wait.
+        await _hooks.CloseScopesAsync(new(canceled: true));
         _load.Dispose();
     }
 

@@ -73,6 +73,14 @@ internal sealed record ScenarioTest(Scenario Scenario, ILoadTest Test, IConfigur
 {
     public Http.HttpSetUp? HttpSetUp { get; init; }
 
+    /// <summary>Gets the services from which users get their scopes.</summary>
+    public IServiceProvider? Services { get; init; }
+
+    /// <summary>Gets what starts the test's hosted services, or null.</summary>
+    public Func<IServiceProvider, LoadTestContext, CancellationToken, Task>? StartHosted { get; init; }
+
+    public Func<CancellationToken, Task>? StopHosted { get; init; }
+
     /// <summary>Gets whether starting a user is measured, as a step.</summary>
     public bool StartsUsers { get; init; } = Implements(Test, nameof(ILoadTest.StartUserAsync));
 

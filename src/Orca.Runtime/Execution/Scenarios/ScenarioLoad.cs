@@ -24,6 +24,7 @@ internal sealed class ScenarioLoad : IDisposable
         StartsUsers = test.StartsUsers || Scenario.Http.Auth is { HasTokensOfAccounts: true };
         StopsUsers = ScenarioTest.Implements(test.Test, nameof(ILoadTest.StopUserAsync));
         (HasCode, CleanUpTime) = (test.Test is not ITestWithoutCode, options.Plan.CleanUpTime);
+        Scopes = new(test.Services);
         Lifecycle = new(this, options);
         Cover = new(options.Plan, Scenario.Name);
         Recorder = options.Recorder[index];
@@ -62,6 +63,8 @@ internal sealed class ScenarioLoad : IDisposable
     public RunState Run { get; }
 
     public TestLifecycle Lifecycle { get; }
+
+    public ServiceScopes Scopes { get; init; }
 
     public FailureCover Cover { get; }
 

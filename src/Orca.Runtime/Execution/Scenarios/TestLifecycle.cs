@@ -22,6 +22,18 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
     // The teardown counts as one, so that the number reaches zero only once.
     private int _stopping = 1;
 
+    private ScenarioTest Test => options.Tests[load.Index];
+
+    public async Task<Problem?> StartHostedAsync(CancellationToken ct) => Test.StartHosted is { } start
+        ? await CallAsync("Starting the hosted services", () => start(Test.Services!, load.Context, ct), ct)
+        : null;
+
+    public async Task<Problem?> StopHostedAsync(CancellationToken ct) =>
+        Test.StopHosted is { } stop ? await CallAsync("Stopping the hosted services", () => stop(ct), ct) : null;
+
+    public async Task<Problem?> CloseScopesAsync(CancellationToken ct) =>
+        load.Scopes.AreClosed ? null : await CallAsync("Disposing user.Services", load.Scopes.CloseAllAsync, ct);
+
     public async Task<Problem?> SetUpAsync(CancellationToken ct)
     {
         using var watch = new SetUpWatch();
@@ -38,18 +50,8 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
         }
     }
 
-    public async Task<Problem?> TearDownAsync(CancellationToken ct)
-    {
-        try
-        {
-            await RunAsideAsync(() => load.Test.TearDownAsync(load.Context, ct).AsTask(), ct);
-            return null;
-        }
-        catch (Exception e)
-        {
-            return Failed(nameof(ILoadTest.TearDownAsync), e, ct);
-        }
-    }
+    public Task<Problem?> TearDownAsync(CancellationToken ct) =>
+        CallAsync(nameof(ILoadTest.TearDownAsync), () => load.Test.TearDownAsync(load.Context, ct).AsTask(), ct);
 
     /// <summary>Starts users. If only some of them fail, this is no problem: they start again with the load.</summary>
     public async Task<Problem?> StartUsersAsync(IReadOnlyList<SimulatedUser> users, int inSwarm, CancellationToken ct)
@@ -217,6 +219,19 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
         {
             using var secrets = user.HideSecrets();
             return Failed(nameof(ILoadTest.StopUserAsync), e, ct);
+        }
+    }
+
+    private async Task<Problem?> CallAsync(string name, Func<Task> hook, CancellationToken ct)
+    {
+        try
+        {
+            await RunAsideAsync(hook, ct);
+            return null;
+        }
+        catch (Exception e)
+        {
+            return Failed(name, e, ct);
         }
     }
 

@@ -307,6 +307,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     {
         State = null;
         IterationEnded(null);
+        CloseUserScope();
 
         // Spare steps have clients with the old cookies and connections.
         Extras?.Steps = null;
@@ -334,6 +335,10 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         Extras?.NotedRows = null;
         Extras?.Streams?.StartEnded(failure);
         Extras?.Random?.Reset();
+        if (failure is not null)
+        {
+            CloseUserScope();
+        }
 
         // Many users wait after their start without any step. Those that need the list create it again.
         Extras?.Steps = null;

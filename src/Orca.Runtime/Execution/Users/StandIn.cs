@@ -36,13 +36,20 @@ internal sealed class StandIn : SimulatedUser
         var tests = options.Tests
             .Select(test => test with { Scenario = test.Scenario with { Http = Aside(test.Scenario.Http) }, HttpSetUp = null });
         var recorder = new Recorder(precision: 1, [.. options.Tests.Select(test => test.Scenario.Name)]);
-        var twin = new ScenarioLoad(options with { Tests = [.. tests], Recorder = recorder }, load.Index, load.Run);
+        var twin = new ScenarioLoad(options with { Tests = [.. tests], Recorder = recorder }, load.Index, load.Run)
+        {
+            Scopes = load.Scopes,
+        };
         twin.Http.ShareTransportOf(load.Http);
         return twin;
     }
 
     /// <summary>Closes its client, but not the shared connections.</summary>
-    public void Close() => OwnHttp.Dispose();
+    public void Close()
+    {
+        OwnHttp.Dispose();
+        CloseUserScope();
+    }
 
     protected override UserAction Next(long now) => UserAction.Parked;
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Orca.Execution.Http;
 using Orca.Execution.Streams;
 
@@ -11,6 +12,8 @@ internal sealed class UserExtras
     public OpenSteps? Steps;
     public UserRandom? Random;
     public StartRows? StartRows;
+    public IServiceScope? IterationScope;
+    public IServiceScope? UserScope;
 
     /// <summary>The first few rows that the running start has taken from any feed.</summary>
     public (int Row, string? File)[]? NotedRows;

@@ -367,6 +367,11 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
             ExecutionLog.HookFailed(Context.Logger, e, nameof(ILoadTest.StopUserAsync), Load.Scenario.Name);
         }
 
+        Requeue();
+    }
+
+    private void Requeue()
+    {
         Interlocked.CompareExchange(ref _phase, (int)UserPhase.Queued, (int)UserPhase.Between);
         Load.Run.Queue.Add(this);
         Load.Run.Queue.Flush();
@@ -444,7 +449,7 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
         return false;
     }
 
-    /// <summary>Records the iteration; returns false if its tabs are still closing, or if the user was abandoned meanwhile.</summary>
+    /// <summary>Records the iteration; returns false if its tabs or its scope are closing, or if the user was abandoned meanwhile.</summary>
     private bool EndIteration(Exception? failure, long now)
     {
         if (_extras?.Tabs is not null)
@@ -461,38 +466,12 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
 
         Record(failure, now);
         Requests?.Clear();
+        if (_extras?.IterationScope is not null)
+        {
+            _ = CloseIterationScopeAsync();
+            return false;
+        }
+
         return true;
     }
-
-    /// <summary>What a user is doing. The thread that changes the phase owns the user.</summary>
-    private enum UserPhase
-    {
-        /// <summary>Waiting to be queued.</summary>
-        Idle,
-
-        /// <summary>Waiting for its turn.</summary>
-        Queued,
-
-        /// <summary>At work, between iterations.</summary>
-        Between,
-
-        /// <summary>In an iteration, which is counted once: when it ends, or when the user is abandoned.</summary>
-        Iterating,
-
-        /// <summary>Given up at the end of the run.</summary>
-        Abandoned,
-    }
-}
-
-/// <summary>What a user does next.</summary>
-internal enum UserAction
-{
-    /// <summary>Nothing: the user is parked, and another thread may already have queued it.</summary>
-    Parked,
-
-    /// <summary>Starts the user.</summary>
-    Start,
-
-    /// <summary>Runs an iteration.</summary>
-    Iterate,
 }

@@ -16,6 +16,7 @@ internal static class FindingRules
         PartRules.NoteUnusedSettings,
         TokenRules.ProviderShouldUseTls,
         RunNotes.OnIsolation,
+        RunNotes.OnServices,
         RunNotes.OnChangedLoad,
         RunNotes.OnReplacements,
         DelayNotes.OnOwnDelay,

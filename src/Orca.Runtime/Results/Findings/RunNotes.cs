@@ -15,6 +15,11 @@ internal static class RunNotes
     public static IEnumerable<RunFinding> OnIsolation(RunOutcome run) =>
         IsolationWarning.GetNotes(run.Events).Select(text => new PlainFinding(IsolationWarning.Code, Severity.Note, text));
 
+    public static IEnumerable<RunFinding> OnServices(RunOutcome run) =>
+        from happened in run.Events
+        where happened.Code == "test-services"
+        select new PlainFinding("test-services", Severity.Note, happened.Text);
+
     public static IEnumerable<RunFinding> OnReplacements(RunOutcome run)
     {
         foreach (var refusal in run.Events.Where(happened => happened.Code == "no-spares"))

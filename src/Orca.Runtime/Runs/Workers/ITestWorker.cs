@@ -17,6 +17,9 @@ internal interface ITestWorker : IAsyncDisposable
     /// <summary>Gets whether the setup will wait for .NET's optimizing compiler, once the tests are prepared.</summary>
     bool WaitsForCompiler => false;
 
+    /// <summary>Gets warnings about the services of the tests once they are prepared, or null.</summary>
+    string[]? Warnings => null;
+
     /// <summary>Installs and loads the package, and constructs the tests of all scenarios.</summary>
     Task<Problem?> PrepareAsync(WorkerAssignment assignment, CancellationToken ct);
 

@@ -51,6 +51,8 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
 
     public bool WaitsForCompiler { get; private set; }
 
+    public string[]? Warnings { get; private set; }
+
     private RunPlan Plan => _assignment!.Plan;
 
     private PackageOptions Packages => LeaderPackages.Configure(options.Packages, _assignment!.Receive);
@@ -89,6 +91,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
 
         WorkerLog.ChildReady(_logger, assignment.RunId, _child.Id, options.Clock.GetElapsedTime(began).TotalMilliseconds);
         WaitsForCompiler = response.WaitsForCompiler;
+        Warnings = response.Warnings;
         return response.Problem;
     }
 

@@ -61,6 +61,7 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
                 Respond(body.Request, async token => new ResponseBody(body.Request, await PrepareAsync(body, token))
                 {
                     WaitsForCompiler = _worker is { WaitsForCompiler: true },
+                    Warnings = _worker?.Warnings,
                 });
                 break;
             case FrameKind.SetUpSwarm when FrameCodec.Body<PlaceBody>(frame) is var body:

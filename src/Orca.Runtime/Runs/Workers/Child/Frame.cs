@@ -61,6 +61,8 @@ internal sealed record ResponseBody(int Request, Problem? Problem)
 
     public bool WaitsForCompiler { get; init; }
 
+    public string[]? Warnings { get; init; }
+
     public ConnectionCheck? Check { get; init; }
 
     /// <summary>Whether any test has a setup for the swarm.</summary>
