@@ -20,7 +20,7 @@ public sealed partial class TemplatesTests
     }
 
     [Theory]
-    [InlineData("orca-test", "target", "scenario")]
+    [InlineData("orca-test", "library", "target", "scenario")]
     [InlineData("orca-host", "redis", "swarm")]
     public void Options_OfATemplate_AreDescribedAndHaveDefaults(string template, params string[] options)
     {
