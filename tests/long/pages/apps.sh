@@ -54,19 +54,10 @@ for row in csv.DictReader(open('users.csv')): User.objects.create_superuser(row[
 }
 
 start_gitea() {
-  local account gitea=(env "HOME=$PWD" "PATH=$PWD/program/bin:$PATH" gitea --work-path "$PWD" --config "$PWD/app.ini")
-  sed "s/@PORT@/$1/" "$sources/gitea/app.ini" >app.ini
-
-  # Gitea doesn't run as root.
-  if [ "$(id -u)" -eq 0 ]; then
-    chmod o+x "$work"
-    chown nobody . app.ini
-    gitea=(setpriv --reuid nobody --regid nogroup --clear-groups env USER=nobody "${gitea[@]}")
-  fi
-  command -v gitea >/dev/null || micromamba create --yes --quiet --prefix "$PWD/program" --channel conda-forge gitea=1.25
-  "${gitea[@]}" migrate >>log
-  "${gitea[@]}" admin user create --admin --username boss --email boss@example.com --password "$password" >>log
-  serve log "$1" "${gitea[@]}" web
+  local account
+  # shellcheck source=tests/long/pages/gitea/serve.sh
+  source "$sources/gitea/serve.sh"
+  serve_gitea "$1" "$password"
   for account in user{01..20}; do
     curl -fsS "http://127.0.0.1:$1/api/v1/admin/users" --user "boss:$password" >/dev/null \
       --json "{\"username\":\"$account\",\"email\":\"$account@example.com\",\"password\":\"$password\",\"must_change_password\":false}"

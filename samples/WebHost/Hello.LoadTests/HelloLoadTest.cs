@@ -1,0 +1,9 @@
+using Orca;
+
+namespace Hello.LoadTests;
+
+[LoadTest("hello")]
+public sealed class HelloLoadTest : ILoadTest
+{
+    public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) => await user.Http.GetStringAsync("/hello", ct);
+}
