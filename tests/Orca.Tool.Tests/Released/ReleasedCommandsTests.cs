@@ -154,3 +154,6 @@ public sealed class ReleasedCommandsOf22Tests() : ReleasedCommandsTests("2.2", "
 public sealed class ReleasedCommandsOf23Tests() : ReleasedCommandsTests("2.3", "1.3.0", "All 7 thresholds held", "63.911949");
 
 public sealed class ReleasedCommandsOf24Tests() : ReleasedCommandsTests("2.4", "1.4.0", "All 9 thresholds held", "375.352772");
+
+[Trait("Duration", "Slow")]
+public sealed class ReleasedCommandsOf25Tests() : ReleasedCommandsTests("2.5", "1.5.0", "All 9 thresholds held", "82.946365");

@@ -21,6 +21,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.2")]
     [InlineData("2.3")]
     [InlineData("2.4")]
+    [InlineData("2.5")]
     public void Report_ReadAndWritten_KeepsEveryFigure(string release)
     {
         var stored = JsonNode.Parse(ReleasedRecord.Read("report.json", release))!.AsObject();
@@ -37,6 +38,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.2")]
     [InlineData("2.3")]
     [InlineData("2.4")]
+    [InlineData("2.5")]
     public void Lock_ReadAndWritten_KeepsEveryHash(string release)
     {
         var pinned = Workshop.Good(PackageLockFile.Read(ReleasedRecord.PathOf("orca.lock.json", release)));
@@ -52,6 +54,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.2")]
     [InlineData("2.3")]
     [InlineData("2.4")]
+    [InlineData("2.5")]
     public void Plan_WithoutNewSettings_IsWrittenAsTheReleaseWroteIt(string release)
     {
         var announced = Workshop.Good(SwarmJson.ReadRun(ReadRegister("run", release))).Plan;
@@ -69,6 +72,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.2")]
     [InlineData("2.3")]
     [InlineData("2.4")]
+    [InlineData("2.5")]
     public void Registers_ReadAndWritten_KeepEveryField(string release) => Faults.None(
     [
         .. FindLosses<RunDocument>("run", release), .. FindLosses<MemberRecord>("member", release),
@@ -184,6 +188,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.2")]
     [InlineData("2.3")]
     [InlineData("2.4")]
+    [InlineData("2.5")]
     public void EventAndInterval_ReadAndWritten_KeepEveryField(string release)
     {
         var (happened, interval) = (ReadBytes("swarm/event.json", release), ReadBytes("swarm/interval.bin", release));

@@ -9,24 +9,22 @@ using Orca.Tests.Tool;
 
 namespace Orca.Tests.Released;
 
-/// <summary>What a run of 2.4 in two locations stored keeps its meaning.</summary>
-public sealed class ReleasedLocationsTests
+/// <summary>What a run of a release in two locations stored keeps its meaning.</summary>
+public abstract class ReleasedLocationsTests(string release)
 {
-    private const string Release = "2.4";
-
-    private static RunReport Report => Workshop.Good(RunReportJson.Read(ReleasedRecord.Read("report.json", Release)));
+    private RunReport Report => Workshop.Good(RunReportJson.Read(ReleasedRecord.Read("report.json", release)));
 
     [Fact]
     public async Task Report_WithLocations_IsRebuiltWithAllOfThem()
     {
-        using var folder = ReleasedRecord.Copy(Release);
+        using var folder = ReleasedRecord.Copy(release);
         string[] tables = ["series.csv", "intervals.csv"];
         Array.ForEach(tables, table => File.Delete(folder.At(table)));
 
         var ended = await OrcaHere.RunAsync(folder.Path, "report", "report.json", "--rebuild", "--exit-code");
 
         Assert.Equal(ExitCode.Passed, ended.ExitCode);
-        Assert.All(tables, table => Assert.Equal(File.ReadLines(ReleasedRecord.PathOf(table, Release)), File.ReadLines(folder.At(table))));
+        Assert.All(tables, table => Assert.Equal(File.ReadLines(ReleasedRecord.PathOf(table, release)), File.ReadLines(folder.At(table))));
         var junit = await File.ReadAllTextAsync(folder.At("junit.xml"), TestContext.Current.CancellationToken);
         Assert.All(["Location eu: 147 iterations", "Location asia: 42 iterations"], text => Assert.Contains(text, junit));
     }
@@ -70,5 +68,9 @@ public sealed class ReleasedLocationsTests
         Assert.Equal(Report.Intervals[1].Total.Ok, counts.Values.Sum());
     }
 
-    private static byte[] ReadBytes(string file) => File.ReadAllBytes(ReleasedRecord.PathOf(file, Release));
+    private byte[] ReadBytes(string file) => File.ReadAllBytes(ReleasedRecord.PathOf(file, release));
 }
+
+public sealed class ReleasedLocationsOf24Tests() : ReleasedLocationsTests("2.4");
+
+public sealed class ReleasedLocationsOf25Tests() : ReleasedLocationsTests("2.5");
