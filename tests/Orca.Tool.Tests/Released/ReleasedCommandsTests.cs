@@ -69,6 +69,7 @@ public abstract class ReleasedCommandsTests(string release, string version, stri
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Tool_PackageBesideAFileOfItsName_RunsAndPointsToTheFile()
     {
         await using var target = await StartTargetAsync();
