@@ -116,7 +116,7 @@ internal sealed class PackageFeeds
                 problems.Add(new Problem($"Feed {name} is a folder that does not exist.")
                 {
                     Where = name.Address,
-                    Advice = "Create the folder, or correct or remove the source in nuget.config.",
+                    Advice = "Create the folder, or correct the path in --feed, Feeds, or nuget.config.",
                 });
             }
         }

@@ -31,8 +31,11 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
     public async Task<Problem?> StopHostedAsync(CancellationToken ct) =>
         Test.StopHosted is { } stop ? await CallAsync("Stopping the hosted services", () => stop(ct), ct) : null;
 
-    public async Task<Problem?> CloseScopesAsync(CancellationToken ct) =>
-        load.Scopes.AreClosed ? null : await CallAsync("Disposing user.Services", load.Scopes.CloseAllAsync, ct);
+    public async Task<Problem?> CloseScopesAsync(CancellationToken ct)
+    {
+        var problem = load.Scopes.AreClosed ? null : await CallAsync("Disposing user.Services", load.Scopes.CloseAllAsync, ct);
+        return problem is { Advice: not null } ? problem with { Advice = "Make the disposal end, or raise the plan's grace." } : problem;
+    }
 
     public async Task<Problem?> SetUpAsync(CancellationToken ct)
     {
