@@ -221,6 +221,12 @@ public abstract class VirtualUser
     /// <param name="channel">The name in <c>delivery.chat.p99</c>: at most 40 ASCII letters, digits, hyphens, and underscores.</param>
     public virtual string Stamp(string channel) => channel;
 
+    /// <summary>Says that a message of a declared queue wasn't accepted, as after a 429, so that nobody waits for it.</summary>
+    /// <param name="stamp">The <see cref="Stamp"/>, or a text that contains it.</param>
+    public virtual void Withdraw(string stamp)
+    {
+    }
+
     /// <summary>Records the delay of a message with a <see cref="Stamp"/>, and finds those lost, repeated, or out of order.</summary>
     /// <param name="message">The stamp, or a text that contains it.</param>
     public virtual void Received(string? message)

@@ -32,6 +32,8 @@ internal sealed class OnceSink(TextWriter target, ConsoleColors ink, bool isVerb
         var hasVerdict = report.Verdict != Verdict.Passed || report.Sentence.IsWarning;
         var lines = report.Scenarios.SelectMany(scenario => FormatScenario(scenario, hasVerdict ? sentence : ""))
             .Concat(FormatUnseen(report))
+            .Concat((report.Queues ?? []).Where(queue => queue.Delay is not null)
+                .Select(queue => $"{QueueText.Count(queue)} From stamp to receiver: {Figures.Time(queue.Delay!.Max)}."))
             .Concat(report.Attachments.Select(attachment => $"  attached {Column.OneLine(attachment.Name)}: {attachment.Value.GetRawText()}"))
             .Concat(report.Notes.Select(note => $"· {Column.OneLine(note)}"));
         if (hasVerdict)

@@ -12,6 +12,7 @@ internal static class LiveFrame
     public static IReadOnlyList<LiveLine> Layout(LiveView view, int width, int height)
     {
         List<LiveLine> lines = [.. LiveHead.Lines(view, width), LiveLine.Empty, .. LiveSections.Scenarios(view, width, mostSteps: Math.Max(0, (height - 12) / 3) / view.Started.Plan.Scenarios.Length)];
+        lines.AddRange(LiveBacklogs.Lines(view, width));
         var left = height - lines.Count;
         lines.AddRange(width >= WideFrom ? Wide(view, width, left) : Stacked(view, width, left));
         return [.. lines.Take(height).Select(line => line.Cut(width))];

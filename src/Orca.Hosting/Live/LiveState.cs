@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Results;
 using Orca.Results.Console;
+using Orca.Results.Series;
 
 namespace Orca.Hosting.Live;
 
@@ -55,7 +56,7 @@ internal sealed class LiveState(TimeProvider clock)
 
             _last = interval;
             _rates.Add(interval);
-            _course.Add(new(interval.To, total.Active ?? total.Response));
+            _course.Add(new(interval.To, total.Active ?? total.Response, QueueSeries.ListBacklogs(interval)));
             _thinks |= total.Active is not null;
             Trim(_course, MostPoints);
             foreach (var figures in interval.WarmUp.Concat(interval.Scenarios).Where(figures => figures.Response is not null))

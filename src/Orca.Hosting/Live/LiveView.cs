@@ -68,4 +68,5 @@ internal sealed record LiveNote(TimeSpan? At, string Text, bool Grave);
 /// <summary>An interval in the live view's chart.</summary>
 /// <param name="At">The run time at its end.</param>
 /// <param name="Times">The response times of all scenarios together; null where none finished.</param>
-internal readonly record struct LivePoint(TimeSpan At, TimeStatistics? Times);
+/// <param name="Backlogs">The backlog of each queue.</param>
+internal readonly record struct LivePoint(TimeSpan At, TimeStatistics? Times, SeriesValue[]? Backlogs = null);

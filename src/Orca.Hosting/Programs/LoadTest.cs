@@ -275,6 +275,9 @@ public sealed partial class LoadTest
     /// <inheritdoc cref="RunPlanBuilder.Traces"/>
     public LoadTest Traces(string? link = null) => Plan(plan => plan.Traces(link));
 
+    /// <inheritdoc cref="RunPlanBuilder.Queue"/>
+    public LoadTest Queue(string name, TimeSpan wait) => Plan(plan => plan.Queue(name, wait));
+
     /// <summary>Sets the plan's other settings, such as warm-up, seed, and tags.</summary>
     /// <param name="rest">Changes the plan.</param>
     public LoadTest Plan(Action<RunPlanBuilder> rest)

@@ -39,6 +39,7 @@ internal sealed class ConstructedTest : IAsyncDisposable
             .AddSingleton(loggers)
             .AddSingleton(typeof(ILogger<>), typeof(Logger<>))
             .AddSingleton(parameters)
+            .AddSingleton<QueueMeter>(new QueueInlet())
             .AddSingleton(clock);
         ServiceProvider? services = null;
         var where = $"{test.Startup?.FullName}.{nameof(ILoadTestStartup.ConfigureServices)}";

@@ -14,6 +14,9 @@ internal sealed record Snapshot
 
     /// <summary>Gets the results that tests attached.</summary>
     public ImmutableArray<Attachment> Attachments { get; init; } = [];
+
+    /// <summary>Gets what the drone knows of the plan's queues, or null if there are none.</summary>
+    public Queues.QueueSnapshot? Queues { get; init; }
 }
 
 /// <summary>A result that a test attached.</summary>

@@ -65,6 +65,9 @@ public sealed record RunPlan
     /// <summary>Gets how requests are traced. Default: <see langword="null"/>, so that Orca adds no <c>traceparent</c>.</summary>
     public TraceSettings? Traces { get; init; }
 
+    /// <summary>Gets the channels in which each message must reach one receiver. Default: none.</summary>
+    public ImmutableArray<QueueSettings> Queues { get; init; } = [];
+
     /// <summary>Gets the run time at which the last scenario's last stage ends.</summary>
     public TimeSpan Duration => Scenarios.Max(scenario => scenario.End);
 
@@ -88,7 +91,10 @@ public sealed record RunPlan
     internal TimeSpan CleanUpTime => TimeSpan.FromTicks(Math.Max(Grace.Ticks, TimeSpan.TicksPerSecond));
 
     /// <summary>Gets how long a drone can take after the load: for running iterations, the stops of users, and the teardown.</summary>
-    internal TimeSpan EndingTime => Grace + (2 * CleanUpTime);
+    internal TimeSpan EndingTime => QueueTimeout + Grace + (2 * CleanUpTime);
+
+    /// <summary>Gets how long after the load the drones wait for their leader to say that no more message is awaited.</summary>
+    internal TimeSpan QueueTimeout => Queues.IsEmpty ? TimeSpan.Zero : Grace + Queues.Max(queue => queue.Wait) + (3 * Interval);
 
     /// <summary>Gets what the user gave that has no effect, such as a threshold that an environment replaced.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];

@@ -102,6 +102,9 @@ public sealed record RunReport
     /// <summary>Gets the figures of each location; <see langword="null"/> if no drone has one.</summary>
     public ImmutableArray<LocationReport>? Locations { get; init; }
 
+    /// <summary>Gets the figures of each declared queue; <see langword="null"/> if the plan has none.</summary>
+    public ImmutableArray<QueueStatistics>? Queues { get; init; }
+
     /// <summary>Gets the events, in order.</summary>
     public ImmutableArray<RunEvent> Events { get; init; } = [];
 

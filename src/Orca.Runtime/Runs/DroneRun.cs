@@ -1,3 +1,4 @@
+using Orca.Measurement.Queues;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Runs.Transfer;
@@ -77,6 +78,7 @@ internal sealed partial class DroneRun(
         using var timeout = new CancellationTokenSource();
         bool hasFinished;
         await using (new OwnedLoop(over => LeaveWhenAskedAsync(timeout, ct, over)))
+        await using (new OwnedLoop(over => PassReceiptsAsync(worker, over)))
         {
             hasFinished = await SendSnapshotsAsync(worker, timeout.Token);
         }
@@ -318,6 +320,21 @@ internal sealed partial class DroneRun(
         // Running iterations have their grace period, and so has the teardown of the tests.
         await Task.Delay(membership.Plan!.EndingTime + RunTimings.FinalWait, options.Clock, over);
         timeout.Cancel();
+    }
+
+    private async Task PassReceiptsAsync(ITestWorker worker, CancellationToken ct)
+    {
+        var version = 0L;
+        while (!membership.Plan!.Queues.IsEmpty)
+        {
+            await Task.Delay(membership.Plan.Interval / 3, options.Clock, ct);
+            var read = await options.Store.ReadAsync(options.Names.Log(Document.Run), [QueueReceipt.Register], ct);
+            if (read.TryGet(out var found, out _) && found.TryGetValue(QueueReceipt.Register, out var receipt) && receipt.Version > version)
+            {
+                version = receipt.Version;
+                worker.TakeReceipt(receipt.Value);
+            }
+        }
     }
 
     // Each snapshot contains all measurements so far, so a later one replaces one that got lost. Returns false if the worker ended without a final one.

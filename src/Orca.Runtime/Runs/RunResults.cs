@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Orca.Measurement.Queues;
 using Orca.Measurement.Wire;
 using Orca.Plans;
 using Orca.Results;
@@ -35,6 +36,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     private long _version;
     private long? _start;
     private int _events;
+    private int _receipts;
 
     /// <summary>The time since the common start, or null if there is none.</summary>
     public TimeSpan? RunTime => _start is { } start ? options.Clock.GetElapsedTime(start) : null;
@@ -176,6 +178,13 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         foreach (var happened in _ledger!.TakeEvents())
         {
             Send(happened);
+        }
+
+        // A follower has no version, and writes nothing.
+        if (_version > 0 && _ledger.TakeReceipt() is { } receipt)
+        {
+            Register entry = new(QueueReceipt.Register, RunVersion.Count(_version, ++_receipts), receipt);
+            await options.Store.PutAsync(_log, [entry], [], null, ct);
         }
 
         return hasAnswered;

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Orca.Execution.Platform;
+using Orca.Execution.Queues;
 using Orca.Execution.Scenarios;
 using Orca.Execution.Users;
 using Orca.Measurement;
+using Orca.Measurement.Queues;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 
@@ -22,6 +24,7 @@ internal sealed class LoadEngine : IAsyncDisposable
     private readonly RunState _run;
     private readonly LoadDrain _drain;
     private readonly ImmutableArray<ScenarioEngine> _scenarios;
+    private readonly QueueWait? _queueWait;
     private Share? _share;
     private volatile DroneHealthProbe? _health;
     private Task _cutting = Task.CompletedTask;
@@ -48,8 +51,13 @@ internal sealed class LoadEngine : IAsyncDisposable
             Mark = (uint)SeededRandom.Hash(options.RunId),
         };
         _drain = new LoadDrain(_run, options.Plan.Grace, Cut, Abandon, options.Logger);
-        _scenarios = [.. options.Tests.Select((_, index) => new ScenarioEngine(new ScenarioLoad(options, index, _run), options.Logger))];
+        _run.Queues = options.Plan.Queues.IsEmpty ? null : new(_run, options.Plan.Queues, options.Sender);
+        _scenarios = [.. options.Tests.Select((_, index) => CreateScenario(index))];
+        _queueWait = _run.Queues is { } log ? new(_run, log, options.Plan, _scenarios) : null;
     }
+
+    /// <inheritdoc cref="RunState.Queues"/>
+    public QueueLog? Queues => _run.Queues;
 
     /// <summary>Gets a task that completes when the last stage is over, or <see cref="Stop"/> was called, and no iteration is running.</summary>
     public Task Completion => _completion.Task;
@@ -107,6 +115,7 @@ internal sealed class LoadEngine : IAsyncDisposable
         _clock.StartAt(start);
         _run.Shared = new(start, TimeSpan.Zero);
         _endsAt = _clock.TimestampAt(_options.Plan.Duration);
+        Queues?.Receivers.Join(group: _scenarios.Length, _options.Late is null ? QueueTime.SetUp : Queues.TimeOf(_clock.Now));
         foreach (var scenario in _scenarios)
         {
             scenario.Begin(share);
@@ -147,7 +156,7 @@ internal sealed class LoadEngine : IAsyncDisposable
         {
             // The order matters: a user becomes busy before it gets an iteration, and idle after that has ended.
             var at = RunTime;
-            return _scenarios.All(scenario => scenario.HasGivenAll(at, _newestEpoch)) && _run.Busy == 0;
+            return _scenarios.All(scenario => scenario.HasGivenAll(at, _newestEpoch)) && _run.Busy == 0 && !AwaitsMessages;
         }
     }
 
@@ -157,6 +166,8 @@ internal sealed class LoadEngine : IAsyncDisposable
             [.. _scenarios.Select(scenario => scenario.Blocks.CountDone(RunTime, _newestEpoch))],
             _leftovers is { } leftovers ? [.. leftovers] : null)
         : null;
+
+    private bool AwaitsMessages => _queueWait is { IsOver: false };
 
     private bool HasMovableIterations =>
         _options.Plan.Scenarios.Any(scenario => !scenario.HasOldSchedule && scenario.Load.Any(stage => stage is IterationsStage));
@@ -199,6 +210,7 @@ internal sealed class LoadEngine : IAsyncDisposable
 
     public async Task<Problem?> StopUsersAsync(CancellationToken ct)
     {
+        Queues?.Receivers.End(Queues.TimeOf(_clock.Now));
         var problem = await ForEachAsync(scenario => scenario.StopUsersAsync(ct));
         await _run.LateRequests.EndAsync(ct);
         return problem;
@@ -223,6 +235,13 @@ internal sealed class LoadEngine : IAsyncDisposable
 
         _cut.Dispose();
         ExtraThreads.Remove();
+    }
+
+    private ScenarioEngine CreateScenario(int index)
+    {
+        var load = new ScenarioLoad(_options, index, _run);
+        QueueConsumers.Connect(load, _options);
+        return new(load, _options.Logger) { KeepsListeners = () => _queueWait?.Keeps(_scenarios[index], RunTime, _share!.Epoch) == true };
     }
 
     // Returns the first problem.
@@ -267,7 +286,7 @@ internal sealed class LoadEngine : IAsyncDisposable
     private long AdvanceLoad(long now)
     {
         TakeUpdates(now);
-        var next = _endsAt;
+        var next = now < _endsAt ? _endsAt : long.MaxValue;
         var areOver = true;
         foreach (var scenario in _scenarios)
         {
@@ -290,10 +309,12 @@ internal sealed class LoadEngine : IAsyncDisposable
             areOver = true;
             _drain.Begin(now);
         }
-        else if (now >= _endsAt)
+
+        next = Math.Min(next, _queueWait?.Advance(now, _share!.Epoch) ?? long.MaxValue);
+        if (now >= _endsAt && !AwaitsMessages)
         {
             next = next == _endsAt ? long.MaxValue : next;
-            _drain.Begin(_endsAt);
+            _drain.Begin(_queueWait is null ? _endsAt : now);
         }
 
         if (_limit is { } limit && _hasStopped && !_hasReportedLimit)

@@ -39,6 +39,16 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     /// <summary>Gets whether nothing more is started.</summary>
     public bool IsOver => _arrivals.IsOver && _users.IsOver;
 
+    public TimeSpan End => _load.Scenario.End;
+
+    public bool HasListeners => _load.HasListeners;
+
+    /// <summary>Gets whether a user is at work that may send to a queue.</summary>
+    public bool HasSenders => AllUsers().Exists(user => !user.IsIdle && !user.IsListening && !user.Queues!.OnlyReceives);
+
+    /// <summary>Gets what says whether the listeners stay after the scenario's end. Default: they don't.</summary>
+    public Func<bool>? KeepsListeners { get; init; }
+
     /// <inheritdoc cref="ClosedLoadScheduler.Blocks"/>
     public BlockParts Blocks => _users.Blocks;
 
@@ -78,7 +88,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         if (now >= _dismissAt)
         {
             _dismissAt = long.MaxValue;
-            AllUsers().ForEach(_load.Dismissals.Add);
+            ListLeaving().ForEach(_load.Dismissals.Add);
         }
 
         DismissAllIfOver();
@@ -120,6 +130,9 @@ internal sealed class ScenarioEngine : IAsyncDisposable
 
     /// <summary>Gets whether nothing is left to start at a run time, including the share of an epoch. Thread-safe.</summary>
     public bool HasGivenAll(TimeSpan at, int epoch) => _arrivals.IsOver && _users.HasGivenAll(at, epoch);
+
+    /// <summary>Dismisses the listeners that have stayed for the messages of a queue.</summary>
+    public void ReleaseListeners() => AllUsers().FindAll(user => user.IsListening).ForEach(user => user.Dismiss());
 
     /// <summary>Gives up all users, and returns how many iterations that interrupts.</summary>
     public int Abandon() => AllUsers().Count(user => user.Abandon());
@@ -171,9 +184,12 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         if (IsOver && !_hasDismissedAll && (_load.StopsUsers || _load.Dismissals.EndsEarly || _load.HasListeners))
         {
             _hasDismissedAll = true;
-            AllUsers().ForEach(user => user.Dismiss());
+            ListLeaving().ForEach(user => user.Dismiss());
         }
     }
+
+    private List<SimulatedUser> ListLeaving() =>
+        KeepsListeners?.Invoke() == true ? AllUsers().FindAll(user => !user.IsListening) : AllUsers();
 
     private Share Shift(Share share) => share with { Slots = share.Slots.Shift(_load.Shift) };
 

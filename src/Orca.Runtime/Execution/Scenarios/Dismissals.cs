@@ -9,13 +9,13 @@ internal sealed class Dismissals(RunPlan plan, Scenario scenario, RunClock clock
 {
     private readonly Queue<(SimulatedUser User, long At)> _order = new();
     private readonly Dictionary<SimulatedUser, long> _deadlines = [];
-    private readonly TimeSpan _runEnd = plan.Duration;
+    private readonly TimeSpan _runEnd = plan.Duration + plan.QueueTimeout;
 
     /// <summary>Gets or sets whether the scenario ends before the run's planned end.</summary>
-    public bool EndsEarly { get; set; } = scenario.End < plan.Duration;
+    public bool EndsEarly { get; set; } = scenario.End < plan.Duration + plan.QueueTimeout;
 
     /// <summary>Gets whether a user can leave before the run ends, as planned or by a change of the load. Only then does each user need a separate token.</summary>
-    public bool ArePossible { get; } = scenario.End < plan.Duration
+    public bool ArePossible { get; } = scenario.End < plan.Duration + plan.QueueTimeout
         || scenario.Load.Any(stage => stage is UsersStage) || scenario.Load.SkipLast(1).Any(stage => stage is IterationsStage);
 
     /// <summary>Begins a user's grace, if it is at work. From the end of the run on, <see cref="LoadDrain"/> does that for all.</summary>

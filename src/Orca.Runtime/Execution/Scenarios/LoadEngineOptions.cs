@@ -21,6 +21,9 @@ internal sealed record LoadEngineOptions
 
     public required DroneInfo Drone { get; init; }
 
+    /// <summary>The number of this drone in the stamps of queues.</summary>
+    public ulong Sender { get; init; }
+
     /// <summary>How this drone replaces another, or null if it takes part from the start.</summary>
     public Plans.Schedule.LateStart? Late { get; init; }
 

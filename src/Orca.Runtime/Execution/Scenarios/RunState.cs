@@ -36,6 +36,9 @@ internal sealed class RunState
     /// <summary>Gets or sets the time that stamps use; null until the start of the run is known.</summary>
     public SharedTime? Shared { get; set; }
 
+    /// <summary>Gets or sets the log of the plan's queues; null if it has none.</summary>
+    public Queues.QueueLog? Queues { get; set; }
+
     public Http.LateRequests LateRequests { get; } = new();
 
     public Http.ServedAssets Assets { get; } = new();

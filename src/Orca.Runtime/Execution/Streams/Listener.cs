@@ -19,7 +19,10 @@ internal sealed class Listener(SimulatedUser user)
     private long _gapTime;
     private long _longestGap;
     private long _measured;
+    private long _stamps;
     private bool _hasHeard;
+
+    public bool IsWaiting => Volatile.Read(ref _wait) is not null;
 
     private ScenarioLoad Load => user.Load;
 
@@ -42,13 +45,15 @@ internal sealed class Listener(SimulatedUser user)
             throw new InvalidOperationException("Call ListenAsync once in an iteration, and not while a user starts or stops.");
         }
 
-        (_quietSince, _measured, _hasHeard, Load.HasListeners) = (now, 0, false, true);
+        (_quietSince, _measured, _stamps, _hasHeard, Load.HasListeners) = (now, 0, 0, false, true);
+        user.Queues?.Listen(now);
         if (thinks)
         {
             user.Activity.BeginThink(scope);
         }
 
-        using var once = Load.Recorder.HasTranscript ? new CancellationTokenSource(LengthOfOnce, user.Context.Clock) : null;
+        var endsByItself = Load.Recorder.HasTranscript && Load.Run.Queues is null;
+        using var once = endsByItself ? new CancellationTokenSource(LengthOfOnce, user.Context.Clock) : null;
         using var ending = once?.Token.UnsafeRegister(static listener => ((Listener)listener!).End(null), this);
         using var canceling =
             ct.UnsafeRegister(static (listener, ct) => ((Listener)listener!).End(new OperationCanceledException(ct)), this);
@@ -80,7 +85,7 @@ internal sealed class Listener(SimulatedUser user)
         }
     }
 
-    public void Heard(long now)
+    public void Heard(long now, bool isStamp = false)
     {
         if (_wait is null)
         {
@@ -98,7 +103,7 @@ internal sealed class Listener(SimulatedUser user)
         }
 
         (_quietSince, _hasHeard) = (now, true);
-        _measured += Load.PartAt(now) == MeasuredPart.Measured ? 1 : 0;
+        (isStamp ? ref _stamps : ref _measured) += Load.PartAt(now) == MeasuredPart.Measured ? 1 : 0;
     }
 
     public void Record(bool reachedEnd)
@@ -115,7 +120,8 @@ internal sealed class Listener(SimulatedUser user)
             && silence >= UsualGaps * usual && silence >= LongestGaps * _longestGap;
         Load.Recorder.Rare.Listening(users =>
         {
-            users.Messages += _measured;
+            // A test can report one message both to a stream and as a stamp.
+            users.Messages += Math.Max(_measured, _stamps);
             users.Listeners += reachedEnd ? 1 : 0;
             users.Reached += reachedEnd && wasReached ? 1 : 0;
             if (reachedEnd && isSilent)

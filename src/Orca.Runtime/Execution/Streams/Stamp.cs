@@ -1,5 +1,6 @@
-using System.Buffers;
 using System.Globalization;
+using Orca.Measurement.Queues;
+using Orca.Plans;
 
 namespace Orca.Execution.Streams;
 
@@ -7,8 +8,6 @@ namespace Orca.Execution.Streams;
 /// <remarks>The text needs no escaping in JSON, URLs, or HTML. Its last part is a checksum of the others.</remarks>
 internal readonly ref struct Stamp
 {
-    public const int MostChannelCharacters = 40;
-
     /// <summary>The <see cref="Time"/> of a stamp that was made before the start of the run was known.</summary>
     public const long NoTime = -1;
 
@@ -20,14 +19,11 @@ internal readonly ref struct Stamp
 
     private static readonly CultureInfo Plain = CultureInfo.InvariantCulture;
 
-    private static readonly SearchValues<char> ChannelCharacters =
-        SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_");
-
     public uint Run { get; init; }
 
     public ReadOnlySpan<char> Channel { get; init; }
 
-    /// <summary>Gets the number of one user on one drone and in one channel.</summary>
+    /// <summary>Gets the number of one user on one drone and in one channel. In a queue, it is that of the drone.</summary>
     public ulong Sender { get; init; }
 
     public long Sequence { get; init; }
@@ -37,9 +33,6 @@ internal readonly ref struct Stamp
 
     /// <summary>Gets how far the sender's clock can be off, in microseconds.</summary>
     public long Error { get; init; }
-
-    public static bool IsChannel(ReadOnlySpan<char> name) =>
-        name.Length is > 0 and <= MostChannelCharacters && !name.ContainsAnyExcept(ChannelCharacters);
 
     /// <summary>Finds the first whole stamp in a text, and the rest in which to look for the next.</summary>
     public static bool TryFind(ReadOnlySpan<char> text, out Stamp stamp, out ReadOnlySpan<char> rest)
@@ -73,7 +66,7 @@ internal readonly ref struct Stamp
             return false;
         }
 
-        if (Number(text[parts[Fields]][..CheckLength]) != Checksum(text[..parts[Fields].Start]) || !IsChannel(text[parts[1]])
+        if (Number(text[parts[Fields]][..CheckLength]) != Checksum(text[..parts[Fields].Start]) || !ChannelName.IsValid(text[parts[1]])
             || (Number(text[parts[0]]), Number(text[parts[2]])) is not ({ } run and <= uint.MaxValue, { } sender)
             || Number(text[parts[3]]) is not ({ } sequence and < MostNumber)
             || Number(text[parts[4]]) is not ({ } time and < MostNumber)
@@ -116,5 +109,5 @@ internal readonly ref struct Stamp
 internal sealed record SharedTime(long Start, TimeSpan Error)
 {
     /// <summary>The run time from which stamps count. Users can send a little before zero.</summary>
-    public static readonly TimeSpan Origin = TimeSpan.FromMinutes(-1);
+    public static readonly TimeSpan Origin = QueueTime.Origin;
 }

@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
+using Orca.Execution.Queues;
 using Orca.Execution.Scenarios;
 using Orca.Execution.Users;
 using Orca.Measurement;
+using Orca.Plans;
 
 namespace Orca.Execution.Streams;
 
@@ -19,11 +21,15 @@ internal sealed class UserStamps(SimulatedUser user)
 
     public string Make(string channel)
     {
-        if (!Stamp.IsChannel(channel))
+        if (!ChannelName.IsValid(channel))
         {
-            throw new ArgumentException(
-                $"'{channel}' isn't the name of a channel. Use 1 to {Stamp.MostChannelCharacters} ASCII letters, digits, '-', and '_'.",
-                nameof(channel));
+            throw new ArgumentException($"'{channel}' isn't the name of a channel. {ChannelName.Advice}", nameof(channel));
+        }
+
+        Transcribe("stamped", channel);
+        if (Load.Run.Queues?.IndexOf(channel) is { } queue)
+        {
+            return user.Queues!.Send(queue);
         }
 
         var (number, shared, clock) = (Load.Recorder.Channels.NumberOf(channel), Load.Run.Shared, Load.Run.Clock);
@@ -73,6 +79,30 @@ internal sealed class UserStamps(SimulatedUser user)
         while (Stamp.TryFind(rest, out stamp, out rest));
     }
 
+    public void Withdraw(ReadOnlySpan<char> text)
+    {
+        while (Stamp.TryFind(text, out var stamp, out text))
+        {
+            if (Load.Run.Queues?.IndexOf(stamp.Channel) is not { } queue)
+            {
+                QueueConsumers.NoteUndeclared(Load, "user.Withdraw", stamp.Channel);
+            }
+            else if (stamp.Run == Load.Run.Mark)
+            {
+                Transcribe("withdrew", stamp.Channel);
+                Load.Run.Queues.Withdraw(queue, stamp);
+            }
+        }
+    }
+
+    private void Transcribe(string verb, ReadOnlySpan<char> channel)
+    {
+        if (Load.Recorder.HasTranscript)
+        {
+            Load.Recorder.TranscribeMessage($"{verb} a message of '{channel}'");
+        }
+    }
+
     private void Receive(in Stamp stamp, long now)
     {
         var (clock, shared) = (Load.Run.Clock, Load.Run.Shared);
@@ -83,7 +113,14 @@ internal sealed class UserStamps(SimulatedUser user)
         }
 
         user.Activity.Received(user.CurrentStep, now);
-        user.Streams.Heard(StreamMeasurement.Named, now);
+        user.Streams.HeardStamp(now);
+        Transcribe("received", stamp.Channel);
+        if (Load.Run.Queues?.IndexOf(stamp.Channel) is { } queue)
+        {
+            user.Queues!.Receive(queue, stamp);
+            return;
+        }
+
         var sentAt = stamp.Time == Stamp.NoTime ? (TimeSpan?)null : SharedTime.Origin + TimeSpan.FromTicks(stamp.Time);
         var (part, channel) = (PartAt(sentAt), Load.Recorder.Channels.NumberOf(stamp.Channel));
         var figures = Load.Recorder.Delivery(part, channel);

@@ -30,6 +30,8 @@ internal sealed class UserStreams(SimulatedUser user)
 
     public bool HasListened => _listener is not null;
 
+    public bool IsListening => _listener?.IsWaiting == true;
+
     /// <summary>Gets the timestamp up to which the plan had work for a user that is now dismissed.</summary>
     public long WantedUntil => user.HasPlannedTime || user.IsIterating ? user.DismissedAt : Math.Min(user.DismissedAt, _lastWorked);
 
@@ -88,6 +90,14 @@ internal sealed class UserStreams(SimulatedUser user)
         if (level == StreamMeasurement.Connection || !_hasConnections)
         {
             _listener?.Heard(now);
+        }
+    }
+
+    public void HeardStamp(long now)
+    {
+        if (!_hasConnections)
+        {
+            _listener?.Heard(now, isStamp: true);
         }
     }
 

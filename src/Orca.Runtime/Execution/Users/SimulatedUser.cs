@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.WebSockets;
 using Orca.Execution.Http;
+using Orca.Execution.Queues;
 using Orca.Execution.Scenarios;
 using Orca.Execution.Streams;
 using Orca.Measurement;
@@ -34,6 +35,13 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 
     public UserStreams Streams =>
         Extras?.Streams ?? Interlocked.CompareExchange(ref OwnExtras.Streams, new(this), null) ?? OwnExtras.Streams;
+
+    /// <summary>Gets the user's part in the plan's queues, or null if there are none.</summary>
+    public UserQueues? Queues => Load.Run.Queues is { } log
+        ? Extras?.Queues ?? Interlocked.CompareExchange(ref OwnExtras.Queues, new(this, log), null) ?? OwnExtras.Queues
+        : null;
+
+    public bool IsListening => Extras?.Streams?.IsListening == true;
 
     public sealed override object? State
     {
@@ -257,6 +265,8 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 
     public override string Stamp(string channel) => Streams.Stamps.Make(channel);
 
+    public override void Withdraw(string stamp) => Streams.Stamps.Withdraw(stamp);
+
     public override void Received(string? message) => Streams.Stamps.Receive(message);
 
     /// <summary>Cancels the user's work and its waits. Called by the dispatcher.</summary>
@@ -298,6 +308,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
             }
 
             Extras?.RequestsOfStop = stopping.IsCompletedSuccessfully ? null : _http?.Recent;
+            Extras?.Queues?.EndSending(hasFailed: !stopping.IsCompletedSuccessfully);
             Load.Recorder.UsersStopped();
             Reset();
         }
@@ -332,6 +343,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         FailByStatus(_http?.StartEnded(), failure);
         RecordStart(failure);
         EndStartWatch(hasFailed: failure is not null || Extras?.FailKind is not null);
+        Queues?.StartEnded(hasFailed: failure is not null || Extras?.FailKind is not null, Load.Run.Clock.Now);
         Extras?.NotedRows = null;
         Extras?.Streams?.StartEnded(failure);
         Extras?.Random?.Reset();

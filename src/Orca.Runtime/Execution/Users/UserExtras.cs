@@ -22,6 +22,7 @@ internal sealed class UserExtras
     public string[]? RecordedValues;
 
     public UserStreams? Streams;
+    public Queues.UserQueues? Queues;
 
     /// <summary>What closes the tabs that the current iteration has opened.</summary>
     public Func<ValueTask>[]? Tabs;

@@ -136,6 +136,7 @@ internal abstract partial class UserLoop
     {
         var (recorder, thinkTime) = (Load.Recorder, Activity.ThinkTime(now));
         Activity.End(now, IsGivenUp(failure));
+        _extras?.Queues?.IterationEnded(failure is not null || _extras.FailKind is not null || _extras.Failures is not null, now);
         if (failure is not null && IsCut)
         {
             recorder.InterruptedInPlace(Part, Activity.WasCutThinking);
@@ -184,6 +185,7 @@ internal abstract partial class UserLoop
     {
         var now = Load.Run.Clock.Now;
         Activity.End(now, isGivenUp: true);
+        _extras?.Queues?.IterationEnded(hasFailed: true, now);
         Load.Recorder.Interrupted(Part);
         EndInterrupted(now, Activity.ThinkTime(now));
     }

@@ -116,6 +116,7 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
     {
         _isDismissed = true;
         Interlocked.MemoryBarrier();
+        Extras?.Queues?.Dismissed(Load.Run.Clock.Now);
         Extras?.Streams?.EndListening();
         _ = MustLeave && TryQueue();
     }

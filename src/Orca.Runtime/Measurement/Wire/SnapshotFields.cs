@@ -3,7 +3,7 @@ namespace Orca.Measurement.Wire;
 /// <summary>The numbers of a snapshot's fields, except those of measurements, which are in their <see cref="FigureList{T}"/>. A number must never get another meaning.</summary>
 internal static class SnapshotFields
 {
-    public const int Header = 1, Names = 2, Scenario = 3, Health = 4, Attachment = 5;
+    public const int Header = 1, Names = 2, Scenario = 3, Health = 4, Attachment = 5, Queues = 6;
 
     /// <summary>The precision of a scenario's histograms, which comes before its figures.</summary>
     public const int Precision = 1;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Orca.Measurement.Histograms;
+using Orca.Measurement.Queues;
 
 namespace Orca.Measurement.Wire;
 
@@ -20,6 +21,7 @@ internal sealed class SnapshotReader
     private readonly ImmutableArray<Attachment>.Builder _attachments = ImmutableArray.CreateBuilder<Attachment>();
     private SnapshotHeader? _header;
     private DroneHealth? _health;
+    private QueueSnapshot? _queues;
     private int _precision;
 
     /// <summary>Gets whether the bytes are invalid. Nothing more is read then.</summary>
@@ -39,6 +41,7 @@ internal sealed class SnapshotReader
                 case SnapshotFields.Scenario: reader.Scenario(new(fields.Bytes())); break;
                 case SnapshotFields.Health: reader.Health(new(fields.Bytes())); break;
                 case SnapshotFields.Attachment: reader.Attachment(new(fields.Bytes())); break;
+                case SnapshotFields.Queues: reader.FailIf((reader._queues = QueueSnapshot.Read(new(fields.Bytes()))) is null); break;
             }
         }
 
@@ -50,6 +53,7 @@ internal sealed class SnapshotReader
                 Scenarios = reader._scenarios.ToImmutable(),
                 Health = reader._health,
                 Attachments = reader._attachments.ToImmutable(),
+                Queues = reader._queues,
             };
     }
 

@@ -31,6 +31,12 @@ internal sealed class SnapshotWriter : IDisposable
         writer._names.ForEach(to.Text);
         to.End(start);
         to.Raw(writer.Body.Written);
+        if (snapshot.Queues is { } queues)
+        {
+            start = to.Begin(SnapshotFields.Queues);
+            queues.Write(to);
+            to.End(start);
+        }
     }
 
     public void Dispose() => Body.Dispose();

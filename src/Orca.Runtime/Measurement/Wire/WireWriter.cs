@@ -19,6 +19,21 @@ internal sealed class WireWriter : IDisposable
 
     public void Raw(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Take(bytes.Length));
 
+    public void Bytes(int field, ReadOnlySpan<byte> bytes)
+    {
+        var start = Begin(field);
+        Raw(bytes);
+        End(start);
+    }
+
+    public void Varints(params ReadOnlySpan<long> values)
+    {
+        foreach (var value in values)
+        {
+            Varint((ulong)value);
+        }
+    }
+
     public void Varint(ulong value) => Advance(Varint(value, Reserve(MostBytesOfVarint)));
 
     /// <summary>Writes a number with seven bits per byte, and returns its length.</summary>

@@ -34,7 +34,7 @@ internal static class PlanKeys
         .Add("limits", Section(Limits, ValidityLimits.Default), x => x.Limits, (x, value) => x with { Limits = value })
         .AddNames("http")
         .Add("traces", Section(Traces, new()), x => x.Traces, (x, value) => x with { Traces = value })
-        .AddNames("locations");
+        .AddNames("locations", "queues");
 
     public static KeyList<Scenario> Scenario { get; } = new KeyList<Scenario>()
         .AddNames("test", "load")

@@ -31,6 +31,7 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
             Target = target,
             Quorum = quorum with { Min = Math.Max(quorum.Min, locations.Length), Max = Math.Max(quorum.Max, locations.Length) },
             Locations = locations,
+            Queues = QueueReader.Read(root),
             Scenarios = scenarios,
             Thresholds = Thresholds(),
             Parameters = ParameterReader.Read(root),
@@ -45,7 +46,8 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
 
         foreach (var (threshold, path, source) in _problems.Any ? [] : _thresholds)
         {
-            if ((ThresholdStages.FindFault(threshold, plan) ?? ThresholdLocations.FindFault(threshold, plan)) is var (what, advice))
+            var fault = ThresholdStages.FindFault(threshold, plan) ?? ThresholdLocations.FindFault(threshold, plan);
+            if ((fault ?? QueueReader.FindFault(threshold, plan)) is var (what, advice))
             {
                 _problems.Add(path, source, what, advice);
             }

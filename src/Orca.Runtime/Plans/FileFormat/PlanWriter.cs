@@ -26,6 +26,12 @@ internal static class PlanWriter
         var shares = plan.Locations.Select(location => KeyValuePair.Create(location.Name, (JsonNode?)PlanValue.WriteShare(location.Share)));
         Set(json, "locations", plan.Locations.IsEmpty ? null : new JsonObject(shares));
 
+        // Likewise before 2.6.
+        foreach (var queue in plan.Queues)
+        {
+            (json["queues"] ??= new JsonObject())[queue.Name] = new JsonObject { ["wait"] = DurationText.Format(queue.Wait) };
+        }
+
         // Written once for the plan, so that an override of the plan's settings applies to its scenarios.
         var http = plan.Scenarios.IsEmpty ? new() : plan.Scenarios.Select(scenario => scenario.Http).Aggregate(Common);
         json["http"] = Http(http);

@@ -30,6 +30,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     /// <summary>Chooses the scenario and the conditions. Without any, the plan's thresholds apply, as far as they hold at any rate.</summary>
     public static Outcome<TrialRules> Create(RunPlan plan, string? name, string? until)
     {
+        name ??= !plan.Queues.IsEmpty && plan.Scenarios.Where(known => !HasOnlyUsers(known)).ToList() is [var sender] ? sender.Name : null;
         string[] names = [.. plan.Scenarios.Select(known => known.Name)];
         if (plan.Scenarios.Where(known => known.Name == (name ?? known.Name)).ToList() is not [var scenario])
         {
@@ -72,7 +73,13 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         var warmUp = plan.WarmUp > TimeSpan.Zero ? plan.WarmUp : TimeSpan.FromMilliseconds(Math.Floor(WarmUpShare * search.Length.TotalMilliseconds));
         ImmutableArray<LoadStage> load = [new RateStage(trial.Rate, trial.Rate, warmUp + search.LengthOf(trial))];
         var users = ScenarioReader.MaxUsersUnder(Scenario, load);
-        return plan with { WarmUp = search.Pause + warmUp, Thresholds = Conditions, Scenarios = [Scenario with { Load = load, MaxUsers = users, StartAfter = search.Pause, Pace = default }] };
+        var searched = Scenario with { Load = load, MaxUsers = users, StartAfter = search.Pause, Pace = default };
+
+        // The receivers of queues stay, and use the pause for what an earlier trial has left.
+        var receivers = plan.Scenarios.Where(other => !plan.Queues.IsEmpty && other.Name != Scenario.Name && HasOnlyUsers(other))
+            .Select(other => Hold(other, searched.End)).ToList();
+        var conditions = receivers.Count == 0 ? Conditions : [.. Conditions.Select(WithoutReceivers)];
+        return plan with { WarmUp = search.Pause + warmUp, Thresholds = conditions, Scenarios = [searched, .. receivers] };
     }
 
     public CapacityTrial Judge(CapacityTrial trial, RunReport report)
@@ -98,7 +105,8 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         }
 
         var reasons = report.Reasons.Select(found => Weigh(found, trial, report)).Append(FindRejections(report));
-        var reason = reasons.OfType<VerdictReason>().MaxBy(found => found.Verdict);
+        var grown = (report.Queues ?? []).Where(queue => queue.IsGrowing).Select(DescribeGrowth).FirstOrDefault();
+        var reason = reasons.Append(grown).OfType<VerdictReason>().MaxBy(found => found.Verdict);
         return trial with
         {
             Verdict = reason?.Verdict ?? Verdict.Passed,
@@ -111,6 +119,28 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             },
         };
     }
+
+    private static bool HasOnlyUsers(Scenario scenario) => scenario.Load.All(stage => stage is UsersStage || !stage.HasLoad);
+
+    private static Scenario Hold(Scenario receivers, TimeSpan length)
+    {
+        var users = receivers.Load.OfType<UsersStage>().Select(stage => Math.Max(stage.From, stage.To)).DefaultIfEmpty(1).Max();
+        return receivers with { Load = [new UsersStage(users, users, length)], StartAfter = default };
+    }
+
+    // The iteration of a listener is as long as the trial.
+    private Threshold WithoutReceivers(Threshold condition)
+    {
+        var text = $"'{Scenario.Name}' {SwarmPrefix().Replace(condition.Text, "")}";
+        var isOfAll = condition is { Scenario: JudgedWork.SwarmName, Step: null, Statistic.Of: null };
+        return isOfAll && ThresholdText.Parse(text).TryGet(out var own, out _) ? own : condition;
+    }
+
+    private static VerdictReason DescribeGrowth(QueueStatistics queue) => new()
+    {
+        Verdict = Verdict.Failed,
+        Text = $"The backlog of '{queue.Name}' grew to {Figures.Count(queue.PeakBacklog, "message")}.",
+    };
 
     private static string? FindFault(Threshold condition, Scenario scenario) =>
         condition.Scenario != scenario.Name && condition.Scenario != JudgedWork.SwarmName ? $"isn't about the scenario '{scenario.Name}'"
@@ -143,6 +173,9 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             ? null
             : new() { Verdict = Verdict.Failed, Text = $"{Figures.Percent(requests.Share)} of the requests failed ({RequestText.ListResponses(RequestText.OfSteps(report))})." };
     }
+
+    [GeneratedRegex(@"^swarm\s+", RegexOptions.IgnoreCase)]
+    private static partial Regex SwarmPrefix();
 
     // Not those in a quoted name or in a number.
     [GeneratedRegex(@"((?<!\d),|,(?!\d))(?=[^']*('[^']*'[^']*)*$)", RegexOptions.ExplicitCapture)]

@@ -52,6 +52,14 @@ internal sealed class Failures
         return new Failures().Add(FailureSource.Work, new(kinds.Sum(kind => kind.Count), channel.Received + channel.Lost), kinds);
     }
 
+    public static Failures Of(QueueStatistics queue) => Of(new DeliveryStatistics
+    {
+        Name = queue.Name,
+        Received = queue.Delivered + queue.Duplicates,
+        Lost = queue.Lost,
+        Duplicates = queue.Duplicates,
+    });
+
     private static Failures Of(WorkStatistics work)
     {
         // Users that can't start have no iterations that could fail.

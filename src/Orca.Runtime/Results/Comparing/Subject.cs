@@ -1,3 +1,4 @@
+using Orca.Results.Facts;
 using Orca.Results.Statistics;
 
 namespace Orca.Results.Comparing;
@@ -76,6 +77,11 @@ internal sealed record Subject(string Kind, string Scenario, string Name)
             {
                 all[new(StreamKind, name, $"delivery of {channel.Name}")] = new(channel.Delay, Failures.Of(channel));
             }
+        }
+
+        foreach (var queue in (run.Queues ?? []).Where(queue => queue.Sent > 0))
+        {
+            all[new(StreamKind, JudgedWork.SwarmName, $"delivery of {queue.Name}")] = new(queue.Delay, Failures.Of(queue));
         }
 
         return all;

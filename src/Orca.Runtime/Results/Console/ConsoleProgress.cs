@@ -85,6 +85,11 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
                 + $"{Figures.Rate(Math.Round(sent, 1))} sent, {Figures.Rate(Math.Round(received, 1))} received");
         }
 
+        foreach (var backlog in QueueSeries.ListBacklogs(interval))
+        {
+            yield return ink.Faint($"{"",8} · {backlog.Name}: {Figures.Count((long)backlog.Value)}");
+        }
+
         if (interval.CountFailedStarts() is > 0 and var starts)
         {
             yield return ink.Doubtful($"{"",8} ! Starting a user failed {Figures.Count(starts, "time")}.");

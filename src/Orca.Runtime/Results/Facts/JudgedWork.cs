@@ -34,6 +34,9 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     /// <summary>Gets what was counted inside the target, or null. It is known only at the end of a run.</summary>
     public TargetWork? Target { get; init; }
 
+    /// <summary>Gets the declared queues. They are always those of all drones.</summary>
+    public List<Queues.QueueTally> Queues { get; init; } = [];
+
     /// <summary>Gets by how many milliseconds the round trips of the drones differ.</summary>
     public double DistanceSpread { get; init; }
 

@@ -16,6 +16,13 @@ internal sealed record SilentListeners(long Count, long Reached, long Silent, Ti
             return null;
         }
 
+        // The receivers of a queue compete, so any may get nothing. Its account shows what is missing.
+        var index = work.Plan.Scenarios.Select(one => one.Name).ToList().IndexOf(scenario);
+        if (work.Queues.Exists(queue => index < 0 || queue.Account.Groups.Count == 0 || queue.Account.Groups.Contains(index)))
+        {
+            return null;
+        }
+
         var isSilent = users.SilentSince.Count > 0;
         var since = TimeSpan.FromMilliseconds(isSilent ? users.SilentSince.ValueAt(50) : 0);
         var usual = TimeSpan.FromTicks(isSilent ? users.UsualGap.ValueAt(50) / TimeSpan.NanosecondsPerTick : 0);

@@ -29,6 +29,7 @@ internal sealed class Blame(RunOutcome run)
             Excuse.Clocks => But($"the drones' clocks can differ by {Figures.Time(_excuses.ClockError(threshold))}"),
             Excuse.TooManySenders => But($"a receiver follows only {Figures.Count(DeliveryMeasurement.MostSenders)} senders"),
             _ when result is { Value: null } or { Unknown: true } => result,
+            Excuse.MissingMessages => But(QueueRules.ExplainMissing(QueueThresholds.QueueOf(threshold.Planned, run.Judged)!).Why),
             Excuse.Uncounted => But("the counts are incomplete").Adding(WorkThresholds.FindGap(threshold.Planned!, run.Judged)!),
             Excuse.OwnDelay => But($"up to {Figures.Time(_excuses.OwnDelay(threshold))} of that was the drones' own delay"),
             Excuse.Swamped => But("the responses may have waited inside the drones"),
@@ -62,6 +63,8 @@ internal sealed class Blame(RunOutcome run)
                 finding with { Advice = new("update-drones", "Update all drones, or put the threshold on the whole scenario.") },
             Excuse.Clocks => finding with { Advice = new("use-one-clock", "Use one drone, or a Redis that is nearer to the drones.") },
             Excuse.TooManySenders => finding with { Advice = new("fewer-senders", "Let fewer users stamp their messages.") },
+            Excuse.MissingMessages when QueueThresholds.QueueOf(finding.Violation.Planned, run.Judged) is { } queue =>
+                finding with { Advice = QueueRules.ExplainMissing(queue).Advice },
             Excuse.NoToken => finding with { Advice = null },
             Excuse.CutThinking => finding with { Advice = ThresholdAdvice.RaiseGrace },
             Excuse.NoLeader => Because(finding, new NoLeader()),

@@ -13,6 +13,8 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
 
     private string AllThresholds => _thresholds.Length == 2 ? "Both thresholds" : $"All {_thresholds.Length} thresholds";
 
+    private string Held => $"{(_thresholds is [var only] ? $"The threshold '{only.Text}'" : AllThresholds)} held.";
+
     public RunSentence Write() => findings is [{ IsReason: true } first, .. var others] ? WriteReason(first, others) : WritePassed();
 
     private static string? DescribeAsides(IEnumerable<RunFinding> others) =>
@@ -41,10 +43,10 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
 
     private RunSentence WritePassed()
     {
-        var (summary, advice) = SummarizeListeners() ?? Summarize();
+        var (summary, advice) = SummarizeQueues() ?? SummarizeListeners() ?? Summarize();
         var told = findings.Where(one => one.Severity == Severity.Warning || one.Mention == Mention.OtherRequests)
             .DistinctBy(one => (one.Code, one.Topic)).ToList();
-        var asides = DescribeAsides(findings.Where(finding => finding.Severity == Severity.Note));
+        var asides = DescribeAsides(findings.Where(finding => finding is { Severity: Severity.Note } and not QueueSummary));
         if (told is not [var first, .. var others])
         {
             return Advise(new(summary) { Code = "passed", Effect = asides }, advice);
@@ -98,6 +100,18 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
         ? run.Judged.FindScenario(scenario)?.Deliveries.ContainsKey(channel) == true
         : threshold.IsAbout(scenario);
 
+    private (string Text, Advice? Advice)? SummarizeQueues()
+    {
+        if (findings.OfType<QueueSummary>().ToList() is not [var first, ..] queues)
+        {
+            return null;
+        }
+
+        var counts = queues.Where(queue => queue.Severity == Severity.Note).Select(queue => queue.Describe());
+        return (Join([.. counts, _thresholds.IsEmpty ? null : Held]) ?? "No message was lost.",
+            SuggestThreshold($"delivery.{first.Subject}.p99", 100));
+    }
+
     private (string Text, Advice? Advice)? SummarizeListeners()
     {
         if (run.Judged.Swarm.Listening is not { Listeners: > 0 } users)
@@ -109,7 +123,7 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
         var text = $"{some}{Figures.Count(users.Listeners, "user")} received {Figures.Count(users.Messages, "message")} while listening.";
         if (!_thresholds.IsEmpty)
         {
-            return ($"{text} {(_thresholds is [var only] ? $"The threshold '{only.Text}'" : AllThresholds)} held.", null);
+            return ($"{text} {Held}", null);
         }
 
         var channel = run.Judged.Swarm.Deliveries.Where(named => named.Value.Delay.Count > 0).Select(named => named.Key)

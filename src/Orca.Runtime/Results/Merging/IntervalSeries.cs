@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orca.Measurement;
+using Orca.Results.Queues;
 using Orca.Results.Series;
 
 namespace Orca.Results.Merging;
@@ -18,6 +19,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     private readonly IntervalBuilder _builder = new(started);
     private readonly List<SnapshotDelta> _deltas = [];
     private readonly TimeSpan[] _lastFinished = new TimeSpan[started.Plan.Scenarios.Length];
+    private readonly QueueSeries _queueSeries = new();
     private RestoredWork? _restored;
     private bool _resuming;
     private MeasuredWork? _correction;
@@ -29,6 +31,8 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     public ImmutableArray<PlannedLoad> Planned => _builder.Planned;
 
     public SourceSamples Samples { get; } = new(started.Interval);
+
+    public QueueLedger Queues { get; } = new(started.Plan);
 
     public SeriesLimit Limit => _builder.Limit;
 
@@ -119,6 +123,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
             member.TakePending(WorkFrom, TimeSpan.MaxValue, _deltas);
         }
 
+        AddQueueLogs();
         _deltas.ForEach(Correct);
         var work = _correction is { } late && _restored is not null ? _restored.SubtractFrom(late) : _correction;
         if (work is not { IsEmpty: false })
@@ -247,6 +252,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
         List<SnapshotDelta> ofDrones = isFirst ? [] : _deltas.FindAll(delta => !delta.Late);
         var health = DroneSeries.FromHealth(ofDrones.Select(delta => (delta.Later.Header.Drone, delta.Health)));
         missing.Sort(StringComparer.Ordinal);
+        AddQueueLogs();
         var interval = _builder.Build(
             new()
             {
@@ -256,7 +262,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
                 Wide = to - from > 1.5 * Length || isFirst,
                 Missing = [.. missing],
                 Drones = [.. ofDrones.Select(_builder.BuildDrone)],
-                Series = [.. health, .. _builder.CountOpenStreams(work, members), .. Samples.Take(from, to)],
+                Series = [.. health, .. _builder.CountOpenStreams(work, members), .. _queueSeries.Next(Queues), .. Samples.Take(from, to)],
             },
             work,
             _builder.CountUsers(work, members));
@@ -265,6 +271,14 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
         History.Add(interval, work);
         interval = WithTraces(interval);
         return from < started.Plan.WarmUp && to >= started.Plan.WarmUp ? interval with { Detail = interval.Detail! with { DelaysAtWarmUp = DelaysAtWarmUp() } } : interval;
+    }
+
+    private void AddQueueLogs()
+    {
+        if (!started.Plan.Queues.IsEmpty)
+        {
+            Queues.Add([.. members.Select(member => member.InQueues)]);
+        }
     }
 
     private RunInterval WithTraces(RunInterval interval) => started.Plan.Traces is null
@@ -284,6 +298,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
         Missing += (interval.Wide ? (int)Math.Ceiling(length / Length) - 1 : 0) + (interval.Missing.IsEmpty ? 0 : 1);
         ClosedTo = interval.To;
         ClosedWork.Add(work);
+        _queueSeries.Note(interval);
         for (var i = 0; i < _lastFinished.Length; i++)
         {
             _lastFinished[i] = work.Measured[i].Finished > 0 ? interval.To : _lastFinished[i];

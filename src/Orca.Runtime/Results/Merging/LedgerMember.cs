@@ -1,5 +1,7 @@
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
+using Orca.Measurement.Queues;
+using Orca.Results.Queues;
 
 namespace Orca.Results.Merging;
 
@@ -49,6 +51,12 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
 
     /// <summary>The last snapshot whose work is in a closed interval.</summary>
     public Snapshot? LastClosed { get; private set; }
+
+    public QueueMember InQueues => new(MessageId.SenderOf(key.Drone, key.Life), LastClosed?.Queues ?? new(), QueueTime.Of(ClosedTo))
+    {
+        IsWorking = LastClosed is not { Header.Final: true } && (IsLive || Newest is { Header.Final: true }),
+        IsLost = !IsLive && Newest is not { Header.Final: true },
+    };
 
     private TimeSpan ClosedTo => LastClosed?.Header.RunTime is { } closed && closed > From ? closed : From;
 

@@ -57,6 +57,7 @@ internal static class ReportBuilder
             Intervals = [.. run.Series.Closed.SkipLast(last.Count), .. last],
             Drones = [.. run.Members.Select(member => BuildDrone(run, member, roster.GetValueOrDefault(member.Key)))],
             Locations = ending.Started && run.Locations.Count > 0 ? [.. run.Locations.Select(name => BuildLocation(run, name))] : null,
+            Queues = ending.Started && !plan.Queues.IsEmpty ? [.. run.Judged.Queues.Select(queue => queue.ToStatistics())] : null,
             Events = [.. run.Events],
             Attachments = [.. run.Members.Where(member => member.Newest is not null).SelectMany(BuildAttachments)],
             Completeness = new()

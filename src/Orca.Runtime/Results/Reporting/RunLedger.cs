@@ -32,6 +32,7 @@ internal sealed class RunLedger
     private readonly IntervalSeries _series;
     private ImmutableArray<LoadChange> _changes = [];
     private TimeSpan _reportedTo;
+    private bool _owesReceipt;
     private Func<TargetWork, RunReport>? _withWork;
 
     public RunLedger(RunStarted started)
@@ -178,8 +179,18 @@ internal sealed class RunLedger
             closed.Add(interval with { Thresholds = CheckThresholds(), Detail = interval.Detail! with { ReportSoFar = ReportIfDue() } });
         }
 
+        // Without a member, this leader could know less of its log than an earlier one has confirmed.
+        _owesReceipt |= !_started.Plan.Queues.IsEmpty && closed is [.., { Missing.IsEmpty: true }];
         _series.History.Shorten();
         return closed;
+    }
+
+    /// <summary>Returns the receipt for the drones' events of queues, if there is a new one.</summary>
+    public byte[]? TakeReceipt()
+    {
+        var receipt = _owesReceipt ? _series.Queues.WriteReceipt() : null;
+        _owesReceipt = false;
+        return receipt;
     }
 
     /// <summary>Returns the failed thresholds that end the run.</summary>

@@ -9,6 +9,7 @@ internal static class RunSeries
     public const string Metrics = "metrics";
     public const string Streams = "streams";
     public const string Delivery = "delivery";
+    public const string Queues = "queues";
     public const string Drones = "drones";
     public const string Locations = "locations";
 

@@ -68,7 +68,7 @@ internal static class StreamSeries
         where figure.Count != 0
         select new SeriesValue(within, name, "", SeriesKind.Count, figure.Count) { Figure = figure.Figure };
 
-    private static IEnumerable<SeriesValue> Times(string group, string name, Histogram times) => times.Count == 0 ? [] :
+    public static IEnumerable<SeriesValue> Times(string group, string name, Histogram times) => times.Count == 0 ? [] :
     [
         new(group, name, RunSeries.Milliseconds, SeriesKind.Level, TimeStatistics.Milliseconds(times.ValueAt(50))) { Figure = "p50" },
         new(group, name, RunSeries.Milliseconds, SeriesKind.Peak, TimeStatistics.Milliseconds(times.ValueAt(99))) { Figure = "p99" },

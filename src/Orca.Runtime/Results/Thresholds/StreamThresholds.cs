@@ -10,6 +10,11 @@ internal static class StreamThresholds
 {
     public static ThresholdReading Read(Threshold threshold, JudgedWork work)
     {
+        if (QueueThresholds.QueueOf(threshold, work) is { } queue)
+        {
+            return QueueThresholds.Read(threshold, queue, work);
+        }
+
         var (set, seconds) = (work.FindScenario(threshold.Scenario)!, work.GetSpan(threshold.Scenario).TotalSeconds);
         return threshold.Statistic.Name is { } channel
             ? ReadChannel(threshold, channel, set.Deliveries.GetValueOrDefault(channel), seconds)

@@ -20,6 +20,7 @@ internal sealed class Excuses(RunOutcome run)
 
         // The measurements can't decide a threshold.
         new(Excuse.OldDrones, one => one.Planned is { Stage: not null } planned && WorkOf(one).FindStage(planned) is null),
+        new(Excuse.MissingMessages, DependsOnMissingMessages) { EvenIfHeld = true },
         new(Excuse.Clocks, IsWithinClockError) { EvenIfHeld = true },
         new(Excuse.TooManySenders, HeldWithUnfollowedSenders) { EvenIfHeld = true },
         new(Excuse.Uncounted, LacksCounts) { EvenIfHeld = true },
@@ -63,8 +64,9 @@ internal sealed class Excuses(RunOutcome run)
     public Violation AddSoFar(Violation threshold) => AddTo(threshold, Table.Where(row => !row.OnlyAtEnd));
 
     /// <summary>Returns by how many milliseconds the drones' clocks can falsify a threshold on the delay of messages, or 0.</summary>
-    public double ClockError(Violation one) => ChannelOf(one) is { } channel && StatisticText.IsTime(one.Planned!.Statistic)
-        ? TimeSpan.FromTicks(channel.ClockError).TotalMilliseconds
+    public double ClockError(Violation one) => one.Result?.Value is not null && StatisticText.IsTime(one.Planned!.Statistic)
+        ? (QueueThresholds.QueueOf(one.Planned, run.Judged)?.Witnesses.ClockError
+            ?? new(ChannelOf(one)?.ClockError ?? 0)).TotalMilliseconds
         : 0;
 
     /// <summary>Returns how many milliseconds of a time were the drones' own delay, at the same percentile over all drones.</summary>
@@ -90,6 +92,11 @@ internal sealed class Excuses(RunOutcome run)
 
     private bool IsWithinClockError(Violation one) =>
         ClockError(one) is > 0 and var error && Math.Abs(one.Result!.Value!.Value - one.Result.Limit) <= error;
+
+    // During the run, some messages are always on their way.
+    private bool DependsOnMissingMessages(Violation one) => one.Rule == Rule.MessagesUnknown
+        || (QueueThresholds.QueueOf(one.Planned, run.Judged) is { } queue && !one.Result!.EndedRun
+            && !(run.Ending.IsProvisional && one.Result.Passed) && QueueThresholds.IsInDoubt(one.Planned!, one.Result, queue, run.Judged));
 
     private bool HeldWithUnfollowedSenders(Violation one) =>
         one is { Rule: Rule.ThresholdHeld, Planned.Statistic.Kind: StatisticKind.StreamErrors } && ChannelOf(one)?.Unfollowed > 0;
@@ -232,7 +239,9 @@ internal sealed class Excuses(RunOutcome run)
     private ScenarioMeasurement SetOf(Violation one) => WorkOf(one).FindScenario(one.Scenario)!;
 
     private DeliveryMeasurement? ChannelOf(Violation one) =>
-        one is { Planned.Statistic: { Of: not null, Name: { } name }, Result.Value: not null } ? SetOf(one).Deliveries[name] : null;
+        one is { Planned.Statistic: { Of: not null, Name: { } name }, Result.Value: not null }
+            ? SetOf(one).Deliveries.GetValueOrDefault(name)
+            : null;
 
     private IEnumerable<int> ScenariosOf(Violation one) =>
         one.Scenario == JudgedWork.SwarmName ? Enumerable.Range(0, run.Plan.Scenarios.Length) : [run.IndexOf(one.Scenario)];
@@ -252,6 +261,7 @@ internal enum Excuse
 {
     MachineLimit,
     OldDrones,
+    MissingMessages,
     Clocks,
     TooManySenders,
     Uncounted,

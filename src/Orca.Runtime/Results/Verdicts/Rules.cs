@@ -1,6 +1,7 @@
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results.Facts;
+using Orca.Results.Queues;
 using Orca.Results.Thresholds;
 
 namespace Orca.Results.Verdicts;
@@ -32,6 +33,18 @@ internal sealed class Rules(RunOutcome run, int scenario)
     public static bool Counts(RunOutcome run, Violation threshold) => run.Ending.Started
         && (threshold.Rule == Rule.ThresholdBroken || threshold.Excuse is not null) && !IsOpen(run, threshold.Planned!, threshold.Result!);
 
+    /// <summary>Returns the rule that a queue breaks, or null. While the run goes on, any message can still arrive.</summary>
+    public static Rule? FindBroken(RunOutcome run, QueueTally queue) => queue switch
+    {
+        _ when run.Ending.IsProvisional => null,
+        { Account.Gap: not QueueGap.None } or { Account.Sent: 0, Witnesses.LostDrone: true } => Rule.MessagesUnknown,
+        { Account.Sent: 0 } => Rule.QueueUnused,
+        _ when QueueThresholds.LimitLosses(queue, run.Plan) => null,
+        { Lost: > 0 } => Rule.MessagesLost,
+        { Unknown: > 0 } or { Witnesses.LostDrone: true } => Rule.MessagesUnknown,
+        _ => null,
+    };
+
     private (Rule Rule, bool IsBroken)[] CheckScenario()
     {
         var unfinished = _load.IterationsPlanned - _load.IterationsFinished ?? 0;
@@ -62,6 +75,9 @@ internal sealed class Rules(RunOutcome run, int scenario)
         return
         [
             (Rule.ChannelStopped, SilentChannel.Find(run).Any()),
+            (Rule.MessagesLost, run.Judged.Queues.Exists(queue => FindBroken(run, queue) == Rule.MessagesLost)),
+            (Rule.MessagesUnknown, run.Judged.Queues.Exists(queue => FindBroken(run, queue) == Rule.MessagesUnknown)),
+            (Rule.QueueUnused, run.Judged.Queues.Exists(queue => FindBroken(run, queue) == Rule.QueueUnused)),
             (Rule.NothingMeasured, !hasMeasured && run.Ending is { AbortedByThreshold: false, IsProvisional: false }),
             (Rule.PartFailed, run.Ending.Failures.Any(run.Ending.IsFatal)),
 

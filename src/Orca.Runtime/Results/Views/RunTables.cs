@@ -21,6 +21,7 @@ internal static class RunTables
         ]),
         new("work", "Work", CountTables.List(report)),
         new("messages", "Streams", [StreamTables.Messages(report), StreamTables.Ends(report), StreamTables.Delivery(report)]),
+        new("queues", "Queues", [StreamTables.Queues(report)]),
         new("findings", "Errors and checks",
             [FailedRequests(report), Errors(report), BriefErrors(report), Outcomes(report), Checks(report), Metrics(report)]),
         new(DronesSection, "Load and drones",

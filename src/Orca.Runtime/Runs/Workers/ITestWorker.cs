@@ -52,6 +52,11 @@ internal interface ITestWorker : IAsyncDisposable
     {
     }
 
+    /// <summary>Takes the leader's receipt for the events of queues, after <see cref="Start"/>.</summary>
+    void TakeReceipt(ReadOnlyMemory<byte> receipt)
+    {
+    }
+
     /// <summary>Ends the load: starts no more iterations.</summary>
     void Stop();
 

@@ -153,6 +153,8 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
     public void Synchronize(long start, TimeSpan error) =>
         _child!.Send(FrameCodec.EncodeJson(FrameKind.Synchronize, new ClockBody(start, error.Ticks)));
 
+    public void TakeReceipt(ReadOnlyMemory<byte> receipt) => _child!.Send(FrameCodec.Encode(FrameKind.Receipt, receipt.Span));
+
     public void Stop()
     {
         LimitEnd(options.Clock.GetTimestamp(), TimeSpan.Zero);

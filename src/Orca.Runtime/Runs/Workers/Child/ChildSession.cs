@@ -102,6 +102,9 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
             case FrameKind.Synchronize when FrameCodec.Body<ClockBody>(frame) is var clock:
                 _worker!.Synchronize(clock.Start, TimeSpan.FromTicks(clock.Error));
                 break;
+            case FrameKind.Receipt:
+                _worker!.TakeReceipt(frame.Body);
+                break;
             case FrameKind.Stop:
                 _worker!.Stop();
                 break;

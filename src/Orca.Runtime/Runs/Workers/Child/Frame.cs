@@ -30,6 +30,7 @@ internal enum FrameKind : byte
     Follow,
     Synchronize,
     CheckConnection,
+    Receipt,
 
     // From the child.
     Response = 65,

@@ -1,0 +1,165 @@
+using Orca.Measurement.Histograms;
+using Orca.Measurement.Queues;
+using Orca.Plans;
+
+namespace Orca.Results.Queues;
+
+/// <summary>Accounts for the messages of one queue. It keeps those that are outstanding, and only counts the others.</summary>
+/// <remarks>A sender's numbers have no gaps. So a known number that isn't outstanding has arrived before.</remarks>
+internal sealed partial class QueueAccount(QueueSettings queue, RunPlan plan)
+{
+    public const int MostOutstanding = 200_000;
+
+    private readonly long _measuredFrom = plan.WarmUp == TimeSpan.Zero ? QueueTime.SetUp : QueueTime.Of(plan.WarmUp);
+    private readonly Dictionary<MessageId, OutstandingMessage> _outstanding = [];
+    private readonly Dictionary<ulong, long> _known = [];
+
+    // Messages that arrived before the log of their sender did.
+    private readonly HashSet<MessageId> _early = [];
+
+    public QueueSettings Queue => queue;
+
+    public long Sent { get; private set; }
+
+    public long Delivered { get; private set; }
+
+    public long Withdrawn { get; private set; }
+
+    public long Duplicates { get; private set; }
+
+    public long Late { get; private set; }
+
+    public long Backlog { get; private set; }
+
+    public long PeakBacklog { get; private set; }
+
+    public long LastSent { get; private set; }
+
+    public long LastArrived { get; private set; }
+
+    public Histogram Delay { get; } = new(plan.Precision);
+
+    public DelayTrend Trend { get; private set; }
+
+    /// <summary>Gets why messages are no longer followed. From then on, only those that are sent are counted.</summary>
+    public QueueGap Gap { get; private set; }
+
+    /// <summary>Gets the groups of receivers that have got a message.</summary>
+    public HashSet<int> Groups { get; } = [];
+
+    /// <summary>Gets the measured messages that have neither arrived nor been withdrawn.</summary>
+    public IEnumerable<OutstandingMessage> Missing => _outstanding.Values.Where(one => !one.IsWithdrawn && one.SentAt >= _measuredFrom);
+
+    public void Send(in QueueEvent sent)
+    {
+        _known[sent.Message.Sender] = sent.Message.Sequence + 1;
+        if (_early.Remove(sent.Message))
+        {
+            return;
+        }
+
+        CountSent(sent.SentAt);
+        if (Gap == QueueGap.None)
+        {
+            _outstanding[sent.Message] = new(sent.SentAt, sent.By);
+        }
+    }
+
+    public void Arrive(in QueueEvent arrival)
+    {
+        if (Gap != QueueGap.None)
+        {
+            return;
+        }
+
+        Groups.Add((int)arrival.By);
+        if (_outstanding.Remove(arrival.Message, out var message))
+        {
+            Withdrawn -= message.IsWithdrawn ? Weight(message.SentAt) : 0;
+            CountDelivered(message.SentAt, arrival.ArrivedAt);
+        }
+        else if (arrival.Message.Sequence >= _known.GetValueOrDefault(arrival.Message.Sender) && _early.Add(arrival.Message))
+        {
+            CountSent(arrival.SentAt);
+            CountDelivered(arrival.SentAt, arrival.ArrivedAt);
+        }
+        else
+        {
+            Duplicates += Weight(arrival.SentAt);
+        }
+    }
+
+    public void Withdraw(MessageId id)
+    {
+        if (_outstanding.TryGetValue(id, out var message) && !message.IsWithdrawn)
+        {
+            _outstanding[id] = message with { IsWithdrawn = true };
+            Withdrawn += Weight(message.SentAt);
+        }
+    }
+
+    /// <summary>Ends a batch of events. A withdrawn message is kept for its wait, because it may arrive all the same.</summary>
+    public void Settle(long now, HashSet<(ulong Sender, long Iteration)> failed)
+    {
+        Backlog = 0;
+        foreach (var (id, message) in _outstanding)
+        {
+            if (message.IsWithdrawn && message.SentAt + queue.Wait.Ticks < now)
+            {
+                _outstanding.Remove(id);
+            }
+            else if (failed.Contains((id.Sender, message.Iteration)))
+            {
+                _outstanding[id] = message with { HasFailed = true };
+            }
+            else if (message is { IsWithdrawn: false, HasFailed: false })
+            {
+                Backlog++;
+            }
+        }
+
+        PeakBacklog = now > _measuredFrom ? Math.Max(PeakBacklog, Backlog) : 0;
+        if (_outstanding.Count + _early.Count > MostOutstanding)
+        {
+            GiveUp(QueueGap.TooManyOutstanding);
+        }
+    }
+
+    public void GiveUp(QueueGap why)
+    {
+        Gap = Gap == QueueGap.None ? why : Gap;
+        _outstanding.Clear();
+    }
+
+    private int Weight(long sentAt) => sentAt >= _measuredFrom ? 1 : 0;
+
+    private void CountSent(long at)
+    {
+        Sent += Weight(at);
+        LastSent = Math.Max(LastSent, at);
+    }
+
+    private void CountDelivered(long sentAt, long arrivedAt)
+    {
+        Delivered += Weight(sentAt);
+        LastArrived = Math.Max(LastArrived, arrivedAt);
+        if (sentAt == QueueTime.SetUp || sentAt < _measuredFrom)
+        {
+            return;
+        }
+
+        var delay = TimeSpan.FromTicks(Math.Max(0, arrivedAt - sentAt));
+        Delay.Record(delay.Ticks * TimeSpan.NanosecondsPerTick);
+        Late += delay > queue.Wait ? 1 : 0;
+        Trend = Trend.Plus(QueueTime.ToRunTime(sentAt).TotalSeconds, delay.TotalSeconds);
+    }
+}
+
+internal readonly record struct OutstandingMessage(long SentAt, long Iteration, bool HasFailed = false, bool IsWithdrawn = false);
+
+internal enum QueueGap
+{
+    None,
+    TooManyOutstanding,
+    EventsMissing,
+}

@@ -1,0 +1,138 @@
+using Orca.Measurement.Histograms;
+using Orca.Measurement.Queues;
+using Orca.Measurement.Wire;
+using Orca.Plans;
+
+namespace Orca.Results.Queues;
+
+/// <summary>Joins the logs of all drones into one account for each queue, and writes the receipt that lets them forget those.</summary>
+internal sealed class QueueLedger(RunPlan plan)
+{
+    private Dictionary<ulong, long> _taken = [];
+    private List<QueueMember> _members = [];
+    private List<QueueTally>? _tallies;
+
+    public List<QueueAccount> Accounts { get; private set; } = [.. plan.Queues.Select(queue => new QueueAccount(queue, plan))];
+
+    /// <summary>Gets the delays that the last <see cref="Add"/> has added to each account.</summary>
+    public List<Histogram> RecentDelays { get; private set; } = [];
+
+    public List<QueueTally> Tallies => _tallies ??=
+        [.. Accounts.Select(account => new QueueTally(account, new(account.Groups, _members, KnownUntil, plan.Scenarios.Length)))];
+
+    /// <summary>Gets the time up to which all drones that still work have reported.</summary>
+    private long KnownUntil => _members.Where(one => one.IsWorking).Select(one => one.Until).DefaultIfEmpty(QueueTime.Never).Min();
+
+    /// <summary>Adds what is new in the logs of all members.</summary>
+    public void Add(List<QueueMember> members)
+    {
+        (_members, _tallies) = (members, null);
+        if (members.Exists(IsAhead))
+        {
+            AdoptReceipt();
+        }
+
+        var before = Accounts.ConvertAll(account => Copy(account.Delay));
+        List<QueueEvent> others = [];
+        if (members.Count(member => !ReadLog(member, others)) > 0)
+        {
+            Accounts.ForEach(account => account.GiveUp(QueueGap.EventsMissing));
+        }
+
+        var failed = Apply(others);
+        var now = Math.Min(KnownUntil, members.Select(member => member.Until).DefaultIfEmpty().Max());
+        Accounts.ForEach(account => account.Settle(now, failed));
+        RecentDelays = [.. Accounts.Zip(before, (account, earlier) => account.Delay.Since(earlier))];
+    }
+
+    public byte[] WriteReceipt()
+    {
+        var known = KnownUntil;
+        var isDrained = _members.TrueForAll(member => !member.IsWorking || member.Snapshot.IsQuiet)
+            && Accounts.TrueForAll(account => account.Missing.All(message => message.SentAt + account.Queue.Wait.Ticks < known));
+        return new QueueReceipt { IsDrained = isDrained, Taken = _taken, Accounts = Accounts.ConvertAll(one => one.Encode()) }.Encode();
+    }
+
+    private static Histogram Copy(Histogram times)
+    {
+        var copy = new Histogram(times.Precision);
+        copy.Add(times);
+        return copy;
+    }
+
+    private bool IsAhead(QueueMember member) => member.Snapshot.Offset > _taken.GetValueOrDefault(member.Sender);
+
+    // Another leader has taken events that this one never saw. Each drone's log continues the latest receipt that any of them has.
+    private void AdoptReceipt()
+    {
+        var receipt = _members.Select(member => QueueReceipt.Decode(member.Snapshot.Receipt)).MaxBy(one => one?.Progress);
+        if (receipt?.Accounts.Count == plan.Queues.Length)
+        {
+            _taken = receipt.Taken;
+            Accounts = [.. receipt.Accounts.Zip(plan.Queues, (bytes, queue) => QueueAccount.Decode(bytes, queue, plan))];
+        }
+    }
+
+    /// <summary>Books the messages that a member has sent, and collects its other events. Returns false if some are missing.</summary>
+    private bool ReadLog(QueueMember member, List<QueueEvent> others)
+    {
+        var (snapshot, taken) = (member.Snapshot, _taken.GetValueOrDefault(member.Sender));
+        var log = new WireReader(snapshot.Log.AsSpan((int)Math.Clamp(taken - snapshot.Offset, 0, snapshot.Log.Length)));
+        _taken[member.Sender] = Math.Max(taken, snapshot.Offset + snapshot.Log.Length);
+        while (!log.AtEnd)
+        {
+            var happened = QueueEvent.Read(ref log);
+            if (log.Failed || (uint)happened.Queue >= Accounts.Count)
+            {
+                return false;
+            }
+
+            if (happened.Kind == QueueEventKind.Sent)
+            {
+                Accounts[happened.Queue].Send(happened);
+            }
+            else
+            {
+                others.Add(happened);
+            }
+        }
+
+        return taken >= snapshot.Offset && !snapshot.IsFull;
+    }
+
+    /// <summary>Books arrivals and withdrawals, and returns the iterations that have failed.</summary>
+    private HashSet<(ulong Sender, long Iteration)> Apply(List<QueueEvent> events)
+    {
+        HashSet<(ulong, long)> failed = [];
+
+        // Of two arrivals, the later one is the duplicate. A sender that is no member was in an earlier run with the same ID.
+        events.Sort(static (one, other) => one.ArrivedAt.CompareTo(other.ArrivedAt));
+        foreach (var happened in events)
+        {
+            switch (happened.Kind)
+            {
+                case QueueEventKind.Arrived when _taken.ContainsKey(happened.Message.Sender):
+                    Accounts[happened.Queue].Arrive(happened);
+                    break;
+                case QueueEventKind.Withdrawn:
+                    Accounts[happened.Queue].Withdraw(happened.Message);
+                    break;
+                case QueueEventKind.IterationFailed:
+                    failed.Add((happened.Message.Sender, happened.By));
+                    break;
+            }
+        }
+
+        return failed;
+    }
+}
+
+/// <summary>One life of a drone, with what it has reported up to a time.</summary>
+internal sealed record QueueMember(ulong Sender, QueueSnapshot Snapshot, long Until)
+{
+    /// <summary>Gets whether it will report more.</summary>
+    public bool IsWorking { get; init; }
+
+    /// <summary>Gets whether it is gone without its last report.</summary>
+    public bool IsLost { get; init; }
+}

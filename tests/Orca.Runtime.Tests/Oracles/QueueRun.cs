@@ -1,0 +1,245 @@
+using System.Text;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orca.Execution.Engine;
+using Orca.Execution.Scenarios;
+using Orca.Measurement;
+using Orca.Measurement.Queues;
+using Orca.Measurement.Wire;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Plans.Schedule;
+using Orca.Results;
+using Orca.Results.Merging;
+using Orca.Results.Reporting;
+using Orca.Tests.Execution;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>Runs senders and receivers of a simulated queue on real engines and real ledgers. Times are in seconds.</summary>
+internal sealed class QueueRun(SimulatedQueue queue)
+{
+    private static readonly TimeSpan Start = TimeSpan.FromSeconds(100);
+
+    private readonly List<Drone> _drones = [];
+    private readonly List<ReadOnlyMemory<byte>> _stored = [];
+
+    public int Drones { get; init; } = 1;
+
+    /// <summary>Gets the number of users that listen. With none, each drone has a consumer that is no user.</summary>
+    public int Receivers { get; init; } = 3;
+
+    public int Rate { get; init; } = 50;
+
+    public int Length { get; init; } = 10;
+
+    public int? ListenFor { get; init; }
+
+    public int WarmUp { get; init; }
+
+    public int Wait { get; init; } = 5;
+
+    public string? Declared { get; init; } = "shipped";
+
+    public string[] Limits { get; init; } = [];
+
+    public int? KillsDroneAt { get; init; }
+
+    public bool ReplacesDrone { get; init; }
+
+    public int? NewLeaderAt { get; init; }
+
+    /// <summary>Gets what says whether the next snapshot or receipt gets lost on its way.</summary>
+    public Func<bool> Skips { get; init; } = () => false;
+
+    public int LargestSnapshot { get; private set; }
+
+    public TimeSpan EndedAt => queue.Time.Now - Start;
+
+    public RunPlan Plan => new()
+    {
+        Name = "queue",
+        Seed = 42,
+        WarmUp = TimeSpan.FromSeconds(WarmUp),
+        Queues = Declared is null ? [] : [new(Declared, TimeSpan.FromSeconds(Wait))],
+        Thresholds = [.. Limits.Select(text => ThresholdText.Parse(text).TryGet(out var one, out _) ? one : throw new FormatException())],
+        Scenarios =
+        [
+            new() { Name = "orders", Test = "orders", MaxUsers = 30, Load = [new RateStage(Rate, Rate, TimeSpan.FromSeconds(Length))] },
+            .. Receivers == 0 ? (Scenario[])[] : [Listeners],
+        ],
+    };
+
+    private Scenario Listeners => new()
+    {
+        Name = "shipping",
+        Test = "shipping",
+        MaxUsers = Receivers,
+        Load = [new UsersStage(Receivers, Receivers, TimeSpan.FromSeconds(ListenFor ?? Length))],
+    };
+
+    public RunReport Run(RunPlan? plan = null)
+    {
+        RunReport? report = null;
+        DrivenEngine.OffContext(() => report = Lead(plan ?? Plan));
+        return report!;
+    }
+
+    private RunReport Lead(RunPlan plan)
+    {
+        Enumerable.Range(0, Drones).ToList().ForEach(rank => StartDrone(plan, new(0, default, SlotSet.ForRank(rank, Drones))));
+        var ledger = StartLeader(plan);
+        for (var second = 1; _drones.Exists(drone => !drone.IsOver); second++)
+        {
+            var at = TimeSpan.FromSeconds(second);
+            Assert.True(at < plan.Duration + plan.EndingTime, "The run doesn't end.");
+            queue.Time.After(Start + at - queue.Time.Now, () => { });
+            while (queue.Time.FireNext(Start + at))
+            {
+            }
+
+            if (second == KillsDroneAt)
+            {
+                Kill(plan, at);
+            }
+
+            _drones.FindAll(drone => !drone.IsOver && !Skips()).ForEach(drone => Cut(drone, at));
+            ledger = second == NewLeaderAt ? StartLeader(plan) : ledger;
+            _drones.FindAll(drone => drone.Newest is not null).ForEach(drone => ledger.Add(drone.Newest!));
+            var live = _drones.Where((_, number) => !queue.Killed.Contains(number) || second < KillsDroneAt + 3);
+            _stored.AddRange(ledger.CloseIntervals([.. live.Select(drone => drone.Key)], at).Select(Encode));
+            if (ledger.TakeReceipt() is { } receipt)
+            {
+                _drones.FindAll(_ => !Skips()).ForEach(drone => drone.Engine.Queues!.Take(receipt));
+            }
+        }
+
+        return ledger.Complete(new() { EndTime = queue.Time.GetUtcNow(), RunTime = plan.Duration });
+
+        static ReadOnlyMemory<byte> Encode(RunInterval interval) => StoredResults.Encode(interval);
+    }
+
+    private RunLedger StartLeader(RunPlan plan)
+    {
+        var ledger = new RunLedger(new()
+        {
+            RunId = "run-1",
+            Swarm = "default",
+            Plan = plan,
+            Packages = [new("Oracle", "1.0.0", "abc=")],
+            Drones = [.. _drones.Take(Drones).Select((drone, rank) => new ReportedDrone(drone.Key.Drone, drone.Key.Life, rank, "host"))],
+            StartTime = queue.Time.GetUtcNow(),
+        });
+        Assert.Null(ledger.Restore(_stored, []));
+        return ledger;
+    }
+
+    private void Kill(RunPlan plan, TimeSpan at)
+    {
+        queue.Killed.Add(0);
+        _drones[0].IsOver = true;
+        if (ReplacesDrone)
+        {
+            var slots = SlotSet.ForRank(0, Drones);
+            StartDrone(plan, new(0, default, SlotSet.Create(slots.Total, [])));
+            _drones[^1].Engine.Update(new(1, at + TimeSpan.FromSeconds(0.5), slots));
+        }
+    }
+
+    private void Cut(Drone drone, TimeSpan at)
+    {
+        Assert.Null(drone.Engine.Completion.Exception);
+        drone.TearDown ??= drone.Engine.Completion.IsCompleted ? drone.Engine.TearDownAsync(default) : null;
+        drone.IsOver = drone.TearDown?.IsCompleted == true;
+        var header = new SnapshotHeader(drone.Key.Drone, drone.Key.Life, 0, (long)at.TotalSeconds, at, drone.IsOver);
+        var measured = drone.Recorder.Cut(header, new() { SchedulingDelay = new(drone.Recorder.Precision) });
+        var bytes = SnapshotCodec.Encode(measured with { Queues = drone.Engine.Queues?.Cut() });
+        LargestSnapshot = Math.Max(LargestSnapshot, bytes.Length);
+        Assert.True(SnapshotCodec.Decode(bytes).TryGet(out var snapshot, out _));
+        drone.Newest = snapshot;
+        if (drone.TearDown is not null)
+        {
+            queue.Unsubscribe(drone.Engine);
+        }
+    }
+
+    private void StartDrone(RunPlan plan, Share share)
+    {
+        var (number, meter) = (_drones.Count, new QueueInlet());
+        var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);
+        ILoadTest[] tests = [new Sender(queue, number, Start + plan.WarmUp), new Receiver(queue, number)];
+        var engine = new LoadEngine(new()
+        {
+            RunId = "run-1",
+            Plan = plan,
+            Tests = [.. plan.Scenarios.Zip(tests, Create)],
+            Drone = new(number % Drones, Drones),
+            Sender = MessageId.SenderOf($"d{number}", "life"),
+            Recorder = recorder,
+            Clock = queue.Time,
+            Dispatcher = new DrivenDispatcher(queue.Time) { HasOneThread = true },
+            Logger = NullLogger.Instance,
+        });
+        var setUp = engine.SetUpAsync(share, default);
+        while (!setUp.IsCompleted && queue.Time.FireNext(queue.Time.Now + TimeSpan.FromSeconds(1)))
+        {
+        }
+
+        Assert.True(setUp.IsCompletedSuccessfully);
+        if (Receivers == 0)
+        {
+            queue.Subscribe(engine, number, text => meter.Received(Encoding.UTF8.GetBytes(text)));
+        }
+
+        engine.ExtendLease(long.MaxValue);
+        engine.Start(share, Start.Ticks);
+        _drones.Add(new(new($"d{number}", "life"), engine, recorder));
+
+        ScenarioTest Create(Scenario scenario, ILoadTest test) => new(scenario, test, new ConfigurationManager(), NullLogger.Instance)
+        {
+            Services = new ServiceCollection().AddSingleton<QueueMeter>(meter).BuildServiceProvider(),
+        };
+    }
+
+    private sealed record Drone(MemberKey Key, LoadEngine Engine, Recorder Recorder)
+    {
+        public Task? TearDown { get; set; }
+
+        public Snapshot? Newest { get; set; }
+
+        public bool IsOver { get; set; }
+    }
+
+    private sealed class Sender(SimulatedQueue queue, int drone, TimeSpan measuredFrom) : ILoadTest
+    {
+        public ValueTask RunAsync(VirtualUser user, CancellationToken ct)
+        {
+            var stamp = user.Stamp("shipped");
+            var fate = queue.Publish(stamp, drone, queue.Time.Now >= measuredFrom);
+            if (fate is Fate.Refused or Fate.RefusedButDelivered)
+            {
+                user.Withdraw(stamp);
+            }
+
+            return fate is Fate.Failed or Fate.FailedButDelivered ? throw new IOException("No answer.") : default;
+        }
+    }
+
+    private sealed class Receiver(SimulatedQueue queue, int drone) : ILoadTest
+    {
+        public ValueTask StartUserAsync(VirtualUser user, CancellationToken ct)
+        {
+            queue.Subscribe(user, drone, text => user.Received(Encoding.UTF8.GetBytes(text)));
+            return default;
+        }
+
+        public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => user.ListenAsync(ct);
+
+        public ValueTask StopUserAsync(VirtualUser user, CancellationToken ct)
+        {
+            queue.Unsubscribe(user);
+            return default;
+        }
+    }
+}
