@@ -23,7 +23,7 @@ public sealed partial class ArchitectureTests
     };
 
     /// <summary>The only subfolders that use each other: a user has requests and streams, and they report to it.</summary>
-    private static readonly string[] UsersWork = ["Scenarios", "Users", "Http", "Streams"];
+    private static readonly string[] UsersWork = ["Scenarios", "Users", "Http", "Streams", "Queues"];
 
     /// <summary>The subfolders that each subfolder may use, besides the types at the root of its folder.</summary>
     private static readonly Dictionary<string, (string[] Folders, string[] MayUse)[]> Layers = new()
@@ -41,14 +41,15 @@ public sealed partial class ArchitectureTests
         ["Results"] =
         [
             (["Text"], []),
-            (["Series"], []),
-            (["Merging"], ["Series"]),
-            (["Facts"], ["Text", "Merging"]),
-            (["Thresholds"], ["Text", "Merging", "Facts"]),
-            (["Verdicts"], ["Merging", "Facts", "Thresholds"]),
+            (["Queues"], []),
+            (["Series"], ["Queues"]),
+            (["Merging"], ["Queues", "Series"]),
+            (["Facts"], ["Text", "Queues", "Merging"]),
+            (["Thresholds"], ["Text", "Queues", "Merging", "Facts"]),
+            (["Verdicts"], ["Queues", "Merging", "Facts", "Thresholds"]),
             (["Diagnosing"], ["Text"]),
-            (["Findings"], ["Text", "Merging", "Facts", "Thresholds", "Verdicts", "Diagnosing"]),
-            (["Reporting"], ["Text", "Series", "Merging", "Facts", "Thresholds", "Verdicts", "Diagnosing", "Findings"]),
+            (["Findings"], ["Text", "Queues", "Merging", "Facts", "Thresholds", "Verdicts", "Diagnosing"]),
+            (["Reporting"], ["Text", "Queues", "Series", "Merging", "Facts", "Thresholds", "Verdicts", "Diagnosing", "Findings"]),
             (["Profiles"], []),
             (["Views"], ["Text", "Profiles"]),
             (["Files"], ["Text", "Series", "Merging", "Profiles", "Views"]),
