@@ -42,6 +42,7 @@ internal static class LiveHead
             ? (elapsed, Figures.Count(Math.Max(0, count - view.Finished), "iteration"))
             : ($"{elapsed} of {Figures.Clock(plan.Duration)}", Figures.Clock(rest));
         var time = view.Elapsed < TimeSpan.Zero ? $"in {Figures.Clock(TimeSpan.FromSeconds(Math.Ceiling(-view.Elapsed.TotalSeconds)))}"
+            : view.Draining && !plan.Queues.IsEmpty ? "waiting for messages"
             : view.Draining ? "running iterations end"
             : $"{gone} · {left} left";
         var name = Column.OneLine(plan.Name);

@@ -1,3 +1,4 @@
+using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Capacity;
 
@@ -67,6 +68,18 @@ public sealed class QueueExampleTests
         var report = new QueueRun(new()) { ListenFor = 5 }.Run();
 
         Assert.Equal((Verdict.Invalid, "messages-unknown", 0), (report.Verdict, report.Sentence.Code, report.Queues!.Value[0].Lost));
+    }
+
+    [Fact]
+    public void Listeners_HaveFixedIterations_FinishThemOnceAllHasArrived()
+    {
+        var run = new QueueRun(new());
+        var listeners = run.Plan.Scenarios[1] with { Load = [new IterationsStage(20, 2, TimeSpan.FromMinutes(1))] };
+
+        var report = run.Run(run.Plan with { Scenarios = run.Plan.Scenarios.SetItem(1, listeners) });
+
+        Assert.Equal((Verdict.Passed, 20), (report.Verdict, report.Scenarios[1].Measured.Ok));
+        Assert.InRange(report.Scenarios[1].Measured.Response!.Max, 10_000, 13_000);
     }
 
     [Fact]

@@ -11,10 +11,9 @@ internal sealed class QueueWait(RunState run, QueueLog log, RunPlan plan, Immuta
     private static readonly TimeSpan CheckEvery = TimeSpan.FromMilliseconds(50);
 
     private long _checkAt = long.MinValue;
-    private volatile bool _isOver;
 
     /// <summary>Gets whether the load may end. Thread-safe.</summary>
-    public bool IsOver => _isOver;
+    public bool IsOver => log.IsReleased;
 
     /// <summary>Returns whether a scenario's listeners stay after its end. If senders go on by then, the plan wants them gone.</summary>
     public bool Keeps(ScenarioEngine listeners, TimeSpan at, int epoch) =>
@@ -34,10 +33,12 @@ internal sealed class QueueWait(RunState run, QueueLog log, RunPlan plan, Immuta
             log.Receivers.Pause(log.TimeOf(run.Lease.Until), log.TimeOf(now));
         }
 
-        log.IsQuiet = scenarios.All(scenario => scenario.HasGivenAll(at, epoch)) && !scenarios.Any(scenario => scenario.HasSenders);
+        log.IsQuiet = scenarios.All(scenario => scenario.HasGivenAll(at, epoch) || scenario.HasOnlyListeningLeft(at))
+            && !scenarios.Any(scenario => scenario.HasSenders);
         if ((log.IsQuiet && log.IsDrained) || run.IsStopped || at >= plan.Duration + plan.QueueTimeout)
         {
-            _isOver = true;
+            log.IsReleased = true;
+            Interlocked.MemoryBarrier();
             foreach (var scenario in scenarios)
             {
                 scenario.ReleaseListeners();

@@ -131,8 +131,12 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     /// <summary>Gets whether nothing is left to start at a run time, including the share of an epoch. Thread-safe.</summary>
     public bool HasGivenAll(TimeSpan at, int epoch) => _arrivals.IsOver && _users.HasGivenAll(at, epoch);
 
-    /// <summary>Dismisses the listeners that have stayed for the messages of a queue.</summary>
-    public void ReleaseListeners() => AllUsers().FindAll(user => user.IsListening).ForEach(user => user.Dismiss());
+    /// <summary>Gets whether all that is left are fixed iterations, whose users listen and so wouldn't get to the next.</summary>
+    public bool HasOnlyListeningLeft(TimeSpan at) => HasListeners && _arrivals.IsOver && at >= _load.Schedule.TimedEnd;
+
+    /// <summary>Ends the wait of the listeners that have stayed for the messages of a queue.</summary>
+    public void ReleaseListeners() =>
+        AllUsers().FindAll(user => user.IsListening).ForEach(IsOver ? user => user.Dismiss() : user => user.Streams.EndListening());
 
     /// <summary>Gives up all users, and returns how many iterations that interrupts.</summary>
     public int Abandon() => AllUsers().Count(user => user.Abandon());

@@ -22,6 +22,7 @@ internal sealed class QueueLog(RunState run, ImmutableArray<QueueSettings> queue
     private bool _isFull;
     private volatile bool _isQuiet;
     private volatile bool _isDrained;
+    private volatile bool _isReleased;
 
     public ReceiverPresence Receivers { get; } = new(queues.Min(queue => queue.Wait));
 
@@ -34,6 +35,13 @@ internal sealed class QueueLog(RunState run, ImmutableArray<QueueSettings> queue
 
     /// <summary>Gets whether the leader awaits no more message.</summary>
     public bool IsDrained => _isDrained;
+
+    /// <summary>Gets or sets whether the wait for messages is over on this drone, so that nobody listens anymore.</summary>
+    public bool IsReleased
+    {
+        get => _isReleased;
+        set => _isReleased = value;
+    }
 
     public int? IndexOf(ReadOnlySpan<char> channel)
     {

@@ -60,7 +60,7 @@ internal sealed class Listener(SimulatedUser user)
 
         // Either the dispatcher finds the wait, or this thread sees that the user's time is over.
         Interlocked.MemoryBarrier();
-        if (user.IsDismissed || Load.Run.Clock.Now >= user.DismissedAt || Load.Run.IsStopped)
+        if (user.IsDismissed || Load.Run.Clock.Now >= user.DismissedAt || Load.Run.IsStopped || Load.Run.Queues?.IsReleased == true)
         {
             End(null);
         }

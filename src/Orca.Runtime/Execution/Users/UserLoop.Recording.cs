@@ -136,7 +136,7 @@ internal abstract partial class UserLoop
     {
         var (recorder, thinkTime) = (Load.Recorder, Activity.ThinkTime(now));
         Activity.End(now, IsGivenUp(failure));
-        _extras?.Queues?.IterationEnded(failure is not null || _extras.FailKind is not null || _extras.Failures is not null, now);
+        EndForQueues(failure, now);
         if (failure is not null && IsCut)
         {
             recorder.InterruptedInPlace(Part, Activity.WasCutThinking);
@@ -164,6 +164,9 @@ internal abstract partial class UserLoop
         var end = failure is null ? IterationEnd.Returned : IterationEnd.Threw;
         EndForRate(kind is not null && HttpMeasurement.IsTimeout(kind) ? IterationEnd.TimedOut : end, now, thinkTime);
     }
+
+    private void EndForQueues(Exception? failure, long now) =>
+        _extras?.Queues?.IterationEnded(failure is not null || _extras.FailKind is not null || _extras.Failures is not null, now);
 
     private void RecordTimes(string? kind, ErrorFacts description, long now, long thinkTime)
     {

@@ -33,8 +33,8 @@ internal static class QueueRules
             $"{Figures.Count(queue.Unknown, "missing message")} of failed iterations may never have left",
             new("withdraw-refused", $"Withdraw a stamp that was refused, or allow some with 'delivery.{queue.Name}.lost < 1%'.")),
         _ => (
-            $"{Figures.Count(queue.Unknown - queue.OfFailedIterations, "missing message")} had no receiver for the whole wait",
-            new("listen-throughout", "Let receivers subscribe as they start, and listen for as long as the senders run.")),
+            $"{Figures.Count(queue.Unknown - queue.OfFailedIterations, "missing message")} couldn't be awaited to the end",
+            new("listen-throughout", "Let receivers start before the senders, and outlast them by the queue's wait.")),
     };
 
     private static RunFinding Word(RunOutcome run, QueueTally queue, Rule? broken) => broken switch
