@@ -38,6 +38,13 @@ internal static partial class TargetText
             _ when system is "mongodb" || text.AsSpan().TrimStart() is ['{' or '[', ..] => DocumentToken(),
             _ => OtherToken(),
         };
+
+        // Only the dialect tells whether a backslash escapes a quote, and so which of the text after it is inside literals.
+        if (tokens == OtherToken() && EscapedQuote().Match(text) is { Success: true } escape)
+        {
+            text = text[..escape.Index];
+        }
+
         var masked = tokens.Replace(text, token => token switch
         {
             _ when token.Groups["name"].Success => token.Value,
@@ -52,7 +59,7 @@ internal static partial class TargetText
         }
 
         // The table and the condition tell queries apart, and the columns would leave no room for them.
-        var from = masked.IndexOf(" FROM ", StringComparison.OrdinalIgnoreCase);
+        var from = FindOuterFrom(masked);
         var hasManyColumns = from > 50 && masked.StartsWith("SELECT ", StringComparison.OrdinalIgnoreCase);
         return Clean(hasManyColumns ? $"SELECT …{masked[from..]}" : masked);
     }
@@ -60,12 +67,26 @@ internal static partial class TargetText
     /// <summary>Names an outgoing call as Orca names an endpoint, such as <c>POST payments/charges/{id}</c>.</summary>
     public static string Call(string method, string address) =>
         address.Length <= MaxInput && Uri.TryCreate(address, UriKind.Absolute, out var uri) && !uri.IsFile
-            ? Name(EndpointTable.Name(Cut(method, 20), uri))
+            ? Name(TextSegment().Replace(EndpointTable.Name(Cut(method, 20), uri), "/{id}"))
             : Name(method);
 
     /// <summary>Puts a text on one line, and cuts it.</summary>
     public static string Clean(string text, int length = MaxLength) =>
         Cut(string.Concat(text.Select(c => IsInvisible(c) ? ' ' : c)).Trim(), length);
+
+    private static int FindOuterFrom(string query)
+    {
+        for (var (at, depth) = (0, 0); at < query.Length; at++)
+        {
+            depth += query[at] switch { '(' => 1, ')' => -1, _ => 0 };
+            if (depth == 0 && query.AsSpan(at).StartsWith(" FROM ", StringComparison.OrdinalIgnoreCase))
+            {
+                return at;
+            }
+        }
+
+        return -1;
+    }
 
     private static bool IsInvisible(char c) => char.IsControl(c) || char.IsSurrogate(c)
         || char.GetUnicodeCategory(c) is UnicodeCategory.Format or UnicodeCategory.LineSeparator;
@@ -124,6 +145,13 @@ internal static partial class TargetText
     // EF Core and Dapper give each value of a list its own parameter.
     [GeneratedRegex(@"\b(IN ?)\((?> ?[$@:]\w+ ?,?)+\)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex ParameterList();
+
+    [GeneratedRegex("""\\['"]""")]
+    private static partial Regex EscapedQuote();
+
+    // An address, or text that had to be escaped or quoted, is data and not a part of the route.
+    [GeneratedRegex(@"/[^/@%' ]*[@%' ][^/]*")]
+    private static partial Regex TextSegment();
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Spaces();

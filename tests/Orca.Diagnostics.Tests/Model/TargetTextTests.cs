@@ -68,6 +68,31 @@ public sealed class TargetTextTests
     });
 
     [Fact]
+    public void Query_WithASubqueryInItsColumns_KeepsTheOuterTable() => Assert.Equal(
+        "SELECT … FROM orders o",
+        TargetText.Query("SELECT o.id, o.title, o.customer_id, o.created_at, (SELECT count(*) FROM lines l) FROM orders o", "sqlite"));
+
+    [Fact]
+    public void Fuzz_UnknownDialectWithEitherKindOfEscape_ShowsNoLiteral() => Fuzz.Run(500, random =>
+    {
+        var hasBackslashes = random.Next(2) == 0;
+        var literals = Enumerable.Range(0, 3).Select(_ => string.Concat(random.GetItems(["hunter", "\\", "'", "\"", " ", "--"], 4)))
+            .Select(text => hasBackslashes ? text.Replace("\\", "\\\\").Replace("'", "\\'") : text.Replace("'", "''"));
+
+        var masked = TargetText.Query($"SELECT a FROM t WHERE k = '{string.Join("' OR k = '", literals)}'");
+
+        Assert.DoesNotContain("hunter", masked, StringComparison.Ordinal);
+    });
+
+    [Theory]
+    [InlineData("someone@example.com")]
+    [InlineData("someone%40example.com")]
+    [InlineData("some one")]
+    [InlineData("People('someone')")]
+    public void Call_WithTextInItsPath_MasksThatSegment(string segment) =>
+        Assert.Equal("GET crm/users/{id}/orders", TargetText.Call("GET", $"http://crm/users/{segment}/orders"));
+
+    [Fact]
     public void Call_WithCredentialsAndIds_HasNeither() =>
         Assert.Equal("POST pay:81/charges/{id}", TargetText.Call("POST", "http://ann:secret@pay:81/charges/17?card=4111#x"));
 
