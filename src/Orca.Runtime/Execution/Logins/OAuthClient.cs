@@ -35,19 +35,21 @@ internal sealed class OAuthClient(
     public Func<CancellationToken, Task<IssuedToken>> CreateSource(Account? account)
     {
         string? refresh = null;
+        var isRenewal = false;
         return async ct =>
         {
             // Even a request that fails may have used it up, and a second use can make the provider revoke the whole grant.
             (var used, refresh) = (refresh, null);
             try
             {
-                (var token, refresh) = await RequestAsync(account, used, ct);
+                (var token, refresh) = await RequestAsync(account, used, isRenewal, ct);
+                isRenewal = true;
                 return token;
             }
             catch (TokenException e) when (used is not null && e.IsFinal)
             {
                 // The session is over, or the client may not refresh it.
-                (var token, refresh) = await RequestAsync(account, refresh: null, ct);
+                (var token, refresh) = await RequestAsync(account, refresh: null, isRenewal, ct);
                 return token;
             }
         };
@@ -57,7 +59,8 @@ internal sealed class OAuthClient(
         (auth.Authority!.EndsWith(DiscoveryPath, StringComparison.Ordinal) ? auth.Authority[..^DiscoveryPath.Length] : auth.Authority)
         .TrimEnd('/');
 
-    private async Task<(IssuedToken Token, string? Refresh)> RequestAsync(Account? account, string? refresh, CancellationToken ct)
+    private async Task<(IssuedToken Token, string? Refresh)> RequestAsync(
+        Account? account, string? refresh, bool isRenewal, CancellationToken ct)
     {
         Dictionary<string, string?> form = new(auth.Fields!);
         if (refresh is not null)
@@ -86,8 +89,10 @@ internal sealed class OAuthClient(
         request.Content = new FormUrlEncodedContent(form.Where(field => field.Value is not null));
         string?[] secrets = [secret, request.Headers.Authorization?.Parameter, account?.Password, refresh];
         var mask = new SecretMask(secrets.OfType<string>().Where(SecretMask.IsDistinctive));
-        var (token, next) = (await SendAsync(request, mask, ct)).ReadToken(auth.Client!, account, clock.GetUtcNow());
-        return (token, account is null || next == refresh ? null : next);
+        var (token, next) = (await SendAsync(request, mask, ct)).ReadToken(auth.Client!, account, clock.GetUtcNow(), isRenewal);
+
+        // Section 6: a refresh token stays valid unless a new one replaces it.
+        return (token, account is null ? null : next ?? refresh);
     }
 
     private async Task<ProviderResponse> SendAsync(HttpRequestMessage request, SecretMask mask, CancellationToken ct)

@@ -60,7 +60,7 @@ internal sealed class ProviderResponse(Uri address, HttpStatusCode status, byte[
     }
 
     /// <summary>Reads a token and its refresh token (RFC 6749, section 5).</summary>
-    public (IssuedToken Token, string? Refresh) ReadToken(string client, Account? account, DateTimeOffset now)
+    public (IssuedToken Token, string? Refresh) ReadToken(string client, Account? account, DateTimeOffset now, bool isRenewal = false)
     {
         // Some providers refuse with 200.
         if (Text("error") is { } error && Text("access_token") is null && !IsTemporary(error))
@@ -68,7 +68,9 @@ internal sealed class ProviderResponse(Uri address, HttpStatusCode status, byte[
             throw Refused(error, client, account);
         }
 
-        if (status is HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden && Text("error") is null)
+        // Once the credentials have worked, a refusal without an error of OAuth is rather that of a firewall, and can pass.
+        var isRefusal = status is HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden;
+        if (isRefusal && Text("error") is null && !isRenewal)
         {
             throw Refused(error: null, client, account);
         }
@@ -96,15 +98,21 @@ internal sealed class ProviderResponse(Uri address, HttpStatusCode status, byte[
 
     private TokenException Refused(string? error, string client, Account? account)
     {
-        var isOfAccount = account is not null && error is not ("invalid_client" or "unauthorized_client" or "invalid_scope"
+        // Auth0 and Keycloak have their own codes for a wrong secret, and Okta has its own fields.
+        var isOfSecret = (error ?? Text("errorCode")) == "invalid_client"
+            || (status == HttpStatusCode.Unauthorized && error is "access_denied" or "unauthorized_client");
+        var isOfAccount = account is not null && !isOfSecret && error is not ("unauthorized_client" or "invalid_scope"
             or "unsupported_grant_type" or "invalid_target");
         var who = isOfAccount ? $"the account '{Quote(account!.Name)}'" : $"the client '{Quote(client)}'";
-        var why = error is null ? $"status {(int)status}" : DescribeError();
+        var why = error is null ? Quote(Text("errorSummary") ?? $"status {(int)status}") : DescribeError();
         return new($"The identity provider refused {who}: {why}.", isOfAccount ? TokenFault.Refusal : TokenFault.Client)
         {
             Advice = error switch
             {
-                "invalid_client" or null => "Check the client's ID and secret. Some providers need --set http.auth.secretInBody=true.",
+                _ when isOfSecret || error is null =>
+                    "Check the client's ID and secret. Some providers need --set http.auth.secretInBody=true.",
+                "unsupported_grant_type" when account is not null =>
+                    "Allow the grant password. If the provider has none, fill in its login form in a function for user.UseTokenAsync.",
                 "invalid_scope" => "Check --scope.",
                 _ => $"Check that the client may use the grant {(account is null ? "client_credentials" : "password")} and the scope.",
             },

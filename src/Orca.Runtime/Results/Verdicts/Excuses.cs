@@ -159,12 +159,28 @@ internal sealed class Excuses(RunOutcome run)
     /// <summary>Whether requests without a valid token explain a violation. A refusal is quick, so it breaks no limit on a time.</summary>
     private bool CanBeUnauthorized(Violation one) => one.Rule switch
     {
-        Rule.ThresholdBroken => !StatisticText.IsTime(one.Planned!.Statistic),
+        Rule.ThresholdBroken when one.Planned!.Statistic.Work is not null => one.Result!.Value is not { } count || count < one.Result.Limit,
+        Rule.ThresholdBroken => !StatisticText.IsTime(one.Planned!.Statistic) && !ServerErrorsBreak(one),
         Rule.IterationsFailed or Rule.RequestsRejected or Rule.RequestsFailedOnce =>
             AreMostUnauthorized(one, run.Failed[run.IndexOf(one.Scenario)].Work.Steps.Values),
         Rule.StartsFailed => AreMostUnauthorized(one, new StartWork(run, run.IndexOf(one.Scenario)).Steps),
         _ => one.Rule == Rule.EndedByThreshold,
     };
+
+    /// <summary>Whether a limit on errors is still broken by the share of the failed requests that got a status of 500 or more.</summary>
+    private bool ServerErrorsBreak(Violation one)
+    {
+        if (one.Planned is not { Stage: null, Statistic.Kind: StatisticKind.Errors or StatisticKind.HttpErrors })
+        {
+            return false;
+        }
+
+        var ofRequests = AsJudged(one) with { Statistic = new(StatisticKind.HttpErrors) };
+        var failures = FailuresOf(one with { Planned = ofRequests }).ToList();
+        var ofServer = failures.Where(error => error.Key is ['5', _, _]).Sum(error => error.Value.Count);
+        var all = Math.Max(failures.Sum(error => error.Value.Count), FailuresOf(one).Sum(error => error.Value.Count));
+        return ofServer > 0 && !Holds(one, one.Result!.Value!.Value * ofServer / all);
+    }
 
     // Without a token, the test can also fail before it sends a request.
     private bool AreMostUnauthorized(Violation one, IEnumerable<StepMeasurement> steps)

@@ -168,6 +168,48 @@ public sealed class ProviderResponseTests
         Assert.InRange(token.Lifetime ?? TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromDays(30));
     }));
 
+    [Theory]
+    [InlineData(401, """{"error":"access_denied","error_description":"Unauthorized"}""")]
+    [InlineData(401, """{"error":"unauthorized_client"}""")]
+    [InlineData(400, """{"errorCode":"invalid_client","errorSummary":"Unknown."}""")]
+    public void ReadToken_WrongSecretInAProvidersOwnWords_BlamesTheClient(int status, string body)
+    {
+        var refusal = Assert.Throws<TokenException>(() => Create(status, body).ReadToken("load", new("ada", "secret"), Now));
+
+        Assert.Equal(TokenFault.Client, refusal.Fault);
+        Assert.StartsWith("Check the client's ID and secret.", refusal.Advice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Source_AFirewallRefusesARenewal_MayTryAgain()
+    {
+        Queue<HttpResponseMessage> answers = new([new() { Content = new StringContent(Token) }, new(HttpStatusCode.Forbidden)]);
+        var source = CreateClient("secret", _ => answers.Dequeue()).CreateSource(account: null);
+
+        await source(TestContext.Current.CancellationToken);
+
+        Assert.False((await Assert.ThrowsAsync<TokenException>(() => source(TestContext.Current.CancellationToken))).IsFinal);
+    }
+
+    [Fact]
+    public async Task Source_ProviderKeepsItsRefreshToken_GetsThePasswordOnce()
+    {
+        var (ct, passwords) = (TestContext.Current.CancellationToken, 0);
+        var source = CreateClient("secret", request =>
+        {
+            using var body = new StreamReader(request.Content!.ReadAsStream(ct));
+            passwords += body.ReadToEnd().Contains("password=", StringComparison.Ordinal) ? 1 : 0;
+            return new() { Content = new StringContent("""{"access_token":"a","refresh_token":"same"}""") };
+        }).CreateSource(new("ada", "secret"));
+
+        for (var renewal = 0; renewal < 5; renewal++)
+        {
+            await source(ct);
+        }
+
+        Assert.Equal(1, passwords);
+    }
+
     private static void Check(Action read)
     {
         try
