@@ -121,6 +121,12 @@ internal sealed class LeakTest(
         }
 
         _load.Add(kind, report);
+        var room = ListRoom(before).Select(service => service.Rounds).DefaultIfEmpty(double.MaxValue).Min();
+        if (kind != LeakRoundKind.AfterRest)
+        {
+            _load.LeaveRoom(room * LeakLoad.CountRequests(report));
+        }
+
         _search.Add(new(kind, LeakLoad.CountRequests(report), _heaps.Sum(heap => heap.Bytes))
         {
             NativeBytes = _heaps.Any(heap => heap.NativeBytes is null) ? null : _heaps.Sum(heap => heap.NativeBytes),
@@ -133,11 +139,19 @@ internal sealed class LeakTest(
 
     // The test must not be what kills the service.
     private string? FindFull(HeapReading[] before) => (
-        from heap in _heaps
-        join earlier in before on heap.Service equals earlier.Service
-        where heap.FreeBytes < 2 * (heap.Bytes - earlier.Bytes + Math.Max(0, heap.NativeBytes - earlier.NativeBytes ?? 0))
+        from room in ListRoom(before)
+        where room.Rounds < 2
+        let heap = room.Heap
         let free = LeakWording.Size(heap.FreeBytes!.Value)
         select $"The test ended early, because {heap.Service} has only {free} left below its memory limit.").FirstOrDefault();
+
+    /// <summary>Lists how many more rounds like the last one each growing service has the memory for.</summary>
+    private IEnumerable<(HeapReading Heap, double Rounds)> ListRoom(HeapReading[] before) =>
+        from heap in _heaps
+        join earlier in before on heap.Service equals earlier.Service
+        let growth = heap.Bytes - earlier.Bytes + Math.Max(0, heap.NativeBytes - earlier.NativeBytes ?? 0)
+        where growth > 0 && heap.FreeBytes is not null
+        select (heap, (double)heap.FreeBytes!.Value / growth);
 
     /// <summary>Returns why a heap couldn't be read, or null.</summary>
     private async Task<string?> WeighAsync(IHeapProbe probe)

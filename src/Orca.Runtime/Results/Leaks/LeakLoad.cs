@@ -13,10 +13,14 @@ internal sealed class LeakLoad(RunPlan plan, long? iterations, int? users)
     private const int UsualRequests = 500, FewestRequests = 100, UsualUsers = 4, IterationsPerUser = 5;
     private const double MostFailures = 0.01;
 
+    // A leak takes about ten rounds to confirm, and .NET limits its heap to 75% of a container's memory.
+    private const double ShareOfFreeMemory = 0.05;
+
     private static readonly TimeSpan UsualRound = TimeSpan.FromSeconds(10), LongestRound = TimeSpan.FromHours(24);
 
     private readonly SeriesRows _rows = new();
     private RunReport? _warmUp;
+    private double _mostRequests = UsualRequests;
 
     /// <summary>Gets whether the test sends fewer HTTP requests than it has iterations, so that those count instead.</summary>
     public bool CountsIterations => _warmUp is { } run && CountHttp(run) < run.Totals.Finished;
@@ -59,6 +63,10 @@ internal sealed class LeakLoad(RunPlan plan, long? iterations, int? users)
         _warmUp = kind == LeakRoundKind.WarmUp ? run : _warmUp;
     }
 
+    /// <summary>Sizes the next round by the growth in the last one, so that the service survives the whole test.</summary>
+    /// <param name="requests">How many requests would fill the service's free memory at that rate.</param>
+    public void LeaveRoom(double requests) => _mostRequests = Math.Clamp(ShareOfFreeMemory * requests, UsualUsers, UsualRequests);
+
     private static long CountHttp(RunReport run) =>
         run.Scenarios.SelectMany(scenario => scenario.Measured.Steps).Sum(step => step.Http?.Requests ?? 0);
 
@@ -67,7 +75,7 @@ internal sealed class LeakLoad(RunPlan plan, long? iterations, int? users)
     {
         var run = _warmUp!;
         var inTime = CountRequests(run) * UsualRound.TotalSeconds / Math.Max(run.RunTime.TotalSeconds, 0.001);
-        var requests = Math.Clamp(inTime, FewestRequests, UsualRequests);
+        var requests = Math.Min(Math.Max(inTime, FewestRequests), _mostRequests);
         return iterations ?? (long)Math.Ceiling(requests / RequestsPerIteration / run.Scenarios.Length);
     }
 
