@@ -104,7 +104,7 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
     public Outcome<PlanLayer[]> ReadOverrides()
     {
         var options = Parse().Apply(new());
-        List<PlanLayer> layers = [];
+        List<PlanLayer> layers = [.. PlanLayer.WarnOfUnused(folder, "orca.json", "Set them in the program, or with --threshold.")];
         return options.Environment is { } environment && RunPreparation.ReadEnvironment(Path.Combine(folder, "orca.json"), environment, layers) is { } unreadable ? unreadable
             : ConfiguredRun.ReadOverrides(options).TryGet(out var overrides, out var problems) ? layers.Concat(overrides).ToArray()
             : problems;

@@ -21,6 +21,9 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
 {
     public const string Scenario = "requests";
 
+    /// <summary>Gets layers that only warn of what this run leaves unused.</summary>
+    private PlanLayer[] Unused { get; init; } = [];
+
     /// <summary>Returns a problem if an option means nothing for a kind of source.</summary>
     public static Problem? CheckOptions(RunSourceKind kind, ParseResult parsed)
     {
@@ -53,6 +56,9 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             if (read.TryGet(out var run, out _))
             {
                 run.List.Notes.ForEach(Console.Error.WriteLine);
+                var folder = Path.GetDirectoryName(Path.GetFullPath(source.Name))!;
+                string[] plans = ["orca.json", $"orca.{parsed.Get(RunOptions.Environment)}.json"];
+                return run with { Unused = [.. plans.SelectMany(plan => PlanLayer.WarnOfUnused(folder, plan, "Use --threshold."))] };
             }
 
             return read;
@@ -129,7 +135,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         }
 
         if (!ConfiguredRun.ReadOverrides(options).TryGet(out var overrides, out var problems)
-            || !builder.Build(overrides).TryGet(out var plan, out problems))
+            || !builder.Build([.. Unused, .. overrides]).TryGet(out var plan, out problems))
         {
             return problems;
         }
@@ -204,7 +210,12 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
 
         var list = new RequestList();
         list.Add(new("", parsed.Get(Method)?.ToUpperInvariant() ?? (body is null ? "GET" : "POST"), [new(PartKind.Text, url)], headers, body is null ? [] : [body]));
-        return new(new Uri(list.Target!).Host, list, IsUrl: true);
+        return new(new Uri(list.Target!).Host, list, IsUrl: true)
+        {
+            Unused = Variable().IsMatch($"{url} {parsed.Get(Body)} {string.Join(' ', parsed.GetAll(Header))}")
+                ? [new("command line", "{}") { Warning = "A run of a URL sends {{…}} as it is. To fill in variables, use a .http file." }]
+                : [],
+        };
     }
 
     private static string GuessType(string body) => body switch
@@ -217,6 +228,9 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
 
     [GeneratedRegex(@"^[\w.%\[\]-]+=")]
     private static partial Regex Form();
+
+    [GeneratedRegex(@"\{\{ ?[$\w]")]
+    private static partial Regex Variable();
 
     // Such a threshold replaces the default, unless it is about one location.
     [GeneratedRegex($@"^\s*('?(swarm|{Scenario})'?\s+)?http\.errors\s*[<>=](?!.*\sin\s)", RegexOptions.IgnoreCase)]

@@ -41,8 +41,10 @@ internal static class PlanFile
             return problems.ToImmutable();
         }
 
+        var ofLayers = layers.Select(layer => layer.Warning).OfType<string>();
         return new PlanReader(new PlanSection(merged, "", problems), options).Read().TryGet(out var plan, out var invalid)
-            ? ScenarioChoice.Keep(plan with { Warnings = warnings.Find(plan) }, [.. layers.SelectMany(layer => layer.OnlyScenarios)])
+            ? ScenarioChoice.Keep(
+                plan with { Warnings = [.. warnings.Find(plan), .. ofLayers] }, [.. layers.SelectMany(layer => layer.OnlyScenarios)])
             : invalid;
     }
 

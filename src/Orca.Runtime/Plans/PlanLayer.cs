@@ -17,6 +17,9 @@ internal sealed record PlanLayer(string Name, string Json)
     /// <summary>Creates the layer that takes the place of this one, from the plan of the layers below it. Default: none.</summary>
     public Func<RunPlan, Outcome<PlanLayer>>? Derive { get; init; }
 
+    /// <summary>What the plan warns of because of this layer. Default: nothing.</summary>
+    public string? Warning { get; init; }
+
     /// <summary>The scenarios that remain when all layers are merged. Default: none, so all remain.</summary>
     public ImmutableArray<string> OnlyScenarios { get; init; } = [];
 
@@ -44,6 +47,11 @@ internal sealed record PlanLayer(string Name, string Json)
 
         return problems.Count > 0 ? problems.ToImmutable() : new PlanLayer(name, root.ToJsonString()) { IsOverride = true };
     }
+
+    /// <summary>Returns an empty layer that warns if a folder has a plan file, for a test that makes its own plan.</summary>
+    public static PlanLayer[] WarnOfUnused(string folder, string file, string advice) => File.Exists(Path.Combine(folder, file))
+        ? [new(file, "{}") { Warning = $"This run ignores {file}, and any thresholds in it. {advice}" }]
+        : [];
 
     private static bool TrySet(JsonObject target, HashSet<JsonNode> objectValues, List<string> segments, string value)
     {
