@@ -92,6 +92,11 @@ internal sealed class WorkSummary
                 + "Watch every replica, and let no other tool listen to its spans.";
         }
 
+        if (_seen.Untried is { } untried && partly.Exists(endpoint => endpoint.Calls.HasUnwatched))
+        {
+            yield return $"{untried} Its service may have answered calls. If not, name the services with '--diagnose-process'.";
+        }
+
         if (_seen.Tally.Endpoints.Count == 0)
         {
             yield return "No request was traced after the warm-up. Only requests to the plan's target are.";
@@ -132,6 +137,7 @@ internal sealed class WorkSummary
             ? measured?.Steps.Where(step => step.Name == name).Sum(step => step.Ok + step.Failed)
             : measured?.Endpoints.FirstOrDefault(endpoint => endpoint.Name == name)?.Http.Requests;
         var (counted, requests) = (tally.Counted, Math.Max(sent ?? 0, tally.Counted));
+        StepTally[] steps = [.. tally.Steps.Values];
         return new()
         {
             Scenario = scenario,
@@ -140,9 +146,9 @@ internal sealed class WorkSummary
             Requests = requests,
             Counted = counted,
             Gap = FindGap(name, isClick, tally, requests),
-            Queries = Count(WorkKind.Queries),
-            Calls = Count(WorkKind.Calls),
-            Exceptions = Count(WorkKind.Exceptions),
+            Queries = Count(WorkKind.Queries, steps),
+            Calls = Count(WorkKind.Calls, steps),
+            Exceptions = Count(WorkKind.Exceptions, steps),
             Steps =
             [
                 .. tally.Steps.Select(step => new StepWork(
@@ -150,17 +156,24 @@ internal sealed class WorkSummary
                     step.Value.Counted,
                     Sum(step.Value, WorkKind.Queries),
                     Sum(step.Value, WorkKind.Calls),
-                    Sum(step.Value, WorkKind.Exceptions))),
+                    Sum(step.Value, WorkKind.Exceptions))
+                {
+                    Counts = steps.Length > 1 && step.Value.Counted > 0 ? CountAlone(step.Value) : null,
+                }),
             ],
         };
 
         long? Sum(StepTally step, WorkKind kind) => counted == 0 || _unknown.Exists(gap => gap.Kind == kind) ? null : step.Sums[(int)kind];
 
-        WorkCount? Count(WorkKind kind) => tally.Steps.Values.Any(step => Sum(step, kind) is null) ? null : new()
+        StepCounts CountAlone(StepTally step) =>
+            new(Count(WorkKind.Queries, [step]), Count(WorkKind.Calls, [step]), Count(WorkKind.Exceptions, [step]));
+
+        WorkCount? Count(WorkKind kind, StepTally[] of) => of.Any(step => Sum(step, kind) is null) ? null : new()
         {
-            Mean = (double)tally.Steps.Values.Sum(step => step.Sums[(int)kind]) / counted,
-            Spread = tally.Spreads[(int)kind].ToImmutableSortedDictionary(),
-            Items = [.. ListItems(tally, kind).OrderByDescending(item => item.Each).Take(MaxItems)],
+            Mean = (double)of.Sum(step => step.Sums[(int)kind]) / of.Sum(step => step.Counted),
+            Spread = of.SelectMany(step => step.Spreads[(int)kind])
+                .AggregateBy(pair => pair.Key, 0L, (sum, pair) => sum + pair.Value).ToImmutableSortedDictionary(),
+            Items = [.. ListItems(of, kind).OrderByDescending(item => item.Each).Take(MaxItems)],
         };
     }
 
@@ -169,6 +182,8 @@ internal sealed class WorkSummary
         { Counted: 0, Unseen: > 0 } when isClick => $"No watched process saw the clicks of '{name}'. They are traced from .NET 9 on.",
         { Counted: 0, Unseen: > 0 } =>
             $"No watched process saw the requests to {name}. Another server may answer them, or a proxy may drop the header traceparent.",
+        { Calls.PartlyWatched: { } route } =>
+            $"A watched process answered only some of the calls from {name} to {route}. Watch every replica of that service.",
         { Cut: > 0 } => $"{Figures.Count(tally.Cut, "request")} to {name} had more spans than Orca can keep.",
         _ when tally.Counted < Math.Clamp(requests, 1, EndpointWork.FewestCounted) =>
             $"Only {Figures.Count(tally.Counted)} of {Figures.Count(requests, "request")} to {name} could be counted.",
@@ -176,13 +191,13 @@ internal sealed class WorkSummary
     };
 
     // A method that has resumed after an await has lost its callers, so most of its stacks may not show one.
-    private IEnumerable<WorkItem> ListItems(EndpointTally tally, WorkKind kind) =>
-        from item in tally.Items
+    private IEnumerable<WorkItem> ListItems(StepTally[] steps, WorkKind kind) =>
+        from item in steps.SelectMany(step => step.Items)
         where item.Key.Kind == kind
         let site = _sites.GetValueOrDefault((item.Key.Instance, item.Key.Site))
         group (site?.CalledBy, Count: item.Value) by (item.Key.Name, site?.Method) into same
         let callers = same.Where(one => one.CalledBy is not null).AggregateBy(one => one.CalledBy!, 0L, (sum, one) => sum + one.Count)
-        select new WorkItem(same.Key.Name, Math.Round((double)same.Sum(one => one.Count) / tally.Counted, 4))
+        select new WorkItem(same.Key.Name, Math.Round((double)same.Sum(one => one.Count) / steps.Sum(step => step.Counted), 4))
         {
             Method = same.Key.Method,
             CalledBy = callers.OrderByDescending(caller => caller.Value).FirstOrDefault().Key,

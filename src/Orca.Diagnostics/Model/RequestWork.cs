@@ -24,8 +24,8 @@ internal static partial class RequestWork
 
         // Of nested spans, such as an operation of MongoDB and its commands, the inner ones count. A query's calls are a part of it.
         var byId = work.Where(span => span.Kind != SpanKind.Exception).ToDictionary(span => span.Id, StringComparer.Ordinal);
-        var inner = work.FindAll(span => span.Kind != SpanKind.Call || byId.GetValueOrDefault(span.ParentId)?.Kind != SpanKind.Query);
-        var outer = inner.Where(span => span.Origin == SpanOrigin.Span).Select(span => span.ParentId).ToHashSet(StringComparer.Ordinal);
+        var inner = work.FindAll(span => span.Kind != SpanKind.Call || FindOuter(span)?.Kind != SpanKind.Query);
+        var outer = inner.Where(span => span.Origin == SpanOrigin.Span).Select(span => FindOuter(span)?.Id).ToHashSet();
         inner.RemoveAll(span => outer.Contains(span.Id) || (span.Kind == SpanKind.Query && TransactionStep().IsMatch(span.Name)));
 
         var reporters = inner.Where(span => span.Database.Length > 0)
@@ -37,6 +37,10 @@ internal static partial class RequestWork
                 SpanKind.Call => WorkKind.Calls,
                 _ => WorkKind.Exceptions,
             });
+
+        // OpenTelemetry's span for SqlClient stays current after its end, and so becomes the parent of whatever comes next.
+        TargetSpan? FindOuter(TargetSpan span) =>
+            byId.GetValueOrDefault(span.ParentId) is { } parent && span.Start < parent.End ? parent : null;
     }
 
     // Only some drivers report these, so they count for none.

@@ -52,6 +52,9 @@ internal sealed class TargetModel : ObservationSink
     public long Leads => (_traces.Unseen / UnseenForLead) + _calledHosts.Count;
 
     /// <summary>Adds an observation, timed by the leader's clock.</summary>
+    /// <summary>Gets or sets why the watcher of another service couldn't be tried, or null.</summary>
+    public string? Untried { get; set; }
+
     public override void Add(Observation observation)
     {
         lock (_lock)
@@ -221,7 +224,7 @@ internal sealed class TargetModel : ObservationSink
         lock (_lock)
         {
             var loss = _firstLoss ?? (_traces.HasSharedIds ? new(SharedIds, null, IsLoss: true) : null);
-            return new(_traces.Tally!, new(_counted), loss is null ? null : Describe(loss, Seconds(start)));
+            return new(_traces.Tally!, new(_counted), loss is null ? null : Describe(loss, Seconds(start)), Untried);
         }
     }
 
@@ -257,4 +260,5 @@ internal sealed record Observations(ImmutableArray<ServiceView> Services, Immuta
 /// <param name="Tally">The work of the traced requests.</param>
 /// <param name="Instances">The instances that were counted to the end.</param>
 /// <param name="Loss">The first reason why spans can be missing, or null.</param>
-internal sealed record SeenWork(WorkTally Tally, Dictionary<string, CountedInstance> Instances, string? Loss);
+/// <param name="Untried">Why the watcher of another service couldn't be tried, or null.</param>
+internal sealed record SeenWork(WorkTally Tally, Dictionary<string, CountedInstance> Instances, string? Loss, string? Untried);

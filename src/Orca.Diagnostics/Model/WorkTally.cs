@@ -9,7 +9,7 @@ internal sealed class WorkTally(TimeSpan warmUp)
     // Of all endpoints together. Beyond that, work still counts, but without its names.
     private const int MaxItems = 100_000, MaxRows = 5_000, SwitchingProtocols = 101;
 
-    private readonly List<(EndpointTally Endpoint, StepTally Step, TargetSpan[] Exceptions)> _throwingClicks = [];
+    private readonly List<(StepTally Step, TargetSpan[] Exceptions)> _throwingClicks = [];
     private int _items;
 
     public OrderedDictionary<(string Scenario, string Name, bool IsClick), EndpointTally> Endpoints { get; } = [];
@@ -43,22 +43,23 @@ internal sealed class WorkTally(TimeSpan warmUp)
         Instances.UnionWith(spans.Select(span => span.Service));
         endpoint.Cut += lacksSpans ? 1 : 0;
         step.Counted++;
+        endpoint.Calls.Add(work[WorkKind.Calls], spans);
         if (request.IsClick && work[WorkKind.Exceptions].ToArray() is [_, ..] thrown && _items < MaxItems)
         {
             _items += thrown.Length;
-            _throwingClicks.Add((endpoint, step, thrown));
+            _throwingClicks.Add((step, thrown));
         }
 
         foreach (var kind in Results.EndpointWork.Kinds)
         {
             var count = work[kind].Count();
             step.Sums[(int)kind] += count;
-            Increase(endpoint.Spreads[(int)kind], Round(count));
+            Increase(step.Spreads[(int)kind], Round(count));
             foreach (var key in work[kind].Select(span => (kind, span.Name, span.Service, span.Site)))
             {
-                if (endpoint.Items.ContainsKey(key) || _items++ < MaxItems)
+                if (step.Items.ContainsKey(key) || _items++ < MaxItems)
                 {
-                    Increase(endpoint.Items, key);
+                    Increase(step.Items, key);
                 }
             }
         }
@@ -69,13 +70,13 @@ internal sealed class WorkTally(TimeSpan warmUp)
     public void KeepOwnExceptionsOfClicks(Func<TargetSpan, bool> isOwn)
     {
         const int Kind = (int)WorkKind.Exceptions;
-        foreach (var (endpoint, step, thrown) in _throwingClicks)
+        foreach (var (step, thrown) in _throwingClicks)
         {
             var others = Array.FindAll(thrown, span => !isOwn(span));
             step.Sums[Kind] -= others.Length;
-            Increase(endpoint.Spreads[Kind], Round(thrown.Length - others.Length));
-            Increase(endpoint.Spreads[Kind], Round(thrown.Length), -1);
-            Array.ForEach(others, span => endpoint.Items.Remove((WorkKind.Exceptions, span.Name, span.Service, span.Site)));
+            Increase(step.Spreads[Kind], Round(thrown.Length - others.Length));
+            Increase(step.Spreads[Kind], Round(thrown.Length), -1);
+            Array.ForEach(others, span => step.Items.Remove((WorkKind.Exceptions, span.Name, span.Service, span.Site)));
         }
 
         _throwingClicks.Clear();
@@ -111,10 +112,7 @@ internal sealed class EndpointTally
 {
     public OrderedDictionary<string, StepTally> Steps { get; } = [];
 
-    /// <summary>Gets, for each kind of work, how many requests had each count.</summary>
-    public Dictionary<int, long>[] Spreads { get; } = [[], [], []];
-
-    public Dictionary<(WorkKind Kind, string Name, string Instance, int Site), long> Items { get; } = [];
+    public CallCoverage Calls { get; } = new();
 
     /// <summary>Gets or sets how many got a response, but no server's span.</summary>
     public long Unseen { get; set; }
@@ -129,6 +127,11 @@ internal sealed class EndpointTally
 internal sealed class StepTally
 {
     public long Counted { get; set; }
+
+    /// <summary>Gets, for each kind of work, how many requests had each count.</summary>
+    public Dictionary<int, long>[] Spreads { get; } = [[], [], []];
+
+    public Dictionary<(WorkKind Kind, string Name, string Instance, int Site), long> Items { get; } = [];
 
     public long[] Sums { get; } = new long[3];
 }

@@ -175,9 +175,10 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
         var counted = Links.Where(link => link.Feed.Counts).SelectMany(link => link.Watcher.Processes).ToHashSet();
         foreach (var link in Links)
         {
-            // Once the service has a watcher, those of other services are of no interest.
+            // Once the service has a watcher, those of other services matter only for the counts behind its calls.
             if (counted.Count > 0 && !counted.Overlaps(link.Watcher.Processes))
             {
+                model.Untried ??= link.FindGap()?.Text;
                 continue;
             }
 

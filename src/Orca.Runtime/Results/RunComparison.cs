@@ -124,6 +124,10 @@ public sealed record ComparedWork(WorkKind Kind, string Name, double Baseline, d
     /// <summary>Gets the finding. It is <see cref="Finding.NotComparable"/> if the counts are incomplete.</summary>
     public Finding Finding { get; init; }
 
+    /// <summary>Gets whether the counts show a rise that isn't proven. The finding is then <see cref="Finding.SameWork"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnproven { get; init; }
+
     /// <summary>Gets the candidate's threshold that accepts more work, or <see langword="null"/>.</summary>
     public string? AcceptedBy { get; init; }
 

@@ -106,7 +106,19 @@ public sealed record WorkItem(string Name, double Each)
 /// <param name="Exceptions">Their exceptions.</param>
 public sealed record StepWork(string Name, long Counted, long? Queries = null, long? Calls = null, long? Exceptions = null)
 {
+    /// <summary>Gets the counts of just this step, if it shares its endpoint with others; or <see langword="null"/>.</summary>
+    public StepCounts? Counts { get; init; }
+
     internal long? Of(WorkKind kind) => kind switch { WorkKind.Queries => Queries, WorkKind.Calls => Calls, _ => Exceptions };
+}
+
+/// <summary>The work for the requests that one step sent to an endpoint.</summary>
+/// <param name="Queries">Their queries.</param>
+/// <param name="Calls">Their calls.</param>
+/// <param name="Exceptions">Their exceptions.</param>
+public sealed record StepCounts(WorkCount? Queries = null, WorkCount? Calls = null, WorkCount? Exceptions = null)
+{
+    internal WorkCount? Of(WorkKind kind) => kind switch { WorkKind.Queries => Queries, WorkKind.Calls => Calls, _ => Exceptions };
 }
 
 /// <summary>Why counts are missing, or can be too low.</summary>

@@ -123,12 +123,65 @@ public sealed class WorkSummaryTests
         Assert.Equal(spread, string.Join(' ', thrown.Spread.Select(pair => $"{pair.Key}:{pair.Value}")));
     }
 
-    private Parent Request(double second = 2, bool isSeen = true, bool isClick = false)
+    [Fact]
+    public void Create_EachQueryHasTheEndedOneAsItsParent_CountsAll()
+    {
+        var parent = Request();
+        for (var i = 0; i < 40; i++)
+        {
+            parent = AddSpan(parent, ActivityKind.Client, new() { ["db.system.name"] = "mssql", ["db.query.text"] = "SELECT a" }, 2 * i);
+        }
+
+        Assert.Equal(40, Finish().Endpoints[0].Queries!.Mean);
+    }
+
+    [Theory]
+    [InlineData(0, false, false)]
+    [InlineData(1, false, true)]
+    [InlineData(2, false, false)]
+    [InlineData(0, true, true)]
+    [InlineData(2, true, false)]
+    public void Create_CallsToTwoReplicas_HaveAGapIfWorkBehindThemIsMissing(int watched, bool isWatcherBusy, bool hasGap)
+    {
+        _model.Untried = isWatcherBusy ? "Watcher orders was busy with another run." : null;
+        for (var i = 0; i < 10; i++)
+        {
+            var call = AddSpan(Request(), ActivityKind.Client, new() { ["url.full"] = $"http://orders:500{i % 2}/lines" });
+            if (i % 2 < watched)
+            {
+                AddSpan(call, ActivityKind.Server, []);
+            }
+        }
+
+        var work = Finish();
+
+        Assert.Equal(hasGap, (work.Endpoints[0].Gap ?? work.FindGapOfAll()) is not null);
+    }
+
+    [Fact]
+    public void Create_StepsShareAnEndpoint_EachHasItsOwnQueries()
+    {
+        Query(Request(step: "Orders"), "SELECT a");
+        Query(Request(step: "Stats"), "SELECT b");
+
+        var items = Finish().Endpoints[0].Steps.Select(step => Assert.Single(step.Counts!.Queries!.Items));
+
+        Assert.Equal([("SELECT a", 1.0), ("SELECT b", 1.0)], items.Select(item => (item.Name, item.Each)));
+    }
+
+    private Parent AddSpan(Parent parent, ActivityKind kind, Dictionary<string, string> attributes, int afterMs = 0)
+    {
+        var (start, length) = (Start.AddMilliseconds(afterMs), TimeSpan.FromMilliseconds(1));
+        _feed.Add(new ReceivedSpan($"{parent.Trace:x32}", $"{++_spans:x16}", $"{parent.Span:x16}", "", kind, start, length, attributes));
+        return parent with { Span = _spans };
+    }
+
+    private Parent Request(double second = 2, bool isSeen = true, bool isClick = false, string? step = null)
     {
         var request = new Parent(++_traces, ++_spans);
         var start = TimeSpan.FromSeconds(second);
         var traced = new TracedRequest($"{request.Trace:x32}", "shop", "GET /", start, TimeSpan.FromMilliseconds(9), 200);
-        _model.AddRequests([traced with { IsClick = isClick }]);
+        _model.AddRequests([traced with { IsClick = isClick, Step = step ?? traced.Step }]);
         if (isSeen)
         {
             _feed.Add(new ReceivedSpan(

@@ -12,13 +12,15 @@ namespace Orca.Results.Comparing;
 /// <summary>Shows a comparison.</summary>
 internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
 {
+    private const string UnprovenRise = "unproven rise";
     private const int MostChangedCharts = 6;
     private const int MostPoints = 200;
 
-    public override string Label => Word(comparison.Finding);
+    public override string Label => IsUnproven ? UnprovenRise : Word(comparison.Finding);
 
     public override Tone Tone => comparison.Finding switch
     {
+        _ when IsUnproven => Tone.Plain,
         Finding.Same or Finding.SameWork or Finding.AcceptedWork => Tone.Good,
         Finding.CannotTell => Tone.Plain,
         var finding => ToneOf(finding),
@@ -121,10 +123,19 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
                 row.Name, WorkLimits.NameOf(row.Kind),
                 CountTables.ToCell(row.Kind, row.Baseline), CountTables.ToCell(row.Kind, row.Candidate),
                 change is null ? null : Cell.Figure(Signed(change), change), null,
-                new(row.Finding == Finding.NotJudged ? "not judged" : Word(row.Finding), ToneOf(row.Finding)),
+                new(WordOf(row), ToneOf(row.Finding)),
             ],
         };
     }
+
+    private bool IsUnproven => comparison is { Finding: Finding.SameWork, Work: { } rows } && rows.Any(row => row.IsUnproven);
+
+    private static string WordOf(ComparedWork row) => row switch
+    {
+        { IsUnproven: true } => UnprovenRise,
+        { Finding: Finding.NotJudged } => "not judged",
+        _ => Word(row.Finding),
+    };
 
     private static Tone ToneOf(Finding finding) => finding switch
     {

@@ -46,7 +46,7 @@ internal sealed class WorkJudge
     public ImmutableArray<ComparedWork> Rows =>
     [
         .. _rows.OrderByDescending(row => row.Finding).ThenBy(row => row.Kind == WorkKind.Allocated)
-            .ThenByDescending(row => row.Finding == Finding.SameWork ? 0 : Math.Abs(row.Candidate - row.Baseline)),
+            .ThenByDescending(row => row is { Finding: Finding.SameWork, IsUnproven: false } ? 0 : Math.Abs(row.Candidate - row.Baseline)),
     ];
 
     /// <summary>Gets why the counts can't show that there is no more work. Nulls stand for no reason.</summary>
@@ -58,7 +58,7 @@ internal sealed class WorkJudge
     public List<string> Notes { get; } = [];
 
     /// <summary>Gets whether a count rose, but within chance.</summary>
-    public bool HasDoubt { get; private set; }
+    public bool HasDoubt => _rows.Exists(row => row.IsUnproven);
 
     // Only a service that has used no driver at all is taken to have no query.
     private static bool HasNoDatabase(RunReport run, WorkKind kind) => kind == WorkKind.Queries && run.Work!.UsesDatabase == false;
@@ -70,8 +70,46 @@ internal sealed class WorkJudge
     {
         not { Counted: > 0 } => null,
         _ when endpoint.Of(kind) is { Spread.IsEmpty: false } count => count,
-        _ => HasNoDatabase(run, kind) ? new() { Spread = ImmutableSortedDictionary<int, long>.Empty.Add(0, endpoint.Counted) } : null,
+        _ => HasNoDatabase(run, kind) ? new() { Spread = Constant(0, endpoint.Counted) } : null,
     };
+
+    // A report of 2.5 has only a step's sum. If enough requests to the endpoint had just its mean, they are taken to be the step's.
+    private static WorkCount? ReadStep(EndpointWork? endpoint, string name, WorkKind kind)
+    {
+        if (endpoint?.Steps.FirstOrDefault(step => step.Name == name) is not { Counted: > 0 } step || step.Of(kind) is not { } sum)
+        {
+            return null;
+        }
+
+        if ((endpoint.Steps is [_] ? endpoint.Of(kind) : step.Counts?.Of(kind)) is { Spread.IsEmpty: false } known)
+        {
+            return known;
+        }
+
+        var mean = (int)(sum / step.Counted);
+        var isConstant = sum % step.Counted == 0 && endpoint.Of(kind)?.Spread.GetValueOrDefault(mean) >= step.Counted;
+        return isConstant ? new() { Mean = mean, Spread = Constant(mean, step.Counted) } : null;
+    }
+
+    private static ImmutableSortedDictionary<int, long> Constant(int count, long requests) =>
+        ImmutableSortedDictionary<int, long>.Empty.Add(count, requests);
+
+    private static Sides<WorkCount> WithoutNulls(Sides<WorkCount?> read) =>
+        new([.. read.Baseline.OfType<WorkCount>()], [.. read.Candidate.OfType<WorkCount>()]);
+
+    // Missing work can only lower a count. So a rise above a complete baseline is certain.
+    private static ComparedWork Compare(WorkKind kind, string name, Sides<WorkCount> counts, (bool Baseline, bool Candidate) complete)
+    {
+        var (before, after) = (Sum(counts.Baseline), Sum(counts.Candidate));
+        var finding = complete switch
+        {
+            (true, _) when after.IsAbove(before) => Finding.MoreWork,
+            (true, true) => before.IsAbove(after) ? Finding.LessWork : Finding.SameWork,
+            _ => Finding.NotComparable,
+        };
+        var isUnproven = finding == Finding.SameWork && after.SeemsAbove(before);
+        return new(kind, name, before.Mean, after.Mean) { Finding = finding, IsUnproven = isUnproven };
+    }
 
     private static EndpointWork? Find(RunReport run, EndpointWork like) =>
         run.Work!.Endpoints.FirstOrDefault(one => (one.Scenario, one.Name, one.IsClick) == (like.Scenario, like.Name, like.IsClick));
@@ -106,26 +144,24 @@ internal sealed class WorkJudge
         Gaps.AddRange(gaps.All);
         foreach (var kind in Kinds)
         {
-            var read = runs.Select(run => Read(run, Find(run, endpoint), kind));
-            var counts = new Sides<WorkCount>([.. read.Baseline.OfType<WorkCount>()], [.. read.Candidate.OfType<WorkCount>()]);
+            var counts = WithoutNulls(runs.Select(run => Read(run, Find(run, endpoint), kind)));
             if (counts.Runs == 0)
             {
                 continue;
             }
 
-            // Missing work can only lower a count. So a rise above a complete baseline is certain.
-            var (before, after) = (Sum(counts.Baseline), Sum(counts.Candidate));
-            var finding = (IsComplete(runs.Baseline, gaps.Baseline, kind), IsComplete(runs.Candidate, gaps.Candidate, kind)) switch
+            var complete = (IsComplete(runs.Baseline, gaps.Baseline, kind), IsComplete(runs.Candidate, gaps.Candidate, kind));
+            Add(Compare(kind, name, counts, complete), counts.Select(count => count.Items), endpoint);
+            foreach (var step in runs.All.Any(run => Find(run, endpoint)?.Steps.Length > 1) ? endpoint.Steps : [])
             {
-                (true, _) when after.IsAbove(before) => Finding.MoreWork,
-                (true, true) => before.IsAbove(after) ? Finding.LessWork : Finding.SameWork,
-                _ => Finding.NotComparable,
-            };
-            Add(new(kind, name, before.Mean, after.Mean) { Finding = finding }, counts.Select(count => count.Items), endpoint);
-            if (finding == Finding.SameWork && after.SeemsAbove(before))
-            {
-                HasDoubt = true;
-                Notes.Add($"{_rows[^1].Text} With so few requests, that can be chance. Run more iterations.");
+                var own = WithoutNulls(runs.Select(run => ReadStep(Find(run, endpoint), step.Name, kind)));
+                var row = own.Runs == 0 ? null : Compare(kind, $"Step '{step.Name}' of {name}", own, complete);
+                if (row is { Finding: Finding.MoreWork } or { IsUnproven: true })
+                {
+                    // Without the items of the baseline, all would look new.
+                    var hasItems = own.Baseline.All(count => count.Mean == 0 || !count.Items.IsEmpty);
+                    Add(row, own.Select(count => hasItems ? count.Items : []), endpoint, step.Name);
+                }
             }
 
             NoteMixedBuilds(counts.Baseline, "the baseline", name, kind);
@@ -177,28 +213,34 @@ internal sealed class WorkJudge
         }
     }
 
-    private void Add(ComparedWork row, Sides<ImmutableArray<WorkItem>> items, EndpointWork? endpoint)
+    private void Add(ComparedWork row, Sides<ImmutableArray<WorkItem>> items, EndpointWork? endpoint, string? step = null)
     {
-        if (row.Finding == Finding.MoreWork && FindLimit(row.Kind, endpoint) is { } limit)
+        if (row.Finding == Finding.MoreWork && FindLimit(row.Kind, endpoint, step) is { } limit)
         {
             row = row with { Finding = Finding.AcceptedWork, AcceptedBy = limit };
         }
 
         _rows.Add(row with { Text = WorkWording.Describe(row, items) });
+        if (row.IsUnproven)
+        {
+            Notes.Add($"{_rows[^1].Text} {WorkWording.WhyUnproven(row)}");
+        }
     }
 
     /// <summary>Finds an upper limit on just this work that all runs of the new build hold.</summary>
-    private string? FindLimit(WorkKind kind, EndpointWork? endpoint) => _runs.Candidate[0].Thresholds.Select(result => result.Text)
+    private string? FindLimit(WorkKind kind, EndpointWork? endpoint, string? step) => _runs.Candidate[0].Thresholds
+        .Select(result => result.Text)
         .Where(text => _runs.Candidate.All(run => run.Thresholds.Any(result => result.Text == text && result.Passed)))
         .FirstOrDefault(text => ThresholdText.Parse(text).TryGet(out var limit, out _)
-            && limit.Statistic.Work == kind && limit.Operator is "<" or "<=" or "==" && (endpoint is null || IsOn(endpoint, limit)));
+            && limit.Statistic.Work == kind && limit.Operator is "<" or "<=" or "==" && (endpoint is null || IsOn(endpoint, step, limit)));
 
     // A step that is the endpoint's only sender, and sends nothing else, is another name for it.
-    private bool IsOn(EndpointWork endpoint, Threshold limit)
+    private bool IsOn(EndpointWork endpoint, string? ownStep, Threshold limit)
     {
         var all = _runs.Candidate[0].Work!.Endpoints.Where(one => one.Scenario == endpoint.Scenario);
         var ofStep = all.Where(one => one.Steps.Any(step => step.Name == limit.Step)).ToList();
         return limit.IsAbout(endpoint.Scenario)
-            && (limit.Step == endpoint.Name || (ofStep is [{ Steps.Length: 1 } only] && only.Name == endpoint.Name));
+            && (limit.Step == endpoint.Name || (ownStep is not null && limit.Step == ownStep)
+                || (ofStep is [{ Steps.Length: 1 } only] && only.Name == endpoint.Name));
     }
 }

@@ -25,6 +25,10 @@ internal static partial class WorkWording
         $"The new build does the same work as the baseline: as many {Phrases.List(kinds.Select(WorkLimits.NameOf))} "
         + $"for each request to {(endpoints == 2 ? "both endpoints" : Phrases.All(endpoints, "endpoint"))}.";
 
+    public static string WhyUnproven(ComparedWork row) => row.Candidate > row.Baseline
+        ? "With so few requests, that can be chance. Run more iterations."
+        : "But most requests have more than before. If the first ones fill a cache, add a warm-up.";
+
     public static string WhyBytesAreNotJudged(bool inTurn) => inTurn
         ? "That isn't judged, because the sides aren't known to be equally warm. Restart both services."
         : "That isn't judged, because bytes depend on how warm a service is. To judge them, use --against.";

@@ -11,23 +11,36 @@ internal sealed record CountSample(double Mean, Dictionary<int, long> Spread)
     // A cache that expires by the clock misses a little more often in a slower run, and that isn't chance.
     private const double LeastRise = 0.2, LeastOftenHigher = 0.6;
 
+    private const double VisibleShare = 0.1;
     private const int FewestVarying = 5;
 
     private long Size => Spread.Values.Sum();
+
+    private double Variance => Spread.Sum(pair => pair.Value * Math.Pow(pair.Key - Mean, 2)) / Math.Max(1, Size - 1);
 
     public static CountSample Sum(IReadOnlyList<CountSample> samples) => new(
         samples.Sum(sample => sample.Mean * sample.Size) / samples.Sum(sample => sample.Size),
         samples.SelectMany(sample => sample.Spread).AggregateBy(pair => pair.Key, 0L, (sum, pair) => sum + pair.Value).ToDictionary());
 
-    /// <summary>Returns whether its counts are higher than those of another sample, beyond chance.</summary>
-    /// <remarks>It compares ranks (Mann and Whitney), so that a first request that fills a cache hides nothing.</remarks>
-    public bool IsAbove(CountSample other) => IsAbove(other, LeastErrors);
+    /// <summary>Returns whether its mean is higher than that of another sample, beyond chance.</summary>
+    /// <remarks>Ranks (Mann and Whitney) find a small rise in most requests, and the mean finds a large rise in some.</remarks>
+    public bool IsAbove(CountSample other) => Mean > other.Mean && (RanksAbove(other, LeastErrors) || HasMeanAbove(other));
 
-    /// <summary>Returns whether more requests would probably show that its counts are higher.</summary>
-    /// <remarks>Ranks hardly notice a few requests with far more, but the mean does.</remarks>
-    public bool SeemsAbove(CountSample other) => IsAbove(other, LikelyErrors) || Mean >= (2 * other.Mean) + 1;
+    /// <summary>Returns whether it shows a rise that must not be called the same, even if that is unproven.</summary>
+    public bool SeemsAbove(CountSample other) => Mean > other.Mean
+        ? RanksAbove(other, LikelyErrors) || Mean >= 2 * other.Mean || Mean - other.Mean >= Math.Max(LeastRise, VisibleShare * other.Mean)
+        : RanksAbove(other, LeastErrors);
 
-    private bool IsAbove(CountSample other, double errors)
+    // The first error is that of all permutations. It is too low if a small sample has an outlier, and Welch's isn't.
+    private bool HasMeanAbove(CountSample other)
+    {
+        var pooled = Sum([this, other]).Variance * ((1.0 / Size) + (1.0 / other.Size));
+        var welch = (Variance / Size) + (other.Variance / other.Size);
+        var varies = Spread.Count > 1 || other.Spread.Count > 1;
+        return varies && Mean - other.Mean >= Math.Max(LeastRise, LeastErrors * Math.Sqrt(Math.Max(pooled, welch)));
+    }
+
+    private bool RanksAbove(CountSample other, double errors)
     {
         if (Spread.Count == 1 && other.Spread.Count == 1 && Spread.Keys.First() == other.Spread.Keys.First())
         {

@@ -60,7 +60,7 @@ internal static class WorkThresholds
 
         var whole = parts.Sum(part => part.Weight);
         return from part in parts
-               from item in part.Endpoint.Of(kind)?.Items ?? []
+               from item in (part.Step.Counts?.Of(kind) ?? part.Endpoint.Of(kind))?.Items ?? []
                group item with { Each = item.Each * part.Weight / whole } by (item.Name, item.Method) into same
                let sum = same.First() with { Each = same.Sum(one => one.Each) }
                orderby sum.Each descending

@@ -105,8 +105,61 @@ public sealed class WorkComparisonTests
         Assert.InRange(Enumerable.Range(0, 100).Count(_ => Cached(0.7, 60).IsAbove(Cached(0.1, 60))), 98, 100);
 
     [Fact]
-    public void IsAbove_FirstRequestOfTheBaselineFillsACache_StillFindsOneMoreQuery() =>
-        Assert.True(Sample([.. Enumerable.Repeat(4, 20)]).IsAbove(Sample([500, .. Enumerable.Repeat(3, 19)])));
+    public void IsAbove_FirstRequestOfTheBaselineFillsACache_NamesOneMoreQueryButNotAgainstTheMean()
+    {
+        var (after, before) = (Sample([.. Enumerable.Repeat(4, 20)]), Sample([500, .. Enumerable.Repeat(3, 19)]));
+
+        Assert.Equal((false, false, true), (after.IsAbove(before), before.IsAbove(after), after.SeemsAbove(before)));
+        Assert.True(Sample([501, .. Enumerable.Repeat(4, 19)]).IsAbove(before));
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void IsAbove_MostRequestsHaveLessAndSomeALoop_FollowsTheMean(int ofTen)
+    {
+        var eager = Sample([.. Enumerable.Repeat(2, 200)]);
+        var lazy = Sample([.. Enumerable.Range(0, 200).Select(i => i % 10 < ofTen ? 41 : 1)]);
+
+        Assert.Equal((true, false), (lazy.IsAbove(eager), eager.IsAbove(lazy)));
+    }
+
+    [Fact]
+    public void IsAbove_DrawnCounts_NeverContradictTheMeanAndRarelyRaiseAnAlarm()
+    {
+        var alarms = 0;
+        for (var pair = 0; pair < 2_000; pair++)
+        {
+            var service = DrawService();
+            var (before, again, after) = (service(), service(), DrawService()());
+            alarms += again.IsAbove(before) ? 1 : 0;
+            Assert.False(after.IsAbove(before) && after.Mean <= before.Mean);
+            Assert.True(after.IsAbove(before) || after.SeemsAbove(before) || after.Mean < 2 * before.Mean || after.Mean == 0);
+        }
+
+        Assert.InRange(alarms, 0, 10);
+
+        Func<CountSample> DrawService()
+        {
+            var (usual, extra, share) = (_random.Next(5), _random.Next(1, 95), _random.GetItems([0, 0.02, 0.1, 0.5, 0.9], 1)[0]);
+            return () => Sample([.. new int[_random.Next(20, 300)].Select(_ => usual + (_random.NextDouble() < share ? extra : 0))]);
+        }
+    }
+
+    [Fact]
+    public void Of_StepsShareAnEndpointAndOneHasMore_NamesThatStep()
+    {
+        RunReport Counted(int orders, int stats)
+        {
+            var endpoint = Endpoint("POST /graphql", [.. Enumerable.Repeat(orders, 20), .. Enumerable.Repeat(stats, 20)]);
+            endpoint = endpoint with { Steps = [new("Orders", 20, 20 * orders, 0, 0), new("Stats", 20, 20 * stats, 0, 0)] };
+            return Run(Orders(0) with { Endpoints = [endpoint] });
+        }
+
+        var comparison = RunComparison.Of([Counted(1, 25)], [Counted(21, 1)]);
+
+        Assert.Equal((1, "Step 'Orders' of POST /graphql went from 1 query to 21."), (comparison.ExitCode, comparison.Sentence));
+    }
 
     [Theory]
     [InlineData(10, Finding.MoreWork)]
