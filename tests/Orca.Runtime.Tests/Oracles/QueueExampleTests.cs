@@ -83,6 +83,14 @@ public sealed class QueueExampleTests
     }
 
     [Fact]
+    public void Listeners_WaitIsLongerThanTheGrace_StayForAllOfIt()
+    {
+        var report = new QueueRun(new() { Delay = 50 }) { Wait = 60 }.Run();
+
+        Assert.Equal((Verdict.Passed, 500, 0), (report.Verdict, report.Queues!.Value[0].Delivered, report.Totals.Interrupted));
+    }
+
+    [Fact]
     public void Queue_Misspelled_FailsAndNamesTheChannel()
     {
         var report = new QueueRun(new()) { Declared = "shiped" }.Run();

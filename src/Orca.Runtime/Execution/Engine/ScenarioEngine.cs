@@ -88,7 +88,11 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         if (now >= _dismissAt)
         {
             _dismissAt = long.MaxValue;
-            ListLeaving().ForEach(_load.Dismissals.Add);
+            var leaving = ListLeaving();
+            leaving.ForEach(_load.Dismissals.Add);
+
+            // The end of their stage has begun the grace of the listeners that stay.
+            AllUsers().Except(leaving).ToList().ForEach(_load.Dismissals.Remove);
         }
 
         DismissAllIfOver();
