@@ -155,6 +155,7 @@ public sealed partial class DocumentsTests
             .Where(file => !file.Contains("/obj/", StringComparison.Ordinal))
             .Where(file => !Relative(file).StartsWith("tests/", StringComparison.Ordinal) || Path.GetFileName(file).Contains("Snippet", StringComparison.Ordinal)
                 || Relative(file).StartsWith("tests/long/pages/", StringComparison.Ordinal)
+                || Relative(file).StartsWith("tests/long/queues/", StringComparison.Ordinal)
                 || Relative(file).StartsWith("tests/long/tokens/", StringComparison.Ordinal))
             .Select(file => Flat(File.ReadAllText(file))),
     ]);
