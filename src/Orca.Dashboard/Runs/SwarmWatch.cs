@@ -11,7 +11,8 @@ using Orca.Swarm;
 namespace Orca.Dashboard.Runs;
 
 /// <summary>Lists the drones of the swarm, puts its runs on the board, and takes over those that lose their leader.</summary>
-internal sealed class SwarmWatch(IOptions<OrcaOptions> options, ISwarmConnector connector, RunBoard board, OrcaRunner runner, ReportHistory history, TimeProvider clock, ILogger<SwarmWatch> logger) : BackgroundService
+internal sealed class SwarmWatch(
+    IOptions<OrcaOptions> options, ISwarmConnector connector, RunBoard board, OrcaRunner runner, ReportHistory history, TimeProvider clock, ILogger<SwarmWatch> logger) : BackgroundService
 {
     private readonly HashSet<(string Run, DateTimeOffset Announced)> _seen = [];
     private WatchedRun? _catchingUp;

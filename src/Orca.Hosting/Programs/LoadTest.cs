@@ -475,7 +475,11 @@ public sealed partial class LoadTest
 
     private LoadTest Add(string name, Stages load, TestRegistration test)
     {
-        _tests[name] = test with { Services = [.. test.Services, ServiceDescriptor.Singleton(_http)], Register = all => _register?.Invoke(all) };
+        _tests[name] = test with
+        {
+            Services = [.. test.Services, ServiceDescriptor.Singleton(_http)],
+            Register = all => _register?.Invoke(all),
+        };
         _plan.Scenario(name, [.. load]);
         return this;
     }

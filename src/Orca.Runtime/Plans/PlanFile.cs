@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Orca.Plans.FileFormat;
 
@@ -41,10 +42,11 @@ internal static class PlanFile
             return problems.ToImmutable();
         }
 
-        var ofLayers = layers.Select(layer => layer.Warning).OfType<string>();
+        var ofLayers = layers.Select(layer => layer.Warning).OfType<string>().ToImmutableArray();
         return new PlanReader(new PlanSection(merged, "", problems), options).Read().TryGet(out var plan, out var invalid)
             ? ScenarioChoice.Keep(
-                plan with { Warnings = [.. warnings.Find(plan), .. ofLayers] }, [.. layers.SelectMany(layer => layer.OnlyScenarios)])
+                plan with { Warnings = ofLayers.IsEmpty ? warnings.Find(plan) : ofLayers.AddRange(warnings.Find(plan)) },
+                [.. layers.SelectMany(layer => layer.OnlyScenarios)])
             : invalid;
     }
 

@@ -4,7 +4,7 @@ using Orca.Execution.Users;
 namespace Orca.Execution.Queues;
 
 /// <summary>One user as a sender and a receiver in declared queues. Thread-safe.</summary>
-/// <remarks>A receiver stays one until the plan is done with it. If it loses its connection meanwhile, that is the target's doing.</remarks>
+/// <remarks>A receiver stays one until the plan is done with it. A lost connection is the target's doing.</remarks>
 internal sealed class UserQueues(UserLoop user, QueueLog log)
 {
     private readonly Lock _lock = new();

@@ -450,7 +450,7 @@ internal abstract partial class UserLoop(ScenarioLoad load) : VirtualUser, IThre
         return false;
     }
 
-    /// <summary>Records the iteration; returns false if its tabs or its scope are closing, or if the user was abandoned meanwhile.</summary>
+    /// <summary>Records the iteration; returns false if its tabs or its scope are closing, or if the user was abandoned.</summary>
     private bool EndIteration(Exception? failure, long now)
     {
         if (_extras?.Tabs is not null)

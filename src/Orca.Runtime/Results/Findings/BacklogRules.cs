@@ -49,7 +49,8 @@ internal static class BacklogRules
         && !work.Requests.Any(http => http.Broken > 0);
 }
 
-internal sealed record GrownBacklog(double Finished, double Asked, bool NamesScenario, bool IsOpaque) : RunFinding("backlog", Severity.Warning)
+internal sealed record GrownBacklog(double Finished, double Asked, bool NamesScenario, bool IsOpaque)
+    : RunFinding("backlog", Severity.Warning)
 {
     public override (string, double?)[] Values => [("finishedRate", Finished), ("askedRate", Asked)];
 

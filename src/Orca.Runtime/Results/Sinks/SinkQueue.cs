@@ -151,7 +151,8 @@ internal sealed class SinkQueue : IAsyncDisposable
         catch (Exception error)
         {
             _failure = new Problem(
-                $"Sink '{_sink.Name}' failed with {error.GetType().Name}: {error.Message.TrimEnd('.')}. It received nothing more of this run.");
+                $"Sink '{_sink.Name}' failed with {error.GetType().Name}: {error.Message.TrimEnd('.')}. "
+                + "It received nothing more of this run.");
             _logger.SinkFailed(_sink.Name, error.Message);
         }
     }
