@@ -6,6 +6,7 @@ internal sealed class ControlGroup
     // Version 1 writes "no limit" as a huge number.
     private const double Unlimited = 1e18;
 
+    private readonly string _groups;
     private readonly Func<string, string?> _read;
     private readonly (string Folder, double Limit)? _processors;
     private readonly (string Folder, double Limit)? _memory;
@@ -14,6 +15,7 @@ internal sealed class ControlGroup
     /// <param name="read">Returns the text of a file, as the process sees it, or null.</param>
     public ControlGroup(string groups, Func<string, string?> read)
     {
+        _groups = groups;
         _read = read;
         _processors = FindLowest(groups, "cpu", ReadQuota);
         _memory = FindLowest(
@@ -37,6 +39,10 @@ internal sealed class ControlGroup
     /// <summary>Returns the bytes that are left below its memory limit, or null.</summary>
     public long? ReadFreeMemory() => _memory?.Limit - ReadUsedMemory() is { } free ? (long)Math.Max(0, free) : null;
 
+    /// <summary>Returns how many more threads and processes it may start, or null for no limit.</summary>
+    public long? ReadFreeTasks() =>
+        (long?)ListFolders(_groups, "pids").Min(folder => ReadNumber($"{folder}/pids.max") - ReadNumber($"{folder}/pids.current"));
+
     // Without a limit, this is null or negative.
     private double? ReadQuota(string folder) => _read($"{folder}/cpu.max")?.Split(' ') is [var quota, var period]
         ? KernelFiles.Parse(quota) / KernelFiles.Parse(period)
@@ -54,10 +60,23 @@ internal sealed class ControlGroup
         return (ReadNumber($"{folder}/memory.current") ?? ReadNumber($"{folder}/memory.usage_in_bytes")) - files;
     }
 
-    // The limit of each parent holds too. A path with ".." is that of another container, whose own mount begins with its group.
     private static (string, double)? FindLowest(string groups, string controller, Func<string, double?> readLimit)
     {
         (string Folder, double Limit)? lowest = null;
+        foreach (var folder in ListFolders(groups, controller))
+        {
+            if (readLimit(folder) is { } limit and > 0 && limit < (lowest?.Limit ?? Unlimited))
+            {
+                lowest = (folder, limit);
+            }
+        }
+
+        return lowest;
+    }
+
+    // The limit of each parent holds too. A path with ".." is that of another container, whose own mount begins with its group.
+    private static IEnumerable<string> ListFolders(string groups, string controller)
+    {
         foreach (var line in groups.Split('\n'))
         {
             if (line.Split(':', 3) is not [_, var kinds, var path] || (kinds.Length > 0 && !kinds.Split(',').Contains(controller)))
@@ -69,14 +88,9 @@ internal sealed class ControlGroup
             foreach (var name in $"cgroup/{kinds}{path}".Split('/', StringSplitOptions.RemoveEmptyEntries).TakeWhile(name => name != ".."))
             {
                 folder += $"/{name}";
-                if (readLimit(folder) is { } limit and > 0 && limit < (lowest?.Limit ?? Unlimited))
-                {
-                    lowest = (folder, limit);
-                }
+                yield return folder;
             }
         }
-
-        return lowest;
     }
 
     private static double? Find(string lines, string key) =>

@@ -47,6 +47,24 @@ public sealed class ControlGroupTests
         Assert.Equal(processors, new ControlGroup(groups, files.GetValueOrDefault).Processors);
     }
 
+    [Theory]
+    [InlineData("0::/system.slice/orca.service", "/sys/fs/cgroup")]
+    [InlineData("9:memory:/other\n8:pids:/system.slice/orca.service", "/sys/fs/cgroup/pids")]
+    public void ReadFreeTasks_LimitsOnSeveralLevels_ReturnsTheTightest(string groups, string mount)
+    {
+        Dictionary<string, string> files = new()
+        {
+            [$"{mount}/pids.max"] = "max\n",
+            [$"{mount}/pids.current"] = "900\n",
+            [$"{mount}/system.slice/pids.max"] = "500\n",
+            [$"{mount}/system.slice/pids.current"] = "460\n",
+            [$"{mount}/system.slice/orca.service/pids.max"] = "100\n",
+            [$"{mount}/system.slice/orca.service/pids.current"] = "30\n",
+        };
+
+        Assert.Equal(40, new ControlGroup(groups, files.GetValueOrDefault).ReadFreeTasks());
+    }
+
     [Fact]
     public void Limits_SeenFromASidecar_AreThoseAtTheRootOfTheServicesMount()
     {

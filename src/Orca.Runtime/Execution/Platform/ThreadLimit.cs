@@ -27,7 +27,7 @@ internal sealed class ThreadLimit : IDisposable
     {
         try
         {
-            return OperatingSystem.IsLinux() && Math.Min(LeftForUser(), LeftInGroups("/")) is < OutOfReach and var left ? new(left) : null;
+            return OperatingSystem.IsLinux() && Math.Min(LeftForUser(), LeftInGroups()) is < OutOfReach and var left ? new(left) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -35,35 +35,9 @@ internal sealed class ThreadLimit : IDisposable
         }
     }
 
-    /// <summary>Returns the fewest tasks that a control group of this process, or one above it, has left. See cgroups(7).</summary>
-    public static long LeftInGroups(string root)
-    {
-        var left = long.MaxValue;
-        foreach (var line in File.ReadLines(Path.Combine(root, "proc/self/cgroup")))
-        {
-            // "0::/path" in version 2, and "8:pids:/path" in version 1.
-            if (line.Split(':', 3) is not [_, ("" or "pids") and var controller, var path])
-            {
-                continue;
-            }
-
-            for (var group = path; group is not null; group = Path.GetDirectoryName(group))
-            {
-                var folder = Path.Join(root, "sys/fs/cgroup", controller, group);
-                left = Math.Min(left, ReadNumber(folder, "pids.max") - ReadNumber(folder, "pids.current") ?? left);
-            }
-        }
-
-        return left;
-    }
-
     public void Dispose() => _status.Dispose();
 
-    private static long? ReadNumber(string folder, string name)
-    {
-        var file = Path.Combine(folder, name);
-        return File.Exists(file) && long.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out var number) ? number : null;
-    }
+    private static long LeftInGroups() => ControlGroup.ReadOwn().ReadFreeTasks() ?? long.MaxValue;
 
     private static long LeftForUser()
     {
