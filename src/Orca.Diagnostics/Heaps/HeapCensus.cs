@@ -74,7 +74,11 @@ internal sealed class HeapCensus
 
     // Both snapshots must have the same holders, so the first decides which types are common.
     private string?[] NameHolders(HeapGraph graph, HeapCensus first) =>
-        [.. graph.TypeNames.Select(type => Holders.Name(type, first._types.GetValueOrDefault(type, _types[type]).Count >= CommonFrom))];
+    [
+        .. from type in graph.TypeNames
+           let count = first._types.GetValueOrDefault(type, _types.GetValueOrDefault(type)).Count
+           select Holders.Name(type, isCommon: count >= CommonFrom),
+    ];
 
     private bool IsSoleHolder(HeapGraph graph, HeapCensus later, string holder, List<Gain> gains, Gain main)
     {

@@ -6,6 +6,10 @@ namespace Orca.Diagnostics.Heaps;
 /// <summary>Says which objects can be named as the holder of others, and how.</summary>
 internal static class Holders
 {
+    private const string Provider = "Microsoft.Extensions.DependencyInjection.ServiceProvider";
+    private const string Scope = "Microsoft.Extensions.DependencyInjection.ServiceLookup.ServiceProviderEngineScope";
+    private const string RootScope = $"{Scope} (root)";
+
     // These form linked lists, into which all their owners point. A path through such a list says nothing about its entries.
     private static readonly Dictionary<string, string> ListNodes = new()
     {
@@ -16,6 +20,16 @@ internal static class Holders
     private static readonly string[] Plumbing = ["System.Collections.", "System.Threading.", "System.Runtime.", "System.Linq."];
 
     public static bool IsListNode(string type) => ListNodes.ContainsKey(type);
+
+    /// <summary>Gives the root scopes of service providers their own type, as other scopes can be many. Changes the objects.</summary>
+    public static HeapGraph MarkRootScopes(HeapGraph graph)
+    {
+        var roots = graph.Objects.Index().Where(owner => graph.TypeNames[owner.Item.Type] == Provider)
+            .SelectMany(owner => graph.ReferencesOf(owner.Index).ToArray())
+            .Where(index => index >= 0 && graph.TypeNames[graph.Objects[index].Type] == Scope).ToList();
+        roots.ForEach(index => graph.Objects[index] = graph.Objects[index] with { Type = graph.TypeNames.Length });
+        return graph with { TypeNames = [.. graph.TypeNames, RootScope] };
+    }
 
     /// <summary>Names the objects of a type as holders. Returns null if they only pass on what their own holder keeps.</summary>
     /// <param name="type">The type's full name.</param>
@@ -43,7 +57,8 @@ internal static class Holders
 
         return name switch
         {
-            "Microsoft.Extensions.DependencyInjection.ServiceLookup.ServiceProviderEngineScope" => "a scope of the service provider",
+            RootScope => LeakWording.RootProvider,
+            Scope => "a scope of the service provider",
             ['<', '>', 'c', ..] => "a closure",
             _ => TypeNames.Shorten(name),
         };

@@ -34,7 +34,12 @@ internal sealed record LocalHeaps(List<ProcessHeap> Found, List<MissingProcess> 
             missing.AddRange(unfit.OfType<Problem>().Select(problem => new MissingProcess(null, problem)));
         }
 
-        return new(found.ConvertAll(process => new ProcessHeap(process, source.NameAmong(process, found), clock)), missing);
+        // The process at the target's port gets the load, however little it allocates.
+        var searches = await new EventPipeSource(findsListener: true, [], clock).SearchAsync(plan, ct).ConfigureAwait(false);
+        var listeners = searches.SelectMany(search => search.Found.TryGet(out var processes, out _) ? processes : []).ToList();
+        var heaps = found.ConvertAll(process =>
+            new ProcessHeap(process, source.NameAmong(process, found), listeners.Contains(process), clock));
+        return new(heaps, missing);
     }
 
     /// <summary>Reads one after another, so that only one snapshot takes memory at a time.</summary>

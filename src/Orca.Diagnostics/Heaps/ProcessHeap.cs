@@ -11,18 +11,22 @@ using Orca.Results.Text;
 namespace Orca.Diagnostics.Heaps;
 
 /// <summary>Weighs the heap of one process, and takes its snapshots. In between, nothing is on in the process. Not thread-safe.</summary>
-internal sealed class ProcessHeap(LocalProcess process, string name, TimeProvider clock)
+internal sealed class ProcessHeap(LocalProcess process, string name, bool isListener, TimeProvider clock)
 {
     /// <summary>The largest heap that gets snapshots.</summary>
     public const long LargestHeap = 500_000_000;
 
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
+    // An idle web server allocates about 300 bytes a second, for its timers.
+    private const long IdleBytes = 10_000;
+
     // Connections close, and finalizers run.
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(0.25);
 
     private readonly string? _socket = process.PrivateSocket;
     private HeapWeight? _last;
+    private HeapLimit? _limit;
     private HeapCensus? _census;
 
     /// <summary>Says why a snapshot isn't safe, or returns null.</summary>
@@ -70,6 +74,9 @@ internal sealed class ProcessHeap(LocalProcess process, string name, TimeProvide
     // The second collection frees what waited for its finalizer.
     private async Task<HeapReading> WeighAsync(CancellationToken ct)
     {
+        _limit ??= await ReadLimitAsync(ct).ConfigureAwait(false);
+        var before = _last;
+        List<HeapWeight> weights = [];
         for (var collection = 0; collection < 2; collection++)
         {
             await Task.Delay(Settling, clock, ct).ConfigureAwait(false);
@@ -85,14 +92,33 @@ internal sealed class ProcessHeap(LocalProcess process, string name, TimeProvide
             }
 
             _last = weight;
+            weights.Add(weight);
         }
 
+        long?[] free = [process.ReadGroup().ReadFreeMemory(), _limit?.Bytes - _last!.Size];
         return new(name)
         {
-            Bytes = _last!.Bytes,
+            Bytes = _last.Bytes,
             NativeBytes = process.ReadPrivateBytes() - _last.Committed is { } native ? Math.Max(0, native) : null,
-            FreeBytes = process.ReadGroup().ReadFreeMemory(),
+            FreeBytes = free.Min() is { } least ? Math.Max(0, least) : null,
+            WasIdle = !isListener && before is not null && WasIdle(before, weights[0], weights[1]),
         };
+    }
+
+    // Before the second collection, only Orca's own session allocated.
+    private static bool WasIdle(HeapWeight before, HeapWeight first, HeapWeight second) =>
+        first.Number == before.Number + 1 && first.Allocated - second.Allocated < IdleBytes;
+
+    private async Task<HeapLimit?> ReadLimitAsync(CancellationToken ct)
+    {
+        try
+        {
+            return await ReadSessionAsync(HeapLimit.Settings, HeapLimit.Read, ct).ConfigureAwait(false);
+        }
+        catch (UnsupportedCommandException)
+        {
+            return await ReadSessionAsync(HeapLimit.FullRundown, HeapLimit.Read, ct).ConfigureAwait(false);
+        }
     }
 
     private async Task<HeapReading> TakeSnapshotAsync(CancellationToken ct)
@@ -118,6 +144,7 @@ internal sealed class ProcessHeap(LocalProcess process, string name, TimeProvide
             return new(name) { NoSnapshot = $"The snapshot of {name} was incomplete, so Orca names no type." };
         }
 
+        graph = Holders.MarkRootScopes(graph);
         var first = _census;
         _census ??= new(graph);
         return new(name) { Kept = first is null ? null : [.. first.FindGrowth(graph)] };

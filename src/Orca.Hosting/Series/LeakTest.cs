@@ -4,6 +4,7 @@ using Orca.Hosting.Watchers;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Leaks;
+using Orca.Results.Text;
 
 namespace Orca.Hosting.Series;
 
@@ -21,6 +22,7 @@ internal sealed class LeakTest(
     private readonly LeakLoad _load = new(plan, series.Iterations, series.Users);
     private readonly LeakSearch _search = new(isTimed: series.Iterations is null);
     private readonly long _began = clock.GetTimestamp();
+    private readonly List<HeapReading> _underLoad = [];
     private LeakReport _report = new() { Name = plan.Name };
     private HeapReading[] _heaps = [];
     private int? _stopped;
@@ -84,7 +86,7 @@ internal sealed class LeakTest(
                 }
             }
 
-            return null;
+            return _search.Result == LeakResult.NoLeak ? CheckForIdle() : null;
         }
         catch (OperationCanceledException) when (whole.Stopping.IsCancellationRequested)
         {
@@ -121,6 +123,7 @@ internal sealed class LeakTest(
         }
 
         _load.Add(kind, report);
+        _underLoad.AddRange(kind == LeakRoundKind.Load ? _heaps : []);
         var room = ListRoom(before).Select(service => service.Rounds).DefaultIfEmpty(double.MaxValue).Min();
         if (kind != LeakRoundKind.AfterRest)
         {
@@ -135,6 +138,27 @@ internal sealed class LeakTest(
         });
         output.WriteLine($"{title} {Wording.DescribeRound()}");
         return kind == LeakRoundKind.Load && _search.Next is not null ? FindFull(before) : null;
+    }
+
+    /// <summary>Notes the processes that were idle in most rounds. If all were, returns that as an obstacle.</summary>
+    private string? CheckForIdle()
+    {
+        var idle = _underLoad.GroupBy(heap => heap.Service)
+            .Where(rounds => 2 * rounds.Count(heap => heap.WasIdle) > rounds.Count()).Select(rounds => rounds.Key).ToList();
+        if (idle.Count == 0)
+        {
+            return null;
+        }
+
+        var sentence = $"{Phrases.List(idle)} allocated almost nothing, so the requests probably went to another process. "
+            + "Check --diagnose-process, and the target's address.";
+        if (idle.Count == _heaps.Length)
+        {
+            return sentence;
+        }
+
+        _report = _report with { Notes = _report.Notes.Add(sentence) };
+        return null;
     }
 
     // The test must not be what kills the service.

@@ -58,6 +58,25 @@ public sealed class HeapCensusTests
     }).Holder);
 
     [Fact]
+    public void FindGrowth_DisposablesThatHaveScopes_NamesTheRootProvider()
+    {
+        const string scope = "Microsoft.Extensions.DependencyInjection.ServiceLookup.ServiceProviderEngineScope";
+        var kept = Grow((heap, count) =>
+        {
+            var root = heap.Add(scope, heap.AddStatic("Microsoft.Extensions.DependencyInjection.ServiceProvider", "s_services"));
+            heap.Refer(heap.AddStatic("Shop.Reporter", "s_reporter"), root);
+            var disposables = heap.Add(List, root);
+            for (var i = 0; i < count; i++)
+            {
+                heap.Add(scope, heap.Add("Shop.Store", disposables));
+            }
+        });
+
+        Assert.Equal("Shop.Store", kept.Type);
+        Assert.Equal("the root service provider", kept.Holder);
+    }
+
+    [Fact]
     public void FindGrowth_ListOnAThreadsStack_NamesALocalVariable() =>
         Assert.Equal("a local variable", Grow((heap, count) => heap.AddOrders(heap.AddRoot(List, RootKind.Stack), count)).Holder);
 
@@ -94,7 +113,7 @@ public sealed class HeapCensusTests
         var (before, after) = (new Heap(), new Heap());
         fill(before, 100);
         fill(after, 200);
-        return new HeapCensus(before.Build()).FindGrowth(after.Build())[0];
+        return new HeapCensus(Holders.MarkRootScopes(before.Build())).FindGrowth(Holders.MarkRootScopes(after.Build()))[0];
     }
 
     private sealed class Heap

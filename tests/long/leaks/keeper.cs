@@ -16,6 +16,7 @@ using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.Options;
 
 const int CountFrom = 1_000;
 var builder = WebApplication.CreateBuilder(args);
@@ -23,14 +24,16 @@ var (settings, kind) = (builder.Configuration, builder.Configuration["keep"]);
 var size = Order.Size = settings.GetValue("bytes", 1_000);
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
 builder.Services.AddMemoryCache().AddSingleton<PriceCache>().AddSingleton<PriceFeed>().AddTransient<Exporter>();
-builder.Services.AddDbContext<Store>();
+builder.Services.AddDbContext<Store>(ServiceLifetime.Transient).AddTransient<Pricing>();
 builder.Services.AddRazorComponents().AddInteractiveServerComponents();
 var app = builder.Build();
 var (cache, feed) = (app.Services.GetRequiredService<IMemoryCache>(), app.Services.GetRequiredService<PriceFeed>());
 var ballast = Enumerable.Range(0, settings.GetValue("ballast", 0) << 12).Select(_ => new byte[224]).ToArray();
 var (failAfter, exitAfter) = (settings.GetValue("fail-after", int.MaxValue), settings.GetValue("exit-after", int.MaxValue));
 var (requests, heapAtStart) = (0, 0L);
-using var database = kind!.Split('+').Contains("ef") ? Store.Create() : null;
+using var database = kind!.Split('+').Any(part => part is "ef" or "context") ? Store.Create() : null;
+using var limited = new MemoryCache(new MemoryCacheOptions { SizeLimit = 5_000 });
+var turns = 0;
 
 app.Use((context, next) =>
 {
@@ -107,6 +110,15 @@ async Task KeepAsync(string part, HttpContext context)
         case "token":
             app.Lifetime.ApplicationStopping.Register(new Order().Refresh);
             break;
+        case "pinned":
+            Audit.Buffers.Push(GC.AllocateArray<byte>(size, pinned: true));
+            break;
+        case "context" when Interlocked.Increment(ref turns) % 13 == 0:
+            await app.Services.GetRequiredService<Store>().Products.CountAsync();
+            break;
+        case "options":
+            context.RequestServices.GetRequiredService<Pricing>();
+            break;
         case "native":
             Marshal.Copy(new byte[size], 0, Marshal.AllocHGlobal(size), size);
             break;
@@ -129,6 +141,14 @@ async Task WorkAsync(string part, HttpContext context)
         case "bounded":
             Audit.Recent.Enqueue(new());
             _ = Audit.Recent.Count > 1_000 && Audit.Recent.TryDequeue(out _);
+            break;
+        case "limited":
+            limited.Set(Guid.NewGuid(), new Order(), new MemoryCacheEntryOptions { Size = 1 });
+            break;
+        case "dips":
+            // Slow rounds have 100 requests, and a pool shrinks in the third that counts.
+            await Task.Delay(480);
+            Audit.Pool.Capacity = Interlocked.Increment(ref turns) < 400 ? 150_000 : 0;
             break;
         case "keys":
             cache.GetOrCreate(Random.Shared.Next(1_000), _ => new Order());
@@ -166,6 +186,10 @@ internal static class Audit
     public static List<Order> History { get; } = [];
 
     public static ConcurrentQueue<Order> Recent { get; } = [];
+
+    public static ConcurrentStack<byte[]> Buffers { get; } = [];
+
+    public static List<byte> Pool { get; } = [];
 }
 
 internal sealed class PriceCache
@@ -185,6 +209,13 @@ internal sealed class Exporter : IDisposable
     private readonly byte[] _buffer = new byte[Order.Size];
 
     public void Dispose() => Array.Clear(_buffer);
+}
+
+internal sealed class Pricing
+{
+    private readonly byte[] _rates = new byte[Order.Size];
+
+    public Pricing(IOptionsMonitor<HostOptions> options) => options.OnChange(_ => Array.Clear(_rates));
 }
 
 internal sealed record Product(int Id, string Name);

@@ -11,7 +11,8 @@ internal static class Growth
 
     public const int Parts = 5;
 
-    private const double SteadyShare = 0.75;
+    /// <summary>Growth that falls below this share has slowed down.</summary>
+    public const double SteadyShare = 0.75;
 
     /// <summary>Returns the bytes that the heap kept for each request.</summary>
     public static double Of(LeakRound[] rounds) => (double)(rounds[^1].HeapBytes - rounds[0].HeapBytes) / CountRequests(rounds);
@@ -49,6 +50,9 @@ internal static class Growth
         var changes = OfEach(half);
         return changes.Max() < Least && changes.Count(change => change > -Least) >= 2 ? half : null;
     }
+
+    /// <summary>Returns whether the heap grew in the later half of the rounds: in all, or in most of them.</summary>
+    public static bool IsRising(LeakRound[] rounds) => Math.Max(Of(LaterHalf(rounds)), Median(OfEach(LaterHalf(rounds)))) >= Least;
 
     public static LeakRound[] LaterHalf(LeakRound[] rounds) => rounds[Math.Max(0, (rounds.Length / 2) - 1)..];
 

@@ -13,7 +13,7 @@ internal sealed class LeakLoad(RunPlan plan, long? iterations, int? users)
     private const int UsualRequests = 500, FewestRequests = 100, UsualUsers = 4, IterationsPerUser = 5;
     private const double MostFailures = 0.01;
 
-    // A leak takes about ten rounds to confirm, and .NET limits its heap to 75% of a container's memory.
+    // A leak takes about ten rounds to confirm.
     private const double ShareOfFreeMemory = 0.05;
 
     private static readonly TimeSpan UsualRound = TimeSpan.FromSeconds(10), LongestRound = TimeSpan.FromHours(24);
@@ -27,6 +27,9 @@ internal sealed class LeakLoad(RunPlan plan, long? iterations, int? users)
 
     /// <summary>Gets the mean number of requests in an iteration.</summary>
     public double RequestsPerIteration => _warmUp is { } run ? (double)CountRequests(run) / Math.Max(1, run.Totals.Finished) : 1;
+
+    /// <summary>Gets the iterations of each scenario in the next full round.</summary>
+    public long Iterations => _warmUp is null ? iterations ?? UsualRequests : CountIterations();
 
     public static long CountRequests(RunReport run) => Math.Max(CountHttp(run), run.Totals.Finished);
 

@@ -9,7 +9,7 @@ namespace Orca.Results.Leaks;
 /// </code>
 /// The second rest finds a leak behind a cache that expires, and behind a pool that shrinks while the service is idle.
 /// </remarks>
-/// <param name="isTimed">Whether to give up in time for an answer within two minutes, or within five for a suspect.</param>
+/// <param name="isTimed">Whether to give up in time for an answer within two minutes, or within five if the heap grows.</param>
 internal sealed class LeakSearch(bool isTimed)
 {
     public const int MostRounds = 20;
@@ -19,7 +19,7 @@ internal sealed class LeakSearch(bool isTimed)
 
     private const int WarmUps = 2;
 
-    private static readonly TimeSpan LastStart = TimeSpan.FromSeconds(105), LastStartAfterRest = TimeSpan.FromSeconds(280);
+    private static readonly TimeSpan LastStart = TimeSpan.FromSeconds(105), LastStartIfGrowing = TimeSpan.FromSeconds(280);
 
     private readonly List<LeakRound> _rounds = [];
     private SteadyGrowth? _suspect;
@@ -73,7 +73,14 @@ internal sealed class LeakSearch(bool isTimed)
             return LeakRoundKind.AfterRest;
         }
 
-        var isLast = rounds.Length > MostRounds || (isTimed && rounds[^1].End > (_hasRested ? LastStartAfterRest : LastStart));
+        // A dip, or a cache that filled up, can hide a leak right after the rest.
+        if (_hasRested && Growth.FindSteady(SinceRest) is { } resumed)
+        {
+            return End(LeakResult.Leaks, resumed.BytesPerRequest);
+        }
+
+        var lastStart = _hasRested || Growth.IsRising(rounds) ? LastStartIfGrowing : LastStart;
+        var isLast = rounds.Length > MostRounds || (isTimed && rounds[^1].End > lastStart);
         if (Growth.FindFlat(rounds) is { } flat && (isLast || !(Growth.OfNative(rounds)?.High >= Growth.LeastNative)))
         {
             return Acquit(Growth.Of(flat));
@@ -101,9 +108,12 @@ internal sealed class LeakSearch(bool isTimed)
             return LeakRoundKind.Load;
         }
 
-        if (Growth.Of(rounds[suspect.PartLength..]) >= Math.Max(Growth.Least, suspect.BytesPerRequest / 2))
+        var latest = Growth.Of(rounds[suspect.PartLength..]);
+        if (latest >= Math.Max(Growth.Least, suspect.BytesPerRequest / 2))
         {
-            return End(LeakResult.Leaks, suspect.BytesPerRequest);
+            // A cache beside the leak has filled up meanwhile. Otherwise, the median of five parts is more exact.
+            var hasSlowed = latest < Math.Min(Growth.SteadyShare * suspect.BytesPerRequest, suspect.BytesPerRequest - (2 * Growth.Least));
+            return End(LeakResult.Leaks, hasSlowed ? latest : suspect.BytesPerRequest);
         }
 
         _suspect = null;

@@ -5,6 +5,12 @@ namespace Orca.Results.Leaks;
 /// <summary>Words a test for leaks. No short test can tell a leak from a large bound, so the words say only what was seen.</summary>
 internal sealed class LeakWording(LeakSearch search, LeakLoad load)
 {
+    /// <summary>The holder of the services that are resolved outside any scope.</summary>
+    public const string RootProvider = "the root service provider";
+
+    private const int LongerRounds = 4;
+    private const double MostShare = 0.75;
+
     private string Unit => load.CountsIterations ? "iteration" : "request";
 
     private string AllRequests => Figures.Count(search.Rounds.Sum(round => round.Requests), Unit);
@@ -90,8 +96,9 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
         var beforeRest = search.Rounds.SkipLast(search.SinceRest.Length).Sum(round => round.Requests);
         return
         [
-            $"Each {Unit} keeps {Size(bytes)}{(main is null ? "" : $": {SayKept(main)}")}.",
+            $"Each {Unit} keeps {Size(bytes)}{(main is null ? "" : SayMain(main, bytes))}.",
             $"It was still growing after {Figures.Count(beforeRest, Unit)} and a minute's rest.",
+            Advise(main?.Holder),
             perIteration < 1.5 ? null : $"An iteration has {Figures.Number(Math.Round(perIteration, 1))} requests, "
                 + $"and keeps {Size(bytes * perIteration)}.",
             search.FreedByRest > 1.25 * bytes ? $"Under load, {SayGrowth(search.FreedByRest.Value)}. A rest freed a part of that." : null,
@@ -99,6 +106,15 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
             main is null && report.Notes.IsEmpty ? "In the snapshots, no single holder has a quarter of that." : null,
         ];
     }
+
+    private string SayMain(KeptObjects main, double bytes) => main.Bytes >= MostShare * bytes * main.Requests
+        ? $": {SayKept(main)}"
+        : $". The largest part, {Size((double)main.Bytes / main.Requests)}, is {SayKept(main)}";
+
+    private string Advise(string? holder) => holder == RootProvider
+        ? "That provider keeps each disposable service that is resolved from it. Resolve this one from a scope, and dispose the scope."
+        : "If that is a cache with a size limit, it may still be filling. "
+            + $"To check, test with longer rounds, such as --iterations {LongerRounds * load.Iterations}.";
 
     private string SayKept(KeptObjects kept)
     {

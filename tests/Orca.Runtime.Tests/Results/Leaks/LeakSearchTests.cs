@@ -66,6 +66,40 @@ public sealed class LeakSearchTests
     public void Search_CacheThatFillsUp_IsNoLeak(int bound) =>
         Assert.Equal(LeakResult.NoLeak, Run((sent, _) => 2_000.0 * Math.Min(sent, bound)).Result);
 
+    [Theory]
+    [InlineData(new[] { 678, 579, -212, 594, 593, 718, 227, 610, 640, 600, 620 }, LeakResult.Leaks)]
+    [InlineData(new[] { 600, 600, 600, 600, -3_000, 600, 600 }, LeakResult.Leaks)]
+    [InlineData(new[] { 600, 600, 600, 600, 600, 0, 600, -212, 600 }, LeakResult.Leaks)]
+    [InlineData(new[] { 900, -900, 900, -900, 900, -900, -200, 600 }, LeakResult.CannotTell)]
+    public void Search_DipOnASlowMachine_ContinuesWhileTheHeapRises(int[] growth, LeakResult result)
+    {
+        var search = new LeakSearch(isTimed: true);
+        var heap = Base;
+        for (var round = 0; search.Next is { } kind; round++)
+        {
+            heap += 500 * growth[Math.Clamp(round - 2, 0, growth.Length - 1)];
+            search.Add(new(kind, 500, heap) { End = TimeSpan.FromSeconds(12.3 * (round + 1)) });
+        }
+
+        Assert.Equal(result, search.Result);
+    }
+
+    [Fact]
+    public void Search_LeakBesideACacheThatFillsLate_HasTheSizeOfTheLeak() =>
+        Assert.Equal(348, Run((sent, _) => (348 * sent) + (261 * Math.Min(sent, 3_200))).BytesPerRequest);
+
+    [Fact]
+    public void Answer_SeveralHolders_SizesTheLargestAndSaysThatACacheMayStillFill()
+    {
+        KeptObjects orders = new("Shop.Order", "MemoryCache", 1_000, 348_000) { Requests = 1_000 };
+        var wording = new LeakWording(Run((sent, _) => 609 * sent), new(new RunPlan { Name = "shop", Scenarios = [] }, null, null));
+
+        var report = wording.Conclude(new() { Kept = [orders, orders with { Holder = "Audit", Bytes = 261_000 }] }, obstacle: null);
+
+        Assert.Equal("Each request keeps 609 B. The largest part, 348 B, is one Order, held by MemoryCache.", report.Sentence);
+        Assert.Matches("may still be filling.*--iterations 2000", report.Notes[1]);
+    }
+
     [Fact]
     public void Search_ListThatDoublesItsArray_DoesNotPass() =>
         Assert.Equal(LeakResult.CannotTell, Run((sent, _) => 400 * Math.Pow(2, Math.Ceiling(Math.Log2(sent)))).Result);
