@@ -76,6 +76,9 @@ public sealed record DiagnosisFinding
 
     /// <summary>Gets the scenario of a stall that others didn't have, or null. Not stored.</summary>
     internal string? Scenario { get; init; }
+
+    /// <summary>Gets whether a cause is in the service, and not in other processes on its machine.</summary>
+    internal bool IsOfService => Kind != "machine";
 }
 
 /// <summary>The memory that the circuits of Blazor Server held in one instance of a service.</summary>

@@ -16,6 +16,14 @@ internal sealed record CallPath(IReadOnlyList<ProfileFrame> Frames, Spent Spent,
 
         bool IsNew(ProfileFrame frame, int index) => index == 0 || frame != kept[index - 1];
     }
+
+    /// <summary>Folds further: of the libraries' frames, only the first and the landmarks remain, each once.</summary>
+    public CallPath Outline(IReadOnlySet<ProfileFrame> landmarks)
+    {
+        var frames = Fold().Frames;
+        var libraries = frames.Where(frame => !frame.IsOwn).Where((frame, index) => index == 0 || landmarks.Contains(frame));
+        return this with { Frames = [.. frames.Where(frame => frame.IsOwn), .. libraries.Distinct()] };
+    }
 }
 
 internal enum Spent
@@ -35,6 +43,8 @@ internal sealed record ProfileFrame(string Name, string? Line = null, string? Pa
     public static ProfileFrame LockWait { get; } = new("(waiting for a lock)");
 
     public static ProfileFrame DatabaseLockWait { get; } = new("(waiting for the database's lock)");
+
+    public static ProfileFrame Jit { get; } = new("(JIT compilation)");
 
     /// <summary>Gets its name, with its line or its package.</summary>
     public string Place => (Line ?? Package) is { } where ? $"{Name} ({where})" : Name;

@@ -5,7 +5,7 @@ namespace Orca.Results.Profiles;
 /// <summary>Both ends of stacks: the application's innermost method, and the frames below it that have most of its time.</summary>
 internal sealed partial class HotPath
 {
-    private const double Most = 0.5;
+    private const double Most = 0.5, NotableShare = 0.02;
     private const int MostNamed = 3;
 
     // The frames that are on most of the stacks, from the outside in. Counting by name sees through recursion.
@@ -54,11 +54,24 @@ internal sealed partial class HotPath
     /// <summary>Sums stacks up to one path, or returns null if there are none.</summary>
     public static HotPath? Of(IEnumerable<CallPath> paths) => paths.Select(path => path.Fold()).ToList() is [_, ..] all ? new(all) : null;
 
+    /// <summary>Returns the frames of libraries that say where the time goes: the names of the paths that have a notable share.</summary>
+    public static HashSet<ProfileFrame> FindLandmarks(IReadOnlyList<CallPath> paths)
+    {
+        var least = NotableShare * paths.Sum(path => path.Time);
+        var named = List(paths).Where(path => path.Time >= least).SelectMany(path => path.ChooseFrames());
+        return [.. named, ProfileFrame.LockWait, ProfileFrame.DatabaseLockWait, ProfileFrame.Jit];
+    }
+
     /// <summary>Says what the libraries do, as in <c>compiling, in QueryCompiler.CompileQuery (…)</c>, or returns null.</summary>
     /// <param name="known">The name of a method that the reader has been told.</param>
     public string? Describe(string? known = null)
     {
         var frames = ChooseFrames().FindAll(frame => frame.Name != known && frame != ProfileFrame.LockWait);
+        if (frames.Remove(ProfileFrame.Jit))
+        {
+            return frames is [] ? "JIT compilation" : $"JIT compilation, in {Join(frames)}";
+        }
+
         var doing = _trunk.Select(VerbOf).LastOrDefault(verb => verb is not null) is { } last ? $"{ToGerund(last)}, " : "";
 
         // The runtime's own frames below a method that is known add nothing.
@@ -87,7 +100,7 @@ internal sealed partial class HotPath
         var named = _trunk.Where(frame => verb is not null && VerbOf(frame) == verb).Take(1).ToList();
         var packages = _trunk.Where(frame => !IsBasic(frame)).GroupBy(frame => frame.Package, (_, same) => same.Last());
         var last = _trunk.Skip(_trunk.FindLastIndex(frame => !IsBasic(frame)) + 1).Take(1).ToList();
-        last = _trunk.Contains(ProfileFrame.DatabaseLockWait) ? [ProfileFrame.DatabaseLockWait] : last;
+        last = _trunk.Find(frame => frame == ProfileFrame.DatabaseLockWait || frame == ProfileFrame.Jit) is { } why ? [why] : last;
         var others = packages.OrderBy(_trunk.IndexOf).Except(named).TakeLast(MostNamed - named.Count - last.Count);
         return [.. named.Union(others).Union(last).OrderBy(_trunk.IndexOf)];
     }

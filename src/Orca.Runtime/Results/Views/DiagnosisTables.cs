@@ -18,8 +18,8 @@ internal static class DiagnosisTables
         var table = Table.Of("Where the time goes", SlowestFirst(diagnosis),
         [
             new("endpoint", endpoint => endpoint.Endpoint),
-            new("a typical request", endpoint => Bar(endpoint.Typical, longest)),
-            new("a slow request", endpoint => Bar(endpoint.Slow, longest)),
+            new("a typical request (p50)", endpoint => Bar(endpoint.Typical, longest)),
+            new("a slow request (p99)", endpoint => Bar(endpoint.Slow, longest)),
         ]);
         var note = "The traced requests at p50 and at p99, without a cold start, along their critical path, on one scale. "
             + "Own code includes waiting for locks and database connections.";

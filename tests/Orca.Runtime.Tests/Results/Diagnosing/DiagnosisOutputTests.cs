@@ -51,7 +51,30 @@ public sealed class DiagnosisOutputTests
 
         Assert.All(outputs[..^1], output => Assert.Matches("(?s)Cause: the lock was.{0,80}Also: garbage paused it", output));
         var parts = Regex.Matches(outputs[^1], "<h1>|lock was contended|127 waited|arbage paused it|<section [^>]*id=\"time\"");
-        Assert.Matches("^<h1>,lock was contended,127 waited,arbage paused it,127 waited,<section", string.Join(',', parts));
+        Assert.Matches("^<h1>,lock was contended,arbage paused it,lock was contended,127 waited,arbage paused it,127 waited,<section", string.Join(',', parts));
+    }
+
+    [Fact]
+    public async Task Page_CauseBehindASaturatedMachine_HasItsLineDirectlyBelowTheHeadline()
+    {
+        var query = Cause with { Kind = "slow-query", Text = "That is in Orders.Load (Orders.cs:7)." };
+        var report = Failed with
+        {
+            Sentence = Failed.Sentence with { Effect = "The machine was saturated." },
+            Diagnosis = new() { Causes = [Cause with { Kind = "machine" }, query] },
+        };
+
+        var page = (await WriteAllAsync(report))[^1];
+
+        Assert.Matches(@"</h1>\s*<p class=""cause""><b>Cause:</b> That is in <code>Orders.Load \(Orders.cs:7\)</code>", page);
+    }
+
+    [Fact]
+    public async Task Page_IterationsThatNeverFinished_AddUpToAll()
+    {
+        var report = Failed with { Totals = Failed.Totals with { Finished = 140, Interrupted = 320, Dropped = 40, Missed = 0 } };
+
+        Assert.Contains("320 more interrupted and 40 never started, of 500 in all", (await WriteAllAsync(report))[^1]);
     }
 
     [Theory]

@@ -58,6 +58,16 @@ public sealed class ProfileTests
     }
 
     [Fact]
+    public void Outline_DeepInLibraries_KeepsTheCallAndWhatTheSentenceNames()
+    {
+        var path = Parse("Shop.List Ef.ToList Ef.Next Ef.Execute Ef.CompileQuery Ef.Run Pg.Execute Pg.Next Pg.Fill Pg.Read", 1);
+
+        var frames = path.Outline(HotPath.FindLandmarks([path])).Frames;
+
+        Assert.Equal("Shop.List Ef.ToList Ef.CompileQuery Ef.Run Pg.Read", string.Join(' ', frames.Select(frame => frame.Name)));
+    }
+
+    [Fact]
     public void Describe_OnlyTheRuntimeBelowAKnownCall_AddsNothing()
     {
         var path = HotPath.Of([new([new("Shop.Pay", IsOwn: true), new("Task.InternalWait")], Spent.Blocked, 1)])!;

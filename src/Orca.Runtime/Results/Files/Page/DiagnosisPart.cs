@@ -24,7 +24,7 @@ internal static partial class DiagnosisPart
 
         foreach (var profile in diagnosis.Profiles ?? [])
         {
-            FlamePart.Write(profile, page);
+            FlamePart.Write(profile, diagnosis.Causes.FirstOrDefault()?.Kind, page);
         }
 
         HtmlTable.Write(DiagnosisTables.Splits(diagnosis), page);
@@ -35,6 +35,15 @@ internal static partial class DiagnosisPart
 
         HtmlTable.Write(DiagnosisTables.Watched(diagnosis), page);
         page.Add($"</div></section>");
+    }
+
+    /// <summary>Writes the causes for the head of the page. A saturated machine comes last, because it has no line to fix.</summary>
+    public static void WriteCauses(Diagnosis? diagnosis, Markup page)
+    {
+        foreach (var (index, cause) in (diagnosis?.Causes ?? []).OrderBy(cause => !cause.IsOfService).Index())
+        {
+            page.Add($"<p class=\"cause\"><b>{(index == 0 ? "Cause" : "Also")}:</b> {MarkCode(cause.Text)}</p>");
+        }
     }
 
     private static void Write(string label, DiagnosisFinding finding, bool hasCharts, Markup page)

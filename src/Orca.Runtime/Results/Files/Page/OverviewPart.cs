@@ -13,7 +13,6 @@ internal static class OverviewPart
         var namesErrors = sentence.Code is "iterations-failed" or "requests-failed" or "rows-ran-out";
         (string Label, string? Text)[] lines =
         [
-            ("Cause", DescribeCauses(report)),
             ("Slowest", namesSlowest ? sentence.Advice : DescribeSlowest(report)),
             ("Errors", namesErrors ? null : DescribeErrors(report)),
             ("Next", (namesSlowest ? null : sentence.Advice) ?? Suggest(report)),
@@ -27,10 +26,6 @@ internal static class OverviewPart
 
         page.Add($"</dl>");
     }
-
-    private static string? DescribeCauses(RunReport report) => report.Diagnosis is { Causes: [_, ..] causes }
-        ? Phrases.Capitalize($"{DiagnosisText.NameKinds(causes.Select(cause => cause.Kind).Distinct())}. The diagnosis below has more.")
-        : null;
 
     private static string? DescribeSlowest(RunReport report)
     {
@@ -76,7 +71,7 @@ internal static class OverviewPart
         var wasSlow = report.Verdict == Verdict.Failed && times.Exists(time => time is { Passed: false, Value: not null });
         return report switch
         {
-            { Diagnosis.Causes.IsEmpty: false } => "Fix the cause below, and compare both builds with --against.",
+            { Diagnosis.Causes.IsEmpty: false } => "Fix the cause, and compare both builds with --against.",
             { Diagnosis.Watched.IsEmpty: false } when wasSlow => "See the charts for when it was slow, and what the target did then.",
             _ when wasSlow => "Run the test again with --diagnose, to look for the cause inside the target.",
             _ when DescribeErrors(report) is not null => "See what failed under Errors and checks.",

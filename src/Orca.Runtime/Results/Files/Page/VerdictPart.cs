@@ -16,12 +16,12 @@ internal static class VerdictPart
         page.Add($"<p><span class=\"verdict\"{Trusted.If(extras.IsLive, " role=\"status\"")}>{extras.State ?? verdict}</span>");
         page.Add($"{name} <small>{target}</small></p>{extras.Actions}");
         page.Add($"<h1>{sentence.Text}</h1>");
+        DiagnosisPart.WriteCauses(report.Diagnosis, page);
         if ((sentence.Effect ?? advice) is not null)
         {
             page.Add($"<p>{sentence.Effect} {advice}</p>");
         }
 
-        // Causes follow directly, with all their evidence.
         foreach (var lead in report.Diagnosis is { Causes.IsEmpty: true } ? DiagnosisText.Leads(report.Diagnosis) : [])
         {
             page.Add($"<p><b>{lead}</b></p>");
@@ -80,6 +80,11 @@ internal static class VerdictPart
             var noun = report.Totals.Finished == 1 ? "iteration" : "iterations";
             page.Add($"<span><b>{Figures.Clock(report.RunTime)}</b> of {whole}{warmUp}</span>");
             page.Add($"<span><b>{Figures.Count(report.Totals.Finished)}</b> {noun}, {Figures.Rate(report.Totals.Rate)}{failed}</span>");
+            if (!extras.IsLive && DescribeUnfinished(report.Totals) is { } unfinished)
+            {
+                page.Add($"<span>{unfinished}</span>");
+            }
+
             foreach (var part in WorkText.ListUncounted(report.Totals))
             {
                 page.Add($"<span class=\"is-bad\">{part}</span>");
@@ -105,6 +110,20 @@ internal static class VerdictPart
         }
 
         page.Add($"</p>");
+    }
+
+    // Findings count among the finished iterations, the started ones, or all that were due. This says how those add up.
+    private static string? DescribeUnfinished(WorkStatistics work)
+    {
+        var unstarted = work.Dropped + work.Missed;
+        var all = Figures.Count(work.Finished + work.Interrupted + unstarted);
+        return (work.Interrupted, unstarted) switch
+        {
+            (0, 0) => null,
+            (_, 0) => $"{Figures.Count(work.Interrupted)} more interrupted, of {all} in all",
+            (0, _) => $"{Figures.Count(unstarted)} more never started, of {all} in all",
+            _ => $"{Figures.Count(work.Interrupted)} more interrupted and {Figures.Count(unstarted)} never started, of {all} in all",
+        };
     }
 
     // The run of a URL is named after its host.

@@ -55,7 +55,8 @@ class FlameGraph {
   constructor(host, data) {
     this.data = data;
     this.id = `flame-${++flameCount}`;
-    this.kind = -1;
+    const shown = FLAME_KINDS.indexOf(host.dataset.shown ?? '');
+    this.kind = data.stacks.some(([kind]) => kind === shown) ? shown : -1;
     this.pixels = 0;
     this.isFolded = true;
     this.root = this.top = this.current = flameTree(data, -1, true);
@@ -74,14 +75,14 @@ class FlameGraph {
     });
     const keys = 'Click a box to zoom. Keys: arrows move, Enter zooms, Escape zooms out, and / searches. In the search, Enter finds the next.';
     host.replaceChildren(this.createTools(), this.graph, this.details, flameElement('p', { class: 'note no-print', id: `${this.id}-keys` }, keys));
-    this.draw();
+    this.rebuild();
   }
 
   createTools() {
     const sums = FLAME_KINDS.map((_, kind) => this.root.times[kind]);
     /** @type {HTMLElement[]} */
     const kinds = [-1, 0, 1, 2].filter(kind => kind < 0 || sums[kind] > 0).map(kind => flameElement('button', {
-      type: 'button', 'aria-pressed': String(kind < 0), class: kind < 0 || this.data.baseline ? '' : `code is-${FLAME_KINDS[kind]}`,
+      type: 'button', 'aria-pressed': String(kind === this.kind), class: kind < 0 || this.data.baseline ? '' : `code is-${FLAME_KINDS[kind]}`,
       onclick: (/** @type {Event} */ { currentTarget }) => {
         kinds.forEach(button => button.setAttribute('aria-pressed', String(button === currentTarget)));
         this.kind = kind;
