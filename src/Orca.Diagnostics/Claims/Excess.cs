@@ -15,6 +15,9 @@ internal sealed record Excess(List<RequestPath> Requests, List<Piece> Pieces, do
     private const int Neighbors = 12, FewWithSpans = 10;
     private const double UsualAt = 0.15, AmbientAt = 0.75, TailAt = 0.99, NearLimit = 0.8, LeastSeconds = 0.01;
 
+    /// <summary>Gets all requests in order, also those of the cold start.</summary>
+    public List<RequestPath> WithCold { get; init; } = Requests;
+
     public List<RequestPath> Slow { get; } = [.. Pieces.Select(piece => piece.Request).Distinct()];
 
     /// <summary>Gets the pieces as they were before any claim.</summary>

@@ -8,8 +8,8 @@ internal sealed record SlowStep(Piece Typical, string? Caller, double ShareSlow,
 {
     public Place Place => Typical.Place;
 
-    public string Took =>
-        $"It took {Time(Typical.Step.Time)}, or {Share(Typical.Step.Time / Typical.Request.Time)} of a slow {Typical.Request.Endpoint}.";
+    public string Took => $"It typically took {Time(Typical.Step.Time)}, "
+        + $"or {Share(Typical.Step.Time / Typical.Request.Time)} of a slow {Typical.Request.Endpoint}.";
 
     public string Usual => $"It was slow in {Share(ShareSlow)} of the requests that have it. The fastest tenth took up to {Time(Best)}.";
 

@@ -8,7 +8,7 @@ internal sealed class Stacks(Instance at)
 {
     public const double Margin = Instance.Tick / 2, FewThreads = 0.25;
 
-    private const double LeastNamedThreads = 0.05, LeastNativeThreads = 0.5, NativeBeyondReady = 2;
+    private const double LeastNamedThreads = 0.05, NativeBeyondReady = 2;
 
     public List<StackCapture> Captures { get; } =
         [.. at.View.Captures.Where(one => one.To > at.Excess.From && one.From < at.Excess.To).Select(one => FindWaits(one, at.View))];
@@ -66,7 +66,7 @@ internal sealed class Stacks(Instance at)
         var isFull = new[] { Near(Signal.MachineBusy), Near(Signal.Cpu) / Near(Signal.Processors) }.Max() >= Instance.FullMachine;
         var ready = Near(Signal.Cpu) + (Near(Signal.CpuWait) ?? (isFull ? null : 0));
         var native = capture.Threads.Where(busy => busy is { Activity: ThreadActivity.Running, IsNative: true }).ToList();
-        var waits = native.Sum(busy => busy.Count) >= Math.Max(LeastNativeThreads, NativeBeyondReady * ready ?? double.MaxValue);
+        var waits = native.Sum(busy => busy.Count) >= Math.Max(FewThreads, NativeBeyondReady * ready ?? double.MaxValue);
         var blocked = native.Select(busy => busy with { Activity = ThreadActivity.Blocked });
         var isPaused = Near(Signal.GcPause) >= Excess.NotableShare || Near(Signal.Throttled) >= Container.Throttling;
         return !waits || isPaused ? capture : capture with

@@ -44,11 +44,15 @@ internal sealed class Callers
         {
             var (slack, to) = (Math.Min(Latest, Late + (0.1 * (span.To - span.From))), Math.Min(span.To, end));
             var first = starts.BinarySearch(span.From - Early);
-            var caller = waits.Skip(first < 0 ? ~first : first).TakeWhile(wait => wait.From < span.From + slack)
+            var stacks = waits.Skip(first < 0 ? ~first : first).TakeWhile(wait => wait.From < span.From + slack)
                 .Where(wait => (wait.To ?? end) <= to + slack && Math.Min(wait.To ?? end, to) - wait.From >= (to - span.From) / 2)
                 .Select(wait => Climb(wait, byTask).ToList())
                 .TakeWhile(stack => span.IsCall ? !CallFrame.IsQuerying(stack) : !stack.Exists(frame => frame.IsOfHttpClient))
-                .Select(CallFrame.FindCaller).FirstOrDefault(frame => frame is not null);
+                .ToList();
+
+            // If a thread blocks on the call, no method of the application awaits it. An await that only coincides isn't its caller.
+            var inClient = stacks.FindAll(stack => stack.Exists(frame => frame.IsOfHttpClient));
+            var caller = (inClient is [] ? stacks : inClient).Select(CallFrame.FindCaller).FirstOrDefault(frame => frame is not null);
             if (caller is not null)
             {
                 _votes.Add((span.Name, caller));

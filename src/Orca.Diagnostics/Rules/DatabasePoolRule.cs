@@ -12,6 +12,8 @@ internal sealed class DatabasePoolRule(Instance at) : IRule
     // Without a span, the wait is a gap. By Little's law, the waiters tell how much of the gaps it is.
     private readonly double _share = WithUnsampled * at.Total(Signal.DatabaseWaiters) / at.Excess.Pieces.Where(at.WaitsForDatabase).Size();
 
+    private readonly UnreturnedConnections? _unreturned = UnreturnedConnections.Find(at);
+
     public bool? IsInnocent => at.Excess.IsShort(step => step.Place is { Kind: StepKind.Connection } or { Name: TargetSpan.Connecting })
         && (at.Excess.Has(StepKind.Connection) || (at.View.Has(Signal.DatabaseSize) && at.Max(Signal.DatabaseWaiters) is null or 0));
 
@@ -22,10 +24,15 @@ internal sealed class DatabasePoolRule(Instance at) : IRule
         _ => _share >= LeastShare ? _share * piece.Time : 0,
     };
 
-    // Requests that give up waiting are logged.
-    public bool Causes(string kind) => kind == Kinds.Lock && LockRule.LogsErrors(at)
-        && at.Excess.Whole.Where(piece => piece.Kind == StepKind.Connection && at.WaitsForDatabase(piece)).Size()
-            >= Excess.NotableShare * at.Excess.Total;
+    // Without connections, requests wait on any machine. Those that give up waiting are logged.
+    public bool Causes(string kind) => kind switch
+    {
+        Kinds.Machine => _unreturned is not null,
+        Kinds.Lock => LockRule.LogsErrors(at)
+            && at.Excess.Whole.Where(piece => piece.Kind == StepKind.Connection && at.WaitsForDatabase(piece)).Size()
+                >= Excess.NotableShare * at.Excess.Total,
+        _ => false,
+    };
 
     // An endpoint that seems to hold far more connections than there are returns them between its queries.
     // An exhausted pool with none in use has a broken counter, which can't show that.
@@ -47,11 +54,16 @@ internal sealed class DatabasePoolRule(Instance at) : IRule
             select holder;
         var (main, size) = (holders.FirstOrDefault(), claim.Max(Signal.DatabaseSize) > used ? 0 : Math.Round(used));
         var caller = at.View.Callers.GetValueOrDefault(main?.HeldIn?.Place.Name ?? "");
-        return new Figures(size, claim.Max(Signal.DatabaseWaiters), claim.Pieces.Max(piece => piece.Time), main, caller);
+        return new Figures(size, claim.Max(Signal.DatabaseWaiters), claim.WithEffects.Max(piece => piece.Time), main, caller)
+        {
+            Unreturned = _unreturned,
+        };
     }
 
     private sealed record Figures(double Size, double Waiters, double Most, RequestPath? Holder, string? Method) : IFigures
     {
+        public UnreturnedConnections? Unreturned { get; init; }
+
         public Wording Word(string service)
         {
             var inUse = Size switch
@@ -65,7 +77,10 @@ internal sealed class DatabasePoolRule(Instance at) : IRule
             var holder = Holder is { HeldIn: { } step }
                 ? $"{Holder.Endpoint} holds one for {Time(Holder.Held)}, {Time(step.Time)} of that {Where(step.Place)}."
                 : null;
-            string?[] text = [$"The database pool of {service} was exhausted{inUse}{waiting}.", holder, Caller(Method)];
+            var isGuess = Holder is { HeldIn.Place.IsQuery: false } && Holder.Steps.Sum(one => one.Place.IsQuery ? one.Count : 0) == 1;
+            var guess = isGuess ? "Orca only assumes that it keeps the connection after its one query." : null;
+            string?[] who = Unreturned is null ? [holder, Caller(Method), guess] : [Unreturned.Text, Unreturned.Suspects];
+            string?[] text = [$"The database pool of {service} was exhausted{inUse}{waiting}.", .. who];
             return new(text, [$"A request waited up to {Time(Most)} for a connection."], Signal.DatabaseWaiters);
         }
     }

@@ -15,7 +15,7 @@ internal static class Diagnoser
         var requests = RowLoops.Separate([.. WeighRequests(seen, run)], seen.Services);
         var trouble = new Trouble(run.WithActions(seen.Requests));
         var excess = trouble.Exists ? Excess.Find(Excess.WithoutCold(requests, trouble.From), trouble) : null;
-        var causes = excess is null ? null : new Causes(excess, seen.Services);
+        var causes = excess is null ? null : new Causes(excess with { WithCold = requests }, seen.Services);
         var named = causes?.Choose() ?? FindEarlyStarvation(requests.FindAll(request => request.Start >= run.WarmUp), seen, trouble);
         var found = named.ConvertAll(suspect => suspect.ToFinding());
 
@@ -38,7 +38,7 @@ internal static class Diagnoser
             _ => "Orca found no cause that explains enough of the slow requests' time.",
         };
         var innocent = ruledOut is [] ? null : $"It ruled out {DiagnosisText.NameKinds(ruledOut)}.";
-        var warm = Excess.WithoutCold(requests, run.WarmUp).Where(request => request.Start >= run.WarmUp);
+        var warm = ChooseWarm(requests, run.WarmUp, trouble.From);
         return new()
         {
             Causes = [.. found],
@@ -70,6 +70,15 @@ internal static class Diagnoser
         return split with { BeforeServer = Round(request.Time) - split.Time };
 
         static TimeSpan Round(double seconds) => TimeSpan.FromTicks((long)Math.Round(seconds * TimeSpan.TicksPerSecond));
+    }
+
+    // The table has the requests that the rules judge. An endpoint that only had earlier ones, such as a login, keeps those.
+    private static IEnumerable<RequestPath> ChooseWarm(List<RequestPath> requests, double warmUp, double from)
+    {
+        var judged = Excess.WithoutCold(requests, from);
+        var endpoints = judged.Where(request => request.HasSpans).Select(request => request.Endpoint).ToHashSet();
+        var early = Excess.WithoutCold(requests.Where(request => !endpoints.Contains(request.Endpoint)), warmUp);
+        return judged.Concat(early).Where(request => request.Start >= warmUp);
     }
 
     private static IEnumerable<EndpointSplit> Split(IEnumerable<RequestPath> requests) => requests

@@ -8,7 +8,7 @@ namespace Orca.Diagnostics.Rules;
 internal sealed class GcRule(Instance at) : IRule
 {
     private const double QueueingShare = 0.2, WithAftermath = 1.5, WithAllocating = 2, NotableGrowth = 1.5;
-    private const double LeastBytesPerSecond = 20e6, LeastHeapBytes = 100e6;
+    private const double LeastBytesPerSecond = 20e6, LeastHeapBytes = 100e6, LeastPausedShare = 0.05;
 
     public bool? IsInnocent => at.Max(Signal.GcPause) < Math.Min(Excess.SmallShare, at.Excess.Matters / 2);
 
@@ -32,6 +32,9 @@ internal sealed class GcRule(Instance at) : IRule
         // After a pause, the requests that it has held up still have to be served.
         var (from, to) = (piece.Request.Start, piece.Request.End);
         var paused = WithAftermath * at.View.PausesIn(from, to).Sum(pause => pause.Overlap(from, to)) / piece.Request.Time;
+
+        // Any long wait includes some pauses, but it would have lasted as long without them.
+        paused = paused < LeastPausedShare ? 0 : paused;
         var allocating = at.IsOwn(piece) ? WithAllocating * at.Mean(Signal.GcPause, piece) ?? 0 : 0;
         var queued = IsCollecting(at, piece) ? Math.Max(at.Queueing(piece), allocating * piece.Step.Time) : 0;
         return at.Has(piece) && CanMatter(at, piece) ? Math.Max(queued, paused * piece.Step.Time) : 0;

@@ -34,6 +34,8 @@ internal sealed class LockRule(Instance at) : IRule
     public double Explain(Piece piece) =>
         Math.Max(at.IsOwn(piece) && _share >= LeastShare ? WithHolder * _share * piece.Time : 0, _holdsPool ? at.Queueing(piece) : 0);
 
+    public bool Causes(string kind) => _holdsPool && ThreadsRule.FollowsFromStarvation(at, kind);
+
     public IFigures Measure(Claim claim)
     {
         var (busy, blocked) = (at.Stacks.Busiest(ThreadActivity.Locked), at.Stacks.Busiest(ThreadActivity.Blocked));

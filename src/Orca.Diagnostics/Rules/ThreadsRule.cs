@@ -33,6 +33,17 @@ internal sealed class ThreadsRule(Instance at) : IRule
         return isMost && held >= LeastHeldThreads;
     }
 
+    /// <summary>Returns whether what a kind claims follows from a starved pool: a query or a call needs a thread to end.</summary>
+    public static bool FollowsFromStarvation(Instance at, string kind) => at.Mean(Signal.ThreadQueue) >= LongQueue && kind switch
+    {
+        Kinds.DatabasePool or Kinds.SlowQuery =>
+            at.Stacks.Busiest(ThreadActivity.Blocked) is not { IsQuerying: true } && AreFastAtBest(at, StepKind.Query),
+        Kinds.HttpPool or Kinds.Downstream => AreFastAtBest(at, StepKind.Call),
+        _ => false,
+    };
+
+    public bool Causes(string kind) => _holdsPool && FollowsFromStarvation(at, kind);
+
     public double Explain(Piece piece)
     {
         var isBlocked = at.IsOwn(piece) && _share >= LeastShare;
@@ -43,6 +54,16 @@ internal sealed class ThreadsRule(Instance at) : IRule
     {
         var busy = at.Stacks.Busiest(ThreadActivity.Blocked);
         return new Figures(busy, at.FindEndpoint(busy), Pool.Measure(at), at.Stacks.WordInside(busy));
+    }
+
+    // A step that is too slow even at its best is a separate cause.
+    private static bool AreFastAtBest(Instance at, StepKind kind)
+    {
+        var times = at.Excess.WithCold.SelectMany(request => request.Steps).ToLookup(step => step.Place, step => step.Time);
+        return at.Excess.Whole.Where(piece => piece.Kind == kind && at.Has(piece)).DistinctBy(piece => piece.Place)
+            .All(piece => times[piece.Place].Min() - Usual(piece) < at.Excess.Matters);
+
+        static double Usual(Piece piece) => piece.Step.Time - piece.Time;
     }
 
     private sealed record Figures(BusyThreads? Busy, string? Endpoint, Pool Pool, string? Inside) : IFigures

@@ -49,6 +49,20 @@ public sealed class CallersTests
     }
 
     [Fact]
+    public void Found_ThreadBlocksOnACallWhileAJobAwaits_IsNotTheJob()
+    {
+        TaskWait[] waits =
+        [
+            Wait("System.Net.Http.HttpClient+<<SendAsync>g__Core|83_0>d:MoveNext", 2, 1, 1, 1.4),
+            Wait("Shop.Jobs:Sweep:2", 9, 8, 1.01, 1.3),
+        ];
+
+        _callers.Add([new("call", 1, 1, 1.4) { IsCall = true }], waits, end: 2);
+
+        Assert.Empty(_callers.Found);
+    }
+
+    [Fact]
     public void Found_CallOutlastsTheCapture_IsTheMethodOutsideItsHandlers()
     {
         TaskWait[] waits =

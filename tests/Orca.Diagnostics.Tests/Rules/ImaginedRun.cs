@@ -64,6 +64,8 @@ internal sealed class ImaginedRun
     /// <summary>Gets the share of the query's time in which its rows are open.</summary>
     public double Rows { get; init; }
 
+    public ImmutableArray<Sample> Pauses { get; init; } = [];
+
     public string GcReason { get; init; } = "AllocSmall";
 
     /// <summary>Gets whether the count of connections in use was negative.</summary>
@@ -116,6 +118,7 @@ internal sealed class ImaginedRun
             Reasons = ImmutableDictionary<Signal, string>.Empty.Add(Signal.GcPause, GcReason)
                 .AddRange(HasBrokenCounter ? [new(Signal.DatabaseUsed, "negative")] : []),
             Callers = ImmutableDictionary<string, string>.Empty.Add(Query.Name, Querier).Add(Call.Name, Caller),
+            Pauses = Pauses,
             Awaits = [new(15, 17, Awaits)],
             Captures = [new(Captured, Captured + 0.3, Stacks, [garbage]) { Calls = CallTree.Sum(Paths, CallTree.MaxBytes) }],
         };

@@ -24,6 +24,20 @@ public sealed class RealRunTests
     }
 
     [Fact]
+    public void Diagnose_ConnectionsAreNeverClosed_NamesTheirPlaceAndOnlyThere()
+    {
+        var cause = Assert.Single(Diagnose(Find("Depot-postgres-unclosed-5.1")).Causes);
+
+        Assert.Matches(@"aren't returned.*opened by GET /unclosed, which queries in Faults.ForgetAsync \(Faults.cs:35\)", cause.Text);
+        var others = Runs.AsParallel().Where(run => !run.Name.Contains("unclosed", StringComparison.Ordinal));
+        Assert.All(others.SelectMany(run => Diagnose(run.Stored).Causes), other => Assert.DoesNotContain("aren't returned", other.Text));
+    }
+
+    [Fact]
+    public void Diagnose_ThreadsBlockOnCalls_NamesNoSideEffect() =>
+        Assert.Equal("threads", Assert.Single(Diagnose(Find("Depot-postgres-result-120.1")).Causes).Kind);
+
+    [Fact]
     public void Write_StoredRun_GivesTheSameDiagnosis()
     {
         using var folder = new TempFolder();
