@@ -4,6 +4,8 @@ using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Rules;
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Counts;
+using Orca.Results.Merging;
 using Orca.Results.Series;
 using Orca.Swarm;
 
@@ -12,7 +14,8 @@ namespace Orca.Diagnostics;
 /// <summary>Watches the target during one run: starts the sources, passes on their series, and adds the causes to the report.</summary>
 /// <param name="sources">The sources.</param>
 /// <param name="watchedBefore">Whether an earlier run of a series had the sources, so that a missing one is only a gap.</param>
-internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, bool watchedBefore = false) : ISeriesSource, IAsyncDisposable
+internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, bool watchedBefore = false)
+    : ISeriesSource, ICountSource, IAsyncDisposable
 {
     private readonly TargetModel _model = new();
     private readonly Lock _lock = new();
@@ -20,6 +23,7 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
     private DateTimeOffset? _start;
     private int _nextInterval;
     private Observations? _seen;
+    private CountTally? _tally;
 
     public string Name => "diagnosis";
 
@@ -122,14 +126,21 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
         }
     }
 
-    public async ValueTask<TargetWork?> CountAsync(RunReport report, CancellationToken ct) =>
-        Counts && await CompleteAsync(report, ct).ConfigureAwait(false) is { } seen
-            ? WorkSummary.Create(_model.ReadWork(report.StartTime!.Value - SwarmAhead), seen.Services, report)
-            : null;
+    public async Task<TargetWork?> CountAsync(EndedLoad load, CancellationToken ct)
+    {
+        if (_tally is null)
+        {
+            return null;
+        }
+
+        var seen = await CompleteAsync(load.StartTime, load.Intervals, needsDetails: Goal == WatchGoal.Both, ct).ConfigureAwait(false);
+        return CountSummary.Create(_tally, _model.ReadCountEvidence(load.StartTime - SwarmAhead), seen!.Services, load);
+    }
 
     public async ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct)
     {
-        if (await CompleteAsync(report, ct).ConfigureAwait(false) is not { } seen)
+        var needsDetails = Goal != WatchGoal.Counts && (Sampling != Sampling.OnSigns || new Trouble(RunFigures.Of(report)).Exists);
+        if (await CompleteAsync(report.StartTime, report.Intervals, needsDetails, ct).ConfigureAwait(false) is not { } seen)
         {
             return report;
         }
@@ -161,12 +172,14 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
     {
         if (Counts)
         {
-            _model.BeginCounting(plan.WarmUp);
+            _tally = new(plan.WarmUp);
+            _model.BeginCounting(_tally);
         }
     }
 
     /// <summary>Stops the sources, once. Returns what they saw, or null if the load never began.</summary>
-    private async Task<Observations?> CompleteAsync(RunReport report, CancellationToken ct)
+    private async Task<Observations?> CompleteAsync(
+        DateTimeOffset? startTime, IEnumerable<RunInterval> intervals, bool needsDetails, CancellationToken ct)
     {
         if (_seen is not null)
         {
@@ -174,14 +187,13 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
         }
 
         // Sinks get the last intervals only after the report is stored.
-        foreach (var interval in report.Intervals.Where(interval => interval.Detail is not null))
+        foreach (var interval in intervals.Where(interval => interval.Detail is not null))
         {
             AddRequests(interval);
         }
 
-        var needsDetails = Goal != WatchGoal.Counts && (Sampling != Sampling.OnSigns || new Trouble(RunFigures.Of(report)).Exists);
         await Task.WhenAll(sources.Select(source => source.CompleteAsync(needsDetails, ct))).ConfigureAwait(false);
-        return _seen = report.StartTime is { } start ? _model.Complete(start - SwarmAhead) : null;
+        return _seen = startTime is { } start ? _model.Complete(start - SwarmAhead) : null;
     }
 
     // A watcher's values come late until it counts, and in a long run.

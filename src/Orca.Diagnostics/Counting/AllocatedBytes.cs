@@ -1,5 +1,5 @@
 using Orca.Diagnostics.Model;
-using Orca.Results;
+using Orca.Results.Merging;
 
 namespace Orca.Diagnostics.Counting;
 
@@ -10,9 +10,10 @@ internal static class AllocatedBytes
     private const double Slack = 0.05;
 
     /// <summary>Returns the bytes, or why they are unknown.</summary>
-    public static (double Bytes, string? Why) Find(IReadOnlyList<ServiceView> services, RunReport report)
+    public static (double Bytes, string? Why) Find(IReadOnlyList<ServiceView> services, EndedLoad load)
     {
-        var (from, to) = (report.WarmUp.TotalSeconds, report.Intervals.Select(one => one.To).Append(report.RunTime).Max().TotalSeconds);
+        var from = load.Plan.WarmUp.TotalSeconds;
+        var to = load.Intervals.Select(interval => interval.To).Append(load.Ending.RunTime).Max().TotalSeconds;
         var bytes = 0.0;
         foreach (var service in services)
         {

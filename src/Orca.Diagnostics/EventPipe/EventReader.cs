@@ -31,7 +31,7 @@ internal sealed partial class EventReader(
     private TimeSpan _locked;
 
     /// <summary>Gets what counts the work, or null.</summary>
-    public WorkEvents? Work { get; init; }
+    public CountEvents? Counts { get; init; }
 
     /// <summary>Reads until the stream ends. Blocks.</summary>
     public void Read(Stream stream)
@@ -50,10 +50,10 @@ internal sealed partial class EventReader(
         source.Clr.ContentionStop += stop =>
             _locked += _lockedSince.Remove(stop.ThreadID, out var since) ? stop.TimeStamp - since : default;
         heap.Follow(source);
-        if (Work is { } work)
+        if (Counts is { } counts)
         {
-            source.Clr.ExceptionStart += thrown => work.TakeException(thrown.ExceptionType, thrown, ByClockOfSpans(thrown), _actions);
-            source.Clr.GCAllocationTick += tick => work.TakeAllocation(tick.TypeName, tick.AllocationAmount64, tick);
+            source.Clr.ExceptionStart += thrown => counts.TakeException(thrown.ExceptionType, thrown, ByClockOfSpans(thrown), _actions);
+            source.Clr.GCAllocationTick += tick => counts.TakeAllocation(tick.TypeName, tick.AllocationAmount64, tick);
         }
 
         source.Dynamic.All += Take;
@@ -108,7 +108,7 @@ internal sealed partial class EventReader(
                 TakeStart(data);
                 break;
             case (Providers.Spans, "Activity1Start" or "Activity1/Start"):
-                Work?.BeginRequest(ReadArguments(data), data);
+                Counts?.BeginRequest(ReadArguments(data), data);
                 break;
             case (Providers.Spans, "ActivityStop" or "Activity/Stop") when data.PayloadValue(0) is not Providers.Hubs:
                 TakeSpan(data);
@@ -136,6 +136,9 @@ internal sealed partial class EventReader(
                 break;
             case (Providers.Metrics, "HistogramLimitReached" or "TimeSeriesLimitReached"):
                 model.NoteGap($"{feed.Name} has more series than Orca can read, so the figures of its calls and pools can be too low.");
+                break;
+            case (Providers.HttpClient, _) when data.Opcode == TraceEventOpcode.Start:
+                Counts?.BeginHttpActivity(data);
                 break;
             case (_, "EventCounters"):
                 TakeCounter(data);
@@ -182,7 +185,7 @@ internal sealed partial class EventReader(
             trigger.Notice(instrument.Signal, value);
             if (instrument.Signal == Signal.Allocated)
             {
-                Work?.NoteReading(to);
+                Counts?.NoteReading(to);
             }
 
             heap.HasCircuits |= instrument.Signal == Signal.Circuits;
@@ -195,6 +198,11 @@ internal sealed partial class EventReader(
         var tags = data.PayloadByName("tags") as string ?? "";
         var state = StateTag().Match(tags).Groups[1].Value;
         var name = data.PayloadByName("instrumentName") as string ?? "";
+        if (name == Providers.Timers)
+        {
+            Counts?.Background.NoteTimers(Number(data.PayloadByName(level)));
+        }
+
         if (Instrument.Find(name, new Dictionary<string, string> { ["state"] = state }) is { } instrument)
         {
             var value = Number(data.PayloadByName(instrument.IsLevel ? level : amount));
@@ -218,6 +226,11 @@ internal sealed partial class EventReader(
             && inner is IDictionary<string, object> counter && counter.TryGetValue("Name", out var name)
             && (counter.TryGetValue("Mean", out var value) || counter.TryGetValue("Increment", out value)))
         {
+            if (name is "active-timer-count")
+            {
+                Counts?.Background.NoteTimers(Number(value));
+            }
+
             // On a busy machine, a late period is followed by a short one.
             var period = counter.TryGetValue("IntervalSec", out var given) && Number(given) is > 0 and < 60 and var seconds ? seconds : 1;
             Add(Instrument.Find(name as string ?? ""), data.TimeStamp - (Second * period), data.TimeStamp, Number(value));
@@ -229,14 +242,19 @@ internal sealed partial class EventReader(
         schedule.CountEvent();
         var (fields, now) = (_actions.Assign(ReadArguments(data)), ByClockOfSpans(data));
         var (listener, name) = ($"{data.PayloadValue(0)}", $"{data.PayloadValue(1)}");
+        if (QueryListeners.BeginsCommand(name, fields))
+        {
+            Counts?.Background.AddQuery(listener, QueryListeners.ReadTrace(fields));
+        }
+
         if (QueryListeners.IsBeginning(name))
         {
-            Work?.TakeCommand(fields, data, now);
+            Counts?.TakeCommand(fields, data, now);
             return;
         }
 
         var site = listener == QueryListeners.SqlClient && fields.ContainsKey("Text") && QueryListeners.ReadParent(fields) is var (trace, _)
-            ? Work?.FindSite(trace, listener, data)
+            ? Counts?.FindSite(trace, listener, data)
             : null;
         if (_listeners.Take(listener, name, fields, now, site ?? 0) is { } span)
         {
@@ -260,11 +278,11 @@ internal sealed partial class EventReader(
         var fields = ReadArguments(data);
         if (data.PayloadValue(0) is not Providers.Hubs)
         {
-            Work?.BeginSpan(_actions.Assign(fields), data);
+            Counts?.BeginSpan(_actions.Assign(fields), data);
             return;
         }
 
-        Work?.BeginMessage(fields, data);
+        Counts?.BeginMessage(fields, data);
         if (_actions.Begin(fields) is { } message)
         {
             feed.Add(message);
@@ -309,7 +327,7 @@ internal sealed partial class EventReader(
                 Field("TraceId"), Field("SpanId"), Field("ParentSpanId"), Field("DisplayName"), kind,
                 new(start, TimeSpan.Zero), new(ticks), tags)
             {
-                Site = Work?.EndSpan(Field("SpanId"), kind, data) ?? 0,
+                Site = Counts?.EndSpan(Field("SpanId"), kind, data) ?? 0,
             };
             feed.Add(span);
             timer.Add(span, data);

@@ -27,7 +27,7 @@ internal sealed class ProcessWatch
     private readonly RoutineTrigger _routine = new();
     private readonly ListenerSchedule _schedule = new();
     private readonly HeapReader _heap;
-    private readonly WorkEvents? _work;
+    private readonly CountEvents? _counts;
     private readonly Moments _stacks;
     private readonly Moments _awaits;
     private readonly bool _isOld;
@@ -44,7 +44,7 @@ internal sealed class ProcessWatch
         (_client, _session, _isOld) = opened;
         (_process, _model, _feed, _clock, _heap) = (process, model, feed, clock, new(feed));
         (_stacks, _awaits) = (new(Providers.Stacks(), maxBytes: 2 << 20, clock), new(Providers.Awaits(), maxBytes: 4 << 20, clock));
-        _work = model.Goal == WatchGoal.Diagnosis ? null : new(feed);
+        _counts = model.Goal == WatchGoal.Diagnosis ? null : new(feed);
         _reading = OnOwnThread(Read);
         _probing = ProbeAsync();
     }
@@ -83,7 +83,7 @@ internal sealed class ProcessWatch
     }
 
     /// <summary>Waits until all work of the next request counts.</summary>
-    public Task PrepareCountingAsync(CancellationToken ct) => _work is null ? Task.CompletedTask : Task.WhenAll(
+    public Task PrepareCountingAsync(CancellationToken ct) => _counts is null ? Task.CompletedTask : Task.WhenAll(
         TryAsync(timeout => ReadOnceAsync(Providers.ActivityIds(), "activities", stream => stream.CopyTo(Stream.Null), timeout)),
         WaitForBytesAsync(after: default, ct),
         Task.Delay(TimeSpan.FromSeconds(ListenerSchedule.Unnoticed), _clock, ct));
@@ -166,7 +166,7 @@ internal sealed class ProcessWatch
         var what = "exited or restarted, and isn't watched after that.";
         try
         {
-            new EventReader(_model, _feed, _trigger, _schedule, new(_awaitTrigger, _stacks, _awaits), _heap) { Work = _work }
+            new EventReader(_model, _feed, _trigger, _schedule, new(_awaitTrigger, _stacks, _awaits), _heap) { Counts = _counts }
                 .Read(_session.EventStream);
             _isReadWhole = true;
         }
@@ -217,7 +217,7 @@ internal sealed class ProcessWatch
 
     private void LookCloser(double now, SlowSigns signs)
     {
-        if (_work is null && _switching.IsCompleted && _schedule.Next(now, signs) is { } isOn)
+        if (_counts is null && _switching.IsCompleted && _schedule.Next(now, signs) is { } isOn)
         {
             _switching = TryAsync(ct => SwitchListenersAsync(isOn, ct));
         }
@@ -285,16 +285,16 @@ internal sealed class ProcessWatch
     // The counter of bytes must be read before the load, and after it. A runtime without one leaves them unknown.
     private async Task WaitForBytesAsync(DateTimeOffset after, CancellationToken ct)
     {
-        if (_work is not null && !_process.IsOrca)
+        if (_counts is not null && !_process.IsOrca)
         {
             using var timeout = new CancellationTokenSource(Timeout, _clock);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
-            await _work.WaitForReadingAsync(after, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _counts.WaitForReadingAsync(after, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private Task CompleteCountsAsync(CancellationToken ct) => _work is { HasTraces: true } && _isReadWhole
-        ? ReadOnceAsync(Providers.Methods(), "methods", stream => _work.Complete(MethodTable.Read(stream, ProcessFiles.Find(_process))), ct)
+    private Task CompleteCountsAsync(CancellationToken ct) => _counts is { HasTraces: true } && _isReadWhole
+        ? ReadOnceAsync(Providers.Methods(), "methods", stream => _counts.Complete(MethodTable.Read(stream, ProcessFiles.Find(_process))), ct)
         : Task.CompletedTask;
 
     private Task CollectAsync(CancellationToken ct) => ReadOnceAsync(Providers.Collection(), "heap", _heap.ReadEnd, ct);

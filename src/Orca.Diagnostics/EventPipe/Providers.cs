@@ -15,6 +15,10 @@ internal static class Providers
     public const string Sampler = "Microsoft-DotNETCore-SampleProfiler";
     public const string Hubs = "Microsoft.AspNetCore.SignalR.Server";
     public const string HttpClient = "System.Net.Http";
+    public const string Timers = "dotnet.timer.count";
+
+    // 0 would stand for all keywords.
+    private const long NoKeyword = 1L << 40;
 
     private const string SpanFields = "-TraceId;SpanId;ParentSpanId;Kind;DisplayName;Recorded;State=TraceStateString;"
         + "Start=StartTimeUtc.Ticks;Ticks=Duration.Ticks;Tags=TagObjects.*Enumerate";
@@ -51,7 +55,7 @@ internal static class Providers
     public static EventPipeSessionConfiguration Steady(bool isOld, bool isHidden, WatchGoal goal)
     {
         var (diagnoses, counts) = (goal != WatchGoal.Counts, goal != WatchGoal.Diagnosis);
-        var instruments = diagnoses ? Instruments : [Allocated];
+        string[] instruments = [.. diagnoses ? Instruments : [Allocated], .. counts ? Of("System.Runtime", "", Timers) : []];
         var runtime = Keywords.GC | (diagnoses ? Keywords.Contention : 0) | (counts ? Keywords.Exception : 0);
         List<EventPipeProvider> providers =
         [
@@ -74,6 +78,11 @@ internal static class Providers
         if (isOld)
         {
             providers.Add(Counters("System.Runtime"));
+        }
+
+        if (counts)
+        {
+            providers.Add(new(HttpClient, EventLevel.Informational, NoKeyword));
         }
 
         return new(providers, circularBufferSizeMB: counts ? 64 : 32, requestRundown: false, requestStackwalk: isOld || counts);
@@ -152,7 +161,6 @@ internal static class Providers
     private static EventPipeProvider RuntimeAsync() =>
         new(RuntimeAsyncEvents.Provider, EventLevel.Informational, RuntimeAsyncEvents.Keywords);
 
-    // Counters need no keyword, but 0 would stand for all of them.
     private static EventPipeProvider Counters(string source) =>
-        new(source, EventLevel.Critical, 1L << 40, new Dictionary<string, string> { ["EventCounterIntervalSec"] = "1" });
+        new(source, EventLevel.Critical, NoKeyword, new Dictionary<string, string> { ["EventCounterIntervalSec"] = "1" });
 }

@@ -57,6 +57,13 @@ internal sealed class QueryListeners
     public static bool IsBeginning(string name) =>
         name.EndsWith(".CommandExecuting", StringComparison.Ordinal) || name.EndsWith(".ConnectionOpening", StringComparison.Ordinal);
 
+    public static bool BeginsCommand(string name, IReadOnlyDictionary<string, string> fields) =>
+        fields.ContainsKey("Text") && (IsBeginning(name) || name.EndsWith("Before", StringComparison.Ordinal));
+
+    /// <summary>Returns the trace in which an event occurred, sampled or not; or an empty text.</summary>
+    public static string ReadTrace(IReadOnlyDictionary<string, string> fields) =>
+        fields.GetValueOrDefault("Parent", "").Split('-') is [_, var trace, _, _] ? trace : "";
+
     /// <summary>Returns the trace and the span in which an event occurred, or null if that isn't sampled.</summary>
     public static (string Trace, string Span)? ReadParent(IReadOnlyDictionary<string, string> fields) =>
         fields.GetValueOrDefault("Parent", "").Split('-') is [_, var trace, var span, "01" or "03"]

@@ -20,6 +20,15 @@ internal sealed record CountedInstance(ImmutableArray<CodeSite> Sites, Immutable
 
     /// <inheritdoc cref="TargetWork.OptimizedMethods"/>
     public int? OptimizedMethods { get; init; }
+
+    /// <inheritdoc cref="TargetWork.BackgroundQueries"/>
+    public int? BackgroundQueries { get; init; }
+
+    /// <summary>Gets how many more timers it had at the end than at the start.</summary>
+    public int NewTimers { get; init; }
+
+    /// <summary>Gets the stores whose clients have run, of those that can lack spans. A watcher of 2.5 sends null.</summary>
+    public string[]? Stores { get; init; }
 }
 
 /// <summary>A place in the application, and the numbers that spans have for it.</summary>

@@ -51,10 +51,10 @@ internal sealed class TargetModel : ObservationSink
     /// <summary>Gets a count of the signs that a service isn't watched: requests that nobody saw, and calls to new hosts.</summary>
     public long Leads => (_traces.Unseen / UnseenForLead) + _calledHosts.Count;
 
-    /// <summary>Adds an observation, timed by the leader's clock.</summary>
     /// <summary>Gets or sets why the watcher of another service couldn't be tried, or null.</summary>
     public string? Untried { get; set; }
 
+    /// <summary>Adds an observation, timed by the leader's clock.</summary>
     public override void Add(Observation observation)
     {
         lock (_lock)
@@ -76,12 +76,13 @@ internal sealed class TargetModel : ObservationSink
         }
     }
 
-    /// <summary>Counts the work of the requests that begin after a warm-up.</summary>
-    public void BeginCounting(TimeSpan warmUp)
+    /// <summary>Passes each traced request on to be counted.</summary>
+    public void BeginCounting(ITraceTally tally)
     {
         lock (_lock)
         {
-            (_traces.Tally, _traces.KeepsPaths) = (new(warmUp), Goal != WatchGoal.Counts);
+            _traces.Tally = tally;
+            _traces.KeepsPaths = Goal != WatchGoal.Counts;
         }
     }
 
@@ -218,13 +219,13 @@ internal sealed class TargetModel : ObservationSink
         }
     }
 
-    /// <summary>Returns what was counted. Call it after <see cref="Complete"/>.</summary>
-    public SeenWork ReadWork(DateTimeOffset start)
+    /// <summary>Returns what the sources say about their counts. Call it after <see cref="Complete"/>.</summary>
+    public CountEvidence ReadCountEvidence(DateTimeOffset start)
     {
         lock (_lock)
         {
             var loss = _firstLoss ?? (_traces.HasSharedIds ? new(SharedIds, null, IsLoss: true) : null);
-            return new(_traces.Tally!, new(_counted), loss is null ? null : Describe(loss, Seconds(start)), Untried);
+            return new(new(_counted), loss is null ? null : Describe(loss, Seconds(start)), Untried);
         }
     }
 
@@ -256,9 +257,8 @@ internal sealed record Observations(ImmutableArray<ServiceView> Services, Immuta
     public bool HasLoss { get; init; }
 }
 
-/// <summary>What was counted until the end of a run.</summary>
-/// <param name="Tally">The work of the traced requests.</param>
+/// <summary>What the sources say about their counts at the end of a run.</summary>
 /// <param name="Instances">The instances that were counted to the end.</param>
 /// <param name="Loss">The first reason why spans can be missing, or null.</param>
 /// <param name="Untried">Why the watcher of another service couldn't be tried, or null.</param>
-internal sealed record SeenWork(WorkTally Tally, Dictionary<string, CountedInstance> Instances, string? Loss, string? Untried);
+internal sealed record CountEvidence(Dictionary<string, CountedInstance> Instances, string? Loss, string? Untried);

@@ -90,12 +90,19 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
             return (SpanKind.Connection, "getting a connection");
         }
 
+        // MySql.Data has a span from opening a connection to closing it.
+        if (span is { Kind: ActivityKind.Client, Name: "Connection" or "Connection (pooled)" })
+        {
+            return (SpanKind.Transaction, "");
+        }
+
         if (Read(SystemKeys) is { } system)
         {
             // The operation comes first, as in "CONNECT shop" and "pg.connect". The rest can be any name.
             return span.Name.Split(' ')[0].Split('.', '-')[^1].ToUpperInvariant() switch
             {
                 "CONNECT" => (SpanKind.Query, Connecting),
+                "OPEN" or "OPENASYNC" or "CLOSE" or "CLOSEASYNC" => (SpanKind.Connection, "getting a connection"),
                 _ when span.Name == "transaction" => (SpanKind.Transaction, ""),
                 _ => (SpanKind.Query, TargetText.Query(span.Name, system)),
             };
@@ -131,7 +138,7 @@ internal enum SpanKind
     /// <summary>Getting a connection to a database, which includes the wait for the pool.</summary>
     Connection,
 
-    /// <summary>All from the start of a transaction to its end, which says nothing about where the time went.</summary>
+    /// <summary>All from the start of a transaction or a connection to its end, which says nothing about where the time went.</summary>
     Transaction,
 
     /// <summary>An exception, named by its type.</summary>

@@ -51,7 +51,9 @@ internal static partial class TargetText
             _ when token.Groups["comment"].Success => " ",
             _ => "?",
         });
-        masked = ValueList().Replace(Spaces().Replace(masked, " ").Trim(), "?, …");
+        masked = SignOrBoolean().Replace(Spaces().Replace(masked, " ").Trim(), "?");
+        masked = LiteralList().Replace(masked, "$1(?, …)");
+        masked = RepeatedTuple().Replace(ValueList().Replace(masked, "?, …"), "$1");
         masked = ParameterList().Replace(masked, "$1(…)");
         if (collection is not null && masked is ['{' or '[', ..])
         {
@@ -93,10 +95,13 @@ internal static partial class TargetText
 
     private static string Cut(string text, int length) => text.Length <= length ? text : PlainText.Cut(text, length - 1);
 
+    // Cassandra's UUIDs have no quotes, and Oracle's q'[…]' can contain some.
     // A literal that isn't closed, because the text was cut, reaches to the end.
     private const string Tokens = """
         (?<comment>--[^\n]*|/\*.*?(?:\*/|\z))
         |\$(?<tag>[a-z_]\w{0,62}|)\$.*?(?:\$\k<tag>\$|\z)
+        |[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}
+        |n?q'(?:\[.*?\]'|\{.*?\}'|\(.*?\)'|<.*?>'|(?<mark>[^\[{(<]).*?\k<mark>'|.*)
         |(?<name>`[^`]*`|[$@:]?[^\W\d]\w*|[$@:]\d+)
         |\d(?:[\w.]|(?<=e)[+-])*
         """;
@@ -141,6 +146,16 @@ internal static partial class TargetText
 
     [GeneratedRegex(@"\?(?: ?, ?\?){2,}")]
     private static partial Regex ValueList();
+
+    [GeneratedRegex(@"(?<=[=<>(,] ?)(?:-\?|(?:true|false)\b)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex SignOrBoolean();
+
+    // The length of a list doesn't make it another query.
+    [GeneratedRegex(@"\b(IN ?)\((?>[?, ]|\([?, ]+\))+\)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex LiteralList();
+
+    [GeneratedRegex(@"(\([?, …]+\))(?: ?, ?\1)+")]
+    private static partial Regex RepeatedTuple();
 
     // EF Core and Dapper give each value of a list its own parameter.
     [GeneratedRegex(@"\b(IN ?)\((?> ?[$@:]\w+ ?,?)+\)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]

@@ -54,7 +54,7 @@ internal sealed class TraceStore
     public Thinning Thinning { get; set; }
 
     /// <summary>Gets or sets what counts the work of each request, or null.</summary>
-    public WorkTally? Tally { get; set; }
+    public ITraceTally? Tally { get; set; }
 
     /// <summary>Gets or sets whether paths are kept. Only a diagnosis needs them.</summary>
     public bool KeepsPaths { get; set; } = true;

@@ -39,7 +39,7 @@ internal sealed class Bounds(DateTimeOffset start, DateTimeOffset end)
 
     private static bool Holds(CountedInstance counted) => All(counted.Sites, site => !site.Numbers.IsDefault)
         && All(counted.Allocations, allocation => IsAmount(allocation.Bytes))
-        && All(counted.Gaps, gap => Enum.IsDefined(gap.Kind ?? default)) && counted.OptimizedMethods is null or >= 0;
+        && All(counted.Gaps, gap => Enum.IsDefined(gap.Kind ?? default)) && counted is { OptimizedMethods: not < 0, BackgroundQueries: not < 0 };
 
     private bool Holds(Sample sample) =>
         sample.Length > 0 && IsPeriod(sample.From, sample.To) && IsAmount(sample.Mean) && IsAmount(sample.Max);

@@ -1,6 +1,7 @@
 using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Model;
 using Orca.Plans;
+using Orca.Results.Text;
 using Orca.Swarm;
 
 namespace Orca.Diagnostics.Watching;
@@ -20,6 +21,8 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
 
     /// <summary>Gets whether an option names the watchers' Redis, so that the user expects them to be asked.</summary>
     public bool IsExpected { get; init; }
+
+    public TextWriter Warnings { get; init; } = Console.Error;
 
     // A value waits for a batch. The signs of trouble come that much later too, so it has to stay short.
     public TimeSpan Delay => ((IDiagnosisSource)local).Delay + TimeSpan.FromSeconds(_wish is null ? 0 : 0.6);
@@ -44,6 +47,11 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
         if (await FindWatchersAsync(_wish, ct).ConfigureAwait(false) is { } unreachable)
         {
             return unreachable;
+        }
+
+        if (model.Goal != WatchGoal.Diagnosis && DescribeBystanders() is { } warning)
+        {
+            await Warnings.WriteLineAsync(warning.AsMemory(), ct).ConfigureAwait(false);
         }
 
         await WaitAsync(WatchPhase.Watching, LongestStart, ct).ConfigureAwait(false);
@@ -74,6 +82,15 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
     {
         await StopJoiningAsync().ConfigureAwait(false);
         await Task.WhenAll(local.DisposeAsync().AsTask(), StopAsync()).ConfigureAwait(false);
+    }
+
+    private string? DescribeBystanders()
+    {
+        var tried = Links.Where(link => !link.Feed.Counts).ToList();
+        var services = tried.SelectMany(link => link.Watcher.Processes).Distinct().Select(TargetText.Name).Order(StringComparer.Ordinal);
+        return tried.DistinctBy(link => string.Join(' ', link.Watcher.Processes)).Count() < 2 ? null
+            : $"Warning: To find the service, Orca counts in each watched process for up to 30 s, which slows it: "
+                + $"{Phrases.List(services)}. To spare the others, name the service with '--diagnose-process'.";
     }
 
     // A watcher that has just started, or whose Redis was emptied, is listed after its next heartbeat.

@@ -133,6 +133,9 @@ public sealed record ComparedWork(WorkKind Kind, string Name, double Baseline, d
 
     /// <summary>Gets the change in words, with the code behind more work.</summary>
     public string Text { get; init; } = "";
+
+    /// <summary>Gets the item that rose most, without its amount, or null. Rows that share it have one cause.</summary>
+    internal WorkItem? Cause { get; init; }
 }
 
 /// <summary>The smallest difference between times that matters. A difference must reach both values.</summary>

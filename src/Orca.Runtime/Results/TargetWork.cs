@@ -24,6 +24,15 @@ public sealed record TargetWork
     /// <summary>Gets why counts are missing, or can be too low. No limit passes on those.</summary>
     public ImmutableArray<WorkGap> Gaps { get; init; } = [];
 
+    /// <summary>Gets the stores that the service used and Orca can't count, such as <c>Redis</c>; or <see langword="null"/>.</summary>
+    public ImmutableArray<string>? Uncounted { get; init; }
+
+    /// <summary>Gets how many queries belonged to no request, as those of a background job do; or <see langword="null"/>.</summary>
+    public long? BackgroundQueries { get; init; }
+
+    /// <summary>Gets what else can make the counts mislead, without making them incomplete; or <see langword="null"/>.</summary>
+    public ImmutableArray<string>? Notes { get; init; }
+
     /// <summary>Returns why a kind of work is incomplete for all endpoints, or null.</summary>
     internal string? FindGap(WorkKind kind) => Gaps.FirstOrDefault(gap => (gap.Kind ?? kind) == kind)?.Text;
 
@@ -66,11 +75,6 @@ public sealed record EndpointWork
 
     /// <summary>Gets the parts of the steps that sent the traced requests.</summary>
     public ImmutableArray<StepWork> Steps { get; init; } = [];
-
-    /// <summary>Gets the kinds that are counted for each endpoint.</summary>
-    internal static ImmutableArray<WorkKind> Kinds { get; } = [WorkKind.Queries, WorkKind.Calls, WorkKind.Exceptions];
-
-    internal WorkCount? Of(WorkKind kind) => kind switch { WorkKind.Queries => Queries, WorkKind.Calls => Calls, _ => Exceptions };
 }
 
 /// <summary>One kind of work for the counted requests to an endpoint.</summary>
@@ -106,19 +110,8 @@ public sealed record WorkItem(string Name, double Each)
 /// <param name="Exceptions">Their exceptions.</param>
 public sealed record StepWork(string Name, long Counted, long? Queries = null, long? Calls = null, long? Exceptions = null)
 {
-    /// <summary>Gets the counts of just this step, if it shares its endpoint with others; or <see langword="null"/>.</summary>
-    public StepCounts? Counts { get; init; }
-
-    internal long? Of(WorkKind kind) => kind switch { WorkKind.Queries => Queries, WorkKind.Calls => Calls, _ => Exceptions };
-}
-
-/// <summary>The work for the requests that one step sent to an endpoint.</summary>
-/// <param name="Queries">Their queries.</param>
-/// <param name="Calls">Their calls.</param>
-/// <param name="Exceptions">Their exceptions.</param>
-public sealed record StepCounts(WorkCount? Queries = null, WorkCount? Calls = null, WorkCount? Exceptions = null)
-{
-    internal WorkCount? Of(WorkKind kind) => kind switch { WorkKind.Queries => Queries, WorkKind.Calls => Calls, _ => Exceptions };
+    /// <summary>Gets its counts by their names, such as <c>queries</c>; <see langword="null"/> unless it shares its endpoint.</summary>
+    public ImmutableSortedDictionary<string, WorkCount>? Counts { get; init; }
 }
 
 /// <summary>Why counts are missing, or can be too low.</summary>

@@ -204,9 +204,9 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             await PublishSeriesAsync(end + delay, end, ct);
         }
 
-        var report = _ledger!.Complete(ending);
-        var work = report.StartTime is null || ending.Work is not null ? null : await CountAsync(report, ct);
-        return await _sinks.StoreAsync(work is null ? report : _ledger.AddWork(work), ct);
+        var load = _ledger!.EndLoad(ending);
+        var counts = ending.Work ?? await CountAsync(load, ct);
+        return await _sinks.StoreAsync(_ledger.Complete(load, counts), ct);
     }
 
     /// <summary>Reads what the leader has counted inside the target, for a follower. Returns null if there is nothing.</summary>
@@ -241,19 +241,16 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     }
 
     // Followers judge the run by themselves, so they need the counts too.
-    private async Task<TargetWork?> CountAsync(RunReport report, CancellationToken ct)
+    private async Task<TargetWork?> CountAsync(EndedLoad load, CancellationToken ct)
     {
-        foreach (var source in options.Sinks.OfType<ISeriesSource>())
+        if (!load.Ending.Started || await _sinks.CountAsync(load, ct) is not { } counts)
         {
-            if (await source.CountAsync(report, ct) is { } work)
-            {
-                Register entry = new(WorkEntry, RunVersion.Count(_version, 1), StoredResults.Encode(work));
-                await options.Store.PutAsync(_log, [entry], [], null, ct);
-                return work;
-            }
+            return null;
         }
 
-        return null;
+        Register entry = new(WorkEntry, RunVersion.Count(_version, 1), StoredResults.Encode(counts));
+        await options.Store.PutAsync(_log, [entry], [], null, ct);
+        return counts;
     }
 
     private async Task PublishSeriesAsync(TimeSpan runTime, TimeSpan end, CancellationToken ct)

@@ -10,7 +10,7 @@ public sealed class TargetTextTests
     private static readonly JsonSerializerOptions Relaxed = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     [Theory]
-    [InlineData("SELECT a FROM t1 WHERE b = 'it''s' AND c > -1.5e+3 AND d = $1", "SELECT a FROM t1 WHERE b = ? AND c > -? AND d = $1")]
+    [InlineData("SELECT a FROM t1 WHERE b = 'it''s' AND c > -1.5e+3 AND d = $1", "SELECT a FROM t1 WHERE b = ? AND c > ? AND d = $1")]
     [InlineData("SELECT a\n  FROM \"P 2\" WHERE x IN (1, 2,3) AND y = @_0", "SELECT a FROM \"P 2\" WHERE x IN (?, …) AND y = @_0")]
     [InlineData("SELECT E'a\\'b', $$c'd$$, $x$ $$ $x$, 0xFF, N'e' -- ann's\n/* key */", "SELECT ?, …")]
     [InlineData("UPDATE t SET a = 'C:\\', b = 'secret'", "UPDATE t SET a = ?, b = ?")]
@@ -50,7 +50,7 @@ public sealed class TargetTextTests
     [InlineData("""SELECT "c"."Id" AS "Key" FROM "Order Lines" AS "c" JOIN "B" ON "c"."Mail" = ?""")]
     [InlineData("""UPDATE "Users" SET "Name" = @p0, Mail = ? WHERE "Id" = @p1 OR ? = Mail""")]
     [InlineData("""INSERT INTO "Users" ("Name", "Mail") VALUES (?, lower(?))""")]
-    [InlineData("SELECT ? FROM t WHERE a IN (?) OR b LIKE ? OR c IS DISTINCT FROM ?")]
+    [InlineData("SELECT ? FROM t WHERE a = lower(?) OR b LIKE ? OR c IS DISTINCT FROM ?")]
     public void Fuzz_DoubleQuotes_KeepNamesAndHideValues(string masked) => Fuzz.Run(100, random =>
     {
         var value = Fuzz.OneOf(random, "secret", Fuzz.Mutate(random, "ann@x.example", "a\".\"b' -- [ FROM \"c"));
@@ -66,6 +66,13 @@ public sealed class TargetTextTests
 
         Assert.Equal("""{"a":?,"b":[?,?]}""", TargetText.Query($$"""{"a":{{value}},"b":[{{value}},{{value}}]}""", "mongodb"));
     });
+
+    [Theory]
+    [InlineData("a IN (?, …)", "a IN (1)", "a IN (1, -2)", "a IN (1,2,3)", "a IN ((1, 'x'), (2, 'y'))", "a IN (\"x\")")]
+    [InlineData("a = ? AND b - ? > ?", "a = true AND b - 1 > -1", "a = FALSE AND b - 2 > 2")]
+    [InlineData("VALUES (?, ?)", "VALUES (1, true)", "VALUES (1, 2), (-3, 4),(5, 6)")]
+    public void Query_OfOneLoopWithOtherValues_HasOneText(string expected, params string[] queries) =>
+        Assert.All(queries, query => Assert.Equal(expected, TargetText.Query(query, "sqlite")));
 
     [Fact]
     public void Query_WithASubqueryInItsColumns_KeepsTheOuterTable() => Assert.Equal(

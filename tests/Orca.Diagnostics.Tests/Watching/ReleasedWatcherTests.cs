@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json.Nodes;
+using Orca.Diagnostics.Counting;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Rules;
 using Orca.Diagnostics.Watching;
@@ -91,14 +92,14 @@ public sealed class ReleasedWatcherTests
         var observations = ReadObservations("2.5");
         var start = DateTimeOffset.UnixEpoch.AddSeconds(observations.OfType<Observation.Level>().First().Sample.To);
         var model = new TargetModel();
-        model.BeginCounting(TimeSpan.Zero);
+        model.BeginCounting(new CountTally(TimeSpan.Zero));
 
         var kept = new Bounds(start, start).Keep(observations).ToList();
         new WatcherFeed(model, "shop", isNamed: true).Add(kept);
 
         Assert.Equal(observations.Count, kept.Count);
         Assert.NotEmpty(Assert.Single(model.Complete(start).Services).Captures);
-        var work = model.ReadWork(start);
+        var work = model.ReadCountEvidence(start);
         Assert.Null(work.Loss);
         Assert.Contains(
             Assert.Single(work.Instances).Value.Sites,

@@ -55,7 +55,7 @@ public sealed class StalePartsTests : IDisposable
     [InlineData("src/Orca.Diagnostics/Heaps/HeapWeight.cs", "leaks")]
     [InlineData("src/Orca.Runtime/Results/Leaks/LeakSearch.cs", "leaks")]
     [InlineData("src/Orca.Runtime/Execution/Logins/Token.cs", "real-apps tokens")]
-    [InlineData("src/Orca.Runtime/Results/Comparing/WorkJudge.cs", "work")]
+    [InlineData("src/Orca.Runtime/Results/Counts/CountJudge.cs", "work")]
     [InlineData("src/Orca.Runtime/Runs/Leader.cs", "all")]
     public async Task Inputs_OfThisRepository_HaveAFileOnlyForThePartsThatCoverIt(string file, string parts)
     {

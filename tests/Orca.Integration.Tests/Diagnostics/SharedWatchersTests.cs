@@ -27,6 +27,7 @@ public sealed class SharedWatchersTests : IAsyncLifetime
     private RedisServer _redis = null!;
     private RedisConnector _connector = null!;
     private WatchChannel _channel = null!;
+    private WatchGoal _goal;
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
@@ -163,6 +164,21 @@ public sealed class SharedWatchersTests : IAsyncLifetime
             gap => Assert.Contains("as much as one run allows", gap));
     }
 
+    [Theory]
+    [InlineData(true, "other", true)]
+    [InlineData(true, "shop", false)]
+    [InlineData(false, "other", false)]
+    public async Task Start_CountingWouldSlowAnotherService_WarnsBeforeTheLoad(bool counts, string process, bool warns)
+    {
+        _goal = counts ? WatchGoal.Counts : WatchGoal.Diagnosis;
+        await AddAsync("shop");
+        await AddAsync("second", process);
+
+        var run = await StartAsync();
+
+        Assert.Equal(warns, $"{run.Source.Warnings}".Contains("other and shop. To spare the others", StringComparison.Ordinal));
+    }
+
     private async Task<Service> AddAsync(string name, string? process = null)
     {
         var entry = new ListedWatcher(name, name, name, "2.4.0", WatchMessages.Format, [process ?? name], IsWatching: false);
@@ -180,7 +196,8 @@ public sealed class SharedWatchersTests : IAsyncLifetime
 
     private async Task<Run> StartAsync(params string[] named)
     {
-        var run = new Run(new(new EventPipeSource(findsListener: named is [], named, _clock), _channel));
+        var run = new Run(new(new EventPipeSource(findsListener: named is [], named, _clock), _channel) { Warnings = new StringWriter() });
+        run.Model.Goal = _goal;
         _runs.Add(run);
         var starting = run.Source.StartAsync(run.Model, new RunPlan { Name = "test", Scenarios = [] }, Ct);
         await UntilAsync(() => starting.IsCompleted);

@@ -20,6 +20,18 @@ internal static class CountedRuns
         Steps = [new("list", queries.Length, queries.Sum(), 0, 0)],
     };
 
+    /// <summary>Creates an endpoint that steps share, with the queries of each one's requests.</summary>
+    public static EndpointWork SharedEndpoint(string name, int[][] steps) => Endpoint(name, [.. steps.SelectMany(step => step)]) with
+    {
+        Steps =
+        [
+            .. steps.Select((queries, index) => new StepWork($"step {index}", queries.Length, queries.Sum(), 0, 0)
+            {
+                Counts = ImmutableSortedDictionary<string, WorkCount>.Empty.Add("queries", Count(queries)),
+            }),
+        ],
+    };
+
     /// <summary>Creates the work of 20 requests to <c>GET /orders</c>.</summary>
     public static TargetWork Orders(int queries) => new()
     {
@@ -49,8 +61,7 @@ internal static class CountedRuns
 
         var empty = run.Drones[0].Cut(1, final: true);
         run.Ledger.Add(drone.Cut(empty.Header, empty.Health));
-        var report = run.Complete(1);
-        return (work is null ? report : run.Ledger.AddWork(work)) with { RunId = $"{Guid.NewGuid()}" };
+        return run.Complete(1, ending => ending with { Work = work }) with { RunId = $"{Guid.NewGuid()}" };
     }
 
     private static WorkCount Count(int[] counts) => new()

@@ -17,7 +17,7 @@ internal static partial class StatisticText
         ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "active.p99", "ok.p99", "failed.p99", "rate", "count",
             "errors", "http.errors", "dropped", "stuck", "checks", "checks.<name>", "metric.<name>.<statistic>", "messages.sent",
             "messages.received", "messages.sent.rate", "messages.received.rate", "first.p95", "gap.p99", "streams.errors",
-            "delivery.<channel>.<statistic>", "target.queries", "target.calls", "target.exceptions", "target.allocated"];
+            "delivery.<channel>.<statistic>", .. Enum.GetValues<WorkKind>().Select(kind => $"target.{CountLimits.NameOf(kind)}")];
 
     public static bool IsTime(Statistic statistic) =>
         statistic.Kind is StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Min or StatisticKind.Max;
@@ -101,7 +101,7 @@ internal static partial class StatisticText
         return plain with { OfService = time == ServicePrefix, OfActive = time == ActivePrefix, Ok = ok };
     }
 
-    private static Statistic? OfGroup(string[] words) => words is ["target", var name] ? WorkLimits.Find(name) : OfStreams(words);
+    private static Statistic? OfGroup(string[] words) => words is ["target", var name] ? CountLimits.Find(name) : OfStreams(words);
 
     private static Statistic? OfStreams(string[] words) => words switch
     {

@@ -240,7 +240,7 @@ internal sealed partial class ThresholdText
         return token;
     }
 
-    private static (double Amount, bool InPercent)? Size(string text) => WorkLimits.ReadSize(text) is { } bytes ? (bytes, false) : null;
+    private static (double Amount, bool InPercent)? Size(string text) => CountLimits.ReadSize(text) is { } bytes ? (bytes, false) : null;
 
     private static (double Amount, bool InPercent)? Value(Statistic statistic, string text, bool isMetricTime)
     {

@@ -104,7 +104,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         return new(name) { Group = $"{row.Kind}s", Result = result, Type = Word(row.Finding), Message = text, Lines = [text] };
     }
 
-    private static JUnitCase ToCase(ComparedWork row) => new($"{row.Name} {WorkLimits.NameOf(row.Kind)}")
+    private static JUnitCase ToCase(ComparedWork row) => new($"{row.Name} {CountLimits.NameOf(row.Kind)}")
     {
         Group = "work",
         Result = row.Finding switch { Finding.MoreWork => JUnitCase.Failure, Finding.NotComparable => JUnitCase.Error, _ => null },
@@ -120,7 +120,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         {
             Cells =
             [
-                row.Name, WorkLimits.NameOf(row.Kind),
+                row.Name, CountLimits.NameOf(row.Kind),
                 CountTables.ToCell(row.Kind, row.Baseline), CountTables.ToCell(row.Kind, row.Candidate),
                 change is null ? null : Cell.Figure(Signed(change), change), null,
                 new(WordOf(row), ToneOf(row.Finding)),

@@ -40,12 +40,12 @@ internal sealed class ComparisonJudge
     {
         if (sides.Baseline.Concat(sides.Candidate).Any(run => run.Work is not null))
         {
-            return WorkComparison.Judge(sides, inTurn);
+            return CountComparison.Judge(sides, inTurn);
         }
 
         return Comparability.FindObstacle(sides.Baseline, sides.Candidate) is { } obstacle
             ? Refuse(sides, obstacle)
-            : JudgeRuns(sides, earlier, withTimes: true);
+            : ComparedProfiles.Explain(JudgeRuns(sides, earlier, withTimes: true));
     }
 
     /// <summary>Judges the failures and thresholds of runs that can be compared, and maybe their times.</summary>
@@ -61,7 +61,7 @@ internal sealed class ComparisonJudge
         var broken = Obvious.ListBrokenThresholds(judge._runs).FindAll(threshold => withTimes || FindingOf(threshold) != Finding.Slower);
         var judged = sides with { Rows = rows, Finding = rows.Select(row => row.Finding).Concat(broken.Select(FindingOf)).Max() };
         var decisive = rows.Any(row => row.Finding == judged.Finding) ? null : broken.MaxBy(FindingOf);
-        return ComparedProfiles.Explain(judged with
+        return judged with
         {
             Sentence = decisive is null ? ComparisonWording.Summarize(judged) : ComparisonWording.Describe(judged, decisive),
             Notes =
@@ -70,7 +70,7 @@ internal sealed class ComparisonJudge
                 .. ComparisonWording.ListNotes(judged, earlier.Count),
                 .. withTimes ? ComparisonWording.ListLeftOut(judge._notInAllRuns, judge._tooFewSamples) : [],
             ],
-        });
+        };
     }
 
     public static RunComparison Refuse(RunComparison sides, string reason) =>

@@ -25,7 +25,7 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance)
     {
         (0, _) => null,
         (_, null) => Comparability.FindFlaw(report),
-        _ => WorkComparison.FindFlaw(report),
+        _ => CountComparison.FindFlaw(report),
     };
 
     /// <summary>Takes the report of the next run. One with a flaw is repeated, with rows that the target hasn't seen.</summary>

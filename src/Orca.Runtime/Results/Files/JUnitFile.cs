@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Xml;
+using Orca.Results.Counts;
 using Orca.Results.Text;
 using Orca.Results.Views;
 

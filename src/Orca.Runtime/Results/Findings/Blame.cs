@@ -30,7 +30,7 @@ internal sealed class Blame(RunOutcome run)
             Excuse.TooManySenders => But($"a receiver follows only {Figures.Count(DeliveryMeasurement.MostSenders)} senders"),
             _ when result is { Value: null } or { Unknown: true } => result,
             Excuse.MissingMessages => But(QueueRules.ExplainMissing(QueueThresholds.QueueOf(threshold.Planned, run.Judged)!).Why),
-            Excuse.Uncounted => But("the counts are incomplete").Adding(WorkThresholds.FindGap(threshold.Planned!, run.Judged)!),
+            Excuse.Uncounted => But("the counts are incomplete").Adding(CountThresholds.FindGap(threshold.Planned!, run.Judged)!),
             Excuse.OwnDelay => But($"up to {Figures.Time(_excuses.OwnDelay(threshold))} of that was the drones' own delay"),
             Excuse.Swamped => But("the responses may have waited inside the drones"),
             Excuse.NoToken => But("some requests had no valid token"),

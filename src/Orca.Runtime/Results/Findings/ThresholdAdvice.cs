@@ -2,6 +2,7 @@ using Orca.Measurement;
 using Orca.Measurement.Histograms;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
+using Orca.Results.Counts;
 using Orca.Results.Facts;
 using Orca.Results.Text;
 using Orca.Results.Thresholds;
@@ -39,7 +40,8 @@ internal static class ThresholdAdvice
 
         if (statistic.Work is { } kind && result.Value is not null)
         {
-            var lead = CountText.Lead(kind, WorkThresholds.ListItems(planned, judged)) ?? "See the target's work in the report.";
+            var lead = CountText.LeadOverLimit(kind, [.. CountThresholds.ListItems(planned, judged)], result.Value.Value - result.Limit)
+                ?? "See the target's work in the report.";
             return new("look-at-code", lead) { Subject = planned.Step, Statistic = result.Subject };
         }
 

@@ -1,4 +1,5 @@
 using Orca.Plans;
+using Orca.Results.Counts;
 using Orca.Results.Facts;
 using Orca.Results.Text;
 using Orca.Results.Thresholds;

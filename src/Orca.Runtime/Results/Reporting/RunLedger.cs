@@ -33,7 +33,6 @@ internal sealed class RunLedger
     private ImmutableArray<LoadChange> _changes = [];
     private TimeSpan _reportedTo;
     private bool _owesReceipt;
-    private Func<TargetWork, RunReport>? _withWork;
 
     public RunLedger(RunStarted started)
     {
@@ -198,7 +197,13 @@ internal sealed class RunLedger
         [.. _started.Plan.Thresholds.Where(threshold => threshold.Abort && _broken.ContainsKey(threshold)).Select(threshold => _broken[threshold])];
 
     /// <summary>Closes the remaining intervals, decides the verdict, and creates the report.</summary>
-    public RunReport Complete(RunEnding ending)
+    public RunReport Complete(RunEnding ending) => Complete(EndLoad(ending), ending.Work);
+
+    /// <summary>Creates the report of a load that has ended, with what was counted inside its target.</summary>
+    public RunReport Complete(EndedLoad load, TargetWork? counts) => Report(load.Ending with { Work = counts }, load.Totals, load.Last);
+
+    /// <summary>Closes the last intervals, and adds up the measurements.</summary>
+    public EndedLoad EndLoad(RunEnding ending)
     {
         foreach (var member in _members.Values)
         {
@@ -243,12 +248,8 @@ internal sealed class RunLedger
             });
         }
 
-        _withWork = work => Report(ending with { Work = work }, totals, last);
-        return Report(ending, totals, last);
+        return new(_started.Plan, _started.StartTime, ending, totals) { Earlier = [.. _series.Closed.SkipLast(last.Count)], Last = last };
     }
-
-    /// <summary>Judges a completed run again, with what was counted inside its target.</summary>
-    public RunReport AddWork(TargetWork work) => _withWork!(work);
 
     /// <summary>Creates a report up to the last closed interval, with the verdict that the run would get if it ended there.</summary>
     public RunReport ReportSoFar(TimeSpan loadEnd)

@@ -18,7 +18,4 @@ internal interface ISeriesSource : IRunSink
     /// Returns the values between two run times, without waiting. Periods come in order, on another thread than the sink's calls.
     /// </summary>
     IEnumerable<SeriesValue> Read(TimeSpan from, TimeSpan to);
-
-    /// <summary>Returns the target's work for a report whose load began, or null. The run is then judged again, and stored.</summary>
-    ValueTask<TargetWork?> CountAsync(RunReport report, CancellationToken ct) => default;
 }

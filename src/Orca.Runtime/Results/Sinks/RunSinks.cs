@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Plans;
+using Orca.Results.Counts;
 using Orca.Results.Files;
+using Orca.Results.Merging;
 using Orca.Results.Series;
 
 namespace Orca.Results.Sinks;
@@ -55,6 +57,19 @@ internal sealed class RunSinks(IReadOnlyList<IRunSink> sinks, TimeProvider clock
     }
 
     public void Event(RunEvent happened) => Each(queue => queue.Event(happened));
+
+    /// <summary>Returns what was counted inside the target, or null. A failure leaves a gap, so that the run keeps its report.</summary>
+    public async Task<TargetWork?> CountAsync(EndedLoad load, CancellationToken ct)
+    {
+        try
+        {
+            return sinks.OfType<ICountSource>().FirstOrDefault() is { } source ? await source.CountAsync(load, ct) : null;
+        }
+        catch (Exception error) when (error is not OperationCanceledException || !ct.IsCancellationRequested)
+        {
+            return new() { Gaps = [new($"Orca failed while it added up the counts, with {error.GetType().Name}.")] };
+        }
+    }
 
     /// <summary>Writes the report to disk, before the leader marks the run as completed. Returns the report with its folder.</summary>
     public async Task<(RunReport Report, IReadOnlyList<Problem> Problems)> StoreAsync(RunReport report, CancellationToken ct)

@@ -37,7 +37,7 @@ internal static class ThresholdEvaluator
 
         if (statistic.Work is not null)
         {
-            return WorkThresholds.Read(threshold, work);
+            return CountThresholds.Read(threshold, work);
         }
 
         // All users can have logged in by the end of the warm-up. A rate or count must still be that of the measured time.

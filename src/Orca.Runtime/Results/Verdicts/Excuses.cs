@@ -101,7 +101,7 @@ internal sealed class Excuses(RunOutcome run)
     private bool HeldWithUnfollowedSenders(Violation one) =>
         one is { Rule: Rule.ThresholdHeld, Planned.Statistic.Kind: StatisticKind.StreamErrors } && ChannelOf(one)?.Unfollowed > 0;
 
-    private bool LacksCounts(Violation one) => one.Planned is { } planned && WorkThresholds.IsInDoubt(planned, one.Result!, run.Judged);
+    private bool LacksCounts(Violation one) => one.Planned is { } planned && CountThresholds.IsInDoubt(planned, one.Result!, run.Judged);
 
     private bool IsUnknownOnlyForCutThinking(Violation one) => one.Result is { Unknown: true, Value: { } value } && Holds(one, value)
         && !ThresholdJudge.StaysUnknown(AsJudged(one), WorkOf(one), withoutThinking: true);

@@ -1,6 +1,6 @@
 using Orca.Plans;
 using Orca.Plans.FileFormat;
-using Orca.Results.Text;
+using Orca.Results.Counts;
 
 namespace Orca.Results.Views;
 
@@ -21,8 +21,8 @@ internal static class CountTables
         var table = Table.Of(Title, work.Endpoints.DefaultIfEmpty(new() { Scenario = "all", Name = "any endpoint" }),
         [
             new("each request to", endpoint => CountText.Name(endpoint, report)) { Width = 30 },
-            .. EndpointWork.Kinds.Select(kind =>
-                new TableColumn<EndpointWork>(WorkLimits.NameOf(kind), endpoint => ToCell(kind, endpoint.Of(kind)?.Mean)) { Width = 11 }),
+            .. CountKind.OfEndpoints.Select(kind =>
+                new TableColumn<EndpointWork>(CountLimits.NameOf(kind), endpoint => ToCell(kind, endpoint.Of(kind)?.Mean)) { Width = 11 }),
             new("counted", endpoint => Cell.Count(endpoint.Counted), Priority.Low) { Width = 9 },
             new("sent", endpoint => Cell.Count(endpoint.Requests), Priority.PageOnly),
         ]);
@@ -32,14 +32,14 @@ internal static class CountTables
     private static Table Items(RunReport report, TargetWork work)
     {
         var counted = from endpoint in work.Endpoints
-                      from kind in EndpointWork.Kinds
+                      from kind in CountKind.OfEndpoints
                       from item in endpoint.Of(kind)?.Items ?? []
                       select (Of: CountText.Name(endpoint, report), Kind: kind, Item: item);
         var allocated = work.Allocations.Select(item => (Of: "any endpoint", Kind: WorkKind.Allocated, Item: item));
         var table = Table.Of("Where the work comes from", counted.Concat(allocated),
         [
             new("each request to", row => row.Of),
-            new("kind", row => WorkLimits.NameOf(row.Kind), Priority.Low),
+            new("kind", row => CountLimits.NameOf(row.Kind), Priority.Low),
             new("amount", row => ToCell(row.Kind, row.Item.Each)),
             new("of", row => new(row.Item.Name) { IsCode = true }),
             new("in", row => CountText.Place(row.Item) is { } place ? new(place) : null, Priority.High),

@@ -1,7 +1,7 @@
 namespace Orca.Plans.FileFormat;
 
 /// <summary>Reads and checks thresholds on the target's work, such as <c>target.queries &lt;= 3</c>.</summary>
-internal static class WorkLimits
+internal static class CountLimits
 {
     private static readonly (string Name, decimal Bytes)[] Units =
         [("KiB", 1 << 10), ("MiB", 1 << 20), ("GiB", 1 << 30), ("kB", 1e3m), ("MB", 1e6m), ("GB", 1e9m), ("B", 1), ("", 1)];

@@ -14,13 +14,14 @@ namespace Orca.Diagnostics.EventPipe;
 /// Only the event that begins a query or a call has its caller on the stack, so its site is kept for the span that follows. Exceptions
 /// have no trace ID. They have the activity ID of EventSource, which the start of a request, a click, or a span ties to a trace.
 /// </remarks>
-internal sealed class WorkEvents(Feed feed)
+internal sealed class CountEvents(Feed feed)
 {
     private const int Kept = 50_000;
 
     private readonly SiteTable _sites = new();
     private readonly Latest<Guid, Owner> _requests = new(Kept), _spans = new(Kept);
     private readonly Latest<string, int> _begun = new(Kept);
+    private readonly Latest<Guid, int> _calls = new(Kept);
     private readonly Latest<(string Trace, string Lane), int> _previous = new(Kept);
     private readonly Dictionary<int, (string Trace, int Site)> _commands = [];
     private long _lastId = BitConverter.ToInt64(Guid.NewGuid().ToByteArray());
@@ -30,6 +31,8 @@ internal sealed class WorkEvents(Feed feed)
 
     /// <summary>Gets whether the process has had a part in any trace.</summary>
     public bool HasTraces { get; private set; }
+
+    public BackgroundWork Background { get; } = new();
 
     /// <summary>Notes that the process has read its counter of allocated bytes.</summary>
     public void NoteReading(DateTimeOffset at)
@@ -50,6 +53,7 @@ internal sealed class WorkEvents(Feed feed)
     public void BeginRequest(Dictionary<string, string> fields, TraceEvent data)
     {
         _tracksRequests = _tracksRequests != false && data.ActivityID != Guid.Empty;
+        Background.AddRequest(QueryListeners.ReadTrace(fields));
         if (QueryListeners.ReadParent(fields) is var (trace, _))
         {
             _requests[data.ActivityID] = new(trace, "");
@@ -64,12 +68,32 @@ internal sealed class WorkEvents(Feed feed)
         (_spans[data.ActivityID], _requests[data.RelatedActivityID]) = (owner, owner);
     }
 
+    /// <summary>Takes the start of one of HttpClient's own activities.</summary>
+    /// <remarks>That of a request comes before its handlers, whose frames can fill a whole stack, and which can change threads.</remarks>
+    public void BeginHttpActivity(TraceEvent data)
+    {
+        _spans[data.ActivityID] = FindOwner(data.RelatedActivityID);
+        if (data.EventName is "RequestStart" or "Request/Start")
+        {
+            _calls[data.ActivityID] = _sites.Add(EventStack.Read(data));
+        }
+    }
+
     public void BeginSpan(Dictionary<string, string> fields, TraceEvent data)
     {
+        var source = $"{data.PayloadValue(0)}";
+        if (source != Providers.HttpClient && !IsOpening($"{data.PayloadValue(1)}"))
+        {
+            Background.AddQuery(source, fields.GetValueOrDefault("TraceId", ""));
+        }
+
         if (fields.GetValueOrDefault("Recorded") == "True" && fields.TryGetValue("TraceId", out var trace))
         {
             _spans[data.ActivityID] = new(trace, "");
-            _begun[fields.GetValueOrDefault("SpanId", "")] = FindSite(trace, lane: $"{data.PayloadValue(0)}", data);
+            var id = fields.GetValueOrDefault("SpanId", "");
+            _begun[id] = source == Providers.HttpClient && _calls[data.RelatedActivityID] is > 0 and var call
+                ? _sites.Add(EventStack.Read(data), call)
+                : FindSite(trace, lane: source, data);
         }
     }
 
@@ -120,7 +144,7 @@ internal sealed class WorkEvents(Feed feed)
 
     public void TakeException(string type, TraceEvent data, DateTimeOffset now, CircuitActions actions)
     {
-        if (data.ActivityID != Guid.Empty && (_requests[data.ActivityID] ?? _spans[data.ActivityID]) is { } owner)
+        if (FindOwner(data.ActivityID) is { } owner)
         {
             var trace = actions.FindTrace(owner.State) ?? owner.Trace;
             feed.AddException(trace, NextId(), StackReader.ShortName(type), now, _sites.Add(EventStack.Read(data)));
@@ -143,12 +167,17 @@ internal sealed class WorkEvents(Feed feed)
             gaps.Add(new($"{feed.Name} uses Dapper and SQLite, whose driver reports no queries without EF Core.", WorkKind.Queries));
         }
 
+        // The messages of a hub or a circuit have traces of their own, and would look like a background job.
+        var hasHub = methods.HasRun(frame => frame.Type == "Microsoft.AspNetCore.SignalR.HubConnectionContext");
         feed.Add(new CountedInstance([.. _sites.Name(methods.FindCaller)], [.. _sites.NameAllocations(methods.FindCaller)], [.. gaps])
         {
             SeesCalls = true,
             SeesExceptions = _tracksRequests != false,
             UsesDatabase = methods.HasRun(frame => IsCommand(frame, "Command") || IsOfOtherDatabase(frame)),
             OptimizedMethods = methods.Optimized,
+            BackgroundQueries = hasHub ? null : Background.Queries,
+            NewTimers = Background.NewTimers,
+            Stores = [.. OtherStores.FindUsed(methods)],
         });
     }
 
@@ -159,6 +188,10 @@ internal sealed class WorkEvents(Feed feed)
 
     private static bool IsOfOtherDatabase(CallFrame frame) =>
         frame.Type.Split('.', 2)[0] is "MongoDB" or "LiteDB" or "Cassandra" or "Neo4j";
+
+    private static bool IsOpening(string span) => span == TargetSpan.Open || span.StartsWith("CONNECT", StringComparison.Ordinal);
+
+    private Owner? FindOwner(Guid activity) => activity == Guid.Empty ? null : _requests[activity] ?? _spans[activity];
 
     private string NextId() => $"{++_lastId:x16}";
 

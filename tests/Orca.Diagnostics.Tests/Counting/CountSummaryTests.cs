@@ -4,21 +4,23 @@ using Orca.Diagnostics.Model;
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Merging;
 
 namespace Orca.Tests.Diagnostics.Counting;
 
 /// <summary>Feeds a model as the sources do, and reads the report's counts.</summary>
-public sealed class WorkSummaryTests
+public sealed class CountSummaryTests
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private readonly TargetModel _model = new() { Goal = WatchGoal.Counts };
+    private readonly CountTally _tally = new(warmUp: TimeSpan.FromSeconds(1));
     private readonly Feed _feed;
     private int _traces, _spans;
 
-    public WorkSummaryTests()
+    public CountSummaryTests()
     {
-        _model.BeginCounting(warmUp: TimeSpan.FromSeconds(1));
+        _model.BeginCounting(_tally);
         _feed = _model.Watch("shop", "all")!;
     }
 
@@ -164,15 +166,104 @@ public sealed class WorkSummaryTests
         Query(Request(step: "Orders"), "SELECT a");
         Query(Request(step: "Stats"), "SELECT b");
 
-        var items = Finish().Endpoints[0].Steps.Select(step => Assert.Single(step.Counts!.Queries!.Items));
+        var items = Finish().Endpoints[0].Steps.Select(step => Assert.Single(step.Counts!["queries"].Items));
 
         Assert.Equal([("SELECT a", 1.0), ("SELECT b", 1.0)], items.Select(item => (item.Name, item.Each)));
     }
 
-    private Parent AddSpan(Parent parent, ActivityKind kind, Dictionary<string, string> attributes, int afterMs = 0)
+    [Theory]
+    [InlineData(null, "redis", 1, "Redis")]
+    [InlineData("Redis", "postgresql", 2, "Redis")]
+    [InlineData("Cosmos DB", "postgresql", 2, "Cosmos DB")]
+    [InlineData("Cosmos DB", "cosmosdb", 2, null)]
+    public void Create_AnotherStoreBesideSql_IsCountedOrNamedAndLeavesNoGap(string? client, string system, int queries, string? uncounted)
+    {
+        var request = Request();
+        Query(request, "SELECT a");
+        Query(request, "GET b", system: system);
+
+        var work = Finish(stores: client is null ? null : [client]);
+
+        Assert.Equal(queries, work.Endpoints[0].Queries!.Mean);
+        Assert.Equal(uncounted, work.Uncounted?.Single());
+        Assert.Null(work.FindGap(WorkKind.Queries));
+    }
+
+    [Fact]
+    public void Create_SpansOfConnections_AreNeitherQueriesNorCalls()
+    {
+        var request = Request();
+        Query(AddSpan(request, ActivityKind.Client, [], name: "Connection (pooled)"), "SELECT a", system: "mysql");
+        AddSpan(request, ActivityKind.Client, new() { ["db.system"] = "oracle" }, name: "Open db:1521:shop");
+        AddSpan(request, ActivityKind.Client, new() { ["db.system"] = "oracle" }, name: "Close db:1521:shop");
+
+        var endpoint = Finish().Endpoints[0];
+
+        Assert.Equal(1, endpoint.Queries!.Mean);
+        Assert.Equal(0, endpoint.Calls!.Mean);
+    }
+
+    [Theory]
+    [InlineData(500, false)]
+    [InlineData(5_000, true)]
+    public void Create_QueryLongAfterTheResponse_CountsAndIsNamed(int afterMs, bool isNamed)
+    {
+        AddSpan(Request(), ActivityKind.Client, new() { ["db.query.text"] = "SELECT a" }, afterMs);
+
+        var work = Finish();
+
+        Assert.Equal(1, work.Endpoints[0].Queries!.Mean);
+        Assert.Equal(isNamed, work.Notes is [var note] && note.Contains("1 began over a second after", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("postgresql", "'_' E'_' U&'_' $$_$$ $tag$_$tag$")]
+    [InlineData("mssql", "'_' N'_' \"_\"")]
+    [InlineData("sqlite", "'_' x'_' \"_\"")]
+    [InlineData("mysql", "'_' N'_' \"_\"")]
+    [InlineData("oracle", "'_' N'_' q'[_]' nq'!_!'")]
+    [InlineData("mongodb", "'_' \"_\"")]
+    [InlineData("other_sql", "'_' \"_\" $$_$$ q'[_]'")]
+    public void Create_SecretsInLiteralsCommentsAndPaths_ReachNoOutput(string system, string forms)
+    {
+        var random = new Random(7);
+        for (var step = 0; step < 200; step++)
+        {
+            var request = Request(step: $"step {step}");
+            var other = random.GetItems(["7654321", "-7654321.5", "0x7654321", "1 /* hunter */", "1 -- hunter\n"], 1)[0];
+            Query(request, $"SELECT a FROM t WHERE b = {Literal()} OR c = {other} OR d IN ({Literal()}, {Literal()})", system: system);
+            string[] segments = ["hunter@example.com", Uri.EscapeDataString($"{Secret()} "), "7654321", "hunterA9b8C7d6E5", "P('hunter')"];
+            var url = $"http://ann:hunter@crm/users/{random.GetItems(segments, 1)[0]}/orders?key=hunter#hunter";
+            AddSpan(request, ActivityKind.Client, new() { ["url.full"] = url });
+        }
+
+        // All other outputs are made from what this one has.
+        var json = RunReportJson.Write(new() { RunId = "run", Verdict = Verdict.Passed, ExitCode = 0, EndTime = Start, Work = Finish() });
+
+        Assert.Contains("SELECT a FROM t WHERE b", json, StringComparison.Ordinal);
+        Assert.Contains("crm/users/{id}/orders", json, StringComparison.Ordinal);
+        Assert.DoesNotMatch("hunter|7654321", json);
+
+        string Secret() => string.Concat(random.GetItems(["hunter", "hunter", "'", "\"", "\\", " ", "--", "/*", "*/", "\n", "`", "["], 6));
+
+        string Literal()
+        {
+            var form = random.GetItems(forms.Split(' '), 1)[0];
+            var quote = form[^1..];
+            var text = (form, system) switch
+            {
+                ([.., not '_', _], _) => Secret(),
+                (['E', ..], _) or (_, "mysql" or "mongodb") => Secret().Replace("\\", "\\\\").Replace(quote, "\\" + quote),
+                _ => Secret().Replace(quote, quote + quote),
+            };
+            return form.Replace("_", text);
+        }
+    }
+
+    private Parent AddSpan(Parent parent, ActivityKind kind, Dictionary<string, string> attributes, int afterMs = 0, string name = "")
     {
         var (start, length) = (Start.AddMilliseconds(afterMs), TimeSpan.FromMilliseconds(1));
-        _feed.Add(new ReceivedSpan($"{parent.Trace:x32}", $"{++_spans:x16}", $"{parent.Span:x16}", "", kind, start, length, attributes));
+        _feed.Add(new ReceivedSpan($"{parent.Trace:x32}", $"{++_spans:x16}", $"{parent.Span:x16}", name, kind, start, length, attributes));
         return parent with { Span = _spans };
     }
 
@@ -201,7 +292,7 @@ public sealed class WorkSummaryTests
             Site = 7,
         });
 
-    private TargetWork Finish(bool isCounted = true)
+    private TargetWork Finish(bool isCounted = true, string[]? stores = null)
     {
         if (isCounted)
         {
@@ -210,20 +301,14 @@ public sealed class WorkSummaryTests
             {
                 SeesCalls = true,
                 SeesExceptions = true,
+                Stores = stores,
             });
         }
 
-        var report = new RunReport
-        {
-            RunId = "run",
-            Verdict = Verdict.Passed,
-            ExitCode = 0,
-            EndTime = Start,
-            WarmUp = TimeSpan.FromSeconds(1),
-            RunTime = TimeSpan.FromSeconds(3),
-        };
+        var plan = new RunPlan { Name = "test", Scenarios = [], WarmUp = TimeSpan.FromSeconds(1) };
+        var load = new EndedLoad(plan, Start, new() { EndTime = Start, RunTime = TimeSpan.FromSeconds(3) }, new(plan));
         var services = _model.Complete(Start).Services;
-        return WorkSummary.Create(_model.ReadWork(Start), services, report);
+        return CountSummary.Create(_tally, _model.ReadCountEvidence(Start), services, load);
     }
 
     private sealed record Parent(int Trace, int Span);

@@ -1,17 +1,20 @@
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
+using Orca.Results.Counts;
 using Orca.Results.Files;
+using Orca.Results.Merging;
+using Orca.Results.Sinks;
 using static Orca.Tests.Results.CountedRuns;
 
 namespace Orca.Tests.Results;
 
-public sealed class WorkThresholdTests
+public sealed class CountThresholdTests
 {
     private const string AtMostThree = "shop/'GET /orders' target.queries <= 3";
 
     [Fact]
-    public void AddWork_TooManyQueries_FailsAndNamesTheCode()
+    public void Complete_TooManyQueries_FailsAndNamesTheCode()
     {
         var report = Run(Orders(41), AtMostThree);
 
@@ -29,7 +32,7 @@ public sealed class WorkThresholdTests
     [InlineData("target.queries >= 3", 2, Verdict.Invalid)]
     [InlineData("target.allocated < 80kB", 3, Verdict.Invalid)]
     [InlineData("p95 < 1s", 3, Verdict.Passed)]
-    public void AddWork_EventsWereLost_OnlyAnExceededLimitIsDecided(string threshold, int queries, Verdict verdict)
+    public void Complete_EventsWereLost_OnlyAnExceededLimitIsDecided(string threshold, int queries, Verdict verdict)
     {
         var report = Run(Orders(queries) with { Gaps = [new("Events were lost.")] }, threshold);
 
@@ -38,7 +41,7 @@ public sealed class WorkThresholdTests
     }
 
     [Fact]
-    public void AddWork_OneKindIsUnknown_JudgesTheOthers()
+    public void Complete_OneKindIsUnknown_JudgesTheOthers()
     {
         var report = Run(Orders(3) with { Gaps = [new("Not over OTLP.", WorkKind.Exceptions)] }, AtMostThree, "target.exceptions < 1");
 
@@ -46,7 +49,7 @@ public sealed class WorkThresholdTests
     }
 
     [Fact]
-    public void AddWork_NobodySawTheEndpoint_SaysThatAndDoesNotBlameTheDriver()
+    public void Complete_NobodySawTheEndpoint_SaysThatAndDoesNotBlameTheDriver()
     {
         var unseen = Endpoint("GET /orders", new int[20]) with { Gap = "Nobody saw it." };
 
@@ -56,17 +59,40 @@ public sealed class WorkThresholdTests
     }
 
     [Fact]
+    public void Complete_FirstRequestFillsACache_NamesItsQueries()
+    {
+        var endpoint = Endpoint("GET /orders", [9, .. Enumerable.Repeat(1, 99)]);
+        var queries = endpoint.Queries! with { Items = [new("SELECT a", 1), new("SELECT b", 0.08) { Method = "Cache.Fill" }] };
+
+        var advice = Run(new() { Endpoints = [endpoint with { Queries = queries }] }, "target.queries <= 1").Sentence.Advice;
+
+        Assert.Matches(@"Cache\.Fill ran SELECT b 0\.08 times\..* warmUp", advice);
+        Assert.DoesNotContain("SELECT a", advice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task CountAsync_SourceThrows_LeavesAReportWithAnUndecidedThreshold()
+    {
+        await using var sinks = new RunSinks([new BrokenSource()], TimeProvider.System);
+
+        var report = Run(await sinks.CountAsync(null!, TestContext.Current.CancellationToken), "target.queries <= 3");
+
+        Assert.Equal(Verdict.Invalid, report.Verdict);
+        Assert.Contains("OverflowException", report.Sentence.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Complete_LeaderDidNotCount_IsInvalid() => Assert.Equal(Verdict.Invalid, Run(null, AtMostThree).Verdict);
 
     [Theory]
     [InlineData(4, 1000, Verdict.Invalid)]
     [InlineData(5, 1000, Verdict.Passed)]
     [InlineData(1, 1, Verdict.Passed)]
-    public void AddWork_FewTracedRequests_DecideOnlyIfThereWereNoMore(int counted, int requests, Verdict verdict) =>
+    public void Complete_FewTracedRequests_DecideOnlyIfThereWereNoMore(int counted, int requests, Verdict verdict) =>
         Assert.Equal(verdict, Run(new() { Endpoints = [Endpoint("GET /orders", new int[counted], requests)] }, AtMostThree).Verdict);
 
     [Fact]
-    public void AddWork_RareEndpointIsTracedMoreOften_WeighsItByItsRequests()
+    public void Complete_RareEndpointIsTracedMoreOften_WeighsItByItsRequests()
     {
         int[] many = [.. Enumerable.Repeat(100, 10)];
         var work = new TargetWork { Endpoints = [Endpoint("GET /orders", many), Endpoint("GET /", new int[10], requests: 990)] };
@@ -78,7 +104,7 @@ public sealed class WorkThresholdTests
     }
 
     [Fact]
-    public void AddWork_MisspelledEndpoint_Fails() =>
+    public void Complete_MisspelledEndpoint_Fails() =>
         Assert.Equal(Verdict.Failed, Run(Orders(3), "shop/'GET /order' target.queries <= 3").Verdict);
 
     [Theory]
@@ -106,6 +132,13 @@ public sealed class WorkThresholdTests
     {
         var plan = FakeRun.Plan(FakeRun.Fixed("shop", 1, 1)) with { Thresholds = Thresholds.Parse(text) };
 
-        Assert.StartsWith(advice, WorkLimits.Check(plan, countsWork)!.Advice, StringComparison.Ordinal);
+        Assert.StartsWith(advice, CountLimits.Check(plan, countsWork)!.Advice, StringComparison.Ordinal);
+    }
+
+    private sealed class BrokenSource : IRunSink, ICountSource
+    {
+        public string Name => "broken";
+
+        public Task<TargetWork?> CountAsync(EndedLoad load, CancellationToken ct) => throw new OverflowException();
     }
 }

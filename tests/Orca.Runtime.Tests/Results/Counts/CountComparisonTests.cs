@@ -1,12 +1,12 @@
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Comparing;
-using Orca.Results.Statistics;
+using Orca.Results.Counts;
 using static Orca.Tests.Results.CountedRuns;
 
 namespace Orca.Tests.Results;
 
-public sealed class WorkComparisonTests
+public sealed class CountComparisonTests
 {
     private readonly Random _random = new(1);
 
@@ -125,28 +125,6 @@ public sealed class WorkComparisonTests
     }
 
     [Fact]
-    public void IsAbove_DrawnCounts_NeverContradictTheMeanAndRarelyRaiseAnAlarm()
-    {
-        var alarms = 0;
-        for (var pair = 0; pair < 2_000; pair++)
-        {
-            var service = DrawService();
-            var (before, again, after) = (service(), service(), DrawService()());
-            alarms += again.IsAbove(before) ? 1 : 0;
-            Assert.False(after.IsAbove(before) && after.Mean <= before.Mean);
-            Assert.True(after.IsAbove(before) || after.SeemsAbove(before) || after.Mean < 2 * before.Mean || after.Mean == 0);
-        }
-
-        Assert.InRange(alarms, 0, 10);
-
-        Func<CountSample> DrawService()
-        {
-            var (usual, extra, share) = (_random.Next(5), _random.Next(1, 95), _random.GetItems([0, 0.02, 0.1, 0.5, 0.9], 1)[0]);
-            return () => Sample([.. new int[_random.Next(20, 300)].Select(_ => usual + (_random.NextDouble() < share ? extra : 0))]);
-        }
-    }
-
-    [Fact]
     public void Of_StepsShareAnEndpointAndOneHasMore_NamesThatStep()
     {
         RunReport Counted(int orders, int stats)
@@ -220,6 +198,67 @@ public sealed class WorkComparisonTests
         var comparison = RunComparison.Of([Calling(5001, 2)], [Calling(5002, 5)]);
 
         Assert.EndsWith("More: GET 127.0.0.1:5002/rates, 5 times instead of 2 times.", comparison.Sentence, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Of_OneLoopBehindSeveralEndpoints_IsDescribedOnce()
+    {
+        RunReport Counted(int queries) =>
+            Run(new() { Endpoints = [.. "abc".Select(path => Endpoint($"GET /{path}", [queries, queries]))] });
+
+        var comparison = RunComparison.Of([Counted(1)], [Counted(21)]);
+
+        Assert.Equal("The same code also affects GET /b (1 to 21) and GET /c (1 to 21).", comparison.Notes[0]);
+        Assert.Single([comparison.Sentence, .. comparison.Notes], text => text.Contains("SELECT a", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Of_WorkThatIsNotCounted_PassesAndSaysSoAtOnce()
+    {
+        var before = Orders(1) with { BackgroundQueries = 20, Uncounted = ["Redis"] };
+
+        var comparison = RunComparison.Of([Run(before)], [Run(before with { BackgroundQueries = 200 })]);
+
+        Assert.Equal(0, comparison.ExitCode);
+        Assert.Matches("outside any request went from 20 to 200.* Redis, which Orca doesn't count", comparison.Sentence);
+    }
+
+    [Fact]
+    public void Of_DrawnCountsOfTwoStepsOnOneEndpoint_NoVerdictContradictsAMean()
+    {
+        var template = Run(Orders(0));
+        var alarms = 0;
+        for (var seed = 0; seed < 2_000; seed++)
+        {
+            var random = new Random(seed);
+            Func<int[]>[] steps = [DrawStep(random), DrawStep(random)];
+            int[][] before = [steps[0](), steps[1]()], after = [DrawStep(random)(), DrawStep(random)()];
+            alarms += Judge(before, [steps[0](), steps[1]()]).Any(row => row.Finding == Finding.MoreWork) ? 1 : 0;
+
+            var rows = Judge(before, after);
+
+            Assert.DoesNotContain(rows, row => row.Finding == Finding.MoreWork && row.Candidate <= row.Baseline);
+            Assert.DoesNotContain(rows, row => row.Finding == Finding.LessWork && row.Candidate >= row.Baseline);
+            var hasDoubled = before.Zip(after).Any(step => step.Second.Sum() > 0 && step.Second.Average() >= 2 * step.First.Average());
+            Assert.True(!hasDoubled || rows.Any(row => row.Finding == Finding.MoreWork || row.IsUnproven), $"Seed {seed}");
+        }
+
+        Assert.InRange(alarms, 0, 10);
+
+        IReadOnlyList<ComparedWork> Judge(int[][] before, int[][] after) =>
+            new CountJudge(new([Counted(before)], [Counted(after)]), inTurn: false).Rows;
+
+        RunReport Counted(int[][] steps) => template with { Work = new() { Endpoints = [SharedEndpoint("GET /orders", steps)] } };
+
+        // The shares stand for constant counts, rare loops, two modes, and caches.
+        static Func<int[]> DrawStep(Random random)
+        {
+            var usual = random.Next(5);
+            var extra = random.Next(1, 95);
+            var share = random.GetItems([0, 0.02, 0.1, 0.5, 0.9], 1)[0];
+            var requests = random.Next(20, 300);
+            return () => [.. new int[requests].Select(_ => usual + (random.NextDouble() < share ? extra : 0))];
+        }
     }
 
     private static CountSample Sample(int[] counts) =>

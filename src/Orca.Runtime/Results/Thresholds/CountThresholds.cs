@@ -1,11 +1,12 @@
 using Orca.Plans;
+using Orca.Results.Counts;
 using Orca.Results.Facts;
 
 namespace Orca.Results.Thresholds;
 
 /// <summary>Gets the value of a threshold on the target's work, and says whether the counts suffice to judge it.</summary>
 /// <remarks>Endpoints are traced with different chances, so each counts with the number of its requests, not of its traces.</remarks>
-internal static class WorkThresholds
+internal static class CountThresholds
 {
     private const string NotCounted = "The work is counted at the end of a run, and only by a leader with --count-work.";
 
@@ -60,7 +61,7 @@ internal static class WorkThresholds
 
         var whole = parts.Sum(part => part.Weight);
         return from part in parts
-               from item in (part.Step.Counts?.Of(kind) ?? part.Endpoint.Of(kind))?.Items ?? []
+               from item in part.Of(kind)?.Items ?? []
                group item with { Each = item.Each * part.Weight / whole } by (item.Name, item.Method) into same
                let sum = same.First() with { Each = same.Sum(one => one.Each) }
                orderby sum.Each descending
@@ -73,8 +74,8 @@ internal static class WorkThresholds
     // Rounding keeps a sum of thirds from exceeding a whole limit.
     private static double? Mean(List<Part> parts, WorkKind kind)
     {
-        var known = parts.FindAll(part => part.Weight > 0 && part.Step.Of(kind) is not null);
-        var sum = known.Sum(part => part.Weight * part.Step.Of(kind)!.Value / part.Step.Counted);
+        var known = parts.FindAll(part => part.Weight > 0 && part.Of(kind) is not null);
+        var sum = known.Sum(part => part.Weight * part.Of(kind)!.Mean);
         return known is [] ? null : Math.Round(sum / known.Sum(part => part.Weight), 9);
     }
 
@@ -94,5 +95,8 @@ internal static class WorkThresholds
     }
 
     /// <summary>The requests of one step to one endpoint, and how many there were in all.</summary>
-    private sealed record Part(EndpointWork Endpoint, StepWork Step, double Weight);
+    private sealed record Part(EndpointWork Endpoint, StepWork Step, double Weight)
+    {
+        public WorkCount? Of(WorkKind kind) => Endpoint.Of(Step, kind);
+    }
 }

@@ -1,13 +1,15 @@
+using Orca.Diagnostics.Model;
 using Orca.Measurement;
 using Orca.Plans;
+using Orca.Results.Counts;
 
-namespace Orca.Diagnostics.Model;
+namespace Orca.Diagnostics.Counting;
 
 /// <summary>Adds up the work of traced requests after the warm-up, by their endpoints. Bounded in memory, and not thread-safe.</summary>
-internal sealed class WorkTally(TimeSpan warmUp)
+internal sealed class CountTally(TimeSpan warmUp) : ITraceTally
 {
     // Of all endpoints together. Beyond that, work still counts, but without its names.
-    private const int MaxItems = 100_000, MaxRows = 5_000, SwitchingProtocols = 101;
+    private const int MaxItems = 100_000, MaxRows = 5_000, MaxDatabases = 100, SwitchingProtocols = 101;
 
     private readonly List<(StepTally Step, TargetSpan[] Exceptions)> _throwingClicks = [];
     private int _items;
@@ -20,14 +22,16 @@ internal sealed class WorkTally(TimeSpan warmUp)
     /// <summary>Gets the kinds of work that any traced request had, also in the warm-up.</summary>
     public HashSet<WorkKind> Seen { get; } = [];
 
-    /// <summary>Notes a traced request, whether or not its spans will come.</summary>
+    /// <summary>Gets the kinds of database that any span has named.</summary>
+    public HashSet<string> Databases { get; } = [];
+
     public void Expect(TracedRequest request) => Find(request);
 
-    /// <summary>Adds a request with all spans that have arrived.</summary>
     public void Add(TracedRequest request, IReadOnlyList<TargetSpan> spans, bool lacksSpans)
     {
-        var work = RequestWork.Find(request, spans);
+        var work = RequestCounts.Find(request, spans);
         Seen.UnionWith(work.Select(kind => kind.Key));
+        Databases.UnionWith(Databases.Count < MaxDatabases ? spans.Select(span => span.Database) : []);
         if (Find(request) is not var (endpoint, step))
         {
             return;
@@ -44,24 +48,17 @@ internal sealed class WorkTally(TimeSpan warmUp)
         endpoint.Cut += lacksSpans ? 1 : 0;
         step.Counted++;
         endpoint.Calls.Add(work[WorkKind.Calls], spans);
+        endpoint.LateQueries += request.IsClick ? 0 : CountLate(work[WorkKind.Queries], spans);
         if (request.IsClick && work[WorkKind.Exceptions].ToArray() is [_, ..] thrown && _items < MaxItems)
         {
             _items += thrown.Length;
             _throwingClicks.Add((step, thrown));
         }
 
-        foreach (var kind in Results.EndpointWork.Kinds)
+        foreach (var kind in CountKind.OfEndpoints)
         {
-            var count = work[kind].Count();
-            step.Sums[(int)kind] += count;
-            Increase(step.Spreads[(int)kind], Round(count));
-            foreach (var key in work[kind].Select(span => (kind, span.Name, span.Service, span.Site)))
-            {
-                if (step.Items.ContainsKey(key) || _items++ < MaxItems)
-                {
-                    Increase(step.Items, key);
-                }
-            }
+            step[kind].AddRequest(work[kind].Count());
+            AddItems(step[kind], work[kind]);
         }
     }
 
@@ -69,29 +66,37 @@ internal sealed class WorkTally(TimeSpan warmUp)
     /// <remarks>Blazor throws some as a circuit closes. A busy service does that so late that they would count for the last click.</remarks>
     public void KeepOwnExceptionsOfClicks(Func<TargetSpan, bool> isOwn)
     {
-        const int Kind = (int)WorkKind.Exceptions;
         foreach (var (step, thrown) in _throwingClicks)
         {
+            var exceptions = step[WorkKind.Exceptions];
             var others = Array.FindAll(thrown, span => !isOwn(span));
-            step.Sums[Kind] -= others.Length;
-            Increase(step.Spreads[Kind], Round(thrown.Length - others.Length));
-            Increase(step.Spreads[Kind], Round(thrown.Length), -1);
-            Array.ForEach(others, span => step.Items.Remove((WorkKind.Exceptions, span.Name, span.Service, span.Site)));
+            exceptions.RemoveRequest(thrown.Length);
+            exceptions.AddRequest(thrown.Length - others.Length);
+            Array.ForEach(others, span => exceptions.Items.Remove(ItemKey.Of(span)));
         }
 
         _throwingClicks.Clear();
     }
 
-    private static void Increase<T>(Dictionary<T, long> counts, T key, int by = 1)
-        where T : notnull
+    // Each service has its own clock.
+    private static int CountLate(IEnumerable<TargetSpan> queries, IReadOnlyList<TargetSpan> spans)
     {
-        if ((counts[key] = counts.GetValueOrDefault(key) + by) == 0)
-        {
-            counts.Remove(key);
-        }
+        var responses = spans.Where(span => span.Kind == SpanKind.Server).GroupBy(span => span.Service)
+            .ToDictionary(same => same.Key, same => same.Max(span => span.End));
+        return queries.Count(query => responses.TryGetValue(query.Service, out var end) && query.Start > end + TimeSpan.TicksPerSecond);
     }
 
-    private static int Round(int count) => count < 100 ? count : 10 * Round(count / 10);
+    private void AddItems(KindTally tally, IEnumerable<TargetSpan> spans)
+    {
+        foreach (var span in spans)
+        {
+            var key = ItemKey.Of(span);
+            if (tally.Items.TryGetValue(key, out var sum) || _items++ < MaxItems)
+            {
+                tally.Items[key] = sum + 1;
+            }
+        }
+    }
 
     // The span of a WebSocket's handshake ends only with the connection.
     private (EndpointTally, StepTally)? Find(TracedRequest request)
@@ -105,33 +110,4 @@ internal sealed class WorkTally(TimeSpan warmUp)
         var endpoint = Endpoints[key] = Endpoints.GetValueOrDefault(key) ?? new();
         return (endpoint, endpoint.Steps[request.Step] = endpoint.Steps.GetValueOrDefault(request.Step) ?? new());
     }
-}
-
-/// <summary>The traced requests to one endpoint.</summary>
-internal sealed class EndpointTally
-{
-    public OrderedDictionary<string, StepTally> Steps { get; } = [];
-
-    public CallCoverage Calls { get; } = new();
-
-    /// <summary>Gets or sets how many got a response, but no server's span.</summary>
-    public long Unseen { get; set; }
-
-    /// <summary>Gets or sets how many were counted although some of their spans are missing.</summary>
-    public long Cut { get; set; }
-
-    public long Counted => Steps.Values.Sum(step => step.Counted);
-}
-
-/// <summary>The counted requests of one step to one endpoint, with the sum of each kind of work.</summary>
-internal sealed class StepTally
-{
-    public long Counted { get; set; }
-
-    /// <summary>Gets, for each kind of work, how many requests had each count.</summary>
-    public Dictionary<int, long>[] Spreads { get; } = [[], [], []];
-
-    public Dictionary<(WorkKind Kind, string Name, string Instance, int Site), long> Items { get; } = [];
-
-    public long[] Sums { get; } = new long[3];
 }

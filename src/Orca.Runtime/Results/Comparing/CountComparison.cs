@@ -1,13 +1,12 @@
+using Orca.Results.Counts;
 using Orca.Results.Statistics;
 using Orca.Results.Text;
 
 namespace Orca.Results.Comparing;
 
 /// <summary>Judges runs with counts: by their work and their failures, and by their times only if they ran in turn.</summary>
-internal static class WorkComparison
+internal static class CountComparison
 {
-    private const int MostChanges = 5;
-
     /// <summary>Finds why a run's counts say nothing. They don't mind if the drones were late.</summary>
     public static string? FindFlaw(RunReport run) =>
         run.Verdict == Verdict.Aborted || run.Totals.Finished == 0 ? Comparability.FindFlaw(run) : null;
@@ -21,7 +20,7 @@ internal static class WorkComparison
         }
 
         inTurn |= RanInTurn(runs);
-        var work = new WorkJudge(runs, inTurn);
+        var work = new CountJudge(runs, inTurn);
         var whyNoTimes = inTurn ? FindObstacleToTimes(runs) : "That takes --against, which runs the builds alternately.";
         var rest = ComparisonJudge.JudgeRuns(sides, earlier: [], withTimes: whyNoTimes is null) with { Work = work.Rows };
         var (finding, sentence) = Conclude(work);
@@ -32,21 +31,31 @@ internal static class WorkComparison
             _ => false,
         };
         var aboutTimes = whyNoTimes is null ? DescribeTimes(rest) : $"Times aren't judged. {whyNoTimes}";
-        var changes = work.Rows.Where(row => row.Finding > Finding.SameWork).Take(MostChanges).Select(row => row.Text);
+        var changes = CountWording.ListChanges(work.Rows);
+        var warnings = ListWarnings(runs);
+        var passes = !isDecidedByRest && finding is not (Finding.MoreWork or Finding.NotComparable);
         string?[] notes =
         [
-            sentence, .. changes, isDecidedByRest ? null : aboutTimes, .. work.Notes, WorkWording.ListLeftOut(work.LeftOut),
-            WorkWording.NoteOtherPlan(runs), .. rest.Notes,
+            isDecidedByRest ? sentence : null, .. changes.Except([sentence]), .. passes ? [] : warnings,
+            isDecidedByRest ? null : aboutTimes, .. work.Notes, .. runs.Candidate[^1].Work!.Notes ?? [],
+            CountWording.ListLeftOut(work.LeftOut), CountWording.NoteOtherPlan(runs), .. rest.Notes,
         ];
         var judged = isDecidedByRest ? rest : rest with
         {
             Finding = finding == Finding.SameWork && whyNoTimes is null && rest.Finding == Finding.Faster ? Finding.Faster : finding,
-            Sentence = sentence,
+            Sentence = passes ? Phrases.Join([sentence, .. warnings])! : sentence,
         };
-        return judged with { Notes = [.. notes.OfType<string>().Except([judged.Sentence])] };
+        return ComparedProfiles.Explain(judged with { Notes = [.. notes.OfType<string>().Except([judged.Sentence])] });
     }
 
-    private static (Finding, string) Conclude(WorkJudge work)
+    /// <summary>Lists what a passing result must say at once, although it changes no exit code.</summary>
+    private static string?[] ListWarnings(Sides<RunReport> runs) =>
+    [
+        CountWording.NoteBackground(runs),
+        CountText.NameUncounted([.. runs.All.SelectMany(run => run.Work!.Uncounted ?? []).Distinct()]),
+    ];
+
+    private static (Finding, string) Conclude(CountJudge work)
     {
         var rows = work.Rows;
         if (rows is [{ Finding: Finding.MoreWork } more, ..])
@@ -61,7 +70,7 @@ internal static class WorkComparison
         }
 
         return rows[0].Finding == Finding.SameWork
-            ? (Finding.SameWork, work.HasDoubt ? WorkWording.NoSureRise : WorkWording.SayTheSame(work.Kinds, counted))
+            ? (Finding.SameWork, work.HasDoubt ? CountWording.NoSureRise : CountWording.SayTheSame(work.Kinds, counted))
             : (rows[0].Finding, rows[0].Text);
     }
 

@@ -1,6 +1,8 @@
 using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results.Text;
 
-namespace Orca.Results.Text;
+namespace Orca.Results.Counts;
 
 /// <summary>What all outputs say about the target's work, in the same words.</summary>
 internal static class CountText
@@ -11,19 +13,14 @@ internal static class CountText
         (report.Scenarios.Length > 1 ? $"{endpoint.Scenario} / " : "") + endpoint.Name + (endpoint.IsClick ? " (click)" : "");
 
     public static string Value(WorkKind kind, double value) =>
-        kind == WorkKind.Allocated ? Figures.Size(value) : Figures.Number(value < 0.1 ? value : Math.Round(value, 2));
+        CountKind.Of(kind).Singular is null ? Figures.Size(value) : Figures.Number(value < 0.1 ? value : Math.Round(value, 2));
 
     /// <summary>Such as <c>41 queries</c>, <c>1 call</c>, or <c>66.5 kB</c>.</summary>
-    public static string Amount(WorkKind kind, string value) => kind switch
-    {
-        WorkKind.Queries => value == "1" ? "1 query" : $"{value} queries",
-        WorkKind.Calls => Figures.Count(value, "call"),
-        WorkKind.Exceptions => Figures.Count(value, "exception"),
-        _ => value,
-    };
+    public static string Amount(WorkKind kind, string value) =>
+        CountKind.Of(kind).Singular is { } singular ? $"{value} {(value == "1" ? singular : CountLimits.NameOf(kind))}" : value;
 
     /// <summary>Such as <c>ran 41 queries</c>.</summary>
-    public static string Did(WorkKind kind, string value) => $"{(kind == WorkKind.Calls ? "made" : Verb(kind))} {Amount(kind, value)}";
+    public static string Did(WorkKind kind, string value) => $"{CountKind.Of(kind).Verb} {Amount(kind, value)}";
 
     /// <summary>Such as <c>once</c>, <c>20 times</c>, or <c>61 kB</c>.</summary>
     public static string Often(WorkKind kind, double each) => (kind, Value(kind, each)) switch
@@ -49,11 +46,24 @@ internal static class CountText
     public static string? Lead(WorkKind kind, IEnumerable<WorkItem> items) =>
         Phrases.Join([.. Largest(items, item => item.Each).Select(item => Describe(kind, item))]);
 
+    /// <summary>Says which code exceeds a limit. If the work that all requests do is within it, that is the occasional work.</summary>
+    public static string? LeadOverLimit(WorkKind kind, IReadOnlyList<WorkItem> items, double excess)
+    {
+        var occasional = items.Where(item => item.Each < 1).ToList();
+        if (excess <= 0 || occasional.Count == items.Count || occasional.Sum(item => item.Each) < excess * 0.99)
+        {
+            return Lead(kind, items);
+        }
+
+        return $"The excess comes from work that only some requests did. On average: {Lead(kind, occasional)} "
+            + "If the first requests fill a cache, add a warmUp.";
+    }
+
     /// <summary>Returns a line for each endpoint, and the gaps, for outputs without tables.</summary>
     public static IEnumerable<string> Lines(RunReport report) => report.Work is not { } work ? [] :
     [
         .. from endpoint in work.Endpoints
-           let counts = EndpointWork.Kinds.Select(kind => Amount(kind, endpoint.Of(kind) is { } it ? Value(kind, it.Mean) : "unknown"))
+           let counts = CountKind.OfEndpoints.Select(kind => Amount(kind, endpoint.Of(kind) is { } it ? Value(kind, it.Mean) : "unknown"))
            select $"{Name(endpoint, report)}: {string.Join(", ", counts)} for each request.",
         .. Notes(work),
     ];
@@ -64,16 +74,22 @@ internal static class CountText
         .. work.Allocated is { } bytes ? [$"The service allocated {Figures.Size(bytes)} for each request, with tracing."] : (string[])[],
         .. work.Gaps.Select(gap => gap.Text).Distinct(),
         .. work.Endpoints.Select(endpoint => endpoint.Gap).OfType<string>().Take(MostLeads),
+        .. new[] { NameUncounted(work.Uncounted ?? []), NameBackground(work.BackgroundQueries) }.OfType<string>(),
+        .. work.Notes ?? [],
     ];
+
+    public static string? NameUncounted(IReadOnlyList<string> stores) =>
+        stores is [] ? null : $"The service also uses {Phrases.List(stores)}, which Orca doesn't count.";
+
+    private static string? NameBackground(long? queries) => queries is not > 0 ? null
+        : $"The service also ran {Amount(WorkKind.Queries, Figures.Count(queries.Value))} outside any request, as a background job does. "
+            + "No threshold includes those.";
 
     private static string Describe(WorkKind kind, WorkItem item)
     {
         var (name, often) = (Shorten(item.Name), Often(kind, item.Each));
         var what = kind == WorkKind.Allocated ? $"{often} of {name}" : $"{name} {often}";
         var who = item.CalledBy is null ? item.Method : $"{Place(item)},";
-        return $"{(who is [_, ..] ? Phrases.Capitalize(who) : "It")} {Verb(kind)} {what}.";
+        return $"{(who is [_, ..] ? Phrases.Capitalize(who) : "It")} {CountKind.Of(kind).ItemVerb} {what}.";
     }
-
-    private static string Verb(WorkKind kind) =>
-        kind switch { WorkKind.Queries => "ran", WorkKind.Calls => "called", WorkKind.Exceptions => "threw", _ => "allocated" };
 }

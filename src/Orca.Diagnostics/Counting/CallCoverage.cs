@@ -1,4 +1,6 @@
-namespace Orca.Diagnostics.Model;
+using Orca.Diagnostics.Model;
+
+namespace Orca.Diagnostics.Counting;
 
 /// <summary>Notes which outgoing calls of an endpoint were answered by a watched process. Work behind the others is unseen.</summary>
 internal sealed class CallCoverage

@@ -4,10 +4,10 @@ using Orca.Plans.FileFormat;
 using Orca.Results.Statistics;
 using Orca.Results.Text;
 
-namespace Orca.Results.Comparing;
+namespace Orca.Results.Counts;
 
 /// <summary>Compares the work that all runs of a comparison have counted inside their targets.</summary>
-internal sealed class WorkJudge
+internal sealed class CountJudge
 {
     private const double MoreBytes = 1.1, EquallyWarm = 0.75;
 
@@ -16,14 +16,14 @@ internal sealed class WorkJudge
 
     /// <param name="runs">The runs, each with its counts.</param>
     /// <param name="inTurn">Whether they ran in turn on one machine. Only then bytes are judged.</param>
-    public WorkJudge(Sides<RunReport> runs, bool inTurn)
+    public CountJudge(Sides<RunReport> runs, bool inTurn)
     {
         _runs = runs;
-        Kinds = [.. EndpointWork.Kinds.Where(IsVisible)];
-        Gaps.AddRange(from run in runs.All from kind in Kinds select WorkWording.In(run, FindGap(run, kind)));
+        Kinds = [.. CountKind.OfEndpoints.Where(IsVisible)];
+        Gaps.AddRange(from run in runs.All from kind in Kinds select CountWording.In(run, FindGap(run, kind)));
         if (Kinds is [])
         {
-            Gaps.Add(WorkWording.In(runs.Candidate[0], runs.Candidate[0].Work!.Gaps.FirstOrDefault()?.Text ?? "No request was traced."));
+            Gaps.Add(CountWording.In(runs.Candidate[0], runs.Candidate[0].Work!.Gaps.FirstOrDefault()?.Text ?? "No request was traced."));
         }
 
         foreach (var endpoint in runs.All.SelectMany(run => run.Work!.Endpoints).DistinctBy(one => (one.Scenario, one.Name, one.IsClick)))
@@ -70,29 +70,13 @@ internal sealed class WorkJudge
     {
         not { Counted: > 0 } => null,
         _ when endpoint.Of(kind) is { Spread.IsEmpty: false } count => count,
-        _ => HasNoDatabase(run, kind) ? new() { Spread = Constant(0, endpoint.Counted) } : null,
+        _ => HasNoDatabase(run, kind) ? ReportedCounts.Constant(0, endpoint.Counted) : null,
     };
 
-    // A report of 2.5 has only a step's sum. If enough requests to the endpoint had just its mean, they are taken to be the step's.
-    private static WorkCount? ReadStep(EndpointWork? endpoint, string name, WorkKind kind)
-    {
-        if (endpoint?.Steps.FirstOrDefault(step => step.Name == name) is not { Counted: > 0 } step || step.Of(kind) is not { } sum)
-        {
-            return null;
-        }
-
-        if ((endpoint.Steps is [_] ? endpoint.Of(kind) : step.Counts?.Of(kind)) is { Spread.IsEmpty: false } known)
-        {
-            return known;
-        }
-
-        var mean = (int)(sum / step.Counted);
-        var isConstant = sum % step.Counted == 0 && endpoint.Of(kind)?.Spread.GetValueOrDefault(mean) >= step.Counted;
-        return isConstant ? new() { Mean = mean, Spread = Constant(mean, step.Counted) } : null;
-    }
-
-    private static ImmutableSortedDictionary<int, long> Constant(int count, long requests) =>
-        ImmutableSortedDictionary<int, long>.Empty.Add(count, requests);
+    private static WorkCount? ReadStep(EndpointWork? endpoint, string name, WorkKind kind) =>
+        endpoint?.Steps.FirstOrDefault(step => step.Name == name) is { } step && endpoint.Of(step, kind) is { Spread.IsEmpty: false } count
+            ? count
+            : null;
 
     private static Sides<WorkCount> WithoutNulls(Sides<WorkCount?> read) =>
         new([.. read.Baseline.OfType<WorkCount>()], [.. read.Candidate.OfType<WorkCount>()]);
@@ -140,7 +124,7 @@ internal sealed class WorkJudge
             return;
         }
 
-        var gaps = runs.Select(run => WorkWording.In(run, Find(run, endpoint) is { } own ? own.Gap : $"No request to {name} was traced."));
+        var gaps = runs.Select(run => CountWording.In(run, Find(run, endpoint) is { } own ? own.Gap : $"No request to {name} was traced."));
         Gaps.AddRange(gaps.All);
         foreach (var kind in Kinds)
         {
@@ -209,7 +193,7 @@ internal sealed class WorkJudge
         if (!isJudged)
         {
             _rows[^1] = _rows[^1] with { Finding = Finding.NotJudged };
-            Notes.AddRange(change == Finding.SameWork ? [] : [$"{_rows[^1].Text} {WorkWording.WhyBytesAreNotJudged(inTurn)}"]);
+            Notes.AddRange(change == Finding.SameWork ? [] : [$"{_rows[^1].Text} {CountWording.WhyBytesAreNotJudged(inTurn)}"]);
         }
     }
 
@@ -220,10 +204,10 @@ internal sealed class WorkJudge
             row = row with { Finding = Finding.AcceptedWork, AcceptedBy = limit };
         }
 
-        _rows.Add(row with { Text = WorkWording.Describe(row, items) });
+        _rows.Add(CountWording.Describe(row, items));
         if (row.IsUnproven)
         {
-            Notes.Add($"{_rows[^1].Text} {WorkWording.WhyUnproven(row)}");
+            Notes.Add($"{_rows[^1].Text} {CountWording.WhyUnproven(row)}");
         }
     }
 

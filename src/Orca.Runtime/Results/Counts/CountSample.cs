@@ -1,4 +1,4 @@
-namespace Orca.Results.Statistics;
+namespace Orca.Results.Counts;
 
 /// <summary>How often some requests did a thing, such as running a query.</summary>
 /// <param name="Mean">The mean for each request.</param>

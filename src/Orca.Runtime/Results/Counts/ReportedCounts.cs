@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+
+namespace Orca.Results.Counts;
+
+/// <summary>Reads the counts of a report by their kind.</summary>
+internal static class ReportedCounts
+{
+    public static WorkCount? Of(this EndpointWork endpoint, WorkKind kind) => CountKind.Of(kind).Get(endpoint);
+
+    /// <summary>Returns the count of one step's requests to an endpoint, or null. Its histogram is empty if that is unknown.</summary>
+    public static WorkCount? Of(this EndpointWork endpoint, StepWork step, WorkKind kind)
+    {
+        if (step.Counted == 0)
+        {
+            return null;
+        }
+
+        if ((endpoint.Steps is [_] ? endpoint.Of(kind) : step.Counts?.GetValueOrDefault(CountLimits.NameOf(kind))) is { } known)
+        {
+            return known;
+        }
+
+        if (CountKind.Of(kind).ReleasedSum(step) is not { } sum)
+        {
+            return null;
+        }
+
+        // If enough requests to the endpoint had just the step's mean, they are taken to be the step's.
+        var mean = (double)sum / step.Counted;
+        var isConstant = double.IsInteger(mean) && endpoint.Of(kind)?.Spread.GetValueOrDefault((int)mean) >= step.Counted;
+        return isConstant ? Constant((int)mean, step.Counted) : new() { Mean = mean };
+    }
+
+    public static WorkCount Constant(int count, long requests) =>
+        new() { Mean = count, Spread = ImmutableSortedDictionary<int, long>.Empty.Add(count, requests) };
+}
