@@ -38,7 +38,6 @@ witness() {
 }
 
 # Each query, call, and exception must have a line, which names its endpoint. A query's table must be on that line too.
-# Only each user's first call may have none, because .NET sets the handler up on another thread.
 check_lines() {
   local path method table line
   while IFS=$'\t' read -r path method table; do
@@ -46,7 +45,6 @@ check_lines() {
     line="$(sed -n "${BASH_REMATCH[2]}p" "$here/Bookshop/${BASH_REMATCH[1]}")"
     matches "the line $method" "$line" "(of_|// )$path" "$table"
   done < <(report '.work.endpoints[] | .name[5:] as $path | ('"$steady"').items[]?
-    | select(.method or $path != "quote" or .each > 4 / 29)
     | ((select($path == "orders" or $path == "parallel").name | capture("FROM .(?<it>[A-Z]\\w+)").it) // ".") as $table
     | [$path, .method // "none", $table] | @tsv')
 }
@@ -77,6 +75,29 @@ check_mongodb() {
   await "a primary" grep -q 'ransition to primary complete' "$work/mongodb.log"
   open mongodb --job true
   DRIVER_THROWS=yes witness mongodb "$work/mongodb.log" 3 2 ''
+}
+
+# The real SqlClient, with and without OpenTelemetry, in a service that also has Redis, a queue's worker, and delayed work.
+check_sqlclient() {
+  local bank redis telemetry before
+  bank="$(cached work-bank "$(hash_files tests/long/work/Bank tests/long/causes/Depot/TdsServer.cs 'Directory.*')" \
+    publish_app dotnet "$here/Bank" --output)"
+  install_missing redis-server
+  redis="$(free_ports 1)"
+  start_redis "$redis"
+  start_partner "$bank/Bank"
+  launcher=(dotnet "$bank/Bank.dll")
+  visit loop list cache later queue
+  for telemetry in false true; do
+    open sqlclient --partner "$partner" --redis "127.0.0.1:$redis" --telemetry "$telemetry"
+    before="$(curl -fsS "http://127.0.0.1:$partner/statements")"
+    count "sqlclient-$telemetry" 0 20 --threshold "requests/'GET /loop' target.queries <= 40"
+    expect "the queries and calls" "$(mean loop queries) $(mean loop calls) $(mean list queries) $(mean queue queries)" '40 1 5 0'
+    has '([.work.endpoints[] | .queries.mean * .requests] | add) + .work.backgroundQueries' \
+      "$(($(curl -fsS "http://127.0.0.1:$partner/statements") - before))"
+    has '[.work.endpoints[].calls.items[].method] | tojson' '["Teller.LoopAsync (Teller.cs:19)"]'
+    shows "also uses Redis, which Orca doesn't count.* 100 queries outside any request.* more timers than before"
+  done
 }
 
 # A diagnosis has more events for each query, and turns them off in a busy service. Neither may change a count.

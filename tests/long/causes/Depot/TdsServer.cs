@@ -7,7 +7,7 @@ namespace Depot;
 /// <summary>Enough of SQL Server's protocol (MS-TDS) for the real SqlClient. It takes any login, and answers with one row.</summary>
 internal sealed class TdsServer : ConnectionHandler
 {
-    private const byte Response = 4, Attention = 6, Transaction = 14, Login = 16, PreLogin = 18;
+    private const byte Batch = 1, Procedure = 3, Response = 4, Attention = 6, Transaction = 14, Login = 16, PreLogin = 18;
     private const byte HeaderLength = 8, LastPacket = 1, Begin = 5;
 
     // The offsets and lengths of two options, and then their values: version 16, and no encryption.
@@ -19,6 +19,11 @@ internal sealed class TdsServer : ConnectionHandler
     private static readonly byte[] Begun = [0xE3, 11, 0, 8, 8, 1, 0, 0, 0, 0, 0, 0, 0, 0];
     private static readonly byte[] Committed = [0xE3, 11, 0, 9, 0, 8, 1, 0, 0, 0, 0, 0, 0, 0];
     private static readonly byte[] WaitFor = Encoding.Unicode.GetBytes("WAITFOR");
+
+    private static int _statements;
+
+    /// <summary>Gets how many batches and procedure calls have arrived.</summary>
+    public static int Statements => _statements;
 
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
@@ -38,6 +43,7 @@ internal sealed class TdsServer : ConnectionHandler
                 continue;
             }
 
+            Interlocked.Add(ref _statements, header[0] is Batch or Procedure ? 1 : 0);
             byte[] body = header[0] switch
             {
                 PreLogin => Options,
