@@ -46,7 +46,7 @@ internal static class HttpOptions
         "Its token endpoint. Default: the one in its discovery document.",
         (options, text) => options.Set["http.auth.tokenUrl"] = Quote(text));
 
-    public static readonly CommandOption Client = new("--client", "id[:secret]", "The client that asks it for tokens.", SetClient)
+    public static readonly CommandOption Client = new("--client", "id[:secret]", "The client that asks for tokens.", SetClient)
     {
         IsPrivate = true,
     };
@@ -77,12 +77,13 @@ internal static class HttpOptions
         Check = text => string.IsNullOrWhiteSpace(text) || text.Contains('\0') ? "names no socket. Write its path." : null,
     };
 
-    public static readonly CommandOption[] Login = [Auth, Account, AccountColumns, Authority, TokenUrl, Client, ClientSecretName, Scope];
+    public static readonly CommandOption[] Login = [Auth, Account, AccountColumns, Authority, TokenUrl, ClientSecretName, Client, Scope];
     public static readonly CommandOption[] All = [.. Login, Resolve, UnixSocket];
 
     private static void SetClient(OrcaOptions options, string text)
     {
-        var parts = text.Split(':', 2);
+        // An ID can have colons, as in urn:shop:load. --client-secret-name is listed earlier, so it is applied by now.
+        var parts = text.Split(':', options.Set.ContainsKey("http.auth.clientSecret.secret") ? 1 : 2);
         options.Set["http.auth.client"] = Quote(parts[0]);
         if (parts is [_, var secret])
         {

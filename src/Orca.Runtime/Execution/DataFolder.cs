@@ -16,9 +16,17 @@ internal static class DataFolder
     public static DataFile Open(string folder, string file)
     {
         ArgumentNullException.ThrowIfNull(file);
-        return string.IsNullOrWhiteSpace(file) || Path.IsPathRooted(file) || file.Split('/', '\\').Contains("..")
-            ? throw new DataPathException(file)
-            : new DataFile(Path.Combine(folder, file.Replace('\\', Path.DirectorySeparatorChar)));
+        var parts = file.Split('/', '\\');
+        if (string.IsNullOrWhiteSpace(file) || Path.IsPathRooted(file) || parts.Contains(".."))
+        {
+            throw new DataPathException(file);
+        }
+
+        // A shell completes the path with the folder's own name.
+        var path = Path.Combine([folder, .. parts]);
+        return parts.SkipWhile(part => part == ".").ToArray() is [Name, _, ..] named && !File.Exists(path)
+            ? new DataFile(Path.Combine([folder, .. named[1..]]))
+            : new DataFile(path);
     }
 }
 

@@ -9,7 +9,11 @@ internal sealed class Accounts(IReadOnlyList<Account> all)
     // .NET reads it once in a process.
     private const string ManagedNtlm = "System.Net.Security.UseManagedNtlm";
 
+    private static readonly string[] UserColumns = ["user", "username", "login", "email", "emailaddress", "mail", "account", "name"];
+
     public static Accounts None { get; } = new([]);
+
+    public int Count => all.Count;
 
     /// <summary>Gets whether .NET does NTLM itself. Its Negotiate then ends if Kerberos fails, instead of going on with NTLM.</summary>
     public static bool UsesManagedNtlm => AppContext.TryGetSwitch(ManagedNtlm, out var isOn) && isOn;
@@ -42,7 +46,12 @@ internal sealed class Accounts(IReadOnlyList<Account> all)
         try
         {
             var data = DataFolder.Open(folder, file);
-            var rows = (columns is null ? data : data.WithColumns(columns.Split(','))).ReadCsv(ReadRow);
+            var rows = ReadRows(columns is null ? data : data.WithColumns(columns.Split(',')));
+            if (columns is not null && rows.Count > 0 && IsHeader(rows[0].Account))
+            {
+                rows.RemoveAt(0);
+            }
+
             if (rows.Count == 0)
             {
                 return new Problem($"{file} has no accounts.") { Advice = "Write the header user,password, and a row for each." };
@@ -56,7 +65,8 @@ internal sealed class Accounts(IReadOnlyList<Account> all)
         {
             return new Problem($"{file} has no header with the columns user and password.")
             {
-                Advice = "Add one, or name the columns with --account-columns user,password, or in http.auth.columns.",
+                Advice = "If it has a header, rename those columns. "
+                    + "Otherwise, add one, or name the columns with --account-columns user,password, or in http.auth.columns.",
             };
         }
         catch (Exception e) when (e is DataFileException or DataPathException or IOException or UnauthorizedAccessException)
@@ -65,21 +75,51 @@ internal sealed class Accounts(IReadOnlyList<Account> all)
         }
     }
 
-    private static (int Line, Account Account) ReadRow(CsvRow row) => (row.Line, new(row["user"], row["password"]));
+    private static List<(int Line, Account Account)> ReadRows(DataFile data)
+    {
+        string? column = null;
+        return [.. data.ReadCsv(row =>
+        {
+            var password = row["password"];
+            column ??= Array.Find(UserColumns, name => HasColumn(row, name));
+            return (row.Line, new Account(row[column ?? UserColumns[0]], password));
+        })];
+    }
 
-    // The reader's own message would list the first row as the columns, and so show a password. With a header, names change nothing.
-    private static bool LacksHeader(DataFile data, DataFileException fault)
+    private static bool HasColumn(CsvRow row, string name)
     {
         try
         {
-            data.WithColumns("user", "password").ReadCsv(ReadRow);
+            _ = row[name];
+            return true;
+        }
+        catch (DataFileException)
+        {
+            return false;
+        }
+    }
+
+    // Both 'admin,password' and 'user,pass' can be accounts.
+    private static bool IsHeader(Account first)
+    {
+        var name = string.Concat(first.Name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
+        return name is "username" or "email"
+            || (UserColumns.Contains(name) && first.Password.Trim().Equals("password", StringComparison.OrdinalIgnoreCase));
+    }
+
+    // The reader's own message would list the first row as the columns, and so show a password. With a header, names change nothing.
+    private static bool LacksHeader(DataFile data, DataFileException fault) => UserColumns.All(user =>
+    {
+        try
+        {
+            ReadRows(data.WithColumns(user, "password"));
             return true;
         }
         catch (DataFileException e)
         {
             return e.Message != fault.Message;
         }
-    }
+    });
 }
 
 /// <summary>The name and the password with which a user logs in.</summary>
