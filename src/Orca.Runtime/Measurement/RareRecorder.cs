@@ -215,6 +215,24 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
+    public void TokenRefused(bool isReplaced, string? why)
+    {
+        lock (_lock)
+        {
+            Tokens.Refused++;
+            Tokens.RefusedInRenewal += isReplaced ? 1 : 0;
+            Tokens.Refusal ??= why is null ? null : NameTable.Shorten(mask(why), ErrorSamples.MaxCharacters);
+        }
+    }
+
+    public void RefreshRefused()
+    {
+        lock (_lock)
+        {
+            Tokens.RefusedRefreshes++;
+        }
+    }
+
     /// <summary>Records that a user has lost its connection.</summary>
     public void ConnectionLost(TimeSpan runTime, string reason, bool isByTest) => Listening(users =>
     {

@@ -28,6 +28,18 @@ internal sealed class TokenMeasurement(int precision) : IMeasured<TokenMeasureme
     /// <summary>Of those, the ones whose token came from the login of a <c>.http</c> file.</summary>
     public long ExpiredOfLogin;
 
+    /// <summary>The requests that failed with 401, although they had a valid token from Orca. Drones before 2.6 send none.</summary>
+    public long Refused;
+
+    /// <summary>Of those, the ones whose token Orca was replacing, or had just replaced.</summary>
+    public long RefusedInRenewal;
+
+    /// <summary>The first reason that the target gave for them.</summary>
+    public string? Refusal;
+
+    /// <summary>The refresh tokens that the provider refused.</summary>
+    public long RefusedRefreshes;
+
     public static FigureList<TokenMeasurement> Figures { get; } = new FigureList<TokenMeasurement>()
         .Histogram(2, static tokens => ref tokens.Times)
         .Count(3, static tokens => ref tokens.Failed)
@@ -36,7 +48,11 @@ internal sealed class TokenMeasurement(int precision) : IMeasured<TokenMeasureme
         .Text(6, static tokens => ref tokens.Lapse)
         .Count(7, static tokens => ref tokens.Expired)
         .Count(8, static tokens => ref tokens.ExpiredDespiteRenewal)
-        .Count(9, static tokens => ref tokens.ExpiredOfLogin);
+        .Count(9, static tokens => ref tokens.ExpiredOfLogin)
+        .Count(10, static tokens => ref tokens.Refused)
+        .Count(11, static tokens => ref tokens.RefusedInRenewal)
+        .Text(12, static tokens => ref tokens.Refusal)
+        .Count(13, static tokens => ref tokens.RefusedRefreshes);
 
     public static TokenMeasurement Create(int precision) => new(precision);
 }

@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using System.Net;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using Orca.Hosting.HttpFiles;
 using Orca.Plans;
 using Orca.TestKit;
@@ -146,6 +143,28 @@ public sealed class TokenRunTests : IDisposable
         Assert.Matches(expected.Replace(" ", @"\s+", StringComparison.Ordinal), ended.Output);
     }
 
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public async Task Run_TargetRefusesOrcasToken_DoesNotAdviseToGetOne()
+    {
+        await using var server = await StartAsync();
+        var origin = server.Urls.Single();
+
+        var ended = await RunAsync($"run {origin}/refused --auth oauth2 --token-url {origin}/token --client a:b --iterations 3 --json");
+
+        Assert.Equal(ExitCode.Failed, ended.ExitCode);
+        Assert.Contains("The target refused the token of 3 requests.", ended.Output);
+        Assert.DoesNotContain("--auth oauth2", ended.Output);
+    }
+
+    [Fact]
+    public async Task New_ClientWithColonsAndANamedSecret_TakesAllAsTheId()
+    {
+        await RunAsync("new --from https://api.test/ --auth oauth2 --authority https://id.test --client urn:a:b --client-secret-name c");
+
+        Assert.Contains("Client = \"urn:a:b\"", File.ReadAllText(_folder.At("load.cs")));
+    }
+
     private Task<OrcaProcess> RunAsync(string line) => OrcaHere.RunAsync(_folder.Path, line.Split(' '));
 
     private void WriteRider(string origin, string grant)
@@ -176,13 +195,8 @@ public sealed class TokenRunTests : IDisposable
             """);
     }
 
-    private async Task<WebApplication> StartAsync()
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        var app = builder.Build();
-        app.Run(context =>
+    private Task<WebApplication> StartAsync() =>
+        ScriptedServer.StartAsync(context =>
         {
             var (path, header) = (context.Request.Path.Value, context.Request.Headers.Authorization.ToString());
             _seen.Enqueue($"{path} {header}");
@@ -197,7 +211,4 @@ public sealed class TokenRunTests : IDisposable
                 ? $$"""{"access_token":"{{Token}}","refresh_token":"opaque-value-of-the-refresh","expires_in":3600}"""
                 : $"You sent {header.Split(' ')[^1]}");
         });
-        await app.StartAsync(TestContext.Current.CancellationToken);
-        return app;
-    }
 }

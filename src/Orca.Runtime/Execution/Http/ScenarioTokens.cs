@@ -15,6 +15,8 @@ namespace Orca.Execution.Http;
 internal sealed class ScenarioTokens(ScenarioLoad load, LoadEngineOptions options, Func<HttpSettings, HttpConnections> connect)
     : IDisposable
 {
+    private static readonly TimeSpan LoginGap = TimeSpan.FromSeconds(0.5);
+
     private readonly Lazy<ScenarioLoad> _unmeasured = new(() => StandIn.CreateLoad(load, options));
     private readonly CancellationTokenSource _over = new();
     private HttpConnections? _connections;
@@ -44,11 +46,12 @@ internal sealed class ScenarioTokens(ScenarioLoad load, LoadEngineOptions option
         {
             if (Function is { } function)
             {
-                _ofDrone = load.Run.Tokens.GetOrAdd(function, _ => Create(function, owner: null));
+                _ofDrone = load.Run.Tokens.GetOrAdd(function, () => Create(function, owner: null));
             }
             else if (Settings.Auth is { Scheme: AuthScheme.OAuth2 } auth)
             {
                 await DiscoverAsync(auth).WaitAsync(ct);
+                await StaggerAsync(user, ct);
             }
 
             _ofDrone?.Hold();
@@ -72,7 +75,7 @@ internal sealed class ScenarioTokens(ScenarioLoad load, LoadEngineOptions option
     public Token? Of(long user) => _client is not null && load.Http.Accounts.Of(user) is { } account ? Of(account) : _ofDrone;
 
     /// <summary>Returns the token of an account or of the client. Scenarios with the same settings share it.</summary>
-    public Token Of(Account? account) => load.Run.Tokens.GetOrAdd((Settings.Auth, account), _ =>
+    public Token Of(Account? account) => load.Run.Tokens.GetOrAdd((Settings.Auth, account), () =>
     {
         var source = _client!.CreateSource(account);
         return Create(ct => AskProviderAsync(source, ct), $"POST {ProviderResponse.Show(_client.Address)}");
@@ -116,7 +119,11 @@ internal sealed class ScenarioTokens(ScenarioLoad load, LoadEngineOptions option
         // A secret from a file often ends with a line break.
         var secret = auth.ClientSecretName is { } name ? options.Secrets[name].TrimEnd('\r', '\n') : auth.ClientSecret;
         _connections = connect(StandIn.Aside(Settings));
-        var client = new OAuthClient(auth, secret, SendAsync, options.Clock);
+        var client = new OAuthClient(auth, secret, SendAsync, options.Clock)
+        {
+            HasCertificate = Settings.Certificate is not null,
+            RefreshRefused = load.Recorder.Rare.RefreshRefused,
+        };
         _client = client;
         await InTimeAsync(
             ct => AskProviderAsync(async limit => { await client.DiscoverAsync(limit); return true; }, ct),
@@ -125,6 +132,19 @@ internal sealed class ScenarioTokens(ScenarioLoad load, LoadEngineOptions option
         // A client that can't prove who it is has no token of its own. The test then calls UseAccount.
         var isPublic = secret is null && Settings.Certificate is null && load.HasCode;
         _ofDrone = load.Http.Accounts.Of(0) is not null || isPublic ? null : Of(account: null);
+    }
+
+    // Keycloak refuses a correct password while another login of the account is under way.
+    private Task StaggerAsync(long user, CancellationToken ct)
+    {
+        var accounts = load.Http.Accounts.Count;
+        if (accounts == 0 || accounts >= Math.Max(load.Scenario.MaxUsers, options.Drone.Count) || Of(user)!.Current is not null)
+        {
+            return Task.CompletedTask;
+        }
+
+        var longestGap = options.Plan.SetUpTimeout / 4 / options.Drone.Count / options.Plan.Scenarios.Length;
+        return Task.Delay(options.Drone.Index * (LoginGap < longestGap ? LoginGap : longestGap), options.Clock, ct);
     }
 
     private Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)

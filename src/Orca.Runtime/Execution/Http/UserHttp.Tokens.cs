@@ -34,7 +34,7 @@ internal sealed partial class UserHttp
 
     public Task WaitForTokenAsync(CancellationToken ct) => _token?.WaitAsync(ct) ?? Task.CompletedTask;
 
-    /// <summary>Notes a request that has failed with 401, if its token had expired.</summary>
+    /// <summary>Notes a request that has failed with 401, if its token had expired, or is one that Orca renews.</summary>
     public void Refused(HttpRequestMessage request, HttpResponseMessage response)
     {
         var isOfLogin = UnrenewedToken?.IsIn(request) == true;
@@ -42,6 +42,11 @@ internal sealed partial class UserHttp
             || UserToken.WasExpired(request, response, _user.Context.Clock.GetUtcNow()))
         {
             _user.Load.Recorder.Rare.TokenExpired(isOfLogin, isRenewed: _token is not null);
+        }
+        else if (_token is { } held && held.Token.IsValidIn(request, out var isReplaced))
+        {
+            using var secrets = Recent.Hide(request, hasFailed: true);
+            _user.Load.Recorder.Rare.TokenRefused(isReplaced, UserToken.ReadRefusal(response));
         }
     }
 

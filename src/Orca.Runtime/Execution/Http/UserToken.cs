@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Text.RegularExpressions;
 using Orca.Execution.Logins;
 using Orca.Execution.Users;
 using Orca.Measurement;
@@ -9,7 +10,7 @@ namespace Orca.Execution.Http;
 /// <param name="user">The user.</param>
 /// <param name="token">The token, which the user holds while it has this object.</param>
 /// <param name="isSentByTest">Whether the test puts it into its requests itself, as a <c>.http</c> file does.</param>
-internal sealed class UserToken(SimulatedUser user, Token token, bool isSentByTest = false)
+internal sealed partial class UserToken(SimulatedUser user, Token token, bool isSentByTest = false)
 {
     private const string Header = "Authorization";
 
@@ -30,6 +31,10 @@ internal sealed class UserToken(SimulatedUser user, Token token, bool isSentByTe
                 && challenge.Contains("expired", StringComparison.OrdinalIgnoreCase)
                 && !challenge.Contains(" or ", StringComparison.OrdinalIgnoreCase));
     }
+
+    /// <summary>Returns the target's reason for refusing a token (RFC 6750, section 3), or null.</summary>
+    public static string? ReadRefusal(HttpResponseMessage response) =>
+        Description().Match(Read(response.Headers, "WWW-Authenticate") ?? "") is { Success: true } found ? found.Groups[1].Value : null;
 
     /// <summary>Adds the token to a request, unless it has its own header. Returns false if the first token is still to come.</summary>
     /// <remarks>An empty header asks for none. A redirect to another origin removes the header for good.</remarks>
@@ -84,6 +89,9 @@ internal sealed class UserToken(SimulatedUser user, Token token, bool isSentByTe
 
     private static string? Read(HttpHeaders headers, string name) =>
         headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
+
+    [GeneratedRegex("""error_description ?= ?"((?>\\.|[^"\\])+)""", RegexOptions.IgnoreCase)]
+    private static partial Regex Description();
 
     private void NoteLapse(string why)
     {

@@ -20,13 +20,22 @@ internal sealed class OAuthClient(
     /// <summary>Gets the address that is asked next: the discovery document's, and then the token endpoint.</summary>
     public Uri Address { get; private set; } = new(auth.TokenUrl ?? AuthorityOf(auth) + DiscoveryPath);
 
+    /// <summary>Gets whether the client has a TLS certificate.</summary>
+    public bool HasCertificate { get; init; }
+
+    /// <summary>Gets what is called when the provider refuses a refresh token.</summary>
+    public Action? RefreshRefused { get; init; }
+
     /// <summary>Finds the token endpoint, unless the plan names it.</summary>
     public async Task DiscoverAsync(CancellationToken ct)
     {
         if (auth.TokenUrl is null)
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, Address);
-            var (endpoint, wantsSecretInBody) = (await SendAsync(request, SecretMask.None, ct)).ReadDiscovery(AuthorityOf(auth));
+            var document = await SendAsync(request, SecretMask.None, ct);
+
+            // A client with a secret may have its certificate only for the target.
+            var (endpoint, wantsSecretInBody) = document.ReadDiscovery(AuthorityOf(auth), HasCertificate && secret is null);
             (Address, _sendsSecretInBody) = (endpoint, _sendsSecretInBody || wantsSecretInBody);
         }
     }
@@ -49,6 +58,7 @@ internal sealed class OAuthClient(
             catch (TokenException e) when (used is not null && e.IsFinal)
             {
                 // The session is over, or the client may not refresh it.
+                RefreshRefused?.Invoke();
                 (var token, refresh) = await RequestAsync(account, refresh: null, isRenewal, ct);
                 return token;
             }

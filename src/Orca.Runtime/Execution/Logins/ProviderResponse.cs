@@ -32,10 +32,16 @@ internal sealed class ProviderResponse(Uri address, HttpStatusCode status, byte[
     public static string Show(Uri address) => $"{address.Scheme}://{address.Authority}{address.AbsolutePath}";
 
     /// <summary>Reads the token endpoint (OpenID Connect Discovery 1.0, section 4), and whether it wants the secret in the body.</summary>
-    public (Uri Endpoint, bool WantsSecretInBody) ReadDiscovery(string authority)
+    public (Uri Endpoint, bool WantsSecretInBody) ReadDiscovery(string authority, bool usesCertificate = false)
     {
         RequireObject("a discovery document");
-        if (!Uri.TryCreate(Text("token_endpoint"), UriKind.Absolute, out var endpoint) || endpoint.Scheme is not ("http" or "https"))
+
+        // RFC 8705, section 5.
+        var alias = usesCertificate && _json.TryGetProperty("mtls_endpoint_aliases", out var aliases)
+            ? IssuedToken.ReadText(aliases, "token_endpoint")
+            : null;
+        var text = alias ?? Text("token_endpoint");
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var endpoint) || endpoint.Scheme is not ("http" or "https"))
         {
             throw Returned("a discovery document without a valid token_endpoint", AddressAdvice);
         }

@@ -24,6 +24,7 @@ internal sealed class Token(Func<Task<IssuedToken>> fetch, TimeProvider clock, F
 
     private readonly Lock _lock = new();
     private volatile HeldToken? _current;
+    private HeldToken? _previous;
     private volatile TokenException? _failure;
     private TaskCompletionSource? _fetching;
     private ITimer? _timer;
@@ -31,12 +32,25 @@ internal sealed class Token(Func<Task<IssuedToken>> fetch, TimeProvider clock, F
     private long _nextAt = long.MinValue;
     private int _failures;
     private int _holders;
+    private bool _wasHeld;
 
     /// <summary>Gets the latest token, which may have expired, or null before the first.</summary>
     public HeldToken? Current => _current;
 
     /// <summary>Gets why the latest fetch has failed, or null.</summary>
     public string? Failure => _failure?.Message;
+
+    /// <summary>Gets whether its users have left, and nothing is worth keeping: no valid token, no refusal, and no pause.</summary>
+    public bool IsAbandoned
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _wasHeld && _holders == 0 && _fetching is null && !IsValid && clock.GetTimestamp() >= _nextAt;
+            }
+        }
+    }
 
     private bool IsValid => _current?.HasExpired(clock.GetTimestamp()) == false;
 
@@ -54,6 +68,7 @@ internal sealed class Token(Func<Task<IssuedToken>> fetch, TimeProvider clock, F
     {
         lock (_lock)
         {
+            _wasHeld = true;
             if (_holders++ > 0)
             {
                 return;
@@ -92,6 +107,20 @@ internal sealed class Token(Func<Task<IssuedToken>> fetch, TimeProvider clock, F
         if (!IsValid && _failure is { } failure)
         {
             throw new TokenException(failure.Message, failure.Fault) { Advice = failure.Advice };
+        }
+    }
+
+    /// <summary>Returns whether a request has a value of this token that hasn't expired.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="isReplaced">Whether Orca has asked for the successor of that value.</param>
+    public bool IsValidIn(HttpRequestMessage request, out bool isReplaced)
+    {
+        lock (_lock)
+        {
+            var isCurrent = _current?.IsIn(request) == true;
+            var sent = isCurrent ? _current : _previous;
+            isReplaced = !isCurrent || _fetching is not null;
+            return sent is not null && !sent.HasExpired(clock.GetTimestamp()) && (isCurrent || sent.IsIn(request));
         }
     }
 
@@ -153,6 +182,7 @@ internal sealed class Token(Func<Task<IssuedToken>> fetch, TimeProvider clock, F
     private void Keep(IssuedToken issued, long asked)
     {
         (_failure, _failures) = (null, 0);
+        _previous = _current;
         if (issued.Lifetime is not { } lifetime)
         {
             (_current, _nextAt) = (new(issued.Value, long.MaxValue), long.MaxValue);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Orca.Execution.Platform;
 using Orca.Execution.Streams;
 using Orca.Execution.Users;
@@ -44,7 +43,7 @@ internal sealed class RunState
     public Http.ServedAssets Assets { get; } = new();
 
     /// <summary>Gets the tokens that users share, by their source.</summary>
-    public ConcurrentDictionary<object, Logins.Token> Tokens { get; } = new();
+    public Logins.TokenCache Tokens { get; } = new();
 
     public LoadLease Lease { get; } = new();
 

@@ -45,7 +45,7 @@ internal static class FindingRules
     private static List<RunFinding> Apply(RunOutcome run, Judgement judged) =>
     [
         .. EndRules.DronesMustNotGiveUp(run),
-        .. TokenRules.TokensMustBeValid(run),
+        .. TokenRules.TokensMustBeValid(run, judged),
         .. ConnectionRules.ConnectionsShouldLast(run),
         .. StuckRules.FewUsersMayBeStuck(run, judged),
         .. FailureRules.FewIterationsMayFail(run, judged),

@@ -1,3 +1,4 @@
+using Orca.Plans;
 using Orca.Results.Facts;
 
 namespace Orca.Results.Findings;
@@ -30,7 +31,13 @@ internal static class Ranking
             }),
         ];
 
-        Advice? Unfollowed(Advice? advice) => run.Plan.IsOnce && advice?.Code == Advice.RunOnce ? advice.Rest : advice;
+        Advice? Unfollowed(Advice? advice) => advice?.Code switch
+        {
+            Advice.RunOnce when run.Plan.IsOnce => advice.Rest,
+            Advice.CheckLogin when run.Plan is { Kind: not TestKind.Code, Scenarios: [{ Http.Auth.Scheme: AuthScheme.OAuth2 }] } =>
+                TokenRules.CheckToken,
+            _ => advice,
+        };
     }
 
     // What failed a run must not hide behind an excused finding.

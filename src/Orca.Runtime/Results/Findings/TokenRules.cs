@@ -2,13 +2,20 @@ using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results.Facts;
 using Orca.Results.Text;
+using Orca.Results.Verdicts;
 
 namespace Orca.Results.Findings;
 
 /// <summary>The rules about bearer tokens.</summary>
 internal static class TokenRules
 {
-    public static IEnumerable<RunFinding> TokensMustBeValid(RunOutcome run)
+    /// <summary>The share of the 401s that must fall into renewals, so that those are named as their cause.</summary>
+    private const double NearlyAll = 0.9;
+
+    public static readonly Advice CheckToken =
+        new(Advice.CheckLogin, "Check that the token has the audience, issuer, scope, and rights that the target requires.");
+
+    public static IEnumerable<RunFinding> TokensMustBeValid(RunOutcome run, Judgement judged)
     {
         if (run.Judged.Swarm.Tokens is not { } tokens)
         {
@@ -32,10 +39,39 @@ internal static class TokenRules
         {
             yield return new ExpiredToken(tokens.Expired) { Mention = Mention.Lead, Advice = AdviseRenewal(tokens, run.Plan.Kind) };
         }
+
+        if (tokens.Refused > 0)
+        {
+            var areMost = 2 * tokens.Refused > run.Judged.Swarm.Requests.Sum(http => http.Failed);
+            var isCause = areMost && judged.Violations.Exists(IsOfFailures);
+            yield return ExplainRefusals(tokens) with { Mention = isCause ? Mention.Lead : Mention.None };
+        }
+
+        if (tokens.RefusedRefreshes > 0)
+        {
+            yield return new RefusedRefreshes(tokens.RefusedRefreshes);
+        }
     }
 
     public static IEnumerable<RunFinding> ProviderShouldUseTls(RunOutcome run) =>
         HttpAuth.FindWarnings(run.Plan).Select(text => new PlainFinding("provider-without-tls", Severity.Warning, text));
+
+    private static bool IsOfFailures(Violation violation) => violation is { Excuse: null }
+        and ({ Rule: Rule.IterationsFailed or Rule.RequestsRejected or Rule.RequestsFailedOnce or Rule.StartsFailed }
+            or { Planned: { CountsFailures: true } or { Statistic.Kind: StatisticKind.HttpErrors } });
+
+    private static RunFinding ExplainRefusals(TokenMeasurement tokens)
+    {
+        if (tokens.RefusedInRenewal < NearlyAll * tokens.Refused)
+        {
+            return new RefusedToken(tokens.Refused, tokens.Refusal) { Advice = CheckToken };
+        }
+
+        return new RevokedToken(tokens.RefusedInRenewal)
+        {
+            Advice = new("keep-old-token", "Have the provider keep the old token valid, or issue tokens for twice the length of the run."),
+        };
+    }
 
     private static Advice AdviseRenewal(TokenMeasurement tokens, TestKind kind) => new("renew-token", tokens switch
     {
@@ -62,6 +98,30 @@ internal sealed record FailedTokenRequests(long Failed, long Sent, string Why) :
     public override (string, double?)[] Values => [("failed", Failed), ("requests", Sent)];
 
     public override string Describe() => $"{Figures.Count(Failed)} of {Figures.Count(Sent, "request")} for a token failed. {Why}";
+}
+
+internal sealed record RefusedToken(long Refused, string? Why) : RunFinding("token-refused", Severity.Note)
+{
+    public override (string, double?)[] Values => [("refused", Refused)];
+
+    public override string Describe() => $"The target refused the token of {Figures.Count(Refused, "request")}"
+        + (Why is null ? "." : $": {PlainText.OneLine(Why).TrimEnd('.', ' ')}.");
+}
+
+internal sealed record RevokedToken(long Refused) : RunFinding("token-revoked", Severity.Note)
+{
+    public override (string, double?)[] Values => [("refused", Refused)];
+
+    public override string Describe() => $"The target refused {Figures.Count(Refused, "request")} whose token Orca was renewing, "
+        + "so a renewal probably revokes the old token.";
+}
+
+internal sealed record RefusedRefreshes(long Refused) : RunFinding("token-refresh-refused", Severity.Note)
+{
+    public override (string, double?)[] Values => [("refused", Refused)];
+
+    public override string Describe() =>
+        $"The identity provider refused {Figures.Count(Refused, "refresh token")}, so Orca sent the account's password instead.";
 }
 
 internal sealed record ExpiredToken(long Refused) : RunFinding("token-expired", Severity.Warning)

@@ -1,4 +1,6 @@
 using System.Net.Http.Json;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using Orca.Plans;
@@ -233,6 +235,90 @@ public sealed class TokenTests : IDisposable
         Assert.Equal((3, 0, 0), (provider.Asked.Count, run.Measured.ResponseOk.Max, run.Measured.Steps["orders"].Service.Max));
     }
 
+    [Fact]
+    public async Task UseAccount_ANewOneInEachIteration_ForgetsThoseWhoseTokensHaveExpired()
+    {
+        using var provider = new FakeProvider(_clock) { Lifetime = 5 };
+        List<WeakReference> passwords = [];
+
+        await using var run = await RunAsync(provider, Client, Load.Rate(10).For(seconds: 100), iterate: (user, ct) =>
+        {
+            var password = $"right{passwords.Count}";
+            passwords.Add(new(password));
+            user.UseAccount($"user{passwords.Count}", password);
+            return GetOrdersAsync(user, ct);
+        });
+
+        GC.Collect();
+        Assert.Equal(1000, provider.Served.Count(request => request.Status == 200));
+        Assert.InRange(passwords.Count(password => password.IsAlive), 0, 400);
+    }
+
+    [Fact]
+    public async Task UseAccount_AWrongPasswordAmongManyAccounts_IsStillSentOnlyOnce()
+    {
+        using var provider = new FakeProvider(_clock) { Lifetime = 5 };
+        var iteration = 0;
+
+        await using var run = await RunAsync(provider, Client, Load.Rate(10).For(seconds: 100), iterate: (user, ct) =>
+        {
+            var isWrong = iteration++ % 450 == 0;
+            user.UseAccount(isWrong ? "ann" : $"user{iteration}", isWrong ? "wrong" : "right");
+            return GetOrdersAsync(user, ct);
+        });
+
+        Assert.Single(provider.Asked, asked => asked.User == "ann");
+    }
+
+    // With brute-force detection, Keycloak refuses a login while another of the same account is under way.
+    [Fact]
+    public async Task SetUp_DronesThatShareAnAccount_LogInOneAfterTheOther()
+    {
+        using var provider = new FakeProvider(_clock) { Delay = TimeSpan.FromSeconds(0.3) };
+        var setting = CreateSetting(Client with { User = "ann", Password = "right" }, pace: 1) with { Drones = 3 };
+        var load = Load.Users(3).For(seconds: 1);
+        await using var first = new DrivenEngine(CreateTest(provider), setting, load);
+        await using var second = new DrivenEngine(CreateTest(provider), setting with { Rank = 1 }, load);
+        await using var third = new DrivenEngine(CreateTest(provider), setting with { Rank = 2 }, load);
+
+        var problems = await Task.WhenAll(SetUpAsync(first, seconds: 0), SetUpAsync(second, seconds: 0), SetUpAsync(third, seconds: 5));
+
+        Assert.All(problems, Assert.Null);
+        Assert.Equal(3, provider.Asked.Count);
+        Assert.All(provider.Asked.Zip(provider.Asked.Skip(1)), pair => Assert.InRange(pair.Second.At - pair.First.At, 0.3, 1));
+    }
+
+    [Theory]
+    [InlineData(null, "/mtls/token")]
+    [InlineData(Setting.SecretName, "/token")]
+    public async Task SetUp_ProviderWithAnEndpointForCertificates_UsesItForAClientWithoutASecret(string? secret, string path)
+    {
+        using var provider = new FakeProvider(_clock);
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=load", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(_clock.Start, _clock.Start.AddYears(100));
+        _folder.Write("client.pem", $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}");
+        var http = new HttpSettings { Auth = Client with { ClientSecretName = secret }, Certificate = "client.pem" };
+        var setting = CreateSetting(auth: null, pace: 1) with { Http = http };
+        await using var run = new DrivenEngine(CreateTest(provider), setting, Load.Users(1).For(seconds: 1));
+
+        Assert.Null(await SetUpAsync(run, seconds: 5));
+
+        Assert.Equal(path, Assert.Single(provider.Asked).Path);
+    }
+
+    [Fact]
+    public async Task SetUp_ProviderWithoutThePasswordGrant_PointsToItsLoginForm()
+    {
+        using var provider = new FakeProvider(_clock) { Trouble = _ => FakeProvider.Json(400, new { error = "unsupported_grant_type" }) };
+        await using var run = Create(provider, WithAccounts(3), [Load.Users(3).For(seconds: 1)]);
+
+        var problem = await SetUpAsync(run, seconds: 5);
+
+        Assert.Contains("fill in its login form", problem?.Advice);
+        Assert.Single(provider.Asked);
+    }
+
     private static async ValueTask GetOrdersAsync(VirtualUser user, CancellationToken ct) =>
         (await user.Http.GetAsync("/orders", ct)).Dispose();
 
@@ -254,19 +340,18 @@ public sealed class TokenTests : IDisposable
 
     private DrivenEngine Create(
         FakeProvider provider, HttpAuth auth, LoadStage[] load, int pace = 1,
-        Func<VirtualUser, CancellationToken, ValueTask>? iterate = null)
+        Func<VirtualUser, CancellationToken, ValueTask>? iterate = null) =>
+        new(CreateTest(provider, iterate), CreateSetting(auth, pace), load);
+
+    private static FakeLoadTest CreateTest(FakeProvider provider, Func<VirtualUser, CancellationToken, ValueTask>? iterate = null) => new()
     {
-        var test = new FakeLoadTest
+        SetUp = (context, _) =>
         {
-            SetUp = (context, _) =>
-            {
-                context.UseHttpTransport(provider);
-                return default;
-            },
-            Run = iterate ?? GetOrdersAsync,
-        };
-        return new(test, CreateSetting(auth, pace), load);
-    }
+            context.UseHttpTransport(provider);
+            return default;
+        },
+        Run = iterate ?? GetOrdersAsync,
+    };
 
     private Task<DrivenEngine> RunAsync(
         FakeProvider provider, HttpAuth auth, LoadStage load, int pace = 1,
