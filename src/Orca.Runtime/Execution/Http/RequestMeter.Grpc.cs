@@ -19,6 +19,27 @@ internal sealed partial class RequestMeter
     private bool AwaitsReply => !IsRecorded && IsGrpc && _hasWaitedForBody && !IsStream && !(Messages?.HasReply ?? Body!.Bytes > 0)
         && !user.Streams.HasListened && !_expected.ContainsGrpc(GrpcCancelled) && !_expected.ContainsGrpc(GrpcDeadlineExceeded);
 
+    /// <summary>Records a call that its client ended before any headers, if the call was sent, and the test expects that end.</summary>
+    private bool TryRecordExpectedEnd(Exception failure)
+    {
+        var wasSent = Messages is not null && _attempts > 0;
+        if (!wasSent || _response is not null || failure is not OperationCanceledException || IsInterrupted || !IsBeforeTimeout)
+        {
+            return false;
+        }
+
+        var hasDeadline = _request!.Headers.NonValidated.Contains("grpc-timeout");
+        var status = hasDeadline && _expected.ContainsGrpc(GrpcDeadlineExceeded) ? GrpcDeadlineExceeded : GrpcCancelled;
+        if (!_expected.ContainsGrpc(status))
+        {
+            return false;
+        }
+
+        var measured = Measure() with { Status = (int)HttpStatusCode.OK, GrpcStatus = status, Total = Elapsed };
+        Record(measured, GrpcStatus.Prefix + GrpcStatus.NameOf(status));
+        return true;
+    }
+
     // gRPC-Web has its trailers inside the body. Any other call that ends without a status counts as Unknown.
     private int? ReadGrpcStatus(bool isComplete) =>
         int.TryParse(GrpcHeader("grpc-status"), CultureInfo.InvariantCulture, out var code) ? GrpcStatus.Normalize(code)

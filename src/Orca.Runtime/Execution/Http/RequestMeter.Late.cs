@@ -20,9 +20,12 @@ internal sealed partial class RequestMeter
 
     private bool IsInterrupted => (user.IsCut && !user.IsStopping) || (IsLate && IsCanceledWithItsUser && !HadItsTime);
 
-    // The user's token may be a new one by now. A timer can fire a little early.
-    private bool IsCanceledWithItsUser => _clock.Now >= user.DismissedAt
-        && (http.Client.Timeout == Timeout.InfiniteTimeSpan || _clock.Duration(_clock.Now - _began) < 0.9 * http.Client.Timeout);
+    // The user's token may be a new one by now.
+    private bool IsCanceledWithItsUser => _clock.Now >= user.DismissedAt && IsBeforeTimeout;
+
+    // A timer can fire a little early.
+    private bool IsBeforeTimeout =>
+        http.Client.Timeout == Timeout.InfiniteTimeSpan || _clock.Duration(_clock.Now - _began) < 0.9 * http.Client.Timeout;
 
     /// <summary>Records a pending request that nobody waits for anymore. Its exchange may end meanwhile, on another thread.</summary>
     public void GiveUp()

@@ -236,7 +236,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         {
             RecordResponse(total: -1);
         }
-        else if (TryClaim() && !(_isCarrier && _ct.IsCancellationRequested) && !FallsBack(failure))
+        else if (TryClaim() && !(_isCarrier && _ct.IsCancellationRequested) && !FallsBack(failure) && !TryRecordExpectedEnd(failure))
         {
             var (kind, message) = hasMetClose ? (HttpMeasurement.KeepAlive, KeepAliveException.Explanation) : Explain(failure);
             var cause = _response is null ? ErrorKind.FindCause(failure) : ErrorFacts.AfterHeaders;

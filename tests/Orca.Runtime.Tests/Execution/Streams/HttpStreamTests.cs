@@ -322,6 +322,40 @@ public class HttpStreamTests
         Assert.Equal(errors.Length == 0, Results.RequestVerdictTests.Judge(measured, "shop http.errors == 0").Thresholds[0].Passed);
     }
 
+    [Theory]
+    [InlineData(true, "grpc:DeadlineExceeded", "")]
+    [InlineData(true, "grpc:NotFound", "TimeoutException×1")]
+    [InlineData(false, "grpc:Cancelled", "")]
+    [InlineData(false, "grpc:DeadlineExceeded", "TimeoutException×1")]
+    [Trait("Duration", "Slow")]
+    public async Task Grpc_ClientEndsACallBeforeTheHeaders_FailsUnlessThatIsExpected(bool hasDeadline, string expected, string errors)
+    {
+        using var arrived = new CancellationTokenSource();
+        await using var server = await KestrelAsync(
+            async context =>
+            {
+                await arrived.CancelAsync();
+                await Task.WhenAny(Task.Delay(Timeout.Infinite, context.RequestAborted));
+            },
+            listen => listen.Protocols = HttpProtocols.Http2);
+
+        var measured = await PassAsync(server.Address(), async (user, _) =>
+        {
+            user.Expect(expected);
+            var invoker = GrpcChannel.ForAddress(user.Context.Target!, new() { HttpHandler = user.HttpHandler }).CreateCallInvoker();
+            var options = hasDeadline
+                ? new CallOptions(deadline: TimeProvider.System.GetUtcNow().UtcDateTime.AddSeconds(4))
+                : new CallOptions(cancellationToken: arrived.Token);
+            var method = new Method<byte[], byte[]>(MethodType.Unary, "shop.Cart", "Get", Bytes, Bytes);
+            await Assert.ThrowsAsync<RpcException>(() => invoker.AsyncUnaryCall(method, null, options, []).ResponseAsync);
+        });
+
+        var http = measured.Endpoints["POST /shop.Cart/Get"].Http;
+        Assert.Equal(1, http.Total.Count);
+        Assert.Equal(errors, http.Errors.Text());
+        Assert.Equal(errors.Length == 0, Results.RequestVerdictTests.Judge(measured, "shop http.errors == 0").ExitCode == 0);
+    }
+
     private static AsyncDuplexStreamingCall<byte[], byte[]> Call(VirtualUser user, CancellationToken ct) =>
         GrpcChannel.ForAddress(user.Context.Target!, new() { HttpHandler = user.HttpHandler }).CreateCallInvoker()
             .AsyncDuplexStreamingCall(Watch, null, new(cancellationToken: ct));
