@@ -77,6 +77,7 @@ public sealed class SkippedLibraryTests
 
         Assert.Equal(1, plain.Report!.Totals.Failed);
         Assert.Contains("Turbo", Assert.Single(plain.Report.Remarks, remark => remark.Code == "library-skipped").Text);
+        Assert.Matches("returned 406.*Turbo.*http.libraries", plain.Report.Sentence.ToString());
     }
 
     [Fact]

@@ -17,8 +17,9 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
 
     public RunSentence Write() => findings is [{ IsReason: true } first, .. var others] ? WriteReason(first, others) : WritePassed();
 
-    private static string? DescribeAsides(IEnumerable<RunFinding> others) =>
-        Join([.. others.Where(one => one.Mention == Mention.Aside).DistinctBy(one => (one.Code, one.Topic)).Select(one => one.Describe())]);
+    private static string? DescribeAsides(IEnumerable<RunFinding> others) => Join([.. others
+        .Where(one => one.Mention is Mention.Aside or Mention.AsideWithAdvice).DistinctBy(one => (one.Code, one.Topic))
+        .Select(one => Join(one.Describe(), one.Mention == Mention.AsideWithAdvice ? one.Advice?.Text : null))]);
 
     private RunSentence Advise(RunSentence sentence, Advice? advice) =>
         sentence with { Advice = advice?.For(run.Plan.Kind).Text, AdviceCode = advice?.Code };

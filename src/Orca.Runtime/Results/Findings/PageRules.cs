@@ -45,7 +45,7 @@ internal static class PageRules
         {
             yield return new PlainFinding("library-skipped", Severity.Warning, SentencesOf(libraries))
             {
-                Mention = Mention.Aside,
+                Mention = Mention.AsideWithAdvice,
                 Advice = new("libraries", "To send what your users' browsers send, add --set http.libraries=true, or set it in the plan."),
             };
         }

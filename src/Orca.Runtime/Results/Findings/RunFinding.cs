@@ -123,6 +123,9 @@ internal enum Mention
     /// <summary>At its end, whatever the verdict.</summary>
     Aside,
 
+    /// <summary>The same, with its advice, because it may be why the run failed.</summary>
+    AsideWithAdvice,
+
     /// <summary>Beside the reason why the run failed, and before it if that is a threshold.</summary>
     Context,
 
