@@ -10,7 +10,6 @@ using Orca.Hosting.Leaders;
 using Orca.Hosting.Live;
 using Orca.Hosting.Series;
 using Orca.Results;
-using Orca.Runs;
 using Orca.Swarm.Redis;
 
 namespace Orca.Hosting.Commands;
@@ -22,7 +21,7 @@ internal static class CommandHost
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
 
-        // By default, a server that doesn't answer is reported within five seconds.
+        // By default, a server that takes no connection is reported within five seconds.
         builder.Configuration.AddInMemoryCollection([new($"{RedisOptions.Section}:{nameof(RedisOptions.ConnectTimeout)}", "00:00:04")]).AddEnvironmentVariables();
         ConsoleLogging.Configure(builder.Logging, lowest, isOnce);
         return builder;
@@ -137,11 +136,9 @@ internal static class CommandHost
     /// <summary>Checks that the Redis server answers. Returns a problem that names it, or null. The host reports invalid options.</summary>
     public static async Task<Problem?> ReachAsync(ParseResult parsed, CancellationToken ct)
     {
-        using var host = BuildObserver(parsed);
         try
         {
-            await using var connector = host.Services.GetRequiredService<ISwarmConnector>();
-            return await new SwarmOverview(connector.Store, connector.GetNames("default")).ReachAsync(ct).ConfigureAwait(false);
+            return await RedisCheck.RunAsync(() => BuildObserver(parsed), ct).ConfigureAwait(false);
         }
         catch (Exception e) when (OptionsCheck.GetProblems(e).Length > 0)
         {
