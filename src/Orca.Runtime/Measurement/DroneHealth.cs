@@ -37,6 +37,9 @@ internal sealed record DroneHealth
     /// <summary>Gets for how long threads that run users were blocked, measured every 20 ms; zero from drones before 2.2.</summary>
     public TimeSpan Blocked { get; init; }
 
+    /// <summary>Gets for how long the process didn't run at all, in pauses of a second or more; zero from drones before 2.6.</summary>
+    public TimeSpan Suspended { get; init; }
+
     /// <summary>Gets the share of its processors that the process used, 0 to 1.</summary>
     public double ProcessorShare => Elapsed > TimeSpan.Zero && Processors > 0 ? Processor / Elapsed / Allowed : 0;
 
@@ -52,6 +55,7 @@ internal sealed record DroneHealth
         MachineTotal = Counts.Since(MachineTotal, earlier.MachineTotal),
         GcPause = Counts.Since(GcPause, earlier.GcPause),
         Blocked = Counts.Since(Blocked, earlier.Blocked),
+        Suspended = Counts.Since(Suspended, earlier.Suspended),
         SchedulingDelay = SchedulingDelay.Since(earlier.SchedulingDelay),
     };
 }

@@ -13,6 +13,7 @@ internal sealed class DroneHealthProbe
     private readonly Histogram _delays;
     private readonly SchedulingProbe _probe;
     private readonly BlockedThreadProbe _blocked;
+    private readonly SuspensionProbe _suspension;
     private readonly Func<int>? _countOccupied;
     private readonly Lock _readingMachine = new();
     private readonly long _started;
@@ -31,6 +32,7 @@ internal sealed class DroneHealthProbe
     {
         (_clock, _countOccupied) = (clock, countOccupied);
         _blocked = new(Environment.ProcessorCount, clock, () => Environment.CpuUsage.TotalTime);
+        _suspension = new(clock, () => Environment.CpuUsage.TotalTime);
         _delays = new(precision);
         _probe = new(_delays, Period, clock, queue);
         (_processor, _gcPause, _machine) = (Environment.CpuUsage.TotalTime, GC.GetTotalPauseDuration(), ReadMachine());
@@ -45,6 +47,7 @@ internal sealed class DroneHealthProbe
         if (now >= _due)
         {
             _blocked.Probe(now, _countOccupied?.Invoke() ?? 0);
+            _suspension.Probe(now);
             _probe.Queue(due: _due + (period / 2));
             _due += period * (1 + ((now - _due) / period));
         }
@@ -70,6 +73,7 @@ internal sealed class DroneHealthProbe
             WorkingSet = Environment.WorkingSet,
             SchedulingDelay = delays,
             Blocked = _blocked.Count * Period,
+            Suspended = _suspension.Total,
         };
     }
 

@@ -29,6 +29,8 @@ internal sealed class RunMembership
     private bool _leaves;
     private long _aliveAt;
     private long? _inTouch;
+    private long _aliveSentAt;
+    private long _inTouchSentAt;
     private bool _wasUnanswered;
     private long _trustedFrom = long.MinValue;
     private long _leader;
@@ -64,7 +66,7 @@ internal sealed class RunMembership
         Clock = new(options.Clock);
         Changed = new(options.Clock);
         _beatNow = new(options.Clock);
-        _aliveAt = _leaderSeen = options.Clock.GetTimestamp();
+        _aliveAt = _aliveSentAt = _leaderSeen = options.Clock.GetTimestamp();
     }
 
     public string Name { get; }
@@ -128,7 +130,7 @@ internal sealed class RunMembership
                 Changed.Set();
             }
 
-            await _beatNow.WaitAsync(RunTimings.HeartbeatPeriod, ct);
+            await _beatNow.WaitAsync(GetPause(), ct);
         }
     });
 
@@ -319,6 +321,7 @@ internal sealed class RunMembership
         Register own;
         Register[] move;
         long alive;
+        long aliveSent;
         lock (_lock)
         {
             // While a test loads, its process sends the heartbeats, and the drone passes them on. So if that process stands still, this register does too.
@@ -326,6 +329,7 @@ internal sealed class RunMembership
             if (heartbeat.Timestamp > _aliveAt)
             {
                 _aliveAt = heartbeat.Timestamp;
+                _aliveSentAt = sent;
                 _version++;
             }
 
@@ -345,6 +349,7 @@ internal sealed class RunMembership
                 BlocksDoneAt = blocksDone is null ? null : _run.Version,
             };
             (own, alive) = (new(Name, _version, SwarmJson.Write(_own)), _aliveAt);
+            aliveSent = _aliveSentAt;
             move = _own.MovesTo is null ? [] : [own with { Name = MemberRecord.MovePrefix + Name }];
         }
 
@@ -375,7 +380,7 @@ internal sealed class RunMembership
         }
         else if (reply.Run == _run.Version || await FollowAsync(ct))
         {
-            ExtendLease(alive);
+            ExtendLease(alive, aliveSent);
         }
 
         return true;
@@ -383,12 +388,12 @@ internal sealed class RunMembership
 
     // The right to load counts from when the heartbeat was sent, and only with the latest run document. If it has ended, the drone may have been
     // declared lost. So it begins again only after a while in touch: by then, if the store has lost that document, another member has restored it.
-    private void ExtendLease(long alive)
+    private void ExtendLease(long alive, long aliveSent)
     {
         lock (_lock)
         {
             var now = _options.Clock.GetTimestamp();
-            if (_inTouch is { } inTouch && _options.Clock.GetElapsedTime(inTouch, now) > RunTimings.LoadLease)
+            if (_options.Store.CanLoseData && MayBeLostLocked(now))
             {
                 _trustedFrom = now + ToUnits(RunTimings.Distrust);
             }
@@ -396,6 +401,7 @@ internal sealed class RunMembership
             NoteOutageLocked(now);
             _wasUnanswered = false;
             _inTouch = Math.Max(_inTouch ?? alive, alive);
+            _inTouchSentAt = Math.Max(_inTouchSentAt, aliveSent);
             if (_isLoading && MayLoad && now >= _trustedFrom)
             {
                 _worker!.Synchronize(Clock.GetTimestamp(_startTime), Clock.ErrorNow);
@@ -403,6 +409,17 @@ internal sealed class RunMembership
             }
         }
     }
+
+    // If the store took all heartbeats, the leader counts the silence from when the last new one was sent, at the earliest.
+    private bool MayBeLostLocked(long now) => _inTouch is { } inTouch && _options.Clock.GetElapsedTime(inTouch, now) > RunTimings.LoadLease
+        && (_wasUnanswered || _options.Clock.GetElapsedTime(_inTouchSentAt, now) >= RunTimings.LostAfter);
+
+    // While the test's process stands still, its return must reach the store before the leader gives this drone up.
+    private TimeSpan GetPause() =>
+        _options.Clock.GetElapsedTime(Interlocked.Read(ref _aliveSentAt)) is var silence
+        && silence > RunTimings.DisconnectedAfter && silence < RunTimings.LostAfter
+            ? RunTimings.HeartbeatPeriod / 5
+            : RunTimings.HeartbeatPeriod;
 
     // A lease also ends if this process or the test's stands still. Only with unanswered heartbeats is the store the cause.
     private void NoteOutageLocked(long now)

@@ -7,6 +7,9 @@ namespace Orca.Swarm;
 /// </remarks>
 internal interface ISwarmStore
 {
+    /// <summary>Gets whether the store can forget a write, as Redis does in a restart or a failover.</summary>
+    bool CanLoseData => true;
+
     /// <summary>In one step: writes the registers that are later than the stored ones, but only if all guards still have their version.</summary>
     /// <param name="hash">The name of the hash. It expires 24 hours after the last write.</param>
     /// <param name="registers">The registers. One with an empty value removes the stored one.</param>

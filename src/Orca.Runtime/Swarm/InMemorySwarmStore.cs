@@ -9,6 +9,8 @@ internal sealed class InMemorySwarmStore(TimeProvider clock) : ISwarmStore
     private readonly Dictionary<string, Dictionary<string, Register>> _hashes = new(StringComparer.Ordinal);
     private readonly List<Listener> _listeners = [];
 
+    public bool CanLoseData => false;
+
     public ValueTask<Outcome<StoreReply>> PutAsync(string hash, Register[] registers, (string Name, long Version)[] guards, string? channel, CancellationToken ct)
     {
         lock (_lock)

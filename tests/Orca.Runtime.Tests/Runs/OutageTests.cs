@@ -177,6 +177,25 @@ public sealed class OutageTests
         Assert.InRange(missed, 2, 7.5);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(0.1)]
+    [InlineData(0.2)]
+    [InlineData(0.3)]
+    [InlineData(0.4)]
+    [Trait("Duration", "Slow")]
+    public async Task TestsProcess_WakesBeforeItCanBeLost_ResumesAtOnce(double later)
+    {
+        Wait(later);
+        _swarm.Workers.StandingStill.Add("drone-2");
+        Wait(3.85);
+        _swarm.Workers.StandingStill.Clear();
+
+        await EndAsync();
+
+        Assert.InRange((3_000 - _swarm.Workers.Starts.Count) / (100 / 3.0), 2, 4.1);
+    }
+
     [Fact]
     public async Task Resume_AfterTheDronesLeftAndTheClockOfRedisWentBack_ReportsTheWholeRun()
     {

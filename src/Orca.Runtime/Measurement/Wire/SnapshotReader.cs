@@ -172,6 +172,7 @@ internal sealed class SnapshotReader
         var (processor, elapsed, processors, gcPause, workingSet, precision, machineBusy, machineTotal) = (0L, 0L, 0, 0L, 0L, 0, 0L, 0L);
         Histogram? delay = null;
         var (quota, blocked) = (0.0, 0L);
+        var suspended = 0L;
         while (!Failed && fields.Next())
         {
             switch (fields.Field)
@@ -187,6 +188,7 @@ internal sealed class SnapshotReader
                 case SnapshotFields.OfHealth.MachineTotal: machineTotal = fields.Count(MostTicks); break;
                 case SnapshotFields.OfHealth.Quota: quota = fields.Count(int.MaxValue) / 1e3; break;
                 case SnapshotFields.OfHealth.Blocked: blocked = fields.Count(MostTicks); break;
+                case SnapshotFields.OfHealth.Suspended: suspended = fields.Count(MostTicks); break;
             }
         }
 
@@ -200,6 +202,7 @@ internal sealed class SnapshotReader
                 Processors = processors,
                 Quota = quota,
                 Blocked = new(blocked),
+                Suspended = new(suspended),
                 GcPause = new(gcPause),
                 WorkingSet = workingSet,
                 MachineBusy = new(machineBusy),

@@ -123,6 +123,7 @@ internal sealed class SnapshotWriter : IDisposable
         Body.Number(SnapshotFields.OfHealth.MachineTotal, health.MachineTotal.Ticks);
         Body.Number(SnapshotFields.OfHealth.Quota, (long)Math.Round(health.Quota * 1e3));
         Body.Number(SnapshotFields.OfHealth.Blocked, health.Blocked.Ticks);
+        Body.Number(SnapshotFields.OfHealth.Suspended, health.Suspended.Ticks);
         Body.End(start);
     }
 

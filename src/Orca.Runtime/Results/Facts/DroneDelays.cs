@@ -90,6 +90,21 @@ internal sealed class DroneDelays
     /// <summary>Explains why the drones didn't keep up with the work of all scenarios, and what to do about it.</summary>
     public (string What, Advice Advice) Diagnose(ScenarioMeasurement work)
     {
+        var longest = _members.MaxBy(member => member.Newest!.Health.Suspended);
+        var time = longest?.Newest!.Health.Suspended ?? TimeSpan.Zero;
+        if (time == TimeSpan.Zero || _members.Any(member => member.BusiestShare >= BusyMachine || HadBlockedThreads(member)))
+        {
+            return DiagnoseLoad(work);
+        }
+
+        var who = _run.IsLocal ? "Orca's process" : $"The test process of drone {longest!.Key.Drone}";
+        return (
+            $"{who} stood still for {Figures.Time(time.TotalMilliseconds)}.",
+            new("keep-awake", "It was probably suspended, as by Ctrl+Z, a debugger, or a paused machine. Run again."));
+    }
+
+    private (string What, Advice Advice) DiagnoseLoad(ScenarioMeasurement work)
+    {
         if (_members.MaxBy(member => member.BusiestShare) is { BusiestShare: >= BusyMachine, Newest.Health: var full } fullest)
         {
             var processors = full.Allowed == 1 ? "one CPU" : $"{Figures.Number(full.Allowed)} CPUs";
