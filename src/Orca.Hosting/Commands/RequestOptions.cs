@@ -30,6 +30,12 @@ internal static class RequestOptions
         "Repeats the request of --login that gave the token, before that expires.",
         (options, _) => options.Set["http.renewLogin"] = "true");
 
-    public static readonly CommandOption[] ForFile = [Only, Login, RenewLogin];
-    public static readonly CommandOption[] All = [Method, Header, Body, .. ForFile];
+    public static readonly CommandOption Data = new(
+        "--data", "file", "A CSV or JSON file whose columns are variables of a .http file. Each iteration takes a row. Can be repeated.");
+
+    public static readonly CommandOption FailOnGraphQlErrors = new(
+        "--fail-on-graphql-errors", null, "Fails a step whose GraphQL response has errors. Default: only a warning.");
+
+    public static readonly CommandOption[] ForFile = [Only, Login, RenewLogin, Data];
+    public static readonly CommandOption[] All = [Method, Header, Body, .. ForFile, FailOnGraphQlErrors];
 }

@@ -19,6 +19,9 @@ internal sealed class HttpFile(string file)
     /// <summary>Gets the file that each user sends at its start. Default: none.</summary>
     public string? Login { get; init; }
 
+    /// <summary>Gets the files whose columns are variables. Default: none.</summary>
+    public IReadOnlyList<string> Data { get; init; } = [];
+
     /// <summary>Gets what translates response handlers. Default: they are rejected.</summary>
     public HandlerTranslator? Translator { get; init; }
 
@@ -61,7 +64,8 @@ internal sealed class HttpFile(string file)
         HashSet<HttpBlock> wanted = [.. blocks.Where(block => block.Document != main), .. Choose([.. main.Requests])];
 
         // 1. A request only needs earlier ones, so reading from the end finds them all, and the values that they must keep.
-        var variables = new HttpVariables(environment, parameters);
+        var data = new RequestData(Data);
+        var variables = new HttpVariables(environment, parameters, data);
         Dictionary<HttpBlock, RequestTemplate> requests = [];
         for (var i = blocks.Count - 1; i >= 0; i--)
         {
@@ -72,13 +76,18 @@ internal sealed class HttpFile(string file)
             }
         }
 
+        if (data.Fault is { } fault)
+        {
+            return new Problem(fault.Message);
+        }
+
         // 2. The file's own requests go first, because the first one names the target.
         List<HttpBlock> sent = [.. blocks.Where(wanted.Contains).OrderBy(block => block.Document != main)];
         var list = new RequestList();
         foreach (var block in sent.Where(block => block.Problems.Count == 0))
         {
             var request = requests[block].ChangeParts(parts => parts.Select(Renumber)) with { IsLogin = block.Document != main };
-            block.Try(block.Lines[0].Number, () => list.Add(request, block.Connection));
+            block.Try(block.Lines[0].Number, () => list.Add(ColumnEncoding.Apply(request), block.Connection));
         }
 
         // 3. Report what is wrong with those that are sent.
@@ -89,6 +98,7 @@ internal sealed class HttpFile(string file)
             return problems;
         }
 
+        list.Columns = data.Collect(list.Requests, isPartial: Only.Count > 0);
         return Only.Count == 0 && parameters.Keys.Except(variables.Used).FirstOrDefault() is { } unused
             ? throw new FormatException($"No request uses a variable '{unused}'. Correct the name after --param.")
             : list;

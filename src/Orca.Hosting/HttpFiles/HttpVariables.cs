@@ -5,8 +5,8 @@ using Orca.Plans;
 namespace Orca.Hosting.HttpFiles;
 
 /// <summary>Resolves the <c>{{placeholders}}</c> of a .http file, one request after the other.</summary>
-/// <remarks>Parameters win over the values of handlers, these over the file's variables, and these over the environment.</remarks>
-internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOnlyDictionary<string, string> parameters)
+/// <remarks>Parameters win over the values of handlers, then follow data files, the file's variables, and the environment.</remarks>
+internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOnlyDictionary<string, string> parameters, RequestData data)
 {
     private const int MaxDepth = 20;
     private const int MaxPlaceholders = 10_000;
@@ -213,13 +213,18 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
         }
 
         var fallback = value is null ? null : ExpandVariable(name, value, line, depth);
-        var isFixed = fallback?.TrueForAll(part => part.Kind == PartKind.Text) == true;
+        var isFixed = fallback?.TrueForAll(part => part.Kind is PartKind.Text or PartKind.Column) == true;
         return [new(PartKind.Captured, name) { Fallback = isFixed ? [.. fallback!] : null }];
     }
 
     // A variable can be defined again further down, and be used above its only definition.
     private RequestPart? FindDefinition(string name, int line)
     {
+        if (data.Has(name))
+        {
+            return new(PartKind.Column, name);
+        }
+
         var values = _block.Document.Variables[name];
         return values.LastOrDefault(value => value.Number < line, values.FirstOrDefault()).Text is { } text
             ? new(PartKind.Text, text)
@@ -228,7 +233,7 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
 
     private List<RequestPart> ExpandVariable(string name, RequestPart value, int line, int depth)
     {
-        var parts = ExpandValue(value.Text, name, line, depth);
+        var parts = value.Kind == PartKind.Column ? [value] : ExpandValue(value.Text, name, line, depth);
         return value.Secret is null && !Credentials.IsName(name) ? parts : [.. RequestParts.Join([.. parts]).Select(Hide)];
 
         RequestPart Hide(RequestPart part) =>
@@ -245,6 +250,11 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
         if (_block.Document.Requests.Any(block => block.Sets.ContainsKey(name)))
         {
             return "A handler sets it only after this request. Move its request up, or pass a value with --param.";
+        }
+
+        if (data.Names is { } files)
+        {
+            return $"Name a column of {files} so in its header, or write a line such as '@name = value'.";
         }
 
         var names = _block.Document.Variables.Select(variable => variable.Key);

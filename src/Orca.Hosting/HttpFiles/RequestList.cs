@@ -32,6 +32,9 @@ internal sealed partial class RequestList
     /// <summary>Gets the password of the client certificate, or null.</summary>
     public string? CertificatePassword { get; private set; }
 
+    /// <summary>Gets or sets the columns of data files that the requests use, or null.</summary>
+    public Dictionary<string, DataColumn>? Columns { get; set; }
+
     /// <summary>Gets what Orca has chosen for the user, in sentences.</summary>
     public List<string> Notes { get; } = [];
 
@@ -83,7 +86,8 @@ internal sealed partial class RequestList
         var uses = request.GetParts().ToLookup(part => part.Shared);
         request = request.ChangeParts(
             parts => Join(parts).Select(part => uses[part.Shared].Count() > 1 ? part : part with { Shared = 0 }));
-        _requests.Add(request with { Name = names.First(free => !taken.Contains(free)) });
+        var isGraphQl = request.IsGraphQl || path.TrimEnd('/').EndsWith("/graphql", StringComparison.OrdinalIgnoreCase);
+        _requests.Add(request with { Name = names.First(free => !taken.Contains(free)), IsGraphQl = isGraphQl });
         if (request.Name.Length > 0)
         {
             Titles.Add(_requests[^1].Name);

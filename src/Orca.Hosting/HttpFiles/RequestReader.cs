@@ -82,7 +82,7 @@ internal sealed partial class RequestReader(HttpBlock block, HttpVariables varia
         }
 
         var method = request.Method == "GRAPHQL" ? "POST" : request.Method;
-        return request with { Method = method, Headers = AddGiven(headers), Body = [.. body.ReadGraphQl()] };
+        return request with { Method = method, Headers = AddGiven(headers), Body = [.. body.ReadGraphQl()], IsGraphQl = true };
     }
 
     // A log-in with a challenge is a setting. A given header replaces it, as any other.

@@ -30,7 +30,7 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
 
     private PreparedRun Finish(PreparedRun prepared) => prepared with
     {
-        Plan = prepared.Plan with { Warnings = [.. Plan.Warnings.Union(prepared.Plan.Warnings)] },
+        Plan = prepared.Plan with { Warnings = [.. Plan.Warnings.Union(prepared.Plan.Warnings)], IgnoredInput = Plan.IgnoredInput },
         Stop = Lifecycle?.Stop,
         TearDown = Lifecycle is null ? null : Lifecycle.TearDownAsync,
     };

@@ -24,12 +24,15 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
     /// <summary>Gets layers that only warn of what this run leaves unused.</summary>
     private PlanLayer[] Unused { get; init; } = [];
 
+    private bool FailsOnGraphQlErrors { get; init; }
+
     /// <summary>Returns a problem if an option means nothing for a kind of source.</summary>
     public static Problem? CheckOptions(RunSourceKind kind, ParseResult parsed)
     {
         if (kind != RunSourceKind.HttpFile && ForFile.FirstOrDefault(parsed.Has) is { } misplaced)
         {
-            return new($"'{misplaced.Name}' needs a .http file. Leave it out.");
+            var advice = misplaced == Data && kind == RunSourceKind.Url ? "To send a body, use --body." : "Leave it out.";
+            return new($"'{misplaced.Name}' needs a .http file. {advice}");
         }
 
         (CommandOption[] unfit, var why) = kind switch
@@ -51,14 +54,24 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
                 return ReadUrl(source.Name, headers, parsed);
             }
 
-            var file = new HttpFile(source.Name) { Only = [.. parsed.GetAll(Only)], Login = parsed.Get(Login), Translator = translator };
+            var file = new HttpFile(source.Name)
+            {
+                Only = [.. parsed.GetAll(Only)],
+                Login = parsed.Get(Login),
+                Data = [.. parsed.GetAll(Data)],
+                Translator = translator,
+            };
             var read = ReadFile(file, parsed.Get(RunOptions.Environment), parsed.GetAll(RunOptions.Param), headers);
             if (read.TryGet(out var run, out _))
             {
                 run.List.Notes.ForEach(Console.Error.WriteLine);
                 var folder = Path.GetDirectoryName(Path.GetFullPath(source.Name))!;
                 string[] plans = ["orca.json", $"orca.{parsed.Get(RunOptions.Environment)}.json"];
-                return run with { Unused = [.. plans.SelectMany(plan => PlanLayer.WarnOfUnused(folder, plan, "Use --threshold."))] };
+                return run with
+                {
+                    Unused = [.. plans.SelectMany(plan => PlanLayer.WarnOfUnused(folder, plan, "Use --threshold."))],
+                    FailsOnGraphQlErrors = parsed.Has(FailOnGraphQlErrors),
+                };
             }
 
             return read;
@@ -89,8 +102,8 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             return null;
         }
 
-        var request = RequestParameters.Write([List.Requests[0] with { Url = [new(PartKind.Text, address.PathAndQuery)] }]);
-        var others = plan.Parameters.RemoveRange(RequestParameters.Write([.. List.Requests]).Select(parameter => parameter.Key));
+        var request = Write([List.Requests[0] with { Url = [new(PartKind.Text, address.PathAndQuery)] }]);
+        var others = plan.Parameters.RemoveRange(Write([.. List.Requests]).Select(parameter => parameter.Key));
         return plan with { Target = new(address, "/"), Parameters = others.SetItems(request.Select(parameter => KeyValuePair.Create(parameter.Key, new ParameterValue(parameter.Value)))) };
     }
 
@@ -123,7 +136,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             .Where(piece => piece.Length is > 0 and <= PlanLimits.MaxTextLength).Distinct().Take(PlanLimits.MaxParameters / 8);
         List<(string Key, string Value)> parameters =
         [
-            .. RequestParameters.Write([.. List.Requests]),
+            .. Write([.. List.Requests]),
             .. SourceParameters.Write(IsUrl ? TestKind.Url : TestKind.HttpFile, List.Titles),
             .. pieces.Select((piece, i) => ($"{Redaction.PrivatePrefix}{i}-path-secret", piece)),
         ];
@@ -143,6 +156,9 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         return FindProblem(plan) is { } problem ? problem : plan with { Package = new(BuiltInPackage.Id, OrcaVersion.Number) };
     }
 
+    private IEnumerable<(string Key, string Value)> Write(RequestTemplate[] requests) =>
+        RequestParameters.Write(requests, List.Columns, FailsOnGraphQlErrors);
+
     private Problem? FindProblem(RunPlan plan) => plan.Scenarios[0].Http switch
     {
         { Auth: { User: null, Accounts: null, Scheme: not AuthScheme.OAuth2 } } when IsUrl =>
@@ -151,6 +167,11 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             new("'--renew-login' finds no token: no request sends a value from --login in a header.")
             {
                 Advice = "Add --login login.http, and a header such as 'Authorization: Bearer {{login.response.body.$.accessToken}}'.",
+            },
+        _ when FailsOnGraphQlErrors && !List.Requests.Any(request => request.IsGraphQl) =>
+            new($"'{FailOnGraphQlErrors.Name}' finds no GraphQL request.")
+            {
+                Advice = "If its path doesn't end with /graphql, write it in a .http file as 'GRAPHQL address'.",
             },
         _ when plan.Target is not { Scheme: "http" or "https" } =>
             new("The first request has no HTTP server.") { Advice = "Write its whole address, or add --target https://localhost:5001." },
@@ -212,6 +233,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         list.Add(new("", parsed.Get(Method)?.ToUpperInvariant() ?? (body is null ? "GET" : "POST"), [new(PartKind.Text, url)], headers, body is null ? [] : [body]));
         return new(new Uri(list.Target!).Host, list, IsUrl: true)
         {
+            FailsOnGraphQlErrors = parsed.Has(FailOnGraphQlErrors),
             Unused = Variable().IsMatch($"{url} {parsed.Get(Body)} {string.Join(' ', parsed.GetAll(Header))}")
                 ? [new("command line", "{}") { Warning = "A run of a URL sends {{…}} as it is. To fill in variables, use a .http file." }]
                 : [],

@@ -233,6 +233,16 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
+    public void GraphQlError(string step, string message)
+    {
+        lock (_lock)
+        {
+            var errors = _work.GraphQlErrors.GetOrAdd(texts.Steps.NameOf(texts.Steps.NumberOf(step)), static () => new(0, null));
+            errors.Count++;
+            errors.Sample ??= NameTable.Shorten(mask(message), ErrorSamples.MaxCharacters);
+        }
+    }
+
     /// <summary>Records that a user has lost its connection.</summary>
     public void ConnectionLost(TimeSpan runTime, string reason, bool isByTest) => Listening(users =>
     {

@@ -125,7 +125,8 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Part(52, static set => ref set.Listening)
         .Part(55, static set => ref set.Rejected)
         .Part(56, static set => ref set.Pages)
-        .Part(60, static set => ref set.Tokens);
+        .Part(60, static set => ref set.Tokens)
+        .Parts(61, static set => set.GraphQlErrors);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()
@@ -139,6 +140,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     /// <summary>The errors of iterations, by kind.</summary>
     public Dictionary<string, ErrorCount> Errors { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>The responses with GraphQL errors that failed nothing, by step. Drones before 2.6 send none.</summary>
+    public Dictionary<string, ErrorCount> GraphQlErrors { get; init; } = new(StringComparer.Ordinal);
 
     /// <summary>The failed iterations that aren't <see cref="Covered"/>, by the kind of their first such failure.</summary>
     public Dictionary<string, ErrorCount> Uncovered { get; init; } = new(StringComparer.Ordinal);

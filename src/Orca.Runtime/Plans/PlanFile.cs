@@ -42,10 +42,10 @@ internal static class PlanFile
             return problems.ToImmutable();
         }
 
-        var ofLayers = layers.Select(layer => layer.Warning).OfType<string>().ToImmutableArray();
+        var ofLayers = layers.Select(layer => layer.Warning).OfType<string>().ToList();
         return new PlanReader(new PlanSection(merged, "", problems), options).Read().TryGet(out var plan, out var invalid)
             ? ScenarioChoice.Keep(
-                plan with { Warnings = ofLayers.IsEmpty ? warnings.Find(plan) : ofLayers.AddRange(warnings.Find(plan)) },
+                plan with { Warnings = warnings.Find(plan), IgnoredInput = ofLayers.Count > 0 ? string.Join(' ', ofLayers) : null },
                 [.. layers.SelectMany(layer => layer.OnlyScenarios)])
             : invalid;
     }

@@ -99,6 +99,9 @@ public sealed record RunPlan
     /// <summary>Gets what the user gave that has no effect, such as a threshold that an environment replaced.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <summary>Gets the sentences about files and variables that the run ignores, or null. The result begins with them.</summary>
+    internal string? IgnoredInput { get; init; }
+
     /// <summary>Names a setting of a time in advice: as a key of the plan or, without code, with its option.</summary>
     internal string NameSetting(string key) => Kind == TestKind.Code ? $"the plan's {key}" : $"{key} with --set {key}=TIME";
 

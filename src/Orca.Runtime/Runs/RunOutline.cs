@@ -12,7 +12,11 @@ internal static class RunOutline
     {
         RunId = options.RunId,
         Swarm = options.Names.Swarm,
-        Plan = (document.HasExactSchedule ? plan : plan.WithOldSchedule()) with { Warnings = document.Warnings ?? plan.Warnings },
+        Plan = (document.HasExactSchedule ? plan : plan.WithOldSchedule()) with
+        {
+            Warnings = document.Warnings ?? plan.Warnings,
+            IgnoredInput = document.IgnoredInput ?? plan.IgnoredInput,
+        },
         Packages = [.. document.Lock.Packages.Select(package => new ReportedPackage(package.Id, package.Version, package.Sha512))],
         Drones = [.. document.FirstEntries.Where(entry => entry.State != RosterState.Dropped)
             .Select((entry, rank) => Describe(entry, rank) with { Slots = FindSlots(document, entry) })],

@@ -105,6 +105,9 @@ internal sealed record RunDocument
     /// <summary>The plan's warnings, which its file doesn't have, or null.</summary>
     public ImmutableArray<string>? Warnings { get; init; }
 
+    /// <summary>The sentences about input that the run ignores, or null.</summary>
+    public string? IgnoredInput { get; init; }
+
     /// <summary>How the teardown of the program that leads the run failed, or null.</summary>
     public PartFailure? TearDownFailure { get; init; }
 

@@ -30,7 +30,8 @@ internal sealed partial class NewCommand : ToolCommand
     {
         Arguments.Add(_file);
         this.AddOptions([From, .. Consent.Options]);
-        this.AddOptions([.. RequestOptions.All, .. RunOptions.Load, RunOptions.Target, RunOptions.Param, RunOptions.Environment]);
+        this.AddOptions(RequestOptions.All.Except([RequestOptions.Data, RequestOptions.FailOnGraphQlErrors]));
+        this.AddOptions([.. RunOptions.Load, RunOptions.Target, RunOptions.Param, RunOptions.Environment]);
         this.AddOptions(HttpOptions.Login);
     }
 

@@ -380,7 +380,7 @@ public sealed class HttpFileTests : IDisposable
         if (new RequestRun("a", list).BuildPlan(new()).TryGet(out var plan, out _))
         {
             var parameters = plan.Parameters.Select(parameter => KeyValuePair.Create(parameter.Key, parameter.Value.Text));
-            var received = RequestParameters.Read(new ConfigurationBuilder().AddInMemoryCollection(parameters).Build());
+            var received = RequestParameters.Read(new ConfigurationBuilder().AddInMemoryCollection(parameters).Build()).Requests;
             Assert.Equal(JsonSerializer.Serialize(list.Requests), JsonSerializer.Serialize(received));
             var program = new ProgramWriter(new RequestTranslator(list.Requests).Translate(plan)).Write().Text.Replace("#:sdk", "//");
             Assert.Empty(Microsoft.CodeAnalysis.CSharp.SyntaxFactory.ParseCompilationUnit(program).GetDiagnostics());

@@ -249,10 +249,11 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         {
             Messages = _meter.Messages,
         };
-        if (isDiscarded || (request is UserRequest { NeedsBody: false } && response.IsSuccessStatusCode))
+        var isLeftOpen = http.LeavesEventsOpen && body.Messages is { Measured: not null };
+        if (isDiscarded || ((isLeftOpen || request is UserRequest { NeedsBody: false }) && response.IsSuccessStatusCode))
         {
             body.Discard();
-            body.IsLeftOpen = http.LeavesEventsOpen && body.Messages is { Measured: not null };
+            body.IsLeftOpen = isLeftOpen;
         }
 
         response.Content = _meter.Body = body;

@@ -16,17 +16,19 @@ internal static class RequestParameters
 {
     private const string Key = Redaction.PrivatePrefix + "requests";
     private const string LoginKey = Redaction.PrivatePrefix + "has-login";
-    private const int Format = 3;
+    private const int Format = 4;
 
     // With the usual escapes, a text outside ASCII would outgrow the plan.
     private static readonly RequestJsonContext Compact =
         new(new(RequestJsonContext.Default.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 
-    public static IEnumerable<(string Key, string Value)> Write(RequestTemplate[] requests)
+    public static IEnumerable<(string Key, string Value)> Write(
+        RequestTemplate[] requests, Dictionary<string, DataColumn>? columns = null, bool failsOnGraphQlErrors = false)
     {
-        var json = requests.All(IsOfFirstFormat)
+        var format = columns is not null || failsOnGraphQlErrors ? 4 : FindFormat(requests);
+        var json = format == 1
             ? JsonSerializer.SerializeToUtf8Bytes(requests, Compact.RequestTemplateArray)
-            : JsonSerializer.SerializeToUtf8Bytes(new(requests.Any(CutsTexts) ? Format : 2, requests), Compact.RequestDocument);
+            : JsonSerializer.SerializeToUtf8Bytes(new(format, requests, columns, failsOnGraphQlErrors), Compact.RequestDocument);
         var pieces = Base64Url.EncodeToChars(json).Chunk(PlanLimits.MaxTextLength);
         var secrets = FindSecrets(requests).Where(secret => secret.Length <= PlanLimits.MaxTextLength).Distinct();
 
@@ -36,22 +38,32 @@ internal static class RequestParameters
             .Concat(requests.Any(request => request.IsLogin) ? [(LoginKey, "true")] : []);
     }
 
-    public static RequestTemplate[] Read(IConfiguration parameters)
+    public static RequestDocument Read(IConfiguration parameters)
     {
         var json = Base64Url.DecodeFromChars(string.Concat(parameters.GetSection(Key).GetChildren().Select(piece => piece.Value)));
         if (json is [(byte)'[', ..])
         {
-            return JsonSerializer.Deserialize(json, RequestJsonContext.Default.RequestTemplateArray)!;
+            return new(1, JsonSerializer.Deserialize(json, RequestJsonContext.Default.RequestTemplateArray)!);
         }
 
         return JsonSerializer.Deserialize(json, RequestJsonContext.Default.RequestDocument) is { Format: <= Format } document
-            ? document.Requests
+            ? document
             : throw new NotSupportedException($"The requests need a later version of Orca than {OrcaVersion.Number}. Update this drone.");
     }
 
     /// <summary>Returns the class of the test. Only one with a login starts its users, because a start shows in the report.</summary>
     public static Type ChooseTest(RunPlan plan) =>
         plan.Parameters.ContainsKey(LoginKey) ? typeof(LoginRequestsTest) : typeof(RequestsTest);
+
+    private static int FindFormat(RequestTemplate[] requests)
+    {
+        if (requests.All(IsOfFirstFormat))
+        {
+            return 1;
+        }
+
+        return requests.Any(CutsTexts) ? 3 : 2;
+    }
 
     private static bool CutsTexts(RequestTemplate request) => request.GetFormulas().Any(formula => formula.Operation >= Operation.Split);
 
@@ -73,7 +85,8 @@ internal static class RequestParameters
     }
 }
 
-internal sealed record RequestDocument(int Format, RequestTemplate[] Requests);
+internal sealed record RequestDocument(
+    int Format, RequestTemplate[] Requests, Dictionary<string, DataColumn>? Columns = null, bool FailsOnGraphQlErrors = false);
 
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault, MaxDepth = 1536)]
 [JsonSerializable(typeof(RequestDocument))]

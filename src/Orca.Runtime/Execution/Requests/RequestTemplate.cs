@@ -16,6 +16,9 @@ internal sealed record RequestTemplate(string Name, string Method, RequestPart[]
 
     public bool IgnoresCookies { get; init; }
 
+    /// <summary>Gets whether its response can report GraphQL errors. Drones before 2.6 don't look for them.</summary>
+    public bool IsGraphQl { get; init; }
+
     /// <summary>Gets the timeout that replaces the plan's, or null.</summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -138,6 +141,9 @@ internal enum PartKind
 
     /// <summary>An <see cref="UploadFile"/>. The text is its path.</summary>
     File,
+
+    /// <summary>A value from a <see cref="DataColumn"/>. The text is its name.</summary>
+    Column,
 }
 
 /// <summary>The ways to encode a value. Drones get the numbers, so add new ones at the end.</summary>

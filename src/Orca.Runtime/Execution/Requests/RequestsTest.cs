@@ -16,6 +16,7 @@ internal class RequestsTest : ITestWithoutCode
 {
     private const string MissingValue = "MissingValue";
 
+    private readonly RequestDocument _document;
     private readonly Prepared[] _requests;
     private readonly HashSet<string> _needed;
     private readonly LoginToken? _token;
@@ -23,7 +24,8 @@ internal class RequestsTest : ITestWithoutCode
 
     public RequestsTest(IConfiguration parameters)
     {
-        var templates = RequestParameters.Read(parameters);
+        _document = RequestParameters.Read(parameters);
+        var templates = _document.Requests;
         var wanted = templates.SelectMany(request => request.GetParts()).ToLookup(part => part.Request);
         _requests = [.. templates.Select((template, index) => new Prepared(template, [.. wanted[index]]))];
         _needed = [.. _requests.SelectMany(request => request.Needed)];
@@ -35,7 +37,7 @@ internal class RequestsTest : ITestWithoutCode
     protected async ValueTask SendAllAsync(VirtualUser user, bool isLogin)
     {
         _target ??= user.Context.Target!.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
-        var visit = new Visit(user);
+        var visit = new Visit(user, _document.Columns);
         foreach (var request in _requests)
         {
             if (request.Template.IsLogin != isLogin)
@@ -94,7 +96,7 @@ internal class RequestsTest : ITestWithoutCode
         async Task<IssuedToken> RenewAsync(SimulatedUser standIn, CancellationToken ct)
         {
             standIn.State = ofStandIn;
-            var visit = new Visit(standIn) { Found = new(login.Found) };
+            var visit = new Visit(standIn, _document.Columns) { Found = new(login.Found) };
             await standIn.StepAsync(request.Template.Name, (step, _) => SendAsync(request, visit, step, ct));
             var issued = Require(visit);
             values.Renew(source.Copy(ofStandIn));
@@ -130,24 +132,29 @@ internal class RequestsTest : ITestWithoutCode
         }
 
         var user = (SimulatedUser)visit.User;
-        user.OwnHttp.LeavesEventsOpen = template is { IsLogin: false, Timeout: null };
+        user.OwnHttp.LeavesEventsOpen = template is { IsLogin: false, Timeout: null } && !prepared.ReadsBody;
         if (prepared.FindEndpoint(user.Context.Target!)?.NameOf(request, user.Load.EndpointsInThresholds) is { } endpoint)
         {
             user.NameNextRequest(endpoint);
         }
 
         using var response = await http.SendAsync(request, ct);
+        var body = "";
         if (response.Content is ResponseBody { IsLeftOpen: true } events)
         {
             await prepared.Events.ReadAsync(user, events, ct);
         }
+        else if (request.NeedsBody)
+        {
+            body = await response.Content.ReadAsStringAsync(ct);
+        }
 
-        var body = prepared.ReadsBody ? await response.Content.ReadAsStringAsync(ct) : "";
         if (template is { IsLogin: true, Expected: null } && (int)response.StatusCode >= 400)
         {
             throw LoginRefusal.Create(template.Name, response.StatusCode, body);
         }
 
+        CheckGraphQl(template, user, step, response, body);
         if (template.Handler is { } handler)
         {
             new HandlerRun(visit.User, step, request, response) { Values = visit.Values, BodyText = body, SentBody = sent }.Apply(handler);
@@ -159,6 +166,24 @@ internal class RequestsTest : ITestWithoutCode
         }
 
         return KeepWanted(prepared, visit, step, response, body);
+    }
+
+    private void CheckGraphQl(RequestTemplate request, SimulatedUser user, Step step, HttpResponseMessage response, string body)
+    {
+        if (!request.IsGraphQl || !response.IsSuccessStatusCode || GraphQlResponse.FindError(body) is not { } message)
+        {
+            return;
+        }
+
+        if (_document.FailsOnGraphQlErrors)
+        {
+            step.Fail(GraphQlResponse.ErrorKind, message);
+        }
+        else if (user.PartAt(user.Load.Run.Clock.Now) == Measurement.MeasuredPart.Measured)
+        {
+            using var secrets = user.OwnHttp.Recent.Hide();
+            user.Load.Recorder.Rare.GraphQlError(request.Name, message);
+        }
     }
 
     private static bool KeepWanted(Prepared prepared, Visit visit, Step step, HttpResponseMessage response, string body)
@@ -189,7 +214,7 @@ internal class RequestsTest : ITestWithoutCode
             Content = template.Body.Length == 0 ? null : CreateContent(prepared, getText),
             FollowsRedirects = !template.IgnoresRedirects,
             UsesCookies = !template.IgnoresCookies,
-            NeedsBody = prepared.ReadsBody,
+            NeedsBody = prepared.ReadsBody || template.IsGraphQl,
         };
         if (template.GetVersion() is { } version)
         {
@@ -284,7 +309,7 @@ internal class RequestsTest : ITestWithoutCode
     }
 
     /// <summary>The open values of one iteration, or of a login.</summary>
-    private sealed class Visit(VirtualUser user)
+    private sealed class Visit(VirtualUser user, Dictionary<string, DataColumn>? columns)
     {
         private Dictionary<int, string>? _shared;
 
@@ -339,6 +364,7 @@ internal class RequestsTest : ITestWithoutCode
             PartKind.Captured => Values.GetValueOrDefault(part.Text) is { } value
                 ? RequestValues.AsText(value)
                 : string.Concat(part.Fallback!.Select(GetText)),
+            PartKind.Column => columns![part.Text].ValueFor(user),
             _ => Found[part],
         };
 

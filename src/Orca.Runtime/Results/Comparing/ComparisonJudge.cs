@@ -40,12 +40,12 @@ internal sealed class ComparisonJudge
     {
         if (sides.Baseline.Concat(sides.Candidate).Any(run => run.Work is not null))
         {
-            return CountComparison.Judge(sides, inTurn);
+            return ComparisonWarnings.AddTo(CountComparison.Judge(sides, inTurn));
         }
 
         return Comparability.FindObstacle(sides.Baseline, sides.Candidate) is { } obstacle
             ? Refuse(sides, obstacle)
-            : ComparedProfiles.Explain(JudgeRuns(sides, earlier, withTimes: true));
+            : ComparedProfiles.Explain(ComparisonWarnings.AddTo(JudgeRuns(sides, earlier, withTimes: true)));
     }
 
     /// <summary>Judges the failures and thresholds of runs that can be compared, and maybe their times.</summary>

@@ -46,7 +46,7 @@ internal static class ComparisonWording
         var (baseline, candidate) = (comparison.Baseline, comparison.Candidate);
         foreach (var (side, runs) in new[] { ("baseline", baseline), ("new build", candidate) })
         {
-            if (runs.Where(run => run.Verdict == Verdict.Failed || run.Sentence.IsWarning).ToList() is [var first, ..] troubled)
+            if (runs.Where(HadFailures).ToList() is [var first, ..] troubled)
             {
                 yield return $"The {side} had failures or broke a threshold in {troubled.Count} of {Figures.Count(runs.Length, "run")}"
                     + $"{(troubled.Count > 1 ? ". In the first of them" : "")}: {first.Sentence.Text}";
@@ -154,6 +154,9 @@ internal static class ComparisonWording
         return $"Nothing is clearly slower{(same.Count == 0 ? "" : $", and {List(same)} stayed the same")}. "
             + $"The runs vary too much in {List([.. isSame[false].Select(name => name == ComparedFigure.Failed ? "failures" : name)])}: to tell, it takes {(more < ComparisonJudge.MostRunsToAdvise ? "about " : "")}{MoreRuns(more)} on each side.";
     }
+
+    private static bool HadFailures(RunReport run) =>
+        run.Verdict == Verdict.Failed || (run.Sentence.IsWarning && !ComparisonWarnings.Cover(run.Sentence));
 
     private static string InParentheses(string? text) => text is null ? "" : $" ({text})";
 

@@ -13,6 +13,8 @@ internal static class FindingRules
     /// <summary>The rules for the notes of any run.</summary>
     private static readonly Func<RunOutcome, IEnumerable<RunFinding>>[] NoteRules =
     [
+        GraphQlErrors.Find,
+        PartRules.InputShouldBeUsed,
         PartRules.NoteUnusedSettings,
         TokenRules.ProviderShouldUseTls,
         RunNotes.OnIsolation,

@@ -7,6 +7,7 @@ namespace Orca.Results.Findings;
 internal static class PartRules
 {
     public const string TearDownFailed = "teardown-failed";
+    public const string InputIgnored = "input-ignored";
 
     /// <summary>Makes one finding of each kind of failure, in the words of the first.</summary>
     /// <remarks>An exception that nothing awaited usually stops the run, and is then its reason already.</remarks>
@@ -41,6 +42,9 @@ internal static class PartRules
 
     public static IEnumerable<RunFinding> NoteUnusedSettings(RunOutcome run) =>
         run.Plan.Warnings.Select(text => new PlainFinding("setting-unused", Severity.Note, text));
+
+    public static IEnumerable<RunFinding> InputShouldBeUsed(RunOutcome run) =>
+        run.Plan.IgnoredInput is { } text ? [new PlainFinding(InputIgnored, Severity.Warning, text) { Mention = Mention.Aside }] : [];
 
     private static string CodeOf(PartFailure failure) => failure switch
     {

@@ -1,0 +1,110 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Orca.Execution.Requests;
+using Orca.TestKit;
+
+namespace Orca.Tests.Tool;
+
+/// <summary>What fails nothing, but begins the result of a run or a comparison.</summary>
+public sealed class RunWarningTests : IDisposable
+{
+    private const string Errors = """{"errors":[{"message":"database is down"}],"data":null}""";
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("a.http", 200, ExitCode.Passed, "This run ignores orca.json")]
+    [InlineData("a.http", 500, ExitCode.Failed, "This run ignores orca.json")]
+    [InlineData("URL --body {{$guid}}", 200, ExitCode.Passed, "A run of a URL sends {{")]
+    [Trait("Duration", "Slow")]
+    public async Task Run_IgnoredInput_IsInTheSentence(string source, int status, int exitCode, string warning)
+    {
+        await using var server = await ScriptedServer.StartAsync(context => Task.FromResult(context.Response.StatusCode = status));
+        _folder.Write("a.http", $"GET {server.Urls.Single()}");
+        _folder.Write("orca.json", """{ "thresholds": ["p90 < 100ms"] }""");
+
+        var sentence = await RunAsync(exitCode, $"run {source.Replace("URL", server.Urls.Single())} --iterations 2");
+
+        Assert.Contains(warning, sentence.GetProperty(exitCode == ExitCode.Passed ? "text" : "effect").GetString());
+    }
+
+    [Theory]
+    [InlineData("a.http", ExitCode.Passed, "^3 responses had GraphQL errors, as in 'Orders': database is down.$")]
+    [InlineData("URL/graphql --body {}", ExitCode.Passed, "^3 responses had GraphQL errors")]
+    [InlineData("URL/other --body {}", ExitCode.Passed, "^The threshold")]
+    [InlineData("a.http --fail-on-graphql-errors", ExitCode.Failed, "GraphQL: database is down")]
+    [Trait("Duration", "Slow")]
+    public async Task Run_GraphQlErrors_WarnOrFail(string source, int exitCode, string expected)
+    {
+        await using var server = await ScriptedServer.StartAsync(context => context.Response.WriteAsync(Errors));
+        _folder.Write("a.http", $"### Orders\nGRAPHQL {server.Urls.Single()}/api\n\n{{ orders }}");
+
+        var sentence = await RunAsync(exitCode, $"run {source.Replace("URL", server.Urls.Single())} --iterations 3");
+
+        Assert.Matches(expected, sentence.GetProperty("text").GetString());
+    }
+
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public async Task Once_GraphQlErrorThatRepeatsTheToken_WarnsWithoutIt()
+    {
+        await using var server = await ScriptedServer.StartAsync(context =>
+            context.Response.WriteAsync(Errors.Replace("database", $"{context.Request.Headers.Authorization}"[7..])));
+        _folder.Write("a.http", $"GRAPHQL {server.Urls.Single()}\n" + "Authorization: Bearer {{$guid}}\n\n{ orders }");
+
+        var ended = await OrcaHere.RunAsync(_folder.Path, "run", "a.http", "--once");
+
+        Assert.Equal(ExitCode.Passed, ended.ExitCode);
+        Assert.Contains("1 response had GraphQL errors, as in 'POST /': *** is down.", ended.Output);
+    }
+
+    [Theory]
+    [InlineData(429, "{}", "--set http.expect=429", ExitCode.Passed, "^The statuses of GET /graphql changed: 429 went from 0% to 100%")]
+    [InlineData(200, Errors, "--users 1", ExitCode.Passed, "^In a run of the new build, 20 responses had GraphQL errors")]
+    [InlineData(200, Errors, "--fail-on-graphql-errors", ExitCode.Failed, "fails more often")]
+    [InlineData(200, "{}", "--users 1", ExitCode.Passed, "^(?!The statuses|In a run)")]
+    [Trait("Duration", "Slow")]
+    public async Task Compare_NewBuildGivesUp_SaysThatFirst(int status, string body, string options, int exitCode, string expected)
+    {
+        var isNew = false;
+        await using var server = await ScriptedServer.StartAsync(context =>
+        {
+            context.Response.StatusCode = isNew ? status : 200;
+            return context.Response.WriteAsync(isNew ? body : "{}");
+        });
+        var run = $"run {server.Urls.Single()}/graphql --iterations 20 {options}";
+        await RunAsync(ExitCode.Passed, $"{run} --out old");
+        isNew = true;
+        await RunAsync(exitCode, $"{run} --out new");
+
+        Assert.Matches(expected, (await RunAsync(exitCode, "compare old new")).GetString());
+    }
+
+    [Theory]
+    [InlineData("""[{"data":1},{"errors":[{"message":"no"}]}]""", "no")]
+    [InlineData("""{"errors":[{"code":7}]}""", """{"code":7}""")]
+    [InlineData("""{"data":{"errors":[{"message":"a field"}]}}""", null)]
+    [InlineData("""{"errors":[]}""", null)]
+    [InlineData("""{"errors":null}""", null)]
+    public void FindError_Response_ReadsOnlyItsOwnErrors(string body, string? expected) =>
+        Assert.Equal(expected, GraphQlResponse.FindError(body));
+
+    [Fact]
+    public void Fuzz_GraphQlResponse_HasAnErrorOnlyWithThatMember() => Fuzz.Run(500, random =>
+    {
+        var body = Fuzz.Mutate(random, Errors, $"[{Errors},1]", """{"errors":["a",null]}""");
+        if (GraphQlResponse.FindError(body) is not null)
+        {
+            Assert.Matches(@"""errors""\s*:\s*\[", body);
+        }
+    });
+
+    private async Task<JsonElement> RunAsync(int exitCode, string line)
+    {
+        var ended = await OrcaHere.RunAsync(_folder.Path, [.. line.Split(' '), "--json"]);
+        Assert.True(ended.ExitCode == exitCode, ended.Error + ended.Output);
+        return JsonElement.Parse(ended.Output).GetProperty("sentence");
+    }
+}
