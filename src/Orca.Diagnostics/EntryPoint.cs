@@ -5,6 +5,7 @@ using Orca.Diagnostics.Otlp;
 using Orca.Diagnostics.Watching;
 using Orca.Hosting;
 using Orca.Hosting.Connectors;
+using Orca.Hosting.Services;
 using Orca.Hosting.Watchers;
 using Orca.Plans;
 using Orca.Results;
@@ -47,6 +48,10 @@ internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDispo
 
     public Task<Outcome<IHeapProbe>> OpenHeapsAsync(OrcaOptions options, RunPlan plan, ISwarmConnector watchers, CancellationToken ct) =>
         HeapProbe.OpenAsync(options, plan, WatchChannel.Open(watchers, options.Swarm, clock), clock, ct);
+
+    public Task<Outcome<ChangedMethod[]>> FindChangedMethodsAsync(
+        int processId, string folder, List<ChangedFile> changes, CancellationToken ct) =>
+        MethodCoverage.ReadAsync(processId, folder, changes, clock, ct);
 
     public Task WatchAsync(OrcaOptions options, ISwarmConnector swarm, ILogger logger, CancellationToken ct)
     {

@@ -137,6 +137,9 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the load and the thresholds of the command line. <see cref="Set"/> overrides them.</summary>
     internal LoadOverride Load { get; set; } = new();
 
+    /// <summary>Gets or sets the service that Orca starts as the target, or null. Configuration must never set it.</summary>
+    internal ServiceSettings? Service { get; set; }
+
     /// <summary>Gets or sets the tenant of the command line, for <see cref="DiagnoseRedis"/>.</summary>
     internal string? Tenant { get; set; }
 

@@ -79,4 +79,7 @@ internal enum ProblemCode
 
     /// <summary>Code that nothing awaited threw.</summary>
     Unhandled,
+
+    /// <summary>The service that Orca had started exited during the test.</summary>
+    ServiceExited,
 }

@@ -4,6 +4,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Microsoft.Diagnostics.NETCore.Client;
 using Orca.Execution.Connections;
+using Orca.Hosting.Services;
 using Orca.Plans;
 
 namespace Orca.Diagnostics.Processes;

@@ -17,6 +17,7 @@ internal static class CommandHelp
         ("Search", SeriesOptions.Search),
         ("Rounds", SeriesOptions.LeakRounds),
         ("Load", [Target, .. RunOptions.Load, RunOptions.Scenario, Once]),
+        ("Service", ServiceOptions.All),
         ("Plan", [Param, RunOptions.Environment, Set, ProgramArguments.WritePlan]),
         ("URL or .http file", RequestOptions.All),
         ("Output", [Out, Open, RunOptions.Live, Quiet, Verbose, Json, ProgramArguments.Help]),

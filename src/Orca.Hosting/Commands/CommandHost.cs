@@ -33,11 +33,19 @@ internal static class CommandHost
     /// <param name="configure">Sets further options.</param>
     /// <param name="add">Adds tests or sinks.</param>
     /// <param name="series">The series that a program's code asks for.</param>
-    public static Outcome<IHost> BuildLeader(ParseResult? parsed, bool isSwarm, Action<OrcaOptions>? configure = null, Action<OrcaLeaderBuilder>? add = null, IRunSeries? series = null)
+    /// <param name="service">The service that a program's code names.</param>
+    public static Outcome<IHost> BuildLeader(
+        ParseResult? parsed,
+        bool isSwarm,
+        Action<OrcaOptions>? configure = null,
+        Action<OrcaLeaderBuilder>? add = null,
+        IRunSeries? series = null,
+        ServiceSettings? service = null)
     {
+        service = ServiceOptions.Read(parsed, service);
         if (parsed is not null)
         {
-            if (SeriesOptions.Check(parsed, series) is { } unfit)
+            if ((SeriesOptions.Check(parsed, series, service is not null) ?? ServiceOptions.Check(parsed, service)) is { } unfit)
             {
                 return unfit;
             }
@@ -51,6 +59,7 @@ internal static class CommandHost
         Action<OrcaOptions> apply = options =>
         {
             parsed?.Apply(options);
+            options.Service = service;
             options.FindsLeaks = series is LeakSeries;
         };
         configure = apply + configure;
@@ -67,11 +76,7 @@ internal static class CommandHost
             }
         }
 
-        if (series is not null)
-        {
-            AddSeries(builder.Services, series);
-        }
-
+        AddLaunchers(builder.Services, series, service);
         add?.Invoke(leader);
         if (parsed is not null && AddPackages(parsed, leader, builder.Configuration) is { } missing)
         {
@@ -149,10 +154,22 @@ internal static class CommandHost
     public static Problem? AddElasticsearch(ParseResult parsed, OrcaLeaderBuilder leader) =>
         OptionalPackage.Elasticsearch.AddTo(leader, ("Url", parsed.Get(RunOptions.Elastic)), ("Kibana", parsed.Get(RunOptions.Kibana)));
 
-    private static void AddSeries(IServiceCollection all, IRunSeries series) =>
-        all.AddSingleton(services => series is LeakSeries leaks ? leaks with { Services = services } : series)
-            .AddSingleton<SeriesLauncher>()
-            .AddSingleton<LeadSeries>(services => services.GetRequiredService<SeriesLauncher>().RunAsync);
+    private static void AddLaunchers(IServiceCollection all, IRunSeries? series, ServiceSettings? service)
+    {
+        if (series is not null)
+        {
+            all.AddSingleton(services => series is LeakSeries leaks ? leaks with { Services = services } : series)
+                .AddSingleton<SeriesLauncher>()
+                .AddSingleton<LeadSeries>(services => services.GetRequiredService<SeriesLauncher>().RunAsync);
+        }
+
+        // The later registration wins, and runs the series itself.
+        if (service is not null)
+        {
+            all.AddSingleton<ServiceLauncher>()
+                .AddSingleton<LeadSeries>(services => services.GetRequiredService<ServiceLauncher>().RunAsync);
+        }
+    }
 
     /// <summary>Adds the optional packages that the options ask for. Returns a problem if one is missing.</summary>
     private static Problem? AddPackages(ParseResult parsed, OrcaLeaderBuilder leader, ConfigurationManager configuration)

@@ -159,7 +159,8 @@ internal static class RunOptions
     public static readonly CommandOption[] Packages = [Feed, Cache];
     public static readonly CommandOption[] Diagnosis = [Diagnose, CountWork, DiagnoseProcess, DiagnoseRedis, DiagnoseOtlp];
     public static readonly CommandOption[] Output = [Out, Quiet, Open, Live, Verbose, Json, Elastic, Kibana, Otlp, .. Diagnosis];
-    public static readonly CommandOption[] All = [.. Plan, Once, Drones, .. Connection, Push, NoPush, .. Packages, .. Output];
+    public static readonly CommandOption[] All =
+        [.. Plan, .. ServiceOptions.All, Once, Drones, .. Connection, Push, NoPush, .. Packages, .. Output];
 
     public static Problem BothPushOptions => new("'--push' uses a feed, and '--no-push' doesn't: use only one of them.");
 

@@ -19,13 +19,15 @@ internal static class SeriesOptions
     public const string LeaksDescription = "Looks for a memory leak in the .NET service under test. It forces garbage collections there, "
         + "and pauses a suspect for two snapshots of its heap.";
 
-    public static readonly CommandOption Against = new("--against", "url|folder", "Alternate runs with a baseline, and compare them. Give its URL or, for 'orca run', the folder of another checkout.")
+    public static readonly CommandOption Against = new(
+        "--against",
+        "baseline",
+        "Compare with a baseline: its URL, the folder of another checkout, or, with --service, a git revision such as main.")
     {
-        Check = text => ComparisonSeries.IsAddress(text) ? null : "names no baseline. Write its address, such as http://localhost:5001/, or give 'orca run' the folder of a checkout that has the same test.",
         IsPrivate = true,
     };
 
-    public static readonly CommandOption Rounds = new("--rounds", "n", "How many runs of each side --against compares. A result about latency needs at least 4. Default: 5, or 2 with --count-work.")
+    public static readonly CommandOption Rounds = new("--rounds", "n", "How many runs of each side --against compares. A result about latency needs at least 4. Default: 5. With --count-work: 2, or 1 if Orca starts both sides.")
     {
         Check = CommandOption.Between(1, ComparisonSeries.MostRounds, "isn't a number of rounds. Write 1 to 100."),
     };
@@ -54,8 +56,14 @@ internal static class SeriesOptions
         };
 
     public static readonly CommandOption[] LeakRounds = [Iterations, Users];
-    public static readonly CommandOption[] Comparison = [Against, Rounds, Within];
+    public static readonly CommandOption[] Comparison = [Against, Rounds, Within, ServiceOptions.BaselineCache];
     public static readonly CommandOption[] Search = [Until, Scenario, From, Max, For];
+
+    private static Problem NoBaseline => new("'--against' names no baseline.")
+    {
+        Advice = "Write its address, such as http://localhost:5001/, or give 'orca run' the folder of a checkout that has the same test. "
+            + "For a git revision, add --service with the project to build.",
+    };
 
     /// <summary>Lists all options of a command. Any other than a search or a test for leaks is a run that may be a comparison.</summary>
     public static CommandOption[] List(string command) => command switch
@@ -72,8 +80,9 @@ internal static class SeriesOptions
     };
 
     /// <summary>Checks that valid options fit each other, and the series that a program's code asks for.</summary>
-    public static Problem? Check(ParseResult parsed, IRunSeries? inCode) =>
-        parsed.Has(Against) && parsed.Has(RunOptions.Once) ? new("'--once' runs one iteration, and '--against' many runs: use only one of them.")
+    public static Problem? Check(ParseResult parsed, IRunSeries? inCode, bool startsService) =>
+        parsed.Get(Against) is { } baseline && !ComparisonSeries.IsAddress(baseline) && !startsService ? NoBaseline
+        : parsed.Has(Against) && parsed.Has(RunOptions.Once) ? new("'--once' runs one iteration, and '--against' many runs: use only one of them.")
         : !parsed.Has(Against) && inCode is not ComparisonSeries && Array.Find(Comparison, parsed.Has) is { } stray ? new($"'{stray.Name}' is for a comparison: add --against with the baseline.")
         : null;
 
@@ -97,7 +106,10 @@ internal static class SeriesOptions
     public static ComparisonSeries ReadComparison(ParseResult parsed, string baseline, ComparisonSeries? inCode = null) =>
         new(baseline,
             parsed.Get(Rounds) is { } rounds ? CommandOption.Read<int>(rounds) : inCode?.Rounds ?? CountRounds(parsed),
-            ReadTolerance(parsed, inCode?.Tolerance));
+            ReadTolerance(parsed, inCode?.Tolerance))
+        {
+            HasGivenRounds = parsed.Has(Rounds) || inCode?.HasGivenRounds == true,
+        };
 
     // The comparison of two checkouts leaves the option to their tests.
     private static int CountRounds(ParseResult parsed) => parsed.Tokens.Any(token => token.Value == RunOptions.CountWork.Name)

@@ -246,6 +246,10 @@ internal interface ITestSource
     /// <summary>Points a plan at the address of a baseline. Returns null if that only takes another target.</summary>
     RunPlan? Retarget(RunPlan plan, Uri address) => null;
 
+    /// <summary>Calls <paramref name="run"/> between the setup and the teardown that each start of a service needs.</summary>
+    Task<LoadTestResult> AroundAsync(PreparedRun prepared, Func<PreparedRun, Task<LoadTestResult>> run, CancellationToken ct) =>
+        run(prepared);
+
     /// <summary>Prepares a run for a number of drones in this process, or for a swarm if that is null.</summary>
     Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct);
 }

@@ -9,11 +9,13 @@ internal static partial class DotnetCommand
     /// <summary>Runs it, by default in the current folder, and returns all that it writes.</summary>
     public static async Task<(int ExitCode, string Text)> RunAsync(string[] arguments, CancellationToken ct, string? folder = null)
     {
-        // Now and then, the SDK loses the project that it makes in memory for a program in one file. The next try finds it.
         var first = await RunOnceAsync(arguments, folder, ct).ConfigureAwait(false);
-        var hasLostProject = first.ExitCode != 0 && first.Text.Contains("MSB4025", StringComparison.Ordinal);
+        var hasLostProject = first.ExitCode != 0 && HasLostProject(first.Text);
         return hasLostProject ? await RunOnceAsync(arguments, folder, ct).ConfigureAwait(false) : first;
     }
+
+    // Now and then, the SDK loses the project that it makes in memory for a program in one file. The next try finds it.
+    public static bool HasLostProject(string output) => output.Contains("MSB4025", StringComparison.Ordinal);
 
     public static Task<(int ExitCode, string Text)> BuildAsync(string project, string[] options, CancellationToken ct) =>
         RunAsync(["build", project, "--nologo", "--verbosity", "quiet", .. options], ct);

@@ -296,18 +296,18 @@ public sealed partial class LoadTest
     }
 
     /// <summary>Makes <see cref="RunAsync"/> run a baseline and the target in turn. It fails if the target is slower, or fails more often. See <see cref="LoadTestResult.Comparison"/>.</summary>
-    /// <param name="baseline">The baseline's address, an absolute URL.</param>
+    /// <param name="baseline">The baseline's absolute URL or, with <see cref="Service"/>, a git revision.</param>
     /// <param name="rounds">How many runs of each side count, 1 to 100. A finding on times takes 4.</param>
     /// <param name="tolerance">The smallest difference that matters. Default: 10% and 1 ms.</param>
     public LoadTest Against(string baseline, int rounds = ComparisonSeries.DefaultRounds, Tolerance? tolerance = null)
     {
         ArgumentNullException.ThrowIfNull(baseline);
-        if (!ComparisonSeries.IsAddress(baseline) || rounds is < 1 or > ComparisonSeries.MostRounds)
+        if (rounds is < 1 or > ComparisonSeries.MostRounds)
         {
-            _problems.Add(new("'Against' takes an address such as http://localhost:5001/, and 1 to 100 rounds."));
+            _problems.Add(new("'Against' takes 1 to 100 rounds."));
         }
 
-        _series = new ComparisonSeries(baseline, rounds, tolerance ?? new());
+        _series = new ComparisonSeries(baseline, rounds, tolerance ?? new()) { HasGivenRounds = rounds != ComparisonSeries.DefaultRounds };
         return this;
     }
 
@@ -390,23 +390,7 @@ public sealed partial class LoadTest
             return Refuse([new($"'dotnet run' can't run the load test on a swarm: use 'orca run {FileName} --redis ADDRESS'.")]);
         }
 
-        var setUp = new SetUpContext(run.Plan, name => configured[$"{nameof(OrcaOptions.Secrets)}:{name}"]);
-        using var lifecycle = new ProgramLifecycle(setUp, _tearDown, TimeProvider.System);
-        var console = parsed is null ? TextWriter.Null : Console.Error;
-        await lifecycle.SetUpAsync(_setUp, console, ct).ConfigureAwait(false);
-
-        // A run that is stopped already still needs its host, for the report.
-        var result = BuildHost(parsed, run with { Plan = setUp.Plan, Lifecycle = lifecycle }, _results).TryGet(out var host, out problems)
-            ? await CommandHost.RunAsync(host, parsed, output, lifecycle.Stop is null ? ct : default).ConfigureAwait(false)
-            : new(output.Problems(problems), null, problems);
-
-        // After a single load, the leader has done this before its report.
-        if (await lifecycle.TearDownAsync().ConfigureAwait(false) is { } unclean)
-        {
-            await console.WriteLineAsync(unclean.ToString()).ConfigureAwait(false);
-            result = result with { ExitCode = Math.Max(result.ExitCode, ExitCode.Failed), Problems = result.Problems.Add(unclean) };
-        }
-
+        var result = await LeadAsync(parsed, run, configured, output, ct).ConfigureAwait(false);
         if (parsed is not null)
         {
             result.SetExitCode();
@@ -423,6 +407,32 @@ public sealed partial class LoadTest
 
             return new(ExitCode.BadInput, null, found);
         }
+    }
+
+    private async Task<LoadTestResult> LeadAsync(
+        ParseResult? parsed, ProgramRun run, IConfiguration configured, CommandOutput output, CancellationToken ct)
+    {
+        var console = parsed is null ? TextWriter.Null : Console.Error;
+        var fixture = new ProgramFixture(_setUp, _tearDown, name => configured[$"{nameof(OrcaOptions.Secrets)}:{name}"], console);
+        if (ServiceOptions.Read(parsed, _service) is not null)
+        {
+            return await RunHostAsync(run with { Fixture = fixture }).ConfigureAwait(false);
+        }
+
+        var result = await fixture
+            .RunAsync(run.Plan, (plan, lifecycle) => RunHostAsync(run with { Plan = plan, Lifecycle = lifecycle }), ct)
+            .ConfigureAwait(false);
+        if (result.Problems is [.., { Code: ProblemCode.FailedTearDown } unclean])
+        {
+            await console.WriteLineAsync(unclean.ToString()).ConfigureAwait(false);
+        }
+
+        return result;
+
+        // A run that is stopped already still needs its host, for the report.
+        async Task<LoadTestResult> RunHostAsync(ProgramRun ready) => BuildHost(parsed, ready, _results).TryGet(out var host, out var found)
+            ? await CommandHost.RunAsync(host, parsed, output, ready.Lifecycle?.Stop is null ? ct : default).ConfigureAwait(false)
+            : new(output.Problems(found), null, found);
     }
 
     private void RestoreOutput()
@@ -447,6 +457,7 @@ public sealed partial class LoadTest
     private Outcome<ProgramRun> ReadPlan()
     {
         ImmutableArray<Problem> problems = [.. _problems, .. _arguments?.Check() ?? []];
+        problems = problems.IsEmpty && CheckService() is { } unfit ? [unfit] : problems;
         PlanLayer[]? overrides = [];
 
         // The last layer makes the plan state the values that the program got.
@@ -458,7 +469,7 @@ public sealed partial class LoadTest
 
     private Outcome<IHost> BuildHost(ParseResult? parsed, ProgramRun run, Action<OrcaLeaderBuilder>? results)
     {
-        return CommandHost.BuildLeader(parsed, parsed?.Has(RunOptions.Redis) == true, Configure, (leader => leader.Services.AddSingleton<ITestSource>(run)) + results, _series);
+        return CommandHost.BuildLeader(parsed, parsed?.Has(RunOptions.Redis) == true, Configure, (leader => leader.Services.AddSingleton<ITestSource>(run)) + results, _series, _service);
 
         void Configure(OrcaOptions options)
         {

@@ -15,6 +15,9 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
 {
     public ProgramLifecycle? Lifecycle { get; init; }
 
+    /// <summary>Gets the program's setup and teardown, if they must wait for a service that Orca starts.</summary>
+    public ProgramFixture? Fixture { get; init; }
+
     /// <summary>Gets the plan of the program's package: all scenarios use the test that runs the program to find theirs.</summary>
     public string PackagePlan => PlanFile.Write(Plan with { Scenarios = [.. Plan.Scenarios.Select(scenario => scenario with { Test = TestPackageContents.ProgramTest })] });
 
@@ -27,6 +30,12 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
         : (await new ConfiguredRun(options, clock).PrepareAsync(drones, ct, plan: new("program", PackagePlan)).ConfigureAwait(false)).TryGet(out var prepared, out var problems)
             ? Finish(prepared with { Culture = CultureInfo.CurrentCulture.Name })
             : problems;
+
+    public Task<LoadTestResult> AroundAsync(PreparedRun prepared, Func<PreparedRun, Task<LoadTestResult>> run, CancellationToken ct) =>
+        Fixture!.RunAsync(
+            prepared.Plan,
+            (plan, lifecycle) => run(prepared with { Plan = plan, Stop = lifecycle.Stop, TearDown = lifecycle.TearDownAsync }),
+            ct);
 
     private PreparedRun Finish(PreparedRun prepared) => prepared with
     {

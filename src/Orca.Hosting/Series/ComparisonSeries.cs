@@ -9,7 +9,7 @@ using Orca.Results.Text;
 namespace Orca.Hosting.Series;
 
 /// <summary>Runs a baseline and a new build in turn, and shows how they compare.</summary>
-/// <param name="Baseline">The baseline's address, or the folder of its checkout.</param>
+/// <param name="Baseline">The baseline's address, the folder of its checkout, or its git revision.</param>
 /// <param name="Rounds">How many runs of each side count.</param>
 /// <param name="Tolerance">The smallest difference that matters.</param>
 internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance Tolerance) : IRunSeries
@@ -24,6 +24,14 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
 
     /// <summary>Runs one side, and stores its report below a folder.</summary>
     public delegate Task<LoadTestResult> RunSide(Turn turn, string folder);
+
+    /// <summary>Gets whether the user has chosen the number of rounds.</summary>
+    public bool HasGivenRounds { get; init; }
+
+    /// <summary>Gets what is special if Orca starts each side for each run, or null.</summary>
+    public Restarts? Restarts { get; init; }
+
+    public bool HasAddress => IsAddress(Baseline);
 
     public static bool IsAddress(string text) => text.Contains("://", StringComparison.Ordinal) && Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Host.Length > 0;
 
@@ -47,7 +55,7 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
             return new(ExitCode.BadInput, null, problems);
         }
 
-        var rounds = new ComparisonRounds(Rounds, Tolerance);
+        var rounds = new ComparisonRounds(Rounds, Tolerance, Restarts);
         int? stopped = null;
         while (rounds.Next is { } turn)
         {
@@ -55,24 +63,21 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
             var title = $"{(turn.Round == 0 ? "warm-up" : $"{turn.Round} of {Rounds}"),-8} {side,-9}";
             var running = run(turn, Path.Combine(folder, turn.Round == 0 ? Uncounted : side));
             var result = await output.WatchAsync(title, new(expected * (later + 1)), running).ConfigureAwait(false);
-            var flaw = result.Report is null ? null : rounds.FindFlaw(result.Report);
-            if (flaw is not null && result.Folder is { } stored)
+            if (FindEarlyEnd(result, turn) is { } ended)
             {
-                // Then 'orca compare' finds the same runs in the folders of both sides.
-                Directory.Move(stored, Path.Combine(folder, Uncounted, Path.GetFileName(stored)));
+                return ended;
+            }
+
+            var flaw = result.Report is null ? null : rounds.FindFlaw(result.Report);
+            if (flaw is not null)
+            {
+                MoveToUncounted(result, folder);
             }
 
             if (result.Report is not { Verdict: not Verdict.Aborted } report)
             {
                 stopped = result.ExitCode;
                 break;
-            }
-
-            // Later runs would meet what it has left behind.
-            if (report.Reasons.FirstOrDefault(reason => reason.Code == PartRules.TearDownFailed) is { } unclean)
-            {
-                var (exitCode, of) = turn.IsBaseline ? (ExitCode.Invalid, "baseline") : (ExitCode.Failed, "new build");
-                return new(exitCode, null, [new($"The comparison ends after a run of the {of}: {unclean.Text}")]);
             }
 
             rounds.Add(report);
@@ -89,6 +94,31 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
         var answer = new ComparisonAnswer(comparison);
         var finished = await output.FinishAsync(answer, folder, stopped ?? comparison.ExitCode).ConfigureAwait(false);
         return finished with { Comparison = comparison };
+    }
+
+    // Later runs would meet what a crash or a failed teardown has left behind.
+    private static LoadTestResult? FindEarlyEnd(LoadTestResult result, Turn turn)
+    {
+        var (exitCode, of) = turn.IsBaseline ? (ExitCode.Invalid, "baseline") : (ExitCode.Failed, "new build");
+        if (result.Problems.Any(problem => problem.Code == ProblemCode.ServiceExited))
+        {
+            return new(exitCode, null, result.Problems);
+        }
+
+        return result.Report is { Verdict: not Verdict.Aborted } report
+            && report.Reasons.FirstOrDefault(reason => reason.Code == PartRules.TearDownFailed) is { } unclean
+                ? new(exitCode, null, [new($"The comparison ends after a run of the {of}: {unclean.Text}")])
+                : null;
+    }
+
+    // Then 'orca compare' finds the same runs in the folders of both sides.
+    private static void MoveToUncounted(LoadTestResult result, string folder)
+    {
+        if (result.Folder is { } stored)
+        {
+            var uncounted = Directory.CreateDirectory(Path.Combine(folder, Uncounted));
+            Directory.Move(stored, Path.Combine(uncounted.FullName, Path.GetFileName(stored)));
+        }
     }
 
     private static string Describe(RunReport report)

@@ -16,33 +16,48 @@ internal sealed class SeriesLauncher(IRunSeries series, RunLauncher launcher, Si
 
     public async Task<LoadTestResult> RunAsync()
     {
-        if (_options.Mode != LeaderMode.Start || !string.IsNullOrWhiteSpace(_options.RunId))
+        if (Check() is { } unfit)
         {
-            return new(ExitCode.BadInput, null, [new("Each run of a series is new, and gets its own ID.") { Advice = "Remove Orca__RunId and Orca__Mode." }]);
+            return new(ExitCode.BadInput, null, [unfit]);
         }
 
-        var output = new SeriesOutput(_options, clock);
         return await launcher.GuardAsync(whole, async () => (await launcher.PrepareAsync(_options, tests, whole.Stopping).ConfigureAwait(false)).TryGet(out var prepared, out var problems)
-            ? await series.RunAsync(prepared.Plan, tests, (plan, folder) => RunOneAsync(prepared, plan, folder, output), output).ConfigureAwait(false)
+            ? await RunAsync(prepared, new(_options, clock)).ConfigureAwait(false)
             : new(ExitCode.BadInput, null, problems)).ConfigureAwait(false);
     }
 
-    private async Task<LoadTestResult> RunOneAsync(PreparedRun prepared, RunPlan plan, string folder, SeriesOutput output)
+    public Problem? Check() => _options.Mode != LeaderMode.Start || !string.IsNullOrWhiteSpace(_options.RunId)
+        ? new("Each run of a series is new, and gets its own ID.") { Advice = "Remove Orca__RunId and Orca__Mode." }
+        : null;
+
+    public Task<LoadTestResult> RunAsync(PreparedRun prepared, SeriesOutput output)
+    {
+        return series.RunAsync(prepared.Plan, tests, RunNextAsync, output);
+
+        async Task<LoadTestResult> RunNextAsync(RunPlan plan, string folder)
+        {
+            // With the same seed, later runs would repeat the keys that the target has stored or cached.
+            // A program tears down once, after all runs.
+            var next = prepared with { Plan = plan with { Seed = plan.Seed ^ _started++ }, TearDown = null };
+            var result = await RunOneAsync(next, folder, output).ConfigureAwait(false);
+            return prepared.FindServiceExit?.Invoke() is { } exit ? new(ExitCode.Failed, null, [exit]) : result;
+        }
+    }
+
+    /// <summary>Runs one run of the series, and stores its report below a folder.</summary>
+    public async Task<LoadTestResult> RunOneAsync(PreparedRun prepared, string folder, SeriesOutput output)
     {
         if (whole.Stopping.IsCancellationRequested)
         {
             return new(whole.StoppedExitCode, null, []);
         }
 
-        // With the same seed, later runs would repeat the keys that the target has stored or cached.
-        plan = plan with { Seed = plan.Seed ^ _started++, Quorum = _drones is { } drones ? Quorum.Exactly(drones) : plan.Quorum };
+        var plan = _drones is { } drones ? prepared.Plan with { Quorum = Quorum.Exactly(drones) } : prepared.Plan;
 
         // Each side of a comparison has its own listener, but both have the same named processes.
         var watchedBefore = !_watched.Add(_options.FindsListener ? plan.Target : null);
         var options = _options.ForSeries(folder, watchedBefore, series is ComparisonSeries ? Sampling.Fixed : Sampling.OnSigns);
-
-        // A program tears down once, after all runs.
-        var source = new PreparedSource(prepared with { Plan = plan, TearDown = null }, tests?.Tests);
+        var source = new PreparedSource(prepared with { Plan = plan }, tests?.Tests);
         var run = launcher.Start(options, source, [output, .. sinks.Create()]);
         await using var stopping = whole.Stopping.Register(() => run.Stop(whole.StopRequest ?? new("the host stops", Interrupted: false))).ConfigureAwait(false);
         await using var abandoning = whole.Abandoned.Register(run.Abandon).ConfigureAwait(false);

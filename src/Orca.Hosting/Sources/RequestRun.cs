@@ -110,7 +110,9 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
     public Outcome<RunPlan> BuildPlan(OrcaOptions options, int? drones = null)
     {
         var builder = new RunPlanBuilder(Redaction.ForDisplay(Name)).Quorum(drones ?? 1).Scenario(Scenario, Load.Rate(10).For(seconds: 10));
-        if (List.Target is { } target)
+
+        // A service that Orca starts replaces the server.
+        if ((List.Target ?? (options.Service is null ? null : "http://localhost")) is { } target)
         {
             builder.Target(target);
         }

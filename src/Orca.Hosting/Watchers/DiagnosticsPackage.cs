@@ -4,6 +4,7 @@ using System.Runtime.Loader;
 using Microsoft.Extensions.Logging;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
+using Orca.Hosting.Services;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Results;
@@ -143,6 +144,9 @@ internal interface IDiagnostics
 
     /// <summary>Finds the service for a test for leaks, on this machine or through the watchers.</summary>
     Task<Outcome<IHeapProbe>> OpenHeapsAsync(OrcaOptions options, RunPlan plan, ISwarmConnector watchers, CancellationToken ct);
+
+    /// <summary>Finds the methods with changed lines in the assemblies of a folder, and whether a process has run them.</summary>
+    Task<Outcome<ChangedMethod[]>> FindChangedMethodsAsync(int processId, string folder, List<ChangedFile> changes, CancellationToken ct);
 
     /// <summary>Runs a watcher on a swarm on Redis, until the token is canceled.</summary>
     Task WatchAsync(OrcaOptions options, ISwarmConnector swarm, ILogger logger, CancellationToken ct);

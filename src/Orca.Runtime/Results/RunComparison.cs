@@ -47,6 +47,13 @@ public sealed record RunComparison
     /// <summary>Gets the target's work on both sides; <see langword="null"/> unless all runs have counted it.</summary>
     public ImmutableArray<ComparedWork>? Work { get; internal init; }
 
+    /// <summary>Gets the ID of the git commit from which Orca built the baseline, or null.</summary>
+    [JsonInclude]
+    internal string? BaselineCommit { get; init; }
+
+    /// <summary>Gets why the times say nothing, if Orca has set up both sides for counting.</summary>
+    internal string? WhyNoTimes { get; init; }
+
     /// <summary>Gets the cause that most new runs have, if the comparison has failed.</summary>
     [JsonInclude]
     internal DiagnosisFinding? Cause { get; init; }

@@ -312,6 +312,7 @@ internal sealed class Leader
             Stop = Stop,
             LoadRequests = _view.LoadRequests,
             FailedThreshold = _results.FailedThreshold,
+            ServiceExit = _prepared?.FindServiceExit?.Invoke(),
             IsTargetUnreachable = _results.Ledger?.IsTargetUnreachable() == true,
         };
     }
@@ -419,7 +420,7 @@ internal sealed class Leader
                 last = last with { TearDownFailure = PartFailure.From(unclean) };
             }
 
-            ending = RunOutline.End(_options, _plan!, last, _view, _results.RunTime.Value);
+            ending = AddServiceExit(RunOutline.End(_options, _plan!, last, _view, _results.RunTime.Value));
         }
 
         var (report, unstored) = await _results.CompleteAsync(ending, ct);
@@ -430,6 +431,9 @@ internal sealed class Leader
         report = _results.WithoutMissingPage(report);
         return new(report.ExitCode, report, [.. problem is null ? [] : (Problem[])[problem], .. unstored, .. unsent]);
     }
+
+    private RunEnding AddServiceExit(RunEnding ending) =>
+        _prepared?.FindServiceExit?.Invoke() is { } exit ? ending with { Failures = [PartFailure.From(exit), .. ending.Failures] } : ending;
 
     // If the store stays away, drones wait for this no longer than leaderTimeout, and neither does the leader.
     private async Task LetDronesGoAsync(RunDocument last, CancellationToken ct)

@@ -281,6 +281,11 @@ internal static class RunDecisions
             return new(End(document, run, end));
         }
 
+        if (document.Ended is null && run.ServiceExit is { } exit)
+        {
+            return new(End(document, run, new(0, exit.What, ByThreshold: true)));
+        }
+
         if (document.Ended is null && run.IsTargetUnreachable)
         {
             return new(End(document, run, new(0, "Every connection failed and ends the load.", ByThreshold: true)));
@@ -416,6 +421,9 @@ internal sealed record RunStatus
     public string? FailedThreshold { get; init; }
 
     public bool IsTargetUnreachable { get; init; }
+
+    /// <summary>How the service that Orca had started has exited, or null.</summary>
+    public Problem? ServiceExit { get; init; }
 
     public MemberView? Find(string member) => Members.GetValueOrDefault(member);
 }

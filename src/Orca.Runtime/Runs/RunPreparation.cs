@@ -263,4 +263,7 @@ internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArra
 
     /// <summary>The teardown of the program that leads the run, or null. It runs between the load and the report.</summary>
     public Func<Task<Problem?>>? TearDown { get; init; }
+
+    /// <summary>Returns a problem once the service that Orca has started has exited. That ends the load, and fails the run.</summary>
+    public Func<Problem?>? FindServiceExit { get; init; }
 }

@@ -7,6 +7,7 @@ using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Series;
+using Orca.Hosting.Services;
 using Orca.Hosting.Sources;
 using Orca.Plans;
 using Orca.Results.Comparing;
@@ -16,7 +17,7 @@ using Orca.Tool.Reports;
 namespace Orca.Tool.Commands;
 
 /// <summary><c>orca run --against FOLDER</c>: runs the test of two checkouts in turn. Each run is a separate process, so the targets that they start never meet.</summary>
-internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, CheckoutComparison.Checkout candidate, List<string> arguments)
+internal sealed class CheckoutComparison(MirroredFile baseline, MirroredFile candidate, List<string> arguments)
 {
     private const int MostLinesShown = 5;
 
@@ -31,20 +32,8 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
             return null;
         }
 
-        // The folder can stand for any folder above the test.
-        var (file, here) = (Path.GetFullPath(source.Name), Environment.CurrentDirectory);
-        for (var above = Path.GetDirectoryName(file); above is not null; above = Path.GetDirectoryName(above))
-        {
-            if (File.Exists(Mirror(file)))
-            {
-                var isInside = !Path.GetRelativePath(above, here).StartsWith("..", StringComparison.Ordinal);
-                return new(new(Mirror(file), isInside && Directory.Exists(Mirror(here)) ? Mirror(here) : here), new(file, here), arguments);
-            }
-
-            string Mirror(string path) => Path.GetFullPath(Path.Combine(other, Path.GetRelativePath(above, path)));
-        }
-
-        return null;
+        var file = Path.GetFullPath(source.Name);
+        return MirroredFile.Find(file, other) is { } mirrored ? new(mirrored, new(file, Environment.CurrentDirectory), arguments) : null;
     }
 
     public async Task<int> RunAsync(CancellationToken ct)
@@ -86,7 +75,7 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
     }
 
     private static async Task<LoadTestResult> RunOneAsync(
-        Checkout side, string[] rest, string folder, bool watchedBefore, CancellationToken ct)
+        MirroredFile side, string[] rest, string folder, bool watchedBefore, CancellationToken ct)
     {
         var before = ListReports();
         string[] args = ["run", side.File, .. rest, RunOptions.Quiet.Name, RunOptions.Out.Name, folder];
@@ -137,7 +126,4 @@ internal sealed class CheckoutComparison(CheckoutComparison.Checkout baseline, C
             }
         }
     }
-
-    /// <summary>A test's file or project, and the folder to run it in.</summary>
-    internal sealed record Checkout(string File, string Folder);
 }

@@ -1,4 +1,5 @@
 using Orca.Diagnostics.Processes;
+using Orca.Hosting.Services;
 
 namespace Orca.Tests.Diagnostics.Processes;
 

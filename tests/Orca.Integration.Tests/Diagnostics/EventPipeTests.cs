@@ -6,6 +6,7 @@ using Orca.Diagnostics;
 using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Processes;
+using Orca.Hosting.Services;
 using Orca.Plans;
 using Orca.Results;
 using Orca.TestKit;

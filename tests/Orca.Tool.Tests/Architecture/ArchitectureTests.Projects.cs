@@ -10,8 +10,8 @@ public sealed partial class ArchitectureTests
     {
         ["Orca.Hosting"] =
         [
-            Root, "Compatibility", "Configuration", "Connectors", "Telemetry", "Drones", "Watchers", "Leaders", "Series",
-            "Registration", "Live", "Commands", "Programs", "HttpFiles", "Packing", "Sources",
+            Root, "Compatibility", "Configuration", "Connectors", "Telemetry", "Packing", "Services", "Drones", "Watchers", "Leaders",
+            "Series", "Registration", "Live", "Commands", "Programs", "HttpFiles", "Sources",
         ],
         ["Orca.Tool"] =
         [

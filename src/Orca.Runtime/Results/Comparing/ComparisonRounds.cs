@@ -3,8 +3,8 @@ using Orca.Plans;
 namespace Orca.Results.Comparing;
 
 /// <summary>Chooses the runs of a comparison in turn, A B B A, so that whatever changes on the machine affects both sides.</summary>
-/// <remarks>Round 0 doesn't count: it warms up both sides, and shows early if they can't be compared.</remarks>
-internal sealed class ComparisonRounds(int rounds, Tolerance tolerance)
+/// <remarks>Round 0 doesn't count: it warms up both sides, and shows early if they can't be compared. Restarts skip it.</remarks>
+internal sealed class ComparisonRounds(int rounds, Tolerance tolerance, Restarts? restarts = null)
 {
     private const int MostTries = 3;
 
@@ -14,11 +14,14 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance)
     private int _tries;
 
     /// <summary>Gets the next run, or null if the comparison has ended.</summary>
-    public Turn? Next => _obstacle is null && _done.Count < 2 * (rounds + 1) ? Current : null;
+    public Turn? Next => _obstacle is null && Current.Round <= rounds ? Current : null;
 
     public bool HasBothSides => ListRuns(ofBaseline: true).Length > 0 && ListRuns(ofBaseline: false).Length > 0;
 
-    private Turn Current => new(_done.Count, _rows.Next);
+    // The baseline always begins, because the new build may migrate the database.
+    private Turn Current => restarts is null
+        ? new(_done.Count, _rows.Next)
+        : new(_done.Count + 2, _rows.Next) { IsBaseline = _done.Count % 4 is 0 or 3 };
 
     /// <summary>Finds why the report of the next run says nothing about its target, if that run counts.</summary>
     public string? FindFlaw(RunReport report) => (Current.Round, report.Work) switch
@@ -41,8 +44,7 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance)
 
         _tries = 0;
         _done.Add((turn, report));
-        _obstacle = Comparability.FindDifference(_done[0].Report, report) ?? flaw
-            ?? (turn.IsBaseline ? Comparability.FindBrokenBaseline([report]) : null);
+        _obstacle = Comparability.FindDifference(_done[0].Report, report) ?? flaw ?? FindBrokenBaseline(turn, report);
         if (Current.Round > turn.Round)
         {
             _rows.BeginRound();
@@ -52,24 +54,48 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance)
     /// <summary>Compares the runs so far.</summary>
     public RunComparison Conclude()
     {
-        var sides = new RunComparison([.. ListRuns(ofBaseline: true)], [.. ListRuns(ofBaseline: false)], tolerance);
+        var added = FindNewEndpoints();
+        var baseline = ListRuns(ofBaseline: true).Select(added.RemoveFrom);
+        var sides = new RunComparison([.. baseline], [.. ListRuns(ofBaseline: false)], tolerance)
+        {
+            BaselineCommit = restarts?.BaselineCommit,
+            WhyNoTimes = restarts?.WhyNoTimes,
+        };
         var comparison = _obstacle is null
             ? ComparisonJudge.Judge(sides, earlier: [], inTurn: true)
             : ComparisonJudge.Refuse(sides, _obstacle);
+        comparison = comparison with { Notes = [.. added.Notes, .. comparison.Notes, .. restarts?.ListNotes(comparison) ?? []] };
         var early = $"The comparison ended early, after {sides.Baseline.Length + sides.Candidate.Length} of {2 * rounds} runs.";
         return Next is null ? comparison : comparison with { Notes = [early, .. comparison.Notes] };
     }
+
+    private string? FindBrokenBaseline(Turn turn, RunReport report) => restarts switch
+    {
+        null => turn.IsBaseline ? Comparability.FindBrokenBaseline([report]) : null,
+
+        // Only the new build shows which endpoints are new.
+        _ => HasBothSides ? Comparability.FindBrokenBaseline([.. ListRuns(ofBaseline: true).Select(FindNewEndpoints().RemoveFrom)]) : null,
+    };
+
+    // At a URL, a 404 is as likely to mean a wrong address.
+    private NewEndpoints FindNewEndpoints() => new(restarts is null ? [] : ListRuns(ofBaseline: true), ListRuns(ofBaseline: false));
 
     private RunReport[] ListRuns(bool ofBaseline) =>
         [.. _done.Where(run => run.Turn.Round > 0 && run.Turn.IsBaseline == ofBaseline).Select(run => run.Report)];
 }
 
+/// <summary>Describes a comparison in which Orca starts a side for each run.</summary>
+/// <param name="BaselineCommit">The ID of the baseline's commit, or null.</param>
+/// <param name="WhyNoTimes">Why the times say nothing, or null.</param>
+/// <param name="ListNotes">Returns further notes for a result.</param>
+internal sealed record Restarts(string? BaselineCommit, string? WhyNoTimes, Func<RunComparison, IEnumerable<string>> ListNotes);
+
 /// <summary>One run of a comparison.</summary>
-/// <param name="Number">How many runs came before it, without those that were repeated.</param>
+/// <param name="Number">Its position, from the start of round 0. A repeated run keeps it.</param>
 /// <param name="Rows">Where its feeds begin.</param>
 internal sealed record Turn(int Number, FeedPositions Rows)
 {
     public int Round => Number / 2;
 
-    public bool IsBaseline => Number % 4 is 0 or 3;
+    public bool IsBaseline { get; init; } = Number % 4 is 0 or 3;
 }

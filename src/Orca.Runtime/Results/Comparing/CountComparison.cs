@@ -21,7 +21,8 @@ internal static class CountComparison
 
         inTurn |= RanInTurn(runs);
         var work = new CountJudge(runs, inTurn);
-        var whyNoTimes = inTurn ? FindObstacleToTimes(runs) : "That takes --against, which runs the builds alternately.";
+        var whyNoTimes = sides.WhyNoTimes
+            ?? (inTurn ? FindObstacleToTimes(runs) : "That takes --against, which runs the builds alternately.");
         var rest = ComparisonJudge.JudgeRuns(sides, earlier: [], withTimes: whyNoTimes is null) with { Work = work.Rows };
         var (finding, sentence) = Conclude(work);
         var isDecidedByRest = rest.Finding switch

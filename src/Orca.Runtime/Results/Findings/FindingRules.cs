@@ -46,6 +46,7 @@ internal static class FindingRules
     /// <summary>Applies the rules for a run whose load began. Of equally severe findings, that of the earlier rule comes first.</summary>
     private static List<RunFinding> Apply(RunOutcome run, Judgement judged) =>
     [
+        .. PartRules.ServiceMustKeepRunning(run, judged),
         .. EndRules.DronesMustNotGiveUp(run),
         .. TokenRules.TokensMustBeValid(run, judged),
         .. ConnectionRules.ConnectionsShouldLast(run),

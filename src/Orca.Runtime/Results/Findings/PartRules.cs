@@ -9,10 +9,20 @@ internal static class PartRules
     public const string TearDownFailed = "teardown-failed";
     public const string InputIgnored = "input-ignored";
 
+    public static IEnumerable<RunFinding> ServiceMustKeepRunning(RunOutcome run, Judgement judged) =>
+        from failure in run.Ending.Failures
+        where failure.Code == ProblemCode.ServiceExited
+        select new PlainFinding("service-exited", Severity.Failed, failure.Text)
+        {
+            Violation = judged.Find(Rule.PartFailed),
+            Advice = new("read-service-log", failure.Advice!),
+        };
+
     /// <summary>Makes one finding of each kind of failure, in the words of the first.</summary>
     /// <remarks>An exception that nothing awaited usually stops the run, and is then its reason already.</remarks>
     public static IEnumerable<RunFinding> PartsMustSucceed(RunOutcome run, Judgement judged) =>
         from failure in run.Ending.Failures
+        where failure.Code != ProblemCode.ServiceExited
         where failure.Code != ProblemCode.Unhandled || run.Ending.Aborted is null
         group failure by (Code: CodeOf(failure), IsFatal: run.Ending.IsFatal(failure)) into kind
         let texts = kind.Select(failure => failure.Text).Distinct().Take(kind.Key.Code == TearDownFailed ? 3 : 1)

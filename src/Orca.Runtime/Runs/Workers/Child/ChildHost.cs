@@ -88,7 +88,7 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
     };
 
     // …/shared/Microsoft.NETCore.App/10.0.0/System.Private.CoreLib.dll lies three folders below the command.
-    private static string? FindDotnet()
+    public static string? FindDotnet()
     {
         var name = OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet";
         var root = Path.GetDirectoryName(typeof(object).Assembly.Location);

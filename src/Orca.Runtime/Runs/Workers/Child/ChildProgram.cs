@@ -16,6 +16,11 @@ internal static partial class ChildProgram
     /// <param name="args">The handles of the pipes to read from and to write to.</param>
     public static async Task<int> RunAsync(string[] args)
     {
+        if (args is [GuardProgram.Argument])
+        {
+            return await GuardProgram.RunAsync();
+        }
+
         if (args is not [var reads, var writes])
         {
             await Console.Error.WriteLineAsync("Only an Orca drone can start Orca.Worker: it needs the handles of two pipes.");

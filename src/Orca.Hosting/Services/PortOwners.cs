@@ -1,9 +1,11 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
+using Orca.Measurement;
 
-namespace Orca.Diagnostics.Processes;
+namespace Orca.Hosting.Services;
 
 /// <summary>Finds the processes that listen on a TCP port: in /proc on Linux, with netstat on Windows, and with lsof elsewhere.</summary>
 internal static class PortOwners
@@ -42,7 +44,7 @@ internal static class PortOwners
     public static int[] FindForSocket(string path)
     {
         // The fourth column has the flags (00010000 is listening), the seventh the inode, and the rest of the line is the path.
-        var lines = $"{LocalProcess.ReadProc("net/unix")}".Split('\n').Select(line => line.Split(' ', 8, Trimmed));
+        var lines = $"{ReadProc("net/unix")}".Split('\n').Select(line => line.Split(' ', 8, Trimmed));
         var listeners = lines.Where(words => words is [_, _, _, "00010000", _, _, _, var bound] && bound == path);
         return FindOwners(listeners.Select(words => words[6]));
     }
@@ -52,7 +54,7 @@ internal static class PortOwners
         // Each process has a line such as p17, and then one such as n127.0.0.1:80 or n*:80 for each socket.
         var output = await RunAsync("lsof", ["-nP", "-Fpn", $"-iTCP:{port}", "-sTCP:LISTEN"], clock, ct).ConfigureAwait(false);
         var processes = $"\n{output}".Split("\np").Select(process => process.Split('\n'));
-        return [.. processes.Where(lines => lines.Any(IsAccepted)).Select(lines => LocalProcess.ReadId(lines[0])).OfType<int>()];
+        return [.. processes.Where(lines => lines.Any(IsAccepted)).Select(lines => ReadId(lines[0])).OfType<int>()];
 
         bool IsAccepted(string line) => line is ['n', .. var name]
             && IPEndPoint.TryParse(name.Replace("*", "0.0.0.0", StringComparison.Ordinal), out var listener) && accepts(listener);
@@ -64,14 +66,14 @@ internal static class PortOwners
     public static int[] ReadNetstat(string output, Func<IPEndPoint, bool> accepts) =>
     [
         .. output.Split('\n').Select(line => Words(line) is ["TCP", var local, "0.0.0.0:0" or "[::]:0", .., var id]
-            && IPEndPoint.TryParse(local, out var listener) && accepts(listener) ? LocalProcess.ReadId(id) : null)
+            && IPEndPoint.TryParse(local, out var listener) && accepts(listener) ? ReadId(id) : null)
             .OfType<int>().Distinct(),
     ];
 
     private static int[] FindInProc(Func<IPEndPoint, bool> accepts)
     {
         // The columns are: number, local address, peer, state (0A is listening), …, and the socket's inode as the tenth.
-        return FindOwners($"{LocalProcess.ReadProc("net/tcp")}{LocalProcess.ReadProc("net/tcp6")}".Split('\n').Select(Words)
+        return FindOwners($"{ReadProc("net/tcp")}{ReadProc("net/tcp6")}".Split('\n').Select(Words)
             .Where(words => words is [_, var local, _, "0A", ..] && accepts(ReadEndPoint(local)))
             .Select(words => words[9]));
     }
@@ -79,7 +81,9 @@ internal static class PortOwners
     private static int[] FindOwners(IEnumerable<string> inodes)
     {
         var sockets = inodes.Select(inode => $"socket:[{inode}]").ToHashSet(StringComparer.Ordinal);
-        return sockets.Count == 0 ? [] : [.. LocalProcess.ListProc().Where(Owns)];
+        return sockets.Count == 0
+            ? []
+            : [.. Directory.GetDirectories("/proc").Select(folder => ReadId(Path.GetFileName(folder))).OfType<int>().Where(Owns)];
 
         bool Owns(int id)
         {
@@ -101,6 +105,10 @@ internal static class PortOwners
         var address = new IPAddress([.. parts[0].Chunk(8).SelectMany(word => BitConverter.GetBytes(Convert.ToUInt32(new(word), 16)))]);
         return new(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, Convert.ToInt32(parts[1], 16));
     }
+
+    private static int? ReadId(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var id) && id > 0 ? id : null;
+
+    private static string? ReadProc(string path) => OperatingSystem.IsLinux() ? KernelFiles.Read($"/proc/{path}") : null;
 
     private static string[] Words(string line) => line.Split(' ', Trimmed);
 

@@ -1,0 +1,199 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
+using Orca.Runs.Workers.Child;
+
+namespace Orca.Hosting.Services;
+
+/// <summary>Reads the user's git repository. It only runs commands that leave the working tree, the index, and all refs alone.</summary>
+/// <param name="Root">The top folder of the working tree.</param>
+/// <param name="Prefix">The path from there to the folder in which it was found.</param>
+internal sealed record GitRepository(string Root, string Prefix)
+{
+    /// <summary>Removes what git sets for a hook. With these variables, a command in a clone would write to the user's index.</summary>
+    public static readonly IReadOnlyDictionary<string, string?> Variables = new Dictionary<string, string?>
+    {
+        ["GIT_DIR"] = null,
+        ["GIT_COMMON_DIR"] = null,
+        ["GIT_WORK_TREE"] = null,
+        ["GIT_INDEX_FILE"] = null,
+    };
+
+    private const string Unshallow = "Run 'git fetch --unshallow origin \"+refs/heads/*:refs/remotes/origin/*\"'. "
+        + "In GitHub Actions, give actions/checkout 'fetch-depth: 0'.";
+
+    private static readonly string[] Sources = ["*.cs", "*.fs", "*.vb", "*.razor", "*.cshtml"];
+    private static readonly string[] Settings = [":(glob)appsettings*.json", ":(glob)*.env"];
+
+    public static async Task<Outcome<GitRepository>> FindAsync(string folder, CancellationToken ct)
+    {
+        const string OtherWay = "give --against the folder of another checkout, or a URL.";
+        try
+        {
+            var found = await RunAsync(folder, ["rev-parse", "--show-toplevel", "--show-prefix"], ct).ConfigureAwait(false);
+            if (!found.TryGet(out var text, out var problems))
+            {
+                return new Problem($"Comparing with a revision needs a git repository in {folder}. {problems[0].What}")
+                {
+                    Advice = $"Without one, {OtherWay}",
+                };
+            }
+
+            var lines = text.Split('\n');
+            return new GitRepository(Path.GetFullPath(lines[0]), lines[1]);
+        }
+        catch (Win32Exception)
+        {
+            return new Problem("Comparing with a revision needs git, which isn't on the PATH.") { Advice = $"Install it, or {OtherWay}" };
+        }
+    }
+
+    /// <summary>Finds the commit to compare with. For a branch, that is its merge base with HEAD.</summary>
+    public async Task<Outcome<BaselineCommit>> ResolveAsync(string revision, CancellationToken ct)
+    {
+        var isShallow = await ReadAsync(["rev-parse", "--is-shallow-repository"], ct).ConfigureAwait(false) == "true";
+
+        // A clone for CI has other branches only as those of its remote.
+        foreach (var name in new[] { revision, $"origin/{revision}" })
+        {
+            if (await FindCommitAsync(name, ct).ConfigureAwait(false) is not { } commit)
+            {
+                continue;
+            }
+
+            var reference = await ReadAsync(["rev-parse", "--verify", "--symbolic-full-name", name], ct).ConfigureAwait(false);
+            if (name == "HEAD" || reference?.Split('/') is not ["refs", "heads" or "remotes", ..])
+            {
+                return new BaselineCommit(commit, name);
+            }
+
+            if (await ReadAsync(["merge-base", "HEAD", commit], ct).ConfigureAwait(false) is { } mergeBase)
+            {
+                return new BaselineCommit(mergeBase, mergeBase == commit ? name : $"the merge base with {name}");
+            }
+
+            return isShallow
+                ? new Problem($"This shallow clone lacks the commit at which HEAD branched from '{name}'.") { Advice = Unshallow }
+                : new Problem($"HEAD and '{name}' have no commit in common.") { Advice = "Give --against a commit's ID." };
+        }
+
+        return isShallow
+            ? new Problem($"This shallow clone has no revision '{revision}'.") { Advice = Unshallow }
+            : new Problem($"'--against {revision}' is neither a URL, a folder, nor a revision in {Root}.")
+            {
+                Advice = "Check its spelling, or run 'git fetch'.",
+            };
+    }
+
+    /// <summary>Checks a commit and its submodules out into a new clone, which borrows this repository's objects.</summary>
+    public async Task<Problem?> CheckOutAsync(string commit, string folder, CancellationToken ct)
+    {
+        // A partial clone downloads the files that it lacks as it compares them.
+        await ReadAsync(["diff-tree", "-r", "--shortstat", commit, "HEAD"], ct).ConfigureAwait(false);
+        string[][] steps =
+        [
+            ["clone", "--quiet", "--shared", "--no-checkout", "--template=", "--config", "core.longpaths=true", "--", Root, "."],
+
+            // The clone of a shallow repository borrows nothing, and has only its branches.
+            ["fetch", "--quiet", "--update-shallow", "--no-recurse-submodules", "--", Root, commit],
+            ["checkout", "--quiet", "--no-recurse-submodules", "--detach", commit],
+        ];
+        Directory.CreateDirectory(folder);
+        foreach (var step in steps)
+        {
+            var command = new GuardedCommand("git", ["-c", "core.hooksPath=.git/none", .. step], folder) { Variables = Variables };
+            if (await GuardedProcess.RunAsync(command, Explain, ct).ConfigureAwait(false) is { } problem)
+            {
+                return problem;
+            }
+        }
+
+        var entries = await ListAsync(["ls-tree", "-r", "-z", "--full-tree", commit], ct).ConfigureAwait(false);
+        foreach (var entry in entries.Select(line => line.Split([' ', '\t'], 4)))
+        {
+            if (entry is [_, "commit", var pinned, var path]
+                && await FindSubmoduleAsync(path, ct).ConfigureAwait(false) is { } submodule
+                && await submodule.CheckOutAsync(pinned, Path.Combine(folder, path), ct).ConfigureAwait(false) is { } problem)
+            {
+                return problem;
+            }
+        }
+
+        return null;
+
+        Problem Explain(ProcessLog log) =>
+            log.Explain($"Git can't check out {commit[..7]} of {Root}. If that commit is missing, run 'git fetch' there.");
+    }
+
+    /// <summary>Lists the settings in the folder of <see cref="Prefix"/> that git ignores, by their names.</summary>
+    public Task<string[]> ListLocalSettingsAsync(CancellationToken ct) =>
+        ListAsync(["-C", $"./{Prefix}", "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--", .. Settings], ct);
+
+    /// <summary>Lists the source files in which the working tree differs from a commit.</summary>
+    public async Task<List<ChangedFile>> ListChangesAsync(string commit, CancellationToken ct)
+    {
+        // Unlike 'git diff', this never refreshes the index, and no setting changes its format.
+        string[] diff = ["diff-index", "--patch", "--unified=1", "--find-renames", "--ignore-all-space", commit, "--", .. Sources];
+        var patch = await ReadAsync(["-c", "core.quotePath=false", .. diff], ct).ConfigureAwait(false);
+        var added = await ListAsync(["ls-files", "-z", "--others", "--exclude-standard", "--", .. Sources], ct).ConfigureAwait(false);
+        var files = ChangedFile.ReadPatch(patch ?? "").Concat(added.Select(path => new ChangedFile(path, Lines: null)));
+        return [.. files.Select(file => file with { Path = Path.Combine(Root, file.Path) })];
+    }
+
+    private static async Task<Outcome<string>> RunAsync(string folder, string[] arguments, CancellationToken ct)
+    {
+        var start = new GuardedCommand("git", arguments, folder) { Variables = Variables }.ToStartInfo();
+        start.RedirectStandardOutput = true;
+        start.StandardOutputEncoding = Encoding.UTF8;
+        using var git = Process.Start(start)!;
+        git.StandardInput.Close();
+        try
+        {
+            var errors = git.StandardError.ReadToEndAsync(ct);
+            var text = await git.StandardOutput.ReadToEndAsync(ct).ConfigureAwait(false);
+            await git.WaitForExitAsync(ct).ConfigureAwait(false);
+            var reason = (await errors.ConfigureAwait(false)).Trim().TrimEnd('.');
+            return git.ExitCode == 0 ? text : new Problem($"Git says: {reason}.");
+        }
+        catch (OperationCanceledException)
+        {
+            git.Kill(entireProcessTree: true);
+            throw;
+        }
+    }
+
+    private async Task<string?> FindCommitAsync(string name, CancellationToken ct)
+    {
+        // No revision begins like an option. In one such as ':/fix', a suffix would become part of the pattern.
+        var id = name is ['-' or '^', ..] ? null : await ReadAsync(["rev-parse", "--verify", name], ct).ConfigureAwait(false);
+        return id is null ? null : await ReadAsync(["rev-parse", "--verify", $"{id}^{{commit}}"], ct).ConfigureAwait(false);
+    }
+
+    // Git keeps the repository of a submodule that the working tree no longer has. One that was never initialized stays empty.
+    private async Task<GitRepository?> FindSubmoduleAsync(string path, CancellationToken ct)
+    {
+        if (Path.Exists(Path.Combine(Root, path, ".git")))
+        {
+            return new(Path.Combine(Root, path), "");
+        }
+
+        var kept = Path.Combine(Root, $"{await ReadAsync(["rev-parse", "--git-path", $"modules/{path}"], ct).ConfigureAwait(false)}");
+        return File.Exists(Path.Combine(kept, "HEAD")) ? new(kept, "") : null;
+    }
+
+    private async Task<string?> ReadAsync(string[] arguments, CancellationToken ct) =>
+        (await RunAsync(Root, arguments, ct).ConfigureAwait(false)).TryGet(out var text, out _) ? text.TrimEnd('\n') : null;
+
+    private async Task<string[]> ListAsync(string[] arguments, CancellationToken ct) =>
+        (await ReadAsync(arguments, ct).ConfigureAwait(false))?.Split('\0', StringSplitOptions.RemoveEmptyEntries) ?? [];
+}
+
+/// <summary>The commit of a baseline.</summary>
+/// <param name="Id">Its full ID.</param>
+/// <param name="Origin">How it was chosen, such as <c>the merge base with main</c>.</param>
+internal sealed record BaselineCommit(string Id, string Origin)
+{
+    public string ShortId => Id[..7];
+
+    public override string ToString() => Id.StartsWith(Origin, StringComparison.Ordinal) ? ShortId : $"{ShortId} ({Origin})";
+}

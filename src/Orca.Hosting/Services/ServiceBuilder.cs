@@ -1,0 +1,137 @@
+namespace Orca.Hosting.Services;
+
+/// <summary>Builds a service from the working tree, and maybe its baseline, which stays reserved until this is disposed.</summary>
+/// <param name="project">The service in the working tree.</param>
+/// <param name="cache">The builds of baselines.</param>
+/// <param name="say">Shows a line of progress.</param>
+internal sealed class ServiceBuilder(ServiceProject project, BaselineCache cache, Action<string> say) : IDisposable
+{
+    private const string SameDatabase = "Both sides will use the database that their settings name.";
+
+    private BaselineSlot? _slot;
+
+    public Task<Outcome<ServiceBuild>> BuildAsync(CancellationToken ct) =>
+        BuildAsync(project, project.Name, Environment.CurrentDirectory, ct);
+
+    /// <summary>Builds both sides of a comparison with the folder of another checkout, or else with a git revision.</summary>
+    public async Task<Outcome<ComparedBuilds>> BuildBothAsync(string against, CancellationToken ct)
+    {
+        try
+        {
+            var building = Directory.Exists(against) ? CompareWithFolderAsync(against, ct) : CompareWithRevisionAsync(against, ct);
+            return await building.ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new Problem($"Orca can't store the baseline: {e.Message}") { Advice = "Name another folder with --baseline-cache." };
+        }
+    }
+
+    public void Dispose() => _slot?.Dispose();
+
+    private async Task<Outcome<ComparedBuilds>> CompareWithFolderAsync(string folder, CancellationToken ct)
+    {
+        if (MirroredFile.Find(project.FullPath, folder) is not { } other || other.File == project.FullPath)
+        {
+            return new Problem($"The folder '{folder}' isn't another checkout with {Path.GetFileName(project.FullPath)}.")
+            {
+                Advice = "For a branch with the name of a folder, write refs/heads/ before it.",
+            };
+        }
+
+        say($"Comparing {project.Name} with the baseline {other.File}. {SameDatabase}");
+        var title = $"{project.Name} in {folder}";
+        return (await BuildAsync(ct).ConfigureAwait(false)).TryGet(out var candidate, out var problems)
+            && (await BuildAsync(new(other.File), title, other.Folder, ct).ConfigureAwait(false)).TryGet(out var baseline, out problems)
+                ? new ComparedBuilds(baseline, candidate, Commit: null, Changes: [])
+                : problems;
+    }
+
+    private async Task<Outcome<ComparedBuilds>> CompareWithRevisionAsync(string revision, CancellationToken ct)
+    {
+        if (!project.IsSource)
+        {
+            return new Problem($"Orca can't build '{revision}' from a built program.") { Advice = "Give --service its project." };
+        }
+
+        if (!(await GitRepository.FindAsync(project.Folder, ct).ConfigureAwait(false)).TryGet(out var git, out var problems)
+            || !(await git.ResolveAsync(revision, ct).ConfigureAwait(false)).TryGet(out var commit, out problems)
+            || !cache.Take($"{commit.Id} {project.FullPath}").TryGet(out _slot, out problems))
+        {
+            return problems;
+        }
+
+        say($"Comparing the working tree with commit {commit}. {SameDatabase}");
+        var current = await GitRepository.FindAsync(Environment.CurrentDirectory, ct).ConfigureAwait(false);
+        var here = current.TryGet(out var around, out _) && around.Root == git.Root ? around.Prefix : "";
+        var changes = await git.ListChangesAsync(commit.Id, ct).ConfigureAwait(false);
+        Outcome<ServiceBuild> built;
+        using (await cache.LockBuildsAsync(ct).ConfigureAwait(false))
+        {
+            built = await BuildAsync(project, project.Name, Path.Combine(git.Root, here), ct).ConfigureAwait(false);
+        }
+
+        return built.TryGet(out var candidate, out problems)
+            && (await BuildCommitAsync(git, commit, here, ct).ConfigureAwait(false)).TryGet(out var baseline, out problems)
+                ? new ComparedBuilds(baseline, candidate, commit, changes)
+                : problems;
+    }
+
+    private async Task<Outcome<ServiceBuild>> BuildCommitAsync(GitRepository git, BaselineCommit commit, string here, CancellationToken ct)
+    {
+        var title = $"{project.Name} at {commit.ShortId}";
+        var cached = _slot!.Find();
+        var checkout = cached?.Checkout ?? _slot.Clear();
+        say(cached is null ? $"Building {title}" : $"{title} is already built.");
+        if (cached is null && await git.CheckOutAsync(commit.Id, checkout, ct).ConfigureAwait(false) is { } problem)
+        {
+            return problem;
+        }
+
+        var path = git.Prefix + Path.GetFileName(project.FullPath);
+        var old = new ServiceProject(Path.GetFullPath(path, checkout));
+        if (!File.Exists(old.FullPath))
+        {
+            return new Problem($"Commit {commit} has no {path}.") { Advice = "Compare with a revision that has the service at this path." };
+        }
+
+        await CopyLocalSettingsAsync(git, git with { Root = checkout }, ct).ConfigureAwait(false);
+        var program = cached?.Program;
+        if (program is null && !(await old.BuildAsync(title, project.Folder, ct).ConfigureAwait(false)).TryGet(out program, out var errors))
+        {
+            return errors;
+        }
+
+        _slot.Keep(checkout, program);
+        return new ServiceBuild(title, program, Directory.CreateDirectory(Path.Combine(checkout, here)).FullName);
+    }
+
+    // Without an appsettings.Development.json that git ignores, the baseline would fall back to another database.
+    private static async Task CopyLocalSettingsAsync(GitRepository from, GitRepository to, CancellationToken ct)
+    {
+        foreach (var name in await to.ListLocalSettingsAsync(ct).ConfigureAwait(false))
+        {
+            File.Delete(Path.Combine(to.Root, to.Prefix, name));
+        }
+
+        foreach (var name in await from.ListLocalSettingsAsync(ct).ConfigureAwait(false))
+        {
+            File.Copy(Path.Combine(from.Root, from.Prefix, name), Path.Combine(to.Root, to.Prefix, name), overwrite: true);
+        }
+    }
+
+    private async Task<Outcome<ServiceBuild>> BuildAsync(ServiceProject service, string title, string prepareFolder, CancellationToken ct)
+    {
+        if (service.IsSource)
+        {
+            say($"Building {title}");
+        }
+
+        return (await service.BuildAsync(title, feedsFrom: null, ct).ConfigureAwait(false)).TryGet(out var program, out var problems)
+            ? new ServiceBuild(title, program, prepareFolder)
+            : problems;
+    }
+}
+
+/// <summary>Both sides of a comparison. The commit and the changes are only known for a git revision.</summary>
+internal sealed record ComparedBuilds(ServiceBuild Baseline, ServiceBuild Candidate, BaselineCommit? Commit, List<ChangedFile> Changes);

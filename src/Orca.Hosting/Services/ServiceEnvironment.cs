@@ -1,0 +1,52 @@
+using Orca.Runs.Workers.Child;
+
+namespace Orca.Hosting.Services;
+
+/// <summary>Puts together the variables that a service gets on top of Orca's own. Both sides of a comparison share them.</summary>
+/// <param name="Settings">What the user has set.</param>
+/// <param name="Profile">The launch profile in the working tree.</param>
+/// <param name="CountsWork">Whether the service is set up for steady counts, which makes its times meaningless.</param>
+internal sealed record ServiceEnvironment(ServiceSettings Settings, LaunchProfile Profile, bool CountsWork)
+{
+    // They name other ports than Orca's, on which another instance may be running.
+    private static readonly string[] Addresses =
+        ["DOTNET_URLS", "ASPNETCORE_HTTP_PORTS", "ASPNETCORE_HTTPS_PORTS", "ASPNETCORE_HTTPS_PORT"];
+
+    /// <summary>Returns the variables of the command that prepares a start. Null removes one.</summary>
+    public Dictionary<string, string?> ForPrepare()
+    {
+        Dictionary<string, string?> variables = new(GitRepository.Variables)
+        {
+            ["DOTNET_ROOT"] = Environment.GetEnvironmentVariable("DOTNET_ROOT") ?? Path.GetDirectoryName(ChildHost.FindDotnet()),
+        };
+        Add(variables, Profile.Variables);
+        Add(variables, Settings.Variables);
+        return variables;
+    }
+
+    /// <summary>Returns the variables of the service. Null removes one.</summary>
+    public Dictionary<string, string?> ForService(int port)
+    {
+        var variables = ForPrepare();
+        Array.ForEach(Addresses, name => variables[name] = null);
+        variables["ASPNETCORE_URLS"] = $"http://localhost:{port}";
+        Add(variables, Settings.Variables);
+        if (CountsWork)
+        {
+            // The JIT stays at its first tier. Later tiers remove allocations and inline methods, at times that vary.
+            variables["DOTNET_TieredCompilation"] = "1";
+            variables["DOTNET_TC_CallCountingDelayMs"] = "FFFFFF";
+            variables["DOTNET_TieredPGO"] = "0";
+        }
+
+        return variables;
+    }
+
+    private static void Add(Dictionary<string, string?> variables, IReadOnlyDictionary<string, string> more)
+    {
+        foreach (var (name, value) in more)
+        {
+            variables[name] = value;
+        }
+    }
+}

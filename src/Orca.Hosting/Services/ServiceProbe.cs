@@ -1,0 +1,156 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using System.Text.RegularExpressions;
+
+namespace Orca.Hosting.Services;
+
+/// <summary>Finds the address at which a starting service responds. Create it before the service starts.</summary>
+/// <remarks>It only contacts ports of this machine that the service has opened, so it never takes another instance for it.</remarks>
+internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock) : IDisposable
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    // A service may open a port for metrics before its main one.
+    private static readonly TimeSpan UnannouncedDelay = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan OtherPortTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly IPEndPoint[] _before = ListListeners();
+    private readonly HashSet<IPEndPoint> _checked = [];
+    private readonly Dictionary<IPEndPoint, long> _ownedSince = [];
+
+    // The probe sends nothing private. The load checks the certificate.
+    private readonly HttpMessageInvoker _http = new(new HttpClientHandler
+    {
+        UseProxy = false,
+        AllowAutoRedirect = false,
+        ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
+    });
+
+    /// <summary>Gets the free port that the service is asked to use.</summary>
+    public int Port { get; } = FindFreePort();
+
+    /// <summary>Gets why the service isn't ready yet, as part of a sentence.</summary>
+    public string State { get; private set; } = "it listens on no port";
+
+    /// <summary>Waits until the service responds, and returns its address. Returns null if it exits first.</summary>
+    public async Task<Outcome<Uri>?> WaitAsync(GuardedProcess service, CancellationToken ct)
+    {
+        while (!service.Exited.IsCompleted)
+        {
+            var listeners = await FindListenersAsync(service, ct).ConfigureAwait(false);
+            foreach (var port in listeners.GroupBy(listener => listener.Port).OrderBy(port => port.Key != Port).ThenBy(port => port.Key))
+            {
+                State = $"port {port.Key} doesn't respond to HTTP";
+                var host = ChooseHost([.. port.Select(listener => listener.Address)]);
+                using var response = await SendAsync(new UriBuilder("http", host, port.Key).Uri, ct).ConfigureAwait(false)
+                    ?? await SendAsync(new UriBuilder("https", host, port.Key).Uri, ct).ConfigureAwait(false);
+                if (response is not null && Evaluate(response) is { } outcome)
+                {
+                    return outcome;
+                }
+            }
+
+            await Task.Delay(Pause, clock, ct).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private static IPEndPoint[] ListListeners() => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+
+    private static int FindFreePort()
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        return ((IPEndPoint)socket.LocalEndPoint!).Port;
+    }
+
+    // Certificates and AllowedHosts usually name localhost. But Windows takes seconds to give up on its IPv6 address.
+    private static string ChooseHost(IPAddress[] addresses)
+    {
+        if (addresses.Contains(IPAddress.IPv6Any) || addresses.Contains(IPAddress.IPv6Loopback))
+        {
+            return "localhost";
+        }
+
+        if (addresses.Contains(IPAddress.Any) || addresses.Contains(IPAddress.Loopback))
+        {
+            return OperatingSystem.IsWindows() ? "127.0.0.1" : "localhost";
+        }
+
+        return addresses[0].ToString();
+    }
+
+    private async Task<List<IPEndPoint>> FindListenersAsync(GuardedProcess service, CancellationToken ct)
+    {
+        var opened = ListListeners().Except(_before).ToList();
+        var announced = Announcement().Matches(service.Log.Text).Select(match => match.Groups["port"].Value).ToList();
+        var named = opened.FindAll(listener => listener.Port == Port || announced.Contains($"{listener.Port}"));
+        if (named.Count > 0)
+        {
+            return named;
+        }
+
+        foreach (var listener in opened.Where(_checked.Add))
+        {
+            var owners = await PortOwners.FindAsync([listener.Address], listener.Port, clock, ct).ConfigureAwait(false);
+            if (owners?.Contains(service.Id) == true)
+            {
+                _ownedSince[listener] = clock.GetTimestamp();
+            }
+        }
+
+        return opened.FindAll(one => _ownedSince.TryGetValue(one, out var since) && clock.GetElapsedTime(since) >= UnannouncedDelay);
+    }
+
+    // OPTIONS reaches no ordinary endpoint, so the probe runs none of the code under test.
+    private async Task<HttpResponseMessage?> SendAsync(Uri address, CancellationToken ct)
+    {
+        using var timeout = new CancellationTokenSource(address.Port == Port ? Timeout.InfiniteTimeSpan : OtherPortTimeout, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
+        var method = readyPath is null ? HttpMethod.Options : HttpMethod.Get;
+        using var request = new HttpRequestMessage(method, $"{address}{readyPath?.TrimStart('/')}");
+        try
+        {
+            return await _http.SendAsync(request, either.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !ct.IsCancellationRequested))
+        {
+            return null;
+        }
+    }
+
+    private Outcome<Uri>? Evaluate(HttpResponseMessage response)
+    {
+        var asked = response.RequestMessage!.RequestUri!;
+        if (asked.Scheme == Uri.UriSchemeHttp
+            && response.Headers.Location is { IsAbsoluteUri: true, Scheme: "https" } secure && secure.Host == asked.Host)
+        {
+            if (ListListeners().Except(_before).Any(listener => listener.Port == secure.Port))
+            {
+                State = $"it redirects to port {secure.Port}, which doesn't respond";
+                return null;
+            }
+
+            return new Problem($"The service redirects to HTTPS on port {secure.Port}, where it doesn't listen.")
+            {
+                Advice = "Add --service-env ASPNETCORE_URLS=https://127.0.0.1:0, which uses your development certificate.",
+            };
+        }
+
+        if (readyPath is not null && response.StatusCode >= HttpStatusCode.BadRequest)
+        {
+            State = $"GET {asked.AbsolutePath} returns {(int)response.StatusCode}";
+            return null;
+        }
+
+        return new Uri(asked, "/");
+    }
+
+    // What ASP.NET Core logs. Serilog adds quotes.
+    [GeneratedRegex("""Now listening on: \W{0,2}https?://[^\s"/]+:(?<port>\d+)""")]
+    private static partial Regex Announcement();
+}
