@@ -19,6 +19,7 @@ public sealed class RunOptionsTests : IDisposable
         "--once", "--drones 2", "--redis redis://:pw@localhost:1/2", "--swarm a", "--tenant b", "--push feed", "--no-push", "--feed feed", "--cache cache", "--out out",
         "--quiet", "--open", "--live", "--verbose", "--json", "--elastic http://localhost:1", "--kibana http://localhost:2", "--otlp http://localhost:3",
         "--diagnose", "--count-work", "--diagnose-process Shop", "--diagnose-otlp 4317", "--diagnose-redis localhost",
+        "--service src/Shop", "--prepare ./seed", "--service-env a=b", "--service-ready /health", "--service-timeout 2m",
         "--iterations 1,000", "--scenario browse",
         "--auth ntlm", "--account ada:a:b", "--resolve shop.test:443:127.0.0.1,[::1]", "--unix-socket shop.sock",
         "--account-columns user,password", "--location eu=70%",
