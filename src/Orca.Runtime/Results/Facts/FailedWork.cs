@@ -93,22 +93,7 @@ internal sealed class FailedWork
     /// <summary>
     /// Gets whether the target rejected more than half of the requests, and neither a threshold nor the test's checks deal with that.
     /// </summary>
-    public bool MostWereRejected
-    {
-        get
-        {
-            var rejected = RequestsBeforeStop.Sum(Rejected);
-            var uncovered = rejected - WithLocations(Covered);
-            return uncovered * 2 > Math.Max(0, RequestsOfLoad - Redirected(rejected)) && Work.CheckedRejections * 2 <= rejected
-                && !HasOnlyStarts;
-
-            static long Covered(FailedWork work) => Math.Max(
-                work.CountCovered(work.RequestLimits, Rejected),
-                work._requestsInStages - work.Work.Requests.Sum(http => http.Failed - Rejected(http)));
-
-            static long Rejected(HttpMeasurement http) => http.CountErrors(HttpMeasurement.IsRejection);
-        }
-    }
+    public bool MostWereRejected => WereMostRejected(excused: 0);
 
     /// <summary>Gets how many failed requests are within thresholds that held.</summary>
     public long AllowedRequests => WithLocations(work =>
@@ -131,6 +116,21 @@ internal sealed class FailedWork
     /// <summary>Returns whether the failures are too many without some of them. Thresholds on them are judged separately.</summary>
     public bool AreTooMany(long excused) =>
         HasNothingWorked(excused) || (!HasOwnLimit && Uncovered.Without(excused).Share > DefaultLimit);
+
+    /// <summary>Returns whether <see cref="MostWereRejected"/> holds without some of the rejections.</summary>
+    public bool WereMostRejected(long excused)
+    {
+        var rejected = RequestsBeforeStop.Sum(Rejected) - excused;
+        var uncovered = rejected - WithLocations(Covered);
+        return uncovered * 2 > Math.Max(0, RequestsOfLoad - Redirected(rejected)) && Work.CheckedRejections * 2 <= rejected
+            && !HasOnlyStarts;
+
+        static long Covered(FailedWork work) => Math.Max(
+            work.CountCovered(work.RequestLimits, Rejected),
+            work._requestsInStages - work.Work.Requests.Sum(http => http.Failed - Rejected(http)));
+
+        static long Rejected(HttpMeasurement http) => http.CountErrors(HttpMeasurement.IsRejection);
+    }
 
     /// <summary>Returns whether all iterations or all requests failed, which no threshold allows.</summary>
     public bool HasNothingWorked(long excused) =>

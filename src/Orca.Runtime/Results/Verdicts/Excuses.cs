@@ -160,26 +160,26 @@ internal sealed class Excuses(RunOutcome run)
     private bool CanBeUnauthorized(Violation one) => one.Rule switch
     {
         Rule.ThresholdBroken when one.Planned!.Statistic.Work is not null => one.Result!.Value is not { } count || count < one.Result.Limit,
-        Rule.ThresholdBroken => !StatisticText.IsTime(one.Planned!.Statistic) && !ServerErrorsBreak(one),
-        Rule.IterationsFailed or Rule.RequestsRejected or Rule.RequestsFailedOnce =>
-            AreMostUnauthorized(one, run.Failed[run.IndexOf(one.Scenario)].Work.Steps.Values),
+        Rule.ThresholdBroken => !StatisticText.IsTime(one.Planned!.Statistic) && !BreaksWithoutLapse(one),
+        Rule.IterationsFailed when run.Failed[run.IndexOf(one.Scenario)] is var failed =>
+            !failed.AreTooMany(excused: (long)Math.Round(failed.Iterations.Count * ShareOfLapse(one))),
+        Rule.RequestsRejected when run.Failed[run.IndexOf(one.Scenario)] is var failed =>
+            !failed.WereMostRejected(excused: new LapsedTokens(failed.Work).Refused),
+        Rule.RequestsFailedOnce => AreMostUnauthorized(one, run.Failed[run.IndexOf(one.Scenario)].Work.Steps.Values),
         Rule.StartsFailed => AreMostUnauthorized(one, new StartWork(run, run.IndexOf(one.Scenario)).Steps),
         _ => one.Rule == Rule.EndedByThreshold,
     };
 
-    /// <summary>Whether a limit on errors is still broken by the share of the failed requests that got a status of 500 or more.</summary>
-    private bool ServerErrorsBreak(Violation one)
-    {
-        if (one.Planned is not { Stage: null, Statistic.Kind: StatisticKind.Errors or StatisticKind.HttpErrors })
-        {
-            return false;
-        }
+    private bool BreaksWithoutLapse(Violation one) =>
+        one.Planned is { Stage: null } and ({ CountsFailures: true } or { Statistic.Kind: StatisticKind.HttpErrors })
+        && ShareOfLapse(one) is < 1 and var share && !Holds(one, Math.Round(one.Result!.Value!.Value * (1 - share), 9));
 
-        var ofRequests = AsJudged(one) with { Statistic = new(StatisticKind.HttpErrors) };
-        var failures = FailuresOf(one with { Planned = ofRequests }).ToList();
-        var ofServer = failures.Where(error => error.Key is ['5', _, _]).Sum(error => error.Value.Count);
-        var all = Math.Max(failures.Sum(error => error.Value.Count), FailuresOf(one).Sum(error => error.Value.Count));
-        return ofServer > 0 && !Holds(one, one.Result!.Value!.Value * ofServer / all);
+    private double ShareOfLapse(Violation one)
+    {
+        var requests = one.Planned is null
+            ? SetOf(one).Requests.SelectMany(http => http.Errors)
+            : FailuresOf(one with { Planned = AsJudged(one) with { Statistic = new(StatisticKind.HttpErrors) } });
+        return new LapsedTokens(SetOf(one)).ShareOf([.. FailuresOf(one)], [.. requests]);
     }
 
     // Without a token, the test can also fail before it sends a request.
