@@ -53,13 +53,14 @@ internal static class Picture
         await TakeAsync(bench, orca, "capacity", 660);
     }
 
-    /// <summary>Shows the result of the README's command: the cause with its line, and where the time went.</summary>
-    public static Task DiagnosisAsync(Bench bench) => TakeAsync(
-        bench,
-        new(bench.Folder.Path, ["dotnet", "run", Repository.PathOf("samples", "diagnose.cs")]),
-        "diagnosis",
-        height: 2000,
-        parts: ("section:has(orca-flame) > h2", ".card:has(orca-flame)"));
+    /// <summary>Runs the example of docs/guide/diagnose.md.</summary>
+    public static async Task DiagnosisAsync(Bench bench)
+    {
+        await using var shop = await StartSampleAsync(bench, "SlowShop", port: 5080, "--fault", "lock");
+        var requests = Repository.PathOf("samples", "SlowShop", "shop.http");
+        var orca = bench.Start("run", requests, "--rate", "20", "--for", "10s", "--threshold", "p99 < 300ms", "--diagnose");
+        await TakeAsync(bench, orca, "diagnosis", height: 2000, parts: (".lead > p:first-child", ".card:has(orca-flame)"));
+    }
 
     // Each sample prints its address when it listens.
     private static async Task<RunningOrca> StartSampleAsync(Bench bench, string name, int port, params string[] options)
