@@ -6,6 +6,9 @@ namespace Orca.Results.Findings;
 /// <summary>Puts the decisive finding first, and leaves out what another finding or a diagnosis says already.</summary>
 internal static class Ranking
 {
+    private static readonly Advice FixCause =
+        new("fix-cause", "Fix the cause that Orca found. If requests still fail or hang, check the target's log.");
+
     public static List<RunFinding> Rank(RunOutcome run, List<RunFinding> findings)
     {
         List<RunFinding> kept = [];
@@ -52,6 +55,7 @@ internal static class Ranking
             return report;
         }
 
+        report = diagnosis.Causes.Any(cause => cause.IsOfService) ? AdviseOnCause(report) : report;
         var blamesNoStep = !diagnosis.Causes.IsEmpty || first.Kind is Diagnosing.StallPattern.Kind or Diagnosing.ColdStartPattern.Kind;
         return report with
         {
@@ -61,5 +65,24 @@ internal static class Ranking
 
         bool IsOutdone(string? code) =>
             code is ThresholdAdvice.SeeCharts or ThresholdAdvice.LookAtEndpoint || (blamesNoStep && code == ThresholdAdvice.LookAtStep);
+    }
+
+    // The sentence repeats the first reason, and a report gives each advice once.
+    private static RunReport AdviseOnCause(RunReport report)
+    {
+        var sentence = report.Sentence;
+        var first = report.Reasons.FirstOrDefault(reason => IsGeneral(reason.AdviceCode));
+        var reasons =
+            from reason in report.Reasons
+            let advice = ReferenceEquals(reason, first) ? FixCause : null
+            select IsGeneral(reason.AdviceCode) ? reason with { Advice = advice?.Text, AdviceCode = advice?.Code } : reason;
+        return report with
+        {
+            Sentence = IsGeneral(sentence.AdviceCode) ? sentence with { Advice = FixCause.Text, AdviceCode = FixCause.Code } : sentence,
+            Reasons = [.. reasons],
+        };
+
+        static bool IsGeneral(string? code) =>
+            code is "check-log" or "speed-up-or-raise-timeout" || code?.StartsWith("check-log-", StringComparison.Ordinal) == true;
     }
 }

@@ -7,6 +7,7 @@ using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;
 using Orca.Results.Files.Page;
+using Orca.Results.Findings;
 using Orca.Results.Sinks;
 using Orca.Tests.Oracles;
 
@@ -52,6 +53,25 @@ public sealed class DiagnosisOutputTests
         Assert.All(outputs[..^1], output => Assert.Matches("(?s)Cause: the lock was.{0,80}Also: garbage paused it", output));
         var parts = Regex.Matches(outputs[^1], "<h1>|lock was contended|127 waited|arbage paused it|<section [^>]*id=\"time\"");
         Assert.Matches("^<h1>,lock was contended,arbage paused it,lock was contended,127 waited,arbage paused it,127 waited,<section", string.Join(',', parts));
+    }
+
+    [Theory]
+    [InlineData("check-log", "database-pool", "fix-cause")]
+    [InlineData("check-log-or-allow-stuck", "lock", "fix-cause")]
+    [InlineData("speed-up-or-raise-timeout", "database-pool", "fix-cause")]
+    [InlineData("check-login", "lock", "check-login")]
+    [InlineData("check-log", "machine", "check-log")]
+    public void Advice_RequestsFail_PointsToACauseInTheService(string advice, string kind, string expected)
+    {
+        var report = Ranking.YieldToDiagnosis(Failed with
+        {
+            Sentence = Failed.Sentence with { AdviceCode = advice },
+            Reasons = [Failed.Reasons[0] with { AdviceCode = advice }],
+            Diagnosis = new() { Causes = [Cause with { Kind = kind }] },
+        });
+
+        Assert.Equal(expected, report.Sentence.AdviceCode);
+        Assert.Equal(expected, report.Reasons[0].AdviceCode);
     }
 
     [Fact]
