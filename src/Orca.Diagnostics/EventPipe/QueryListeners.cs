@@ -29,7 +29,7 @@ internal sealed class QueryListeners
     [
         .. Texts.SelectMany(text =>
             OfEntityFramework("Command.Command", $"{Timed};Type=Connection;{text}", "Executed", "Error", "Canceled")),
-        .. OfEntityFramework("Command.DataReader", Timed, "Disposing"),
+        .. OfEntityFramework("Command.DataReader", $"{Timed};ReadCount", "Disposing"),
         .. OfEntityFramework("Connection.Connection", $"{Timed};Type=Connection", "Opened", "Error"),
         .. OfEntityFramework("Transaction.Transaction", $"{Timed};Type=Transaction;Action", "Started", "Committed", "RolledBack", "Error"),
         .. SqlCommands,
@@ -98,7 +98,10 @@ internal sealed class QueryListeners
         }
 
         var origin = name.EndsWith("Disposing", StringComparison.Ordinal) ? SpanOrigin.Rows : SpanOrigin.EntityFramework;
-        return ToSpan(begun with { At = now.AddTicks(-ticks) }, now, DatabaseOf(Field("Type")), origin);
+
+        // The last read finds no row.
+        var rows = int.TryParse(Field("ReadCount"), CultureInfo.InvariantCulture, out var reads) && reads > 0 ? reads - 1 : 0;
+        return ToSpan(begun with { At = now.AddTicks(-ticks) }, now, DatabaseOf(Field("Type")), origin) with { RowCount = rows };
     }
 
     // Returns null for the one of a query's two events that doesn't count.

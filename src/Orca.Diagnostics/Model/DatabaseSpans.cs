@@ -61,7 +61,7 @@ internal static class DatabaseSpans
         if (index == joined.Count - 1)
         {
             var whole = query.Origin == SpanOrigin.Span ? query : query with { End = Math.Max(query.End, rows.End) };
-            joined[index] = whole with { Rows = Math.Max(0, Overlap(whole, rows)) };
+            joined[index] = whole with { Rows = Math.Max(0, Overlap(whole, rows)), RowCount = rows.RowCount };
         }
         else if (joined.Skip(index + 1).Where(span => span.End <= query.End).Sum(span => span.Length) > (query.End - rows.Start) / 2)
         {

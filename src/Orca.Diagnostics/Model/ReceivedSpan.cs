@@ -25,6 +25,9 @@ internal sealed record ReceivedSpan(
 
     /// <inheritdoc cref="TargetSpan.Site"/>
     public int Site { get; init; }
+
+    /// <inheritdoc cref="TargetSpan.RowCount"/>
+    public int RowCount { get; init; }
 }
 
 /// <summary>What reported a span. Several can report one query, and then the first of these counts.</summary>

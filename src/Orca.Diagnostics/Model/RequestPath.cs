@@ -43,6 +43,9 @@ internal sealed record PathStep(Place Place, double Time, int Count = 1)
 {
     /// <summary>Gets the part of a query's time in which the service read its rows, or worked on them.</summary>
     public double Rows { get; init; }
+
+    /// <summary>Gets how many rows it read, or 0 if that is unknown.</summary>
+    public long RowCount { get; init; }
 }
 
 /// <summary>A place in a request.</summary>

@@ -51,10 +51,13 @@ internal sealed class SpanTree
         var held = first < 0 ? [] : path[first..(last > first ? last + 1 : path.Count)];
 
         // Queries that overlap, if only by a coarse clock, aren't all on the path.
-        var queries = Flatten(_root).ToLookup(node => PlaceOf(node, null, null), node => node.Span.Rows);
-        var steps = AddUp(path).ConvertAll(step => step.Place.IsQuery
-            ? step with { Count = queries[step.Place].Count(), Rows = Math.Min(step.Time, Seconds(queries[step.Place].Sum())) }
-            : step);
+        var queries = Flatten(_root).ToLookup(node => PlaceOf(node, null, null), node => node.Span);
+        var steps = AddUp(path).ConvertAll(step => !step.Place.IsQuery ? step : step with
+        {
+            Count = queries[step.Place].Count(),
+            Rows = Math.Min(step.Time, Seconds(queries[step.Place].Sum(query => query.Rows))),
+            RowCount = queries[step.Place].Sum(query => (long)query.RowCount),
+        });
         return new(_request.TraceId, _request.Endpoint, _request.Start.TotalSeconds, _request.Time.TotalSeconds, [.. Limit(steps)])
         {
             Held = Seconds(held.Sum(step => step.Ticks)),

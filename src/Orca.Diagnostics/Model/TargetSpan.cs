@@ -40,6 +40,10 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
     /// <summary>Gets the last part of a query's time, in which its rows were read. Only EF Core reports it.</summary>
     public long Rows { get; init; }
 
+    /// <summary>Gets how many rows were read in that time, or 0 if that is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int RowCount { get; init; }
+
     /// <summary>Gets the number of the stack that began it, or 0. Its instance names the methods after the load.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Site { get; init; }
@@ -55,6 +59,7 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
         {
             Origin = span.Origin,
             Site = span.Site,
+            RowCount = span.RowCount,
             Failure = status is null or [< '4', _, _] ? "" : TargetText.Name(status),
             Database = First(span, SystemKeys) switch
             {

@@ -11,6 +11,7 @@ internal sealed partial class SlowQueryRule : IRule
     // Any query fills the processors if it runs often enough. An ordinary run takes far less than this.
     private const double HeavySeconds = 0.01, HeavyBytes = 1e6;
     private const double LeastProcessors = 0.15, LargeShare = 0.35, MostShare = 0.6;
+    private const int ManyRows = 100;
 
     private readonly Instance _at;
     private readonly IGrouping<Place, Piece>? _main;
@@ -89,7 +90,8 @@ internal sealed partial class SlowQueryRule : IRule
                 ? $"It needs a lock, and can take only {Time(Query.Best)}, so it probably waited for the lock of another transaction."
                 : null;
             var rows = Query.Typical.Step.Rows > 0 ? "If the service works on each row while it reads them, that is included." : null;
-            string?[] sentences = [text, Query.Took, Caller(Query.Caller), locks, heavy];
+            var read = Query.Typical.Step.RowCount is >= ManyRows and var count ? $"It returned {Count(count, "row")}." : null;
+            string?[] sentences = [text, Query.Took, Caller(Query.Caller), read, locks, heavy];
             return new(sentences, [Query.Usual, rows], heavy is null ? [] : [Signal.Cpu]);
         }
     }
