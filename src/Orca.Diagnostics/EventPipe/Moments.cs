@@ -14,6 +14,9 @@ internal sealed class Moments(EventPipeSessionConfiguration events, int maxBytes
     private readonly Lock _lock = new();
     private readonly List<Moment> _moments = [];
 
+    /// <summary>Gets the process whose threads' states are noted during a capture, or null.</summary>
+    public int? ProcessId { get; init; }
+
     public List<Moment> Captures
     {
         get
@@ -44,6 +47,7 @@ internal sealed class Moments(EventPipeSessionConfiguration events, int maxBytes
         while (clock.GetUtcNow() < moment.To && bytes.Length < maxBytes && !ending.IsCancellationRequested)
         {
             await Task.Delay(Step, clock, ct).ConfigureAwait(false);
+            moment.States.AddRange(ProcessId is { } id ? NativeWaits.ReadStates(id, clock) : []);
         }
 
         if (bytes.GetBuffer().AsSpan().IndexOf(RuntimeAsync) >= 0)

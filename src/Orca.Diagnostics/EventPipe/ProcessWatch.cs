@@ -43,7 +43,8 @@ internal sealed class ProcessWatch
     {
         (_client, _session, _isOld) = opened;
         (_process, _model, _feed, _clock, _heap) = (process, model, feed, clock, new(feed));
-        (_stacks, _awaits) = (new(Providers.Stacks(), maxBytes: 2 << 20, clock), new(Providers.Awaits(), maxBytes: 4 << 20, clock));
+        _stacks = new(Providers.Stacks(), maxBytes: 2 << 20, clock) { ProcessId = process.Id };
+        _awaits = new(Providers.Awaits(), maxBytes: 4 << 20, clock);
         _counts = model.Goal == WatchGoal.Diagnosis ? null : new(feed);
         _reading = OnOwnThread(Read);
         _probing = ProbeAsync();

@@ -119,7 +119,7 @@ internal static class Providers
     public static EventPipeSessionConfiguration Stacks() => new(
         [
             new(Sampler, EventLevel.Informational),
-            new(ClrTraceEventParser.ProviderName, EventLevel.Verbose, (long)(Keywords.GC | Keywords.Contention)),
+            new(ClrTraceEventParser.ProviderName, EventLevel.Verbose, (long)(Keywords.GC | Keywords.Contention | Keywords.Jit)),
         ],
         circularBufferSizeMB: 16,
         requestRundown: false);

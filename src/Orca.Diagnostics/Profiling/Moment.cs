@@ -10,6 +10,8 @@ internal sealed record Moment(DateTimeOffset From, DateTimeOffset To)
 
     public byte[] Events { get; set; } = [];
 
+    public List<ThreadStatus> States { get; } = [];
+
     public IEnumerable<TimedSpan> Spans => _spans.Values.SelectMany(same => same);
 
     // A flood of one query leaves room for the others.

@@ -22,6 +22,7 @@ internal sealed partial class StackReader(MethodTable methods)
     private const int MaxBytes = CallTree.MaxBytes / 4;
 
     private readonly Callers _callers = new();
+    private readonly NativeWaits _waits = new();
     private readonly ProfileFrames _frames = new();
 
     /// <summary>Gets the method behind each query and call of the captures that were read.</summary>
@@ -37,7 +38,7 @@ internal sealed partial class StackReader(MethodTable methods)
 
     public List<StackCapture> ReadStacks(IEnumerable<Moment> moments)
     {
-        var all = moments.Select(moment => Open(moment.Events, log => ReadStacks(log, moment.Spans))).ToList();
+        var all = moments.Select(moment => Open(moment.Events, log => ReadStacks(log, moment))).ToList();
         var busy = new CommonLines(all.SelectMany(stacks => stacks.Samples).Select(sample => sample.Stack));
         var allocating = new CommonLines(all.SelectMany(stacks => stacks.Ticks).Select(tick => tick.Stack));
         return all.ConvertAll(stacks => Sum(stacks, busy, allocating));
@@ -72,8 +73,9 @@ internal sealed partial class StackReader(MethodTable methods)
     {
         // Each round samples all threads, so the one with the most samples was in all of them.
         var rounds = stacks.Samples.CountBy(sample => sample.Thread).Max(thread => (int?)thread.Value) ?? 1;
-        var threads = from same in stacks.Samples.CountBy(sample => (sample.Stack, sample.IsNative))
-                      let busy = CallFrame.Classify(busyLines.Apply(same.Key.Stack), same.Key.IsNative, stacks.Locking)
+        var samples = _waits.Mark(stacks.Samples);
+        var threads = from same in samples.CountBy(sample => sample with { Thread = 0, At = 0 })
+                      let busy = (same.Key with { Stack = busyLines.Apply(same.Key.Stack) }).Classify(stacks.Locking)
                       where busy is not null
                       group same.Value by busy into alike
                       select alike.Key with { Count = (double)alike.Sum() / rounds };
@@ -82,7 +84,7 @@ internal sealed partial class StackReader(MethodTable methods)
                           let kind = new Allocation(ShortName(same.Key.Type), CallFrame.FindCaller(stack)?.Place ?? "", 0)
                           group same.Sum() by kind with { IsQuerying = CallFrame.IsQuerying(stack) } into alike
                           select alike.Key with { Bytes = alike.Sum() };
-        var paths = ThreadPaths.Sum(stacks.Samples, stacks.Locking, busyLines, _frames);
+        var paths = ThreadPaths.Sum(samples, stacks.Locking, busyLines, _frames);
         return new(
             stacks.From,
             stacks.To,
@@ -95,19 +97,27 @@ internal sealed partial class StackReader(MethodTable methods)
         };
     }
 
-    private Stacks ReadStacks(TraceLog log, IEnumerable<TimedSpan> spans)
+    private Stacks ReadStacks(TraceLog log, Moment moment)
     {
         var stacks = new Stacks(ObservationSink.Seconds(log.SessionStartTime), ObservationSink.Seconds(log.SessionEndTime));
         var frames = CreateFrameReader(log);
         var source = log.Events.GetSource();
+        HashSet<int> compiling = [];
+        source.Clr.MethodJittingStarted += start => compiling.Add(start.ThreadID);
+        source.Clr.MethodLoadVerbose += end => compiling.Remove(end.ThreadID);
         new SampleProfilerTraceEventParser(source).ThreadSample += sample =>
-            stacks.Samples.Add(new(sample.ThreadID, ReadClock(sample), frames(sample), sample.Type != ClrThreadSampleType.Managed));
+        {
+            var isCompiling = compiling.Contains(sample.ThreadID);
+            var isNative = !isCompiling && sample.Type != ClrThreadSampleType.Managed;
+            stacks.Samples.Add(new(sample.ThreadID, ReadClock(sample), frames(sample), isNative) { IsCompiling = isCompiling });
+        };
         source.Clr.GCAllocationTick += tick => stacks.Ticks.Add((tick.TypeName, frames(tick), tick.AllocationAmount64));
         source.Clr.ContentionStart += start =>
             stacks.Locking.UnionWith(frames(start).Where(frame => frame.IsOwn).Take(1).Select(frame => frame.WithoutLine));
         source.Clr.GCTriggered += start => stacks.Collector = IsInduced(start.Reason) ? CallFrame.FindOwn(frames(start)) : stacks.Collector;
         source.Process();
-        _callers.Add(spans, stacks.Samples);
+        _callers.Add(moment.Spans, stacks.Samples);
+        _waits.Add(moment.States, stacks.Samples);
         return stacks;
     }
 
@@ -205,7 +215,21 @@ internal sealed partial class StackReader(MethodTable methods)
 }
 
 /// <summary>Where a thread was, at a time in seconds of the machine's steady clock.</summary>
-internal readonly record struct ThreadSample(int Thread, double At, IReadOnlyList<CallFrame> Stack, bool IsNative);
+internal readonly record struct ThreadSample(int Thread, double At, IReadOnlyList<CallFrame> Stack, bool IsNative)
+{
+    /// <summary>Gets whether the JIT compiled a method on the thread.</summary>
+    public bool IsCompiling { get; init; }
+
+    /// <summary>Gets whether its native call is known to wait.</summary>
+    public bool IsAsleep { get; init; }
+
+    /// <summary>Returns what the thread does, or null if it is idle, or Orca's.</summary>
+    public BusyThreads? Classify(IReadOnlySet<CallFrame> locking)
+    {
+        var busy = CallFrame.Classify(Stack, IsNative, locking);
+        return IsAsleep && busy is { Activity: ThreadActivity.Running } ? busy with { Activity = ThreadActivity.Blocked } : busy;
+    }
+}
 
 /// <summary>Gives a method one line for each thing that it calls: the most common one. Otherwise, a loop would be many places.</summary>
 internal sealed class CommonLines

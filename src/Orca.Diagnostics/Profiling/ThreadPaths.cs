@@ -12,13 +12,15 @@ internal static class ThreadPaths
         List<ThreadSample> samples, IReadOnlySet<CallFrame> locking, CommonLines lines, ProfileFrames frames)
     {
         var (weighed, seconds) = Weigh(samples);
-        return (from same in weighed.GroupBy(one => (one.Sample.Stack, IsNative: IsOutside(one.Sample)), one => one.Seconds)
-                let activity = Classify(same.Key.Stack, same.Key.IsNative, locking)
+        return (from one in weighed
+                group one.Seconds by one.Sample with { Thread = 0, At = 0, IsNative = IsOutside(one.Sample) } into same
+                let activity = Classify(same.Key, locking)
                 where activity is not null && seconds > 0
                 let stack = CallFrame.SinceResumed(lines.Apply(same.Key.Stack))
                 let spent = activity == ThreadActivity.Running ? Spent.Ran : Spent.Blocked
-                let path = new CallPath([.. frames.Convert(stack), .. NameWait(stack, activity.Value)], spent, same.Sum() / seconds)
-                select (IsNative: same.Key.IsNative && spent == Spent.Ran, Path: path)).ToLookup(one => one.IsNative, one => one.Path);
+                let last = same.Key.IsCompiling ? [ProfileFrame.Jit] : NameWait(stack, activity.Value)
+                let path = new CallPath([.. frames.Convert(stack), .. last], spent, same.Sum() / seconds)
+                select (IsNative: same.Key.IsNative && spent == Spent.Ran, Path: path)).ToLookup(sum => sum.IsNative, sum => sum.Path);
     }
 
     // A thread that has woken up, and waits for a processor, is sampled as managed while it is still in its wait.
@@ -45,14 +47,15 @@ internal static class ThreadPaths
     }
 
     // Threads that serve no request, such as a logger's or a job's, count as long as they are known to work.
-    private static ThreadActivity? Classify(IReadOnlyList<CallFrame> stack, bool isNative, IReadOnlySet<CallFrame> locking)
+    private static ThreadActivity? Classify(ThreadSample sample, IReadOnlySet<CallFrame> locking)
     {
+        var (_, _, stack, isNative) = sample;
         if (isNative && IsIdleJob(stack))
         {
             return null;
         }
 
-        if (CallFrame.Classify(stack, isNative, locking) is { } busy)
+        if (sample.Classify(locking) is { } busy)
         {
             return busy.Activity;
         }

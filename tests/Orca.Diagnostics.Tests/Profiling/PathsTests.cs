@@ -24,6 +24,29 @@ public sealed class PathsTests
     }
 
     [Theory]
+    [InlineData("SSSSR", true)]
+    [InlineData("SRSRS", false)]
+    [InlineData("SS", false)]
+    public void ThreadPaths_NativeCall_IsBlockedIfTheThreadNearlyAlwaysSlept(string states, bool isBlocked)
+    {
+        var stack = Frames.Parse($"Shop.A:CallDriver:7 {Pool}");
+        List<ThreadSample> samples = [.. Enumerable.Range(0, 20).Select(at => new ThreadSample(1, at, stack, IsNative: true))];
+        var waits = new NativeWaits();
+
+        waits.Add(states.Select((state, index) => new ThreadStatus(1, index + 5.5, IsAsleep: state == 'S')), samples);
+
+        Assert.Equal(isBlocked ? Spent.Blocked : Spent.Ran, Assert.Single(Sum(waits.Mark(samples))).Spent);
+    }
+
+    [Fact]
+    public void ThreadPaths_ThreadCompiles_SaysSo()
+    {
+        var sample = new ThreadSample(1, 0, Frames.Parse($"Shop.A:Filter {Pool}"), IsNative: false) { IsCompiling = true };
+
+        Assert.Equal("JIT compilation", HotPath.Of(Sum([sample, sample with { At = 1 }]))!.Describe());
+    }
+
+    [Theory]
     [InlineData("System.Threading.Thread:Sleep Microsoft.Data.Sqlite.SqliteDataReader:NextResult Shop.A:Save", true,
         "A.Save SqliteDataReader.NextResult Thread.Sleep (waiting for the database's lock)")]
     [InlineData("System.Threading.Thread:Sleep Shop.A:Convert Microsoft.Data.Sqlite.SqliteDataReader:Read", true, "A.Convert Thread.Sleep")]
