@@ -1,7 +1,11 @@
+using System.Data.Common;
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using Dapper;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using MongoDB.Bson;
@@ -23,6 +27,23 @@ internal static class Faults
         await Task.Delay(500);
         await store.RunAsync(Store.From("orders"));
     }
+
+    public static async Task<int> ForgetAsync(Store store)
+    {
+        var connection = (DbConnection)((ICloneable)store.Database.GetDbConnection()).Clone();
+        await connection.OpenAsync();
+        return await connection.ExecuteScalarAsync<int>("SELECT 1 FROM (SELECT 1 AS id) receipts");
+    }
+
+    [SuppressMessage("Usage", "VSTHRD103", Justification = "Blocking is the planted fault.")]
+    public static async Task<int> QuoteAsync(Store store, HttpClient partner, string address)
+    {
+        await store.RunAsync(Store.From("quotes"));
+        return partner.GetStringAsync(address).Result.Length;
+    }
+
+    public static int Filter() =>
+        Enumerable.Range(0, 20).Count(item => new Regex($@"^(\w+\.)*\w+@depot{item}$", RegexOptions.Compiled).IsMatch("ann.lee@depot19"));
 
     public static async Task QueueAsync(Store store)
     {
@@ -115,6 +136,17 @@ internal static class Faults
     }
 
     public static string CallDriver() => $"{Sleep(900_000)}";
+
+    public static string CallDriverBriefly()
+    {
+        var watch = Stopwatch.StartNew();
+        while (watch.ElapsedMilliseconds < 10)
+        {
+            _ = BigInteger.Pow(3, 2_000);
+        }
+
+        return $"{Sleep(60_000)}";
+    }
 
     public static string Collect(List<object> cache)
     {

@@ -27,6 +27,7 @@ if (settings.GetValue<int?>("tds") is { } tds)
     });
     var (partner, calls) = (builder.Build(), 0);
     partner.MapGet("/rates", () => Results.StatusCode(Interlocked.Increment(ref calls) % 3 == 0 ? 503 : 200));
+    partner.MapGet("/quotes", async () => await Task.Delay(700));
     await partner.RunAsync();
     return;
 }
@@ -75,6 +76,11 @@ app.MapGet("/limiter", Faults.PrintAsync).RequireRateLimiting("printing");
 app.MapGet("/blocked", Faults.Block);
 app.MapGet("/synchronous", Faults.Query);
 app.MapGet("/native", Faults.CallDriver);
+app.MapGet("/brief", Faults.CallDriverBriefly);
+app.MapGet("/unclosed", Faults.ForgetAsync);
+app.MapGet("/regex", Faults.Filter);
+app.MapGet("/result", (Store store, IHttpClientFactory clients) =>
+    Faults.QuoteAsync(store, clients.CreateClient(), $"http://127.0.0.1:{settings["partner"]}/quotes"));
 app.MapGet("/timed", Timed.ServeAsync);
 app.MapGet("/times", Timed.Take);
 app.MapGet("/collect", Faults.Collect);
