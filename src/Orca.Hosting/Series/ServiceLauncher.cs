@@ -43,7 +43,7 @@ internal sealed class ServiceLauncher(
             return new(ExitCode.BadInput, null, problems);
         }
 
-        if (Check() is { } unfit)
+        if (Check(prepared.Plan) is { } unfit)
         {
             return new(ExitCode.BadInput, null, [unfit]);
         }
@@ -82,9 +82,14 @@ internal sealed class ServiceLauncher(
         Port = service.Port,
     }.Uri;
 
-    private Problem? Check() => CountsWork && series is CapacitySeries
-        ? new($"A search for the highest rate can't count work here. {WhyNoTimes}") { Advice = "Leave out --count-work." }
-        : runs?.Check();
+    // These mistakes shouldn't cost a build.
+    private Problem? Check(RunPlan plan) => runs?.Check() ?? series switch
+    {
+        CapacitySeries when CountsWork =>
+            new($"A search for the highest rate can't count work here. {WhyNoTimes}") { Advice = "Leave out --count-work." },
+        null or ComparisonSeries when !_options.Once => CountLimits.Check(plan, _options.CountWork),
+        _ => null,
+    };
 
     /// <summary>Runs the one run, or all runs of a series, on one start of the service.</summary>
     private Task<LoadTestResult> RunAllAsync(ServiceBuild build, PreparedRun prepared)
