@@ -1,0 +1,33 @@
+namespace Orca.Diagnostics.Hooking;
+
+/// <summary>What the hook and its reader agree on. Both assemblies compile this file.</summary>
+internal static class HookProtocol
+{
+    public const string Variable = "DOTNET_STARTUP_HOOKS";
+    public const string Provider = "Orca-Hook";
+    public const int RequestEvent = 1, CommandEvent = 2, PlanEvent = 3, FailureEvent = 4;
+    public const long UnknownRows = -1;
+
+    /// <summary>The trace of the hook's own queries, which count for nothing.</summary>
+    public const string OwnTrace = "0000000000000000000000006f726361";
+
+    /// <summary>Returns whether a command is one query, which may follow comments such as EF Core's tags.</summary>
+    public static bool IsSingleSelect(string sql) =>
+        BeginsWith(sql, "SELECT", "WITH", "(") && !SkipComments(sql).TrimEnd().TrimEnd(';').Contains(';');
+
+    public static bool IsWrite(string sql) => BeginsWith(sql, "INSERT", "UPDATE", "DELETE", "MERGE", "SET ");
+
+    private static bool BeginsWith(string sql, params string[] words) =>
+        Array.Exists(words, word => SkipComments(sql).StartsWith(word, StringComparison.OrdinalIgnoreCase));
+
+    private static ReadOnlySpan<char> SkipComments(string sql)
+    {
+        var rest = sql.AsSpan().TrimStart();
+        while (rest is ['-', '-', ..] && rest.IndexOfAny('\r', '\n') is >= 0 and var end)
+        {
+            rest = rest[end..].TrimStart();
+        }
+
+        return rest;
+    }
+}
