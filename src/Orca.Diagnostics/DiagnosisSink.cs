@@ -32,6 +32,9 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
 
     public WatchGoal Goal { get => _model.Goal; init => _model.Goal = value; }
 
+    /// <inheritdoc cref="TargetWork.HasHook"/>
+    public bool HasHook { get; init; }
+
     public Sampling Sampling { get; init; }
 
     public TimeSpan Delay => sources.Max(source => source.Delay);
@@ -172,7 +175,7 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
     {
         if (Counts)
         {
-            _tally = new(plan.WarmUp);
+            _tally = new(plan.WarmUp, HasHook);
             _model.BeginCounting(_tally);
         }
     }

@@ -43,6 +43,7 @@ internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDispo
                 _ => WatchGoal.Both,
             },
             Sampling = options.Sampling,
+            HasHook = options.HasHook,
         };
     }
 
@@ -52,6 +53,8 @@ internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDispo
     public Task<Outcome<ChangedMethod[]>> FindChangedMethodsAsync(
         int processId, string folder, List<ChangedFile> changes, CancellationToken ct) =>
         MethodCoverage.ReadAsync(processId, folder, changes, clock, ct);
+
+    public Stream OpenHook() => typeof(EntryPoint).Assembly.GetManifestResourceStream(HookFile.Name)!;
 
     public Task WatchAsync(OrcaOptions options, ISwarmConnector swarm, ILogger logger, CancellationToken ct)
     {

@@ -140,6 +140,9 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the service that Orca starts as the target, or null. Configuration must never set it.</summary>
     internal ServiceSettings? Service { get; set; }
 
+    /// <summary>Gets or sets whether that service has Orca's startup hook.</summary>
+    internal bool HasHook { get; set; }
+
     /// <summary>Gets or sets the tenant of the command line, for <see cref="DiagnoseRedis"/>.</summary>
     internal string? Tenant { get; set; }
 

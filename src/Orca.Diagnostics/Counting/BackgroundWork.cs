@@ -1,3 +1,5 @@
+using Orca.Diagnostics.Hooking;
+
 namespace Orca.Diagnostics.Counting;
 
 /// <summary>Collects the signs of work in one process that no request accounts for. Not thread-safe.</summary>
@@ -17,7 +19,7 @@ internal sealed class BackgroundWork
 
     public void AddQuery(string reporter, string trace)
     {
-        if (trace is [] || !_requests[trace])
+        if (trace is [] || (trace != HookProtocol.OwnTrace && !_requests[trace]))
         {
             _queries[reporter] = _queries.GetValueOrDefault(reporter) + 1;
         }

@@ -1,3 +1,4 @@
+using Orca.Diagnostics.Hooking;
 using Orca.Diagnostics.Model;
 using Orca.Plans;
 using Orca.Results;
@@ -41,6 +42,15 @@ internal sealed class Completeness(CountTally tally, CountEvidence evidence)
     /// <summary>Returns whether a count of zero means that there was no such work.</summary>
     public bool Sees(WorkKind kind) => !UnknownKinds.Exists(gap => gap.Kind == kind);
 
+    /// <summary>Returns whether a count of some steps is known.</summary>
+    public bool Knows(WorkKind kind, StepTally[] steps) => kind switch
+    {
+        WorkKind.Rows => SeesAllCommands(steps) && !steps.Any(step => step.HasUnknownRows),
+        WorkKind.Scans => SeesAllCommands(steps) && steps.SelectMany(step => step.Commands.Items.Keys).All(HasPlan),
+        WorkKind.Allocated => steps.Sum(step => step[kind].Requests) >= EndpointWork.FewestCounted,
+        _ => Sees(kind) && steps.Any(step => step[kind].Requests > 0),
+    };
+
     /// <summary>Lists why counts of all endpoints are incomplete.</summary>
     public List<WorkGap> ListGaps() =>
         [.. FindLosses().Take(1).Select(text => new WorkGap(text)), .. UnknownKinds, .. Instances.SelectMany(instance => instance.Gaps)];
@@ -63,6 +73,14 @@ internal sealed class Completeness(CountTally tally, CountEvidence evidence)
                 + "If requests start delayed work, Orca hasn't counted all of it.";
         }
     }
+
+    private bool SeesAllCommands(StepTally[] steps) =>
+        steps.Any(step => step.Commands.Requests > 0) && !steps.Any(step => step.HasOtherQueries)
+        && (UsesDatabase == false || !ListGaps().Exists(gap => gap.Kind == WorkKind.Queries));
+
+    // Only the scans of queries count.
+    private bool HasPlan(ItemKey command) =>
+        HookProtocol.IsWrite(command.Name) || evidence.FindStatement(command.Instance, command.Statement)?.Plan is not null;
 
     private IEnumerable<string> FindLosses()
     {
@@ -88,6 +106,11 @@ internal sealed class Completeness(CountTally tally, CountEvidence evidence)
         if (evidence.Untried is { } untried && partly.Exists(endpoint => endpoint.Calls.HasUnwatched))
         {
             yield return $"{untried} Its service may have answered calls. If not, name the services with '--diagnose-process'.";
+        }
+
+        if (tally.HasHook && Instances is [_, ..] && Instances.TrueForAll(instance => instance.BlockingSites is null))
+        {
+            yield return "The service didn't load Orca's startup hook. Set StartupHookSupport to true in its project.";
         }
 
         if (tally.Endpoints.Count == 0)

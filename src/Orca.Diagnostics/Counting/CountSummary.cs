@@ -12,27 +12,20 @@ namespace Orca.Diagnostics.Counting;
 /// <summary>Turns what was counted into the report's figures.</summary>
 internal sealed class CountSummary
 {
-    private const int MaxItems = 20, MaxAllocations = 40;
+    private const int MaxItems = 20, MaxAllocations = 40, MaxPlans = 50;
 
     private readonly CountTally _tally;
     private readonly Completeness _completeness;
     private readonly EndedLoad _load;
-    private readonly Dictionary<(string Instance, int Number), CodeSite> _sites = [];
+    private readonly ItemNames _names;
 
     private CountSummary(CountTally tally, CountEvidence evidence, EndedLoad load)
     {
         _tally = tally;
         _completeness = new(tally, evidence);
         _load = load;
-        foreach (var (name, instance) in evidence.Instances)
-        {
-            foreach (var (site, number) in instance.Sites.SelectMany(site => site.Numbers, (site, number) => (site, number)))
-            {
-                _sites[(name, number)] = site;
-            }
-        }
-
-        tally.KeepOwnExceptionsOfClicks(thrown => thrown.Site == 0 || _sites.ContainsKey((thrown.Service, thrown.Site)));
+        _names = new(evidence);
+        tally.KeepOwnExceptionsOfClicks(thrown => thrown.Site == 0 || _names.FindSite(ItemKey.Of(thrown)) is not null);
     }
 
     private List<CountedInstance> Instances => _completeness.Instances;
@@ -63,6 +56,7 @@ internal sealed class CountSummary
             OptimizedMethods = (int?)(SumIfKnown(instance => instance.OptimizedMethods) / Instances.Count),
             UsesDatabase = _completeness.UsesDatabase,
             Gaps = [.. gaps.Concat(why is null ? [] : [new(why, WorkKind.Allocated)]).Distinct()],
+            HasHook = _tally.HasHook,
             Uncounted = NullIfEmpty(_completeness.ListUncountedStores()),
             BackgroundQueries = SumIfKnown(instance => instance.BackgroundQueries),
             Notes = NullIfEmpty(_completeness.ListDoubts()),
@@ -75,8 +69,10 @@ internal sealed class CountSummary
     private EndpointWork Describe(string scenario, string name, bool isClick, EndpointTally tally)
     {
         var measured = _load.FindScenario(scenario);
-        var sent = isClick ? measured?.CountOf(name) : measured?.Endpoints.GetValueOrDefault(name)?.Http.Requests;
+        var http = isClick ? null : measured?.Endpoints.GetValueOrDefault(name)?.Http;
+        var sent = isClick ? measured?.CountOf(name) : http?.Requests;
         var requests = Math.Max(sent ?? 0, tally.Counted);
+        StepTally[] steps = [.. tally.Steps.Values];
         var endpoint = new EndpointWork
         {
             Scenario = scenario,
@@ -85,52 +81,68 @@ internal sealed class CountSummary
             Requests = requests,
             Counted = tally.Counted,
             Gap = Completeness.FindGap(name, isClick, tally, requests),
-            Steps = [.. tally.Steps.Select(step => Describe(step.Key, step.Value, tally))],
+            Steps = [.. tally.Steps.Select(step => Describe(scenario, step.Key, step.Value, tally))],
+            Plans = NullIfEmpty(_names.ListPlans(steps).Take(MaxPlans)),
+            BlockingMethods = NullIfEmpty(_names.ListBlockingMethods(steps).Take(MaxItems)),
+            CallsAtOnce = tally.CallsAtOnce > 0 ? tally.CallsAtOnce : null,
         };
-        foreach (var (kind, count) in CountAll([.. tally.Steps.Values]))
+        foreach (var (kind, count) in CountAll(steps, http))
         {
-            endpoint = CountKind.Of(kind).Set!(endpoint, count);
+            endpoint = CountKind.Of(kind).Set(endpoint, count);
         }
 
         return endpoint;
     }
 
-    private StepWork Describe(string name, StepTally step, EndpointTally endpoint)
+    private StepWork Describe(string scenario, string name, StepTally step, EndpointTally endpoint)
     {
-        return new(name, step.Counted, Sum(WorkKind.Queries), Sum(WorkKind.Calls), Sum(WorkKind.Exceptions))
+        var sums = new StepWork(name, step.Counted, Sum(WorkKind.Queries), Sum(WorkKind.Calls), Sum(WorkKind.Exceptions));
+        if (endpoint.Steps.Count == 1)
         {
-            Counts = endpoint.Steps.Count > 1
-                ? CountAll([step]).ToImmutableSortedDictionary(pair => CountLimits.NameOf(pair.Kind), pair => pair.Count)
-                : null,
-        };
+            return sums;
+        }
+
+        var hasOneEndpoint = _tally.Endpoints.Count(other => other.Key.Scenario == scenario && other.Value.Steps.ContainsKey(name)) == 1;
+        var counts = CountAll([step], hasOneEndpoint ? _load.FindScenario(scenario)?.Steps.GetValueOrDefault(name)?.Http : null);
+        return sums with { Counts = counts.ToImmutableSortedDictionary(pair => CountLimits.NameOf(pair.Key), pair => pair.Value) };
 
         long? Sum(WorkKind kind) => endpoint.Counted > 0 && _completeness.Sees(kind) ? step[kind].Sum : null;
     }
 
-    private IEnumerable<(WorkKind Kind, WorkCount Count)> CountAll(StepTally[] steps) =>
-        from kind in CountKind.OfEndpoints
-        where _completeness.Sees(kind) && steps.Any(step => step[kind].Requests > 0)
-        select (kind, Count([.. steps.Select(step => step[kind])]));
-
-    private WorkCount Count(KindTally[] steps) => new()
+    private Dictionary<WorkKind, WorkCount> CountAll(StepTally[] steps, HttpMeasurement? http)
     {
-        Mean = (double)steps.Sum(step => step.Sum) / steps.Sum(step => step.Requests),
-        Spread = steps.SelectMany(step => step.Histogram)
-            .AggregateBy(pair => pair.Key, 0L, (sum, pair) => sum + pair.Value).ToImmutableSortedDictionary(),
-        Items = [.. ListItems(steps).OrderByDescending(item => item.Each).Take(MaxItems)],
-    };
-
-    // A method that has resumed after an await has lost its callers, so most of its stacks may not show one.
-    private IEnumerable<WorkItem> ListItems(KindTally[] steps) =>
-        from item in steps.SelectMany(step => step.Items)
-        let site = _sites.GetValueOrDefault((item.Key.Instance, item.Key.Site))
-        group (site?.CalledBy, Count: item.Value) by (item.Key.Name, site?.Method) into same
-        let callers = same.Where(one => one.CalledBy is not null).AggregateBy(one => one.CalledBy!, 0L, (sum, one) => sum + one.Count)
-        select new WorkItem(same.Key.Name, Math.Round((double)same.Sum(one => one.Count) / steps.Sum(step => step.Requests), 4))
+        var counts = Enum.GetValues<WorkKind>().Where(kind => _completeness.Knows(kind, steps)).ToDictionary(
+            kind => kind, kind => kind == WorkKind.Scans ? CountScans(steps) : Count(kind, [.. steps.Select(step => step[kind])]));
+        if (http is { Requests: > 0 })
         {
-            Method = same.Key.Method,
-            CalledBy = callers.OrderByDescending(caller => caller.Value).FirstOrDefault().Key,
+            counts[WorkKind.Sent] = new() { Mean = (double)http.BytesReceived / http.Requests };
+        }
+
+        return counts;
+    }
+
+    private WorkCount Count(WorkKind kind, KindTally[] steps)
+    {
+        var mean = (double)steps.Sum(step => step.Sum) / steps.Sum(step => step.Requests);
+        var items = kind == WorkKind.Allocated ? ItemNames.DivideByLine(mean, [.. _names.List(steps)]) : _names.List(steps);
+        return new()
+        {
+            Mean = mean,
+            Spread = steps.SelectMany(step => step.Histogram)
+                .AggregateBy(pair => pair.Key, 0L, (sum, pair) => sum + pair.Value).ToImmutableSortedDictionary(),
+            Items = [.. items.Take(MaxItems).Select(item => kind == WorkKind.Queries ? item : item with { Text = null })],
         };
+    }
+
+    private WorkCount CountScans(StepTally[] steps)
+    {
+        var scanning = _names.ListPlans(steps).Where(plan => plan.Scans > 0).OrderByDescending(plan => plan.Scans).ToList();
+        return new()
+        {
+            Mean = scanning.Sum(plan => plan.Scans),
+            Items = [.. scanning.Take(MaxItems).Select(plan => plan.Query with { Each = plan.Scans, Text = null })],
+        };
+    }
 
     // The counter decides, and the samples divide its bytes.
     private IEnumerable<WorkItem> ListAllocations(double each)

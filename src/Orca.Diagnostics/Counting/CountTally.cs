@@ -1,3 +1,4 @@
+using Orca.Diagnostics.Hooking;
 using Orca.Diagnostics.Model;
 using Orca.Measurement;
 using Orca.Plans;
@@ -6,15 +7,19 @@ using Orca.Results.Counts;
 namespace Orca.Diagnostics.Counting;
 
 /// <summary>Adds up the work of traced requests after the warm-up, by their endpoints. Bounded in memory, and not thread-safe.</summary>
-internal sealed class CountTally(TimeSpan warmUp) : ITraceTally
+internal sealed class CountTally(TimeSpan warmUp, bool hasHook = false) : ITraceTally
 {
     // Of all endpoints together. Beyond that, work still counts, but without its names.
     private const int MaxItems = 100_000, MaxRows = 5_000, MaxDatabases = 100, SwitchingProtocols = 101;
+    private const int FewestCold = 3, MostCold = 10;
 
     private readonly List<(StepTally Step, TargetSpan[] Exceptions)> _throwingClicks = [];
     private int _items;
 
     public OrderedDictionary<(string Scenario, string Name, bool IsClick), EndpointTally> Endpoints { get; } = [];
+
+    /// <summary>Gets whether Orca has started the service with its hook.</summary>
+    public bool HasHook => hasHook;
 
     /// <summary>Gets the instances that had a part in a counted request.</summary>
     public HashSet<string> Instances { get; } = [];
@@ -55,10 +60,17 @@ internal sealed class CountTally(TimeSpan warmUp) : ITraceTally
             _throwingClicks.Add((step, thrown));
         }
 
-        foreach (var kind in CountKind.OfEndpoints)
+        foreach (var kind in CountKind.Basic)
         {
             step[kind].AddRequest(work[kind].Count());
             AddItems(step[kind], work[kind]);
+        }
+
+        endpoint.CallsAtOnce = Math.Max(endpoint.CallsAtOnce, CountOverlap(work[WorkKind.Calls]));
+        if (hasHook)
+        {
+            AddRows(step, [.. work[WorkKind.Rows]], work[WorkKind.Queries].Count());
+            AddBytes(step, request, [.. work[WorkKind.Allocated]], spans);
         }
     }
 
@@ -86,6 +98,48 @@ internal sealed class CountTally(TimeSpan warmUp) : ITraceTally
         return queries.Count(query => responses.TryGetValue(query.Service, out var end) && query.Start > end + TimeSpan.TicksPerSecond);
     }
 
+    private static int CountOverlap(IEnumerable<TargetSpan> calls)
+    {
+        var ends = new PriorityQueue<long, long>();
+        var most = 0;
+        foreach (var call in calls.OrderBy(call => call.Start))
+        {
+            while (ends.Count > 0 && ends.Peek() <= call.Start)
+            {
+                ends.Dequeue();
+            }
+
+            ends.Enqueue(call.End, call.End);
+            most = Math.Max(most, ends.Count);
+        }
+
+        return most;
+    }
+
+    private void AddRows(StepTally step, List<TargetSpan> commands, int queries)
+    {
+        step.HasOtherQueries |= commands.Count < queries;
+        step.HasUnknownRows |= commands.Exists(command => command.Amount == HookProtocol.UnknownRows);
+        step[WorkKind.Rows].AddRequest(commands.Sum(command => command.Amount ?? 0));
+        AddItems(step[WorkKind.Rows], commands);
+        step.Commands.AddRequest(commands.Count);
+        AddItems(step.Commands, commands.Select(command => command with { Amount = 1 }));
+    }
+
+    // An endpoint's first request can allocate 30 times as much as the later ones, and so can those that run beside it.
+    private void AddBytes(StepTally step, TracedRequest request, List<TargetSpan> totals, IReadOnlyList<TargetSpan> spans)
+    {
+        step.FirstResponse ??= request.Start + request.Time;
+        if (totals is [] || step.Counted <= (request.Start < step.FirstResponse ? MostCold : FewestCold))
+        {
+            return;
+        }
+
+        step[WorkKind.Allocated].AddRequest(totals.Sum(total => total.Amount ?? 0));
+        AddItems(step[WorkKind.Allocated], spans.Where(span => span.Kind == SpanKind.Allocation));
+        AddItems(step.Waits, spans.Where(span => span.Kind == SpanKind.Wait));
+    }
+
     private void AddItems(KindTally tally, IEnumerable<TargetSpan> spans)
     {
         foreach (var span in spans)
@@ -93,7 +147,7 @@ internal sealed class CountTally(TimeSpan warmUp) : ITraceTally
             var key = ItemKey.Of(span);
             if (tally.Items.TryGetValue(key, out var sum) || _items++ < MaxItems)
             {
-                tally.Items[key] = sum + 1;
+                tally.Items[key] = sum + (span.Amount ?? 1);
             }
         }
     }

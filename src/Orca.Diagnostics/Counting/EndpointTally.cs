@@ -19,6 +19,8 @@ internal sealed class EndpointTally
     /// <summary>Gets or sets how many of their queries began more than a second after the response.</summary>
     public long LateQueries { get; set; }
 
+    public int CallsAtOnce { get; set; }
+
     public long Counted => Steps.Values.Sum(step => step.Counted);
 }
 
@@ -29,32 +31,47 @@ internal sealed class StepTally
 
     public long Counted { get; set; }
 
-    public KindTally this[WorkKind kind] => _kinds.GetValueOrDefault(kind) ?? (_kinds[kind] = new());
+    public TimeSpan? FirstResponse { get; set; }
+
+    /// <summary>Gets the commands of EF Core that the hook has seen.</summary>
+    public KindTally Commands { get; } = new();
+
+    /// <summary>Gets or sets whether a request had more queries than such commands.</summary>
+    public bool HasOtherQueries { get; set; }
+
+    public bool HasUnknownRows { get; set; }
+
+    /// <summary>Gets the places at which a thread was blocked.</summary>
+    public KindTally Waits { get; } = new();
+
+    public KindTally this[WorkKind kind] =>
+        _kinds.GetValueOrDefault(kind) ?? (_kinds[kind] = new(exactBelow: kind == WorkKind.Allocated ? 1_000 : 100));
 }
 
 /// <summary>One kind of count for some requests.</summary>
-internal sealed class KindTally
+/// <param name="exactBelow">A power of ten. In the histogram, larger counts keep only as many digits.</param>
+internal sealed class KindTally(int exactBelow = 100)
 {
     public long Requests { get; private set; }
 
     public long Sum { get; private set; }
 
-    /// <summary>Gets how many requests had each count, rounded down to two digits.</summary>
+    /// <summary>Gets how many requests had each count.</summary>
     public Dictionary<int, long> Histogram { get; } = [];
 
     public Dictionary<ItemKey, long> Items { get; } = [];
 
-    public void AddRequest(int count) => Change(count, 1);
+    public void AddRequest(long count) => Change(count, 1);
 
-    public void RemoveRequest(int count) => Change(count, -1);
+    public void RemoveRequest(long count) => Change(count, -1);
 
-    private static int Round(int count) => count < 100 ? count : 10 * Round(count / 10);
+    private int Round(int count) => count < exactBelow ? count : 10 * Round(count / 10);
 
-    private void Change(int count, int requests)
+    private void Change(long count, int requests)
     {
         Requests += requests;
         Sum += count * requests;
-        var bucket = Round(count);
+        var bucket = Round(int.CreateSaturating(count));
         Histogram[bucket] = Histogram.GetValueOrDefault(bucket) + requests;
         if (Histogram[bucket] == 0)
         {
@@ -64,7 +81,7 @@ internal sealed class KindTally
 }
 
 /// <summary>A query, a call, or a type, at one place in one instance.</summary>
-internal readonly record struct ItemKey(string Name, string Instance, int Site)
+internal readonly record struct ItemKey(string Name, string Instance, int Site, int Statement)
 {
-    public static ItemKey Of(TargetSpan span) => new(span.Name, span.Service, span.Site);
+    public static ItemKey Of(TargetSpan span) => new(span.Name, span.Service, span.Site, span.Statement);
 }

@@ -5,7 +5,7 @@ using Orca.Plans;
 
 namespace Orca.Diagnostics.Counting;
 
-/// <summary>Finds the queries, calls, and exceptions among the spans of one request, each once.</summary>
+/// <summary>Finds the things that count among the spans of one request, each once.</summary>
 internal static partial class RequestCounts
 {
     private static readonly Dictionary<SpanKind, WorkKind> Kinds = new()
@@ -13,6 +13,8 @@ internal static partial class RequestCounts
         [SpanKind.Query] = WorkKind.Queries,
         [SpanKind.Call] = WorkKind.Calls,
         [SpanKind.Exception] = WorkKind.Exceptions,
+        [SpanKind.Rows] = WorkKind.Rows,
+        [SpanKind.Bytes] = WorkKind.Allocated,
     };
 
     public static ILookup<WorkKind, TargetSpan> Find(TracedRequest request, IReadOnlyList<TargetSpan> spans)

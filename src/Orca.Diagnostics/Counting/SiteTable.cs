@@ -41,6 +41,12 @@ internal sealed class SiteTable
                select new CodeSite(same.Key.Method, same.Key.CalledBy, [.. same]);
     }
 
+    /// <summary>Lists the sites at which the application's own code waits for a task.</summary>
+    public IEnumerable<int> FindBlocking(Func<ulong, CallFrame?> find) => Enumerable.Range(1, _sites.Count - 1).Where(number =>
+        Resolve(_stacks[_sites[number][0]], find).TakeWhile(frame => !frame.IsOwn).ToList() is var inner
+        && inner.Exists(frame => frame.WaitsForTask)
+        && inner.TrueForAll(frame => frame.IsIn("System.Threading.", "System.Runtime.", "System.Diagnostics.", "dynamicClass", "ILStub")));
+
     public IEnumerable<Allocation> NameAllocations(Func<ulong, CallFrame?> find) => _bytes
         .GroupBy(sample => (sample.Key.Type, Locate([Resolve(_allocating[sample.Key.Stack], find)])?.Method), sample => sample.Value)
         .Select(same => new Allocation(StackReader.ShortName(same.Key.Type), same.Key.Method ?? "", same.Sum()))

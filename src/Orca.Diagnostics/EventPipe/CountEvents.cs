@@ -32,6 +32,8 @@ internal sealed class CountEvents(Feed feed)
     /// <summary>Gets whether the process has had a part in any trace.</summary>
     public bool HasTraces { get; private set; }
 
+    public HookReader Hook { get; } = new(feed);
+
     public BackgroundWork Background { get; } = new();
 
     /// <summary>Notes that the process has read its counter of allocated bytes.</summary>
@@ -128,11 +130,15 @@ internal sealed class CountEvents(Feed feed)
                 ["db.system.name"] = QueryListeners.DatabaseOf(fields.GetValueOrDefault("Type", "")),
                 ["db.query.text"] = text,
             };
-            feed.Add(new ReceivedSpan(trace, NextId(), parent, "", ActivityKind.Client, now, default, tags)
+            var query = feed.Add(new ReceivedSpan(trace, NextId(), parent, "", ActivityKind.Client, now, default, tags)
             {
                 Origin = SpanOrigin.Count,
                 Site = site,
             });
+            if (query is not null)
+            {
+                Hook.BeginCommand(fields.GetValueOrDefault("CommandId", ""), trace, query);
+            }
         }
     }
 
@@ -151,7 +157,23 @@ internal sealed class CountEvents(Feed feed)
         }
     }
 
-    public void TakeAllocation(string type, long bytes, TraceEvent data) => _sites.AddBytes(type, EventStack.Read(data), bytes);
+    public void TakeAllocation(string type, long bytes, TraceEvent data)
+    {
+        var stack = EventStack.Read(data);
+        _sites.AddBytes(type, stack, bytes);
+        if (Hook.HasReported && FindOwner(data.ActivityID) is { } owner)
+        {
+            Hook.Add(owner.Trace, SpanKind.Allocation, StackReader.ShortName(type), _sites.Add(stack), bytes);
+        }
+    }
+
+    public void TakeWait(TraceEvent data)
+    {
+        if (Hook.HasReported && FindOwner(data.ActivityID) is { } owner)
+        {
+            Hook.Add(owner.Trace, SpanKind.Wait, "", _sites.Add(EventStack.Read(data)));
+        }
+    }
 
     /// <summary>Names the sites, and says that all was counted.</summary>
     public void Complete(MethodTable methods)
@@ -167,6 +189,11 @@ internal sealed class CountEvents(Feed feed)
             gaps.Add(new($"{feed.Name} uses Dapper and SQLite, whose driver reports no queries without EF Core.", WorkKind.Queries));
         }
 
+        if (Hook.Failure is { } failure)
+        {
+            gaps.Add(new($"Orca's hook in {feed.Name} failed with {failure}. Without --service, Orca counts without the hook."));
+        }
+
         // The messages of a hub or a circuit have traces of their own, and would look like a background job.
         var hasHub = methods.HasRun(frame => frame.Type == "Microsoft.AspNetCore.SignalR.HubConnectionContext");
         feed.Add(new CountedInstance([.. _sites.Name(methods.FindCaller)], [.. _sites.NameAllocations(methods.FindCaller)], [.. gaps])
@@ -178,6 +205,7 @@ internal sealed class CountEvents(Feed feed)
             BackgroundQueries = hasHub ? null : Background.Queries,
             NewTimers = Background.NewTimers,
             Stores = [.. OtherStores.FindUsed(methods)],
+            BlockingSites = Hook.HasReported ? [.. _sites.FindBlocking(methods.FindCaller)] : null,
         });
     }
 

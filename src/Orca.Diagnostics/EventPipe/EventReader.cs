@@ -4,6 +4,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Diagnostics.Tracing;
 using Microsoft.Diagnostics.Tracing.Parsers.Clr;
+using Orca.Diagnostics.Hooking;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Profiling;
 
@@ -54,6 +55,7 @@ internal sealed partial class EventReader(
         {
             source.Clr.ExceptionStart += thrown => counts.TakeException(thrown.ExceptionType, thrown, ByClockOfSpans(thrown), _actions);
             source.Clr.GCAllocationTick += tick => counts.TakeAllocation(tick.TypeName, tick.AllocationAmount64, tick);
+            source.Clr.WaitHandleWaitStart += counts.TakeWait;
         }
 
         source.Dynamic.All += Take;
@@ -136,6 +138,9 @@ internal sealed partial class EventReader(
                 break;
             case (Providers.Metrics, "HistogramLimitReached" or "TimeSeriesLimitReached"):
                 model.NoteGap($"{feed.Name} has more series than Orca can read, so the figures of its calls and pools can be too low.");
+                break;
+            case (HookProtocol.Provider, _):
+                Counts?.Hook.Take(data);
                 break;
             case (Providers.HttpClient, _) when data.Opcode == TraceEventOpcode.Start:
                 Counts?.BeginHttpActivity(data);

@@ -1,6 +1,7 @@
 using System.Diagnostics.Tracing;
 using Microsoft.Diagnostics.NETCore.Client;
 using Microsoft.Diagnostics.Tracing.Parsers;
+using Orca.Diagnostics.Hooking;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Profiling;
 using Keywords = Microsoft.Diagnostics.Tracing.Parsers.ClrTraceEventParser.Keywords;
@@ -56,7 +57,7 @@ internal static class Providers
     {
         var (diagnoses, counts) = (goal != WatchGoal.Counts, goal != WatchGoal.Diagnosis);
         string[] instruments = [.. diagnoses ? Instruments : [Allocated], .. counts ? Of("System.Runtime", "", Timers) : []];
-        var runtime = Keywords.GC | (diagnoses ? Keywords.Contention : 0) | (counts ? Keywords.Exception : 0);
+        var runtime = Keywords.GC | (diagnoses ? Keywords.Contention : 0) | (counts ? Keywords.Exception | Keywords.WaitHandle : 0);
         List<EventPipeProvider> providers =
         [
             new(Metrics, EventLevel.Informational, 0x2, new Dictionary<string, string>
@@ -83,6 +84,7 @@ internal static class Providers
         if (counts)
         {
             providers.Add(new(HttpClient, EventLevel.Informational, NoKeyword));
+            providers.Add(new(HookProtocol.Provider, EventLevel.Informational));
         }
 
         return new(providers, circularBufferSizeMB: counts ? 64 : 32, requestRundown: false, requestStackwalk: isOld || counts);

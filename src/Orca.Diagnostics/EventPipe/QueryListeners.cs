@@ -44,7 +44,7 @@ internal sealed class QueryListeners
     /// <summary>Gets the events that begin EF Core's work, and so have its caller on their stack.</summary>
     public static IEnumerable<string> Beginnings =>
     [
-        .. OfEntityFramework("Command.Command", $"{Parent};ConnectionId;Type=Connection;{Texts[0]}", "Executing"),
+        .. OfEntityFramework("Command.Command", $"{Parent};CommandId;ConnectionId;Type=Connection;{Texts[0]}", "Executing"),
         .. OfEntityFramework("Connection.Connection", $"{Parent};ConnectionId", "Opening"),
     ];
 

@@ -29,6 +29,12 @@ internal sealed record CountedInstance(ImmutableArray<CodeSite> Sites, Immutable
 
     /// <summary>Gets the stores whose clients have run, of those that can lack spans. A watcher of 2.5 sends null.</summary>
     public string[]? Stores { get; init; }
+
+    /// <summary>Gets the queries behind <see cref="TargetSpan.Statement"/>. A watcher of 2.5 sends null.</summary>
+    public Statement[]? Statements { get; init; }
+
+    /// <summary>Gets the sites at which a thread waits for a task; or null if Orca's hook hasn't reported anything.</summary>
+    public int[]? BlockingSites { get; init; }
 }
 
 /// <summary>A place in the application, and the numbers that spans have for it.</summary>

@@ -32,20 +32,28 @@ internal sealed class Feed(ObservationSink sink, string name, bool sharesProcess
         sink.Add(new Observation.Level(name, instrument.Name, instrument.Signal, new(start, end, value, value)));
     }
 
-    /// <summary>Adds a span. It is dropped later unless it belongs to one of Orca's requests.</summary>
-    public void Add(ReceivedSpan span)
+    public StatementTable Statements { get; } = new();
+
+    /// <summary>Adds a span, and returns it as it is kept, or null. It is dropped later unless it is of one of Orca's requests.</summary>
+    public TargetSpan? Add(ReceivedSpan span)
     {
-        if (span is { TraceId.Length: 32, Id.Length: 16, ParentId.Length: <= 16 })
+        if (span is not { TraceId.Length: 32, Id.Length: 16, ParentId.Length: <= 16 })
         {
-            sink.Add(new Observation.Span(span.TraceId, TargetSpan.From(name, span)));
+            return null;
         }
+
+        var masked = TargetSpan.From(name, span, sink.Goal == WatchGoal.Diagnosis ? null : Statements);
+        Add(span.TraceId, masked);
+        return masked;
     }
 
-    /// <summary>Adds an exception that was thrown for a request.</summary>
-    public void AddException(string traceId, string id, string type, DateTimeOffset at, int site) => sink.Add(new Observation.Span(
-        traceId, new(name, id, "", SpanKind.Exception, type, at.UtcTicks, at.UtcTicks) { Origin = SpanOrigin.Count, Site = site }));
+    public void Add(string traceId, TargetSpan masked) => sink.Add(new Observation.Span(traceId, masked));
 
-    public void Add(CountedInstance counted) => sink.Add(new Observation.Counted(name, counted));
+    /// <summary>Adds an exception that was thrown for a request.</summary>
+    public void AddException(string traceId, string id, string type, DateTimeOffset at, int site) =>
+        Add(traceId, new(name, id, "", SpanKind.Exception, type, at.UtcTicks, at.UtcTicks) { Origin = SpanOrigin.Count, Site = site });
+
+    public void Add(CountedInstance counted) => sink.Add(new Observation.Counted(name, counted with { Statements = Statements.ToArray() }));
 
     /// <summary>Notes that queries of a request are missing, after its span.</summary>
     public void NoteUnheard(string traceId) => sink.Add(new Observation.Unheard(traceId));

@@ -261,4 +261,8 @@ internal sealed record Observations(ImmutableArray<ServiceView> Services, Immuta
 /// <param name="Instances">The instances that were counted to the end.</param>
 /// <param name="Loss">The first reason why spans can be missing, or null.</param>
 /// <param name="Untried">Why the watcher of another service couldn't be tried, or null.</param>
-internal sealed record CountEvidence(Dictionary<string, CountedInstance> Instances, string? Loss, string? Untried);
+internal sealed record CountEvidence(Dictionary<string, CountedInstance> Instances, string? Loss, string? Untried)
+{
+    public Statement? FindStatement(string instance, int number) =>
+        Instances.GetValueOrDefault(instance)?.Statements?.ElementAtOrDefault(number - 1);
+}

@@ -48,17 +48,29 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Site { get; init; }
 
+    /// <summary>Gets the number of a query's whole text in its instance's <see cref="StatementTable"/>, or 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Statement { get; init; }
+
+    /// <summary>Gets the rows or the bytes that it stands for, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long? Amount { get; init; }
+
     public long Length => End - Start;
 
-    public static TargetSpan From(string service, ReceivedSpan span)
+    public static TargetSpan From(string service, ReceivedSpan span, StatementTable? statements = null)
     {
-        var (kind, name) = Classify(span);
+        var statement = span.Kind != ActivityKind.Server && First(span, QueryKeys) is { } query
+            ? TargetText.Statement(query, First(span, SystemKeys), First(span, CollectionKeys))
+            : null;
+        var (kind, name) = statement is null ? Classify(span) : (SpanKind.Query, TargetText.Shorten(statement));
         var length = Math.Clamp(span.Duration.Ticks, 0, TimeSpan.TicksPerDay);
         var status = kind == SpanKind.Call ? First(span, StatusKeys) : null;
         return new(service, span.Id, span.ParentId, kind, name, span.Start.UtcTicks, span.Start.UtcTicks + length)
         {
             Origin = span.Origin,
             Site = span.Site,
+            Statement = statement is null ? 0 : statements?.Add(statement) ?? 0,
             RowCount = span.RowCount,
             Failure = status is null or [< '4', _, _] ? "" : TargetText.Name(status),
             Database = First(span, SystemKeys) switch
@@ -82,11 +94,6 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
         if (span.Kind == ActivityKind.Server)
         {
             return (SpanKind.Server, span.Name == "Microsoft.AspNetCore.Hosting.HttpRequestIn" ? "request" : TargetText.Name(span.Name));
-        }
-
-        if (Read(QueryKeys) is { } query)
-        {
-            return (SpanKind.Query, TargetText.Query(query, Read(SystemKeys), Read(CollectionKeys)));
         }
 
         // MySqlConnector adds its attributes only once it has a connection.
@@ -148,4 +155,16 @@ internal enum SpanKind
 
     /// <summary>An exception, named by its type.</summary>
     Exception,
+
+    /// <summary>The rows of a query. This and the following kinds need Orca's hook, so no watcher sends them.</summary>
+    Rows,
+
+    /// <summary>All bytes that a request has allocated.</summary>
+    Bytes,
+
+    /// <summary>A sample of those bytes, named by its type.</summary>
+    Allocation,
+
+    /// <summary>A wait that blocks its thread.</summary>
+    Wait,
 }

@@ -22,7 +22,19 @@ internal static partial class TargetText
     /// <param name="text">The query.</param>
     /// <param name="system">The kind of database, such as <c>postgresql</c>, or null.</param>
     /// <param name="collection">The collection, or null. It precedes a query in JSON, which has it at most as a value.</param>
-    public static string Query(string text, string? system = null, string? collection = null)
+    public static string Query(string text, string? system = null, string? collection = null) =>
+        Shorten(Statement(text, system, collection));
+
+    /// <summary>Returns the name of a masked query. Its table and condition tell it apart, and the columns would leave no room.</summary>
+    public static string Shorten(string statement)
+    {
+        var from = FindOuterFrom(statement);
+        var hasManyColumns = from > 50 && statement.StartsWith("SELECT ", StringComparison.OrdinalIgnoreCase);
+        return Clean(hasManyColumns ? $"SELECT …{statement[from..]}" : statement);
+    }
+
+    /// <summary>Masks a query as <see cref="Query"/> does, but keeps all of it.</summary>
+    public static string Statement(string text, string? system, string? collection = null)
     {
         text = text[..Math.Min(text.Length, MaxInput)];
         if (system is "redis" or "valkey" or "memcached")
@@ -55,15 +67,7 @@ internal static partial class TargetText
         masked = LiteralList().Replace(masked, "$1(?, …)");
         masked = RepeatedTuple().Replace(ValueList().Replace(masked, "?, …"), "$1");
         masked = ParameterList().Replace(masked, "$1(…)");
-        if (collection is not null && masked is ['{' or '[', ..])
-        {
-            return Clean($"{Name(collection)} {masked}");
-        }
-
-        // The table and the condition tell queries apart, and the columns would leave no room for them.
-        var from = FindOuterFrom(masked);
-        var hasManyColumns = from > 50 && masked.StartsWith("SELECT ", StringComparison.OrdinalIgnoreCase);
-        return Clean(hasManyColumns ? $"SELECT …{masked[from..]}" : masked);
+        return Clean(collection is not null && masked is ['{' or '[', ..] ? $"{Name(collection)} {masked}" : masked, MaxInput);
     }
 
     /// <summary>Names an outgoing call as Orca names an endpoint, such as <c>POST payments/charges/{id}</c>.</summary>

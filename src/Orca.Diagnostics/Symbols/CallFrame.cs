@@ -110,7 +110,7 @@ internal sealed partial record CallFrame(string Type, string Method)
         _ => false,
     };
 
-    private bool WaitsForTask => Type == "System.Threading.Tasks.Task" && Has("Wait");
+    public bool WaitsForTask => Type == "System.Threading.Tasks.Task" && Has("Wait");
 
     /// <summary>Gets the name as the source has it: <c>Shop.Cart+&lt;AddAsync&gt;d__3.MoveNext</c> is <c>Cart.AddAsync</c>.</summary>
     public string Name

@@ -31,6 +31,7 @@ internal sealed class Bounds(DateTimeOffset start, DateTimeOffset end)
         Observation.Awaits { Capture: var it } => IsPeriod(it.From, it.To)
             && All(it.Waits, wait => Math.Abs(wait.Began) <= Day && Math.Abs(wait.Time) <= Day) && AreTrees(it.Calls),
         Observation.Span { Value: var it } => Enum.IsDefined(it.Kind) && Enum.IsDefined(it.Origin)
+            && it.Kind <= SpanKind.Exception && it.Amount is null
             && it.Start >= 0 && it.End >= it.Start && it.End <= DateTime.MaxValue.Ticks
             && it.Length <= TimeSpan.TicksPerDay && it.Rows is >= 0 and <= TimeSpan.TicksPerDay,
         Observation.Counted { Value: var it } => Holds(it),
@@ -38,6 +39,7 @@ internal sealed class Bounds(DateTimeOffset start, DateTimeOffset end)
     };
 
     private static bool Holds(CountedInstance counted) => All(counted.Sites, site => !site.Numbers.IsDefault)
+        && Array.TrueForAll(counted.Statements ?? [], statement => statement is { Text.Length: <= TargetText.MaxInput, Plan: null })
         && All(counted.Allocations, allocation => IsAmount(allocation.Bytes))
         && All(counted.Gaps, gap => Enum.IsDefined(gap.Kind ?? default)) && counted is { OptimizedMethods: not < 0, BackgroundQueries: not < 0 };
 

@@ -22,7 +22,7 @@ internal sealed class ServiceLauncher(
     IRunSeries? series = null,
     SeriesLauncher? runs = null)
 {
-    private const string WhyNoTimes = "With --service and --count-work, the JIT doesn't optimize the service.";
+    private const string WhyNoTimes = CountComparison.WhyNoTimesWithHook;
     private const string ColdStarts = "Each run began with a cold service. To leave that time out, add a warm-up, such as --set warmUp=5s.";
 
     private readonly OrcaOptions _options = configured.Value;
@@ -49,7 +49,15 @@ internal sealed class ServiceLauncher(
         }
 
         prepared = CountsWork ? prepared with { Plan = WithoutTimeLimits(prepared.Plan) } : prepared;
-        var environment = new ServiceEnvironment(_settings, profile, CountsWork);
+        IDiagnostics? counter = null;
+        if (CountsWork && !(await diagnostics.LoadAsync(_options, whole.Stopping).ConfigureAwait(false)).TryGet(out counter, out problems))
+        {
+            return new(ExitCode.BadInput, null, problems);
+        }
+
+        _options.HasHook = CountsWork;
+        using var hook = counter is null ? null : new HookFile(counter.OpenHook());
+        var environment = new ServiceEnvironment(_settings, profile, hook?.FullName);
         using var builder = new ServiceBuilder(project, new(_settings.BaselineCache, clock), line => _output.WriteLine(line));
         if (series is ComparisonSeries { HasAddress: false } comparison)
         {
@@ -104,7 +112,7 @@ internal sealed class ServiceLauncher(
     {
         var coverage = new ChangeCoverage(builds, diagnostics, _options, CountsWork);
         var rounds = CountsWork && !comparison.HasGivenRounds ? 1 : comparison.Rounds;
-        var restarts = new Restarts(builds.Commit?.Id, CountsWork ? WhyNoTimes : null, ListNotes);
+        var restarts = new Restarts(builds.Commit?.Id, ListNotes);
         return await (comparison with { Rounds = rounds, Restarts = restarts })
             .RunAsync(prepared.Plan.Name, expected: default, RunSideAsync, _output).ConfigureAwait(false);
 

@@ -5,9 +5,11 @@ namespace Orca.Hosting.Services;
 /// <summary>Puts together the variables that a service gets on top of Orca's own. Both sides of a comparison share them.</summary>
 /// <param name="Settings">What the user has set.</param>
 /// <param name="Profile">The launch profile in the working tree.</param>
-/// <param name="CountsWork">Whether the service is set up for steady counts, which makes its times meaningless.</param>
-internal sealed record ServiceEnvironment(ServiceSettings Settings, LaunchProfile Profile, bool CountsWork)
+/// <param name="Hook">The path of Orca's startup hook, or null. With it, counts are steady, and times are meaningless.</param>
+internal sealed record ServiceEnvironment(ServiceSettings Settings, LaunchProfile Profile, string? Hook)
 {
+    private const string Hooks = "DOTNET_STARTUP_HOOKS";
+
     // They name other ports than Orca's, on which another instance may be running.
     private static readonly string[] Addresses =
         ["DOTNET_URLS", "ASPNETCORE_HTTP_PORTS", "ASPNETCORE_HTTPS_PORTS", "ASPNETCORE_HTTPS_PORT"];
@@ -31,8 +33,11 @@ internal sealed record ServiceEnvironment(ServiceSettings Settings, LaunchProfil
         Array.ForEach(Addresses, name => variables[name] = null);
         variables["ASPNETCORE_URLS"] = $"http://localhost:{port}";
         Add(variables, Settings.Variables);
-        if (CountsWork)
+        if (Hook is not null)
         {
+            var others = variables.GetValueOrDefault(Hooks) ?? Environment.GetEnvironmentVariable(Hooks);
+            variables[Hooks] = string.IsNullOrEmpty(others) ? Hook : $"{others}{Path.PathSeparator}{Hook}";
+
             // The JIT stays at its first tier. Later tiers remove allocations and inline methods, at times that vary.
             variables["DOTNET_TieredCompilation"] = "1";
             variables["DOTNET_TC_CallCountingDelayMs"] = "FFFFFF";

@@ -148,6 +148,9 @@ internal interface IDiagnostics
     /// <summary>Finds the methods with changed lines in the assemblies of a folder, and whether a process has run them.</summary>
     Task<Outcome<ChangedMethod[]>> FindChangedMethodsAsync(int processId, string folder, List<ChangedFile> changes, CancellationToken ct);
 
+    /// <summary>Opens the assembly of the startup hook.</summary>
+    Stream OpenHook();
+
     /// <summary>Runs a watcher on a swarm on Redis, until the token is canceled.</summary>
     Task WatchAsync(OrcaOptions options, ISwarmConnector swarm, ILogger logger, CancellationToken ct);
 }

@@ -143,8 +143,17 @@ public enum WorkKind
     /// <summary>Exceptions that are thrown, also those that the service catches or throws again.</summary>
     Exceptions,
 
-    /// <summary>The bytes that the whole service allocates.</summary>
+    /// <summary>The bytes that the whole service allocates or, if Orca has started it, those of a request.</summary>
     Allocated,
+
+    /// <summary>The rows that queries return.</summary>
+    Rows,
+
+    /// <summary>The tables that queries read without searching an index.</summary>
+    Scans,
+
+    /// <summary>The bytes of a response's body.</summary>
+    Sent,
 }
 
 internal enum StreamFigure

@@ -51,8 +51,9 @@ public sealed record RunComparison
     [JsonInclude]
     internal string? BaselineCommit { get; init; }
 
-    /// <summary>Gets why the times say nothing, if Orca has set up both sides for counting.</summary>
-    internal string? WhyNoTimes { get; init; }
+    /// <summary>Gets the queries that only one side has, or null without counts.</summary>
+    [JsonInclude]
+    internal ChangedQuery[]? ChangedSql { get; init; }
 
     /// <summary>Gets the cause that most new runs have, if the comparison has failed.</summary>
     [JsonInclude]
@@ -114,16 +115,16 @@ public enum Finding
     /// <summary>The candidate does less work somewhere, and more nowhere.</summary>
     LessWork,
 
-    /// <summary>The candidate does more work, but holds a limit that allows it.</summary>
+    /// <summary>The candidate does more work, but holds a limit that allows it, or has split a query to read fewer rows.</summary>
     AcceptedWork,
 
-    /// <summary>The candidate runs more queries, makes more calls, throws more exceptions, or allocates more.</summary>
+    /// <summary>The candidate runs more queries, makes more calls, throws more exceptions, or has higher costs, such as rows.</summary>
     MoreWork,
 }
 
 /// <summary>One kind of the target's work on both sides of a comparison.</summary>
 /// <param name="Kind">The kind of work.</param>
-/// <param name="Name">The endpoint, with its scenario if there are several, or <c>The service</c> for bytes.</param>
+/// <param name="Name">The endpoint, with its scenario if there are several, or <c>The service</c> for all its bytes.</param>
 /// <param name="Baseline">The mean for each request to the baseline.</param>
 /// <param name="Candidate">The same for the candidate.</param>
 public sealed record ComparedWork(WorkKind Kind, string Name, double Baseline, double Candidate)
@@ -138,12 +139,18 @@ public sealed record ComparedWork(WorkKind Kind, string Name, double Baseline, d
     /// <summary>Gets the candidate's threshold that accepts more work, or <see langword="null"/>.</summary>
     public string? AcceptedBy { get; init; }
 
+    /// <summary>Gets a threshold that would accept more work, or <see langword="null"/>.</summary>
+    public string? ToAccept { get; init; }
+
     /// <summary>Gets the change in words, with the code behind more work.</summary>
     public string Text { get; init; } = "";
 
     /// <summary>Gets the item that rose most, without its amount, or null. Rows that share it have one cause.</summary>
     internal WorkItem? Cause { get; init; }
 }
+
+/// <summary>A query of some endpoints, as each side has it. Null stands for none.</summary>
+internal sealed record ChangedQuery(string[] Endpoints, string? Method, string? Baseline, string? Candidate);
 
 /// <summary>The smallest difference between times that matters. A difference must reach both values.</summary>
 public sealed record Tolerance

@@ -51,7 +51,7 @@ public static class RunReportJson
         typeof(CamelCaseConverter<InvalidCause>),
         typeof(CamelCaseConverter<RunEventKind>),
         typeof(CamelCaseConverter<SeriesKind>),
-        typeof(CamelCaseConverter<Plans.WorkKind>),
+        typeof(CamelCaseConverter<Plans.WorkKind>), typeof(CamelCaseConverter<TableAccess>),
     ])]
 [JsonSerializable(typeof(RunReport))]
 [JsonSerializable(typeof(RunInterval))]

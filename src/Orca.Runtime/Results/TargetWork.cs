@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Orca.Plans;
 
 namespace Orca.Results;
@@ -23,6 +24,10 @@ public sealed record TargetWork
 
     /// <summary>Gets why counts are missing, or can be too low. No limit passes on those.</summary>
     public ImmutableArray<WorkGap> Gaps { get; init; } = [];
+
+    /// <summary>Gets whether Orca started the service with its startup hook, which adds rows, plans, and each request's bytes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasHook { get; init; }
 
     /// <summary>Gets the stores that the service used and Orca can't count, such as <c>Redis</c>; or <see langword="null"/>.</summary>
     public ImmutableArray<string>? Uncounted { get; init; }
@@ -73,6 +78,27 @@ public sealed record EndpointWork
     /// <summary>Gets the exceptions, with those that the service caught.</summary>
     public WorkCount? Exceptions { get; init; }
 
+    /// <summary>Gets the rows that its queries returned.</summary>
+    public WorkCount? Rows { get; init; }
+
+    /// <summary>Gets the tables that its queries read without searching an index.</summary>
+    public WorkCount? Scans { get; init; }
+
+    /// <summary>Gets the bytes that a request allocated, without the first requests of each step. The items come from samples.</summary>
+    public WorkCount? Allocated { get; init; }
+
+    /// <summary>Gets the bytes of the response's body.</summary>
+    public WorkCount? Sent { get; init; }
+
+    /// <summary>Gets the plans of the queries that the database has explained, or <see langword="null"/>.</summary>
+    public ImmutableArray<QueryPlan>? Plans { get; init; }
+
+    /// <summary>Gets the methods that blocked a thread while they waited for a task, or <see langword="null"/>.</summary>
+    public ImmutableArray<string>? BlockingMethods { get; init; }
+
+    /// <summary>Gets the most calls that one request had in progress at once, or <see langword="null"/>.</summary>
+    public int? CallsAtOnce { get; init; }
+
     /// <summary>Gets the parts of the steps that sent the traced requests.</summary>
     public ImmutableArray<StepWork> Steps { get; init; } = [];
 }
@@ -83,7 +109,7 @@ public sealed record WorkCount
     /// <summary>Gets the mean for each request.</summary>
     public double Mean { get; init; }
 
-    /// <summary>Gets how many requests had each count. Counts above 100 are rounded to two digits.</summary>
+    /// <summary>Gets how many requests had each count. Counts above 100 are rounded to two digits, and bytes to three.</summary>
     public ImmutableSortedDictionary<int, long> Spread { get; init; } = ImmutableSortedDictionary<int, long>.Empty;
 
     /// <summary>Gets what they consist of, the most frequent first.</summary>
@@ -100,6 +126,9 @@ public sealed record WorkItem(string Name, double Each)
 
     /// <summary>Gets the application's method that called <see cref="Method"/> most often, or <see langword="null"/>.</summary>
     public string? CalledBy { get; init; }
+
+    /// <summary>Gets the query without its values, if <see cref="Name"/> shortens it; or <see langword="null"/>.</summary>
+    public string? Text { get; init; }
 }
 
 /// <summary>The requests that one step sent to an endpoint, and the sums of their work.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Orca.Diagnostics.Counting;
+using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Model;
 using Orca.Measurement;
 using Orca.Plans;
@@ -14,8 +15,8 @@ public sealed class CountSummaryTests
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private readonly TargetModel _model = new() { Goal = WatchGoal.Counts };
-    private readonly CountTally _tally = new(warmUp: TimeSpan.FromSeconds(1));
     private readonly Feed _feed;
+    private CountTally _tally = new(warmUp: TimeSpan.FromSeconds(1));
     private int _traces, _spans;
 
     public CountSummaryTests()
@@ -258,6 +259,39 @@ public sealed class CountSummaryTests
             };
             return form.Replace("_", text);
         }
+    }
+
+    [Theory]
+    [InlineData(42, 42.0)]
+    [InlineData(-1, null)]
+    public void Create_WithTheHook_LeavesOutTheColdRequestsAndNeverGuessesRows(int reported, double? rows)
+    {
+        _tally = new(warmUp: default, hasHook: true);
+        _model.BeginCounting(_tally);
+        var hook = new HookReader(_feed);
+        for (var number = 0; number < 30; number++)
+        {
+            var request = Request(second: 2 + number);
+            Query(request, "SELECT a");
+            hook.Add($"{request.Trace:x32}", SpanKind.Rows, "SELECT a", site: 7, number == 9 ? reported : 42);
+            hook.Add($"{request.Trace:x32}", SpanKind.Bytes, "", site: 0, number == 0 ? 1_800_000 : 60_000);
+        }
+
+        var endpoint = Finish().Endpoints[0];
+
+        Assert.Equal(60_000, endpoint.Allocated!.Mean);
+        Assert.Equal(rows, endpoint.Rows?.Mean);
+        Assert.Null(endpoint.Scans);
+    }
+
+    [Fact]
+    public void Create_HookWasNotLoaded_IsAGap()
+    {
+        _tally = new(warmUp: default, hasHook: true);
+        _model.BeginCounting(_tally);
+        Request();
+
+        Assert.StartsWith("The service didn't load Orca's startup hook.", Finish().FindGapOfAll(), StringComparison.Ordinal);
     }
 
     private Parent AddSpan(Parent parent, ActivityKind kind, Dictionary<string, string> attributes, int afterMs = 0, string name = "")

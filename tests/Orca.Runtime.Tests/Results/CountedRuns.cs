@@ -64,7 +64,7 @@ internal static class CountedRuns
         return run.Complete(1, ending => ending with { Work = work }) with { RunId = $"{Guid.NewGuid()}" };
     }
 
-    private static WorkCount Count(int[] counts) => new()
+    public static WorkCount Count(int[] counts) => new()
     {
         Mean = counts.Average(),
         Spread = counts.CountBy(count => count).ToImmutableSortedDictionary(pair => pair.Key, pair => (long)pair.Value),

@@ -97,7 +97,7 @@ public sealed class ServiceOptionsTests : IDisposable
         var profile = Workshop.Good(ReadProfile(Profiles));
         var settings = ServiceOptions.Read(new ProgramArguments(["--service-env", "B=x=y"]).Parse(), new("Shop"))!;
 
-        var variables = new ServiceEnvironment(settings, profile, CountsWork: false).ForService(port: 1234);
+        var variables = new ServiceEnvironment(settings, profile, Hook: null).ForService(port: 1234);
 
         Assert.Equal("--seed \"a b\"", profile.Arguments);
         string[] names = ["A", "B", "DOTNET_LAUNCH_PROFILE", "ASPNETCORE_URLS", "ASPNETCORE_HTTPS_PORT"];

@@ -84,7 +84,7 @@ start_postgres() {
     cd "$work" || exit
     "${as_owner[@]}" "$postgres/initdb" -D database -U postgres -A trust --no-sync
     "${as_owner[@]}" "$postgres/pg_ctl" -D database -l database/log \
-      -o "-p $port -k $work/database -c fsync=off -c max_connections=400" start
+      -o "-p $port -k $work/database -c fsync=off -c max_connections=400 ${postgres_options:-}" start
   ) >/dev/null
 }
 

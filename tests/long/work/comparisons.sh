@@ -27,7 +27,7 @@ check_changes() {
   shows 'GET /orders went from 3 queries to 41\. New: SELECT .*"Customers".*, 20 times, in Shelf\.ListOrdersAsync \(Shelf\.cs:[0-9]+\)'
   matches junit.xml "$(cat "$reports/$name"/*/junit.xml)" 'name="GET /orders queries"[^>]*>[[:space:]]*<failure'
   compare less 0 branch-orders main
-  shows 'LESS WORK'
+  shows 'LOWER COUNTS'
   more=orders fresh meant --threshold "$limit"
   compare accepted 0 main meant
   expect "what accepts it" "$(compared '.work[0].acceptedBy')" "$limit"
@@ -35,7 +35,7 @@ check_changes() {
   # Between stored runs, bytes are only a note.
   more=report fresh branch-report
   compare bytes-stored 0 main branch-report
-  shows "The service went from .* That isn't judged.* SAME WORK"
+  shows "The service allocated .* That isn't judged.* SAME COUNTS"
 
   open sqlite
   begin uncounted
@@ -59,7 +59,7 @@ against() {
 check_against() {
   visit "${everything[@]}"
   more=report against bytes 1
-  shows 'The service went from .* for each request\. New: Byte\[\], [0-9.]+ kB, in Chores\.Pad \(Chores\.cs:[0-9]+\)'
+  shows 'The service allocated .* for each request\. .* [0-9.]+ kB of the rise in Chores\.Pad \(Chores\.cs:[0-9]+\), such as Byte\[\]'
 }
 
 keep_busy() { for _ in 1 2 3 4; do nice -n "${BUSY_NICENESS:-0}" bash -c 'while :; do :; done' & done; }

@@ -8,6 +8,11 @@ internal static class CountLimits
 
     public static string NameOf(WorkKind kind) => $"{kind}".ToLowerInvariant();
 
+    public static bool IsSize(WorkKind? kind) => kind is WorkKind.Allocated or WorkKind.Sent;
+
+    /// <summary>Returns whether a threshold limits the bytes of the whole process, which no endpoint has.</summary>
+    public static bool IsOfProcess(Threshold threshold) => threshold is { Statistic.Work: WorkKind.Allocated, Step: null };
+
     /// <summary>Returns the statistic for what follows <c>target.</c>, or null.</summary>
     public static Statistic? Find(string name) => Enum.GetValues<WorkKind>().Where(kind => NameOf(kind) == name)
         .Select(kind => new Statistic(StatisticKind.TargetWork) { Work = kind }).FirstOrDefault();
@@ -22,11 +27,11 @@ internal static class CountLimits
     }
 
     /// <summary>Returns why a run can't judge one of its plan's thresholds, or null. A plan can't turn counting on.</summary>
-    public static Problem? Check(RunPlan plan, bool countsWork) =>
-        plan.Thresholds.Where(one => one.Statistic.Work is not null).Select(one => Check(one, plan, countsWork)).OfType<Problem>()
+    public static Problem? Check(RunPlan plan, bool countsWork, bool hasHook = false) =>
+        plan.Thresholds.Where(one => one.Statistic.Work is not null).Select(one => Check(one, plan, countsWork, hasHook)).OfType<Problem>()
             .FirstOrDefault();
 
-    private static Problem? Check(Threshold threshold, RunPlan plan, bool countsWork)
+    private static Problem? Check(Threshold threshold, RunPlan plan, bool countsWork, bool hasHook)
     {
         var subject = $"The threshold '{Redaction.ForDisplay(threshold.Text)}'";
         if (!countsWork)
@@ -42,11 +47,16 @@ internal static class CountLimits
             return new($"{subject} names a location, but Orca counts work for all locations together.") { Advice = "Remove the location." };
         }
 
-        var isOfPart = threshold.Step is not null || !plan.Scenarios.All(scenario => threshold.IsAbout(scenario.Name));
-        return threshold.Statistic.Work == WorkKind.Allocated && isOfPart
+        if (!hasHook && threshold.Statistic.Work is WorkKind.Rows or WorkKind.Scans)
+        {
+            return new($"{subject} limits what Orca counts only in a service that it starts.") { Advice = "Add --service." };
+        }
+
+        var isUncounted = threshold.Step is null ? !plan.Scenarios.All(scenario => threshold.IsAbout(scenario.Name)) : !hasHook;
+        return threshold.Statistic.Work == WorkKind.Allocated && isUncounted
             ? new($"{subject} names a part of the test, but Orca counts bytes for the whole service.")
             {
-                Advice = "Begin the threshold with target.allocated.",
+                Advice = "Begin the threshold with target.allocated, or name an endpoint or a step and use --service.",
             }
             : null;
     }

@@ -42,7 +42,7 @@ internal static partial class StatisticText
         IsTime(statistic) ? "a time with its unit, such as 250ms or 1.5s"
         : statistic.Kind == StatisticKind.Stuck ? "a share of at most 100%, such as 5%"
         : IsShare(statistic) ? "a share of at most 100%, such as 0.5%, or a count"
-        : statistic.Work == WorkKind.Allocated ? "a size, such as 80kB or 1.5MB"
+        : CountLimits.IsSize(statistic.Work) ? "a size, such as 80kB or 1.5MB"
         : IsRate(statistic) ? "a rate, such as 150/s"
         : CanBeTime(statistic) ? "a number without a unit, or a time such as 500ms"
         : "a number without a unit";

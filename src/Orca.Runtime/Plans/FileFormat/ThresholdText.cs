@@ -145,7 +145,7 @@ internal sealed partial class ThresholdText
         }
 
         var isMetricTime = StatisticText.CanBeTime(statistic) && !isNumber;
-        if ((statistic.Work == WorkKind.Allocated ? Size(limit) : Value(statistic, limit, isMetricTime)) is not { } value)
+        if ((CountLimits.IsSize(statistic.Work) ? Size(limit) : Value(statistic, limit, isMetricTime)) is not { } value)
         {
             return Fail(column, $"expected {StatisticText.DescribeValue(statistic)}, found {Rest()}");
         }

@@ -19,6 +19,8 @@ internal abstract class Answer
 
     public abstract IReadOnlyList<string> Notes { get; }
 
+    public virtual IReadOnlyList<TextDiff> Diffs => [];
+
     /// <summary>Gets a line that says what was run.</summary>
     public abstract string Scope { get; }
 
@@ -82,7 +84,7 @@ internal abstract class Answer
         Result = exitCode switch { ExitCode.Passed => null, ExitCode.Failed => JUnitCase.Failure, _ => JUnitCase.Error },
         Type = Label,
         Message = Sentence,
-        Lines = [Sentence, .. Notes],
+        Lines = [Sentence, .. Diffs.SelectMany(diff => diff.Lines.Prepend(diff.Title)), .. Notes],
     };
 }
 

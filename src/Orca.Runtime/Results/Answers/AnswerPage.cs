@@ -10,6 +10,10 @@ internal static class AnswerPage
     public const string Style = """
         .mark + #theme { margin-left: auto; }
         figure:has(> .drawn) > header { padding-right: 1.25rem; }
+        .diff { background: var(--card); padding: .5rem .75rem; border-radius: 4px; }
+        .diff code { display: block; margin-top: .25rem; font: .85rem/1.4 var(--mono); overflow-wrap: anywhere; }
+        .diff .removed { color: var(--bad); }
+        .diff .added { color: var(--good); }
         .drawn { padding: .9rem 2rem 2.2rem 4.6rem; }
         .drawn svg { display: block; overflow: visible; }
         .drawn text { fill: var(--dim); font-size: 12px; }
@@ -34,6 +38,7 @@ internal static class AnswerPage
     {
         var verdict = answer.Tone switch { Tone.Good => "passed", Tone.Bad => "failed", Tone.Doubtful => "invalid", _ => "aborted" };
         page.Add($"<section class=\"lead {verdict}\"><p><span class=\"verdict\">{answer.Label}</span></p><h1>{answer.Sentence.Replace(" ms", "\u00A0ms", StringComparison.Ordinal)}</h1>");
+        WriteDiffs([.. answer.Diffs], page);
         foreach (var note in answer.Notes)
         {
             page.Add($"<p>{note}</p>");
@@ -41,5 +46,17 @@ internal static class AnswerPage
 
         page.Add($"<p class=\"meta\">{answer.Scope}</p></section>");
         answer.WriteDetails(page);
+    }
+
+    private static void WriteDiffs(List<TextDiff> diffs, Markup page)
+    {
+        var shown = Math.Min(diffs.Count, TextDiff.MostUnfolded);
+        diffs[..shown].ForEach(diff => diff.Write(page));
+        if (diffs.Count > shown)
+        {
+            page.Add($"<details><summary>{Figures.Count(diffs.Count - shown, "more change")} of SQL</summary>");
+            diffs[shown..].ForEach(diff => diff.Write(page));
+            page.Add($"</details>");
+        }
     }
 }

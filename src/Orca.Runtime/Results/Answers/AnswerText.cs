@@ -20,7 +20,8 @@ internal static class AnswerText
         string[] paragraphs =
         [
             $"{MarkdownTable.GetIcon(answer.Tone)} **{label}.** {MarkdownTable.Escape(answer.Sentence)}",
-            string.Join('\n', answer.Notes.Select(note => $"- {MarkdownTable.Escape(note)}")),
+            .. answer.Diffs.Take(TextDiff.MostUnfolded).Select(diff => diff.ToMarkdown()),
+            string.Join('\n', ListNotes(answer).Select(note => $"- {MarkdownTable.Escape(note)}")),
             .. MarkdownTable.Write(table, (_, index) => index < unfolded, LongestTable),
             MarkdownTable.Escape(answer.Scope),
         ];
@@ -33,12 +34,17 @@ internal static class AnswerText
         .. withTable ? ConsoleSummary.WriteTable(answer.Table, ink, width) : [],
         "",
         .. Column.Wrap(answer.Sentence, width - 1).Select(line => $" {ink.Strong(line)}"),
-        .. answer.Notes.SelectMany(note => Column.Wrap(note, width - 3).Select((line, i) => (i == 0 ? " · " : "   ") + line)),
+        .. answer.Diffs.Take(TextDiff.MostUnfolded).SelectMany(diff => diff.ToLines(ink, width)),
+        .. ListNotes(answer).SelectMany(note => Column.Wrap(note, width - 3).Select((line, i) => (i == 0 ? " · " : "   ") + line)),
         .. Column.Wrap(answer.Scope, width - 1).Select(line => $" {ink.Faint(line)}"),
         "",
         $" {ink.Paint(answer.Label.ToUpperInvariant(), answer.Tone)}",
         .. folder is null ? [] : (string[])[LinkToPage(folder, ink)],
     ];
+
+    private static IEnumerable<string> ListNotes(Answer answer) => answer.Diffs.Count - TextDiff.MostUnfolded is > 0 and var more
+        ? answer.Notes.Append($"{ReportFiles.PageName} shows {Figures.Count(more, "more change")} of SQL.")
+        : answer.Notes;
 
     private static string LinkToPage(string folder, ConsoleColors ink) =>
         ink.Link(Path.Combine(ConsoleSummary.Here(folder), ReportFiles.PageName), Path.Combine(folder, ReportFiles.PageName));

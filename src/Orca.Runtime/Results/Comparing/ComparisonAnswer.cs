@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Orca.Plans.FileFormat;
 using Orca.Results.Answers;
+using Orca.Results.Counts;
 using Orca.Results.Files;
 using Orca.Results.Text;
 using Orca.Results.Views;
@@ -12,11 +13,17 @@ namespace Orca.Results.Comparing;
 /// <summary>Shows a comparison.</summary>
 internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
 {
-    private const string UnprovenRise = "unproven rise";
+    private const string UnprovenRise = "unproven rise", WithinBounds = "within bounds";
     private const int MostChangedCharts = 6;
     private const int MostPoints = 200;
 
-    public override string Label => IsUnproven ? UnprovenRise : Word(comparison.Finding);
+    public override string Label => comparison switch
+    {
+        _ when IsUnproven => UnprovenRise,
+        { Finding: Finding.SameWork } => HasHook ? WithinBounds : "same counts",
+        { Finding: Finding.LessWork } when !HasHook || comparison.Work!.Value.Any(HasGrown) => "lower counts",
+        _ => Word(comparison.Finding),
+    };
 
     public override Tone Tone => comparison.Finding switch
     {
@@ -29,6 +36,9 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     public override string Sentence => comparison.Sentence;
 
     public override IReadOnlyList<string> Notes => comparison.Notes;
+
+    public override IReadOnlyList<TextDiff> Diffs =>
+        [.. (comparison.ChangedSql ?? []).Select(change => new TextDiff(SqlChanges.Title(change), SqlChanges.ToDiff(change)))];
 
     public override string Scope => $"Baseline: {Describe(comparison.Baseline)}. New: {Describe(comparison.Candidate)}.";
 
@@ -52,7 +62,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
             var rows = ListRows().Where(named => comparison.Work is null || named.Row.Finding > Finding.CannotTell)
                 .OrderByDescending(named => named.Row.Finding).Select(named => (named.Name, named.Row.Decisive));
             var table = CreateTable("Findings", rows);
-            var work = (comparison.Work ?? []).Where(row => row.Baseline + row.Candidate > 0).Select(ToRow);
+            var work = (comparison.Work ?? []).Where(IsWorthShowing).Select(ToRow);
             return table with { Rows = [.. table.Rows, .. work] };
         }
     }
@@ -130,9 +140,18 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
 
     private bool IsUnproven => comparison is { Finding: Finding.SameWork, Work: { } rows } && rows.Any(row => row.IsUnproven);
 
+    private bool HasHook => comparison.Baseline.Concat(comparison.Candidate).All(run => run.Work is { HasHook: true });
+
+    // Equal builds differ by less than a tenth.
+    private static bool HasGrown(ComparedWork row) => row.Candidate > 1.1 * row.Baseline;
+
+    private static bool IsWorthShowing(ComparedWork row) => row.Baseline + row.Candidate > 0
+        && (HasGrown(row) || row is not { Kind: Plans.WorkKind.Scans or Plans.WorkKind.Sent, Finding: Finding.SameWork });
+
     private static string WordOf(ComparedWork row) => row switch
     {
         { IsUnproven: true } => UnprovenRise,
+        { Finding: Finding.SameWork } => CountKind.Costs.Contains(row.Kind) ? WithinBounds : "same",
         { Finding: Finding.NotJudged } => "not judged",
         _ => Word(row.Finding),
     };

@@ -59,7 +59,6 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance, Restarts
         var sides = new RunComparison([.. baseline], [.. ListRuns(ofBaseline: false)], tolerance)
         {
             BaselineCommit = restarts?.BaselineCommit,
-            WhyNoTimes = restarts?.WhyNoTimes,
         };
         var comparison = _obstacle is null
             ? ComparisonJudge.Judge(sides, earlier: [], inTurn: true)
@@ -86,9 +85,8 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance, Restarts
 
 /// <summary>Describes a comparison in which Orca starts a side for each run.</summary>
 /// <param name="BaselineCommit">The ID of the baseline's commit, or null.</param>
-/// <param name="WhyNoTimes">Why the times say nothing, or null.</param>
 /// <param name="ListNotes">Returns further notes for a result.</param>
-internal sealed record Restarts(string? BaselineCommit, string? WhyNoTimes, Func<RunComparison, IEnumerable<string>> ListNotes);
+internal sealed record Restarts(string? BaselineCommit, Func<RunComparison, IEnumerable<string>> ListNotes);
 
 /// <summary>One run of a comparison.</summary>
 /// <param name="Number">Its position, from the start of round 0. A repeated run keeps it.</param>

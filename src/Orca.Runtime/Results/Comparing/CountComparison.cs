@@ -7,6 +7,8 @@ namespace Orca.Results.Comparing;
 /// <summary>Judges runs with counts: by their work and their failures, and by their times only if they ran in turn.</summary>
 internal static class CountComparison
 {
+    public const string WhyNoTimesWithHook = "With --service and --count-work, the JIT doesn't optimize the service.";
+
     /// <summary>Finds why a run's counts say nothing. They don't mind if the drones were late.</summary>
     public static string? FindFlaw(RunReport run) =>
         run.Verdict == Verdict.Aborted || run.Totals.Finished == 0 ? Comparability.FindFlaw(run) : null;
@@ -21,8 +23,7 @@ internal static class CountComparison
 
         inTurn |= RanInTurn(runs);
         var work = new CountJudge(runs, inTurn);
-        var whyNoTimes = sides.WhyNoTimes
-            ?? (inTurn ? FindObstacleToTimes(runs) : "That takes --against, which runs the builds alternately.");
+        var whyNoTimes = FindObstacleToTimes(runs, inTurn);
         var rest = ComparisonJudge.JudgeRuns(sides, earlier: [], withTimes: whyNoTimes is null) with { Work = work.Rows };
         var (finding, sentence) = Conclude(work);
         var isDecidedByRest = rest.Finding switch
@@ -33,25 +34,42 @@ internal static class CountComparison
         };
         var aboutTimes = whyNoTimes is null ? DescribeTimes(rest) : $"Times aren't judged. {whyNoTimes}";
         var changes = CountWording.ListChanges(work.Rows);
-        var warnings = ListWarnings(runs);
+        var gravest = work.Rows.Select(row => row.Name).Distinct().ToList();
+        var sql = SqlChanges.Find(work.Compared.OrderBy(endpoint => gravest.IndexOf(endpoint.Name)));
+        var warnings = ListWarnings(work, runs);
         var passes = !isDecidedByRest && finding is not (Finding.MoreWork or Finding.NotComparable);
         string?[] notes =
         [
-            isDecidedByRest ? sentence : null, .. changes.Except([sentence]), .. passes ? [] : warnings,
-            isDecidedByRest ? null : aboutTimes, .. work.Notes, .. runs.Candidate[^1].Work!.Notes ?? [],
-            CountWording.ListLeftOut(work.LeftOut), CountWording.NoteOtherPlan(runs), .. rest.Notes,
+            isDecidedByRest ? sentence : null, .. changes.Except([sentence]), NoteOtherData(work, sql),
+            CountWording.SayHowToAccept(work.Rows), .. passes ? [] : warnings, isDecidedByRest ? null : aboutTimes,
+            .. ListNotes(work, runs), .. rest.Notes,
         ];
         var judged = isDecidedByRest ? rest : rest with
         {
             Finding = finding == Finding.SameWork && whyNoTimes is null && rest.Finding == Finding.Faster ? Finding.Faster : finding,
-            Sentence = passes ? Phrases.Join([sentence, .. warnings])! : sentence,
+            Sentence = passes ? Phrases.Join([sentence, SqlChanges.Summarize(sql), .. warnings])! : sentence,
         };
-        return ComparedProfiles.Explain(judged with { Notes = [.. notes.OfType<string>().Except([judged.Sentence])] });
+        return ComparedProfiles.Explain(judged with { Notes = [.. notes.OfType<string>().Except([judged.Sentence])], ChangedSql = sql });
     }
 
-    /// <summary>Lists what a passing result must say at once, although it changes no exit code.</summary>
-    private static string?[] ListWarnings(Sides<RunReport> runs) =>
+    private static string?[] ListNotes(CountJudge work, Sides<RunReport> runs) =>
     [
+        .. work.Notes,
+        .. runs.Candidate[^1].Work!.Notes ?? [],
+        .. CountNotes.ListEmptyQueries(runs.Candidate[^1].Work!.Endpoints),
+        CountWording.ListLeftOut(work.LeftOut),
+        CountWording.NoteOtherPlan(runs),
+    ];
+
+    private static string? NoteOtherData(CountJudge work, ChangedQuery[] sql) =>
+        sql is [] && work.Rows.Any(row => row is { Kind: Plans.WorkKind.Rows, Finding: Finding.MoreWork })
+            ? "The SQL is unchanged. If the test adds rows, give both sides the same data: reset the database with --prepare."
+            : null;
+
+    /// <summary>Lists what a passing result must say at once, although it changes no exit code.</summary>
+    private static string?[] ListWarnings(CountJudge work, Sides<RunReport> runs) =>
+    [
+        .. CountNotes.ListWarnings(work, runs),
         CountWording.NoteBackground(runs),
         CountText.NameUncounted([.. runs.All.SelectMany(run => run.Work!.Uncounted ?? []).Distinct()]),
     ];
@@ -70,15 +88,22 @@ internal static class CountComparison
             return (Finding.NotComparable, $"The work of these runs can't be compared. {gap}");
         }
 
-        return rows[0].Finding == Finding.SameWork
-            ? (Finding.SameWork, work.HasDoubt ? CountWording.NoSureRise : CountWording.SayTheSame(work.Kinds, counted))
-            : (rows[0].Finding, rows[0].Text);
+        return rows[0].Finding switch
+        {
+            Finding.SameWork or Finding.LessWork when work.HasDoubt => (Finding.SameWork, CountWording.NoSureRise),
+            Finding.SameWork => (Finding.SameWork, CountWording.SayTheSame(work)),
+            var finding => (finding, rows[0].Text),
+        };
     }
 
     // On the busy machines that counts are for, one run can take six times as long as the next.
-    private static string? FindObstacleToTimes(Sides<RunReport> runs) => runs.Runs < Permutation.FewestRuns
-        ? $"They need at least {Permutation.FewestRuns} rounds."
-        : Comparability.FindObstacle(runs.Baseline, runs.Candidate);
+    private static string? FindObstacleToTimes(Sides<RunReport> runs, bool inTurn) => runs.Runs switch
+    {
+        _ when runs.All.Any(run => run.Work!.HasHook) => WhyNoTimesWithHook,
+        _ when !inTurn => "That takes --against, which runs the builds alternately.",
+        < Permutation.FewestRuns => $"They need at least {Permutation.FewestRuns} rounds.",
+        _ => Comparability.FindObstacle(runs.Baseline, runs.Candidate),
+    };
 
     private static string DescribeTimes(RunComparison rest) =>
         rest.Finding == Finding.CannotTell ? $"The times can't tell. {rest.Sentence}" : rest.Sentence;

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using Orca.Plans;
-using Orca.Plans.FileFormat;
 using Orca.Results.Statistics;
-using Orca.Results.Text;
 
 namespace Orca.Results.Counts;
 
@@ -12,6 +10,7 @@ internal sealed class CountJudge
     private const double MoreBytes = 1.1, EquallyWarm = 0.75;
 
     private readonly Sides<RunReport> _runs;
+    private readonly Acceptance _acceptance;
     private readonly List<ComparedWork> _rows = [];
 
     /// <param name="runs">The runs, each with its counts.</param>
@@ -19,7 +18,8 @@ internal sealed class CountJudge
     public CountJudge(Sides<RunReport> runs, bool inTurn)
     {
         _runs = runs;
-        Kinds = [.. CountKind.OfEndpoints.Where(IsVisible)];
+        _acceptance = new(runs.Candidate);
+        Kinds = [.. CountKind.Basic.Where(IsVisible)];
         Gaps.AddRange(from run in runs.All from kind in Kinds select CountWording.In(run, FindGap(run, kind)));
         if (Kinds is [])
         {
@@ -39,13 +39,13 @@ internal sealed class CountJudge
         AddBytes(inTurn);
     }
 
-    /// <summary>Gets the kinds of counts that were compared.</summary>
+    /// <summary>Gets the basic kinds of counts that were compared.</summary>
     public List<WorkKind> Kinds { get; }
 
     /// <summary>Gets the rows, the gravest and largest changes first.</summary>
     public ImmutableArray<ComparedWork> Rows =>
     [
-        .. _rows.OrderByDescending(row => row.Finding).ThenBy(row => row.Kind == WorkKind.Allocated)
+        .. _rows.OrderByDescending(row => row.Finding).ThenBy(row => CountKind.Costs.IndexOf(row.Kind))
             .ThenByDescending(row => row is { Finding: Finding.SameWork, IsUnproven: false } ? 0 : Math.Abs(row.Candidate - row.Baseline)),
     ];
 
@@ -57,6 +57,13 @@ internal sealed class CountJudge
 
     public List<string> Notes { get; } = [];
 
+    /// <summary>Gets the rises that fail nothing, but belong in the first sentence.</summary>
+    public List<string> Warnings { get; } = [];
+
+    public List<ComparedEndpoint> Compared { get; } = [];
+
+    public bool HasHook => _runs.All.All(run => run.Work!.HasHook);
+
     /// <summary>Gets whether a count rose, but within chance.</summary>
     public bool HasDoubt => _rows.Exists(row => row.IsUnproven);
 
@@ -64,35 +71,37 @@ internal sealed class CountJudge
     private static bool HasNoDatabase(RunReport run, WorkKind kind) => kind == WorkKind.Queries && run.Work!.UsesDatabase == false;
 
     private static string? FindGap(RunReport run, WorkKind kind) =>
-        HasNoDatabase(run, kind) ? run.Work!.FindGapOfAll() : run.Work!.FindGap(kind);
+        HasNoDatabase(run, kind) || CountKind.Costs.Contains(kind) ? run.Work!.FindGapOfAll() : run.Work!.FindGap(kind);
 
     private static WorkCount? Read(RunReport run, EndpointWork? endpoint, WorkKind kind) => endpoint switch
     {
         not { Counted: > 0 } => null,
-        _ when endpoint.Of(kind) is { Spread.IsEmpty: false } count => count,
+        _ when endpoint.Of(kind) is { } count => count,
         _ => HasNoDatabase(run, kind) ? ReportedCounts.Constant(0, endpoint.Counted) : null,
     };
 
-    private static WorkCount? ReadStep(EndpointWork? endpoint, string name, WorkKind kind) =>
-        endpoint?.Steps.FirstOrDefault(step => step.Name == name) is { } step && endpoint.Of(step, kind) is { Spread.IsEmpty: false } count
+    private static WorkCount? ReadStep(EndpointWork endpoint, string name, WorkKind kind) =>
+        endpoint.Steps.FirstOrDefault(step => step.Name == name) is { } step && endpoint.Of(step, kind) is { } count
+        && (step.Counts is not null || !count.Spread.IsEmpty)
             ? count
             : null;
-
-    private static Sides<WorkCount> WithoutNulls(Sides<WorkCount?> read) =>
-        new([.. read.Baseline.OfType<WorkCount>()], [.. read.Candidate.OfType<WorkCount>()]);
 
     // Missing work can only lower a count. So a rise above a complete baseline is certain.
     private static ComparedWork Compare(WorkKind kind, string name, Sides<WorkCount> counts, (bool Baseline, bool Candidate) complete)
     {
-        var (before, after) = (Sum(counts.Baseline), Sum(counts.Candidate));
+        var before = CountSample.Of(counts.Baseline);
+        var after = CountSample.Of(counts.Candidate);
+        var bound = CountKind.Of(kind).Bound;
         var finding = complete switch
         {
-            (true, _) when after.IsAbove(before) => Finding.MoreWork,
-            (true, true) => before.IsAbove(after) ? Finding.LessWork : Finding.SameWork,
+            (true, _) when HasRisen(before, after) => Finding.MoreWork,
+            (true, true) => HasRisen(after, before) ? Finding.LessWork : Finding.SameWork,
             _ => Finding.NotComparable,
         };
-        var isUnproven = finding == Finding.SameWork && after.SeemsAbove(before);
+        var isUnproven = finding == Finding.SameWork && (bound?.IsReached(before.Mean, after.Mean) ?? after.SeemsAbove(before));
         return new(kind, name, before.Mean, after.Mean) { Finding = finding, IsUnproven = isUnproven };
+
+        bool HasRisen(CountSample from, CountSample to) => bound?.IsProven(from, to) ?? to.IsAbove(from);
     }
 
     private static EndpointWork? Find(RunReport run, EndpointWork like) =>
@@ -100,9 +109,6 @@ internal sealed class CountJudge
 
     private static bool HasSent(RunReport run, EndpointWork like) => !like.IsClick && run.Scenarios
         .Any(scenario => scenario.Name == like.Scenario && scenario.Measured.Endpoints.Any(endpoint => endpoint.Name == like.Name));
-
-    private static CountSample Sum(WorkCount[] counts) =>
-        CountSample.Sum([.. counts.Select(count => new CountSample(count.Mean, count.Spread.ToDictionary()))]);
 
     // What no run can see, such as exceptions over OTLP, is only named. The queries of an unknown driver must not be left out.
     private bool IsVisible(WorkKind kind) => _runs.All.Any(run => (kind == WorkKind.Queries && run.Work!.UsesDatabase == true)
@@ -126,52 +132,70 @@ internal sealed class CountJudge
 
         var gaps = runs.Select(run => CountWording.In(run, Find(run, endpoint) is { } own ? own.Gap : $"No request to {name} was traced."));
         Gaps.AddRange(gaps.All);
-        foreach (var kind in Kinds)
+        var endpoints = runs.Select(run => Find(run, endpoint)).WithoutNulls();
+        Compared.Add(new(name, endpoints));
+        var first = _rows.Count;
+        foreach (var kind in Kinds.Concat(HasHook ? CountKind.Costs.Remove(WorkKind.Scans) : []))
         {
-            var counts = WithoutNulls(runs.Select(run => Read(run, Find(run, endpoint), kind)));
-            if (counts.Runs == 0)
-            {
-                continue;
-            }
-
-            var complete = (IsComplete(runs.Baseline, gaps.Baseline, kind), IsComplete(runs.Candidate, gaps.Candidate, kind));
-            Add(Compare(kind, name, counts, complete), counts.Select(count => count.Items), endpoint);
-            foreach (var step in runs.All.Any(run => Find(run, endpoint)?.Steps.Length > 1) ? endpoint.Steps : [])
-            {
-                var own = WithoutNulls(runs.Select(run => ReadStep(Find(run, endpoint), step.Name, kind)));
-                var row = own.Runs == 0 ? null : Compare(kind, $"Step '{step.Name}' of {name}", own, complete);
-                if (row is { Finding: Finding.MoreWork } or { IsUnproven: true })
-                {
-                    // Without the items of the baseline, all would look new.
-                    var hasItems = own.Baseline.All(count => count.Mean == 0 || !count.Items.IsEmpty);
-                    Add(row, own.Select(count => hasItems ? count.Items : []), endpoint, step.Name);
-                }
-            }
-
-            NoteMixedBuilds(counts.Baseline, "the baseline", name, kind);
-            NoteMixedBuilds(counts.Candidate, "the new build", name, kind);
+            AddKind(kind, runs, Compared[^1]);
         }
 
-        static bool IsComplete(RunReport[] side, string?[] gaps, WorkKind kind) =>
-            side.All(run => FindGap(run, kind) is null) && gaps.All(gap => gap is null);
+        if (HasHook && PlanChanges.Compare(Compared[^1]) is { } scans)
+        {
+            _rows.Add(_acceptance.Apply(scans, endpoint, step: null));
+        }
+
+        for (var index = first; index < _rows.Count; index++)
+        {
+            _rows[index] = SplitQueries.Excuse(_rows[index], _rows[first..], endpoints);
+        }
+    }
+
+    private void AddKind(WorkKind kind, Sides<RunReport> runs, ComparedEndpoint compared)
+    {
+        var endpoint = compared.Runs.All[0];
+        var counts = runs.Select(run => Read(run, Find(run, endpoint), kind)).WithoutNulls();
+        if (counts.Runs == 0)
+        {
+            return;
+        }
+
+        var complete = (runs.Baseline.All(IsComplete), runs.Candidate.All(IsComplete));
+        Add(Compare(kind, compared.Name, counts, complete), counts.Select(count => count.Items), endpoint);
+        foreach (var step in compared.Runs.All.Any(run => run.Steps.Length > 1) ? endpoint.Steps : [])
+        {
+            var own = compared.Runs.Select(run => ReadStep(run, step.Name, kind)).WithoutNulls();
+            var row = own.Runs == 0 ? null : Compare(kind, $"Step '{step.Name}' of {compared.Name}", own, complete);
+            if (row is { Finding: Finding.MoreWork } or { IsUnproven: true })
+            {
+                // Without the items of the baseline, all would look new.
+                var hasItems = kind == WorkKind.Allocated || own.Baseline.All(count => count.Mean == 0 || !count.Items.IsEmpty);
+                Add(row, own.Select(count => hasItems ? count.Items : []), endpoint, step.Name);
+            }
+        }
+
+        NoteMixedBuilds(counts.Baseline, "the baseline", compared.Name, kind);
+        NoteMixedBuilds(counts.Candidate, "the new build", compared.Name, kind);
+
+        bool IsComplete(RunReport run) => FindGap(run, kind) is null && Find(run, endpoint) is { Gap: null };
     }
 
     // A folder keeps the runs of earlier builds, and all of them count.
     private void NoteMixedBuilds(WorkCount[] runs, string side, string endpoint, WorkKind kind)
     {
         var (least, most) = (runs.MinBy(count => count.Mean)!, runs.MaxBy(count => count.Mean)!);
-        if (Sum([most]).IsAbove(Sum([least])) && most.Mean >= least.Mean + 1)
+        if (Kinds.Contains(kind) && CountSample.Of(most).IsAbove(CountSample.Of(least)) && most.Mean >= least.Mean + 1)
         {
             Notes.Add($"The runs of {side} disagree: {endpoint} has {CountText.Amount(kind, CountText.Value(kind, least.Mean))} in one, "
                 + $"and {CountText.Value(kind, most.Mean)} in another. If they are of different builds, delete the old runs.");
         }
     }
 
-    // The JIT removes allocations as it optimizes, at times even half of them.
+    // The JIT removes allocations as it optimizes, at times even half of them. With the hook, each endpoint has its own bytes.
     private void AddBytes(bool inTurn)
     {
         var works = _runs.Select(run => run.Work!);
-        if (works.All.Any(work => work.Allocated is null || work.FindGap(WorkKind.Allocated) is not null))
+        if (HasHook || works.All.Any(work => work.Allocated is null || work.FindGap(WorkKind.Allocated) is not null))
         {
             return;
         }
@@ -193,38 +217,20 @@ internal sealed class CountJudge
         if (!isJudged)
         {
             _rows[^1] = _rows[^1] with { Finding = Finding.NotJudged };
-            Notes.AddRange(change == Finding.SameWork ? [] : [$"{_rows[^1].Text} {CountWording.WhyBytesAreNotJudged(inTurn)}"]);
+            var list = change == Finding.MoreWork ? Warnings : Notes;
+            list.AddRange(change == Finding.SameWork ? [] : [$"{_rows[^1].Text} {CountWording.WhyBytesAreNotJudged(inTurn)}"]);
         }
     }
 
     private void Add(ComparedWork row, Sides<ImmutableArray<WorkItem>> items, EndpointWork? endpoint, string? step = null)
     {
-        if (row.Finding == Finding.MoreWork && FindLimit(row.Kind, endpoint, step) is { } limit)
-        {
-            row = row with { Finding = Finding.AcceptedWork, AcceptedBy = limit };
-        }
-
-        _rows.Add(CountWording.Describe(row, items));
+        _rows.Add(CountWording.Describe(_acceptance.Apply(row, endpoint, step), items));
         if (row.IsUnproven)
         {
             Notes.Add($"{_rows[^1].Text} {CountWording.WhyUnproven(row)}");
         }
     }
-
-    /// <summary>Finds an upper limit on just this work that all runs of the new build hold.</summary>
-    private string? FindLimit(WorkKind kind, EndpointWork? endpoint, string? step) => _runs.Candidate[0].Thresholds
-        .Select(result => result.Text)
-        .Where(text => _runs.Candidate.All(run => run.Thresholds.Any(result => result.Text == text && result.Passed)))
-        .FirstOrDefault(text => ThresholdText.Parse(text).TryGet(out var limit, out _)
-            && limit.Statistic.Work == kind && limit.Operator is "<" or "<=" or "==" && (endpoint is null || IsOn(endpoint, step, limit)));
-
-    // A step that is the endpoint's only sender, and sends nothing else, is another name for it.
-    private bool IsOn(EndpointWork endpoint, string? ownStep, Threshold limit)
-    {
-        var all = _runs.Candidate[0].Work!.Endpoints.Where(one => one.Scenario == endpoint.Scenario);
-        var ofStep = all.Where(one => one.Steps.Any(step => step.Name == limit.Step)).ToList();
-        return limit.IsAbout(endpoint.Scenario)
-            && (limit.Step == endpoint.Name || (ownStep is not null && limit.Step == ownStep)
-                || (ofStep is [{ Steps.Length: 1 } only] && only.Name == endpoint.Name));
-    }
 }
+
+/// <summary>An endpoint that both sides have, with its counts in each run.</summary>
+internal sealed record ComparedEndpoint(string Name, Sides<EndpointWork> Runs);

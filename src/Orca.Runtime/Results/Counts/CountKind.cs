@@ -30,21 +30,59 @@ internal sealed record CountKind(WorkKind Kind, string? Singular, string Verb)
             Set = (endpoint, count) => endpoint with { Exceptions = count },
             ReleasedSum = step => step.Exceptions,
         },
-        new(WorkKind.Allocated, null, "allocated"),
+        new(WorkKind.Rows, "row", "read")
+        {
+            Get = endpoint => endpoint.Rows,
+            Set = (endpoint, count) => endpoint with { Rows = count },
+            Bound = new(Factor: 1.5, Least: 10),
+            WhenKnown = "It counts rows only for EF Core.",
+        },
+        new(WorkKind.Scans, "scan", "made")
+        {
+            Get = endpoint => endpoint.Scans,
+            Set = (endpoint, count) => endpoint with { Scans = count },
+            WhenKnown = "It has plans only for EF Core's single SELECTs on PostgreSQL and SQLite.",
+        },
+        new(WorkKind.Allocated, null, "allocated")
+        {
+            Get = endpoint => endpoint.Allocated,
+            Set = (endpoint, count) => endpoint with { Allocated = count },
+            Bound = new(Factor: 1.2, Least: 4_000),
+            WhenKnown = "That takes more HTTP requests, because the first ones of each step don't count.",
+        },
+        new(WorkKind.Sent, null, "sent")
+        {
+            Get = endpoint => endpoint.Sent,
+            Set = (endpoint, count) => endpoint with { Sent = count },
+            Bound = new(Factor: 2, Least: 10_000),
+            WhenKnown = "It has those of endpoints, and of steps with one endpoint.",
+        },
     ];
 
-    /// <summary>Gets the kinds that are counted for each endpoint.</summary>
-    public static ImmutableArray<WorkKind> OfEndpoints { get; } = [.. All.Where(row => row.Set is not null).Select(row => row.Kind)];
+    /// <summary>Gets the kinds of which any rise fails a comparison.</summary>
+    public static ImmutableArray<WorkKind> Basic { get; } = [.. All.Where(row => row.WhenKnown is null).Select(row => row.Kind)];
+
+    /// <summary>Gets the other kinds, causes before their effects. They fail a comparison only if both sides had the hook.</summary>
+    public static ImmutableArray<WorkKind> Costs { get; } = [.. All.Select(row => row.Kind).Except(Basic)];
+
+    /// <summary>Gets the rise from which a comparison fails, if small ones are tolerated.</summary>
+    public RiseBound? Bound { get; private init; }
+
+    /// <summary>Gets what Orca needs to count it, if it can be unknown for single endpoints.</summary>
+    public string? WhenKnown { get; private init; }
 
     /// <summary>Gets what a method did with one item, such as an address.</summary>
     public string ItemVerb { get; private init; } = Verb;
 
-    public Func<EndpointWork, WorkCount?> Get { get; private init; } = _ => null;
+    public required Func<EndpointWork, WorkCount?> Get { get; init; }
 
-    public Func<EndpointWork, WorkCount?, EndpointWork>? Set { get; private init; }
+    public required Func<EndpointWork, WorkCount?, EndpointWork> Set { get; init; }
 
     /// <summary>Gets the sum for a step, which is all that a report of 2.5 has for it.</summary>
     public Func<StepWork, long?> ReleasedSum { get; private init; } = _ => null;
 
     public static CountKind Of(WorkKind kind) => All.First(row => row.Kind == kind);
+
+    /// <summary>Lists the kinds that the outputs of a run show.</summary>
+    public static ImmutableArray<WorkKind> ListShown(TargetWork work) => work.HasHook ? [.. Basic, .. Costs] : Basic;
 }

@@ -22,6 +22,16 @@ internal sealed record CountSample(double Mean, Dictionary<int, long> Spread)
         samples.Sum(sample => sample.Mean * sample.Size) / samples.Sum(sample => sample.Size),
         samples.SelectMany(sample => sample.Spread).AggregateBy(pair => pair.Key, 0L, (sum, pair) => sum + pair.Value).ToDictionary());
 
+    /// <summary>Merges the counts of several runs. Without a histogram, the mean stands for one request.</summary>
+    public static CountSample Of(params IEnumerable<WorkCount> counts) => Sum(
+    [
+        .. from count in counts
+           select new CountSample(count.Mean, count.Spread.IsEmpty ? new() { [(int)count.Mean] = 1 } : new(count.Spread)),
+    ]);
+
+    public CountSample Times(double factor) =>
+        new(Mean * factor, Spread.AggregateBy(pair => (int)(pair.Key * factor), 0L, (sum, pair) => sum + pair.Value).ToDictionary());
+
     /// <summary>Returns whether its mean is higher than that of another sample, beyond chance.</summary>
     /// <remarks>Ranks (Mann and Whitney) find a small rise in most requests, and the mean finds a large rise in some.</remarks>
     public bool IsAbove(CountSample other) => Mean > other.Mean && (RanksAbove(other, LeastErrors) || HasMeanAbove(other));

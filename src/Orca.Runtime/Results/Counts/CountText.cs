@@ -35,6 +35,9 @@ internal static class CountText
     /// <summary>Returns an item's method and its caller, or null.</summary>
     public static string? Place(WorkItem item) => item.CalledBy is null ? item.Method : $"{item.Method}, called by {item.CalledBy}";
 
+    /// <summary>Returns a method without its line, which moves from build to build.</summary>
+    public static string? WithoutLine(string? method) => method?.Split(" (")[0];
+
     /// <summary>Keeps the few items that make up most of the work, the largest first.</summary>
     public static List<T> Largest<T>(IEnumerable<T> items, Func<T, double> size)
     {
@@ -63,7 +66,9 @@ internal static class CountText
     public static IEnumerable<string> Lines(RunReport report) => report.Work is not { } work ? [] :
     [
         .. from endpoint in work.Endpoints
-           let counts = CountKind.OfEndpoints.Select(kind => Amount(kind, endpoint.Of(kind) is { } it ? Value(kind, it.Mean) : "unknown"))
+           let counts = from kind in CountKind.ListShown(work)
+                        let amount = Amount(kind, endpoint.Of(kind) is { } count ? Value(kind, count.Mean) : "unknown")
+                        select CountLimits.IsSize(kind) ? $"{amount} {CountLimits.NameOf(kind)}" : amount
            select $"{Name(endpoint, report)}: {string.Join(", ", counts)} for each request.",
         .. Notes(work),
     ];
@@ -76,6 +81,7 @@ internal static class CountText
         .. work.Endpoints.Select(endpoint => endpoint.Gap).OfType<string>().Take(MostLeads),
         .. new[] { NameUncounted(work.Uncounted ?? []), NameBackground(work.BackgroundQueries) }.OfType<string>(),
         .. work.Notes ?? [],
+        .. CountNotes.OfRun(work),
     ];
 
     public static string? NameUncounted(IReadOnlyList<string> stores) =>
@@ -88,7 +94,11 @@ internal static class CountText
     private static string Describe(WorkKind kind, WorkItem item)
     {
         var (name, often) = (Shorten(item.Name), Often(kind, item.Each));
-        var what = kind == WorkKind.Allocated ? $"{often} of {name}" : $"{name} {often}";
+        var what = kind switch
+        {
+            WorkKind.Allocated => $"{often} of {name}",
+            _ => CountKind.Basic.Contains(kind) ? $"{name} {often}" : $"{Amount(kind, Value(kind, item.Each))} with {name}",
+        };
         var who = item.CalledBy is null ? item.Method : $"{Place(item)},";
         return $"{(who is [_, ..] ? Phrases.Capitalize(who) : "It")} {CountKind.Of(kind).ItemVerb} {what}.";
     }

@@ -17,24 +17,44 @@ internal static partial class CountWording
     /// <summary>Such as <c>GET /orders went from 3 queries to 41. New: SELECT …, 20 times, in Orders.Load (Orders.cs:18).</c></summary>
     public static ComparedWork Describe(ComparedWork row, Sides<ImmutableArray<WorkItem>> items)
     {
-        var (kind, each) = (row.Kind, row.Kind == WorkKind.Allocated ? " for each request" : "");
-        var (before, after) = (CountText.Amount(kind, CountText.Value(kind, row.Baseline)), CountText.Value(kind, row.Candidate));
         var accepted = row.AcceptedBy is null ? "" : $", which '{row.AcceptedBy}' accepts";
-        var rises = row.Finding is Finding.MoreWork or Finding.AcceptedWork ? ListRises(kind, items) : [];
+        var rises = row.Finding is Finding.MoreWork or Finding.AcceptedWork ? ListRises(row.Kind, items) : [];
+        var (before, after) = (CountText.Value(row.Kind, row.Baseline), CountText.Value(row.Kind, row.Candidate));
+        var text = row.Kind switch
+        {
+            WorkKind.Rows => $"{Change(row)}{accepted}{(rises is [var most, ..] ? At(most.Item) : "")}.",
+            WorkKind.Allocated or WorkKind.Sent => Phrases.Join($"{Change(row)} for each request{accepted}.", NameAllocator(rises)),
+            var kind => Phrases.Join(
+                [$"went from {CountText.Amount(kind, before)} to {after}{accepted}.", .. rises.Select(rise => Word(kind, rise))]),
+        };
         return row with
         {
-            Text = Phrases.Join([$"{row.Name} went from {before} to {after}{each}{accepted}.", .. rises.Select(rise => Word(kind, rise))])!,
-            Cause = rises is [{ Item: var item }, ..] ? new(item.Name, 0) { Method = item.Method } : null,
+            Text = $"{row.Name} {text}",
+            Cause = rises is [{ Item: var item }, ..] ? new(KeyOf(row.Kind, item) ?? row.Name, 0) { Method = item.Method } : null,
         };
     }
 
-    /// <summary>Describes each change once. Further endpoints that got it from the same code are only listed.</summary>
+    /// <summary>Such as <c>read 101 rows instead of 10</c>.</summary>
+    public static string Change(ComparedWork row) =>
+        $"{CountText.Did(row.Kind, CountText.Value(row.Kind, row.Candidate))} instead of {CountText.Value(row.Kind, row.Baseline)}";
+
+    /// <summary>Describes each change once. Its further costs, and further endpoints with the same cause, are only listed.</summary>
     public static IEnumerable<string> ListChanges(IEnumerable<ComparedWork> rows)
     {
-        var changed = rows.Where(row => row.Finding > Finding.SameWork);
-        foreach (var same in changed.GroupBy(row => (row.Kind, row.Finding, row.Cause ?? new(row.Name, 0))).Take(MostChanges))
+        var changed = rows.Where(row => row.Finding > Finding.SameWork).ToList();
+        var effects = changed.GroupBy(row => (row.Name, row.Finding))
+            .ToDictionary(same => same.First(), same => same.Skip(1).Where(row => CountKind.Of(row.Kind).Bound is not null).ToList());
+        var causes = changed.Except(effects.SelectMany(pair => pair.Value))
+            .GroupBy(row => (row.Kind, row.Finding, row.Cause ?? new(row.Name, 0)));
+        foreach (var same in causes.Take(MostChanges))
         {
-            yield return same.First().Text;
+            var first = same.First();
+            yield return first.Text;
+            if (effects.GetValueOrDefault(first) is [_, ..] further)
+            {
+                yield return $"{first.Name} also {Phrases.List(further.Select(Change))}.";
+            }
+
             var others = same.Skip(1)
                 .Select(row => $"{row.Name} ({CountText.Value(row.Kind, row.Baseline)} to {CountText.Value(row.Kind, row.Candidate)})");
             if (same.Count() > 1)
@@ -42,6 +62,14 @@ internal static partial class CountWording
                 yield return $"The same code also affects {Phrases.List(others)}.";
             }
         }
+    }
+
+    /// <summary>Says which thresholds would accept the rises, or returns null if there is no rise.</summary>
+    public static string? SayHowToAccept(IEnumerable<ComparedWork> rows)
+    {
+        var options = rows.Select(row => row.ToAccept).OfType<string>().Select(limit => $"--threshold \"{limit}\"").ToList();
+        var rest = options.Count > MostChanges ? ", and the other values of toAccept in comparison.json" : "";
+        return options is [] ? null : $"If that is intended, run the new build with {string.Join(' ', options.Take(MostChanges))}{rest}.";
     }
 
     /// <summary>Says that the queries outside requests have at least doubled, or returns null. They also grow with a run's time.</summary>
@@ -53,9 +81,14 @@ internal static partial class CountWording
             : null;
     }
 
-    public static string SayTheSame(List<WorkKind> kinds, int endpoints) =>
-        $"The new build does the same work as the baseline: as many {Phrases.List(kinds.Select(CountLimits.NameOf))} "
-        + $"for each request to {(endpoints == 2 ? "both endpoints" : Phrases.All(endpoints, "endpoint"))}.";
+    public static string SayTheSame(CountJudge judge)
+    {
+        var endpoints = judge.Compared.Count == 2 ? "both endpoints" : Phrases.All(judge.Compared.Count, "endpoint");
+        var costs = judge.Rows.Where(row => judge.HasHook && CountKind.Costs.Contains(row.Kind))
+            .Select(row => CountLimits.IsSize(row.Kind) ? "bytes" : CountLimits.NameOf(row.Kind)).Distinct().ToList();
+        return $"The new build has as many {Phrases.List(judge.Kinds.Select(CountLimits.NameOf))} as the baseline "
+            + $"for each request to {endpoints}{(costs is [] ? "" : $", and its {Phrases.List(costs)} are within the bounds")}.";
+    }
 
     public static string WhyUnproven(ComparedWork row) => row.Candidate > row.Baseline
         ? "With so few requests, that can be chance. Run more iterations."
@@ -63,7 +96,7 @@ internal static partial class CountWording
 
     public static string WhyBytesAreNotJudged(bool inTurn) => inTurn
         ? "That isn't judged, because the sides aren't known to be equally warm. Restart both services."
-        : "That isn't judged, because bytes depend on how warm a service is. To judge them, use --against.";
+        : "That isn't judged, because bytes depend on how warm a service is. To judge them, use --service or --against.";
 
     public static string? In(RunReport run, string? gap) => gap is null ? null : $"In run {run.RunId}: {gap}";
 
@@ -75,30 +108,37 @@ internal static partial class CountWording
             ? $"The plans differ, which can change the work: {setting}."
             : null;
 
-    // Lines move from build to build, so names decide what has grown. Bytes have few types, so their methods do.
     private static List<Rise> ListRises(WorkKind kind, Sides<ImmutableArray<WorkItem>> runs)
     {
-        var (before, after) = (Mean(runs.Baseline).ToLookup(KeyOf), Mean(runs.Candidate));
-        var rises = from item in after
-                    group item by KeyOf(item) into same
+        var before = Mean(runs.Baseline).ToLookup(item => KeyOf(kind, item));
+        var rises = from item in Mean(runs.Candidate)
+                    group item by KeyOf(kind, item) into same
                     let old = before[same.Key].ToList()
-                    let place = same.MaxBy(one => (one.Method is not null, one.Each - MostIn(old, one.Method), one.Each))
+                    let place = same.MaxBy(one => (one.Method is not null, one.Each - MostIn(old, one), one.Each))
                     select new Rise(place, Before: old.Sum(one => one.Each), After: same.Sum(one => one.Each));
         return CountText.Largest(rises, rise => rise.After - rise.Before);
-
-        (string, string?) KeyOf(WorkItem item) => kind switch
-        {
-            WorkKind.Allocated => (item.Name, WithoutLine(item.Method)),
-            WorkKind.Calls => (LocalPort().Replace(item.Name, ""), null),
-            _ => (item.Name, null),
-        };
     }
+
+    // Lines move from build to build, so names decide what has grown. Rows and bytes grow by other SQL or types, so their methods do.
+    private static string? KeyOf(WorkKind kind, WorkItem item) => kind switch
+    {
+        WorkKind.Allocated or WorkKind.Rows => CountText.WithoutLine(item.Method),
+        WorkKind.Calls => LocalPort().Replace(item.Name, ""),
+        _ => item.Name,
+    };
+
+    private static string At(WorkItem item) => CountText.Place(item) is { } method ? $", in {method}" : "";
+
+    private static string? NameAllocator(List<Rise> rises) => rises.MaxBy(rise => rise.Item.Method is not null) is { } most
+        ? $"Samples put about {Figures.Size(most.After - most.Before)} of the rise "
+            + $"{(CountText.Place(most.Item) is { } place ? $"in {place}" : "in libraries")}, such as {most.Item.Name}."
+        : null;
 
     private static string Word(WorkKind kind, Rise rise)
     {
         var name = CountText.Shorten(rise.Item.Name);
         var often = CountText.Often(kind, rise.After);
-        var place = CountText.Place(rise.Item) is { } method ? $", in {method}" : "";
+        var place = At(rise.Item);
         return rise.Before == 0
             ? $"New: {name}, {often}{place}."
             : $"More: {name}, {often} instead of {CountText.Often(kind, rise.Before)}{place}.";
@@ -108,10 +148,9 @@ internal static partial class CountWording
     [GeneratedRegex(@"(?<=localhost|127\.0\.0\.1|\[::1\]):\d+")]
     private static partial Regex LocalPort();
 
-    private static double MostIn(List<WorkItem> items, string? method) =>
-        items.Where(item => WithoutLine(item.Method) == WithoutLine(method)).Select(item => item.Each).DefaultIfEmpty().Max();
-
-    private static string? WithoutLine(string? method) => method?.Split(" (")[0];
+    private static double MostIn(List<WorkItem> items, WorkItem like) => items
+        .Where(item => item.Name == like.Name && CountText.WithoutLine(item.Method) == CountText.WithoutLine(like.Method))
+        .Select(item => item.Each).DefaultIfEmpty().Max();
 
     private static IEnumerable<WorkItem> Mean(ImmutableArray<WorkItem>[] runs) => runs.SelectMany(items => items)
         .GroupBy(item => (item.Name, item.Method), (_, same) => same.First() with { Each = same.Sum(item => item.Each) / runs.Length });

@@ -14,3 +14,9 @@ internal sealed record Sides<T>(T[] Baseline, T[] Candidate)
 
     public bool Both(Func<T[], bool> holds) => holds(Baseline) && holds(Candidate);
 }
+
+internal static class Sides
+{
+    public static Sides<T> WithoutNulls<T>(this Sides<T?> sides)
+        where T : class => new([.. sides.Baseline.OfType<T>()], [.. sides.Candidate.OfType<T>()]);
+}

@@ -1,4 +1,5 @@
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 using Orca.Results.Counts;
 using Orca.Results.Facts;
 
@@ -19,7 +20,7 @@ internal static class CountThresholds
                 $"{ThresholdEvaluator.Name(threshold)} never occurred: no such step or endpoint finished in the measured time.");
         }
 
-        var value = kind == WorkKind.Allocated ? work.Target?.Allocated : Mean(FindParts(threshold, work), kind);
+        var value = CountLimits.IsOfProcess(threshold) ? work.Target?.Allocated : Mean(FindParts(threshold, work), kind);
         return new(value, ThresholdJudge.GetUnit(threshold)) { Why = FindGap(threshold, work) };
     }
 
@@ -47,14 +48,16 @@ internal static class CountThresholds
 
         // If nobody saw an endpoint, that is also why none of its queries were seen.
         var ofEndpoint = parts.Select(part => part.Endpoint.Gap).OfType<string>().FirstOrDefault();
-        return target.FindGapOfAll() ?? ofEndpoint ?? target.FindGap(kind) ?? few;
+        var unknown = parts.Where(part => part.Weight > 0 && part.Of(kind) is null && !CountLimits.IsOfProcess(threshold));
+        return target.FindGapOfAll() ?? ofEndpoint ?? target.FindGap(kind) ?? few
+            ?? CountNotes.NameUnknown(kind, [.. unknown.Select(part => part.Endpoint.Name).Distinct()]);
     }
 
     /// <summary>Returns what the work of a threshold consists of, for each of its requests.</summary>
     public static IEnumerable<WorkItem> ListItems(Threshold threshold, JudgedWork work)
     {
         var (kind, parts) = (threshold.Statistic.Work!.Value, FindParts(threshold, work).FindAll(part => part.Weight > 0));
-        if (kind == WorkKind.Allocated)
+        if (CountLimits.IsOfProcess(threshold))
         {
             return work.Target?.Allocations ?? [];
         }

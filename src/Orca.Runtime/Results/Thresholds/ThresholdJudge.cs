@@ -194,7 +194,7 @@ internal static class ThresholdJudge
     {
         StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Min or StatisticKind.Max => "ms",
         StatisticKind.Rate => "/s",
-        StatisticKind.TargetWork => threshold.Statistic.Work == WorkKind.Allocated ? "B" : "",
+        StatisticKind.TargetWork => CountLimits.IsSize(threshold.Statistic.Work) ? "B" : "",
         _ => threshold.InPercent ? "%" : threshold.IsMetricTime ? "ms" : "",
     };
 }

@@ -15,14 +15,23 @@ internal static class CountTables
         ? Cell.Figure(CountText.Value(kind, known), known) with { Tone = known == 0 ? Tone.Faint : Tone.Plain }
         : Cell.Figure("unknown", null) with { Tone = Tone.Doubtful };
 
+    private static TableColumn<EndpointWork> ToColumn(WorkKind kind)
+    {
+        var column = new TableColumn<EndpointWork>(CountLimits.NameOf(kind), endpoint => ToCell(kind, endpoint.Of(kind)?.Mean));
+        return kind switch
+        {
+            _ when CountKind.Basic.Contains(kind) => column with { Width = 11 },
+            _ => column with { Priority = kind == WorkKind.Sent ? Priority.PageOnly : Priority.High },
+        };
+    }
+
     // The notes need a row, also if no request was traced.
     private static Table Endpoints(RunReport report, TargetWork work)
     {
         var table = Table.Of(Title, work.Endpoints.DefaultIfEmpty(new() { Scenario = "all", Name = "any endpoint" }),
         [
             new("each request to", endpoint => CountText.Name(endpoint, report)) { Width = 30 },
-            .. CountKind.OfEndpoints.Select(kind =>
-                new TableColumn<EndpointWork>(CountLimits.NameOf(kind), endpoint => ToCell(kind, endpoint.Of(kind)?.Mean)) { Width = 11 }),
+            .. CountKind.ListShown(work).Select(ToColumn),
             new("counted", endpoint => Cell.Count(endpoint.Counted), Priority.Low) { Width = 9 },
             new("sent", endpoint => Cell.Count(endpoint.Requests), Priority.PageOnly),
         ]);
@@ -32,7 +41,7 @@ internal static class CountTables
     private static Table Items(RunReport report, TargetWork work)
     {
         var counted = from endpoint in work.Endpoints
-                      from kind in CountKind.OfEndpoints
+                      from kind in CountKind.ListShown(work)
                       from item in endpoint.Of(kind)?.Items ?? []
                       select (Of: CountText.Name(endpoint, report), Kind: kind, Item: item);
         var allocated = work.Allocations.Select(item => (Of: "any endpoint", Kind: WorkKind.Allocated, Item: item));

@@ -11,7 +11,7 @@ public sealed class CountComparisonTests
     private readonly Random _random = new(1);
 
     [Theory]
-    [InlineData(3, Finding.SameWork, 0, "The new build does the same work as the baseline")]
+    [InlineData(3, Finding.SameWork, 0, "The new build has as many queries, calls, and exceptions as the baseline")]
     [InlineData(2, Finding.LessWork, 0, "GET /orders went from 3 queries to 2.")]
     [InlineData(4, Finding.MoreWork, 1, "GET /orders went from 3 queries to 4. More: SELECT a, 4 times instead of 3 times, in Orders.Load")]
     public void Of_OneStoredRunEach_IsDecidedByTheCounts(int queries, Finding finding, int exitCode, string sentence)

@@ -120,12 +120,14 @@ public sealed class CountThresholdTests
     [InlineData("target.allocated < -1kB")]
     [InlineData("target.queries < 3kB")]
     [InlineData("target.queries < 3%")]
-    [InlineData("target.rows < 3")]
+    [InlineData("target.rows < 3kB")]
+    [InlineData("target.columns < 3")]
     [InlineData("target.queries < 3 during stage 1")]
     public void Parse_NoLimitOnWork_IsRefused(string text) => Assert.False(ThresholdText.Parse(text).TryGet(out _, out _));
 
     [Theory]
     [InlineData(AtMostThree, false, "Add --count-work")]
+    [InlineData("target.rows < 3", true, "Add --service")]
     [InlineData("target.queries < 3 in eu", true, "Remove the location")]
     [InlineData("shop/list target.allocated < 1MB", true, "Begin the threshold with target.allocated")]
     public void Check_ThresholdThatCannotBeJudged_SaysWhatToDo(string text, bool countsWork, string advice)

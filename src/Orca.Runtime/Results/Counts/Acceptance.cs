@@ -1,0 +1,58 @@
+using System.Globalization;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+
+namespace Orca.Results.Counts;
+
+/// <summary>Lets a threshold of the new build accept more work, or suggests one that would.</summary>
+internal sealed class Acceptance(RunReport[] candidate)
+{
+    // Bytes differ by that much between equal builds.
+    private const double Headroom = 1.1;
+
+    /// <param name="row">A compared count.</param>
+    /// <param name="endpoint">Its endpoint, or null for the whole service.</param>
+    /// <param name="step">Its step, or null for the whole endpoint.</param>
+    public ComparedWork Apply(ComparedWork row, EndpointWork? endpoint, string? step)
+    {
+        if (row.Finding != Finding.MoreWork)
+        {
+            return row;
+        }
+
+        return FindLimit(row.Kind, endpoint, step) is { } limit
+            ? row with { Finding = Finding.AcceptedWork, AcceptedBy = limit }
+            : row with { ToAccept = Suggest(row, endpoint is null ? "" : $"{Quote(endpoint.Scenario)}/{Quote(step ?? endpoint.Name)} ") };
+    }
+
+    private static string Suggest(ComparedWork row, string subject)
+    {
+        var (limit, unit) = CountLimits.IsSize(row.Kind) ? (row.Candidate * Headroom / 1000, "kB") : (row.Candidate, "");
+        var name = CountLimits.NameOf(row.Kind);
+        return string.Create(CultureInfo.InvariantCulture, $"{subject}target.{name} <= {Math.Ceiling(limit)}{unit}");
+    }
+
+    private static string Quote(string name) => name switch
+    {
+        _ when name.All(char.IsAsciiLetterOrDigit) => name,
+        _ => name.Contains('\'', StringComparison.Ordinal) ? $"\"{name}\"" : $"'{name}'",
+    };
+
+    /// <summary>Finds an upper limit on just this work that all runs of the new build hold.</summary>
+    private string? FindLimit(WorkKind kind, EndpointWork? endpoint, string? step) => candidate[0].Thresholds
+        .Select(result => result.Text)
+        .Where(text => candidate.All(run => run.Thresholds.Any(result => result.Text == text && result.Passed)))
+        .FirstOrDefault(text => ThresholdText.Parse(text).TryGet(out var limit, out _)
+            && limit.Statistic.Work == kind && limit.Operator is "<" or "<=" or "=="
+            && (endpoint is null ? limit.Step is null : IsOn(endpoint, step, limit)));
+
+    // A step that is the endpoint's only sender, and sends nothing else, is another name for it.
+    private bool IsOn(EndpointWork endpoint, string? ownStep, Threshold limit)
+    {
+        var all = candidate[0].Work!.Endpoints.Where(one => one.Scenario == endpoint.Scenario);
+        var ofStep = all.Where(one => one.Steps.Any(step => step.Name == limit.Step)).ToList();
+        return limit.IsAbout(endpoint.Scenario)
+            && (limit.Step == endpoint.Name || (ownStep is not null && limit.Step == ownStep)
+                || (ofStep is [{ Steps.Length: 1 } only] && only.Name == endpoint.Name));
+    }
+}

@@ -1,0 +1,102 @@
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results.Statistics;
+using Orca.Results.Text;
+
+namespace Orca.Results.Counts;
+
+/// <summary>What counts suggest without proving it. None of this changes a verdict.</summary>
+internal static class CountNotes
+{
+    private const int FewestRepeats = 10, MostOfAKind = 3;
+
+    /// <summary>Lists the notes that need no baseline.</summary>
+    public static IEnumerable<string> OfRun(TargetWork work) =>
+    [
+        .. ListLoops(work.Endpoints),
+        .. ListEmptyQueries(work.Endpoints),
+        .. ListBlocking(work.Endpoints, known: []),
+        .. work.HasHook && work.FindGapOfAll() is null ? ListUnknown(work.Endpoints) : [],
+    ];
+
+    /// <summary>Lists the changes that a passing comparison names in its first sentence.</summary>
+    public static IEnumerable<string> ListWarnings(CountJudge judge, Sides<RunReport> runs)
+    {
+        var known = runs.Baseline.SelectMany(run => run.Work!.Endpoints).SelectMany(endpoint => endpoint.BlockingMethods ?? []);
+        var compared = judge.Compared.FindAll(endpoint => endpoint.Runs.Runs > 0);
+        return
+        [
+            .. compared.Select(NoteCallsInSequence).OfType<string>().Take(MostOfAKind),
+            .. judge.HasHook
+                ? ListBlocking(runs.Candidate[^1].Work!.Endpoints, [.. known.Select(CountText.WithoutLine)])
+                : compared.Select(NoteLargerResponse).OfType<string>().Take(MostOfAKind),
+            .. ListLoops(runs.Candidate[^1].Work!.Endpoints.Except(compared.SelectMany(endpoint => endpoint.Runs.Candidate))),
+            .. judge.Warnings,
+            .. judge.HasHook ? ListUnknown([.. compared.SelectMany(endpoint => endpoint.Runs.All)]) : [],
+        ];
+    }
+
+    public static IEnumerable<string> ListEmptyQueries(IEnumerable<EndpointWork> endpoints) => (
+        from endpoint in endpoints
+        from item in endpoint.Rows?.Items ?? []
+        where item.Name.StartsWith("SELECT", StringComparison.OrdinalIgnoreCase)
+        group (Endpoint: endpoint.Name, Item: item) by (item.Name, item.Method) into same
+        where same.All(use => use.Item.Each == 0)
+        select $"A query of {Phrases.List(same.Select(use => use.Endpoint).Distinct())} never returned a row{In(same.First().Item)}: "
+            + $"{CountText.Shorten(same.Key.Name)}. An empty list can hide an N+1 query.").Take(MostOfAKind);
+
+    /// <summary>Says why a count of these endpoints is unknown. Returns null for no endpoint.</summary>
+    public static string? NameUnknown(WorkKind kind, List<string> endpoints)
+    {
+        var what = CountLimits.NameOf(kind) + (CountLimits.IsSize(kind) ? " bytes" : "");
+        return endpoints is []
+            ? null
+            : Phrases.Join($"Orca doesn't know the {what} of {Phrases.List(endpoints)}.", CountKind.Of(kind).WhenKnown);
+    }
+
+    private static IEnumerable<string> ListUnknown(IReadOnlyList<EndpointWork> endpoints) =>
+        from kind in CountKind.Costs
+        let unknown = endpoints.Where(endpoint => endpoint.Counted > 0 && endpoint.Of(kind) is null).Select(endpoint => endpoint.Name)
+        let text = NameUnknown(kind, [.. unknown.Distinct()])
+        where text is not null && kind != WorkKind.Sent
+        select text;
+
+    private static IEnumerable<string> ListLoops(IEnumerable<EndpointWork> endpoints) => (
+        from endpoint in endpoints
+        from item in endpoint.Steps.SelectMany(step => endpoint.Of(step, WorkKind.Queries)?.Items ?? [])
+        where item.Each >= FewestRepeats
+        group (Endpoint: endpoint.Name, Item: item) by (item.Name, item.Method) into same
+        let most = same.MaxBy(use => use.Item.Each)
+        select $"{most.Endpoint} repeats a query {CountText.Often(WorkKind.Queries, most.Item.Each)}{In(most.Item)}: "
+            + $"{CountText.Shorten(same.Key.Name)}.").Take(MostOfAKind);
+
+    private static IEnumerable<string> ListBlocking(IEnumerable<EndpointWork> endpoints, HashSet<string?> known) => (
+        from endpoint in endpoints
+        from method in endpoint.BlockingMethods ?? []
+        where !known.Contains(CountText.WithoutLine(method))
+        group endpoint.Name by method into same
+        select $"For {Phrases.List(same)}, {same.Key} blocks a thread while it waits for a task.").Take(MostOfAKind);
+
+    private static string? NoteCallsInSequence(ComparedEndpoint endpoint)
+    {
+        if (endpoint.Runs.Baseline[^1] is not { CallsAtOnce: > 1 } before
+            || endpoint.Runs.Candidate[^1] is not { CallsAtOnce: 1, Calls.Mean: > 1 } after)
+        {
+            return null;
+        }
+
+        return $"{endpoint.Name} now makes its calls one after another{In(after.Calls.Items.FirstOrDefault())}. "
+            + $"It made up to {before.CallsAtOnce} at once.";
+    }
+
+    private static string? NoteLargerResponse(ComparedEndpoint endpoint)
+    {
+        var sent = endpoint.Runs.Select(run => run.Sent?.Mean);
+        return sent.Baseline.Max() is { } before && sent.Candidate.Min() is { } after
+            && CountKind.Of(WorkKind.Sent).Bound!.IsReached(before, after)
+                ? $"The response of {endpoint.Name} grew from {Figures.Size(before)} to {Figures.Size(after)}."
+                : null;
+    }
+
+    private static string In(WorkItem? item) => item?.Method is { } method ? $", in {method}" : "";
+}

@@ -1,0 +1,31 @@
+using System.Collections.Immutable;
+
+namespace Orca.Results;
+
+/// <summary>How the database reads the tables of a query. It has only names, and no values.</summary>
+/// <param name="Query">The query, its place, and how often a request runs it.</param>
+/// <param name="Reads">One entry for each time that the plan names a table.</param>
+public sealed record QueryPlan(WorkItem Query, ImmutableArray<TableRead> Reads)
+{
+    /// <summary>Gets the scans that the query causes for each request.</summary>
+    internal double Scans => Query.Each * Reads.Count(read => read.Access != TableAccess.Search);
+}
+
+/// <summary>How a plan reads one table.</summary>
+/// <param name="Table">The table's name.</param>
+/// <param name="Access">How much of it is read.</param>
+/// <param name="Index">The index that is used, or <see langword="null"/>.</param>
+public sealed record TableRead(string Table, TableAccess Access, string? Index = null);
+
+/// <summary>The ways to read a table, the cheapest first.</summary>
+public enum TableAccess
+{
+    /// <summary>An index finds the rows.</summary>
+    Search,
+
+    /// <summary>A scan in the order of an index, which ends once the query's limit is reached.</summary>
+    OrderedScan,
+
+    /// <summary>A scan of the whole table, or of a whole index.</summary>
+    FullScan,
+}
