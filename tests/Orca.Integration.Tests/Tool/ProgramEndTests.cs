@@ -29,6 +29,17 @@ public sealed class ProgramEndTests : IDisposable
         Assert.Equal(ExitCode.Failed, ended.ExitCode);
     }
 
+    [Fact]
+    public async Task Run_BesideAPlanFile_PassesAndWarnsFirst()
+    {
+        _folder.Write("orca.json", """{ "thresholds": ["count > 5"] }""");
+
+        var ended = await RunAsync($"await LoadTest.Create(args){Visit}.RunAsync();");
+
+        Assert.Equal(ExitCode.Passed, ended.ExitCode);
+        Assert.StartsWith("This run ignores orca.json", (string?)Report["sentence"]!["text"]);
+    }
+
     [Theory]
     [InlineData(2, ExitCode.Interrupted)]
     [InlineData(Signals.Terminate, ExitCode.Aborted)]
