@@ -7,8 +7,9 @@ namespace Orca.Results;
 /// <param name="Reads">One entry for each time that the plan names a table.</param>
 public sealed record QueryPlan(WorkItem Query, ImmutableArray<TableRead> Reads)
 {
-    /// <summary>Gets the scans that the query causes for each request.</summary>
-    internal double Scans => Query.Each * Reads.Count(read => read.Access != TableAccess.Search);
+    /// <summary>Gets the scans that the query causes for each request. One that ends at a limit counts as a half.</summary>
+    internal double Scans =>
+        Query.Each * Reads.Sum(read => read.Access switch { TableAccess.FullScan => 1, TableAccess.OrderedScan => 0.5, _ => 0 });
 }
 
 /// <summary>How a plan reads one table.</summary>

@@ -27,9 +27,14 @@ internal sealed class Acceptance(RunReport[] candidate)
 
     private static string Suggest(ComparedWork row, string subject)
     {
-        var (limit, unit) = CountLimits.IsSize(row.Kind) ? (row.Candidate * Headroom / 1000, "kB") : (row.Candidate, "");
-        var name = CountLimits.NameOf(row.Kind);
-        return string.Create(CultureInfo.InvariantCulture, $"{subject}target.{name} <= {Math.Ceiling(limit)}{unit}");
+        var limit = row.Kind switch
+        {
+            WorkKind.Allocated or WorkKind.Sent => Math.Ceiling(row.Candidate * Headroom / 1000),
+            WorkKind.Scans => Math.Ceiling(2 * row.Candidate) / 2,
+            _ => Math.Ceiling(row.Candidate),
+        };
+        var unit = CountLimits.IsSize(row.Kind) ? "kB" : "";
+        return string.Create(CultureInfo.InvariantCulture, $"{subject}target.{CountLimits.NameOf(row.Kind)} <= {limit}{unit}");
     }
 
     private static string Quote(string name) => name switch

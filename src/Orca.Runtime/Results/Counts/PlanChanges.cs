@@ -19,7 +19,7 @@ internal static class PlanChanges
         }
 
         var row = new ComparedWork(WorkKind.Scans, endpoint.Name, before.Sum(plan => plan.Scans), after.Sum(plan => plan.Scans));
-        if (FindLoss(before, after) is { } loss)
+        if (row.Candidate > row.Baseline && FindLoss(before, after) is { } loss)
         {
             var place = CountText.Place(loss.Query) is { } method ? $", in {method}" : "";
             return row with
@@ -30,7 +30,7 @@ internal static class PlanChanges
             };
         }
 
-        return row.Candidate <= row.Baseline && FindLoss(after, before) is { } gain
+        return row.Candidate < row.Baseline && FindLoss(after, before) is { } gain
             ? row with { Finding = Finding.LessWork, Text = $"{row.Name} now reads {gain.Table} by {gain.Index}. It scanned that table." }
             : row with { Finding = Finding.SameWork, Text = $"{row.Name} has lost no index." };
     }
