@@ -12,7 +12,8 @@ internal sealed record UnreturnedConnections(double Used, double InProgress, str
     private const int FewestConnections = 3, MostNamed = 3;
     private const double Half = 0.5;
 
-    public string Text => $"Connections aren't returned: {Number(Used)} were in use with {Count(InProgress, "request")} in progress.";
+    public string Text =>
+        $"Connections aren't returned: {Number(Used)} were already in use with {Count(InProgress, "request")} in progress.";
 
     /// <summary>Returns null unless the pool filled up with far fewer requests than connections, and served no query after that.</summary>
     public static UnreturnedConnections? Find(Instance at)
