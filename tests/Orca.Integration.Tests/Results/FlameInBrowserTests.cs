@@ -13,6 +13,22 @@ public sealed class FlameInBrowserTests(Chromium shared) : IClassFixture<Chromiu
     private const string Hostile = "<img src=x onerror=alert(1)>";
 
     [Fact]
+    public async Task Flame_CauseIsALock_OpensWithTheBlockedThreads()
+    {
+        CallPath[] paths = [new([new("Shop.Take", IsOwn: true)], Spent.Blocked, 1), new([new("Shop.Pay", IsOwn: true)], Spent.Awaited, 3)];
+        var profile = new ServiceProfile { Service = "Shop", Per = "request", Calls = CallTree.Sum(paths, CallTree.MaxBytes) };
+        using var folder = new TempFolder();
+        var report = RichReport.Make() with { Diagnosis = new() { Causes = [new() { Kind = "lock", Text = "" }], Profiles = [profile] } };
+        await ReportFiles.RenderAsync(report, folder.Path, TestContext.Current.CancellationToken);
+        var page = await shared.NewPageAsync(ColorScheme.Light);
+
+        await page.GotoAsync(new Uri(Path.Combine(folder.Path, ReportFiles.PageName)).AbsoluteUri);
+
+        await Expect(page.Locator(".flame > div")).ToHaveTextAsync(["all", "Shop.Take"]);
+        await Expect(page.Locator("orca-flame [aria-pressed=true]")).ToHaveTextAsync("blocked 25%");
+    }
+
+    [Fact]
     public async Task Flame_UsedByKeyboard_ZoomsSearchesUnfoldsAndKeepsNamesText()
     {
         ProfileFrame pool = new("Pool.Run", IsPlumbing: true), list = new("Shop.List", "Shop.cs:7", IsOwn: true);

@@ -52,7 +52,9 @@ public sealed class DiagnosisOutputTests
 
         Assert.All(outputs[..^1], output => Assert.Matches("(?s)Cause: the lock was.{0,80}Also: garbage paused it", output));
         var parts = Regex.Matches(outputs[^1], "<h1>|lock was contended|127 waited|arbage paused it|<section [^>]*id=\"time\"");
-        Assert.Matches("^<h1>,lock was contended,arbage paused it,lock was contended,127 waited,arbage paused it,127 waited,<section", string.Join(',', parts));
+        Assert.Matches(
+            "^<h1>,lock was contended,arbage paused it,lock was contended,127 waited,arbage paused it,127 waited,<section",
+            string.Join(',', parts));
     }
 
     [Theory]
