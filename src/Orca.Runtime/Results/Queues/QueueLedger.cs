@@ -34,7 +34,13 @@ internal sealed class QueueLedger(RunPlan plan)
 
         var before = Accounts.ConvertAll(account => Copy(account.Delay));
         List<QueueEvent> others = [];
-        if (members.Count(member => !ReadLog(member, others)) > 0)
+        var isComplete = true;
+        foreach (var member in members)
+        {
+            isComplete &= ReadLog(member, others);
+        }
+
+        if (!isComplete)
         {
             Accounts.ForEach(account => account.GiveUp(QueueGap.EventsMissing));
         }
