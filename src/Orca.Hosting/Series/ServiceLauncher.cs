@@ -162,8 +162,8 @@ internal sealed class ServiceLauncher(
 
             var plan = prepared.Plan with { Target = Retarget(prepared.Plan.Target, address) };
             prepared = prepared with { Plan = plan, FindServiceExit = service.FindExit };
-            var running = tests?.AroundAsync(prepared, ready => run(ready, service), whole.Stopping) ?? run(prepared, service);
-            result = await running.ConfigureAwait(false);
+            result = await (tests?.AroundAsync(prepared, LoadAsync, whole.Stopping) ?? LoadAsync(prepared)).ConfigureAwait(false);
+            await service.AwaitPendingExitAsync().ConfigureAwait(false);
         }
 
         if (result.Folder is { } folder && await service.SaveLogAsync(folder).ConfigureAwait(false) is { } unsaved)
@@ -178,5 +178,14 @@ internal sealed class ServiceLauncher(
 
         var others = result.Problems.RemoveAll(problem => problem.Code == exit.Code);
         return result with { ExitCode = ExitCode.Failed, Problems = others.Add(service.Explain(exit.What) with { Code = exit.Code }) };
+
+        Task<LoadTestResult> LoadAsync(PreparedRun ready) => run(ready with { TearDown = () => EndLoadAsync(ready) }, service);
+
+        // The leader writes the report after this.
+        async Task<Problem?> EndLoadAsync(PreparedRun ready)
+        {
+            await service.AwaitPendingExitAsync().ConfigureAwait(false);
+            return ready.TearDown is { } tearDown ? await tearDown().ConfigureAwait(false) : null;
+        }
     }
 }

@@ -1,14 +1,17 @@
+using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Orca.Measurement;
 
 namespace Orca.Hosting.Services;
 
-/// <summary>Finds the processes that listen on a TCP port: in /proc on Linux, with netstat on Windows, and with lsof elsewhere.</summary>
-internal static class PortOwners
+/// <summary>Finds the listeners of a TCP port: in /proc on Linux, in the TCP table on Windows, and with lsof elsewhere.</summary>
+internal static partial class PortOwners
 {
     private const StringSplitOptions Trimmed = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
@@ -29,8 +32,7 @@ internal static class PortOwners
 
         if (OperatingSystem.IsWindows())
         {
-            var netstat = Path.Combine(Environment.SystemDirectory, "netstat.exe");
-            return ReadNetstat(await RunAsync(netstat, ["-ano"], clock, ct).ConfigureAwait(false), Accepts);
+            return [.. FindOnWindows(isIPv6: false, Accepts).Union(FindOnWindows(isIPv6: true, Accepts))];
         }
 
         return await AskLsofAsync(port, Accepts, clock, ct).ConfigureAwait(false);
@@ -60,15 +62,31 @@ internal static class PortOwners
             && IPEndPoint.TryParse(name.Replace("*", "0.0.0.0", StringComparison.Ordinal), out var listener) && accepts(listener);
     }
 
-    /// <summary>
-    /// Reads lines such as <c>TCP 0.0.0.0:80 0.0.0.0:0 LISTENING 4</c>. The state is translated, but a listener has no peer.
-    /// </summary>
-    public static int[] ReadNetstat(string output, Func<IPEndPoint, bool> accepts) =>
-    [
-        .. output.Split('\n').Select(line => Words(line) is ["TCP", var local, "0.0.0.0:0" or "[::]:0", .., var id]
-            && IPEndPoint.TryParse(local, out var listener) && accepts(listener) ? ReadId(id) : null)
-            .OfType<int>().Distinct(),
-    ];
+    // The table is a count, followed by rows of MIB_TCPROW_OWNER_PID or MIB_TCP6ROW_OWNER_PID. Each row ends with its process.
+    private static IEnumerable<int> FindOnWindows(bool isIPv6, Func<IPEndPoint, bool> accepts)
+    {
+        const int OwnersOfListeners = 3, InsufficientBuffer = 122;
+        var family = isIPv6 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
+        var size = 1 << 14;
+        byte[] table;
+        int error;
+        do
+        {
+            table = new byte[size];
+            error = GetExtendedTcpTable(table, ref size, isSorted: 0, (int)family, OwnersOfListeners, reserved: 0);
+        }
+        while (error == InsufficientBuffer);
+
+        return
+            from row in table.Skip(sizeof(int)).Chunk(isIPv6 ? 56 : 24).Take(error == 0 ? BitConverter.ToInt32(table) : 0)
+            let address = new IPAddress(isIPv6 ? row[..16] : row[4..8])
+            where accepts(new(address, BinaryPrimitives.ReadUInt16BigEndian(row.AsSpan(isIPv6 ? 20 : 8))))
+            select BitConverter.ToInt32(row, row.Length - sizeof(int));
+    }
+
+    [LibraryImport("iphlpapi")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static partial int GetExtendedTcpTable(Span<byte> table, ref int size, int isSorted, int family, int kind, int reserved);
 
     private static int[] FindInProc(Func<IPEndPoint, bool> accepts)
     {

@@ -7,8 +7,11 @@ internal sealed class RunningService(ServiceBuild build, ServiceEnvironment envi
 {
     public const string LogName = "service.log";
 
+    private static readonly TimeSpan ExitTime = TimeSpan.FromSeconds(10);
+
     private GuardedProcess? _preparation;
     private GuardedProcess? _process;
+    private Uri? _address;
 
     public int ProcessId => _process!.Id;
 
@@ -39,7 +42,7 @@ internal sealed class RunningService(ServiceBuild build, ServiceEnvironment envi
         {
             if (await probe.WaitAsync(_process, either.Token).ConfigureAwait(false) is { } outcome)
             {
-                return outcome;
+                return outcome.TryGet(out _address, out problems) ? _address : problems;
             }
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
@@ -50,6 +53,15 @@ internal sealed class RunningService(ServiceBuild build, ServiceEnvironment envi
 
         await _process.DisposeAsync().ConfigureAwait(false);
         return _process.Log.Explain($"{build.Title} exited with code {_process.ExitCode} before it was ready.");
+    }
+
+    /// <summary>Waits for the exit of a service that has stopped listening. A short run can end between the two.</summary>
+    public async Task AwaitPendingExitAsync()
+    {
+        if (!ServiceProbe.ListListeners().Any(listener => listener.Port == _address!.Port))
+        {
+            await Task.WhenAny(_process!.Exited, Task.Delay(ExitTime, clock)).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Returns a problem if the service has exited by itself. It quotes no log, as reports contain it. Thread-safe.</summary>

@@ -59,7 +59,7 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
 
     public void Dispose() => _http.Dispose();
 
-    private static IPEndPoint[] ListListeners() => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+    public static IPEndPoint[] ListListeners() => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
 
     private static int FindFreePort()
     {

@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using Orca.Diagnostics.Processes;
 using Orca.Hosting.Services;
 
@@ -40,17 +43,19 @@ public sealed class ProcessSearchTests
     }
 
     [Fact]
-    public void ReadNetstat_InAnyLanguage_FindsTheListener()
+    public async Task FindAsync_OwnListeners_AreOfThisProcess()
     {
-        const string output = """
-              Proto  Lokale Adresse   Remoteadresse    Status       PID
-              TCP    0.0.0.0:5080     0.0.0.0:0        ABHÖREN      17
-              TCP    0.0.0.0:50800    0.0.0.0:0        ABHÖREN      18
-              TCP    127.0.0.1:5080   127.0.0.1:4000   HERGESTELLT  19
-              TCP    [::1]:5080       [::]:0           IN ASCOLTO   20
-              UDP    0.0.0.0:5080     *:*                           21
-            """;
+        var addresses = NetworkInterface.GetAllNetworkInterfaces().SelectMany(one => one.GetIPProperties().UnicastAddresses)
+            .Select(one => one.Address).Where(IPAddress.IsLoopback).Append(IPAddress.Loopback);
+        foreach (var address in addresses)
+        {
+            using var listener = new TcpListener(address, 0);
+            listener.Start();
+            var port = ((IPEndPoint)listener.LocalEndpoint).Port;
 
-        Assert.Equal([17, 20], PortOwners.ReadNetstat(output.ReplaceLineEndings("\r\n"), listener => listener.Port == 5080));
+            var owners = await PortOwners.FindAsync([address], port, TimeProvider.System, TestContext.Current.CancellationToken);
+
+            Assert.Contains(Environment.ProcessId, owners!);
+        }
     }
 }

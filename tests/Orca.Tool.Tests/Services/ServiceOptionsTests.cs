@@ -119,8 +119,8 @@ public sealed class ServiceOptionsTests : IDisposable
         await log.ReadAsync(new MemoryStream([.. new byte[2 * ProcessLog.MaxBytes], .. "\nthe end"u8]));
 
         Assert.InRange(log.Text.Length, ProcessLog.MaxBytes / 2, ProcessLog.MaxBytes);
-        Assert.StartsWith("[Orca keeps only the end", log.Text);
-        Assert.EndsWith("the end", log.Text);
+        Assert.StartsWith("[Orca keeps only the end", log.Text, StringComparison.Ordinal);
+        Assert.EndsWith("the end", log.Text, StringComparison.Ordinal);
     }
 
     private Outcome<LaunchProfile> ReadProfile(string json)
