@@ -90,6 +90,7 @@ internal sealed class RunLauncher(
             }
 
             var plan = leading.Sinks.OfType<ISeriesSource>().Aggregate(prepared.Plan, (before, source) => source.Prepare(before));
+            plan = RevisionTags.AddTo(plan, Environment.GetEnvironmentVariable);
             prepared = prepared with
             {
                 Plan = options.Once ? TakeOnce(plan) : plan,
