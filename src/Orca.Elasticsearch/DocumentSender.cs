@@ -58,6 +58,9 @@ internal sealed class DocumentSender : IAsyncDisposable
 
     public long Stored { get; private set; }
 
+    /// <summary>Gets the number of documents for the index of results that the credentials may not store.</summary>
+    public long Skipped { get; private set; }
+
     /// <summary>Gets the number of documents that the server will never accept.</summary>
     public long Rejected { get; private set; }
 
@@ -167,6 +170,10 @@ internal sealed class DocumentSender : IAsyncDisposable
             _batch = _file.Read(MostDocuments, MostBytes);
             _left = [.. _batch.Select(lines => new Document(lines))];
             _mayBeStored = _isResumed;
+            if (!_setup.HasResults)
+            {
+                _left.FindAll(IsResult).ForEach(Skip);
+            }
         }
 
         if (_mayBeStored && await RemoveStoredAsync(ct) is { } notFound)
@@ -207,6 +214,12 @@ internal sealed class DocumentSender : IAsyncDisposable
             var result = item!.AsObject().First().Value!;
             var status = result["status"]!.GetValue<int>();
             var reason = StoreResponse.FindReason(result["error"]) ?? "";
+            if (status == 403 && IsResult(document))
+            {
+                Skip(document);
+                continue;
+            }
+
             if (StoreResponse.IsTemporaryStatus(status) || status is 401 or 403 or 404)
             {
                 failure = new(status, null) { Reason = $"status {status}, {reason}" };
@@ -294,6 +307,18 @@ internal sealed class DocumentSender : IAsyncDisposable
 
         _mayBeStored = false;
         return null;
+    }
+
+    private bool IsResult(Document document) => document.Index == _setup.Results;
+
+    // Credentials that were made for an earlier version must keep working. The run's own document has the same figures.
+    private void Skip(Document document)
+    {
+        _left.Remove(document);
+        if (Skipped++ == 0)
+        {
+            _logger.ResultsSkipped(document.Index);
+        }
     }
 
     /// <summary>Keeps a document that the server will never accept, with the reason.</summary>

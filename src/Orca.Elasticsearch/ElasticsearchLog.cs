@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Orca.Elasticsearch;
 
-/// <summary>What storing a run logs. All of it is informational, because what remains of a problem appears once, after the run.</summary>
+/// <summary>What storing a run logs. Nearly all of it is informational, because what remains of a problem appears once, after the run.</summary>
 internal static partial class ElasticsearchLog
 {
     [LoggerMessage(1710, LogLevel.Information, "Elasticsearch at {Address} can't store documents now: {Failure}. The run continues, and its documents wait in {Path}")]
@@ -16,6 +16,10 @@ internal static partial class ElasticsearchLog
 
     [LoggerMessage(1713, LogLevel.Information, "Elasticsearch rejected document {Id} of {Index} with status {Status}, {Reason}. Rejected documents are in {Path}")]
     public static partial void DocumentRefused(this ILogger logger, string id, string index, int status, string reason, string path);
+
+    [LoggerMessage(1720, LogLevel.Warning, "Kibana won't show this run's final figures, because Orca can't create or write to {Index}. "
+        + "Run 'orca elastic setup', and give the key for runs 'index', 'auto_configure', and 'read' on it")]
+    public static partial void ResultsSkipped(this ILogger logger, string index);
 
     [LoggerMessage(1719, LogLevel.Warning, "Orca:Elasticsearch:{Key} has no effect: {Reason}")]
     public static partial void NoEffect(ILogger logger, string key, string reason);

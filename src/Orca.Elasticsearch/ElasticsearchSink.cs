@@ -112,7 +112,7 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
 
         await DisposeAsync();
         List<Problem> problems = [];
-        if (_added - sender.Stored - sender.Rejected - _file!.Lost is > 0 and var waiting)
+        if (_added - sender.Stored - sender.Rejected - sender.Skipped - _file!.Lost is > 0 and var waiting)
         {
             problems.Add(new($"Elasticsearch at {_client.Address} lacks {waiting} of the run's documents, because {sender.Failure}. They are in {_file.Path}.")
             {
@@ -209,6 +209,10 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
         }
 
         Add(_documents.Create(report, 0));
+        foreach (var result in _documents.CreateResults(report))
+        {
+            Add(result);
+        }
     }
 
     private void Add(byte[] document)

@@ -56,6 +56,11 @@ internal sealed class FolderReplay(ElasticsearchOptions options, string folder, 
         await using var sender = new DocumentSender(client, new(client, file.Swarm), file, _began, clock, logger ?? NullLogger.Instance);
         await sender.CompleteAsync(Timeout.InfiniteTimeSpan, ct);
         Stored += sender.Stored;
+        if (sender.Skipped > 0)
+        {
+            Skipped[new StoreNames(file.Swarm).Results] = "Orca can't create this index, or write to it.";
+        }
+
         if (sender.Rejected > 0)
         {
             Rejected[sender.RejectedPath] = sender.Rejected;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orca.Elasticsearch;
+using Orca.Results.Trends;
 
 namespace Orca.Hosting;
 
@@ -20,6 +21,10 @@ public static partial class OrcaElasticsearchExtensions
             // Only once: the configuration would override what an earlier call configured.
             builder.Services.AddOptions<ElasticsearchOptions>().BindConfiguration(ElasticsearchOptions.Section).PostConfigure<UnusedKeys>((options, keys) => keys.Warn(options)).ValidateOnStart();
             builder.Services.AddSingleton<UnusedKeys>();
+            builder.Services.AddSingleton<IRunArchive>(static provider => new ElasticsearchArchive(
+                provider.GetRequiredService<IOptions<ElasticsearchOptions>>().Value,
+                provider.GetRequiredService<IOptions<OrcaOptions>>().Value.Swarm,
+                provider.GetRequiredService<TimeProvider>()));
             AddLegacyOptions(builder.Services);
             builder.Services.AddSingleton<IValidateOptions<ElasticsearchOptions>, ElasticsearchOptionsValidator>();
         }

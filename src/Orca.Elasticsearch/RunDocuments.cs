@@ -8,6 +8,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Trends;
 
 namespace Orca.Elasticsearch;
 
@@ -24,12 +25,12 @@ internal sealed class RunDocuments
     private const string OtherErrors = "(other)";
     private const string Interrupted = "Interrupted";
 
-    private static readonly JsonSerializerOptions Json = new()
+    public static readonly JsonSerializerOptions Json = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        Converters = { new JsonStringEnumConverter<SeriesKind>(JsonNamingPolicy.CamelCase) },
+        Converters = { new JsonStringEnumConverter<SeriesKind>(JsonNamingPolicy.CamelCase), new CamelCaseConverter<Verdict>() },
     };
 
     private readonly StoreNames _names;
@@ -57,7 +58,8 @@ internal sealed class RunDocuments
         (_names, _runId, _runName, _start) = (new(swarm), runId, runName, start);
         _hosts = drones.DistinctBy(drone => drone.Id).ToDictionary(drone => drone.Id, drone => drone.Host);
         _service = packages.FirstOrDefault() is { } package ? new { Name = package.Id, package.Version } : null;
-        foreach (var (key, value) in tags.Where(tag => tag.Key.Length > 0).Take(MostLabels))
+        var byRevision = tags.Where(tag => tag.Key.Length > 0).ToLookup(tag => tag.Key is RevisionTags.Commit or RevisionTags.Branch);
+        foreach (var (key, value) in byRevision[false].Take(MostLabels).Concat(byRevision[true]))
         {
             // A dot would create an object, and another run's label of that name couldn't be one.
             _labels[key.Replace('.', '_')] = value.Length > LongestLabel
@@ -205,7 +207,24 @@ internal sealed class RunDocuments
             Thresholds = new { Total = report.Thresholds.Length, Failed = report.Thresholds.Count(threshold => !threshold.Passed) },
             Work = Describe(report.Work),
             Completeness = new { report.Completeness.IntervalsMissing, DeadLetters = rejected },
+
+            // The history reads these. They need no mapping, so it works with the templates and the privileges of any version.
+            Summary = RunSummary.Of(report),
+            Figures = ReportFigures.List(report),
         });
+    }
+
+    /// <summary>Creates a document with the final figures of each subject, for queries and for Kibana.</summary>
+    public IEnumerable<byte[]> CreateResults(RunReport report)
+    {
+        var summary = RunSummary.Of(report);
+        var run = new { Id = _runId, Name = _runName, summary.Verdict, summary.Fingerprint, summary.Target, summary.Flaw };
+        foreach (var figures in ReportFigures.List(report))
+        {
+            var id = CreateId("final", figures.Kind, figures.Scenario, figures.Name);
+            var action = new { index = new { _index = _names.Results, _id = id, version = 1, version_type = "external" } };
+            yield return Write(action, _start, run, new { Final = figures }, null);
+        }
     }
 
     /// <summary>Creates a document for each endpoint, with its figures for the whole run.</summary>
@@ -457,4 +476,6 @@ internal sealed record StoreNames(string Swarm)
     public string Events => "orca-events-" + Swarm;
 
     public string Runs => "orca-runs-" + Swarm;
+
+    public string Results => "orca-results-" + Swarm;
 }

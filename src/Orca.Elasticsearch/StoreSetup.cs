@@ -6,6 +6,7 @@ namespace Orca.Elasticsearch;
 internal sealed class StoreSetup(StoreClient client, string swarm)
 {
     private const string CustomTemplate = "orca-custom";
+    private const string ResultsTemplate = "_index_template/orca-results";
 
     // Older ones have no lifecycle for data streams.
     private static readonly Version LifecycleSince = new(8, 14);
@@ -14,6 +15,12 @@ internal sealed class StoreSetup(StoreClient client, string swarm)
 
     private readonly StoreNames _names = new(swarm);
     private readonly List<string> _done = [];
+
+    /// <summary>Gets the name of the index with the final figures.</summary>
+    public string Results => _names.Results;
+
+    /// <summary>Gets whether that index exists. Without it, the server would make one up, with other types of fields.</summary>
+    public bool HasResults { get; private set; }
 
     /// <summary>Makes sure that a run can be stored, and creates only what is missing. If nothing is missing, a key suffices that may only read and write.</summary>
     /// <returns>Why documents can't be stored, or null.</returns>
@@ -27,7 +34,7 @@ internal sealed class StoreSetup(StoreClient client, string swarm)
         var streams = await CheckStreamsAsync(ct);
         if (streams is null ? !update : streams.Status != 404)
         {
-            return (_done, streams);
+            return (_done, streams ?? await EnsureResultsAsync(ct));
         }
 
         var root = await client.GetAsync("", ct);
@@ -128,12 +135,45 @@ internal sealed class StoreSetup(StoreClient client, string swarm)
             await client.PutAsync($"{_names.Runs}/_mapping", fields.DeepClone().AsObject(), ct);
         }
 
+        if (await EnsureResultsAsync(ct) is { } failure)
+        {
+            return (_done, failure);
+        }
+
+        if (!HasResults)
+        {
+            _done.Add($"Can't create {Results}, which Kibana needs for the final figures. Use a key that may.");
+        }
+
         if (!hasLifecycle && _done.Count > 0)
         {
             _done.Add("This server keeps all documents until you delete them, because it has no lifecycle for data streams. Add a policy for orca-*.");
         }
 
         return (_done, null);
+    }
+
+    /// <summary>Adds the index of results, which a store of an earlier version lacks. Returns only a temporary failure.</summary>
+    private async Task<StoreResponse?> EnsureResultsAsync(CancellationToken ct)
+    {
+        var path = $"{Results}/_field_caps?fields=orca.run.id";
+        var response = await client.GetAsync(path, ct);
+        if (response.Status == 404)
+        {
+            // With the mappings in the request, the key needs no privilege for templates.
+            var mappings = JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))![ResultsTemplate]!["template"];
+            var put = await client.PutAsync(Results, mappings, ct);
+            if (put.IsSuccess)
+            {
+                _done.Add($"Created {Results}.");
+            }
+
+            // Another leader may have been faster.
+            response = put.IsTemporary ? put : await client.GetAsync(path, ct);
+        }
+
+        HasResults = response.IsSuccess && response.Body?["fields"]?["orca.run.id"]?["text"] is null;
+        return response.IsTemporary ? response : null;
     }
 
     /// <summary>Checks that the data streams exist with the right fields. An index of the same name, made up by the server from documents, has others.</summary>

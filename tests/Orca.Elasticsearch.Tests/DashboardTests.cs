@@ -9,8 +9,8 @@ namespace Orca.Tests.Elasticsearch;
 /// <summary>The file that Kibana imports. The import checks no panel, so these rules come from Kibana's source.</summary>
 public sealed partial class DashboardTests
 {
-    private static readonly JsonNode Fields =
-        JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))!["_component_template/orca"]!["template"]!["mappings"]!["properties"]!;
+    private static readonly JsonObject Fields = new(JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))!.AsObject()
+        .SelectMany(template => ListFields(template.Value!["template"]?["mappings"], "")).DistinctBy(field => field.Key));
 
     private static readonly List<JsonNode> Objects =
         [.. StoreFiles.Read(StoreFiles.Dashboards).Trim().Split('\n').Select(line => JsonNode.Parse(line)!)];
@@ -205,6 +205,10 @@ public sealed partial class DashboardTests
             ? Write(panel, inner)
             : $"{Operation(column)}({column["sourceField"]}{filter})";
     }
+
+    private static IEnumerable<KeyValuePair<string, JsonNode?>> ListFields(JsonNode? mapping, string prefix) =>
+        (mapping?["properties"]?.AsObject() ?? []).SelectMany(field =>
+            ListFields(field.Value, $"{prefix}{field.Key}.").Prepend(new(prefix + field.Key, field.Value!.DeepClone())));
 
     private static string KindOf(JsonNode? field) => $"{Fields[$"{field}"]?["type"]}" switch
     {

@@ -35,7 +35,10 @@ internal sealed class FakeElasticsearch : IAsyncDisposable
 
     public X509Certificate2? Certificate { get; init; }
 
-    public string? Authorization { get; init; }
+    public string? Authorization { get; set; }
+
+    /// <summary>Gets or sets an index that the credentials may neither read nor create.</summary>
+    public string? ForbiddenIndex { get; set; }
 
     public int MostBytes { get; init; } = 100 << 20;
 
@@ -139,6 +142,8 @@ internal sealed class FakeElasticsearch : IAsyncDisposable
         {
             switch (context.Request.Method, path)
             {
+                case (_, [var name, ..]) when name == ForbiddenIndex:
+                    return (403, Error(403, "security_exception", $"action is unauthorized for user [run] on indices [{name}]"));
                 case ("GET", [""]):
                     return (200, JsonNode.Parse("""{"name":"one","version":{"number":"9.5.3","build_flavor":"default"},"tagline":"You Know, for Search"}""")!);
                 case ("GET", ["_component_template" or "_index_template", var name]):

@@ -109,12 +109,14 @@ public sealed class RunDocumentsTests
         var known = templates.RootElement.GetProperty("_component_template/orca").GetProperty("template").GetProperty("mappings").GetProperty("properties")
             .EnumerateObject().ToDictionary(field => field.Name, field => field.Value.GetProperty("type").GetString());
 
+        // Nobody searches by these. The history reads them whole.
+        known["orca.summary"] = known["orca.figures"] = "unmapped";
         foreach (var field in CreateSample().Documents.SelectMany(document => GetFields(document, "")).Distinct())
         {
             Assert.True(known.ContainsKey(field) || field.StartsWith("labels.", StringComparison.Ordinal), field);
         }
 
-        IEnumerable<string> GetFields(JsonElement element, string path) => element.ValueKind != JsonValueKind.Object || known.GetValueOrDefault(path) == "histogram"
+        IEnumerable<string> GetFields(JsonElement element, string path) => element.ValueKind != JsonValueKind.Object || known.GetValueOrDefault(path) is "histogram" or "unmapped"
             ? [path]
             : element.EnumerateObject().SelectMany(part => GetFields(part.Value, path.Length == 0 ? part.Name : $"{path}.{part.Name}"));
     }

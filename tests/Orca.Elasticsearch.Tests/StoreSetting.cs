@@ -27,7 +27,7 @@ internal sealed class StoreSetting(string url, TimeProvider clock, string swarm 
         var documents = new RunDocuments(run.Started with { Swarm = swarm });
         var report = run.Report();
         var all = Enumerable.Range(0, run.Intervals).SelectMany(number => documents.Create(run.IntervalAt(number)))
-            .Concat(report.Events.Select(documents.Create)).Append(documents.Create(report, 0));
+            .Concat(report.Events.Select(documents.Create)).Append(documents.Create(report, 0)).Concat(documents.CreateResults(report));
         return new(all.Select(lines => System.Text.Encoding.UTF8.GetString(lines).Split('\n')).ToDictionary(lines => JsonNode.Parse(lines[0])!.AsObject().First().Value!["_id"]!.ToString(), lines => JsonNode.Parse(lines[1])!.ToJsonString()), StringComparer.Ordinal);
     }
 

@@ -60,7 +60,7 @@ internal static class ReportReader
     public static async Task<Outcome<RunReport>> ReadHeadAsync(string path, CancellationToken ct)
     {
         using var file = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
-        if (HasEnd(file.BaseStream) && ReadStart(file) is { } head && Read(head).TryGet(out var report, out _))
+        if (HasEnd(file.BaseStream) && ReadStart(file, CutAfterTotals) is { } head && Read(head).TryGet(out var report, out _))
         {
             return report;
         }
@@ -69,6 +69,16 @@ internal static class ReportReader
         return (await ReadFileAsync(path, ct)).TryGet(out report, out var problems)
             ? report with { Scenarios = [], Intervals = [], Drones = [], Events = [], Attachments = [] }
             : problems;
+    }
+
+    /// <summary>Reads all figures of the whole run, and the intervals only if they come before some of those.</summary>
+    public static async Task<Outcome<RunReport>> ReadFinalAsync(string path, CancellationToken ct)
+    {
+        using var file = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        return ReadStart(file, CutBeforeIntervals) is { } start && Read(start).TryGet(out var report, out _)
+            && !report.Scenarios.IsEmpty && report.Plan.Member("queues").ValueKind == JsonValueKind.Undefined
+            ? report
+            : await ReadFileAsync(path, ct);
     }
 
     /// <summary>Reads one interval, or another part of a report; null if it is damaged.</summary>
@@ -98,8 +108,8 @@ internal static class ReportReader
         return end.TrimEnd("\0\t\r\n "u8) is [.., (byte)'}'];
     }
 
-    /// <summary>Returns a JSON object with the properties up to the totals, or null if they don't come before the scenarios.</summary>
-    private static string? ReadStart(StreamReader file)
+    /// <summary>Returns a JSON object with the first properties, or null if <paramref name="cut"/> finds no end for it.</summary>
+    private static string? ReadStart(StreamReader file, Func<byte[], string?> cut)
     {
         char[] text = [];
         for (int size = 8 * 1024, length = 0; size <= MaxHeadLength; size *= 4)
@@ -107,7 +117,7 @@ internal static class ReportReader
             Array.Resize(ref text, size);
             length += file.ReadBlock(text.AsSpan(length));
             var start = Encoding.UTF8.GetBytes(text, 0, length);
-            if (NullIfDamaged(() => CutAfterTotals(start)) is { } head)
+            if (NullIfDamaged(() => cut(start)) is { } head)
             {
                 return head;
             }
@@ -131,6 +141,26 @@ internal static class ReportReader
             if (isLast)
             {
                 return $"{Encoding.UTF8.GetString(start, 0, (int)json.BytesConsumed)}}}";
+            }
+        }
+
+        return null;
+    }
+
+    private static string? CutBeforeIntervals(byte[] start)
+    {
+        var json = new Utf8JsonReader(start, isFinalBlock: false, default);
+        json.Read();
+        for (var end = json.BytesConsumed; json.Read() && json.TokenType == JsonTokenType.PropertyName; end = json.BytesConsumed)
+        {
+            if (json.ValueTextEquals("intervals"u8))
+            {
+                return $"{Encoding.UTF8.GetString(start, 0, (int)end)}}}";
+            }
+
+            if (!json.TrySkip())
+            {
+                break;
             }
         }
 

@@ -1,0 +1,121 @@
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results.Counts;
+
+namespace Orca.Results.Trends;
+
+/// <summary>Takes the final figures from a report. A value that is added here is stored and charted without another change.</summary>
+internal static class ReportFigures
+{
+    /// <summary>The name of the subject that is the whole run.</summary>
+    public const string AllScenarios = "all scenarios";
+
+    /// <summary>Begin the names of an iteration's times, with and without think time.</summary>
+    public const string Response = "response_", Active = "active_";
+
+    /// <summary>Lists each subject once; none if the load never began.</summary>
+    public static List<FinalFigures> List(RunReport report) => report.StartTime is null ? [] :
+    [
+        OfIterations(new(SubjectKind.Run, AllScenarios), report.Totals)
+            .Add(NameOf(WorkKind.Allocated), report.Work?.Allocated, report.Work?.FindGap(WorkKind.Allocated) is not null),
+        .. report.Scenarios.SelectMany(scenario => List(scenario, report.Work ?? new())),
+        .. (report.Queues ?? []).Select(OfQueue),
+        .. report.Thresholds.DistinctBy(threshold => threshold.Text).Select(OfThreshold),
+    ];
+
+    private static string NameOf(WorkKind kind) => CountLimits.NameOf(kind) + (CountKind.Of(kind).Singular is null ? "_bytes" : "");
+
+    private static IEnumerable<FinalFigures> List(ScenarioReport scenario, TargetWork target)
+    {
+        var work = scenario.Measured;
+        target = target with { Endpoints = [.. target.Endpoints.Where(endpoint => endpoint.Scenario == scenario.Name)] };
+        yield return OfIterations(new(SubjectKind.Scenario, scenario.Name, scenario.Name), work);
+        foreach (var step in StepStatistics.InVisitOrder(work.Steps).Where(step => step.Service is not null))
+        {
+            yield return new FinalFigures(SubjectKind.Step, step.Name, scenario.Name)
+                .AddCounts(step.Ok + step.Failed, step.Failed, step.Rate)
+                .AddTimes(step.Service, step.KnownPercentile ?? work.KnownPercentile)
+                .AddStepWork(target);
+        }
+
+        foreach (var endpoint in work.Endpoints)
+        {
+            yield return new FinalFigures(SubjectKind.Endpoint, endpoint.Name, scenario.Name)
+                .AddCounts(endpoint.Http.Requests, endpoint.Http.Failed, endpoint.Rate)
+                .AddTimes(endpoint.Times, endpoint.KnownPercentile ?? 100)
+                .AddWork(target, target.Endpoints.FirstOrDefault(counted => !counted.IsClick && counted.Name == endpoint.Name));
+        }
+
+        foreach (var click in target.Endpoints.Where(counted => counted.IsClick))
+        {
+            yield return new FinalFigures(SubjectKind.Click, click.Name, scenario.Name).AddWork(target, click);
+        }
+
+        foreach (var channel in (work.Deliveries ?? []).Where(channel => channel.Sent + channel.Received > 0))
+        {
+            yield return new FinalFigures(SubjectKind.Channel, channel.Name, scenario.Name)
+                .Add("sent", channel.Sent).Add("received", channel.Received).Add("lost", channel.Lost)
+                .Add("duplicates", channel.Duplicates).Add("reordered", channel.Reordered)
+                .AddTimes(channel.Delay);
+        }
+    }
+
+    private static FinalFigures OfIterations(FinalFigures figures, WorkStatistics work) => figures
+        .AddCounts(work.Finished, work.Failed, work.Rate)
+        .AddTimes(work.Active, work.KnownPercentile, Active)
+        .AddTimes(work.Response, work.KnownPercentile, Response);
+
+    private static FinalFigures OfQueue(QueueStatistics queue) => new FinalFigures(SubjectKind.Queue, queue.Name)
+        .Add("sent", queue.Sent).Add("delivered", queue.Delivered).Add("lost", queue.Lost, queue.Unknown > 0)
+        .Add("duplicates", queue.Duplicates).Add("peak_backlog", queue.PeakBacklog)
+        .AddTimes(queue.Delay);
+
+    private static FinalFigures OfThreshold(ThresholdResult threshold)
+    {
+        var result = threshold switch { { Passed: true } => "passed", { Undecided: true } => "undecided", _ => "failed" };
+        return new FinalFigures(SubjectKind.Threshold, threshold.Text) { Unit = threshold.Unit, Result = result }
+            .Add("value", threshold.Value, threshold.Unknown)
+            .Add("limit", threshold.Limit);
+    }
+
+    private static FinalFigures AddTimes(this FinalFigures figures, TimeStatistics? times, double known = 100, string prefix = "")
+    {
+        return figures
+            .Add($"{prefix}p50_ms", times?.P50, IsUnknown(50))
+            .Add($"{prefix}p95_ms", times?.P95, IsUnknown(95))
+            .Add($"{prefix}p99_ms", times?.P99, IsUnknown(99))
+            .Add($"{prefix}max_ms", times?.Max, IsUnknown(100));
+
+        bool IsUnknown(double percentile) => percentile > known + 1e-9;
+    }
+
+    private static FinalFigures AddWork(this FinalFigures figures, TargetWork target, EndpointWork? endpoint)
+    {
+        foreach (var kind in Enum.GetValues<WorkKind>())
+        {
+            figures.Add(NameOf(kind), endpoint?.Of(kind)?.Mean, (endpoint?.Gap ?? target.FindGap(kind)) is not null);
+        }
+
+        return figures;
+    }
+
+    /// <summary>Adds the mean work for each request that the step itself sent.</summary>
+    private static FinalFigures AddStepWork(this FinalFigures figures, TargetWork target)
+    {
+        foreach (var kind in Enum.GetValues<WorkKind>())
+        {
+            // Endpoints are traced at different rates, so a counted request stands for several.
+            var parts = (
+                from endpoint in target.Endpoints
+                from step in endpoint.Steps
+                where step.Name == figures.Name
+                let requests = (double)endpoint.Requests * step.Counted / Math.Max(1, endpoint.Counted)
+                select new { Work = requests * endpoint.Of(step, kind)?.Mean, Requests = requests, endpoint.Gap }).ToList();
+            var mean = parts.Sum(part => part.Work ?? 0) / parts.Where(part => part.Work is not null).Sum(part => part.Requests);
+            var hasGap = target.FindGap(kind) is not null || parts.Exists(part => part.Gap is not null || part.Work is null);
+            figures.Add(NameOf(kind), Math.Round(mean, 9), hasGap);
+        }
+
+        return figures;
+    }
+}
