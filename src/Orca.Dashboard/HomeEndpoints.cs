@@ -17,6 +17,7 @@ internal sealed class HomeEndpoints(
     RunBoard board,
     SwarmWatch swarm,
     ReportHistory history,
+    RunCatalog catalog,
     StartChecker checker,
     OrcaRunner runner,
     TimeProvider clock,
@@ -52,7 +53,8 @@ internal sealed class HomeEndpoints(
     private async Task<HomePage> CreateHomeAsync(Visit visit)
     {
         var going = board.Going.Select(run => run.View).Where(view => view is { IsOver: false, Progress: not null });
-        return new(visit, [.. going], swarm, await history.ListRowsAsync(visit.Aborted), clock.GetUtcNow());
+        var finished = await catalog.ListKnownAsync(visit.Aborted);
+        return new(visit, [.. going], swarm, await history.ListRowsAsync(visit.Aborted), finished, clock.GetUtcNow());
     }
 
     private async Task<IResult> ShowOverviewAsync(Visit visit) =>

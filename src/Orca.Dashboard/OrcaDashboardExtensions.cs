@@ -30,8 +30,9 @@ public static class OrcaDashboardExtensions
             OrcaHostingExtensions.AddRunner(services);
             services.AddSingleton<AccessGuard>().AddSingleton<RunBoard>().AddSingleton<RunEndpoints>().AddSingleton<HomeEndpoints>();
             services.AddSingleton<ReportHistory>().AddSingleton<StartChecker>().AddSingleton<SwarmWatch>();
-            services.AddSingleton<TestFolder>();
+            services.AddSingleton<TestFolder>().AddSingleton<RunCatalog>().AddSingleton<HistoryEndpoints>();
             services.AddSingleton<IRunWatcher>(static provider => provider.GetRequiredService<RunBoard>());
+            services.AddHostedService(static provider => provider.GetRequiredService<RunCatalog>());
             services.AddHostedService(static provider => provider.GetRequiredService<SwarmWatch>());
         }
 
@@ -51,6 +52,7 @@ public static class OrcaDashboardExtensions
         var group = endpoints.MapGroup(prefix);
         var routes = new GuardedRoutes(group, guard);
         services.GetRequiredService<HomeEndpoints>().Map(routes);
+        services.GetRequiredService<HistoryEndpoints>().Map(routes);
         services.GetRequiredService<RunEndpoints>().Map(routes);
 
         // The application adds its authorization after this call.

@@ -39,15 +39,15 @@ public sealed class HistoryTests : HostedDashboard
     }
 
     [Fact]
-    public async Task Trend_UsersThink_ShowsActiveTimesIfAllReportsHaveThem()
+    public async Task Home_UsersThink_SaysWhichTimeItShows()
     {
         var active = Sample.Totals.Response! with { P99 = 7 };
         Write("thinks", RunReportJson.Write(Sample with { Totals = Sample.Totals with { Active = active } }));
-        Assert.Matches("<b>7 ms</b>.*last p99 without think time", await Client.GetStringAsync("./", Ct));
+        Assert.Matches("last p99 <b>7 ms</b> without think time", await Client.GetStringAsync("./", Ct));
 
-        Write("older", Json);
+        Write("later", RunReportJson.Write(Sample with { StartTime = Sample.EndTime }));
         var page = await Client.GetStringAsync("./", Ct);
-        Assert.Contains("<small>last p99</small>", page, StringComparison.Ordinal);
+        Assert.Matches("last p99 <b>[^<]+</b></small>", page);
         Assert.DoesNotContain("<b>7 ms</b>", page, StringComparison.Ordinal);
         Assert.Contains(">7 ms<br><small>without think time", page, StringComparison.Ordinal);
     }
@@ -219,7 +219,7 @@ public sealed class HistoryTests : HostedDashboard
         var page = await Client.GetStringAsync("./", Ct);
         Assert.Equal(["damaged", "found", "slower"], FindWords(page).Order());
         Assert.Contains($"/load/reports/{Comparison}\">GET /missing is slower", page, StringComparison.Ordinal);
-        Assert.DoesNotContain("<svg class=\"trend", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("history?test=", page, StringComparison.Ordinal);
         Assert.Equal(9, FindWords(await Client.GetStringAsync($"./?series={Comparison}", Ct)).Count());
         Assert.Equal(10, (await GetAsync("api/reports")).AsArray().Count);
 

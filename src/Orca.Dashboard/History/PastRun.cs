@@ -1,6 +1,7 @@
 using Orca.Results;
 using Orca.Results.Files;
 using Orca.Results.Files.Page;
+using Orca.Results.Trends;
 
 namespace Orca.Dashboard.History;
 
@@ -10,11 +11,15 @@ namespace Orca.Dashboard.History;
 internal sealed class PastRun(string folder, FileInfo file) : HistoryEntry(folder)
 {
     private Problem? _damage;
+    private List<FinalFigures>? _figures;
 
     public string Path => file.FullName;
 
-    /// <summary>Gets what the runs of one trend share: the plan's name, its fingerprint, and its target's host and port.</summary>
+    /// <summary>Gets what the history can be filtered by: the plan's name, its fingerprint, and its target's host and port.</summary>
     public string Plan { get; private set; } = "";
+
+    /// <summary>Gets the summary, or null if <see cref="HistoryEntry.Head"/> is.</summary>
+    public RunSummary? Summary { get; private set; }
 
     public bool IsDamaged => _damage is not null;
 
@@ -48,6 +53,17 @@ internal sealed class PastRun(string folder, FileInfo file) : HistoryEntry(folde
 
     public Task<Outcome<StoredPage>> ReadPageAsync(CancellationToken ct) => MarkAsync(StoredPage.ReadAsync(Path, Head?.RunId, ct));
 
+    /// <summary>Returns the final figures, or null if the report is damaged.</summary>
+    public async Task<List<FinalFigures>?> ReadFiguresAsync(CancellationToken ct)
+    {
+        if (_figures is null && (await MarkAsync(ReportReader.ReadFinalAsync(Path, ct))).TryGet(out var report, out _))
+        {
+            _figures = ReportFigures.List(report);
+        }
+
+        return _figures;
+    }
+
     private async Task<Outcome<RunReport>> ReadHeadAsync(CancellationToken ct)
     {
         if (!(await ReportReader.ReadHeadAsync(Path, ct)).TryGet(out var head, out var problems))
@@ -60,7 +76,8 @@ internal sealed class PastRun(string folder, FileInfo file) : HistoryEntry(folde
             return new Problem("The report's p99 isn't a possible time.");
         }
 
-        Plan = $"{head.Name} {head.Fingerprint} {head.Target?.Authority}";
+        Summary = RunSummary.Of(head);
+        Plan = $"{head.Name} {Summary.Fingerprint} {head.Target?.Authority}";
         return Head = head;
     }
 

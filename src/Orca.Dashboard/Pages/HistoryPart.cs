@@ -1,17 +1,15 @@
 using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
 using Orca.Plans;
-using Orca.Results;
 using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Dashboard.Pages;
 
-/// <summary>Writes the history: a trend for each plan, and one page of the rows that the filter leaves.</summary>
-internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, DateTimeOffset now)
+/// <summary>Writes the history: a card for each test, and one page of the rows that the filter leaves.</summary>
+internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, FinishedRuns finished, DateTimeOffset now)
 {
-    private const int MostTrends = 8;
-    private const int MostPoints = 30;
+    private const int MostTests = 8;
     private const string ActiveMark = $"<br><small>{WorkText.WithoutThinking}</small>";
 
     private readonly string _plan = visit.Query("plan");
@@ -24,18 +22,16 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
         page.Add($"""
             <section id="history"><div class="title"><h2>History</h2>
             <input type="search" id="filter" data-kept value="{visit.Query("q")}" placeholder="Filter by plan, tag, or words" aria-label="Filter the history"></div>
-            <div class="plans" id="plans" role="group" aria-label="Plans. Choose one to see only its runs.">
             """);
-
-        // Plans with one run would push out those that have a trend.
-        var plans = found.OfType<PastRun>().Where(run => _series is null && run is { P99: not null, IsUnfinished: false })
-            .GroupBy(run => run.Plan).OrderBy(plan => plan.Count() == 1);
-        foreach (var plan in plans.Where((plan, i) => i < MostTrends || plan.Key == _plan))
+        PageFrame.WriteProblem(finished.Problem, page);
+        var runs = finished.Runs.Where(run => _series is null && words.All(word => Matches(run, word)));
+        TestCards.Write(visit, runs, MostTests, page);
+        page.Add($"<div id=\"past\">");
+        if (_plan.Length > 0)
         {
-            WriteTrend([.. plan], page);
+            page.Add($"<p><span>These are the runs of one plan.</span><button type=\"button\" name=\"plan\">Show all plans</button></p>");
         }
 
-        page.Add($"</div><div id=\"past\">");
         if (_series is not null)
         {
             page.Add($"""
@@ -48,47 +44,31 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
         page.Add($"</div></section><div id=\"tray\" data-kept hidden><span role=\"status\"></span><a class=\"button primary\">Compare them</a></div>");
     }
 
-    private static IEnumerable<string> GetTags(HistoryEntry run) =>
-        run.Head?.Tags.Where(tag => tag.Key != FeedPositions.Name).Select(tag => $"{tag.Key}={tag.Value}") ?? [];
+    private static IEnumerable<string> GetTags(IReadOnlyDictionary<string, string>? tags) =>
+        tags?.Where(tag => tag.Key != FeedPositions.Name).Select(tag => $"{tag.Key}={tag.Value}") ?? [];
 
     // A whole tag must match exactly, so that pr=4 doesn't find pr=41.
-    private bool Matches(HistoryEntry run, string word) => word.Contains('=', StringComparison.Ordinal) && !word.EndsWith('=')
-        ? GetTags(run).Any(tag => tag.Split(' ')[0].Equals(word, StringComparison.OrdinalIgnoreCase))
-        : GetTags(run).Concat([run.Name, run.Head?.RunId, GetWord(run), run.Sentence, (run as PastSeries)?.Kind])
-            .Any(text => text?.Contains(word, StringComparison.OrdinalIgnoreCase) == true);
+    private static bool Matches(string word, IEnumerable<string> tags, params string?[] texts) =>
+        word.Contains('=', StringComparison.Ordinal) && !word.EndsWith('=')
+            ? tags.Any(tag => tag.Split(' ')[0].Equals(word, StringComparison.OrdinalIgnoreCase))
+            : tags.Concat(texts).Any(text => text?.Contains(word, StringComparison.OrdinalIgnoreCase) == true);
+
+    private static bool Matches(FinishedRun run, string word) =>
+        Matches(word, GetTags(run.Summary.Tags), run.Summary.Name, run.Summary.Id, run.Verdict, run.Summary.Sentence);
+
+    private bool Matches(HistoryEntry run, string word) =>
+        Matches(word, GetTags(run.Head?.Tags), run.Name, run.Head?.RunId, GetWord(run), run.Sentence, (run as PastSeries)?.Kind);
 
     private string GetWord(HistoryEntry row) => row.IsRunning(now) ? "running" : row.Word;
-
-    private void WriteTrend(List<PastRun> runs, Markup page)
-    {
-        var (latest, shown) = (runs[0], runs.Take(MostPoints).Reverse().ToList());
-        var host = latest.Head!.Target?.Authority is { } name && name != latest.Head!.Name ? $" · {name}" : "";
-
-        // A trend that mixed both times would show a gain that never was.
-        var isActive = shown.TrueForAll(run => run.ActiveP99 is not null);
-        var times = shown.ConvertAll(run => isActive ? run.ActiveP99!.Value : run.P99!.Value);
-        var top = Math.Max(times.Max(), 1e-9);
-        var points = times.Select((time, i) => (shown.Count == 1 ? 100 : 100.0 * i / (shown.Count - 1), 95 - (85 * time / top))).ToList();
-        var about = $"{Figures.Count(runs.Count, "run")} · {Figures.Rate(Math.Round(latest.Head!.Totals.Rate, 1))}{host}";
-        var label = isActive ? $"last p99 {WorkText.WithoutThinking}" : "last p99";
-        page.Add($"""
-            <button type="button" class="card" name="plan" value="{latest.Plan}" data-key="{latest.Plan}" aria-pressed="{(latest.Plan == _plan ? "true" : "false")}">
-            <span>{latest.Head!.Name}</span><b>{Figures.Time(times[^1])}</b><small>{about}</small><small>{label}</small>
-            <svg class="trend{Trusted.If(shown.Count == 1, " single")}" {Svg.Stretched} aria-hidden="true">{Svg.Area(points)}
-            """);
-        foreach (var (run, point) in shown.Zip(points).Where(dot => dot.First == latest || dot.First.Head!.Verdict != Verdict.Passed))
-        {
-            page.Add($"<path class=\"{run.Tone}\" d=\"M{Svg.Points(point)}h0\"/>");
-        }
-
-        page.Add($"</svg></button>");
-    }
 
     private void WriteRuns(List<HistoryEntry> runs, Markup page)
     {
         if (runs.Count == 0)
         {
-            page.Add($"<p><span>{(all.Count == 0 ? "No reports yet. Each run appears here when it ends." : "No run matches the filter.")}</span>{Trusted.If(_plan.Length > 0, "<button type=\"button\" name=\"plan\">Show all plans</button>")}</p>");
+            var none = finished.Runs.Count == 0
+                ? "No reports yet. Each run appears here when it ends."
+                : "This machine has no reports. Choose a test to see its runs in Elasticsearch.";
+            page.Add($"<p><span>{(all.Count == 0 ? none : "No run matches the filter.")}</span></p>");
             return;
         }
 
@@ -113,12 +93,12 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
         ? Cell.Time(run.P99)
         : Cell.Time(active) with { Html = PageFrame.Part(cell => cell.Add($"{Figures.Time(active)}{new Trusted(ActiveMark)}")) };
 
-    private static Cell CreateTime(DateTime utc) => Cell.Figure("", null) with
+    public static Cell CreateTime(DateTime utc) => Cell.Figure("", null) with
     {
         Html = PageFrame.Part(cell => cell.Add($"<time datetime=\"{utc:O}\">{utc:yyyy-MM-dd HH:mm} UTC</time>")),
     };
 
-    private static Cell Draw(Action<Markup> write) => new("") { Html = PageFrame.Part(write) };
+    public static Cell Draw(Action<Markup> write) => new("") { Html = PageFrame.Part(write) };
 
     private Table CreateTable(List<HistoryEntry> rows)
     {
@@ -126,7 +106,7 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
         [
             new("what happened", row => Draw(cell => WriteSentence(row, cell))),
             new("plan", row => row.Name ?? "", Priority.High),
-            new("tags", row => string.Join(' ', GetTags(row)) is { Length: > 0 } tags ? new Cell(tags) : null, Priority.Low),
+            new("tags", row => string.Join(' ', GetTags(row.Head?.Tags)) is { Length: > 0 } tags ? new Cell(tags) : null, Priority.Low),
             new("p99", row => row is PastRun run ? CreateP99(run) : null, Priority.High),
             new("when", row => CreateTime(row.Time.UtcDateTime)),
             new("compare", row => row is PastRun run ? CreateTick(run) : null),

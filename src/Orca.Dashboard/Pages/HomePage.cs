@@ -8,7 +8,7 @@ namespace Orca.Dashboard.Pages;
 
 /// <summary>Writes the first page: the runs that are going on, the drones, and the history.</summary>
 internal sealed class HomePage(
-    Visit visit, IReadOnlyList<RunView> going, SwarmWatch swarm, IReadOnlyList<HistoryEntry> past, DateTimeOffset now)
+    Visit visit, IReadOnlyList<RunView> going, SwarmWatch swarm, IReadOnlyList<HistoryEntry> past, FinishedRuns finished, DateTimeOffset now)
 {
     public const int MostRows = 50;
 
@@ -38,7 +38,7 @@ internal sealed class HomePage(
         }
 
         page.Add($"</div>");
-        new HistoryPart(visit, rows, now).Write(page);
+        new HistoryPart(visit, rows, finished, now).Write(page);
     }
 
     // A run of a series may have no report yet, but has the name of its plan.

@@ -37,6 +37,15 @@ internal sealed class PageFrame(Visit visit, string title)
         return new(part.ToString());
     }
 
+    /// <summary>Says why a page lacks something, if it does.</summary>
+    public static void WriteProblem(Problem? problem, Markup page)
+    {
+        if (problem is not null)
+        {
+            page.Add($"<p id=\"missing\" role=\"status\">{problem.What}</p>");
+        }
+    }
+
     public IResult Show(Action<Markup> writeContent, int status = StatusCodes.Status200OK)
     {
         var page = new Markup();

@@ -45,6 +45,31 @@ public sealed class HomePageTests(Chromium browser) : DashboardSetting, IClassFi
     }
 
     [Fact]
+    public async Task Trend_ByKeyboard_ReadsACommitAndOpensItsReport()
+    {
+        for (var night = 1; night <= 3; night++)
+        {
+            var reports = new FilesSink(Path.Combine(Shop.Folder, "orca-reports"));
+            await reports.EndAsync(NightlyRuns.Make(night), TestContext.Current.CancellationToken);
+        }
+
+        var page = await OpenAsync();
+        await page.PressAsync("#plans a", "Enter");
+        await page.UntilAsync("document.documentElement.dataset.ready");
+        await page.SelectOptionAsync("#choose-figure", "rate");
+        await Expect(page.Locator("#trend-1 + .reading")).ToContainTextAsync("10/s · commit c0de0003");
+        await Expect(page.Locator("#choose-figure")).ToBeFocusedAsync();
+        await page.PressAsync("#trend-1 ~ details summary", "Enter");
+        await Expect(page.Locator("figure tbody tr")).ToHaveCountAsync(3);
+        await AssertAccessibleAsync(page, "trend-table");
+        await page.PressAsync("#trend-1", "ArrowLeft");
+        await Expect(page.Locator(".reading[aria-live]")).ToContainTextAsync("commit c0de0002");
+        await page.Keyboard.PressAsync("Enter");
+        await Expect(page.Locator(".lead")).ToContainTextAsync(NightlyRuns.GetCommit(2));
+        Assert.Empty(browser.Complaints);
+    }
+
+    [Fact]
     public async Task Form_WithAMistake_LeadsToItsFieldAndThenStartsAUrl()
     {
         var page = await OpenAsync();

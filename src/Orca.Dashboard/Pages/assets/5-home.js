@@ -60,7 +60,7 @@ const keepRefreshing = () => setTimeout(async () => {
 if (byId('history')) {
   useLocalTimes(one('main'));
   on('input', '#filter', field => filterHistory('q', field.value));
-  on('click', '#history button[name]', button => filterHistory(button.name, button.ariaPressed === 'true' ? '' : button.value));
+  on('click', '#history button[name]', button => filterHistory(button.name, button.value));
   on('change', '#past input', box => {
     home.ticked[box.checked ? 'add' : 'delete'](box.value);
     showTicked();

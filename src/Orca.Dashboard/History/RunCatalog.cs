@@ -1,0 +1,97 @@
+using Microsoft.Extensions.Hosting;
+using Orca.Plans;
+using Orca.Results.Text;
+using Orca.Results.Trends;
+
+namespace Orca.Dashboard.History;
+
+/// <summary>The finished runs of the folder and of the store together, without those of series. Thread-safe.</summary>
+internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IRunArchive? archive = null) : IHostedService, IDisposable
+{
+    private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
+    private static readonly ArchivedRuns Pending = new([], new("The dashboard is still waiting for the runs in Elasticsearch."));
+
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private Task _listing = Task.CompletedTask;
+    private ArchivedRuns _stored = archive is null ? new([]) : Pending;
+    private long? _listedAt;
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        _ = RefreshAsync();
+        return Task.CompletedTask;
+    }
+
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await _stopping.CancelAsync();
+        await _listing.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public void Dispose() => _stopping.Dispose();
+
+    /// <summary>Lists the runs with what the store last returned, and never waits for it.</summary>
+    public Task<FinishedRuns> ListKnownAsync(CancellationToken ct)
+    {
+        _ = RefreshAsync();
+        return AddFolderAsync(_stored, ct);
+    }
+
+    /// <summary>Lists the runs with what the store has now.</summary>
+    public async Task<FinishedRuns> ListAsync(CancellationToken ct)
+    {
+        var listing = RefreshAsync();
+        await listing.WaitAsync(LongestWait, clock, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await AddFolderAsync(listing.IsCompleted ? _stored : Pending, ct);
+    }
+
+    public async Task<FiguresOfRuns> ReadAsync(IReadOnlyList<FinishedRun> runs, CancellationToken ct)
+    {
+        List<string> ids = [.. runs.Where(run => run.Report is null).Select(run => run.Summary.Id)];
+        var read = ids.Count == 0 ? new Dictionary<string, List<FinalFigures>>() : await archive!.ReadAsync(ids, ct);
+        var stored = read.TryGet(out var found, out var problems) ? found : [];
+        List<List<FinalFigures>?> figures = [];
+        foreach (var run in runs)
+        {
+            figures.Add(run.Report is { } report ? await report.ReadFiguresAsync(ct) : stored.GetValueOrDefault(run.Summary.Id));
+        }
+
+        var missing = figures.Count(ofRun => ofRun is null);
+        var damage = missing == 0 ? null : new Problem($"The figures of {Figures.Count(missing, "run")} are damaged or were deleted.");
+        return new(figures.ConvertAll(ofRun => ofRun ?? []), problems.FirstOrDefault() ?? damage);
+    }
+
+    private async Task<FinishedRuns> AddFolderAsync(ArchivedRuns stored, CancellationToken ct)
+    {
+        var reports = (await folder.ListRowsAsync(ct)).OfType<PastRun>().Where(run => run is { IsUnfinished: false, IsDamaged: false });
+        List<FinishedRun> local = [.. reports.Select(report => new FinishedRun(report.Summary!, report))];
+        var known = local.Select(run => Identify(run.Summary)).ToHashSet();
+        var all = stored.Runs.Where(run => !known.Contains(Identify(run))).Select(run => new FinishedRun(run)).Concat(local)
+            .Where(run => !run.Summary.Tags.ContainsKey(FeedPositions.Name))
+            .OrderByDescending(run => run.Summary.Time).ThenByDescending(run => run.Summary.Id, StringComparer.Ordinal);
+        return new([.. all], stored.Problem);
+
+        // A run ID can be used again.
+        static (string Id, long Start) Identify(RunSummary run) => (run.Id, run.Time.ToUnixTimeSeconds());
+    }
+
+    // All requests share the result, so none of them cancels it.
+    private Task RefreshAsync()
+    {
+        lock (_lock)
+        {
+            if (archive is not null && _listing.IsCompleted && (_listedAt is not { } then || clock.GetElapsedTime(then) > FreshFor))
+            {
+                _listing = Task.Run(async () =>
+                {
+                    _stored = await archive.ListAsync(_stopping.Token);
+                    _listedAt = clock.GetTimestamp();
+                });
+            }
+
+            return _listing;
+        }
+    }
+}

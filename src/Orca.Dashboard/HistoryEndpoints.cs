@@ -1,0 +1,55 @@
+using Microsoft.AspNetCore.Http;
+using Orca.Dashboard.Access;
+using Orca.Dashboard.History;
+using Orca.Dashboard.Pages;
+
+namespace Orca.Dashboard;
+
+/// <summary>The history of each test, and the runs that only the store has.</summary>
+internal sealed class HistoryEndpoints(RunCatalog catalog)
+{
+    public void Map(GuardedRoutes routes)
+    {
+        routes.Get("history", ShowTestAsync);
+        routes.Get("history/runs/{run}", ShowRunAsync);
+    }
+
+    private async Task<IResult> ShowTestAsync(Visit visit)
+    {
+        var all = await catalog.ListAsync(visit.Aborted);
+        if (!visit.Context.Request.Query.ContainsKey("test"))
+        {
+            return TestCards.Show(visit, all);
+        }
+
+        var name = visit.Query("test");
+        var runs = all.Runs.FindAll(run => run.Summary.Name == name);
+        if (runs.Count == 0)
+        {
+            return visit.Reject(StatusCodes.Status404NotFound, all.Problem?.What ?? "The history has no such test.");
+        }
+
+        var skip = int.TryParse(visit.Query("skip"), out var number) ? number : 0;
+        var history = new TestHistory(runs, visit.Query("load"), visit.Query("branch"), skip);
+        var read = await catalog.ReadAsync(history.Runs, visit.Aborted);
+        return new TrendPage(visit, history).Show(read.Figures, read.Problem ?? all.Problem);
+    }
+
+    private async Task<IResult> ShowRunAsync(Visit visit)
+    {
+        var all = await catalog.ListAsync(visit.Aborted);
+        var id = visit.Route("run");
+        if (all.Runs.Where(run => run.Summary.Id == id).MinBy(run => run.Report is not null) is not { } found)
+        {
+            return visit.Reject(StatusCodes.Status404NotFound, all.Problem?.What ?? "The history has no such run.");
+        }
+
+        if (found.Report is not null)
+        {
+            return TypedResults.LocalRedirect(found.GetLink(visit.Root));
+        }
+
+        var read = await catalog.ReadAsync([found], visit.Aborted);
+        return StoredRunPage.Show(visit, found, read.Figures[0], read.Problem);
+    }
+}
