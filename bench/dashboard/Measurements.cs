@@ -12,7 +12,7 @@ namespace Orca.DashboardBench;
 /// <summary>The figures of the dashboard. Each is the median of its rounds, with their range.</summary>
 internal static class Measurements
 {
-    private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("ROUNDS") ?? "5");
+    public static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("ROUNDS") ?? "5");
 
     /// <summary>Opens a history of 1,000 runs right after the dashboard has started, and then a run of an hour.</summary>
     public static async Task HistoryAsync(Bench bench)

@@ -3,6 +3,8 @@ using Orca.DashboardBench;
 var parts = new Dictionary<string, Func<Bench, Task>>
 {
     ["history"] = Measurements.HistoryAsync,
+    ["trends"] = Trends.FolderAsync,
+    ["stored-trends"] = Trends.StoreAsync,
     ["first"] = Measurements.FirstChartAsync,
     ["tabs"] = Measurements.TabsAsync,
     ["hour"] = Measurements.HourAsync,

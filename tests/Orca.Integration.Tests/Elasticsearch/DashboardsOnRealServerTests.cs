@@ -70,6 +70,9 @@ public sealed class DashboardsOnRealServerTests
         Assert.Equal(
             result.Report!.Scenarios[0].Measured.Endpoints.Select(endpoint => endpoint.Http.Total!.P99).Order(),
             (await ReadAsync("Endpoints", "p99", "orca-compare")).Select(row => row.Value).Order());
+        Assert.Equal(
+            result.Report.Scenarios[0].Measured.Endpoints.Select(endpoint => (endpoint.Name, endpoint.Http.Total!.P95)),
+            await ReadAsync("Final p95 of each endpoint", "p95", "orca-compare"));
         Assert.Equal([("500", 20)], await ReadAsync("Failed requests by kind", "requests"));
         Assert.Equal(20, Assert.Single(await ReadAsync("Failed requests", "requests")).Value);
         Assert.Equal(60, Assert.Single(await ReadAsync("HTTP requests by step", "requests")).Value);
@@ -97,6 +100,7 @@ public sealed class DashboardsOnRealServerTests
                 user.Count("visits");
                 await user.StepAsync("missing", async token => await user.Http.GetStringAsync("/missing", token));
             })
+            .Threshold("shop p95 < 1m")
             .Results(results => results.AddElasticsearch(elastic => (elastic.Url, elastic.Folder) = (store, folder.Path))
                 .Services.Configure<OrcaOptions>(options => options.Swarm = _swarm))
             .RunAsync(Token);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using DotNet.Testcontainers.Builders;
+using Orca.Results;
 using Orca.TestKit;
 
 namespace Orca.Tests.Elasticsearch;
@@ -26,6 +27,20 @@ internal static class StoreServer
         return JsonNode.Parse(text)!;
     }
 
+    /// <summary>Stores finished runs as one leader would, and makes them searchable.</summary>
+    public static async Task StoreAsync(string swarm, params IEnumerable<RunReport> reports)
+    {
+        await using var leader = new StoreSetting(await GetUrlAsync(), new PatientClock());
+        foreach (var report in reports)
+        {
+            var sink = leader.CreateSink();
+            await StoreSetting.EndAsync(sink, report with { Swarm = swarm, Intervals = [] });
+            Assert.Empty(sink.Problems);
+        }
+
+        await SendAsync(HttpMethod.Post, $"orca-*-{swarm}/_refresh");
+    }
+
     /// <summary>Waits until the first document has created a data stream, which takes a cold server seconds.</summary>
     public static async Task WaitForStreamAsync(string name)
     {
@@ -39,7 +54,7 @@ internal static class StoreServer
     /// <summary>Returns all documents of a swarm by ID. Fails if one is stored twice.</summary>
     public static async Task<SortedDictionary<string, string>> GetDocumentsAsync(string swarm)
     {
-        var indices = $"orca-intervals-{swarm},orca-events-{swarm},orca-runs-{swarm}";
+        var indices = $"orca-intervals-{swarm},orca-events-{swarm},orca-runs-{swarm},orca-results-{swarm}";
         await SendAsync(HttpMethod.Post, $"{indices}/_refresh");
         var hits = (await SendAsync(HttpMethod.Post, $"{indices}/_search", """{"size":10000}"""))["hits"]!["hits"]!.AsArray();
         return new(hits.ToDictionary(hit => hit!["_id"]!.ToString(), hit => hit!["_source"]!.ToJsonString()), StringComparer.Ordinal);
