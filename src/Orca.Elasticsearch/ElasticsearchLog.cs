@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Orca.Elasticsearch;
 
-/// <summary>What storing a run logs. Nearly all of it is informational, because what remains of a problem appears once, after the run.</summary>
+/// <summary>What storing a run logs. Most is informational, because what remains of a problem appears once, after the run.</summary>
 internal static partial class ElasticsearchLog
 {
     [LoggerMessage(1710, LogLevel.Information, "Elasticsearch at {Address} can't store documents now: {Failure}. The run continues, and its documents wait in {Path}")]

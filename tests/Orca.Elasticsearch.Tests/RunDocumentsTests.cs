@@ -116,7 +116,8 @@ public sealed class RunDocumentsTests
             Assert.True(known.ContainsKey(field) || field.StartsWith("labels.", StringComparison.Ordinal), field);
         }
 
-        IEnumerable<string> GetFields(JsonElement element, string path) => element.ValueKind != JsonValueKind.Object || known.GetValueOrDefault(path) is "histogram" or "unmapped"
+        IEnumerable<string> GetFields(JsonElement element, string path) => element.ValueKind != JsonValueKind.Object
+            || known.GetValueOrDefault(path) is "histogram" or "unmapped"
             ? [path]
             : element.EnumerateObject().SelectMany(part => GetFields(part.Value, path.Length == 0 ? part.Name : $"{path}.{part.Name}"));
     }

@@ -111,7 +111,8 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
             new("when", row => CreateTime(row.Time.UtcDateTime)),
             new("compare", row => row is PastRun run ? CreateTick(run) : null),
         ];
-        var title = _series is null ? "Runs" : $"The runs of this {_series.Kind}";
+        var ofFolder = finished.Runs.Exists(run => run.Report is null) ? "Runs on this machine" : "Runs";
+        var title = _series is null ? ofFolder : $"The runs of this {_series.Kind}";
         return Table.Of(title, rows, columns, row => new() { Key = row.Folder }) with { KeepsOrder = true };
     }
 

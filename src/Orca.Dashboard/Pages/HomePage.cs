@@ -8,7 +8,12 @@ namespace Orca.Dashboard.Pages;
 
 /// <summary>Writes the first page: the runs that are going on, the drones, and the history.</summary>
 internal sealed class HomePage(
-    Visit visit, IReadOnlyList<RunView> going, SwarmWatch swarm, IReadOnlyList<HistoryEntry> past, FinishedRuns finished, DateTimeOffset now)
+    Visit visit,
+    IReadOnlyList<RunView> going,
+    SwarmWatch swarm,
+    IReadOnlyList<HistoryEntry> past,
+    FinishedRuns finished,
+    DateTimeOffset now)
 {
     public const int MostRows = 50;
 

@@ -13,6 +13,7 @@ namespace Orca.Dashboard.Pages;
 internal sealed class TrendPage(Visit visit, TestHistory history)
 {
     private const string DefaultStatistic = "p95_ms";
+    private const int MostRunsSideBySide = 80;
 
     public IResult Show(List<List<FinalFigures>> figures, Problem? problem)
     {
@@ -46,11 +47,12 @@ internal sealed class TrendPage(Visit visit, TestHistory history)
         page.Add($"</select></label>");
     }
 
-    private static void WriteCharts(List<TrendChart> charts, Markup page)
+    private void WriteCharts(List<TrendChart> charts, Markup page)
     {
+        var width = Trusted.If(history.Runs.Count > MostRunsSideBySide, " long");
         foreach (var kind in charts.Index().GroupBy(chart => chart.Item.Kind))
         {
-            page.Add($"<section class=\"trends\"><h2>{FigureNames.GetHeading(kind.Key)}</h2><div class=\"charts\">");
+            page.Add($"<section class=\"trends{width}\"><h2>{FigureNames.GetHeading(kind.Key)}</h2><div class=\"charts\">");
             foreach (var (i, chart) in kind)
             {
                 page.Add($"""

@@ -8,11 +8,12 @@ const home = {
 
 const dayAndTime = new Intl.DateTimeFormat('en-US', { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
 
+/** @type {(date: Date) => string} */
+const localTime = date =>
+  date.getFullYear() === new Date().getFullYear() ? dayAndTime.format(date) : date.toLocaleDateString('en-US', { dateStyle: 'medium' });
+
 /** @type {(main: HTMLElement) => void} */
-const useLocalTimes = main => main.querySelectorAll('time').forEach(time => {
-  const date = new Date(time.dateTime);
-  time.textContent = date.getFullYear() === new Date().getFullYear() ? dayAndTime.format(date) : date.toLocaleDateString('en-US', { dateStyle: 'medium' });
-});
+const useLocalTimes = main => main.querySelectorAll('time').forEach(time => { time.textContent = localTime(new Date(time.dateTime)); });
 
 const showTicked = () => {
   const { size } = home.ticked;

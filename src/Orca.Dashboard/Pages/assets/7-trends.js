@@ -35,7 +35,7 @@ const trendValue = (trend, place) => {
 };
 
 /** @type {(run: TrendRun) => HTMLElement} */
-const runLink = run => element('a', { href: run.link }, dayAndTime.format(new Date(run.time)));
+const runLink = run => element('a', { href: run.link }, localTime(new Date(run.time)));
 
 /** @type {(trend: Trend, runs: TrendRun[], place: number) => (Node | string)[]} */
 const trendReading = (trend, runs, place) => {
@@ -63,7 +63,7 @@ const drawTrendPoints = (plot, trend, runs) => {
   Object.assign(ctx, { lineWidth: 1.5 * dot, strokeStyle: color('warn'), textAlign: 'center', textBaseline: 'bottom' });
   trend.values.forEach((value, place) => {
     if (value == null) return;
-    const x = plot.valToPos(place, 'x', true), y = plot.valToPos(value, 'y', true), large = radius + dot;
+    const x = plot.valToPos(place, 'x', true), y = plot.valToPos(Math.min(value, plot.scales.y.max), 'y', true), large = radius + dot;
     const { isApart } = runs[place], hasFailed = trend.failed.includes(place);
     ctx.fillStyle = color(hasFailed ? 'bad' : 'accent');
     ctx.beginPath();
@@ -71,7 +71,8 @@ const drawTrendPoints = (plot, trend, runs) => {
     if (isApart) ctx.stroke();
     else if (hasFailed) ctx.fillRect(x - large, y - large, 2 * large, 2 * large);
     else ctx.fill();
-    if (trend.uncertain.includes(place)) ctx.fillText('?', x, y - large);
+    if (value > plot.scales.y.max) ctx.fillText('↑', x, y - large);
+    else if (trend.uncertain.includes(place)) ctx.fillText('?', x, y - large);
   });
   ctx.restore();
 };
@@ -86,23 +87,34 @@ const trendAxes = (trend, runs) => {
   return [{ ...x, values, space: 55 * fine(), incrs: [1, 2, 5, 7, 10, 20, 50, 100] }, y];
 };
 
+/** @type {(trend: Trend, runs: TrendRun[]) => number[]} A run that is apart, and far above the others, mustn't flatten their line. */
+const trendRange = (trend, runs) => {
+  const all = [...trend.values, ...trend.limits ?? [], 0].map(value => value ?? 0);
+  const highestJoined = Math.max(...all.filter((_, place) => !runs[place]?.isApart));
+  return [Math.min(...all), Math.min(Math.max(...all), 2 * highestJoined || Infinity) * 1.08 || 1];
+};
+
 /** @type {(it: any, trend: Trend, runs: TrendRun[]) => any} */
 const createTrendPlot = (it, trend, runs) => {
-  const format = trendFormat(trend), all = [0, ...trend.values, ...trend.limits ?? []].map(value => value ?? 0);
+  const format = trendFormat(trend);
   const reading = it.figure.querySelector('.reading');
   /** @type {(plot: any) => void} */
-  const read = plot => reading.replaceChildren(...trendReading(trend, runs, plot.cursor.idx ?? runs.length - 1));
+  const read = plot => {
+    const place = plot.cursor.idx;
+    reading.replaceChildren(place == null ? 'Last: ' : '', ...trendReading(trend, runs, place ?? runs.length - 1));
+  };
   /** @type {(plot: any) => void} */
   const drawPoints = plot => drawTrendPoints(plot, trend, runs);
 
   // uPlot breaks a line at null, and continues it past undefined.
   const joined = trend.values.map((value, place) => runs[place].isApart ? undefined : value);
   const limits = trend.limits ?? runs.map(() => null);
-  const limitStyle = { dash: [2, 3], paths: uPlot.paths.stepped({ align: 1 }), points: { show: isolated(limits), size: 3 } };
-  return new uPlot({
+  const Plot = /** @type {any} */ (uPlot);
+  const limitStyle = { dash: [2, 3], paths: Plot.paths.stepped({ align: 1 }), points: { show: isolated(limits), size: 3 } };
+  return new Plot({
     ...sizeOf(it),
     padding: [14 * fine(), RIGHT * fine(), 0, 0],
-    scales: { x: { time: false, range: [-0.5, runs.length - 0.5] }, y: { range: [Math.min(...all), Math.max(...all) * 1.08 || 1] } },
+    scales: { x: { time: false, range: [-0.5, runs.length - 0.5] }, y: { range: trendRange(trend, runs) } },
     axes: trendAxes(trend, runs),
     series: [{}, line(trend.label, null, 'accent', format).series, line('limit', null, 'bad', format, limitStyle).series],
     legend: { show: false },
