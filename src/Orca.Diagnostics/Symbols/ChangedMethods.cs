@@ -58,7 +58,8 @@ internal static class ChangedMethods
 
         var bodies =
             from handle in code.MethodDefinitions
-            from points in pdb.GetMethodDebugInformation(handle).GetSequencePoints().Where(one => !one.IsHidden).GroupBy(one => one.Document)
+            let visible = pdb.GetMethodDebugInformation(handle).GetSequencePoints().Where(point => !point.IsHidden)
+            from points in visible.GroupBy(point => point.Document)
             where files.ContainsKey(points.Key) && !IsSynthesized(code, code.GetMethodDefinition(handle))
             group new Body(handle, NameOf(code, code.GetMethodDefinition(handle)), [.. points]) by files[points.Key];
         var id = new BlobContentId(pdb.DebugMetadataHeader!.Id).Guid;

@@ -16,6 +16,9 @@ internal sealed class ChangeCoverage(ComparedBuilds builds, DiagnosticsPackage d
     private ChangedMethod[]? _changed;
     private Problem? _problem;
 
+    /// <summary>Gets the changed methods that never ran, with their lines, or null if they weren't read.</summary>
+    public List<string>? Untested => _changed?.Where(method => !_ran.Contains(method.Id)).Select(method => method.Place).ToList();
+
     /// <summary>Adds the methods that a process of the new build has run.</summary>
     public async Task ReadAsync(int processId, CancellationToken ct)
     {
@@ -49,7 +52,7 @@ internal sealed class ChangeCoverage(ComparedBuilds builds, DiagnosticsPackage d
             return null;
         }
 
-        var missed = _changed.Where(method => !_ran.Contains(method.Id)).Select(method => method.Place).ToList();
+        var missed = Untested!;
         if (missed.Count == 0)
         {
             return count == 1 ? "The test ran the only changed method." : $"The test ran each of the {count} changed methods.";

@@ -112,7 +112,7 @@ internal sealed class ServiceLauncher(
     {
         var coverage = new ChangeCoverage(builds, diagnostics, _options, CountsWork);
         var rounds = CountsWork && !comparison.HasGivenRounds ? 1 : comparison.Rounds;
-        var restarts = new Restarts(builds.Commit?.Id, ListNotes);
+        var restarts = new Restarts(Annotate);
         return await (comparison with { Rounds = rounds, Restarts = restarts })
             .RunAsync(prepared.Plan.Name, expected: default, RunSideAsync, _output).ConfigureAwait(false);
 
@@ -134,7 +134,7 @@ internal sealed class ServiceLauncher(
             }));
         }
 
-        IEnumerable<string> ListNotes(RunComparison result)
+        RunComparison Annotate(RunComparison result)
         {
             string?[] notes =
             [
@@ -142,7 +142,12 @@ internal sealed class ServiceLauncher(
                 !CountsWork && prepared.Plan.WarmUp == TimeSpan.Zero ? ColdStarts : null,
                 builds.Commit is { } commit ? $"The baseline is commit {commit}." : null,
             ];
-            return notes.OfType<string>();
+            return result with
+            {
+                Notes = [.. result.Notes, .. notes.OfType<string>()],
+                BaselineCommit = builds.Commit?.Id,
+                UntestedMethods = coverage.Untested,
+            };
         }
     }
 

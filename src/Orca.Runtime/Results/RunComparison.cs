@@ -51,6 +51,10 @@ public sealed record RunComparison
     [JsonInclude]
     internal string? BaselineCommit { get; init; }
 
+    /// <summary>Gets the methods that have changed since that commit and never ran, or null.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<string>? UntestedMethods { get; init; }
+
     /// <summary>Gets the queries that only one side has, or null without counts.</summary>
     [JsonInclude]
     internal ChangedQuery[]? ChangedSql { get; init; }

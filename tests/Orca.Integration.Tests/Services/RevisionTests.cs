@@ -105,6 +105,7 @@ public sealed class RevisionTests : IDisposable
         Assert.True(first.ExitCode == ExitCode.Passed, $"{first}");
         var result = JsonElement.Parse(first.Output);
         Assert.Equal(commit, result.GetProperty("baselineCommit").GetString());
+        Assert.Equal(5, result.GetProperty("untestedMethods").GetArrayLength());
         Assert.Contains(
             "The test never ran 5 of the 9 changed methods: a lambda in Program.Main (Program.cs:10), "
             + "a lambda in Shop.UsedAsync (Program.cs:22), Shop.UnusedAsync (Program.cs:28), Shop.Overload (Program.cs:33), "

@@ -58,12 +58,12 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance, Restarts
         var baseline = ListRuns(ofBaseline: true).Select(added.RemoveFrom);
         var sides = new RunComparison([.. baseline], [.. ListRuns(ofBaseline: false)], tolerance)
         {
-            BaselineCommit = restarts?.BaselineCommit,
         };
         var comparison = _obstacle is null
             ? ComparisonJudge.Judge(sides, earlier: [], inTurn: true)
             : ComparisonJudge.Refuse(sides, _obstacle);
-        comparison = comparison with { Notes = [.. added.Notes, .. comparison.Notes, .. restarts?.ListNotes(comparison) ?? []] };
+        comparison = comparison with { Notes = [.. added.Notes, .. comparison.Notes] };
+        comparison = restarts?.Annotate(comparison) ?? comparison;
         var early = $"The comparison ended early, after {sides.Baseline.Length + sides.Candidate.Length} of {2 * rounds} runs.";
         return Next is null ? comparison : comparison with { Notes = [early, .. comparison.Notes] };
     }
@@ -84,9 +84,8 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance, Restarts
 }
 
 /// <summary>Describes a comparison in which Orca starts a side for each run.</summary>
-/// <param name="BaselineCommit">The ID of the baseline's commit, or null.</param>
-/// <param name="ListNotes">Returns further notes for a result.</param>
-internal sealed record Restarts(string? BaselineCommit, Func<RunComparison, IEnumerable<string>> ListNotes);
+/// <param name="Annotate">Adds what is known about the builds to a result.</param>
+internal sealed record Restarts(Func<RunComparison, RunComparison> Annotate);
 
 /// <summary>One run of a comparison.</summary>
 /// <param name="Number">Its position, from the start of round 0. A repeated run keeps it.</param>
