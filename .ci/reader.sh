@@ -18,6 +18,8 @@ feeds=.nuget/NuGet/NuGet.Config
 unset NUGET_PACKAGES XDG_DATA_HOME XDG_CONFIG_HOME CI ORCA_LONG
 export HOME="$work/home" DOTNET_CLI_HOME="$work/home" PATH="$work/home/.dotnet/tools:$PATH"
 cd "$work/orca" || exit
+git config --global user.name Reader
+git config --global user.email reader@example.test
 
 # The sample shop ends when its input does, so servers get a pipe that stays open.
 mkfifo "$work/input"
@@ -48,7 +50,7 @@ run() {
     redis-server*) start "Ready to accept connections" "${1%&}" ;;
     *"--project samples/Orca.Samples.Target"*) (cd "$work/orca" && dotnet build samples/Orca.Samples.Target --verbosity quiet 9>&-)
       start "^ready" "env --chdir '$work/orca' $1" ;;
-    *"--project samples/SlowShop"*) start "^The shop listens" "env --chdir '$work/orca' $1" ;;
+    "dotnet run shop.cs &") start "Now listening" "${1%&}" ;;
     *"&") eval "$1" </dev/null 9>&- ;;
     *)
       (cd "$folder" && eval "${1/#dotnet test/count_tests}") </dev/null >"$work/output" 2>&1 9>&- || code=$?
@@ -59,9 +61,10 @@ run() {
 
 # follow FILE [LINES]: goes through the code blocks, in the lines that a sed address selects. It runs those marked 'sh'.
 # It saves a whole program as load.cs, and a block after the words "as `NAME`:" under that name.
+# A diff after the words "in `NAME`:" replaces a line of that file.
 # A verdict in a block of output must be that of the last command, which must also name a cause or a limit if the block does.
 follow() {
-  local line lines language='' file='' named=$' as `([^`]+)`:$'
+  local line lines language='' file='' named=$' as `([^`]+)`:$' edited=$', in `([^`]+)`:$' changed='' removed text
   lines="$(sed -n "${2:-1,\$}p" "$work/orca/$1")"
   grep -q '^```sh' <<<"$lines" || fail "$1 has no commands in ${2:-any line}."
   while IFS= read -r line; do
@@ -73,12 +76,19 @@ follow() {
     elif [[ -z "$language" && "$line" =~ $named ]]; then
       file="${BASH_REMATCH[1]}"
       mkdir -p "$(dirname "$file")" && : >"$file"
-    elif [[ "$line" == '#:sdk '* ]]; then
+    elif [[ -z "$language" && "$line" =~ $edited ]]; then
+      changed="${BASH_REMATCH[1]}"
+    elif [[ "$language" == diff && "$line" == -* ]]; then
+      removed="${line:1}"
+    elif [[ "$language" == diff && -n "$changed" ]]; then
+      text="$(<"$changed")"
+      echo "${text/"$removed"/"${line:1}"}" >"$changed"
+    elif [[ "$line" == '#:sdk '* && -z "$file" ]]; then
       file=load.cs
       echo "$line" >"$file"
     elif [[ -n "$language" && -n "$file" ]]; then
       echo "$line" >>"$file"
-    elif [[ "$language" == text && "$line" =~ PASSED|FAILED|ABORTED|SLOWER|FASTER|Cause:|"/s, but not" ]]; then
+    elif [[ "$language" == text && "$line" =~ PASSED|FAILED|ABORTED|SLOWER|FASTER|LEAKS|"MORE WORK"|"never ran "[0-9]+|Cause:|"/s, but not" ]]; then
       grep -q "${BASH_REMATCH[0]}" "$work/output" || fail "$1 shows another verdict: $line"
     fi
   done <<<"$lines"

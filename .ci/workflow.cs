@@ -41,20 +41,17 @@ foreach (var step in job["steps"]!.AsArray().OfType<JsonNode>())
 {
     var name = (step["name"] ?? step["uses"] ?? step["run"])!.GetValue<string>();
     var condition = step["if"]?.GetValue<string>() ?? "";
-    var onlyOn = Regex.Match(condition, @"github\.event_name == '(\w+)'").Groups[1].Value;
-    if ((failed && !condition.Contains("!cancelled()")) || (onlyOn != "" && onlyOn != Environment.GetEnvironmentVariable("GITHUB_EVENT_NAME")))
+    if (failed && !condition.Contains("!cancelled()"))
     {
         Console.WriteLine($"--- {name}: skipped");
         continue;
     }
 
-    // Of the actions, only these use what the commands made. The cache has one entry.
+    // Of the actions, only this one uses what the commands made.
     var path = step["with"]?["path"];
     var command = step["uses"]?.GetValue<string>().Split('@')[0] switch
     {
         "actions/upload-artifact" => $"ls -l {path}",
-        "actions/cache/save" => $"tar -cf cache.tar {path}",
-        "actions/cache/restore" => $"tar -xf cache.tar {path}",
         _ => step["run"]?.GetValue<string>(),
     };
     if (command is null)
@@ -91,6 +88,7 @@ return failed ? 1 : 0;
 
 string Evaluate(string text) => Regex.Replace(text, @"\$\{\{ (\S+) \}\}", expression => expression.Groups[1].Value switch
 {
+    "job.services.postgres.ports['5432']" => Environment.GetEnvironmentVariable("PGPORT")!,
     "github.token" => "token",
     "github.event.pull_request.comments_url" => $"{github.Urls.Single()}/comments",
     var setting when setting.Split('.') is ["vars" or "secrets", var variable] => Environment.GetEnvironmentVariable(variable) ?? throw new InvalidOperationException($"Set {variable}."),

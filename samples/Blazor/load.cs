@@ -2,7 +2,7 @@
 #:project ../../src/Orca.Diagnostics
 
 await LoadTest.Create(args)
-    .Target("http://localhost:5090")
+    .Service("TeaShop")
     .Scenario("shop", Load.Users(40).For(minutes: 1), async (user, ct) =>
     {
         var page = await user.OpenBlazorAsync("/", ct);

@@ -213,7 +213,7 @@ public sealed partial class DocumentsTests
     [GeneratedRegex(@"(\.Threshold\(|--threshold )""(?<text>[^""]+)""")]
     private static partial Regex Thresholds();
 
-    [GeneratedRegex(@"(://|--redis )(?!localhost:|127\.0\.0\.1:)")]
+    [GeneratedRegex(@"(://|--redis )(?!localhost[:/]|127\.0\.0\.1:)")]
     private static partial Regex OtherHost();
 
     [GeneratedRegex(@"\w+\.Urls\.Single\(\)")]
