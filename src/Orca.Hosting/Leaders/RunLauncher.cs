@@ -84,7 +84,7 @@ internal sealed class RunLauncher(
                 return new(ExitCode.BadInput, null, problems);
             }
 
-            if (!options.Once && CountLimits.Check(prepared.Plan, options.CountWork) is { } uncounted)
+            if (!options.Once && CountLimits.Check(prepared.Plan, options.CountWork, options.HasHook) is { } uncounted)
             {
                 return new(ExitCode.BadInput, null, [uncounted]);
             }
