@@ -125,7 +125,7 @@ internal sealed class RequestData(IEnumerable<string> paths)
 
     private static string[]? ReadJson(DataFile file, string name)
     {
-        var rows = file.ReadJsonLines<Dictionary<string, JsonElement>>();
+        var rows = file.ReadJsonLines<Row>();
         var keys = rows.Select(FindKey).ToList();
         if (!keys.Contains(null))
         {
@@ -136,9 +136,12 @@ internal sealed class RequestData(IEnumerable<string> paths)
             ? null
             : throw new FormatException($"Row {keys.IndexOf(null) + 1} of {file.Name} has no '{name}'. Give each row a value.");
 
-        string? FindKey(Dictionary<string, JsonElement> row) =>
+        string? FindKey(Row row) =>
             row.ContainsKey(name) ? name : row.Keys.FirstOrDefault(key => key.Equals(name, StringComparison.OrdinalIgnoreCase));
     }
 
     private sealed record Column(DataFile File, string Name, string[] Values);
+
+    // The reader's messages show this name.
+    private sealed class Row : Dictionary<string, JsonElement>;
 }

@@ -102,6 +102,8 @@ public sealed record RunPlan
     /// <summary>Gets the sentences about files and variables that the run ignores, or null. The result begins with them.</summary>
     internal string? IgnoredInput { get; init; }
 
+    internal ImmutableArray<string> AllWarnings => IgnoredInput is null ? Warnings : Warnings.Add(IgnoredInput);
+
     /// <summary>Names a setting of a time in advice: as a key of the plan or, without code, with its option.</summary>
     internal string NameSetting(string key) => Kind == TestKind.Code ? $"the plan's {key}" : $"{key} with --set {key}=TIME";
 

@@ -98,7 +98,7 @@ internal sealed class Leader
         await using var searching = new OwnedLoop(ListDronesAsync);
         await using var sending = _options.Sender is { } sender ? new OwnedLoop(over => sender.RunAsync(_options, () => Document, reason => RequestStop(reason, false), over)) : null;
         await _results.OpenAsync(_version, ct);
-        foreach (var warning in _prepared?.Warnings.AddRange(_prepared.Plan.Warnings).Append(_prepared.Plan.IgnoredInput).OfType<string>() ?? [])
+        foreach (var warning in _prepared?.Warnings.AddRange(_prepared.Plan.AllWarnings) ?? [])
         {
             _results.Note(RunEventKind.Warning, "plan-warning", warning);
         }

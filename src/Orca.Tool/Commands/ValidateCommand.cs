@@ -41,7 +41,7 @@ internal sealed class ValidateCommand : ToolCommand
             return output.Problems(problems);
         }
 
-        foreach (var warning in HttpAuth.FindWarnings(plan).Concat(plan.Warnings).Append(plan.IgnoredInput).OfType<string>())
+        foreach (var warning in HttpAuth.FindWarnings(plan).Concat(plan.AllWarnings))
         {
             await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
         }

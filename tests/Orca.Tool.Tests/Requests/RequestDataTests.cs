@@ -31,6 +31,7 @@ public sealed class RequestDataTests : IDisposable
     [InlineData("rows.csv", "id,name\n1,a\n2,b,c", "rows.csv, line 3: The row has 3 fields")]
     [InlineData("rows.csv", "ada,S3cret\nbob,other", "'{{name}}' isn't defined. Name a column of rows.csv")]
     [InlineData("rows.json", """[{"name":1},{}]""", "Row 2 of rows.json has no 'name'")]
+    [InlineData("rows.json", "[1]", "not a valid Row")]
     public void Read_WrongDataFile_SaysWhyOnce(string file, string text, string expected)
     {
         var problem = Workshop.OnlyProblem(Read(file, text)).ToString();
