@@ -7,7 +7,7 @@ namespace Orca.Hosting.Series;
 /// <param name="builds">Both sides, and their difference.</param>
 /// <param name="diagnostics">Reads the methods of a process.</param>
 /// <param name="options">Where to get that package.</param>
-/// <param name="isExact">Whether the JIT stays at the tier that inlines nothing.</param>
+/// <param name="isExact">Whether the JIT inlines nothing.</param>
 internal sealed class ChangeCoverage(ComparedBuilds builds, DiagnosticsPackage diagnostics, OrcaOptions options, bool isExact)
 {
     private const int MostNames = 10;
@@ -60,7 +60,7 @@ internal sealed class ChangeCoverage(ComparedBuilds builds, DiagnosticsPackage d
 
         var which = count == 1 ? "the only changed method" : $"{missed.Count} of the {count} changed methods";
         var more = missed.Count > MostNames ? $", and {missed.Count - MostNames} more" : "";
-        var doubt = isExact ? "" : " Without --count-work, Orca can miss a call that the JIT has inlined.";
-        return $"The test never ran {which}: {string.Join(", ", missed.Take(MostNames))}{more}.{doubt}";
+        var list = $"{which}: {string.Join(", ", missed.Take(MostNames))}{more}.";
+        return isExact ? $"The test never ran {list}" : $"The JIT has inlined, or the test never ran, {list} --count-work tells which.";
     }
 }

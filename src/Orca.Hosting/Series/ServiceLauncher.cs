@@ -63,12 +63,13 @@ internal sealed class ServiceLauncher(
         {
             var both = await builder.BuildBothAsync(comparison.Baseline, whole.Stopping).ConfigureAwait(false);
             return both.TryGet(out var builds, out problems)
-                ? await CompareAsync(comparison, builds, environment, prepared).ConfigureAwait(false)
+                ? await CompareAsync(comparison, builds, environment.For(builds.Candidate), prepared).ConfigureAwait(false)
                 : new(ExitCode.BadInput, null, problems);
         }
 
         return (await builder.BuildAsync(whole.Stopping).ConfigureAwait(false)).TryGet(out var build, out problems)
-            ? await WithServiceAsync(build, environment, prepared, (ready, _) => RunAllAsync(build, ready)).ConfigureAwait(false)
+            ? await WithServiceAsync(build, environment.For(build), prepared, (ready, _) => RunAllAsync(build, ready))
+                .ConfigureAwait(false)
             : new(ExitCode.BadInput, null, problems);
     });
 
@@ -146,7 +147,7 @@ internal sealed class ServiceLauncher(
             {
                 Notes = [.. result.Notes, .. notes.OfType<string>()],
                 BaselineCommit = builds.Commit?.Id,
-                UntestedMethods = coverage.Untested,
+                UntestedMethods = CountsWork ? coverage.Untested : null,
             };
         }
     }
@@ -184,7 +185,9 @@ internal sealed class ServiceLauncher(
         var others = result.Problems.RemoveAll(problem => problem.Code == exit.Code);
         return result with { ExitCode = ExitCode.Failed, Problems = others.Add(service.Explain(exit.What) with { Code = exit.Code }) };
 
-        Task<LoadTestResult> LoadAsync(PreparedRun ready) => run(ready with { TearDown = () => EndLoadAsync(ready) }, service);
+        // It never throws, so that the teardown also runs after Ctrl-C.
+        Task<LoadTestResult> LoadAsync(PreparedRun ready) =>
+            launcher.GuardAsync(whole, () => run(ready with { TearDown = () => EndLoadAsync(ready) }, service));
 
         // The leader writes the report after this.
         async Task<Problem?> EndLoadAsync(PreparedRun ready)

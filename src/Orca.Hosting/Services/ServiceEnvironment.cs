@@ -14,6 +14,12 @@ internal sealed record ServiceEnvironment(ServiceSettings Settings, LaunchProfil
     private static readonly string[] Addresses =
         ["DOTNET_URLS", "ASPNETCORE_HTTP_PORTS", "ASPNETCORE_HTTPS_PORTS", "ASPNETCORE_HTTPS_PORT"];
 
+    /// <summary>Gets whether the service's JIT may lack a switch for inlining alone.</summary>
+    private bool IsBeforeDotnet10 { get; init; }
+
+    /// <summary>Adapts the variables to the runtime of the working tree's build.</summary>
+    public ServiceEnvironment For(ServiceBuild build) => this with { IsBeforeDotnet10 = build.Program.IsBeforeDotnet10() };
+
     /// <summary>Returns the variables of the command that prepares a start. Null removes one.</summary>
     public Dictionary<string, string?> ForPrepare()
     {
@@ -42,6 +48,9 @@ internal sealed record ServiceEnvironment(ServiceSettings Settings, LaunchProfil
             variables["DOTNET_TieredCompilation"] = "1";
             variables["DOTNET_TC_CallCountingDelayMs"] = "FFFFFF";
             variables["DOTNET_TieredPGO"] = "0";
+
+            // Compiled expressions are optimized at once, and would inline a controller's actions, which then seem never to run.
+            variables[IsBeforeDotnet10 ? "DOTNET_JITMinOpts" : "DOTNET_JitNoInline"] = "1";
         }
 
         return variables;

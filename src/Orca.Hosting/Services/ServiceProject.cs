@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Orca.Hosting.Packing;
 using Orca.Runs.Workers.Child;
 
@@ -154,4 +155,16 @@ internal sealed record ServiceProject(string FullPath)
 /// <param name="Arguments">The arguments of that program, quoted.</param>
 /// <param name="Folder">Its working folder.</param>
 /// <param name="Assembly">The path of its main assembly.</param>
-internal sealed record ServiceProgram(string Command, string Arguments, string Folder, string Assembly);
+internal sealed partial record ServiceProgram(string Command, string Arguments, string Folder, string Assembly)
+{
+    /// <summary>Returns whether its runtimeconfig.json names .NET 9 or earlier.</summary>
+    public bool IsBeforeDotnet10()
+    {
+        var name = Path.GetExtension(Assembly) is ".dll" or ".exe" ? Path.ChangeExtension(Assembly, null) : Assembly;
+        var file = $"{name}.runtimeconfig.json";
+        return File.Exists(file) && EarlyFramework().IsMatch(File.ReadAllText(file));
+    }
+
+    [GeneratedRegex(@"""tfm""\s*:\s*""net\d\.")]
+    private static partial Regex EarlyFramework();
+}

@@ -28,7 +28,7 @@ public sealed class RevisionTests : IDisposable
         File.AppendAllLines(witness, [$"VERSION {app.Configuration["Local"]} {Environment.CurrentDirectory.Contains("baselines")}"]);
         app.MapGet("/", async () =>
         {
-            return "VERSION" + await Shop.UsedAsync() + Shop.Generic(1) + Shop.Overload(1);
+            return "VERSION" + await Shop.UsedAsync() + Shop.Generic(1) + Shop.Compiled();
         });
         app.MapGet("/unused", async () =>
         {
@@ -63,6 +63,10 @@ public sealed class RevisionTests : IDisposable
                 // VERSION
                 Console.WriteLine();
             }
+
+            // MVC calls its actions in this way.
+            public static readonly Func<string> Compiled =
+                ((System.Linq.Expressions.Expression<Func<string>>)(() => Overload(1))).Compile();
         }
         """;
 

@@ -104,6 +104,17 @@ public sealed class ServiceOptionsTests : IDisposable
         Assert.Equal(["1", "x=y", "http", "http://localhost:1234", null], names.Select(name => variables[name]));
     }
 
+    [Theory]
+    [InlineData("net8.0", "DOTNET_JITMinOpts")]
+    [InlineData("net10.0", "DOTNET_JitNoInline")]
+    public void ForService_CountingWork_UsesTheRuntimesSwitchAgainstInlining(string framework, string name)
+    {
+        _folder.Write("My.Shop.runtimeconfig.json", $$"""{ "runtimeOptions": { "tfm": "{{framework}}" } }""");
+        var build = new ServiceBuild("Shop", new("", "", "", _folder.At("My.Shop.dll")), "");
+
+        Assert.Equal("1", new ServiceEnvironment(new("Shop"), LaunchProfile.None, Hook: "hook.dll").For(build).ForService(port: 1)[name]);
+    }
+
     [Fact]
     public void Fuzz_LaunchSettings_AreReadOrRejected() => Fuzz.Run(200, random =>
     {
