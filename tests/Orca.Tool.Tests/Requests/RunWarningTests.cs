@@ -86,6 +86,8 @@ public sealed class RunWarningTests : IDisposable
     [InlineData("""[{"data":1},{"errors":[{"message":"no"}]}]""", "no")]
     [InlineData("""{"errors":[{"code":7}]}""", """{"code":7}""")]
     [InlineData("""{"data":{"errors":[{"message":"a field"}]}}""", null)]
+    [InlineData("event: next\ndata: {\"errors\":[{\"message\":\"no\"}]}\n\n", "no")]
+    [InlineData("---\r\n\r\n{\"data\":1}\r\n---\r\n\r\n{\"incremental\":[{\"errors\":[{\"message\":\"no\"}]}]}\r\n-----", "no")]
     [InlineData("""{"errors":[]}""", null)]
     [InlineData("""{"errors":null}""", null)]
     public void FindError_Response_ReadsOnlyItsOwnErrors(string body, string? expected) =>

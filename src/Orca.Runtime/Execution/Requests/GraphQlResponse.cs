@@ -1,9 +1,10 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Orca.Execution.Requests;
 
 /// <summary>Finds the errors that a GraphQL server reports in a successful response.</summary>
-internal static class GraphQlResponse
+internal static partial class GraphQlResponse
 {
     public const string ErrorKind = "GraphQL";
 
@@ -15,6 +16,16 @@ internal static class GraphQlResponse
             return null;
         }
 
+        // Server-sent events and multipart responses have a result on each of some lines.
+        return FindInJson(body) ?? body.Split('\n').Where(line => line.Length < body.Length && ResultLine().IsMatch(line))
+            .Select(line => FindInJson(line[line.IndexOf('{')..])).OfType<string>().FirstOrDefault();
+    }
+
+    [GeneratedRegex(@"^(data: ?)?\{""")]
+    private static partial Regex ResultLine();
+
+    private static string? FindInJson(string body)
+    {
         try
         {
             using var json = JsonDocument.Parse(body, new() { MaxDepth = 1024 });
@@ -31,6 +42,12 @@ internal static class GraphQlResponse
 
     private static string? FindError(JsonElement response)
     {
+        // The parts of a query with @defer.
+        if (response.ValueKind == JsonValueKind.Object && response.TryGetProperty("incremental", out var parts))
+        {
+            return parts.EnumerateArray().Select(FindError).OfType<string>().FirstOrDefault();
+        }
+
         if (response.ValueKind != JsonValueKind.Object || !response.TryGetProperty("errors", out var errors)
             || errors.ValueKind != JsonValueKind.Array || errors.GetArrayLength() == 0)
         {
