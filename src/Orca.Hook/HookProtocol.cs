@@ -8,6 +8,9 @@ internal static class HookProtocol
     public const int RequestEvent = 1, CommandEvent = 2, PlanEvent = 3, FailureEvent = 4;
     public const long UnknownRows = -1;
 
+    /// <summary>Stands for the rows of a command that writes, has failed, or has no reader.</summary>
+    public const long NoResult = -2;
+
     /// <summary>The trace of the hook's own queries, which count for nothing.</summary>
     public const string OwnTrace = "0000000000000000000000006f726361";
 

@@ -20,12 +20,22 @@ internal sealed class QueryPlans(HookEvents events)
     // A second plan shows whether an index gives a LIMIT its order.
     private const string AvoidSorting = "SET LOCAL enable_indexscan = on; SET LOCAL enable_sort = off";
 
+    // A plan doesn't show whether an index is partial, or whether a condition is on the first of its columns.
+    private const string DescribeIndexes = """
+        SELECT coalesce(json_object_agg(relname, json_build_object('isPartial', indpred IS NOT NULL, 'firstColumns', (
+            SELECT json_agg(attname) FROM pg_index other JOIN pg_attribute ON attrelid = other.indrelid AND attnum = other.indkey[0]
+            WHERE other.indrelid = used.indrelid AND used.indnatts > 1 AND used.indexprs IS NULL AND amname = 'btree')))::text, '{}')
+        FROM pg_index used JOIN pg_class ON pg_class.oid = indexrelid JOIN pg_am ON pg_am.oid = relam WHERE strpos($1, relname) > 0
+        """;
+
+    private static readonly TimeSpan PoolTimeout = TimeSpan.FromSeconds(2);
+
     private readonly HashSet<int> _explained = [];
     private int _session;
 
     public void ExplainOnce(DbCommand command)
     {
-        if (command.Connection?.GetType().FullName is not (Sqlite or Npgsql) || !CanExplain(command) || !IsNew(command.CommandText))
+        if (command.Connection?.GetType().FullName is not (Sqlite or Npgsql) || !CanExplain(command) || !IsNew(command))
         {
             return;
         }
@@ -58,11 +68,35 @@ internal sealed class QueryPlans(HookEvents events)
     // An error would end the service's transaction, and its pool may be full. So this takes a connection of its own.
     private static string ExplainOnPostgreSql(DbCommand command)
     {
-        var settings = $"{command.Connection!.ConnectionString};Pooling=false;Timeout=5";
-        using var connection = (DbConnection)command.Connection.GetType().GetMethod("CloneWith")!.Invoke(command.Connection, [settings])!;
-        connection.Open();
+        var original = command.Connection!;
+        try
+        {
+            var settings = $"{original.ConnectionString};Pooling=false;Timeout=5";
+            using var own = (DbConnection)original.GetType().GetMethod("CloneWith")!.Invoke(original, [settings])!;
+            own.Open();
+            return ExplainOn(own, command);
+        }
+        catch (Exception error) when (error is not DbException { SqlState: not null })
+        {
+            // Only the service's data source knows its enums, its JSON types, and how to get a password.
+            using var pooled = (DbConnection)((ICloneable)original).Clone();
+            using var timeout = new CancellationTokenSource(PoolTimeout, TimeProvider.System);
+#pragma warning disable RS0030, VSTHRD002 // This thread is the hook's own, and only OpenAsync can stop waiting for the pool.
+            pooled.OpenAsync(timeout.Token).GetAwaiter().GetResult();
+#pragma warning restore RS0030, VSTHRD002
+            return ExplainOn(pooled, command);
+        }
+    }
+
+    private static string ExplainOn(DbConnection connection, DbCommand command)
+    {
         using var transaction = connection.BeginTransaction();
-        return $"[{ExplainWith(SearchIndexes)},{ExplainWith(AvoidSorting)}]";
+        var searching = ExplainWith(SearchIndexes);
+        using var indexes = connection.CreateCommand();
+        indexes.CommandText = DescribeIndexes;
+        indexes.Parameters.Add(indexes.CreateParameter());
+        indexes.Parameters[0].Value = searching;
+        return $"[{searching},{ExplainWith(AvoidSorting)},{indexes.ExecuteScalar()}]";
 
         string ExplainWith(string options)
         {
@@ -78,7 +112,7 @@ internal sealed class QueryPlans(HookEvents events)
         }
     }
 
-    private bool IsNew(string sql)
+    private bool IsNew(DbCommand command)
     {
         lock (_explained)
         {
@@ -88,7 +122,7 @@ internal sealed class QueryPlans(HookEvents events)
                 _explained.Clear();
             }
 
-            return _explained.Count < MaxQueries && _explained.Add(sql.GetHashCode(StringComparison.Ordinal));
+            return _explained.Count < MaxQueries && _explained.Add(HashCode.Combine(command.GetType(), command.CommandText));
         }
     }
 

@@ -11,7 +11,7 @@ internal static class RowCounts
     {
         if (HookProtocol.IsWrite(command.CommandText) || result is not DbDataReader reader)
         {
-            return 0;
+            return HookProtocol.NoResult;
         }
 
         SqliteRows.Begin(command, reader);

@@ -82,7 +82,7 @@ internal sealed class ServiceObserver(HookEvents events) : IObserver<DiagnosticL
             $"{Command}CommandExecuted" => RowCounts.AfterExecuting(command, data.Member("Result")),
             $"{Command}DataReaderClosing" => RowCounts.BeforeClosing(command, data),
             $"{Command}DataReaderDisposing" => RowCounts.AfterClosing(command),
-            _ => 0,
+            _ => HookProtocol.NoResult,
         };
         if (rows is not null)
         {

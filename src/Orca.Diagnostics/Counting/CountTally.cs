@@ -120,8 +120,9 @@ internal sealed class CountTally(TimeSpan warmUp, bool hasHook = false) : ITrace
     {
         step.HasOtherQueries |= commands.Count < queries;
         step.HasUnknownRows |= commands.Exists(command => command.Amount == HookProtocol.UnknownRows);
-        step[WorkKind.Rows].AddRequest(commands.Sum(command => command.Amount ?? 0));
-        AddItems(step[WorkKind.Rows], commands);
+        var results = commands.FindAll(command => command.Amount >= 0);
+        step[WorkKind.Rows].AddRequest(results.Sum(command => command.Amount ?? 0));
+        AddItems(step[WorkKind.Rows], results);
         step.Commands.AddRequest(commands.Count);
         AddItems(step.Commands, commands.Select(command => command with { Amount = 1 }));
     }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Orca.Diagnostics.Model;
 using Orca.Results;
 
@@ -8,14 +9,14 @@ namespace Orca.Diagnostics.Counting;
 /// <summary>Reads the output of PostgreSQL's <c>EXPLAIN (FORMAT JSON)</c>. Its conditions contain values, so only names are kept.</summary>
 internal static class PostgreSqlPlan
 {
-    /// <summary>Returns how each table can be read at best, or null for anything but the hook's two plans.</summary>
-    /// <param name="json">An array of two outputs: a plan that searches all indexes that it can, and one that avoids sorting.</param>
+    /// <summary>Returns how each table can be read at best, or null for anything but the hook's answer.</summary>
+    /// <param name="json">An array: a plan that searches all indexes that it can, one that avoids sorting, and facts on indexes.</param>
     public static TableRead[]? Read(string json)
     {
         try
         {
-            return JsonNode.Parse(json) is JsonArray and [JsonArray and [{ } searching], JsonArray and [{ } unsorted]]
-                ? Read(searching["Plan"], unsorted["Plan"])
+            return JsonNode.Parse(json) is JsonArray and [JsonArray and [{ } searching], JsonArray and [{ } unsorted], { } indexes]
+                ? Read(searching["Plan"], unsorted["Plan"], indexes)
                 : null;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
@@ -24,7 +25,7 @@ internal static class PostgreSqlPlan
         }
     }
 
-    private static TableRead[] Read(JsonNode? searching, JsonNode? unsorted)
+    private static TableRead[] Read(JsonNode? searching, JsonNode? unsorted, JsonNode indexes)
     {
         var ordered = Walk(unsorted).Where(node => Text(node, "Node Type") == "Limit").Select(FindOrderedScan).OfType<JsonNode>().ToList();
         return [.. Walk(searching).Where(node => node["Relation Name"] is not null).Select(Describe)];
@@ -32,7 +33,7 @@ internal static class PostgreSqlPlan
         TableRead Describe(JsonNode scan)
         {
             var table = Text(scan, "Relation Name");
-            if (FindSearch(scan) is { } search)
+            if (FindSearch(scan, indexes) is { } search)
             {
                 return new(table, TableAccess.Search, Text(search, "Index Name"));
             }
@@ -43,9 +44,25 @@ internal static class PostgreSqlPlan
         }
     }
 
-    // Without a condition, the whole index is read.
-    private static JsonNode? FindSearch(JsonNode scan) =>
-        scan["Index Cond"] is not null ? scan : Inputs(scan).Select(FindSearch).FirstOrDefault(search => search is not null);
+    private static JsonNode? FindSearch(JsonNode scan, JsonNode indexes) => IsSearch(scan, indexes[Text(scan, "Index Name")])
+        ? scan
+        : Inputs(scan).Select(input => FindSearch(input, indexes)).FirstOrDefault(search => search is not null);
+
+    // Without a condition on its first column, a whole index is read. Another index that begins with such a column would do too.
+    private static bool IsSearch(JsonNode scan, JsonNode? index)
+    {
+        if ((bool?)index?["isPartial"] == true)
+        {
+            return true;
+        }
+
+        if (index?["firstColumns"] is not JsonArray columns)
+        {
+            return scan["Index Cond"] is not null;
+        }
+
+        return columns.Any(column => Regex.IsMatch($"{scan["Index Cond"]}", $"""\("?{Regex.Escape($"{column}")}[" ),]"""));
+    }
 
     // These nodes pass rows on as they come, so that the limit ends the scan.
     private static JsonNode? FindOrderedScan(JsonNode node) => Text(node, "Node Type") switch

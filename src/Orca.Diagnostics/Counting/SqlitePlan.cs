@@ -29,10 +29,11 @@ internal static partial class SqlitePlan
                 continue;
             }
 
-            // To build an automatic index, SQLite reads the whole table.
+            // To build an automatic index, SQLite reads the whole table. So it does for a min or max without an index.
             var access = step.Groups["verb"].Value switch
             {
                 _ when step.Groups["automatic"].Success => TableAccess.FullScan,
+                "SEARCH" when !step.Value.Contains(" USING ") && !ExtremeId().IsMatch(sql) => TableAccess.FullScan,
                 "SEARCH" => TableAccess.Search,
                 _ when hasOrderedLimit && isOuterLoop && !isSorted => TableAccess.OrderedScan,
                 _ => TableAccess.FullScan,
@@ -43,6 +44,10 @@ internal static partial class SqlitePlan
 
         return [.. reads];
     }
+
+    // The plan looks the same if that column is the table's key, which Orca guesses by its name.
+    [GeneratedRegex("""\b(min|max)\([^()]*\b(row)?id"?\)""", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex ExtremeId();
 
     [GeneratedRegex(
         """\b(FROM|JOIN) (?<table>"[^"]+"|\w+)(?![\w(])( AS (?<alias>"[^"]+"|\w+)"""

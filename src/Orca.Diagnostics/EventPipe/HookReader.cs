@@ -35,7 +35,8 @@ internal sealed class HookReader(Feed feed)
             case HookProtocol.PlanEvent:
                 var database = QueryListeners.DatabaseOf(Text(0));
                 var statement = TargetText.Statement(Text(1), database);
-                feed.Statements.Add(statement, database == "sqlite" ? SqlitePlan.Read(Text(2), statement) : PostgreSqlPlan.Read(Text(2)));
+                var plan = database == "sqlite" ? SqlitePlan.Read(Text(2), statement) : PostgreSqlPlan.Read(Text(2));
+                feed.Statements.Add(database, statement, plan);
                 break;
             case HookProtocol.FailureEvent:
                 Failure ??= TargetText.Name(Text(0));

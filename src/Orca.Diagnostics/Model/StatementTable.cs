@@ -7,25 +7,26 @@ internal sealed class StatementTable
 {
     private const int MaxStatements = 2_000, MaxCharacters = 1_000_000;
 
-    private readonly OrderedDictionary<string, TableRead[]?> _plans = [];
+    private readonly OrderedDictionary<(string Database, string Text), TableRead[]?> _plans = [];
     private int _characters;
 
     /// <summary>Returns the number of a masked query, from 1 on; or 0 if there are too many.</summary>
-    public int Add(string text, TableRead[]? plan = null)
+    public int Add(string database, string text, TableRead[]? plan = null)
     {
+        var key = (database, text);
         lock (_plans)
         {
-            if (_plans.TryGetValue(text, out var known))
+            if (_plans.TryGetValue(key, out var known))
             {
-                _plans[text] = known ?? plan;
+                _plans[key] = known ?? plan;
             }
             else if (_plans.Count < MaxStatements && _characters < MaxCharacters)
             {
-                _plans.Add(text, plan);
+                _plans.Add(key, plan);
                 _characters += text.Length;
             }
 
-            return _plans.IndexOf(text) + 1;
+            return _plans.IndexOf(key) + 1;
         }
     }
 
@@ -33,7 +34,7 @@ internal sealed class StatementTable
     {
         lock (_plans)
         {
-            return [.. _plans.Select(pair => new Statement(pair.Key, pair.Value))];
+            return [.. _plans.Select(pair => new Statement(pair.Key.Text, pair.Value))];
         }
     }
 }

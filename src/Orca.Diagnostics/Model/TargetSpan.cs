@@ -70,7 +70,7 @@ internal sealed record TargetSpan(string Service, string Id, string ParentId, Sp
         {
             Origin = span.Origin,
             Site = span.Site,
-            Statement = statement is null ? 0 : statements?.Add(statement) ?? 0,
+            Statement = statement is null ? 0 : statements?.Add(First(span, SystemKeys) ?? "", statement) ?? 0,
             RowCount = span.RowCount,
             Failure = status is null or [< '4', _, _] ? "" : TargetText.Name(status),
             Database = First(span, SystemKeys) switch

@@ -19,6 +19,7 @@ public sealed class QueryPlanTests
     [InlineData("2 SEARCH o USING COVERING INDEX IX_A (a=?)\n0 SCAN s", "Order Lines", TableAccess.Search, "IX_A")]
     [InlineData("0 SEARCH t USING INTEGER PRIMARY KEY (rowid=?) LEFT-JOIN", "Tags", TableAccess.Search, null)]
     [InlineData("0 SEARCH t USING AUTOMATIC COVERING INDEX (a=?)", "Tags", TableAccess.FullScan, null)]
+    [InlineData("0 SEARCH t", "Tags", TableAccess.FullScan, null)]
     [InlineData("0 SCAN s\n0 SCAN t LEFT-JOIN", "Tags", TableAccess.FullScan, null)]
     [InlineData("2 SCAN o USING INDEX IX_C\n0 USE TEMP B-TREE FOR ORDER BY", "Order Lines", TableAccess.OrderedScan, "IX_C")]
     [InlineData("2 SCAN o\n2 USE TEMP B-TREE FOR ORDER BY", "Order Lines", TableAccess.FullScan, null)]
@@ -32,6 +33,13 @@ public sealed class QueryPlanTests
     [InlineData($$"""{"Node Type": "Limit", "Plans": [{"Node Type": "Sort", "Plans": [{{Whole}}]}]}""", TableAccess.FullScan, null)]
     public void Read_PlanOfPostgreSql_KeepsOnlyNamesAndTakesAWholeIndexForAScan(string plan, TableAccess access, string? index) =>
         Assert.Equal([new("Orders", access, index)], PostgreSqlPlan.Read(Twice(plan))!);
+
+    [Theory]
+    [InlineData(Searched, """{"IX": {"firstColumns": ["post"]}}""", TableAccess.FullScan)]
+    [InlineData(Searched, """{"IX": {"firstColumns": ["post", "name"]}}""", TableAccess.Search)]
+    [InlineData(Whole, """{"PK": {"isPartial": true}}""", TableAccess.Search)]
+    public void Read_CompositeOrPartialIndex_IsSearchedOnlyIfItSparesRows(string plan, string indexes, TableAccess access) =>
+        Assert.Equal(access, PostgreSqlPlan.Read(Twice(plan, indexes))!.Single().Access);
 
     [Fact]
     public void Fuzz_DamagedPlans_GiveOnlyNamesOnOneLine() => Fuzz.Run(300, random =>
@@ -51,5 +59,5 @@ public sealed class QueryPlanTests
     public void IsSingleSelect_Command_IsFalseIfExplainCouldRunAPartOfIt(string sql, bool expected) =>
         Assert.Equal(expected, HookProtocol.IsSingleSelect(sql));
 
-    private static string Twice(string plan) => $$"""[[{"Plan": {{plan}}}], [{"Plan": {{plan}}}]]""";
+    private static string Twice(string plan, string indexes = "{}") => $$"""[[{"Plan": {{plan}}}], [{"Plan": {{plan}}}], {{indexes}}]""";
 }

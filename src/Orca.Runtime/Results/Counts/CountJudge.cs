@@ -36,7 +36,10 @@ internal sealed class CountJudge
             from gap in run.Work!.Gaps
             where gap.Kind is { } kind && (!Kinds.Contains(kind) || FindGap(run, kind) is null)
             select gap.Text);
-        AddBytes(inTurn);
+        if (!HasHook)
+        {
+            AddBytes(inTurn);
+        }
     }
 
     /// <summary>Gets the basic kinds of counts that were compared.</summary>
@@ -191,11 +194,11 @@ internal sealed class CountJudge
         }
     }
 
-    // The JIT removes allocations as it optimizes, at times even half of them. With the hook, each endpoint has its own bytes.
+    // The JIT removes allocations as it optimizes, at times even half of them.
     private void AddBytes(bool inTurn)
     {
         var works = _runs.Select(run => run.Work!);
-        if (HasHook || works.All.Any(work => work.Allocated is null || work.FindGap(WorkKind.Allocated) is not null))
+        if (works.All.Any(work => work.Allocated is null || work.FindGap(WorkKind.Allocated) is not null))
         {
             return;
         }

@@ -35,13 +35,13 @@ internal sealed record CountKind(WorkKind Kind, string? Singular, string Verb)
             Get = endpoint => endpoint.Rows,
             Set = (endpoint, count) => endpoint with { Rows = count },
             Bound = new(Factor: 1.5, Least: 10),
-            WhenKnown = "It counts rows only for EF Core.",
+            WhenKnown = "It has rows only if EF Core sends all of a request's commands.",
         },
         new(WorkKind.Scans, "scan", "made")
         {
             Get = endpoint => endpoint.Scans,
             Set = (endpoint, count) => endpoint with { Scans = count },
-            WhenKnown = "It has plans only for EF Core's single SELECTs on PostgreSQL and SQLite.",
+            WhenKnown = "It has plans for most single SELECTs of EF Core on PostgreSQL and SQLite, and for no other query.",
         },
         new(WorkKind.Allocated, null, "allocated")
         {

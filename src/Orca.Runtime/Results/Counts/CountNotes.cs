@@ -26,12 +26,14 @@ internal static class CountNotes
         var compared = judge.Compared.FindAll(endpoint => endpoint.Runs.Runs > 0);
         return
         [
+            .. compared.SelectMany(PlanChanges.ListOtherIndexes).Take(MostOfAKind),
             .. compared.Select(NoteCallsInSequence).OfType<string>().Take(MostOfAKind),
             .. judge.HasHook
                 ? ListBlocking(runs.Candidate[^1].Work!.Endpoints, [.. known.Select(CountText.WithoutLine)])
                 : compared.Select(NoteLargerResponse).OfType<string>().Take(MostOfAKind),
             .. ListLoops(runs.Candidate[^1].Work!.Endpoints.Except(compared.SelectMany(endpoint => endpoint.Runs.Candidate))),
             .. judge.Warnings,
+            .. ListOtherBytes(judge, runs),
             .. judge.HasHook ? ListUnknown([.. compared.SelectMany(endpoint => endpoint.Runs.All)]) : [],
         ];
     }
@@ -39,7 +41,6 @@ internal static class CountNotes
     public static IEnumerable<string> ListEmptyQueries(IEnumerable<EndpointWork> endpoints) => (
         from endpoint in endpoints
         from item in endpoint.Rows?.Items ?? []
-        where item.Name.StartsWith("SELECT", StringComparison.OrdinalIgnoreCase)
         group (Endpoint: endpoint.Name, Item: item) by (item.Name, item.Method) into same
         where same.All(use => use.Item.Each == 0)
         select $"A query of {Phrases.List(same.Select(use => use.Endpoint).Distinct())} never returned a row{In(same.First().Item)}: "
@@ -76,6 +77,18 @@ internal static class CountNotes
         where !known.Contains(CountText.WithoutLine(method))
         group endpoint.Name by method into same
         select $"For {Phrases.List(same)}, {same.Key} blocks a thread while it waits for a task.").Take(MostOfAKind);
+
+    private static IEnumerable<string> ListOtherBytes(CountJudge judge, Sides<RunReport> runs)
+    {
+        var bytes = runs.Select(run => run.Work!.Allocated);
+        var isExplained = judge.Rows.Any(row => row is { Kind: WorkKind.Allocated, Finding: Finding.MoreWork or Finding.AcceptedWork });
+        if (judge.HasHook && !isExplained && bytes.Baseline.Max() is { } before && bytes.Candidate.Min() is { } after
+            && CountKind.Of(WorkKind.Allocated).Bound!.IsReached(before, after))
+        {
+            yield return $"The whole service allocated {Figures.Size(after)} instead of {Figures.Size(before)} for each request, "
+                + "which includes its first requests and its background work.";
+        }
+    }
 
     private static string? NoteCallsInSequence(ComparedEndpoint endpoint)
     {

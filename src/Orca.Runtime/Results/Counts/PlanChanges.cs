@@ -35,6 +35,19 @@ internal static class PlanChanges
             : row with { Finding = Finding.SameWork, Text = $"{row.Name} has lost no index." };
     }
 
+    /// <summary>Names unchanged queries that now search another index. Only real data shows whether that one finds far more rows.</summary>
+    public static IEnumerable<string> ListOtherIndexes(ComparedEndpoint endpoint)
+    {
+        var reads = endpoint.Runs.Select(run => ListReads(run.Plans ?? []).FindAll(read => read.Read.Access == TableAccess.Search));
+        var (before, after) = (reads.Baseline[^1], reads.Candidate[^1]);
+        return from old in before.Where(read => !after.Exists(read.IsLike))
+               from now in after.Where(read => !before.Exists(read.IsLike))
+               where old.Sql == now.Sql && old.Read.Table == now.Read.Table
+               select $"{endpoint.Name} now searches {now.Read.Table} by {NameIndex(now.Read)} instead of {NameIndex(old.Read)}.";
+    }
+
+    private static string NameIndex(TableRead read) => read.Index is { } index ? $"the index {index}" : "its primary key";
+
     private static Loss? FindLoss(ImmutableArray<QueryPlan> before, ImmutableArray<QueryPlan> after) =>
         FindLoss(before, after, TableAccess.FullScan) ?? FindLoss(before, after, TableAccess.OrderedScan);
 
@@ -53,13 +66,15 @@ internal static class PlanChanges
             {
                 var scan = table.Where(IsCostly).MinBy(read => earlier.Count(read.IsLike))!;
                 var lost = earlier.Where(IsCheap).MinBy(read => table.Count(read.IsLike))!;
-                return new(table.Key, lost.Read.Index is { } index ? $"the index {index}" : "its primary key", scan.Query);
+                return new(table.Key, NameIndex(lost.Read), scan.Query);
             }
         }
 
         return null;
 
-        bool IsCostly(QueryRead read) => read.Read.Access >= costlyFrom;
+        // Without a filter, a scan up to a limit reads no more than a search.
+        bool IsCostly(QueryRead read) => read.Read.Access == TableAccess.FullScan
+            || (read.Read.Access >= costlyFrom && read.Sql.Contains(" WHERE ", StringComparison.OrdinalIgnoreCase));
 
         bool IsCheap(QueryRead read) => !IsCostly(read);
     }
@@ -69,6 +84,8 @@ internal static class PlanChanges
 
     private sealed record QueryRead(WorkItem Query, TableRead Read)
     {
+        public string Sql => Query.Text ?? Query.Name;
+
         public static QueryRead Of(QueryPlan plan, TableRead read) => new(plan.Query, read);
 
         public bool IsLike(QueryRead other) => other.Read == Read && other.Query.Name == Query.Name;

@@ -83,7 +83,30 @@ public sealed class CostComparisonTests
         Assert.Equal(fails, comparison.Sentence == $"GET /orders now scans A, in {Place}. It used the index IX_A.");
 
         static EndpointWork Planned(TableAccess a, TableAccess b) =>
-            Usual with { Plans = [new(new("SELECT a", 1) { Method = Place }, [new("A", a, "IX_A"), new("B", b, "IX_B")])] };
+            Usual with { Plans = [new(new("SELECT a WHERE b", 1) { Method = Place }, [new("A", a, "IX_A"), new("B", b, "IX_B")])] };
+    }
+
+    [Theory]
+    [InlineData(Search, true)]
+    [InlineData(OrderedScan, false)]
+    public void Of_AnotherIndexOrALimitWithoutAFilter_Passes(TableAccess access, bool warns)
+    {
+        var comparison = Compare(Planned(new("A", Search, "IX")), Planned(new("A", access, "PK")));
+
+        Assert.Equal(0, comparison.ExitCode);
+        Assert.Equal(warns, comparison.Sentence.EndsWith("searches A by the index PK instead of the index IX.", StringComparison.Ordinal));
+
+        static EndpointWork Planned(TableRead read) => Usual with { Plans = [new(new("SELECT a", 1), [read])] };
+    }
+
+    [Fact]
+    public void Of_BytesRiseOutsideTheRequests_WarnsAtOnce()
+    {
+        var work = new TargetWork { Endpoints = [Usual], HasHook = true, Allocated = 85_000 };
+
+        var comparison = RunComparison.Of([Run(work)], [Run(work with { Allocated = 900_000 })]);
+
+        Assert.Contains("The whole service allocated 900 kB instead of 85 kB", comparison.Sentence, StringComparison.Ordinal);
     }
 
     [Fact]
