@@ -1,4 +1,4 @@
-using Orca.Diagnostics.Hooking;
+using Orca.ServiceHook;
 
 namespace Orca.Diagnostics.Counting;
 

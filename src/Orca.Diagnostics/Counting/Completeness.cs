@@ -1,8 +1,8 @@
-using Orca.Diagnostics.Hooking;
 using Orca.Diagnostics.Model;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Text;
+using Orca.ServiceHook;
 
 namespace Orca.Diagnostics.Counting;
 

@@ -1,8 +1,8 @@
-using Orca.Diagnostics.Hooking;
 using Orca.Diagnostics.Model;
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results.Counts;
+using Orca.ServiceHook;
 
 namespace Orca.Diagnostics.Counting;
 

@@ -4,9 +4,9 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Diagnostics.Tracing;
 using Microsoft.Diagnostics.Tracing.Parsers.Clr;
-using Orca.Diagnostics.Hooking;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Profiling;
+using Orca.ServiceHook;
 
 namespace Orca.Diagnostics.EventPipe;
 

@@ -1,7 +1,7 @@
 using Microsoft.Diagnostics.Tracing;
 using Orca.Diagnostics.Counting;
-using Orca.Diagnostics.Hooking;
 using Orca.Diagnostics.Model;
+using Orca.ServiceHook;
 
 namespace Orca.Diagnostics.EventPipe;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics.Tracing;
 using Microsoft.Diagnostics.NETCore.Client;
 using Microsoft.Diagnostics.Tracing.Parsers;
-using Orca.Diagnostics.Hooking;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Profiling;
+using Orca.ServiceHook;
 using Keywords = Microsoft.Diagnostics.Tracing.Parsers.ClrTraceEventParser.Keywords;
 
 namespace Orca.Diagnostics.EventPipe;

@@ -3,7 +3,7 @@ namespace Orca.Hosting.Services;
 /// <summary>A copy of Orca's startup hook, in a folder that only this user can write to. Disposing it deletes that.</summary>
 internal sealed class HookFile : IDisposable
 {
-    public const string Name = "Orca.Hook.dll";
+    public const string Name = "Orca.ServiceHook.dll";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("orca-hook-");
 

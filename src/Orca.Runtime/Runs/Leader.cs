@@ -14,7 +14,6 @@ namespace Orca.Runs;
 /// </remarks>
 internal sealed class Leader
 {
-    private static readonly TimeSpan KeepsRuns = TimeSpan.FromHours(24);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
     private readonly LeaderOptions _options;
@@ -159,7 +158,7 @@ internal sealed class Leader
         }
 
         LeaderLog.Announced(_options.Logger, _options.RunId, Figures.Count(prepared.Plan.Quorum.Min, "drone"));
-        await RemoveOldEntriesAsync(ct);
+        await OldEntries.RemoveAsync(_options.Store, _options.Names, _clock.Now, ct);
         return null;
     }
 
@@ -480,22 +479,6 @@ internal sealed class Leader
         string?[] vacancies = [.. Document.Vacancies.Select(vacancy => vacancy.Location).Distinct()];
         _entry = [new(_options.RunId, _view.Version, SwarmJson.Write(entry with { Vacancies = vacancies is [] ? null : vacancies }))];
         return true;
-    }
-
-    // These hashes are in use all the time, so they never expire.
-    private async Task RemoveOldEntriesAsync(CancellationToken ct)
-    {
-        var oldest = _clock.Now - KeepsRuns;
-        await RemoveAsync(_options.Names.Runs, run => SwarmJson.Read<RunEntry>(run) is not { } entry || entry.Changed < oldest);
-        await RemoveAsync(_options.Names.Drones, drone => drone.Version < oldest.ToUnixTimeMilliseconds());
-
-        async Task RemoveAsync(string hash, Func<Register, bool> isOld)
-        {
-            if ((await _options.Store.ReadAsync(hash, null, ct)).TryGet(out var registers, out _))
-            {
-                await _options.Store.PutAsync(hash, [.. registers.Values.Where(isOld).Select(register => register with { Version = register.Version + 1, Value = default })], [], null, ct);
-            }
-        }
     }
 
     private RunStarted Describe(RunDocument document, DateTimeOffset startTime) => RunOutline.Start(_options, _plan!, document, startTime) with { TakenOver = _prepared is null };

@@ -130,7 +130,8 @@ internal sealed class RunMembership
                 Changed.Set();
             }
 
-            await _beatNow.WaitAsync(GetPause(), ct);
+            var silence = _options.Clock.GetElapsedTime(Interlocked.Read(ref _aliveSentAt));
+            await _beatNow.WaitAsync(RunTimings.NextHeartbeat(silence), ct);
         }
     });
 
@@ -413,13 +414,6 @@ internal sealed class RunMembership
     // If the store took all heartbeats, the leader counts the silence from when the last new one was sent, at the earliest.
     private bool MayBeLostLocked(long now) => _inTouch is { } inTouch && _options.Clock.GetElapsedTime(inTouch, now) > RunTimings.LoadLease
         && (_wasUnanswered || _options.Clock.GetElapsedTime(_inTouchSentAt, now) >= RunTimings.LostAfter);
-
-    // While the test's process stands still, its return must reach the store before the leader gives this drone up.
-    private TimeSpan GetPause() =>
-        _options.Clock.GetElapsedTime(Interlocked.Read(ref _aliveSentAt)) is var silence
-        && silence > RunTimings.DisconnectedAfter && silence < RunTimings.LostAfter
-            ? RunTimings.HeartbeatPeriod / 5
-            : RunTimings.HeartbeatPeriod;
 
     // A lease also ends if this process or the test's stands still. Only with unanswered heartbeats is the store the cause.
     private void NoteOutageLocked(long now)

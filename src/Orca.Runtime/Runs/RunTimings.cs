@@ -76,4 +76,9 @@ internal static class RunTimings
 
     /// <summary>How long a sink may take to store a report after the run. Longer than the time limit of a store.</summary>
     public static readonly TimeSpan SinkWait = TimeSpan.FromSeconds(40);
+
+    /// <summary>Returns the pause before a member's next heartbeat, if its test's process has been silent for so long.</summary>
+    /// <remarks>The return of a process that stood still must reach the store before the leader gives its drone up.</remarks>
+    public static TimeSpan NextHeartbeat(TimeSpan silence) =>
+        silence > DisconnectedAfter && silence < LostAfter ? HeartbeatPeriod / 5 : HeartbeatPeriod;
 }

@@ -1,6 +1,6 @@
 using Orca.Diagnostics.Counting;
-using Orca.Diagnostics.Hooking;
 using Orca.Results;
+using Orca.ServiceHook;
 using Orca.TestKit;
 
 namespace Orca.Tests.Diagnostics.Counting;

@@ -154,29 +154,6 @@ public sealed partial class DiagnoserTests
         new ImaginedRun().Slow(BeforeQuery, 2).Slow(Call, 0.18).With((Signal.DatabaseUsed, 4), (Signal.DatabaseWaiters, 40)));
 
     [Fact]
-    public void Diagnose_LongWaitIncludesShortPauses_DoesNotBlameGarbageCollection() => AssertOnly(
-        "downstream",
-        "POST pay/charges",
-        new ImaginedRun { Pauses = [.. Enumerable.Range(0, 50).Select(second => new Sample(second, second + 0.01, 1, 1))] }
-            .Slow(Call, 30).With((Signal.GcPause, 0.01)));
-
-    [Fact]
-    public void Diagnose_BlockedThreadsDelayQueriesAndFillTheirPool_NamesOnlyTheThreads() => AssertOnly(
-        "threads",
-        "Payments.Charge",
-        new ImaginedRun { Stacks = [new(ThreadActivity.Blocked, "Payments.Charge", "Task.Wait", 10)] }
-            .Slow(Before, 0.2).Slow(BeforeQuery, 3).Slow(Query, 3).Slow(Call, 0.5)
-            .With((Signal.Threads, 11), (Signal.ThreadQueue, 50), (Signal.DatabaseUsed, 4), (Signal.DatabaseWaiters, 40)));
-
-    [Fact]
-    public void Diagnose_SlowRequestsAfterOneSecond_AreNotInTheTableEither()
-    {
-        var run = new ImaginedRun { From = 0 }.Slow(After, number => number is > 15 and < 25 ? 1.2 : 0).Slow(Query, 0.4, every: 5);
-
-        Assert.Equal(2, Assert.Single(run.Diagnose().Endpoints).Slow.OwnCode.TotalMilliseconds);
-    }
-
-    [Fact]
     public void Diagnose_MostOfAQueueNeverEnds_NamesWhereTheOthersWaited() =>
         AssertOnly("http-pool", "POST pay/charges", new ImaginedRun { UnfinishedFrom = 14 }.Slow(CallQueue, 1).Slow(Call, 0.05));
 

@@ -3,7 +3,7 @@ using System.Data.Common;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
-namespace Orca.Diagnostics.Hooking;
+namespace Orca.ServiceHook;
 
 /// <summary>Counts the rows of Microsoft.Data.Sqlite's readers with <c>sqlite3_trace_v2</c>, which calls back for each row.</summary>
 internal static unsafe class SqliteRows

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 
-namespace Orca.Diagnostics.Hooking;
+namespace Orca.ServiceHook;
 
 /// <summary>Reads the objects of libraries that the hook can't reference.</summary>
 internal static class Members

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 
-namespace Orca.Diagnostics.Hooking;
+namespace Orca.ServiceHook;
 
 /// <summary>Asks the database for the plan of each distinct query. EXPLAIN doesn't execute it.</summary>
 internal sealed class QueryPlans(HookEvents events)

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Orca.Diagnostics.Hooking;
+using Orca.ServiceHook;
 
 /// <summary>.NET calls this before the service's Main. It requires this name, without a namespace.</summary>
 internal static class StartupHook

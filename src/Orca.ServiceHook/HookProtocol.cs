@@ -1,4 +1,4 @@
-namespace Orca.Diagnostics.Hooking;
+namespace Orca.ServiceHook;
 
 /// <summary>What the hook and its reader agree on. Both assemblies compile this file.</summary>
 internal static class HookProtocol

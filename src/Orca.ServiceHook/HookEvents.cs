@@ -1,6 +1,6 @@
 using System.Diagnostics.Tracing;
 
-namespace Orca.Diagnostics.Hooking;
+namespace Orca.ServiceHook;
 
 /// <summary>All that the hook reports. Orca reads it in the session that has the service's spans.</summary>
 [EventSource(Name = HookProtocol.Provider)]

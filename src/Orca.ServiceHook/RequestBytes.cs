@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Orca.Diagnostics.Hooking;
+namespace Orca.ServiceHook;
 
 /// <summary>Adds up what threads allocate while they work for a request.</summary>
 /// <remarks>An AsyncLocal follows the request across awaits, and calls its handler whenever a thread enters or leaves it.</remarks>

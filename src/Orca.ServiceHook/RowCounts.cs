@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Data.Common;
 
-namespace Orca.Diagnostics.Hooking;
+namespace Orca.ServiceHook;
 
 /// <summary>Finds how many rows a command of EF Core has read. For each command, one of these methods returns a number.</summary>
 /// <remarks>EF Core's own count misses the later parts of a split query, so the driver is asked first. No reader is wrapped.</remarks>

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 
-namespace Orca.Diagnostics.Hooking;
+namespace Orca.ServiceHook;
 
 /// <summary>Follows the sampled requests through the events of ASP.NET Core and EF Core. No exception leaves it.</summary>
 internal sealed class ServiceObserver(HookEvents events) : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>

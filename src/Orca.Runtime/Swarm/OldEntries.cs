@@ -1,0 +1,23 @@
+namespace Orca.Swarm;
+
+/// <summary>Removes the runs and drones of earlier days from a swarm's lists. Those are always in use, so they never expire.</summary>
+internal static class OldEntries
+{
+    private static readonly TimeSpan KeptFor = TimeSpan.FromHours(24);
+
+    public static async Task RemoveAsync(ISwarmStore store, SwarmNames names, DateTimeOffset now, CancellationToken ct)
+    {
+        var oldest = now - KeptFor;
+        await RemoveAsync(store, names.Runs, run => SwarmJson.Read<RunEntry>(run) is not { } entry || entry.Changed < oldest, ct);
+        await RemoveAsync(store, names.Drones, drone => drone.Version < oldest.ToUnixTimeMilliseconds(), ct);
+    }
+
+    private static async Task RemoveAsync(ISwarmStore store, string hash, Func<Register, bool> isOld, CancellationToken ct)
+    {
+        if ((await store.ReadAsync(hash, null, ct)).TryGet(out var registers, out _))
+        {
+            var emptied = registers.Values.Where(isOld).Select(entry => entry with { Version = entry.Version + 1, Value = default });
+            await store.PutAsync(hash, [.. emptied], [], null, ct);
+        }
+    }
+}
