@@ -49,6 +49,28 @@ public sealed class TrendTests : HostedDashboard
     }
 
     [Fact]
+    public async Task Charts_StartedServiceAndACopiedReport_JoinEachRunOnce()
+    {
+        var runs = Enumerable.Range(1, 2).Select(night => Make(night) with
+        {
+            Plan = CreatePlan(target: $"http://localhost:4000{night}/"),
+            Tags = Make(night).Tags.Add(RunSummary.ServiceTag, "Shop"),
+        }).ToArray();
+        Write(runs);
+        Write("copy", RunReportJson.Write(runs[1]));
+
+        Assert.Equal(2, (await OpenAsync(""))["runs"]!.AsArray().Count);
+    }
+
+    [Fact]
+    public void Charts_StepThatFailsQuickly_IsMarked()
+    {
+        List<FinalFigures> Run(int failed) => [new FinalFigures(SubjectKind.Step, "pay").AddCounts(100, failed, 1).Add("p95_ms", 1)];
+
+        Assert.Equal([1], Assert.Single(TrendChart.List([Run(0), Run(100)], "p95_ms")).Failed);
+    }
+
+    [Fact]
     public async Task Threshold_LimitChanges_KeepsItsChartUnlessTwoShareAFigure()
     {
         Write(

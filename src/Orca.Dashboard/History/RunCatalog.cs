@@ -66,7 +66,7 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IRunA
     private async Task<FinishedRuns> AddFolderAsync(ArchivedRuns stored, CancellationToken ct)
     {
         var reports = (await folder.ListRowsAsync(ct)).OfType<PastRun>().Where(run => run is { IsUnfinished: false, IsDamaged: false });
-        List<FinishedRun> local = [.. reports.Select(report => new FinishedRun(report.Summary!, report))];
+        var local = reports.Select(report => new FinishedRun(report.Summary!, report)).DistinctBy(run => Identify(run.Summary)).ToList();
         var known = local.Select(run => Identify(run.Summary)).ToHashSet();
         var all = stored.Runs.Where(run => !known.Contains(Identify(run))).Select(run => new FinishedRun(run)).Concat(local)
             .Where(run => !run.Summary.Tags.ContainsKey(FeedPositions.Name))

@@ -9,7 +9,7 @@ internal sealed record TrendChart(string Kind, string Title, string Label, strin
     /// <summary>Gets the limit of a threshold in each run.</summary>
     public double?[]? Limits { get; private init; }
 
-    /// <summary>Gets the places of the runs in which the threshold failed.</summary>
+    /// <summary>Gets the places of the runs in which the threshold failed, or over 1% of the work. Failures are often fast.</summary>
     public int[] Failed { get; private init; } = [];
 
     /// <summary>Gets the places of the runs whose true value could be higher.</summary>
@@ -47,7 +47,7 @@ internal sealed record TrendChart(string Kind, string Title, string Label, strin
         return new(latest.Kind, title, FigureNames.GetLabel(name), FigureNames.GetUnit(latest, name), values)
         {
             Limits = latest.Kind == SubjectKind.Threshold ? Array.ConvertAll(subject, figures => figures?.Find("limit")) : null,
-            Failed = [.. places.Where(place => subject[place]?.Result == "failed")],
+            Failed = [.. places.Where(place => subject[place]?.Result == "failed" || subject[place]?.Find("failed_share") > 0.01)],
             Uncertain = [.. places.Where(place => subject[place]?.IsUncertain(name) == true)],
         };
     }

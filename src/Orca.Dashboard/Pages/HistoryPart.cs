@@ -68,7 +68,7 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
             var none = finished.Runs.Count == 0
                 ? "No reports yet. Each run appears here when it ends."
                 : "This machine has no reports. Choose a test to see its runs in Elasticsearch.";
-            page.Add($"<p><span>{(all.Count == 0 ? none : "No run matches the filter.")}</span></p>");
+            page.Add($"<p><span>{(all.Count == 0 ? none : "No report on this machine matches the filter.")}</span></p>");
             return;
         }
 

@@ -43,11 +43,13 @@ internal static class TestCards
         page.Add($"</nav>");
     }
 
-    /// <summary>Such as <c>30 runs · 100/s · https://shop.example</c>.</summary>
+    /// <summary>Such as <c>30 runs · plan 3fa2 · 100/s · https://shop.example</c>.</summary>
     public static string Describe(RunGroup group)
     {
         var latest = group.Latest.Summary;
-        var rate = latest.Rate is { } known ? Figures.Rate(Math.Round(known, 1)) : null;
-        return string.Join(" · ", new[] { Figures.Count(group.Runs.Count, "run"), rate, latest.Target }.OfType<string>());
+        var typical = group.Runs.Find(run => run.Flaw is null)?.Summary ?? latest;
+        var plan = latest.Fingerprint is { Length: > 4 } hash ? $"plan {hash[..4]}" : null;
+        var rate = typical.Rate is { } known ? Figures.Rate(Math.Round(known, 1)) : null;
+        return string.Join(" · ", new[] { Figures.Count(group.Runs.Count, "run"), plan, rate, latest.Target }.OfType<string>());
     }
 }

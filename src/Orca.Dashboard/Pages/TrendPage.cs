@@ -107,6 +107,11 @@ internal sealed class TrendPage(Visit visit, TestHistory history)
             page.Add($"<br><span class=\"is-bad\">■</span> The threshold failed. The dotted line is its limit.");
         }
 
+        if (charts.Exists(chart => chart is { Limits: null, Failed: [_, ..] }))
+        {
+            page.Add($"<br><span class=\"is-bad\">■</span> In a chart without a limit: more than 1% failed.");
+        }
+
         if (history.Runs.Select(run => run.Flaw).OfType<string>().Distinct().ToList() is [_, ..] flaws)
         {
             page.Add($"<br><span class=\"is-warn\">○</span> The run isn't joined with the others: {string.Join("; ", flaws)}.");

@@ -6,6 +6,7 @@ using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.Results.Comparing;
+using Orca.Results.Trends;
 using Orca.Runs;
 
 namespace Orca.Hosting.Series;
@@ -96,7 +97,7 @@ internal sealed class ServiceLauncher(
     {
         CapacitySeries when CountsWork =>
             new($"A search for the highest rate can't count work here. {WhyNoTimes}") { Advice = "Leave out --count-work." },
-        null or ComparisonSeries when !_options.Once => CountLimits.Check(plan, _options.CountWork),
+        null or ComparisonSeries when !_options.Once => CountLimits.Check(plan, _options.CountWork, hasHook: CountsWork),
         _ => null,
     };
 
@@ -120,7 +121,7 @@ internal sealed class ServiceLauncher(
         Task<LoadTestResult> RunSideAsync(Turn turn, string folder)
         {
             // A database that nothing resets still has the unique rows of earlier runs.
-            var plan = _settings.Prepare is null ? turn.Rows.AddTo(prepared.Plan) : prepared.Plan;
+            var plan = (_settings.Prepare is null ? turn.Rows : FeedPositions.Start).AddTo(prepared.Plan);
             var side = prepared with { Plan = plan with { Seed = plan.Seed ^ (turn.Round - 1) } };
             var build = turn.IsBaseline ? builds.Baseline : builds.Candidate;
             return launcher.GuardAsync(whole, () => WithServiceAsync(build, environment, side, async (ready, service) =>
@@ -166,7 +167,9 @@ internal sealed class ServiceLauncher(
                 return new(ExitCode.BadInput, null, problems);
             }
 
+            var tags = prepared.Plan.Tags.SetItem(RunSummary.ServiceTag, CountsWork ? $"{build.Title} (counting)" : build.Title);
             var plan = prepared.Plan with { Target = Retarget(prepared.Plan.Target, address) };
+            plan = tags.Count <= PlanLimits.MaxTags ? plan with { Tags = tags } : plan;
             prepared = prepared with { Plan = plan, FindServiceExit = service.FindExit };
             result = await (tests?.AroundAsync(prepared, LoadAsync, whole.Stopping) ?? LoadAsync(prepared)).ConfigureAwait(false);
             await service.AwaitPendingExitAsync().ConfigureAwait(false);

@@ -139,6 +139,17 @@ public sealed class ServiceRunTests : IDisposable
     }
 
     [Fact]
+    public async Task Run_CountingWork_LimitsAnEndpointsBytesAndRows()
+    {
+        string[] limits = ["--threshold", "requests/'GET /variable/A' target.allocated < 1B", "--threshold", "target.rows == 0"];
+
+        var run = await RunAsync("GET /variable/A", ["-n", "20", "--count-work", .. limits]);
+
+        AssertExitCode(ExitCode.Failed, run);
+        Assert.Matches(@"GET /variable/A allocated [\d.]+ kB for each request", run.Output);
+    }
+
+    [Fact]
     public async Task Service_InCode_IsSetUpAndTornDownForEachStart()
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
