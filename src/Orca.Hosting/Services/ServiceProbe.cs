@@ -9,6 +9,8 @@ namespace Orca.Hosting.Services;
 /// <remarks>It only contacts ports of this machine that the service has opened, so it never takes another instance for it.</remarks>
 internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock) : IDisposable
 {
+    private const string NoPort = "it listens on no port";
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     // A service may open a port for metrics before its main one.
@@ -31,7 +33,7 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
     public int Port { get; } = FindFreePort();
 
     /// <summary>Gets why the service isn't ready yet, as part of a sentence.</summary>
-    public string State { get; private set; } = "it listens on no port";
+    public string State { get; private set; } = NoPort;
 
     /// <summary>Waits until the service responds, and returns its address. Returns null if it exits first.</summary>
     public async Task<Outcome<Uri>?> WaitAsync(GuardedProcess service, CancellationToken ct)
@@ -41,7 +43,7 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
             var listeners = await FindListenersAsync(service, ct).ConfigureAwait(false);
             foreach (var port in listeners.GroupBy(listener => listener.Port).OrderBy(port => port.Key != Port).ThenBy(port => port.Key))
             {
-                State = $"port {port.Key} doesn't respond to HTTP";
+                State = State == NoPort ? $"port {port.Key} hasn't responded to HTTP" : State;
                 var host = ChooseHost([.. port.Select(listener => listener.Address)]);
                 using var response = await SendAsync(new UriBuilder("http", host, port.Key).Uri, ct).ConfigureAwait(false)
                     ?? await SendAsync(new UriBuilder("https", host, port.Key).Uri, ct).ConfigureAwait(false);
