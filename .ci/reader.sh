@@ -88,7 +88,8 @@ follow() {
       echo "$line" >"$file"
     elif [[ -n "$language" && -n "$file" ]]; then
       echo "$line" >>"$file"
-    elif [[ "$language" == text && "$line" =~ PASSED|FAILED|ABORTED|SLOWER|FASTER|LEAKS|"MORE WORK"|"never ran "[0-9]+|Cause:|"/s, but not" ]]; then
+    elif [[ "$language" == text &&
+      "$line" =~ PASSED|FAILED|ABORTED|SLOWER|FASTER|LEAKS|"MORE WORK"|"never ran "[0-9]+|Cause:|"/s, but not" ]]; then
       grep -q "${BASH_REMATCH[0]}" "$work/output" || fail "$1 shows another verdict: $line"
     fi
   done <<<"$lines"

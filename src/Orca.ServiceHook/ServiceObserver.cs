@@ -55,12 +55,12 @@ internal sealed class ServiceObserver(HookEvents events) : IObserver<DiagnosticL
         switch (name)
         {
             case $"{Request}.Start":
-                RequestBytes.Begin();
+                RequestBytes.Begin(events);
                 break;
-            case $"{Request}.Stop" when RequestBytes.End() is { } bytes:
-                events.Request(activity.TraceId.ToHexString(), bytes);
+            case $"{Request}.Stop":
+                RequestBytes.End(activity.TraceId.ToHexString());
                 break;
-            case not $"{Request}.Stop":
+            default:
                 var before = GC.GetAllocatedBytesForCurrentThread();
                 ObserveCommand(name, data);
                 RequestBytes.LeaveOut(GC.GetAllocatedBytesForCurrentThread() - before);

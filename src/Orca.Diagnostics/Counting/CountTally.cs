@@ -75,7 +75,7 @@ internal sealed class CountTally(TimeSpan warmUp, bool hasHook = false) : ITrace
     }
 
     /// <summary>Takes back the exceptions of clicks that have no method of the application, which is known only at the end.</summary>
-    /// <remarks>Blazor throws some as a circuit closes. A busy service does that so late that they would count for the last click.</remarks>
+    /// <remarks>Blazor throws some as a circuit closes. A busy service does that so late that they count for the last click.</remarks>
     public void KeepOwnExceptionsOfClicks(Func<TargetSpan, bool> isOwn)
     {
         foreach (var (step, thrown) in _throwingClicks)

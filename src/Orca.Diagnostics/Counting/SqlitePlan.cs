@@ -11,11 +11,8 @@ internal static partial class SqlitePlan
     /// <param name="sql">The masked query. The plan names its aliases, also those of subqueries, which are left out.</param>
     public static TableRead[] Read(string plan, string sql)
     {
-        var tables = Source().Matches(sql).ToLookup(
-            source => (source.Groups["alias"].Success ? source.Groups["alias"] : source.Groups["table"]).Value.Trim('"'),
-            source => source.Groups["table"].Value.Trim('"'));
-        var hasOrderedLimit = sql.Contains(" LIMIT ", StringComparison.OrdinalIgnoreCase)
-            && sql.Contains(" ORDER BY ", StringComparison.OrdinalIgnoreCase);
+        var sources = Source().Matches(sql)
+            .ToLookup(source => (source.Groups["alias"].Success ? source.Groups["alias"] : source.Groups["table"]).Value.Trim('"'));
         var lines = plan.Split('\n');
         HashSet<string> loops = [];
         List<TableRead> reads = [];
@@ -24,7 +21,7 @@ internal static partial class SqlitePlan
             var parent = step.Groups["parent"].Value;
             var isOuterLoop = loops.Add(parent);
             var isSorted = lines.Contains($"{parent} USE TEMP B-TREE FOR ORDER BY");
-            if (tables[step.Groups["name"].Value].FirstOrDefault() is not { } table)
+            if (sources[step.Groups["name"].Value].FirstOrDefault() is not { } source)
             {
                 continue;
             }
@@ -35,14 +32,31 @@ internal static partial class SqlitePlan
                 _ when step.Groups["automatic"].Success => TableAccess.FullScan,
                 "SEARCH" when !step.Value.Contains(" USING ") && !ExtremeId().IsMatch(sql) => TableAccess.FullScan,
                 "SEARCH" => TableAccess.Search,
-                _ when hasOrderedLimit && isOuterLoop && !isSorted => TableAccess.OrderedScan,
+                _ when isOuterLoop && !isSorted && HasOrderedLimit(sql.AsSpan(source.Index)) => TableAccess.OrderedScan,
                 _ => TableAccess.FullScan,
             };
             var index = step.Groups["index"] is { Success: true } named ? TargetText.Clean(named.Value) : null;
-            reads.Add(new(TargetText.Clean(table), access, index));
+            reads.Add(new(TargetText.Clean(source.Groups["table"].Value.Trim('"')), access, index));
         }
 
         return [.. reads];
+    }
+
+    // Only the clauses of a table's own SELECT count, and not those of a query inside or around it.
+    private static bool HasOrderedLimit(ReadOnlySpan<char> rest)
+    {
+        var isOrdered = false;
+        for (var depth = 0; depth >= 0 && !rest.IsEmpty; rest = rest[1..])
+        {
+            depth += rest[0] switch { '(' => 1, ')' => -1, _ => 0 };
+            isOrdered |= depth == 0 && rest.StartsWith(" ORDER BY ", StringComparison.OrdinalIgnoreCase);
+            if (depth == 0 && rest.StartsWith(" LIMIT ", StringComparison.OrdinalIgnoreCase))
+            {
+                return isOrdered;
+            }
+        }
+
+        return false;
     }
 
     // The plan looks the same if that column is the table's key, which Orca guesses by its name.

@@ -295,7 +295,8 @@ internal sealed class ProcessWatch
     }
 
     private Task CompleteCountsAsync(CancellationToken ct) => _counts is { HasTraces: true } && _isReadWhole
-        ? ReadOnceAsync(Providers.Methods(), "methods", stream => _counts.Complete(MethodTable.Read(stream, ProcessFiles.Find(_process))), ct)
+        ? ReadOnceAsync(
+            Providers.Methods(), "methods", stream => _counts.Complete(MethodTable.Read(stream, ProcessFiles.Find(_process))), ct)
         : Task.CompletedTask;
 
     private Task CollectAsync(CancellationToken ct) => ReadOnceAsync(Providers.Collection(), "heap", _heap.ReadEnd, ct);

@@ -41,7 +41,8 @@ internal sealed class Bounds(DateTimeOffset start, DateTimeOffset end)
     private static bool Holds(CountedInstance counted) => All(counted.Sites, site => !site.Numbers.IsDefault)
         && Array.TrueForAll(counted.Statements ?? [], statement => statement is { Text.Length: <= TargetText.MaxInput, Plan: null })
         && All(counted.Allocations, allocation => IsAmount(allocation.Bytes))
-        && All(counted.Gaps, gap => Enum.IsDefined(gap.Kind ?? default)) && counted is { OptimizedMethods: not < 0, BackgroundQueries: not < 0 };
+        && All(counted.Gaps, gap => Enum.IsDefined(gap.Kind ?? default))
+        && counted is { OptimizedMethods: not < 0, BackgroundQueries: not < 0 };
 
     private bool Holds(Sample sample) =>
         sample.Length > 0 && IsPeriod(sample.From, sample.To) && IsAmount(sample.Mean) && IsAmount(sample.Max);

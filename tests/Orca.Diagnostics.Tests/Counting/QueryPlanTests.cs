@@ -20,6 +20,7 @@ public sealed class QueryPlanTests
     [InlineData("0 SEARCH t USING INTEGER PRIMARY KEY (rowid=?) LEFT-JOIN", "Tags", TableAccess.Search, null)]
     [InlineData("0 SEARCH t USING AUTOMATIC COVERING INDEX (a=?)", "Tags", TableAccess.FullScan, null)]
     [InlineData("0 SEARCH t", "Tags", TableAccess.FullScan, null)]
+    [InlineData("0 SCAN t USING INDEX IX_D", "Tags", TableAccess.FullScan, "IX_D")]
     [InlineData("0 SCAN s\n0 SCAN t LEFT-JOIN", "Tags", TableAccess.FullScan, null)]
     [InlineData("2 SCAN o USING INDEX IX_C\n0 USE TEMP B-TREE FOR ORDER BY", "Order Lines", TableAccess.OrderedScan, "IX_C")]
     [InlineData("2 SCAN o\n2 USE TEMP B-TREE FOR ORDER BY", "Order Lines", TableAccess.FullScan, null)]

@@ -59,7 +59,7 @@ against() {
 check_against() {
   visit "${everything[@]}"
   more=report against bytes 1
-  shows 'The service allocated .* for each request\. .* [0-9.]+ kB of the rise in Chores\.Pad \(Chores\.cs:[0-9]+\), such as Byte\[\]'
+  shows 'The service allocated .* for each request\. .* [0-9.]+ kB of the rise, such as Byte\[\], in Chores\.Pad \(Chores\.cs:[0-9]+\)'
 }
 
 keep_busy() { for _ in 1 2 3 4; do nice -n "${BUSY_NICENESS:-0}" bash -c 'while :; do :; done' & done; }

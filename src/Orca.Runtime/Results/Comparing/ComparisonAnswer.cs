@@ -62,7 +62,8 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
             var rows = ListRows().Where(named => comparison.Work is null || named.Row.Finding > Finding.CannotTell)
                 .OrderByDescending(named => named.Row.Finding).Select(named => (named.Name, named.Row.Decisive));
             var table = CreateTable("Findings", rows);
-            var work = (comparison.Work ?? []).Where(IsWorthShowing).Select(ToRow);
+            var work = (comparison.Work ?? []).Where(IsWorthShowing)
+                .OrderBy(row => row is { Finding: Finding.SameWork, IsUnproven: false } && !HasGrown(row)).Select(ToRow);
             return table with { Rows = [.. table.Rows, .. work] };
         }
     }
@@ -151,6 +152,8 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     private static string WordOf(ComparedWork row) => row switch
     {
         { IsUnproven: true } => UnprovenRise,
+        { Finding: Finding.SameWork, Kind: Plans.WorkKind.Scans } => "no lost index",
+        { Finding: Finding.SameWork } when CountKind.Basic.Contains(row.Kind) && row.Candidate < 0.9 * row.Baseline => "unproven fall",
         { Finding: Finding.SameWork } => CountKind.Costs.Contains(row.Kind) ? WithinBounds : "same",
         { Finding: Finding.NotJudged } => "not judged",
         _ => Word(row.Finding),

@@ -57,7 +57,6 @@ internal static class CountComparison
         .. work.Notes,
         .. runs.Candidate[^1].Work!.Notes ?? [],
         .. CountNotes.ListEmptyQueries(runs.Candidate[^1].Work!.Endpoints),
-        CountWording.ListLeftOut(work.LeftOut),
         CountWording.NoteOtherPlan(runs),
     ];
 
@@ -70,6 +69,7 @@ internal static class CountComparison
     private static string?[] ListWarnings(CountJudge work, Sides<RunReport> runs) =>
     [
         .. CountNotes.ListWarnings(work, runs),
+        CountWording.ListLeftOut(work.LeftOut),
         CountWording.NoteBackground(runs),
         CountText.NameUncounted([.. runs.All.SelectMany(run => run.Work!.Uncounted ?? []).Distinct()]),
     ];

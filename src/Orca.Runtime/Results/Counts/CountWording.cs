@@ -105,7 +105,7 @@ internal static partial class CountWording
 
     public static string? NoteOtherPlan(Sides<RunReport> runs) =>
         PlanFingerprint.FindDifference(runs.Baseline[0].Plan, runs.Candidate[0].Plan) is { } setting
-            ? $"The plans differ, which can change the work: {setting}."
+            ? $"The test plans differ, which can change the work: {setting}."
             : null;
 
     private static List<Rise> ListRises(WorkKind kind, Sides<ImmutableArray<WorkItem>> runs)
@@ -130,8 +130,8 @@ internal static partial class CountWording
     private static string At(WorkItem item) => CountText.Place(item) is { } method ? $", in {method}" : "";
 
     private static string? NameAllocator(List<Rise> rises) => rises.MaxBy(rise => rise.Item.Method is not null) is { } most
-        ? $"Samples put about {Figures.Size(most.After - most.Before)} of the rise "
-            + $"{(CountText.Place(most.Item) is { } place ? $"in {place}" : "in libraries")}, such as {most.Item.Name}."
+        ? $"Samples put about {Figures.Size(most.After - most.Before)} of the rise, such as {most.Item.Name}, "
+            + $"{(CountText.Place(most.Item) is { } place ? $"in {place}" : "in libraries")}."
         : null;
 
     private static string Word(WorkKind kind, Rise rise)

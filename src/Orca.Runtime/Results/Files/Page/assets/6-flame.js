@@ -82,7 +82,8 @@ class FlameGraph {
     const sums = FLAME_KINDS.map((_, kind) => this.root.times[kind]);
     /** @type {HTMLElement[]} */
     const kinds = [-1, 0, 1, 2].filter(kind => kind < 0 || sums[kind] > 0).map(kind => flameElement('button', {
-      type: 'button', 'aria-pressed': String(kind === this.kind), class: kind < 0 || this.data.baseline ? '' : `code is-${FLAME_KINDS[kind]}`,
+      type: 'button', 'aria-pressed': String(kind === this.kind),
+      class: kind < 0 || this.data.baseline ? '' : `code is-${FLAME_KINDS[kind]}`,
       onclick: (/** @type {Event} */ { currentTarget }) => {
         kinds.forEach(button => button.setAttribute('aria-pressed', String(button === currentTarget)));
         this.kind = kind;
