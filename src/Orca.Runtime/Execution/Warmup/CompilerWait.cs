@@ -10,8 +10,8 @@ internal static class CompilerWait
     // What fills one processor while the code isn't optimized.
     private const double UsersOfProcessor = 16, ArrivalsOfProcessor = 10_000;
 
-    // Measured at this rate on one processor: after a wait of only 1 s, p99 of the first second is 4.2 ms instead of 1.7 ms.
-    private const double FewestArrivals = 1_000;
+    // Without a wait on one processor, p99 of the first second is 1.3 ms at the first rate, and 3.8 ms at the second.
+    private const double FewestArrivals = 1_000, FewestArrivalsToWait = 2_000;
     private static readonly TimeSpan ShortestStage = TimeSpan.FromSeconds(5);
     private static readonly string[] Pauses =
         [nameof(VirtualUser.ThinkAsync), nameof(VirtualUser.PaceAsync), nameof(VirtualUser.ListenAsync)];
@@ -29,14 +29,14 @@ internal static class CompilerWait
             return false;
         }
 
-        var needed = plan.Scenarios.Index().Where(each => each.Item.Load[0].Duration >= ShortestStage).Sum(each => each.Item.Load[0] switch
-        {
-            RateStage rate when (double)rate.From >= FewestArrivals => (double)rate.From / ArrivalsOfProcessor,
-            UsersStage users when users.From >= UsersOfProcessor && each.Item.Pace == TimeSpan.Zero && !pauses(each.Index) =>
-                users.From / UsersOfProcessor,
-            _ => 0,
-        });
-        return OfBusiestDrone(needed, plan) > processors - 1;
+        var lasting = plan.Scenarios.Index().Where(each => each.Item.Load[0].Duration >= ShortestStage).ToList();
+        var arrivals = OfBusiestDrone(lasting.Sum(each => each.Item.Load[0] is RateStage rate ? (double)rate.From : 0), plan);
+        var users = OfBusiestDrone(lasting.Sum(each => CountBusyUsers(each.Item, each.Index)), plan);
+        var isHeavy = arrivals >= FewestArrivalsToWait || users >= UsersOfProcessor;
+        return isHeavy && (arrivals / ArrivalsOfProcessor) + (users / UsersOfProcessor) > processors - 1;
+
+        double CountBusyUsers(Scenario scenario, int index) =>
+            scenario.Load[0] is UsersStage stage && scenario.Pace == TimeSpan.Zero && !pauses(index) ? stage.From : 0;
     }
 
     /// <summary>Returns whether a drone's share of the rates stays too low to need optimized code, in every stage.</summary>

@@ -19,8 +19,8 @@ public sealed class CompilerWaitTests
         Assert.Equal(pays, CompilerWait.Pays(PlanOf(FakeRun.Closed("browse", users, 10)), _ => false, processors));
 
     [Theory]
-    [InlineData(999, 1, false)]
-    [InlineData(1_000, 1, true)]
+    [InlineData(1_999, 1, false)]
+    [InlineData(2_000, 1, true)]
     [InlineData(10_000, 2, false)]
     [InlineData(35_000, 4, true)]
     public void Pays_Arrivals_OnlyIfNoProcessorIsFree(int rate, int processors, bool pays) =>
@@ -40,6 +40,13 @@ public sealed class CompilerWaitTests
         Assert.False(CompilerWait.Pays(PlanOf(FakeRun.Closed("browse", 64, 4)), _ => false, processors: 1));
         Assert.False(CompilerWait.Pays(PlanOf(Busy) with { Quorum = Quorum.Exactly(4) }, _ => false, processors: 2));
     }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(20, false)]
+    public void Pays_DronesWithOneProcessor_DependsOnTheirShare(int drones, bool pays) => Assert.All(
+        [Busy, FakeRun.Open("pay", 5_000, 10)],
+        load => Assert.Equal(pays, CompilerWait.Pays(PlanOf(load) with { Quorum = Quorum.Exactly(drones) }, _ => false, processors: 1)));
 
     [Theory]
     [InlineData(50, 50, 1, true)]
