@@ -45,6 +45,7 @@ public sealed class AccountsTests : IDisposable
     [InlineData("admin", "password")]
     [InlineData("user1", "password")]
     [InlineData("user", "pass")]
+    [InlineData("user", "password")]
     public void Read_FirstAccountResemblesAHeader_KeepsIt(string user, string password) =>
         Assert.Equal(new(user, password), Workshop.Good(Read($"{user},{password}\nbob,other", "user,password")).Of(0));
 
