@@ -145,7 +145,8 @@ internal sealed class CountJudge
 
         if (HasHook && PlanChanges.Compare(Compared[^1]) is { } scans)
         {
-            _rows.Add(_acceptance.Apply(scans, endpoint, step: null));
+            scans = _acceptance.Apply(scans, endpoint, step: null);
+            _rows.Add(scans.AcceptedBy is null ? scans : scans with { Text = $"{scans.Text} '{scans.AcceptedBy}' accepts that." });
         }
 
         for (var index = first; index < _rows.Count; index++)
@@ -219,7 +220,7 @@ internal sealed class CountJudge
         Add(row with { Finding = change }, works.Select(work => work.Allocations), endpoint: null);
         if (!isJudged)
         {
-            _rows[^1] = _rows[^1] with { Finding = Finding.NotJudged };
+            _rows[^1] = _rows[^1] with { Finding = Finding.NotJudged, ToAccept = null };
             var list = change == Finding.MoreWork ? Warnings : Notes;
             list.AddRange(change == Finding.SameWork ? [] : [$"{_rows[^1].Text} {CountWording.WhyBytesAreNotJudged(inTurn)}"]);
         }

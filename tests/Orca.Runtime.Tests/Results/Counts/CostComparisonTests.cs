@@ -127,6 +127,7 @@ public sealed class CostComparisonTests
             [Run(Orders(1) with { Endpoints = [Usual] })], [Run(Orders(1) with { Endpoints = [changed], Allocated = 110_000 })]);
 
         Assert.Equal(0, comparison.ExitCode);
+        Assert.All(comparison.Work!.Value, row => Assert.Null(row.ToAccept));
         Assert.Equal("same counts", new ComparisonAnswer(comparison).Label);
         Assert.Matches("SQL of GET /orders has changed.* from 6 kB to 459 kB.* allocated 110 kB instead of 66.5 kB", comparison.Sentence);
     }
