@@ -32,9 +32,11 @@ check_changes() {
   compare accepted 0 main meant
   expect "what accepts it" "$(compared '.work[0].acceptedBy')" "$limit"
 
-  # Between stored runs, bytes are only a note.
+  # Between stored runs, bytes are only a warning. The cache's random misses could be an unproven rise.
+  visit orders quote parse report
+  more=nothing fresh steady
   more=report fresh branch-report
-  compare bytes-stored 0 main branch-report
+  compare bytes-stored 0 steady branch-report
   shows "The service allocated .* That isn't judged.* SAME COUNTS"
 
   open sqlite

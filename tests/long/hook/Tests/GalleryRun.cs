@@ -24,7 +24,7 @@ internal sealed record GalleryRun(string Name, string Driver, string Paths)
     /// <summary>Gets what the service has noted: the path, the bytes, and the response of each request.</summary>
     public string[][] Witness => [.. File.ReadLines($"{Scratch}.tsv").Select(line => line.Split('\t'))];
 
-    private string Scratch => Path.GetFullPath(Name);
+    private string Scratch => Path.Combine(Variable("SCRATCH"), Name);
 
     private string Database => Driver switch
     {
