@@ -41,11 +41,14 @@ public sealed class AccountsTests : IDisposable
         Assert.DoesNotContain("S3cret", problem);
     }
 
+    [Fact]
+    public void Read_OnlyRowIsUserAndPassword_IsAnAccount() =>
+        Assert.Equal(new("user", "password"), Workshop.Good(Read("user,password", "user,password")).Of(0));
+
     [Theory]
     [InlineData("admin", "password")]
     [InlineData("user1", "password")]
     [InlineData("user", "pass")]
-    [InlineData("user", "password")]
     public void Read_FirstAccountResemblesAHeader_KeepsIt(string user, string password) =>
         Assert.Equal(new(user, password), Workshop.Good(Read($"{user},{password}\nbob,other", "user,password")).Of(0));
 
