@@ -47,9 +47,7 @@ internal sealed class Accounts(IReadOnlyList<Account> all)
         {
             var data = DataFolder.Open(folder, file);
             var rows = ReadRows(columns is null ? data : data.WithColumns(columns.Split(',')));
-
-            // By itself, 'user,password' is the default account of many test systems.
-            if (columns is not null && rows is not ([] or [(_, { Name: "user" })]) && IsHeader(rows[0].Account))
+            if (columns is not null && rows.Count > 0 && IsHeader(rows[0].Account))
             {
                 rows.RemoveAt(0);
             }

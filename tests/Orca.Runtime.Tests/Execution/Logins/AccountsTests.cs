@@ -41,10 +41,6 @@ public sealed class AccountsTests : IDisposable
         Assert.DoesNotContain("S3cret", problem);
     }
 
-    [Fact]
-    public void Read_OnlyRowIsUserAndPassword_IsAnAccount() =>
-        Assert.Equal(new("user", "password"), Workshop.Good(Read("user,password", "user,password")).Of(0));
-
     [Theory]
     [InlineData("admin", "password")]
     [InlineData("user1", "password")]
