@@ -192,7 +192,8 @@ public sealed class HistoryTests : HostedDashboard
     {
         foreach (var (i, port) in ((int[])[5000, 5001, 5000, 5001, 5001]).Index())
         {
-            Write($"{i}", RunReportJson.Write(Sample with { Plan = JsonElement.Parse($$"""{ "target": "http://shop:{{port}}/" }""") }));
+            var plan = JsonElement.Parse($$"""{ "target": "http://shop:{{port}}/" }""");
+            Write($"{i}", RunReportJson.Write(Sample with { RunId = $"{i}", Plan = plan }));
         }
 
         var trends = Regex.Matches(await Client.GetStringAsync("./", Ct), @">(\d) runs · [^<]*shop:(\d+)<");
