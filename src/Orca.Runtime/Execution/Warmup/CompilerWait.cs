@@ -10,7 +10,7 @@ internal static class CompilerWait
     // What fills one processor while the code isn't optimized.
     private const double UsersOfProcessor = 16, ArrivalsOfProcessor = 10_000;
 
-    // Without a wait on one processor, p99 of the first second is 1.3 ms at the first rate, and 3.8 ms at the second.
+    // Below the second rate, one processor has time for the compiler beside the load.
     private const double FewestArrivals = 1_000, FewestArrivalsToWait = 2_000;
     private static readonly TimeSpan ShortestStage = TimeSpan.FromSeconds(5);
     private static readonly string[] Pauses =
