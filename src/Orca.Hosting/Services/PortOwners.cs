@@ -37,7 +37,9 @@ internal static partial class PortOwners
 
         return await AskLsofAsync(port, Accepts, clock, ct).ConfigureAwait(false);
 
-        bool Accepts(IPEndPoint listener) => listener.Port == port && (IsAny(listener.Address) || addresses.Contains(listener.Address));
+        // The tables differ in whether an IPv6 address has its scope.
+        bool Accepts(IPEndPoint listener) => listener.Port == port
+            && (IsAny(listener.Address) || addresses.Any(one => one.GetAddressBytes().SequenceEqual(listener.Address.GetAddressBytes())));
     }
 
     public static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
