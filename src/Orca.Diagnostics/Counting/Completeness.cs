@@ -51,8 +51,8 @@ internal sealed class Completeness(CountTally tally, CountEvidence evidence)
         _ => Sees(kind) && steps.Any(step => step[kind].Requests > 0),
     };
 
-    /// <summary>Lists why counts of all endpoints are incomplete.</summary>
-    public List<WorkGap> ListGaps() =>
+    /// <summary>Gets why counts of all endpoints are incomplete.</summary>
+    public List<WorkGap> Gaps => field ??=
         [.. FindLosses().Take(1).Select(text => new WorkGap(text)), .. UnknownKinds, .. Instances.SelectMany(instance => instance.Gaps)];
 
     public IEnumerable<string> ListUncountedStores() =>
@@ -76,7 +76,7 @@ internal sealed class Completeness(CountTally tally, CountEvidence evidence)
 
     private bool SeesAllCommands(StepTally[] steps) =>
         steps.Any(step => step.Commands.Requests > 0) && !steps.Any(step => step.HasOtherQueries)
-        && (UsesDatabase == false || !ListGaps().Exists(gap => gap.Kind == WorkKind.Queries));
+        && (UsesDatabase == false || !Gaps.Exists(gap => gap.Kind == WorkKind.Queries));
 
     // Only the scans of queries count.
     private bool HasPlan(ItemKey command) =>

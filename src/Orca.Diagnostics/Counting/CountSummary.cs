@@ -44,7 +44,7 @@ internal sealed class CountSummary
                where pair.Key.Name != EndpointTable.Assets || pair.Value.Counted > 0
                select Describe(pair.Key.Scenario, pair.Key.Name, pair.Key.IsClick, pair.Value),
         ];
-        var gaps = _completeness.ListGaps();
+        var gaps = _completeness.Gaps;
         var (bytes, why) = AllocatedBytes.Find(services, _load);
         var isKnown = why is null && !gaps.Exists(gap => gap.Kind == WorkKind.Allocated) && endpoints.Exists(one => one.Counted > 0);
         double? each = isKnown ? Math.Round(bytes / endpoints.Sum(endpoint => endpoint.Requests)) : null;

@@ -127,7 +127,7 @@ internal static partial class CountWording
         _ => item.Name,
     };
 
-    private static string At(WorkItem item) => CountText.Place(item) is { } method ? $", in {method}" : "";
+    public static string At(WorkItem item) => CountText.Place(item) is { } method ? $", in {method}" : "";
 
     private static string? NameAllocator(List<Rise> rises) => rises.MaxBy(rise => rise.Item.Method is not null) is { } most
         ? $"Samples put about {Figures.Size(most.After - most.Before)} of the rise, such as {most.Item.Name}, "

@@ -21,11 +21,10 @@ internal static class PlanChanges
         var row = new ComparedWork(WorkKind.Scans, endpoint.Name, before.Sum(plan => plan.Scans), after.Sum(plan => plan.Scans));
         if (row.Candidate > row.Baseline && FindLoss(before, after) is { } loss)
         {
-            var place = CountText.Place(loss.Query) is { } method ? $", in {method}" : "";
             return row with
             {
                 Finding = Finding.MoreWork,
-                Text = $"{row.Name} now scans {loss.Table}{place}. It used {loss.Index}.",
+                Text = $"{row.Name} now scans {loss.Table}{CountWording.At(loss.Query)}. It used {loss.Index}.",
                 Cause = new(loss.Table, 0) { Method = loss.Query.Method },
             };
         }
