@@ -43,10 +43,10 @@ internal static class HttpOptions
     public static readonly CommandOption TokenUrl = new(
         "--token-url",
         "url",
-        "Its token endpoint. Default: the one in its discovery document.",
+        "The identity provider's token endpoint. Default: the one in its discovery document.",
         (options, text) => options.Set["http.auth.tokenUrl"] = Quote(text));
 
-    public static readonly CommandOption Client = new("--client", "id[:secret]", "The client that asks for tokens.", SetClient)
+    public static readonly CommandOption Client = new("--client", "id[:secret]", "The OAuth client that requests tokens.", SetClient)
     {
         IsPrivate = true,
     };
@@ -62,7 +62,7 @@ internal static class HttpOptions
     public static readonly CommandOption Resolve = new(
         "--resolve",
         "entry",
-        "Use these addresses for a name, as in shop.example:443:10.0.0.1,10.0.0.2. Can be repeated.",
+        "Override DNS for a host and port, as in shop.example:443:10.0.0.1,10.0.0.2. Can be repeated.",
         (options, text) => options.Set["http.resolve"] = options.Set.TryGetValue("http.resolve", out var last) ? $"{last} {text}" : text)
     {
         Check = text => ResolvedHost.Parse(text) is null ? $"isn't valid. {ResolvedHost.Advice}" : null,

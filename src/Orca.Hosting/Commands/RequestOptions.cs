@@ -27,7 +27,7 @@ internal static class RequestOptions
     public static readonly CommandOption RenewLogin = new(
         "--renew-login",
         null,
-        "Repeats the request of --login that gave the token, before that expires.",
+        "Repeats the request of --login that returned the token, before the token expires.",
         (options, _) => options.Set["http.renewLogin"] = "true");
 
     public static readonly CommandOption Data = new(

@@ -105,7 +105,7 @@ internal static class RunOptions
     public static readonly CommandOption CountWork = new(
         "--count-work",
         null,
-        "Count the service's queries, calls, exceptions, and bytes for each request. Orca finds the service as for --diagnose.",
+        "Count the service's queries, calls, exceptions, and allocations per request. Orca finds the service as for --diagnose.",
         (options, _) => options.CountWork = true);
 
     public static readonly CommandOption DiagnoseProcess = new(

@@ -17,7 +17,7 @@ internal static class SeriesOptions
     public const string Leaks = "leaks";
 
     public const string LeaksDescription = "Looks for a memory leak in the .NET service under test. It forces garbage collections there, "
-        + "and pauses a suspect for two snapshots of its heap.";
+        + "and pauses the service for two heap snapshots if it suspects a leak.";
 
     public static readonly CommandOption Against = new(
         "--against",
@@ -37,20 +37,24 @@ internal static class SeriesOptions
         Check = text => Change(new(), text) is null ? "isn't a difference. Write a share such as 5%, or a time such as 2ms." : null,
     };
 
-    public static readonly CommandOption Until = new("--until", "conditions", "What must hold, such as \"p99 < 200ms, errors < 0.1%\". Default: the plan's thresholds. If none limits latency, also p99 < 1s without think time.");
+    public static readonly CommandOption Until = new(
+        "--until",
+        "conditions",
+        "The thresholds that a rate must meet, such as \"p99 < 200ms, errors < 0.1%\". Default: the plan's thresholds. "
+            + "If none limits latency, also p99 < 1s without think time.");
     public static readonly CommandOption Scenario = new("--scenario", "name", "The scenario to run, if the plan has several.");
     public static readonly CommandOption From = new("--from", "rate", "The first rate. Default: 10/s.") { Check = RunOptions.Rate.Check };
     public static readonly CommandOption Max = new("--max", "rate", "The rate that the search never exceeds. Default: 10,000/s.") { Check = RunOptions.Rate.Check };
     public static readonly CommandOption For = new("--for", "time", "How long each rate is measured. Orca confirms the result in a run that is 12 times as long. Default: 5s.") { Check = RunOptions.For.Check };
 
     public static readonly CommandOption Iterations =
-        new("--iterations -n", "n", "The iterations of each scenario in a round. Default: as many as send 500 requests, or take 10 s.")
+        new("--iterations -n", "n", "The iterations of each scenario in a round. Default: enough to send 500 requests, or to run for 10 s.")
         {
             Check = RunOptions.Iterations.Check,
         };
 
     public static readonly CommandOption Users =
-        new("--users", "n", "The users that share them. Default: the scenario's own, or 4 in place of a rate.")
+        new("--users", "n", "How many virtual users share the iterations. Default: the scenario's users, or 4 if it has a rate.")
         {
             Check = RunOptions.Users.Check,
         };

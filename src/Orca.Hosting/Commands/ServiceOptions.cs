@@ -6,7 +6,7 @@ namespace Orca.Hosting.Commands;
 internal static class ServiceOptions
 {
     public static readonly CommandOption Service = new(
-        "--service", "path", "Build and start this service, test it, and end it: a project, its folder, a C# file, or a built program.")
+        "--service", "path", "Build and start this service, test it, and stop it: a project, its folder, a C# file, or a built program.")
     {
         Check = CheckPath,
     };
