@@ -114,7 +114,7 @@ internal sealed class TrendPage(Visit visit, TestHistory history)
 
         if (history.Runs.Select(run => run.Flaw).OfType<string>().Distinct().ToList() is [_, ..] flaws)
         {
-            page.Add($"<br><span class=\"is-warn\">○</span> The run isn't joined with the others: {string.Join("; ", flaws)}.");
+            page.Add($"<br><span class=\"is-warn\">○</span> The run is left out of the trend line: {string.Join("; ", flaws)}.");
         }
 
         if (charts.Exists(chart => chart.Uncertain.Length > 0))

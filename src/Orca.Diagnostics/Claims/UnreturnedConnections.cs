@@ -68,7 +68,7 @@ internal sealed record UnreturnedConnections(double Used, double InProgress, str
             .OrderBy(same => same.SelectMany(request => request.Steps).Any(step => step.Place.Kind == StepKind.Connection)).ToList();
         var more = users.Count > MostNamed ? $"; and {users.Count - MostNamed} more" : "";
         var names = string.Join("; ", users.Take(MostNamed).Select(same => Name(same.Key)));
-        return users is [] ? null : $"These got connections before: {names}{more}.";
+        return users is [] ? null : $"These endpoints acquired connections earlier: {names}{more}.";
 
         string Name(string endpoint)
         {

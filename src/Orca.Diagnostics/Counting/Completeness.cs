@@ -64,7 +64,7 @@ internal sealed class Completeness(CountTally tally, CountEvidence evidence)
         foreach (var (key, endpoint) in tally.Endpoints.Where(pair => pair.Value.LateQueries > 0).Take(MostLateEndpoints))
         {
             yield return $"Of the queries of {key.Name}, {Figures.Count(endpoint.LateQueries)} began over a second after the response, "
-                + "as those of a timer do. They count for the request that started them, but only for 12 s, or until the load ends.";
+                + "such as from a timer. They count toward the request that started them, but only for 12 s, or until the load ends.";
         }
 
         if (Instances.Sum(instance => (long)instance.NewTimers) is >= FewestNewTimers and var timers)
@@ -115,7 +115,7 @@ internal sealed class Completeness(CountTally tally, CountEvidence evidence)
 
         if (tally.Endpoints.Count == 0)
         {
-            yield return "No request was traced after the warm-up. Only requests to the plan's target are.";
+            yield return "No request was traced after the warm-up. Orca traces only requests to the plan's target.";
         }
     }
 

@@ -90,7 +90,7 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
         var services = tried.SelectMany(link => link.Watcher.Processes).Distinct().Select(TargetText.Name).Order(StringComparer.Ordinal);
         return tried.DistinctBy(link => string.Join(' ', link.Watcher.Processes)).Count() < 2 ? null
             : $"Warning: To find the service, Orca counts in each watched process for up to 30 s, which slows it: "
-                + $"{Phrases.List(services)}. To spare the others, name the service with '--diagnose-process'.";
+                + $"{Phrases.List(services)}. To avoid slowing the others, name the service with '--diagnose-process'.";
     }
 
     // A watcher that has just started, or whose Redis was emptied, is listed after its next heartbeat.

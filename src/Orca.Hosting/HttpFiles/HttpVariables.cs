@@ -254,7 +254,7 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
 
         if (data.Names is { } files)
         {
-            return $"Name a column of {files} so in its header, or write a line such as '@name = value'.";
+            return $"Name a column of {files} after this variable, or write a line such as '@name = value'.";
         }
 
         var names = _block.Document.Variables.Select(variable => variable.Key);

@@ -80,7 +80,7 @@ internal sealed class ServiceLauncher(
         return plan with
         {
             Thresholds = plan.Thresholds.RemoveRange(limits),
-            Warnings = [.. plan.Warnings, .. limits.Select(limit => $"'{limit.Text}' isn't judged. {WhyNoTimes}")],
+            Warnings = [.. plan.Warnings, .. limits.Select(limit => $"'{limit.Text}' isn't evaluated. {WhyNoTimes}")],
         };
     }
 
@@ -96,7 +96,7 @@ internal sealed class ServiceLauncher(
     private Problem? Check(RunPlan plan) => runs?.Check() ?? series switch
     {
         CapacitySeries when CountsWork =>
-            new($"A search for the highest rate can't count work here. {WhyNoTimes}") { Advice = "Leave out --count-work." },
+            new($"A capacity search needs realistic latencies. {WhyNoTimes}") { Advice = "Leave out --count-work." },
         null or ComparisonSeries when !_options.Once => CountLimits.Check(plan, _options.CountWork, hasHook: CountsWork),
         _ => null,
     };

@@ -176,7 +176,7 @@ public sealed class SharedWatchersTests : IAsyncLifetime
 
         var run = await StartAsync();
 
-        Assert.Equal(warns, $"{run.Source.Warnings}".Contains("other and shop. To spare the others", StringComparison.Ordinal));
+        Assert.Equal(warns, $"{run.Source.Warnings}".Contains("other and shop. To avoid slowing", StringComparison.Ordinal));
     }
 
     private async Task<Service> AddAsync(string name, string? process = null)

@@ -135,7 +135,7 @@ public sealed class ServiceRunTests : IDisposable
 
         AssertExitCode(ExitCode.Passed, run);
         Assert.Equal(["", "FFFFFF"], ReadRequests(New));
-        Assert.Contains("'p50 < 0.001ms' isn't judged.", run.Output);
+        Assert.Contains("'p50 < 0.001ms' isn't evaluated.", run.Output);
     }
 
     [Fact]

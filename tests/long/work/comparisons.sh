@@ -37,7 +37,7 @@ check_changes() {
   more=nothing fresh steady
   more=report fresh branch-report
   compare bytes-stored 0 steady branch-report
-  shows "The service allocated .* That isn't judged.* SAME COUNTS"
+  shows "The service allocated .* That doesn't affect the result.* SAME COUNTS"
 
   open sqlite
   begin uncounted

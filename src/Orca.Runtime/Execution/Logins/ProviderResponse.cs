@@ -118,7 +118,7 @@ internal sealed class ProviderResponse(Uri address, HttpStatusCode status, byte[
                 _ when isOfSecret || error is null =>
                     "Check the client's ID and secret. Some providers need --set http.auth.secretInBody=true.",
                 "unsupported_grant_type" when account is not null =>
-                    "Allow the grant password. If the provider has none, fill in its login form in a function for user.UseTokenAsync.",
+                    "Allow the password grant. If the provider has none, fill in its login form in a function for user.UseTokenAsync.",
                 "invalid_scope" => "Check --scope.",
                 _ => $"Check that the client may use the grant {(account is null ? "client_credentials" : "password")} and the scope.",
             },

@@ -49,7 +49,7 @@ internal static class CountLimits
 
         if (!hasHook && threshold.Statistic.Work is WorkKind.Rows or WorkKind.Scans)
         {
-            return new($"{subject} limits what Orca counts only in a service that it starts.") { Advice = "Add --service." };
+            return new($"{subject} needs a count that is available only if Orca starts the service.") { Advice = "Add --service." };
         }
 
         var isUncounted = threshold.Step is null ? !plan.Scenarios.All(scenario => threshold.IsAbout(scenario.Name)) : !hasHook;

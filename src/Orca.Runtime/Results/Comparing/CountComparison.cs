@@ -32,7 +32,7 @@ internal static class CountComparison
             Finding.Slower or Finding.MoreWork => finding != Finding.MoreWork,
             _ => false,
         };
-        var aboutTimes = whyNoTimes is null ? DescribeTimes(rest) : $"Times aren't judged. {whyNoTimes}";
+        var aboutTimes = whyNoTimes is null ? DescribeTimes(rest) : $"Latencies aren't compared. {whyNoTimes}";
         var changes = CountWording.ListChanges(work.Rows);
         var gravest = work.Rows.Select(row => row.Name).Distinct().ToList();
         var sql = SqlChanges.Find(work.Compared.OrderBy(endpoint => gravest.IndexOf(endpoint.Name)));
@@ -100,7 +100,7 @@ internal static class CountComparison
     private static string? FindObstacleToTimes(Sides<RunReport> runs, bool inTurn) => runs.Runs switch
     {
         _ when runs.All.Any(run => run.Work!.HasHook) => WhyNoTimesWithHook,
-        _ when !inTurn => "That takes --against, which runs the builds alternately.",
+        _ when !inTurn => "To compare them, use --against, which runs the builds alternately.",
         < Permutation.FewestRuns => $"They need at least {Permutation.FewestRuns} rounds.",
         _ => Comparability.FindObstacle(runs.Baseline, runs.Candidate),
     };

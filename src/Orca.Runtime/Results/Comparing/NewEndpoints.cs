@@ -15,7 +15,7 @@ internal sealed class NewEndpoints
     }
 
     public IEnumerable<string> Notes => _byScenario.Select(names =>
-        $"The baseline answers {Phrases.List(names)} only with 404 or 405, so Orca takes that for new, and compares the other endpoints.");
+        $"The baseline answers {Phrases.List(names)} only with 404 or 405, so Orca treats that as new, and compares the other endpoints.");
 
     /// <summary>Returns a run of the baseline without these endpoints, and without the failures and sums that they are part of.</summary>
     public RunReport RemoveFrom(RunReport run)

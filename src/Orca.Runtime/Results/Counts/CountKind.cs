@@ -35,27 +35,27 @@ internal sealed record CountKind(WorkKind Kind, string? Singular, string Verb)
             Get = endpoint => endpoint.Rows,
             Set = (endpoint, count) => endpoint with { Rows = count },
             Bound = new(Factor: 1.5, Least: 10),
-            WhenKnown = "It has rows only if EF Core sends all of a request's commands.",
+            WhenKnown = "Rows are counted only if EF Core sends all of a request's commands.",
         },
         new(WorkKind.Scans, "scan", "made")
         {
             Get = endpoint => endpoint.Scans,
             Set = (endpoint, count) => endpoint with { Scans = count },
-            WhenKnown = "It has plans for most single SELECTs of EF Core on PostgreSQL and SQLite, and for no other query.",
+            WhenKnown = "Query plans are available only for EF Core on PostgreSQL and SQLite, for most single SELECT statements.",
         },
         new(WorkKind.Allocated, null, "allocated")
         {
             Get = endpoint => endpoint.Allocated,
             Set = (endpoint, count) => endpoint with { Allocated = count },
             Bound = new(Factor: 1.2, Least: 4_000),
-            WhenKnown = "That takes more HTTP requests, because the first ones of each step don't count.",
+            WhenKnown = "Measuring allocations needs more HTTP requests, because Orca excludes the first ones of each step.",
         },
         new(WorkKind.Sent, null, "sent")
         {
             Get = endpoint => endpoint.Sent,
             Set = (endpoint, count) => endpoint with { Sent = count },
             Bound = new(Factor: 2, Least: 10_000),
-            WhenKnown = "It has those of endpoints, and of steps with one endpoint.",
+            WhenKnown = "Response sizes are available only for endpoints, and for steps that request a single endpoint.",
         },
     ];
 

@@ -10,7 +10,7 @@ namespace Orca.Results.Counts;
 /// <summary>Puts a comparison of work into words.</summary>
 internal static partial class CountWording
 {
-    public const string NoSureRise = "No count of the new build's work rose beyond chance.";
+    public const string NoSureRise = "No count of the new build shows a statistically significant increase.";
 
     private const int MostChanges = 5;
 
@@ -77,7 +77,7 @@ internal static partial class CountWording
     {
         var queries = runs.Select(run => run.Work!.BackgroundQueries);
         return queries.Baseline.Max() is { } before && queries.Candidate.Min() is { } after && after >= Math.Max(2 * before, before + 10)
-            ? $"Queries outside any request went from {Figures.Count(before)} to {Figures.Count(after)}, which fails no comparison."
+            ? $"Queries outside any request went from {Figures.Count(before)} to {Figures.Count(after)}, which doesn't affect the result."
             : null;
     }
 
@@ -85,7 +85,7 @@ internal static partial class CountWording
     {
         var endpoints = judge.Compared.Count == 2 ? "both endpoints" : Phrases.All(judge.Compared.Count, "endpoint");
         var costs = judge.Rows.Where(row => judge.HasHook && CountKind.Costs.Contains(row.Kind))
-            .Select(row => CountLimits.IsSize(row.Kind) ? "bytes" : CountLimits.NameOf(row.Kind)).Distinct().ToList();
+            .Select(row => NameCost(row.Kind)).Distinct().ToList();
         return $"The new build has as many {Phrases.List(judge.Kinds.Select(CountLimits.NameOf))} as the baseline "
             + $"for each request to {endpoints}{(costs is [] ? "" : $", and its {Phrases.List(costs)} are within the bounds")}.";
     }
@@ -95,8 +95,8 @@ internal static partial class CountWording
         : "But most requests have more than before. If the first ones fill a cache, add a warm-up.";
 
     public static string WhyBytesAreNotJudged(bool inTurn) => inTurn
-        ? "That isn't judged, because the sides aren't known to be equally warm. Restart both services."
-        : "That isn't judged, because bytes depend on how warm a service is. To judge them, use --service or --against.";
+        ? "That doesn't affect the result, because one service may be more warmed up. To compare allocations, restart both."
+        : "That doesn't affect the result, because allocations depend on warm-up. To compare them, use --service or --against.";
 
     public static string? In(RunReport run, string? gap) => gap is null ? null : $"In run {run.RunId}: {gap}";
 
@@ -107,6 +107,13 @@ internal static partial class CountWording
         PlanFingerprint.FindDifference(runs.Baseline[0].Plan, runs.Candidate[0].Plan) is { } setting
             ? $"The test plans differ, which can change the work: {setting}."
             : null;
+
+    private static string NameCost(WorkKind kind) => kind switch
+    {
+        WorkKind.Allocated => "allocations",
+        WorkKind.Sent => "response sizes",
+        _ => CountLimits.NameOf(kind),
+    };
 
     private static List<Rise> ListRises(WorkKind kind, Sides<ImmutableArray<WorkItem>> runs)
     {
@@ -130,7 +137,7 @@ internal static partial class CountWording
     public static string At(WorkItem item) => CountText.Place(item) is { } method ? $", in {method}" : "";
 
     private static string? NameAllocator(List<Rise> rises) => rises.MaxBy(rise => rise.Item.Method is not null) is { } most
-        ? $"Samples put about {Figures.Size(most.After - most.Before)} of the rise, such as {most.Item.Name}, "
+        ? $"Allocation sampling finds about {Figures.Size(most.After - most.Before)} of the rise, such as {most.Item.Name}, "
             + $"{(CountText.Place(most.Item) is { } place ? $"in {place}" : "in libraries")}."
         : null;
 

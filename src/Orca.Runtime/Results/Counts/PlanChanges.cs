@@ -31,7 +31,7 @@ internal static class PlanChanges
 
         return row.Candidate < row.Baseline && FindLoss(after, before) is { } gain
             ? row with { Finding = Finding.LessWork, Text = $"{row.Name} now reads {gain.Table} by {gain.Index}. It scanned that table." }
-            : row with { Finding = Finding.SameWork, Text = $"{row.Name} has lost no index." };
+            : row with { Finding = Finding.SameWork, Text = $"{row.Name} hasn't replaced an index lookup with a table scan." };
     }
 
     /// <summary>Names unchanged queries that now search another index. Only real data shows whether that one finds far more rows.</summary>

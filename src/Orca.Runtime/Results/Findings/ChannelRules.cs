@@ -34,7 +34,7 @@ internal static class ChannelRules
             // No message came to two receivers, and yet they miss more than are missing.
             if (missing >= 0 && channel.Lost > missing + (channel.Sent / 10))
             {
-                var text = $"The receivers of '{name}' seem to compete, so each calls the others' messages lost. {Declare}";
+                var text = $"The receivers of '{name}' seem to compete, so each counts the others' messages as lost. {Declare}";
                 yield return new PlainFinding("receivers-compete", Severity.Note, text) { Subject = name, Mention = Mention.Aside };
             }
         }

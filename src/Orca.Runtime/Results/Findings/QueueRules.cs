@@ -18,22 +18,22 @@ internal static class QueueRules
     public static (string Why, Advice Advice) ExplainMissing(QueueTally queue) => queue switch
     {
         { Account.Gap: QueueGap.TooManyOutstanding } => (
-            $"more than {Figures.Count(QueueAccount.MostOutstanding)} messages were outstanding, which is the most that Orca follows",
+            $"more than {Figures.Count(QueueAccount.MostOutstanding)} messages were outstanding, which is the most that Orca tracks",
             new("fewer-stamps", "Lower the rate, or stamp only some of the messages.")),
         { Account.Gap: not QueueGap.None } => (
             "a part of a drone's record of the messages never reached the leader",
             new("fewer-stamps", "Lower the rate, or stamp only some of the messages.")),
         { Witnesses.LostDrone: true } => (
             "a drone was lost before it reported its last messages",
-            new("repeat-with-all-drones", "Repeat the run with drones that stay.")),
+            new("repeat-with-all-drones", "Repeat the run, and keep all drones running.")),
         { Unknown: 0 } => (
             $"{Figures.Count(queue.Lost, "lost message")} took longer than the wait",
             new("wait-longer", "Make the queue's wait longer than the limit.")),
         _ when queue.OfFailedIterations == queue.Unknown => (
-            $"{Figures.Count(queue.Unknown, "missing message")} of failed iterations may never have left",
-            new("withdraw-refused", $"Withdraw a stamp that was refused, or allow some with 'delivery.{queue.Name}.lost < 1%'.")),
+            $"{Figures.Count(queue.Unknown, "missing message")} of failed iterations may never have been sent",
+            new("withdraw-refused", $"Withdraw the stamp if a send fails, or allow losses with 'delivery.{queue.Name}.lost < 1%'.")),
         _ => (
-            $"{Figures.Count(queue.Unknown - queue.OfFailedIterations, "missing message")} couldn't be awaited to the end",
+            $"{Figures.Count(queue.Unknown - queue.OfFailedIterations, "missing message")} lacked a receiver for part of the wait",
             new("listen-throughout", "Let receivers start before the senders, and outlast them by the queue's wait.")),
     };
 
@@ -62,7 +62,7 @@ internal static class QueueRules
     {
         var others = run.Judged.Swarm.Deliveries.Where(channel => channel.Value.Sent > 0).Select(channel => channel.Key);
         var instead = others.Min(StringComparer.Ordinal) is { } other ? $", but the channel '{other}' did" : "";
-        return $"The queue '{queue.Name}' got no stamp in the measured time{instead}.";
+        return $"The queue '{queue.Name}' got no stamped message in the measured time{instead}.";
     }
 }
 

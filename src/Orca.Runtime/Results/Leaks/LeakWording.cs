@@ -73,7 +73,7 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
             _ =>
             [
                 $"The heap of {NameOf(report)} neither stayed level nor grew steadily in {AllRequests}.",
-                $"In the later half, {SayGrowth(report.BytesPerRequest!.Value)}. A pool may vary, or a cache may still be filling. "
+                $"In the second half, {SayGrowth(report.BytesPerRequest!.Value)}. A pool may vary, or a cache may still be filling. "
                     + "If the heap grows in ever larger steps, look for a list or a buffer that doubles. "
                     + "Try longer rounds with --iterations, or fewer --users.",
                 report.NativeBytesPerRequest is { } outside and >= Growth.LeastNative

@@ -63,7 +63,7 @@ public sealed class CountComparisonTests
     {
         var sides = new RunComparison([Run(Orders(3)), Run(Orders(3))], [Run(Orders(3)), Run(Orders(3))], new());
 
-        Assert.Contains("Times aren't judged. They need at least 4 rounds.", ComparisonJudge.Judge(sides, [], inTurn: true).Notes);
+        Assert.Contains("Latencies aren't compared. They need at least 4 rounds.", ComparisonJudge.Judge(sides, [], inTurn: true).Notes);
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class CountComparisonTests
     }
 
     [Theory]
-    [InlineData(50, Finding.SameWork, "No count of the new build's work rose beyond chance.")]
+    [InlineData(50, Finding.SameWork, "No count of the new build shows a statistically significant increase.")]
     [InlineData(200, Finding.MoreWork, "GET /orders went from 1 query to 11.")]
     public void Of_EveryTenthRequestHasFarMore_NeverSaysAsMany(int requests, Finding finding, string sentence)
     {
