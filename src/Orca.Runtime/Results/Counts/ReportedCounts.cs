@@ -33,6 +33,10 @@ internal static class ReportedCounts
         return isConstant ? Constant((int)mean, step.Counted) : new() { Mean = mean };
     }
 
+    /// <summary>Estimates how many requests a step sent to an endpoint. Only some are traced, so each stands for several.</summary>
+    public static double EstimateRequests(this EndpointWork endpoint, StepWork step) =>
+        (double)endpoint.Requests * step.Counted / Math.Max(1, endpoint.Counted);
+
     public static WorkCount Constant(int count, long requests) =>
         new() { Mean = count, Spread = ImmutableSortedDictionary<int, long>.Empty.Add(count, requests) };
 }

@@ -93,7 +93,7 @@ internal static class CountThresholds
                where threshold.IsAbout(endpoint.Scenario)
                from step in endpoint.Steps
                where name is null || (isEndpoint ? endpoint.Name == name && !endpoint.IsClick : set.PathOf(step.Name).Contains(name))
-               select new Part(endpoint, step, (double)endpoint.Requests * step.Counted / Math.Max(1, endpoint.Counted)),
+               select new Part(endpoint, step, endpoint.EstimateRequests(step)),
         ];
     }
 

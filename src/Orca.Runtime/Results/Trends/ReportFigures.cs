@@ -104,12 +104,11 @@ internal static class ReportFigures
     {
         foreach (var kind in Enum.GetValues<WorkKind>())
         {
-            // Endpoints are traced at different rates, so a counted request stands for several.
             var parts = (
                 from endpoint in target.Endpoints
                 from step in endpoint.Steps
                 where step.Name == figures.Name
-                let requests = (double)endpoint.Requests * step.Counted / Math.Max(1, endpoint.Counted)
+                let requests = endpoint.EstimateRequests(step)
                 select new { Work = requests * endpoint.Of(step, kind)?.Mean, Requests = requests, endpoint.Gap }).ToList();
             var mean = parts.Sum(part => part.Work ?? 0) / parts.Where(part => part.Work is not null).Sum(part => part.Requests);
             var hasGap = target.FindGap(kind) is not null || parts.Exists(part => part.Gap is not null || part.Work is null);
