@@ -122,6 +122,13 @@ internal sealed partial class Histogram
         }
     }
 
+    public Histogram Copy()
+    {
+        var copy = new Histogram(Precision);
+        copy.Add(this);
+        return copy;
+    }
+
     /// <summary>Returns the values of this histogram and another one. Without other values, that's this histogram itself, so only read the result.</summary>
     public Histogram Plus(Histogram other)
     {
@@ -130,8 +137,7 @@ internal sealed partial class Histogram
             return this;
         }
 
-        var sum = new Histogram(Precision);
-        sum.Add(this);
+        var sum = Copy();
         sum.Add(other);
         return sum;
     }

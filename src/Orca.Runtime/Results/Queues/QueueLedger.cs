@@ -32,7 +32,7 @@ internal sealed class QueueLedger(RunPlan plan)
             AdoptReceipt();
         }
 
-        var before = Accounts.ConvertAll(account => Copy(account.Delay));
+        var before = Accounts.ConvertAll(account => account.Delay.Copy());
         List<QueueEvent> others = [];
         var isComplete = true;
         foreach (var member in members)
@@ -57,13 +57,6 @@ internal sealed class QueueLedger(RunPlan plan)
         var isDrained = _members.TrueForAll(member => !member.IsWorking || member.Snapshot.IsQuiet)
             && Accounts.TrueForAll(account => account.Missing.All(message => message.SentAt + account.Queue.Wait.Ticks < known));
         return new QueueReceipt { IsDrained = isDrained, Taken = _taken, Accounts = Accounts.ConvertAll(one => one.Encode()) }.Encode();
-    }
-
-    private static Histogram Copy(Histogram times)
-    {
-        var copy = new Histogram(times.Precision);
-        copy.Add(times);
-        return copy;
     }
 
     private bool IsAhead(QueueMember member) => member.Snapshot.Offset > _taken.GetValueOrDefault(member.Sender);

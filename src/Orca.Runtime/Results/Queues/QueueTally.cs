@@ -11,9 +11,7 @@ internal sealed class QueueTally
     public QueueTally(QueueAccount account, QueueWitnesses witnesses)
     {
         (Account, Witnesses) = (account, witnesses);
-        (Shortest, Longest) = (new(account.Delay.Precision), new(account.Delay.Precision));
-        Shortest.Add(account.Delay);
-        Longest.Add(account.Delay);
+        (Shortest, Longest) = (account.Delay.Copy(), account.Delay.Copy());
         var (firstLost, lastLost) = (QueueTime.Never, 0L);
         foreach (var message in account.Missing)
         {
