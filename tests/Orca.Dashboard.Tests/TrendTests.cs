@@ -54,7 +54,7 @@ public sealed class TrendTests : HostedDashboard
         var runs = Enumerable.Range(1, 2).Select(night => Make(night) with
         {
             Plan = CreatePlan(target: $"http://localhost:4000{night}/"),
-            Tags = Make(night).Tags.Add(RunSummary.ServiceTag, "Shop"),
+            Tags = Make(night).Tags.Add(RunPlan.ServiceTag, "Shop"),
         }).ToArray();
         Write(runs);
         Write("copy", RunReportJson.Write(runs[1]));

@@ -6,7 +6,6 @@ using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.Results.Comparing;
-using Orca.Results.Trends;
 using Orca.Runs;
 
 namespace Orca.Hosting.Series;
@@ -167,7 +166,7 @@ internal sealed class ServiceLauncher(
                 return new(ExitCode.BadInput, null, problems);
             }
 
-            var tags = prepared.Plan.Tags.SetItem(RunSummary.ServiceTag, CountsWork ? $"{build.Title} (counting)" : build.Title);
+            var tags = prepared.Plan.Tags.SetItem(RunPlan.ServiceTag, CountsWork ? $"{build.Title} (counting)" : build.Title);
             var plan = prepared.Plan with { Target = Retarget(prepared.Plan.Target, address) };
             plan = tags.Count <= PlanLimits.MaxTags ? plan with { Tags = tags } : plan;
             prepared = prepared with { Plan = plan, FindServiceExit = service.FindExit };

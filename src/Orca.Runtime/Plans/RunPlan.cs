@@ -5,6 +5,9 @@ namespace Orca.Plans;
 /// <summary>The plan of a run: the package, scenarios, thresholds, parameters, and quorum.</summary>
 public sealed record RunPlan
 {
+    /// <summary>The tag that names a service which Orca has started. It stands for the target, whose port differs in each run.</summary>
+    internal const string ServiceTag = "orca-service";
+
     /// <summary>Gets the plan's name. Default: the package ID, or the name of the plan file.</summary>
     public required string Name { get; init; }
 

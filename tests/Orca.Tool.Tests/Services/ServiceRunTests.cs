@@ -38,6 +38,22 @@ public sealed class ServiceRunTests : IDisposable
     }
 
     [Fact]
+    public async Task Run_MachineWithProxy_BypassesItOnlyForTheService()
+    {
+        await using var proxy = await RecordingTarget.StartAsync();
+        await using var other = await RecordingTarget.StartAsync();
+        var arguments = Arguments($"GET https://localhost:1/\n\n###\nGET {new Uri(new Uri(other.Url), "/other")}", "-n", "1");
+
+        var run = await OrcaProcess.RunProgramAsync(
+            OrcaProcess.Program, _folder.Path, arguments, ("http_proxy", proxy.Url), ("no_proxy", "unused.example"));
+
+        AssertExitCode(ExitCode.Passed, run);
+        Assert.Equal(["/"], ReadRequests(New));
+        Assert.StartsWith("GET /other|", Assert.Single(proxy.Requests));
+        await SampleService.AssertEndedAsync(_folder.At("processes"));
+    }
+
+    [Fact]
     public async Task Run_ReadyPath_WaitsUntilItSucceeds() =>
         AssertExitCode(ExitCode.Passed, await RunAsync("GET /health", "--once", "--service-ready", "/health"));
 

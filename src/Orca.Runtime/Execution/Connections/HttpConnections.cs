@@ -32,6 +32,9 @@ internal sealed class HttpConnections : IDisposable
     /// <summary>Gets the proxy that the plan names, with its credentials.</summary>
     public Uri? Proxy { get; }
 
+    /// <summary>Gets the address of the service that Orca has started, or null. Requests to it bypass the machine's proxy.</summary>
+    public Uri? LocalService { get; init; }
+
     public Routes Routes { get; }
 
     public bool UsesReactor => _settings.Reactor && Epoll.IsSupported;
@@ -120,14 +123,24 @@ internal sealed class HttpConnections : IDisposable
 
     private HttpMessageInvoker Open(ICredentials? credentials) => new(CreateHandler(credentials));
 
+    private IWebProxy? ChooseProxy()
+    {
+        if (Proxy is not null)
+        {
+            return new WebProxy($"{Proxy.Scheme}://{Proxy.Authority}") { Credentials = Origins.CredentialsOf(Proxy) };
+        }
+
+        return LocalService is { } service
+            ? new ProxyBypass(_machineProxy ?? HttpClient.DefaultProxy, address => address.Authority == service.Authority)
+            : _machineProxy;
+    }
+
     private SocketsHttpHandler CreateHandler(ICredentials? credentials) => new ConnectionOpener(_time, _hosts, this).Observe(new()
     {
         SslOptions = _ssl.Value.TryGet(out var ssl, out var problems) ? ssl : throw new InvalidOperationException(problems[0].ToString()),
         MeterFactory = Meters,
         UseProxy = _settings.Proxy != HttpSettings.ProxyNone,
-        Proxy = Routes.Around(Proxy is null
-            ? _machineProxy
-            : new WebProxy($"{Proxy.Scheme}://{Proxy.Authority}") { Credentials = Origins.CredentialsOf(Proxy) }),
+        Proxy = Routes.Around(ChooseProxy()),
         Credentials = credentials,
         ResponseHeaderEncodingSelector = credentials is null ? null : Handshake.ChooseEncoding,
 

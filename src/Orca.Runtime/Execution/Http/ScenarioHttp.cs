@@ -27,6 +27,7 @@ internal sealed class ScenarioHttp : IDisposable
         {
             Record = RecordConnection,
             UsingProxy = NoteProxy,
+            LocalService = options.Plan.Tags.ContainsKey(RunPlan.ServiceTag) ? options.Plan.Target : null,
             Meters = options.HttpMeters,
         };
         Headers = new(Settings, options.Plan.Target, Connections.Proxy, options.Secrets);

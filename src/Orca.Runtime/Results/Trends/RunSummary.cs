@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
+using Orca.Plans;
 
 namespace Orca.Results.Trends;
 
 /// <summary>What a history lists of a finished run, from its report or from a store.</summary>
 internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, Verdict Verdict)
 {
-    /// <summary>The tag that names a service which Orca has started. It stands for the target, whose port differs in each run.</summary>
-    public const string ServiceTag = "orca-service";
-
     public string Sentence { get; init; } = "";
 
     public IReadOnlyDictionary<string, string> Tags { get; init; } = ImmutableDictionary<string, string>.Empty;
@@ -33,7 +31,7 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
         Sentence = report.Sentence.Text,
         Tags = report.Tags,
         Fingerprint = report.Fingerprint,
-        Target = report.Tags.GetValueOrDefault(ServiceTag)
+        Target = report.Tags.GetValueOrDefault(RunPlan.ServiceTag)
             ?? report.Target?.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/'),
         Flaw = FindFlaw(report.Verdict) ?? FindOtherLoad(report),
         Rate = report.StartTime is null ? null : report.Totals.Rate,
