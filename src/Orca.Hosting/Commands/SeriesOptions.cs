@@ -48,7 +48,7 @@ internal static class SeriesOptions
     public static readonly CommandOption For = new("--for", "time", "How long each rate is measured. Orca confirms the result in a run that is 12 times as long. Default: 5s.") { Check = RunOptions.For.Check };
 
     public static readonly CommandOption Iterations =
-        new("--iterations -n", "n", "The iterations of each scenario in a round. Default: enough to send 500 requests, or to run for 10 s.")
+        new("--iterations -n", "n", "The iterations of each scenario in a round. Default: enough to send 500 requests, or to last 10 s.")
         {
             Check = RunOptions.Iterations.Check,
         };

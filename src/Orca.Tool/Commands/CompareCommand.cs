@@ -16,7 +16,8 @@ internal sealed class CompareCommand : ToolCommand
     public CompareCommand()
         : base(
             "compare",
-            "Says whether stored runs are slower than those of a baseline, or do more work, such as database queries. To make the runs too, use 'orca run --against'.",
+            "Says whether stored runs are slower than those of a baseline, or do more work, such as database queries. "
+                + "To make the runs too, use 'orca run --against'.",
             "orca compare reports/main reports/branch",
             "orca compare 20260102-030405-a1b2,20260102-030505-c3d4 reports/branch --within 5% --json")
     {

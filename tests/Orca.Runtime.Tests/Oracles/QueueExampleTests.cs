@@ -96,7 +96,8 @@ public sealed class QueueExampleTests
         var report = new QueueRun(new()) { Declared = "shiped" }.Run();
 
         Assert.Equal(Verdict.Failed, report.Verdict);
-        Assert.Equal("The queue 'shiped' got no stamped message in the measured time, but the channel 'shipped' did.", report.Sentence.Text);
+        Assert.Equal(
+            "The queue 'shiped' got no stamped message in the measured time, but the channel 'shipped' did.", report.Sentence.Text);
     }
 
     [Fact]

@@ -34,7 +34,9 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
     public async Task<Problem?> CloseScopesAsync(CancellationToken ct)
     {
         var problem = load.Scopes.AreClosed ? null : await CallAsync("Disposing user.Services", load.Scopes.CloseAllAsync, ct);
-        return problem is { Advice: not null } ? problem with { Advice = "Make sure that Dispose returns, or raise the plan's grace." } : problem;
+        return problem is { Advice: not null }
+            ? problem with { Advice = "Make sure that Dispose returns, or raise the plan's grace." }
+            : problem;
     }
 
     public async Task<Problem?> SetUpAsync(CancellationToken ct)

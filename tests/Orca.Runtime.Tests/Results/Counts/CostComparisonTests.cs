@@ -25,7 +25,8 @@ public sealed class CostComparisonTests
     [InlineData(WorkKind.Rows, 19, null)]
     [InlineData(WorkKind.Rows, 101, $"GET /orders read 101 rows instead of 10, in {Place}.")]
     [InlineData(WorkKind.Allocated, 73_000, null)]
-    [InlineData(WorkKind.Allocated, 76_000, "GET /orders allocated 76 kB instead of 62 kB for each request. Allocation sampling finds about 14 kB")]
+    [InlineData(WorkKind.Allocated, 76_000,
+        "GET /orders allocated 76 kB instead of 62 kB for each request. Allocation sampling finds about 14 kB")]
     [InlineData(WorkKind.Sent, 15_000, null)]
     [InlineData(WorkKind.Sent, 459_000, "GET /orders sent 459 kB instead of 6 kB")]
     public void Of_CostRises_FailsFromItsBoundUnlessTheSuggestedLimitIsSet(WorkKind kind, int value, string? sentence)
