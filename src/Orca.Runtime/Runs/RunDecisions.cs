@@ -159,7 +159,9 @@ internal static class RunDecisions
     {
         if (run.LocalDrones is not null)
         {
-            return RunTimings.StartAheadInProcess;
+            // The leader must be ready for results by then. How long the run has taken so far shows how fast this process is.
+            var quarter = (run.Time - run.Document.Announced).Ticks / 4;
+            return TimeSpan.FromTicks(Math.Clamp(quarter, RunTimings.LeastStartAhead.Ticks, RunTimings.StartAheadInProcess.Ticks));
         }
 
         var needed = (2 * run.SinceLastStep) + RunTimings.HeartbeatPeriod;

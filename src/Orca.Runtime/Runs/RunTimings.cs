@@ -56,6 +56,9 @@ internal static class RunTimings
     /// <summary>The same if all members are in the leader's process, which read it at once.</summary>
     public static readonly TimeSpan StartAheadInProcess = TimeSpan.FromSeconds(0.1);
 
+    /// <summary>The shortest time between the announcement of the start and the load.</summary>
+    public static readonly TimeSpan LeastStartAhead = TimeSpan.FromMilliseconds(25);
+
     /// <summary>How long before a change of the load the leader announces it, at least. By then, each drone has read it or has lost its lease.</summary>
     public static readonly TimeSpan ChangeAhead = LoadLease + TimeSpan.FromSeconds(1);
 

@@ -139,6 +139,20 @@ public sealed class RunDecisionsTests
     }
 
     [Theory]
+    [InlineData(0, 25)]
+    [InlineData(200, 50)]
+    [InlineData(5_000, 100)]
+    public void Starting_InOneProcess_StartsSoonerAfterAQuickPreparation(int preparationMs, int aheadMs)
+    {
+        var run = Starting() with { Members = Members(Armed("a"), Armed("b")), LocalDrones = 2 };
+        run = run with { Document = run.Document with { SwarmIsSetUp = true, Announced = run.Time.AddMilliseconds(-preparationMs) } };
+
+        Assert.Equal(run.Time.AddMilliseconds(aheadMs), Decide(run)!.Next.StartTime);
+
+        static MemberView Armed(string name) => Member(name) with { Record = Record(name, MemberState.Armed) };
+    }
+
+    [Theory]
     [InlineData(2, null, "Running", 2)]
     [InlineData(1, null, "Starting", 1)]
     [InlineData(2, "401", "Aborted", 0)]

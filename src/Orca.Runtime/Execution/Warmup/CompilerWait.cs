@@ -12,6 +12,7 @@ internal static class CompilerWait
 
     // Below the second rate, one processor has time for the compiler beside the load.
     private const double FewestArrivals = 1_000, FewestArrivalsToWait = 2_000;
+    private const double FewestArrivalsToExtend = 250;
     private static readonly TimeSpan ShortestStage = TimeSpan.FromSeconds(5);
     private static readonly string[] Pauses =
         [nameof(VirtualUser.ThinkAsync), nameof(VirtualUser.PaceAsync), nameof(VirtualUser.ListenAsync)];
@@ -37,6 +38,30 @@ internal static class CompilerWait
 
         double CountBusyUsers(Scenario scenario, int index) =>
             scenario.Load[0] is UsersStage stage && scenario.Pace == TimeSpan.Zero && !pauses(index) ? stage.From : 0;
+    }
+
+    /// <summary>Returns whether a drone sends so few measured requests at first that the shortest warm-up is enough.</summary>
+    public static bool BeginsLightly(RunPlan plan)
+    {
+        var stages = plan.Scenarios.Select(scenario => scenario.Load[0]).ToList();
+        var arrivals = OfBusiestDrone(stages.Sum(stage => stage is RateStage rate ? (double)rate.From : 0), plan);
+        var users = OfBusiestDrone(stages.Sum(CountFirstUsers), plan);
+        return plan.WarmUp > TimeSpan.Zero || (arrivals < FewestArrivalsToExtend && users < UsersOfProcessor);
+
+        static double CountFirstUsers(LoadStage stage) => stage switch
+        {
+            UsersStage users => users.From,
+            IterationsStage iterations => iterations.Users,
+            _ => 0,
+        };
+    }
+
+    /// <summary>Returns whether a test process should optimize as little code as it can.</summary>
+    /// <remarks>Only that process can tell whether users think. If they don't, a whole processor needs the fastest code.</remarks>
+    public static bool ShouldSpareCompiler(RunPlan plan, double processors)
+    {
+        var hasUsers = plan.Scenarios.Any(scenario => scenario.Load.Any(stage => stage is UsersStage or IterationsStage));
+        return HasLowRates(plan) && (processors < 1 || !hasUsers);
     }
 
     /// <summary>Returns whether a drone's share of the rates stays too low to need optimized code, in every stage.</summary>

@@ -69,8 +69,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             return problems[0];
         }
 
-        // Only the child can tell whether users think. If they don't, they soon make enough calls for the compiler.
-        host = host with { SparesCompiler = options.Processors < 1 && CompilerWait.HasLowRates(Plan) };
+        host = host with { SparesCompiler = CompilerWait.ShouldSpareCompiler(Plan, options.Processors) };
         _output = new TestOutput(assignment.RunId, _logger) { Mask = _mask };
         if (!ChildProcess.Start(host, options.Environment, options.MemoryLimit, _output, options.Clock, Receive).TryGet(out _child, out problems))
         {

@@ -75,9 +75,10 @@ public sealed class ProcessWorkerTests : IDisposable
 
     [Theory]
     [InlineData(0.1, 50, 10_000)]
-    [InlineData(1, 50, 1_000)]
+    [InlineData(1, 50, 10_000)]
+    [InlineData(1, 2_000, 1_000)]
     [InlineData(0.5, 2_000, 1_000)]
-    public async Task PrepareAsync_LightLoadOnAFractionOfAProcessor_PutsOffTheOptimizingCompiler(double processors, int rate, int calls)
+    public async Task PrepareAsync_LowRate_PutsOffTheOptimizingCompiler(double processors, int rate, int calls)
     {
         using var notes = new TempFolder();
         var note = Path.Combine(notes.Path, "calls");

@@ -71,6 +71,32 @@ public sealed class CompilerWaitTests
         Assert.Equal(isLow, CompilerWait.HasLowRates(plan with { Locations = [new("asia", 1 - share), new("europe", share)] }));
     }
 
+    [Theory]
+    [InlineData(249, 249, 1, true)]
+    [InlineData(250, 250, 1, false)]
+    [InlineData(0, 50_000, 1, true)]
+    [InlineData(5_000, 5_000, 50, true)]
+    public void BeginsLightly_Rate_DependsOnTheDronesFirstShare(int from, int to, int drones, bool isLight)
+    {
+        var scenario = Busy with { Load = [new RateStage(from, to, TimeSpan.FromSeconds(10))] };
+
+        Assert.Equal(isLight, CompilerWait.BeginsLightly(PlanOf(scenario) with { Quorum = Quorum.Exactly(drones) }));
+    }
+
+    [Fact]
+    public void BeginsLightly_Users_OnlyIfFewOrUnmeasured()
+    {
+        Assert.False(CompilerWait.BeginsLightly(PlanOf(Busy)));
+        Assert.True(CompilerWait.BeginsLightly(PlanOf(Busy) with { WarmUp = TimeSpan.FromSeconds(1) }));
+        Assert.True(CompilerWait.BeginsLightly(PlanOf(FakeRun.Closed("browse", 15, 10))));
+    }
+
+    [Theory]
+    [InlineData(0.5, true)]
+    [InlineData(1, false)]
+    public void ShouldSpareCompiler_Users_OnlyOnAFractionOfAProcessor(double processors, bool spares) =>
+        Assert.Equal(spares, CompilerWait.ShouldSpareCompiler(PlanOf(Busy), processors));
+
     [Fact]
     public void HasPauses_Assembly_TellsWhetherItsCodeThinks()
     {

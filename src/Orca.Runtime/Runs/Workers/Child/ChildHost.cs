@@ -22,12 +22,12 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
         ("DOTNET_TC_CallCountThreshold", "3E8"),
     ];
 
-    // Linux stops all threads of a group that has used up its quota, so each burst of the compiler holds up the users.
+    // Under light load, the compiler costs more than it saves. With a small CPU quota, each of its bursts also pauses the users.
     // These settings optimize a method once instead of twice, and only after 10,000 calls.
     private static readonly (string Name, string Value)[] SparingSettings =
         [("DOTNET_TieredPGO", "0"), ("DOTNET_TC_CallCountThreshold", "2710")];
 
-    /// <summary>Whether the child compiles as little as it can, for light load on a fraction of a processor. Default: no.</summary>
+    /// <summary>Whether the child compiles as little as it can, for light load. Default: no.</summary>
     public bool SparesCompiler { get; init; }
 
     /// <summary>A .deps.json file with assemblies to use in addition to the host's. Default: none.</summary>
