@@ -65,6 +65,8 @@ public sealed partial class LoadTest
         var test = new LoadTest(Path.GetFileNameWithoutExtension(EntryPointFile) ?? Assembly.GetEntryAssembly()?.GetName().Name ?? "load-test", arguments);
         if (LoadTestProgram.Current is null)
         {
+            // Uses another processor while the program reads its options and data.
+            SwarmJson.BeginWarmup();
             Terminal.Prepare();
             StrayExceptions.Allow();
             AppDomain.CurrentDomain.UnhandledException += test.EndOnBadData;
@@ -307,7 +309,16 @@ public sealed partial class LoadTest
             _problems.Add(new("'Against' takes 1 to 100 rounds."));
         }
 
-        _series = new ComparisonSeries(baseline, rounds, tolerance ?? new()) { HasGivenRounds = rounds != ComparisonSeries.DefaultRounds };
+        _series = new ComparisonSeries(baseline, rounds, tolerance ?? new()) { HasGivenRounds = true };
+        return this;
+    }
+
+    /// <summary>Compares with a baseline in five rounds, or in one if Orca starts the <see cref="Service"/> and counts its work.</summary>
+    /// <param name="baseline">The baseline's absolute URL or, with <see cref="Service"/>, a git revision.</param>
+    public LoadTest Against(string baseline)
+    {
+        ArgumentNullException.ThrowIfNull(baseline);
+        _series = new ComparisonSeries(baseline, ComparisonSeries.DefaultRounds, new());
         return this;
     }
 
@@ -358,11 +369,6 @@ public sealed partial class LoadTest
 
             // Runs while the plan is read and the host is built. The drone waits for its end.
             _ = JitWarmup.Begin();
-        }
-
-        if (parsed is not null && planFile is null)
-        {
-            SwarmJson.BeginWarmup();
         }
 
         var output = new CommandOutput(parsed?.Has(RunOptions.Json) == true);
