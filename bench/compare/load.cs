@@ -18,9 +18,9 @@ Func<VirtualUser, CancellationToken, ValueTask> iteration = test.Parameter("work
 #endif
     _ => async (user, ct) => await user.Http.GetStringAsync("/", ct),
 };
-await test.Target("http://127.0.0.1/")
-    .Scenario("load", rate > 0 ? Load.Rate(rate).For(seconds: seconds) : Load.Users(users).For(seconds: seconds), iteration)
-    .RunAsync();
+var firstRate = test.Parameter("ramp", rate);
+Orca.Plans.LoadStage load = rate > 0 ? Load.RampRate(firstRate, rate).For(seconds: seconds) : Load.Users(users).For(seconds: seconds);
+await test.Target("http://127.0.0.1/").Scenario("load", load, iteration).RunAsync();
 
 static async ValueTask FaultAsync(VirtualUser user, CancellationToken ct)
 {

@@ -15,27 +15,41 @@ internal static class DroneRows
         var (orca, seconds) = (await settings.InstallAsync(), settings.LightSeconds);
         await orca.InstallToolAsync();
         await using var target = await Nginx.StartAsync();
-        Subject[] ofK6 = Yardstick.K6.IsThere ? [("k6", () => LightRows.MeasureK6Async(target, "10", seconds))] : [];
-        var rounds = await Rounds.RunAsync(settings.Rounds, [("orca", MeasureAsync), .. ofK6]);
-        return
+        using var awake = Machine.KeepAwake();
+        var idle = await Rounds.RunAsync(settings.Rounds, ("orca", MeasureIdleAsync));
+        List<Figure> figures =
         [
-            new("drone.idle.steady", rounds.Median("orca", r => r["idle"]), "ms/s"),
-            new("drone.idle.memory", rounds.Median("orca", r => r["idle memory"]), "MB"),
-            rounds.Beside("drone.10", "steady", "ms/s", "k6"),
-            rounds.Beside("drone.10", "memory", "MB", "k6"),
+            new("drone.idle.steady", idle.Median("orca", r => r["steady"]), "ms/s"),
+            new("drone.idle.memory", idle.Median("orca", r => r["memory"]), "MB"),
         ];
-
-        async Task<Reading> MeasureAsync()
+        foreach (var rate in (string[])["10", "100"])
         {
-            using var awake = Machine.KeepAwake();
+            Subject[] ofK6 = Yardstick.K6.IsThere ? [("k6", () => LightRows.MeasureK6Async(target, rate, seconds))] : [];
+            var rounds = await Rounds.RunAsync(settings.Rounds, [("orca", () => MeasureAsync(rate)), .. ofK6]);
+            figures.AddRange(
+                rounds.Beside($"drone.{rate}.test", "steady", "ms/s", "k6"),
+                new($"drone.{rate}.both.steady", rounds.Median("orca", r => r["both"]), "ms/s"),
+                rounds.Beside($"drone.{rate}.both", "memory", "MB", "k6"));
+        }
+
+        return figures;
+
+        async Task<Reading> MeasureIdleAsync()
+        {
             using var swarm = new OneDrone(orca);
             await Task.Delay(Settling);
-            Reading reading = new() { ["idle"] = await swarm.Drone.MeasureUseAsync(Idling), ["idle memory"] = swarm.Drone.Megabytes };
+            return new() { ["steady"] = await Observed.MeasureUseAsync(() => swarm.Drone.Cpu, Idling), ["memory"] = swarm.Drone.Megabytes };
+        }
+
+        async Task<Reading> MeasureAsync(string rate)
+        {
+            using var swarm = new OneDrone(orca);
             var before = await target.SettleAsync();
-            using var leader = swarm.Lead($"--target {target.Url} --rate 10 --seconds {seconds}");
+            using var leader = swarm.Lead($"--target {target.Url} --rate {rate} --seconds {seconds}");
             await leader.WaitForLoadAsync(target, before);
-            (reading["steady"], reading["memory"]) = (await LightRows.MeasureSteadyAsync(swarm.Drone, seconds), swarm.Drone.Megabytes);
-            return reading;
+            var test = LightRows.MeasureSteadyAsync(() => swarm.Drone.ChildCpu, seconds);
+            var both = LightRows.MeasureSteadyAsync(() => swarm.Drone.Cpu, seconds);
+            return new() { ["steady"] = await test, ["both"] = await both, ["memory"] = swarm.Drone.Megabytes };
         }
     }
 

@@ -52,11 +52,11 @@ internal static class LightRows
     }
 
     /// <summary>Returns the milliseconds of processor time in each second of a load's second half, without its end.</summary>
-    public static async Task<double> MeasureSteadyAsync(Observed generator, int seconds)
+    public static async Task<double> MeasureSteadyAsync(Func<double> cpu, int seconds)
     {
         var half = TimeSpan.FromSeconds((seconds / 2) - 1);
         await Task.Delay(half);
-        return await generator.MeasureUseAsync(half);
+        return await Observed.MeasureUseAsync(cpu, half);
     }
 
     private static async Task<Reading> MeasureOrcaAsync(Nginx target, Installation orca, string load, int seconds)
@@ -80,7 +80,7 @@ internal static class LightRows
         using var generator = new Observed($"{Timed} {line}", folder: target.Folder);
         await generator.WaitForLoadAsync(target, before);
         var start = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        var steady = await MeasureSteadyAsync(generator, seconds);
+        var steady = await MeasureSteadyAsync(() => generator.Cpu, seconds);
         var output = await generator.WaitForEndAsync();
         double[] used = [.. output.Split("used ")[^1].Split(' ').Select(number => double.Parse(number, CultureInfo.InvariantCulture))];
         return new() { ["steady"] = steady, ["whole"] = used[0] + used[1], ["memory"] = used[2] * 1024 / 1e6, ["start"] = start };

@@ -18,7 +18,10 @@ internal sealed class Observed : IDisposable
     public int Id => _process.Id;
 
     /// <summary>Gets the processor time so far, in seconds, from the fields utime and stime of proc_pid_stat(5).</summary>
-    public double Cpu => Family(_process.Id).Sum(id => File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1].Split(' ')[11..13].Sum(Parse)) / 100;
+    public double Cpu => Family(_process.Id).Sum(ReadCpu);
+
+    /// <summary>Gets the part of <see cref="Cpu"/> that the child processes have used.</summary>
+    public double ChildCpu => Family(_process.Id).Where(id => id != _process.Id).Sum(ReadCpu);
 
     public double Megabytes =>
         Family(_process.Id).Sum(id => Parse(File.ReadAllText($"/proc/{id}/statm").Split(' ')[1])) * Environment.SystemPageSize / 1e6;
@@ -47,11 +50,11 @@ internal sealed class Observed : IDisposable
     }
 
     /// <summary>Returns the milliseconds of processor time in each second, from now on.</summary>
-    public async Task<double> MeasureUseAsync(TimeSpan length)
+    public static async Task<double> MeasureUseAsync(Func<double> cpu, TimeSpan length)
     {
-        var before = Cpu;
+        var before = cpu();
         await Task.Delay(length);
-        return (Cpu - before) * 1e3 / length.TotalSeconds;
+        return (cpu() - before) * 1e3 / length.TotalSeconds;
     }
 
     public Task<string> WaitForEndAsync() => _output;
@@ -62,6 +65,8 @@ internal sealed class Observed : IDisposable
         _process.WaitForExit();
         _process.Dispose();
     }
+
+    private static double ReadCpu(int id) => File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1].Split(' ')[11..13].Sum(Parse) / 100;
 
     private static double Parse(string number) => double.Parse(number, CultureInfo.InvariantCulture);
 
