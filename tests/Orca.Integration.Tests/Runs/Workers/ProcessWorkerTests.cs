@@ -98,7 +98,19 @@ public sealed class ProcessWorkerTests : IDisposable
         Assert.Equal(calls, Convert.ToInt32(await File.ReadAllTextAsync(note, Ct), 16));
     }
 
-    private async Task<ITestWorker> PrepareAsync(string load, TestPackage? package = null, double processors = 2, Uri? target = null)
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(1_000, false)]
+    public async Task PrepareAsync_RangeOfDrones_WaitsForTheCompilerOnlyIfTheMostWouldToo(int mostDrones, bool waits)
+    {
+        await using var worker = await PrepareAsync(
+            """{ "users": 10000, "for": "10s" }""", target: new("http://127.0.0.1:9/"), mostDrones: mostDrones);
+
+        Assert.Equal(waits, worker.WaitsForCompiler);
+    }
+
+    private async Task<ITestWorker> PrepareAsync(
+        string load, TestPackage? package = null, double processors = 2, Uri? target = null, int mostDrones = 1)
     {
         _shop.Add(package ?? TestPackage.WithTest("Acme.Tests"));
         var pinned = await _shop.ResolveAsync("Acme.Tests");
@@ -114,7 +126,8 @@ public sealed class ProcessWorkerTests : IDisposable
             Clock = Clock,
             Loggers = NullLoggerFactory.Instance,
         }).Create();
-        Assert.Null(await worker.PrepareAsync(new("run-1", "drone", "life", plan with { Target = target }, pinned), Ct));
+        plan = plan with { Target = target, Quorum = new(1, mostDrones, TimeSpan.Zero) };
+        Assert.Null(await worker.PrepareAsync(new("run-1", "drone", "life", plan, pinned), Ct));
         return worker;
     }
 
