@@ -23,7 +23,8 @@ internal sealed class ServiceLauncher(
     SeriesLauncher? runs = null)
 {
     private const string WhyNoTimes = CountComparison.WhyNoTimesWithHook;
-    private const string ColdStarts = "Each run began with a cold service. To leave that time out, add a warm-up, such as --set warmUp=5s.";
+    private const string ColdStarts =
+        "Each run began with a cold service. To leave that time out, add a warm-up that is shorter than the run, such as --set warmUp=5s.";
 
     private readonly OrcaOptions _options = configured.Value;
     private readonly ServiceSettings _settings = configured.Value.Service!;

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Orca.Results.Files.Page;
 using Orca.Results.Text;
 using Orca.Results.Views;
@@ -5,7 +6,7 @@ using Orca.Results.Views;
 namespace Orca.Results.Answers;
 
 /// <summary>Writes the page of an answer, with the style and the script of a run's page.</summary>
-internal static class AnswerPage
+internal static partial class AnswerPage
 {
     public const string Style = """
         .mark + #theme { margin-left: auto; }
@@ -37,7 +38,8 @@ internal static class AnswerPage
     public static void WriteContent(Answer answer, Markup page)
     {
         var verdict = answer.Tone switch { Tone.Good => "passed", Tone.Bad => "failed", Tone.Doubtful => "invalid", _ => "aborted" };
-        page.Add($"<section class=\"lead {verdict}\"><p><span class=\"verdict\">{answer.Label}</span></p><h1>{answer.Sentence.Replace(" ms", "\u00A0ms", StringComparison.Ordinal)}</h1>");
+        var headline = SpaceBeforeUnit().Replace(answer.Sentence, "\u00A0");
+        page.Add($"<section class=\"lead {verdict}\"><p><span class=\"verdict\">{answer.Label}</span></p><h1>{headline}</h1>");
         WriteDiffs([.. answer.Diffs], page);
         foreach (var note in answer.Notes)
         {
@@ -59,4 +61,7 @@ internal static class AnswerPage
             page.Add($"</details>");
         }
     }
+
+    [GeneratedRegex(@"(?<=\d) (?=[µm]?s\b|[kMG]?B\b)")]
+    private static partial Regex SpaceBeforeUnit();
 }

@@ -48,7 +48,8 @@ internal sealed record CountKind(WorkKind Kind, string? Singular, string Verb)
             Get = endpoint => endpoint.Allocated,
             Set = (endpoint, count) => endpoint with { Allocated = count },
             Bound = new(Factor: 1.2, Least: 4_000),
-            WhenKnown = "Measuring allocations needs more HTTP requests, because Orca excludes the first ones of each step.",
+            WhenKnown = "Measuring allocations needs more HTTP requests, because Orca excludes the first ones of each step. "
+                + "If many paths share a route, name that endpoint in the test.",
         },
         new(WorkKind.Sent, null, "sent")
         {

@@ -86,8 +86,9 @@ internal static partial class CountWording
         var endpoints = judge.Compared.Count == 2 ? "both endpoints" : Phrases.All(judge.Compared.Count, "endpoint");
         var costs = judge.Rows.Where(row => judge.HasHook && CountKind.Costs.Contains(row.Kind))
             .Select(row => NameCost(row.Kind)).Distinct().ToList();
+        var aboutCosts = costs is [] ? "" : $", and its measured {Phrases.List(costs, most: costs.Count)} are within the bounds";
         return $"The new build has as many {Phrases.List(judge.Kinds.Select(CountLimits.NameOf))} as the baseline "
-            + $"for each request to {endpoints}{(costs is [] ? "" : $", and its {Phrases.List(costs)} are within the bounds")}.";
+            + $"for each request to {endpoints}{aboutCosts}.";
     }
 
     public static string WhyUnproven(ComparedWork row) => row.Candidate > row.Baseline

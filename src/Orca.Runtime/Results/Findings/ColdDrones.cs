@@ -40,5 +40,5 @@ internal sealed record ColdDrones(int Count, int Processors, double First, doubl
     public override string Describe() =>
         $"The p99 was {Figures.Time(First)} at first, and about {Figures.Time(Later)} later. That can be the drones' own start, because "
         + $"{Count} of them share {Figures.Count(Processors, "CPU")}. To leave it out, "
-        + (Kind == TestKind.Code ? "set 'warmUp' to a few seconds." : "add a warm-up such as --set warmUp=5s.");
+        + (Kind == TestKind.Code ? "set 'warmUp' to a few seconds." : "add a warm-up such as --set warmUp=2s.");
 }

@@ -38,6 +38,7 @@ public sealed class CostComparisonTests
         Assert.Equal(sentence is null ? "within bounds" : "more work", new ComparisonAnswer(comparison).Label);
         Assert.StartsWith(sentence ?? "The new build has as many", comparison.Sentence, StringComparison.Ordinal);
         Assert.Equal(0, Compare(Usual, changed, [.. comparison.Work!.Value.Select(row => row.ToAccept).OfType<string>()]).ExitCode);
+        Assert.DoesNotContain("1 more are", comparison.Sentence, StringComparison.Ordinal);
         Assert.Equal(0, Compare(changed, Usual).ExitCode);
     }
 
