@@ -27,11 +27,11 @@ internal static class Picture
         await page.ScreenshotAsync(new() { Path = Repository.PathOf("docs", "images", "dashboard.png") });
     }
 
-    /// <summary>Runs the first example of the tutorial.</summary>
+    /// <summary>Runs the example of docs/guide/reports.md.</summary>
     public static async Task ReportAsync(Bench bench)
     {
         await using var shop = await StartSampleAsync(bench, Shop, port: 5000);
-        await TakeAsync(bench, bench.Start("run", "http://localhost:5000/search?q=tea", "--rate", "50", "--for", "5s"), "report", 878);
+        await TakeAsync(bench, bench.Start("run", "http://localhost:5000/fail?every=10", "--rate", "50", "--for", "4s"), "report", 1000);
     }
 
     /// <summary>Runs the example of docs/guide/baseline.md.</summary>
@@ -40,7 +40,7 @@ internal static class Picture
         await using var baseline = await StartSampleAsync(bench, Shop, port: 5000);
         await using var slower = await StartSampleAsync(bench, Shop, port: 5001, "--delay", "30");
         string[] request = ["http://localhost:5001/checkout", "-X", "POST", "--set", "http.expect=409"];
-        var orca = bench.Start(["run", .. request, "--rate", "50", "--for", "1s", "--against", "http://localhost:5000/"]);
+        var orca = bench.Start(["run", .. request, "--rate", "50", "--for", "4s", "--against", "http://localhost:5000/"]);
         await TakeAsync(bench, orca, "comparison", 800);
     }
 
@@ -49,7 +49,7 @@ internal static class Picture
     {
         await using var shop = await StartSampleAsync(bench, "SlowShop", port: 5080, "--fault", "wait");
         var requests = Repository.PathOf("samples", "SlowShop", "shop.http");
-        var orca = bench.Start("find", requests, "--until", "p95 < 500ms, errors < 1%", "--max", "100", "--for", "2s");
+        var orca = bench.Start("find", requests, "--until", "p99 < 500ms, errors < 1%", "--max", "100", "--for", "2s");
         await TakeAsync(bench, orca, "capacity", 660);
     }
 
