@@ -297,31 +297,6 @@ public sealed partial class LoadTest
         return this;
     }
 
-    /// <summary>Makes <see cref="RunAsync"/> run a baseline and the target in turn. It fails if the target is slower, or fails more often. See <see cref="LoadTestResult.Comparison"/>.</summary>
-    /// <param name="baseline">The baseline's absolute URL or, with <see cref="Service"/>, a git revision.</param>
-    /// <param name="rounds">How many runs of each side count, 1 to 100. A finding on times takes 4.</param>
-    /// <param name="tolerance">The smallest difference that matters. Default: 10% and 1 ms.</param>
-    public LoadTest Against(string baseline, int rounds = ComparisonSeries.DefaultRounds, Tolerance? tolerance = null)
-    {
-        ArgumentNullException.ThrowIfNull(baseline);
-        if (rounds is < 1 or > ComparisonSeries.MostRounds)
-        {
-            _problems.Add(new("'Against' takes 1 to 100 rounds."));
-        }
-
-        _series = new ComparisonSeries(baseline, rounds, tolerance ?? new()) { HasGivenRounds = true };
-        return this;
-    }
-
-    /// <summary>Compares with a baseline in five rounds, or in one if Orca starts the <see cref="Service"/> and counts its work.</summary>
-    /// <param name="baseline">The baseline's absolute URL or, with <see cref="Service"/>, a git revision.</param>
-    public LoadTest Against(string baseline)
-    {
-        ArgumentNullException.ThrowIfNull(baseline);
-        _series = new ComparisonSeries(baseline, ComparisonSeries.DefaultRounds, new());
-        return this;
-    }
-
     /// <summary>Makes <see cref="RunAsync"/> search for the highest rate that the target takes, in place of the scenario's load. See <see cref="LoadTestResult.Capacity"/>.</summary>
     /// <param name="until">What must hold, such as <c>p99 &lt; 200ms, errors &lt; 0.1%</c>. Default: the thresholds, and <c>p99 &lt; 1s</c> if none is about time.</param>
     /// <param name="scenario">The scenario to run, if there are several.</param>

@@ -34,7 +34,7 @@ internal static class QueueRules
             new("withdraw-refused", $"Withdraw the stamp if a send fails, or allow losses with 'delivery.{queue.Name}.lost < 1%'.")),
         _ => (
             $"{Figures.Count(queue.Unknown - queue.OfFailedIterations, "missing message")} lacked a receiver for part of the wait",
-            new("listen-throughout", "Let receivers start before the senders, and outlast them by the queue's wait.")),
+            new("listen-throughout", "Check that all consumers run, start before the senders, and outlast them by the queue's wait.")),
     };
 
     private static RunFinding Word(RunOutcome run, QueueTally queue, Rule? broken) => broken switch
