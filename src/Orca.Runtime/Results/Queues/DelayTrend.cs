@@ -7,10 +7,11 @@ namespace Orca.Results.Queues;
 internal readonly record struct DelayTrend(double Count, double X, double Y, double XX, double XY, double YY)
 {
     private const int FewestMessages = 10;
-    private const double LeastSlope = 0.03;
+    private const double LeastSlope = 0.01, SteepSlope = 0.03;
     private const double LeastRise = 0.05;
 
-    /// <summary>Gets whether the delay rose steadily, and by more than twice its scatter.</summary>
+    /// <summary>Gets whether the delay rose steadily, and by clearly more than its scatter.</summary>
+    /// <remarks>Consumers with uneven times often cause a gentle slope by chance, so such a line must be much straighter.</remarks>
     public bool IsRising
     {
         get
@@ -19,7 +20,8 @@ internal readonly record struct DelayTrend(double Count, double X, double Y, dou
             var slope = xy / xx;
             var length = Math.Sqrt(12 * xx / Count);
             var scatter = Math.Sqrt(Math.Max(0, yy - (slope * xy)) / Count);
-            return Count >= FewestMessages && slope > LeastSlope && slope * length > Math.Max(LeastRise, 2 * scatter);
+            var byChance = (slope > SteepSlope ? 2 : 8) * scatter;
+            return Count >= FewestMessages && slope > LeastSlope && slope * length > Math.Max(LeastRise, byChance);
         }
     }
 
