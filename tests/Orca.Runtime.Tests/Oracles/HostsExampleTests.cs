@@ -80,6 +80,19 @@ public sealed class HostsExampleTests
         Assert.Contains("on drone d2, which never connected", $"{report.Sentence}");
     }
 
+    [Theory]
+    [InlineData(nameof(Trouble.Refused), 7, "check-drone-network")]
+    [InlineData(nameof(Trouble.Firewall), 7, "check-drone-network")]
+    [InlineData(nameof(Trouble.Refused), 1, "check-log")]
+    public void Advice_TargetFailsBesideADroneThatNeverConnected_FitsTheMostFrequentError(string trouble, int every, string advice)
+    {
+        var shop = Shop(Near, Near, new(0.001, Enum.Parse<Trouble>(trouble))) with { Target = new() { Failing = "*", FailsEvery = every } };
+
+        RunReport[] reports = [Run(shop), Run(shop with { Limits = [Errors] })];
+
+        Assert.All(reports, report => Assert.Equal((Verdict.Failed, advice), (report.Verdict, report.Sentence.AdviceCode)));
+    }
+
     [Fact]
     public void Failures_WhileOnlyOneDroneHasUsers_AreNotItsTrouble()
     {

@@ -36,7 +36,7 @@ internal sealed class DroneBlame(RunOutcome run, Judgement judged, Func<RunOutco
         var named = troubles.Where(one => one.Explained is not null).SelectMany(one => one.Trouble.Drones).ToHashSet();
         var sides = troubles.Where(one => one.Explained is not null || (one.Trouble.IsNotable && !named.IsSupersetOf(one.Trouble.Drones)))
             .ToLookup(one => one.Explained is not null, one => Weigh(one.Trouble, one.Explained, one.Trouble == lead));
-        return [.. sides[true], .. _findings.Select(AdviseOnLocalhost), .. sides[false]];
+        return [.. sides[true], .. _findings.Select(AdviseOnLocalhost).Select(AdviseOnUnreachable), .. sides[false]];
     }
 
     private static RunFinding Weigh(DroneTrouble trouble, Severity? explained, bool leads) => (explained, trouble.Excuse) switch
@@ -89,6 +89,21 @@ internal sealed class DroneBlame(RunOutcome run, Judgement judged, Func<RunOutco
         Drones = trouble.DronesBehind(finding),
         Advice = finding.IsReason ? trouble.Advice : finding.Advice,
     };
+
+    // The other drones' failures can fail the run, while its most frequent error is still one that the target never saw.
+    private RunFinding AdviseOnUnreachable(RunFinding finding)
+    {
+        var cause = (finding as FailedIterations)?.Failure ?? (finding as FailedRequests)?.Failure;
+        if (cause is null || !finding.IsReason || 2 * CountErrors(run.Unreachable) <= CountErrors(run.Drones))
+        {
+            return finding;
+        }
+
+        return finding with { Advice = DroneRules.FindTrouble(run, Excuse.Unreachable).Advice };
+
+        long CountErrors(List<DroneWork> drones) =>
+            drones.SelectMany(drone => drone.Requests).Sum(http => http.CountErrors(kind => kind == cause.Kind));
+    }
 
     private RunFinding AdviseOnLocalhost(RunFinding finding) =>
         finding.Advice?.Code == Advice.StartTarget && DroneRules.AdviseOnLocalhost(run, run.Started.Drones) is { } advice
