@@ -118,12 +118,12 @@ case_unknown_authority() {
   unreachable certificate
 }
 
-# The others need over a second for their first connection.
+# The others need over a second for their first connection. With its redirect, a login can exceed the visitors' usual timeout.
 case_slow_connections() {
   delay shop 600
   on eu nft 'add chain ip lab output { type filter hook output priority 0; }'
   on eu nft add rule ip lab output ip daddr "${address[shop]}" ip protocol tcp reject with tcp reset
-  unreachable refused
+  unreachable refused --set http.timeout=20s
 }
 
 case_left_out() {
