@@ -15,7 +15,6 @@ internal static class DroneRows
         var (orca, seconds) = (await settings.InstallAsync(), settings.LightSeconds);
         await orca.InstallToolAsync();
         await using var target = await Nginx.StartAsync();
-        using var awake = Machine.KeepAwake();
         var idle = await Rounds.RunAsync(settings.Rounds, ("orca", MeasureIdleAsync));
         List<Figure> figures =
         [
@@ -36,13 +35,16 @@ internal static class DroneRows
 
         async Task<Reading> MeasureIdleAsync()
         {
+            using var awake = Machine.KeepAwake();
             using var swarm = new OneDrone(orca);
             await Task.Delay(Settling);
-            return new() { ["steady"] = await Observed.MeasureUseAsync(() => swarm.Drone.Cpu, Idling), ["memory"] = swarm.Drone.Megabytes };
+            var steady = await Observed.MeasureUseAsync(() => swarm.Drone.Cpu, Idling);
+            return new() { ["steady"] = steady, ["memory"] = swarm.Drone.Megabytes };
         }
 
         async Task<Reading> MeasureAsync(string rate)
         {
+            using var awake = Machine.KeepAwake();
             using var swarm = new OneDrone(orca);
             var before = await target.SettleAsync();
             using var leader = swarm.Lead($"--target {target.Url} --rate {rate} --seconds {seconds}");
