@@ -376,6 +376,7 @@ static string WithoutTimes(string text)
 
     // A late start gives this event a time, and moves the break in the line after it.
     text = Regex.Replace(text, @" +(# )?· The load starts", "    # · The load starts");
+    text = Regex.Replace(text, @"^ +#(?= [·!] )", "    #", RegexOptions.Multiline);
     text = Regex.Replace(text, @"from\s+that\s+time on", "from that time on");
     return Regex.Replace(text, @"(?<=\S) {2,}", "  ");
 }
