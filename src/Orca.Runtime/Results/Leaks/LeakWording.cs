@@ -92,7 +92,7 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
     private string?[] SayLeak(LeakReport report)
     {
         var bytes = report.BytesPerRequest!.Value;
-        var main = report.Kept is [var first, ..] && first.Bytes >= bytes * first.Requests / 4 ? first : null;
+        var main = FindMain(report, bytes);
         var perIteration = load.RequestsPerIteration;
         var beforeRest = search.Rounds.SkipLast(search.SinceRest.Length).Sum(round => round.Requests);
         return
@@ -108,7 +108,14 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
         ];
     }
 
-    private string SayMain(KeptObjects main, double bytes) => main.Bytes >= MostShare * bytes * main.Requests
+    // A pool that refills after the rest can gain more bytes than a small leak, but in few buffers, and mostly without a holder.
+    private static KeptObjects? FindMain(LeakReport report, double bytes) =>
+        report.Kept.Where(kept => Explains(kept, MostShare * bytes)).MaxBy(kept => (kept.Holder is not null, kept.Count))
+        ?? report.Kept.FirstOrDefault(kept => Explains(kept, bytes / 4));
+
+    private static bool Explains(KeptObjects kept, double bytesPerRequest) => kept.Bytes >= bytesPerRequest * kept.Requests;
+
+    private string SayMain(KeptObjects main, double bytes) => Explains(main, MostShare * bytes)
         ? $": {SayKept(main)}"
         : $". The largest part, {Size((double)main.Bytes / main.Requests)}, is {SayKept(main)}";
 

@@ -100,6 +100,21 @@ public sealed class LeakSearchTests
         Assert.Matches("may still be filling.*--iterations 2000", report.Notes[1]);
     }
 
+    [Theory]
+    [InlineData(null, 196_000, "one Order, held by History")]
+    [InlineData("BufferPool", 196_000, "one Order, held by History")]
+    [InlineData(null, 60_000, "one Byte[] for every 56 requests")]
+    public void Answer_BuffersGainedMore_NamesTheObjectsIfTheyExplainTheLeak(string? pool, long bytes, string named)
+    {
+        KeptObjects buffers = new("System.Byte[]", pool, 18, 311_504) { Requests = 1_000 };
+        KeptObjects orders = new("Order", "History", 1_000, bytes) { Requests = 1_000 };
+        var wording = new LeakWording(Run((sent, _) => 200 * sent), new(new RunPlan { Name = "shop", Scenarios = [] }, null, null));
+
+        var report = wording.Conclude(new() { Kept = [buffers, orders] }, obstacle: null);
+
+        Assert.Equal($"Each request keeps 200 B: {named}.", report.Sentence);
+    }
+
     [Fact]
     public void Search_ListThatDoublesItsArray_DoesNotPass() =>
         Assert.Equal(LeakResult.CannotTell, Run((sent, _) => 400 * Math.Pow(2, Math.Ceiling(Math.Log2(sent)))).Result);
