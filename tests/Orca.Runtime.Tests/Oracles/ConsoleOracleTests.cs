@@ -16,8 +16,9 @@ public sealed class ConsoleOracleTests
     public void Write_GeneratedRuns_SaysEachThingOnce()
     {
         // The first 30 seeds have each outcome that is asserted below. In seed 144, the tests of two scenarios throw.
+        // In seed 229, two tables have the same note.
         var first = Seeds.First(1);
-        var seeds = Enumerable.Range(first, Seeds.Count(few: 30, many: 300)).Union(Enumerable.Range(1, 30)).Union([144]);
+        var seeds = Enumerable.Range(first, Seeds.Count(few: 30, many: 300)).Union(Enumerable.Range(1, 30)).Union([144, 229]);
         var reports = seeds.Select(seed => (Seed: seed, Report: new OracleRun(OracleTests.Draw(seed)).Run())).ToList();
 
         var faults = reports.SelectMany(run => FindFaults(run.Report).Take(1).Select(fault => $"Seed {run.Seed}: {fault}")).ToList();

@@ -96,11 +96,12 @@ internal sealed partial class ConsoleSummary(RunReport report, ConsoleColors ink
 
     private void WriteTables()
     {
-        var isExplained = false;
+        HashSet<string?> shown = [];
         foreach (var table in RunTables.List(report).SelectMany(section => section.Tables).Append(RunTables.Thresholds(report)))
         {
-            _lines.AddRange(WriteTable(table with { IsUnknownExplained = isExplained }, ink, width));
-            isExplained |= table.Select(Outputs.Console).Notes.Any(note => note.Text == Table.UnknownNote);
+            var notes = Array.FindAll(table.Notes, note => !shown.Contains(note.Text));
+            _lines.AddRange(WriteTable(table with { Notes = notes, IsUnknownExplained = shown.Contains(Table.UnknownNote) }, ink, width));
+            shown.UnionWith(table.Select(Outputs.Console).Notes.Select(note => note.Text));
         }
     }
 
