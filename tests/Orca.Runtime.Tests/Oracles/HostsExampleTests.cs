@@ -93,6 +93,20 @@ public sealed class HostsExampleTests
         Assert.All(reports, report => Assert.Equal((Verdict.Failed, advice), (report.Verdict, report.Sentence.AdviceCode)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Advice_EveryTenthRequestHitsTheSameDrone_SaysThatTheTargetMayBeTheCause(bool fails)
+    {
+        TargetKind target = fails ? new() { Failing = "*", FailsEvery = 10 } : new() { OutlierEvery = 10, Outlier = 0.8 };
+
+        var periodic = Run(Shop(Near, Near) with { Target = target, Limits = [Errors, Time] });
+        var ofOneDrone = Run(Shop(Near, new(0.001, fails ? Trouble.FailingReplica : Trouble.Narrow)) with { Limits = [Errors, Time] });
+
+        Assert.Matches("^All 8 .* were on drone d.*A periodic fault of the target", $"{periodic.Sentence}");
+        Assert.DoesNotContain("periodic", $"{ofOneDrone.Sentence}", StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Failures_WhileOnlyOneDroneHasUsers_AreNotItsTrouble()
     {

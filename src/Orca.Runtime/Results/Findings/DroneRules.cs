@@ -41,9 +41,11 @@ internal static class DroneRules
         [
             run.Unreachable.Count > 0 ? FindTrouble(run, Excuse.Unreachable) : null,
             run.CutOff.Count > 0 ? FindTrouble(run, Excuse.CutOff) : null,
-            .. failures[false].Select(found => new FailingDrones(found, "drone-failures", Severity.Note) { Advice = CheckDrone }),
-            .. comparison.FindSlowTimes(alike).Select(found => new SlowDrones(found) { Advice = CheckLink }),
-            .. failures[true].Select(found => new FailingDrones(found, "drone-slow", Severity.Note) { Advice = CheckLink }),
+            .. failures[false].Select(found =>
+                new FailingDrones(found, "drone-failures", Severity.Note) { Advice = Qualify(CheckDrone, found) }),
+            .. comparison.FindSlowTimes(alike).Select(found => new SlowDrones(found) { Advice = Qualify(CheckLink, found) }),
+            .. failures[true].Select(found =>
+                new FailingDrones(found, "drone-slow", Severity.Note) { Advice = Qualify(CheckLink, found) }),
             FindFar(run, comparison),
         ];
         HashSet<DroneWork> named = [];
@@ -132,6 +134,10 @@ internal static class DroneRules
         return new("name-reachable-target", $"On each drone, {target.Host} is its own machine, and drone {remote.Id} runs on "
             + $"'{remote.Host}'. Use --target with an address that the drones can reach.");
     }
+
+    // With two drones at an even rate, every tenth request of the target is from the same one.
+    private static Advice Qualify(Advice advice, Concentration found) => 2 * found.Count > found.Of ? advice : new(
+        advice.Code, $"{advice} A periodic fault of the target can also hit only one drone. To tell, run without that drone.");
 
     private static UnreachableDrones FindUnreachable(RunOutcome run)
     {

@@ -55,7 +55,9 @@ public sealed class PatternsTests
         {
             QueuePattern.Kind => healthy with { Capacity = rate * Fuzz.OneOf(random, 0.5, 0.7), SlowPath = "/pay" },
             StallPattern.Kind => healthy with { FrozenFrom = at, FrozenTo = at + Fuzz.OneOf(random, 2.5, 6) },
-            OutliersPattern.Kind => healthy with { OutlierEvery = Fuzz.OneOf(random, 15, 30), Outlier = 0.8, SlowPath = "/pay" },
+
+            // An even period would hit only one of two drones, which HostsExampleTests covers.
+            OutliersPattern.Kind => healthy with { OutlierEvery = Fuzz.OneOf(random, 15, 31), Outlier = 0.8, SlowPath = "/pay" },
             DriftPattern.Kind => healthy with { Drift = Fuzz.OneOf(random, 0.003, 0.005) },
             _ => healthy with { ColdTo = Fuzz.OneOf(random, 1, 3) },
         };
