@@ -73,10 +73,11 @@ internal sealed class LeakSearch(bool isTimed)
             return LeakRoundKind.AfterRest;
         }
 
-        // A dip, or a cache that filled up, can hide a leak right after the rest.
+        // A dip, or a cache that filled up, can hide a leak right after the rest. But the heap may only regain what expired.
         if (_hasRested && Growth.FindSteady(SinceRest) is { } resumed)
         {
-            return End(LeakResult.Leaks, resumed.BytesPerRequest);
+            _suspect = resumed;
+            return HasRestFreed(resumed) ? Confirm(resumed, SinceRest) : End(LeakResult.Leaks, resumed.BytesPerRequest);
         }
 
         var lastStart = _hasRested || Growth.IsRising(rounds) ? LastStartIfGrowing : LastStart;
@@ -96,7 +97,7 @@ internal sealed class LeakSearch(bool isTimed)
 
     private LeakRoundKind? Confirm(SteadyGrowth suspect, LeakRound[] rounds)
     {
-        if (_rounds[^(rounds.Length + 1)].HeapBytes - rounds[0].HeapBytes > suspect.Bytes / 4)
+        if (HasRestFreed(suspect))
         {
             FreedByRest = suspect.BytesPerRequest;
             return CompareRests(rounds);
@@ -119,6 +120,9 @@ internal sealed class LeakSearch(bool isTimed)
         _suspect = null;
         return Watch(Counted);
     }
+
+    private bool HasRestFreed(SteadyGrowth growth) =>
+        _rounds[^(SinceRest.Length + 1)].HeapBytes - SinceRest[0].HeapBytes > growth.Bytes / 4;
 
     private LeakRoundKind? CompareRests(LeakRound[] rounds)
     {

@@ -84,6 +84,17 @@ public sealed class LeakSearchTests
         Assert.Equal(result, search.Result);
     }
 
+    [Theory]
+    [InlineData(0, LeakResult.NoLeak)]
+    [InlineData(200, LeakResult.Leaks)]
+    public void Search_ExpiringCacheBesideOneThatFillsLate_RestsAgain(int leak, LeakResult result)
+    {
+        var search = Run((sent, sinceRest) => (2_000 * Math.Min(sent, 3_000)) + (400 * sinceRest) + (leak * sent));
+
+        Assert.Equal((result, leak), (search.Result, search.BytesPerRequest));
+        Assert.Equal(2, search.Rounds.Count(round => round.Kind == LeakRoundKind.AfterRest));
+    }
+
     [Fact]
     public void Search_LeakBesideACacheThatFillsLate_HasTheSizeOfTheLeak() =>
         Assert.Equal(348, Run((sent, _) => (348 * sent) + (261 * Math.Min(sent, 3_200))).BytesPerRequest);
