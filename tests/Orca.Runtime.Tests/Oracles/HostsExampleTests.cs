@@ -86,7 +86,8 @@ public sealed class HostsExampleTests
     [InlineData(nameof(Trouble.Refused), 1, "check-log")]
     public void Advice_TargetFailsBesideADroneThatNeverConnected_FitsTheMostFrequentError(string trouble, int every, string advice)
     {
-        var shop = Shop(Near, Near, new(0.001, Enum.Parse<Trouble>(trouble))) with { Target = new() { Failing = "*", FailsEvery = every } };
+        TargetKind target = new() { Failing = "*", FailsEvery = every };
+        var shop = Shop(Near, Near, new(0.001, Enum.Parse<Trouble>(trouble))) with { Target = target };
 
         RunReport[] reports = [Run(shop), Run(shop with { Limits = [Errors] })];
 
