@@ -46,6 +46,15 @@ internal sealed record DroneHealth
     /// <summary>Gets the share of the machine's processors that all programs used, 0 to 1; null if unknown.</summary>
     public double? MachineShare => MachineTotal > TimeSpan.Zero ? MachineBusy / MachineTotal : null;
 
+    /// <summary>Returns this state with the CPU usage of another, both the process's and the machine's.</summary>
+    public DroneHealth WithUsageOf(DroneHealth other) => this with
+    {
+        Processor = other.Processor,
+        Elapsed = other.Elapsed,
+        MachineBusy = other.MachineBusy,
+        MachineTotal = other.MachineTotal,
+    };
+
     /// <summary>Returns the change since an earlier state of the same drone.</summary>
     public DroneHealth Since(DroneHealth earlier) => this with
     {

@@ -29,6 +29,30 @@ public sealed class ProcessorLimitTests
     }
 
     [Theory]
+    [InlineData(0.02, 4, "stood still for 4 s.")]
+    [InlineData(0.95, 0, "used 95% of the one CPU that it may use.")]
+    public void Finish_OverdueSnapshotsWithinMoments_HaveTheUsageOfThePause(double share, int suspended, string ending)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 1_000, 6)));
+        double[] takenAt = [1, 5, 5.001, 5.002, 5.003, 6];
+        var (used, before) = (0.0, 0.0);
+        run.Drones[0].Iterate(2_000)[0].Missed = 4_000;
+        foreach (var (i, at) in takenAt.Index())
+        {
+            used += (at - before) * (at - before < 0.01 ? 1 : share);
+            before = at;
+            var snapshot = run.Drones[0].Cut(i + 1, final: at == 6);
+            var health = snapshot.Health with { Processor = TimeSpan.FromSeconds(used), Elapsed = TimeSpan.FromSeconds(at) };
+            run.Ledger.Add(snapshot with { Health = health with { Processors = 1, Suspended = TimeSpan.FromSeconds(i > 0 ? suspended : 0) } });
+        }
+
+        var report = run.Complete(6);
+
+        Assert.EndsWith(ending, report.Sentence.Text, StringComparison.Ordinal);
+        Assert.Equal(Enumerable.Repeat(share, 6), report.Intervals.Select(interval => Math.Round(interval.Drones.Single().Cpu, 2)));
+    }
+
+    [Theory]
     [InlineData("pay p99 < 50ms", 100, 0.099, Verdict.Invalid)]
     [InlineData("pay rate > 200/s", 100, 0.099, Verdict.Invalid)]
     [InlineData("pay p99 < 50ms", 400, 0.099, Verdict.Failed)]

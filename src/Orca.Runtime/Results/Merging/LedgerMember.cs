@@ -11,6 +11,7 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
     private readonly List<Snapshot> _pending = [];
     private double _lastShare;
     private double _peakShare;
+    private DroneHealth? _lastChange;
 
     public MemberKey Key => key;
 
@@ -74,8 +75,7 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
                 snapshot = snapshot with { Header = snapshot.Header with { RunTime = newest.Header.RunTime } };
             }
 
-            var share = (snapshot.Health with { Processor = snapshot.Health.Processor - newest.Health.Processor, Elapsed = snapshot.Health.Elapsed - newest.Health.Elapsed }).ProcessorShare;
-            (_peakShare, _lastShare) = (Math.Max(_peakShare, Math.Min(share, _lastShare)), share);
+            TrackPeakShare(newest, snapshot);
             if (_pending.Count > 0 && _pending[^1].Header.RunTime == snapshot.Header.RunTime)
             {
                 _pending.RemoveAt(_pending.Count - 1);
@@ -143,10 +143,39 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
             }
 
             var until = _pending[last];
-            deltas.Add(new(this, LastClosed, until, late));
+            deltas.Add(CreateDelta(until, late));
             LastClosed = until;
             _pending.RemoveRange(0, last + 1);
         }
+    }
+
+    // After a pause, a drone takes its overdue snapshots within moments. The CPU usage between them isn't that of their intervals.
+    private static bool IsCatchingUp(Snapshot earlier, Snapshot later) =>
+        later.Health.Elapsed - earlier.Health.Elapsed < (later.Header.RunTime - earlier.Header.RunTime) / 2;
+
+    private void TrackPeakShare(Snapshot earlier, Snapshot later)
+    {
+        if (IsCatchingUp(earlier, later))
+        {
+            return;
+        }
+
+        var used = later.Health.Processor - earlier.Health.Processor;
+        var share = (later.Health with { Processor = used, Elapsed = later.Health.Elapsed - earlier.Health.Elapsed }).ProcessorShare;
+        _peakShare = Math.Max(_peakShare, Math.Min(share, _lastShare));
+        _lastShare = share;
+    }
+
+    private SnapshotDelta CreateDelta(Snapshot until, bool late)
+    {
+        var delta = new SnapshotDelta(this, LastClosed, until, late);
+        if (_lastChange is { } pause && IsCatchingUp(LastClosed!, until))
+        {
+            return delta with { Health = delta.Health.WithUsageOf(pause) };
+        }
+
+        _lastChange = delta.Health;
+        return delta;
     }
 }
 
@@ -189,7 +218,7 @@ internal readonly record struct SnapshotDelta(LedgerMember Member, Snapshot? Ear
     }
 
     /// <summary>Gets the change of the drone's health.</summary>
-    public DroneHealth Health { get; } = Earlier is null ? Later.Health : Later.Health.Since(Earlier.Health);
+    public DroneHealth Health { get; init; } = Earlier is null ? Later.Health : Later.Health.Since(Earlier.Health);
 }
 
 /// <summary>What the roster says about a member now.</summary>
