@@ -99,8 +99,7 @@ internal sealed partial class ConsoleSummary(RunReport report, ConsoleColors ink
         HashSet<string?> shown = [];
         foreach (var table in RunTables.List(report).SelectMany(section => section.Tables).Append(RunTables.Thresholds(report)))
         {
-            var notes = Array.FindAll(table.Notes, note => !shown.Contains(note.Text));
-            _lines.AddRange(WriteTable(table with { Notes = notes, IsUnknownExplained = shown.Contains(Table.UnknownNote) }, ink, width));
+            _lines.AddRange(WriteTable(table with { ShownNotes = shown }, ink, width));
             shown.UnionWith(table.Select(Outputs.Console).Notes.Select(note => note.Text));
         }
     }

@@ -249,6 +249,9 @@ internal sealed record Concentration(List<DroneWork> Drones, long Count, long Of
     /// <summary>Gets the words that follow their name, such as <c> of GET /home</c>.</summary>
     public string Where { get; init; } = "";
 
+    /// <summary>Gets whether most of their events in that place are bad.</summary>
+    public bool IsMajority => 2 * Count > Of;
+
     /// <summary>Gets whether the events are timeouts or stuck users.</summary>
     public bool IsWaiting { get; init; }
 

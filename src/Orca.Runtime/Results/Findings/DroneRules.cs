@@ -136,7 +136,7 @@ internal static class DroneRules
     }
 
     // With two drones at an even rate, every tenth request of the target is from the same one.
-    private static Advice Qualify(Advice advice, Concentration found) => 2 * found.Count > found.Of ? advice : new(
+    private static Advice Qualify(Advice advice, Concentration found) => found.IsMajority ? advice : new(
         advice.Code, $"{advice} A periodic fault of the target can also hit only one drone. To tell, run without that drone.");
 
     private static UnreachableDrones FindUnreachable(RunOutcome run)

@@ -84,7 +84,7 @@ internal sealed record FailingDrones(Concentration Found, string Code, Severity 
 internal sealed record SlowDrones(Concentration Found) : DroneTrouble("drone-slow", Severity.Note, Found.Drones)
 {
     // A few lost packets are usual on a long way.
-    public override bool IsNotable => 2 * Found.Count > Found.Of;
+    public override bool IsNotable => Found.IsMajority;
 
     public override (string, double?)[] Values =>
         [("slow", Found.Count), ("of", Found.Of), ("time", Times.Slow), ("usual", Times.Usual), ("bytesPerSecond", BytesPerSecond)];

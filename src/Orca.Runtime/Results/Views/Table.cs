@@ -22,8 +22,8 @@ internal sealed record Table(string Title, TableColumn[] Columns, TableRow[] Row
     /// <summary>Gets whether the page doesn't let the reader sort, as for one page of a longer list.</summary>
     public bool KeepsOrder { get; init; }
 
-    /// <summary>Gets whether an earlier table of the output has explained the question mark after a time.</summary>
-    public bool IsUnknownExplained { get; init; }
+    /// <summary>Gets the notes of the output's earlier tables, which this one doesn't repeat.</summary>
+    public IReadOnlyCollection<string?> ShownNotes { get; init; } = [];
 
     /// <summary>Creates a table with a row for each item.</summary>
     /// <param name="title">The title.</param>
@@ -43,7 +43,7 @@ internal sealed record Table(string Title, TableColumn[] Columns, TableRow[] Row
             .Where(i => output == Outputs.Page || Columns[i].Priority != Priority.PageOnly)
             .Where(i => rows.Any(row => row.Cells[i] is not null)).ToList();
         var notes = Notes.Where(note => rows.Length > 0 && note.Text is { Length: > 0 } && note.For.HasFlag(output));
-        if (!IsUnknownExplained && rows.Any(row => kept.Exists(i => row.Cells[i]?.IsUnknown == true)))
+        if (rows.Any(row => kept.Exists(i => row.Cells[i]?.IsUnknown == true)))
         {
             notes = notes.Append(new(UnknownNote));
         }
@@ -52,7 +52,7 @@ internal sealed record Table(string Title, TableColumn[] Columns, TableRow[] Row
         {
             Columns = [.. kept.Select(i => Columns[i])],
             Rows = [.. rows.Select(row => row with { Cells = [.. kept.Select(i => row.Cells[i])] })],
-            Notes = [.. notes],
+            Notes = [.. notes.Where(note => !ShownNotes.Contains(note.Text))],
         };
     }
 
