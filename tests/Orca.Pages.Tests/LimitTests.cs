@@ -57,12 +57,20 @@ public sealed class LimitTests
     {
         var html = "<form><input name=a></form>" + string.Concat(Enumerable.Repeat("<p><a href=/x>Some tea</a></p>", 2_000));
         await using var site = await Site.StartAsync(("GET /", html));
-        List<(WebPage Page, long Memory)> kept = [];
+        List<WebPage> kept = [];
+        await site.RunAsync(times: 9, visit: async (user, ct) =>
+            kept.Add((await user.OpenPageAsync("/", ct)).EnsureText("tea").Fill("a", "b")));
 
-        await site.RunAsync(times: 61, visit: async (user, ct) => kept.Add((
-            (await user.OpenPageAsync("/", ct)).EnsureText("tea").Fill("a", "b"), GC.GetTotalMemory(kept.Count is 10 or 60))));
+        // The heap's growth would include the pooled buffers of each new thread, so this measures what a page frees.
+        List<long> sizes = [];
+        while (kept.Count > 0)
+        {
+            var before = GC.GetTotalMemory(forceFullCollection: true);
+            kept.RemoveAt(0);
+            sizes.Add(before - GC.GetTotalMemory(forceFullCollection: true));
+        }
 
-        Assert.InRange((kept[60].Memory - kept[10].Memory) / 50, long.MinValue, 150_000);
+        Assert.InRange(sizes.Order().ElementAt(4), html.Length / 2, 150_000);
     }
 
     [Fact]
