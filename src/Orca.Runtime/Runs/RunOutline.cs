@@ -55,6 +55,7 @@ internal static class RunOutline
             Interrupted = last.Ended is { Interrupted: true },
             AbortedByThreshold = last.Ended is { ByThreshold: true },
             Unfinished = [.. last.Active.Where(entry => !members[entry.Member].IsFinal).Select(entry => new MemberKey(entry.Drone, entry.Life))],
+            WithoutPredecessors = FindWithoutPredecessors(last, members),
             GaveUp =
             [
                 .. from entry in last.Active
@@ -66,6 +67,15 @@ internal static class RunOutline
             Failures = [.. PartFailures.GetAll(plan, last, members)],
             Outages = options.LocalDrones is null ? [.. view.GetOutages(elapsed)] : [],
         };
+    }
+
+    // Without the history, the store can still have the final snapshots of the retired members.
+    private static List<string> FindWithoutPredecessors(RunDocument document, Dictionary<string, MemberView> members)
+    {
+        var successors = document.FirstEntries.Where(entry => document.CountRetiredOf(entry.Index) > 0).ToList();
+        var retired = successors.Sum(entry => document.CountRetiredOf(entry.Index));
+        var measured = members.Count(member => member.Value.IsFinal && document.Find(member.Key) is null);
+        return measured >= retired ? [] : successors.ConvertAll(entry => entry.Drone);
     }
 
     private static string? FindSlots(RunDocument document, RosterEntry entry) =>

@@ -44,8 +44,15 @@ internal static class RunPlaces
 
         public SlotSet SlotsOfPlace(int index) => document.FirstShareOf(document.Roster.First(entry => entry.Index == index)).Slots;
 
+        /// <summary>Returns how many members of a place the roster lacks.</summary>
+        public int CountRetiredOf(int index) => ReadRetired(document)[index];
+
         /// <summary>Returns how many members a place has had, including those that have retired from the roster.</summary>
-        public int CountMembersOf(int index) => ReadRetired(document)[index] + document.Roster.Count(entry => entry.Index == index);
+        public int CountMembersOf(int index) => document.CountRetiredOf(index) + document.Roster.Count(entry => entry.Index == index);
+
+        /// <summary>Clears the swarm's state, except for the numbers of retired members.</summary>
+        public RunDocument WithoutSwarmState() =>
+            document with { SwarmState = document.SwarmState.RemoveRange(document.SwarmState.Keys.Where(key => key != RetiredKey)) };
 
         /// <summary>Changes the number of retired members by a step for each of these indexes.</summary>
         public RunDocument AddRetired(IEnumerable<int> indexes, int step)

@@ -89,6 +89,25 @@ public sealed class RunHistoryTests
     }
 
     [Fact]
+    public async Task StoreAndLeader_FailTogetherAfterAReplacement_BlameNeitherTheTargetNorTheOtherDrones()
+    {
+        var (_, leader) = Begin(drones: 2, rounds: 2);
+        _swarm.Drones[_working.Dequeue()].Kill();
+        Pass(seconds: 7);
+        Add();
+        Pass(RoundSeconds);
+        Assert.Equal(2, Stored.Roster.Length);
+        leader.Kill();
+        _swarm.Wipe();
+        Pass(seconds: 3);
+
+        var report = await EndAsync(_swarm.StandBy("second").Item1);
+
+        Assert.Equal((Verdict.Invalid, InvalidCause.DroneLost), (report.Verdict, report.Reasons[0].Cause));
+        Assert.StartsWith($"Redis lost the measurements of the predecessors of drone {NameOf(3)}, so", report.Sentence.Text);
+    }
+
+    [Fact]
     public async Task ReleasedSpare_IsChosen_FindsAllItsPredecessorsOnTheRoster()
     {
         var (result, _) = Begin(drones: 1, rounds: 4);

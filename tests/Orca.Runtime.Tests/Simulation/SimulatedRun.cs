@@ -302,7 +302,13 @@ internal sealed class SimulatedRun
         // Drones that had no leader for too long have drained on their own.
         var allFinished = document.Roster.All(entry => entry.State != RosterState.Lost) && _report.Drones.All(drone => drone.Finished)
             && document.Ended is null && _swarm.Workers.StoppedEarly == 0;
-        if (allFinished && planned.ArrivalsUnaccounted != 0)
+        var isForgotten = _swarm.HasLostData && document.FirstEntries.Any(entry => document.CountRetiredOf(entry.Index) > 0);
+        if (allFinished && isForgotten && _report.Reasons.Any(reason => reason is { Code: "arrivals-missing", Because: "drones-late" }))
+        {
+            _violations.Add("the store lost replaced drones, but the report blames the others");
+        }
+
+        if (allFinished && !isForgotten && planned.ArrivalsUnaccounted != 0)
         {
             _violations.Add($"every drone finished, but {planned.ArrivalsUnaccounted} arrivals are unaccounted for");
         }

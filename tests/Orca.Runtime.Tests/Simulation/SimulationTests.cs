@@ -19,6 +19,15 @@ public sealed class SimulationTests
     [Fact]
     public void Seeds_OneAfterAnother_BreakNoPromise() => RunSeeds(Seeds.First(1), Seeds.Count(few: 30, many: 10_000));
 
+    [Fact]
+    public void Seed_InWhichTheStoreForgetsReplacedDrones_IsInvalid()
+    {
+        var run = new SimulatedRun(7074, Mutation.None);
+
+        Assert.Empty(run.Run().Violations);
+        Assert.Equal(Orca.Results.Verdict.Invalid, run.Verdict);
+    }
+
     [Theory]
     [MemberData(nameof(Mutations))]
     [Trait("Duration", "Slow")]

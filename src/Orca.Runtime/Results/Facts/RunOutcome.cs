@@ -118,7 +118,7 @@ internal sealed class RunOutcome(
 
     private IEnumerable<LedgerMember> AllMembers => members.Concat(Cut.Keys);
 
-    private bool LacksDrones => !Lost.IsEmpty || !Unfinished.IsEmpty || ending.GaveUp.Count > 0;
+    private bool LacksDrones => !Lost.IsEmpty || !Unfinished.IsEmpty || ending.GaveUp.Count > 0 || ending.WithoutPredecessors.Count > 0;
 
     /// <summary>Returns the run with these results of its thresholds.</summary>
     public RunOutcome With(ImmutableArray<ThresholdResult> thresholds) => new(started, ending, totals, planned, series, members, events)
@@ -163,6 +163,7 @@ internal sealed class RunOutcome(
         var ownEnding = ending with
         {
             Unfinished = [.. ending.Unfinished.Where(member => names.Contains(member.Drone))],
+            WithoutPredecessors = [.. ending.WithoutPredecessors.Where(names.Contains)],
             GaveUp = [.. ending.GaveUp.Where(one => names.Contains(one.Drone))],
         };
         var ownEvents = events.Where(happened => happened.Drone is null || names.Contains(happened.Drone)).ToList();

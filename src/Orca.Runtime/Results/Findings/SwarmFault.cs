@@ -20,20 +20,31 @@ internal sealed record LostDrones(ImmutableArray<string> Drones, Advice Advice)
 {
     public bool WereStopped { get; private init; }
 
-    public static LostDrones Of(RunOutcome run)
+    public static SwarmFault Of(RunOutcome run)
     {
         var drones = run.Lost.IsEmpty ? run.Unfinished : run.Lost;
-        if (run.Unfinished.IsEmpty && !drones.IsEmpty && drones.All(drone => run.Events.Any(happened => happened.IsStopOf(drone))))
+        if (drones.IsEmpty && run.Ending.WithoutPredecessors.Count > 0)
         {
-            return new(drones, new("keep-drones", "Run again, and let all drones run until the end.")) { WereStopped = true };
+            return new LostPredecessors([.. run.Ending.WithoutPredecessors.Order(StringComparer.Ordinal)]);
         }
 
-        return new(drones, run.Ending.Outages.Any(outage => drones.Contains(outage.Drone))
+        if (run.Unfinished.IsEmpty && !drones.IsEmpty && drones.All(drone => run.Events.Any(happened => happened.IsStopOf(drone))))
+        {
+            return new LostDrones(drones, new("keep-drones", "Run again, and let all drones run until the end.")) { WereStopped = true };
+        }
+
+        return new LostDrones(drones, run.Ending.Outages.Any(outage => drones.Contains(outage.Drone))
             ? new Advice("check-drone-connection", "Check its connection to Redis, which was interrupted.")
             : new Advice("check-drone-log", "Check the log of the drone."));
     }
 
     public override string Describe() => $"{(WereStopped ? "Someone stopped" : "Orca lost")} {Names(Drones)}";
+}
+
+internal sealed record LostPredecessors(ImmutableArray<string> Successors)
+    : SwarmFault("drone-lost", InvalidCause.DroneLost, new("run-again", "Run again. Redis and the leader failed at the same time."), [])
+{
+    public override string Describe() => $"Redis lost the measurements of the predecessors of {Names(Successors)}";
 }
 
 /// <summary>The drones gave up. That is a finding too, which says when and why.</summary>

@@ -32,6 +32,9 @@ internal sealed record RunEnding
     /// <summary>The members whose final snapshot didn't arrive.</summary>
     public IReadOnlyCollection<MemberKey> Unfinished { get; init; } = [];
 
+    /// <summary>The drones that replaced others whose measurements are gone, because Redis and the leader failed together.</summary>
+    public IReadOnlyCollection<string> WithoutPredecessors { get; init; } = [];
+
     /// <summary>The drones that ended their load because they had no leader, and when.</summary>
     public IReadOnlyCollection<(string Drone, TimeSpan At)> GaveUp { get; init; } = [];
 
