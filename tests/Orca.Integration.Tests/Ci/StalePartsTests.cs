@@ -108,6 +108,20 @@ public sealed class StalePartsTests : IDisposable
     }
 
     [Fact]
+    public async Task Long_AfterTheUnitTests_GoesOnToTheOtherParts()
+    {
+        foreach (var script in (string[])["build", "precompile", "lint"])
+        {
+            _folder.Write($".ci/{script}", "#!/bin/sh\n");
+        }
+
+        File.AppendAllText(_folder.At(".ci", "lib.sh"), "count_tests() { echo tests >>artifacts/ran; }\n");
+        await CommitAsync();
+
+        Assert.Equal((0, "one tests"), await RunAsync(".ci/run --long lint tests one"));
+    }
+
+    [Fact]
     public async Task Stale_RecordHasAConflict_RepairsIt()
     {
         var record = _folder.Write("tests/long/passes.tsv", "<<<<<<< HEAD\none\ta\t1\n=======\none\tb\t2\n>>>>>>> other\n");
