@@ -43,7 +43,8 @@ public sealed class ProcessorLimitTests
             before = at;
             var snapshot = run.Drones[0].Cut(i + 1, final: at == 6);
             var health = snapshot.Health with { Processor = TimeSpan.FromSeconds(used), Elapsed = TimeSpan.FromSeconds(at) };
-            run.Ledger.Add(snapshot with { Health = health with { Processors = 1, Suspended = TimeSpan.FromSeconds(i > 0 ? suspended : 0) } });
+            health = health with { Processors = 1, Suspended = TimeSpan.FromSeconds(i > 0 ? suspended : 0) };
+            run.Ledger.Add(snapshot with { Health = health });
         }
 
         var report = run.Complete(6);
