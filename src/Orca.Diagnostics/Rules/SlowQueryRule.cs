@@ -19,7 +19,7 @@ internal sealed partial class SlowQueryRule : IRule
 
     public SlowQueryRule(Instance at)
     {
-        (_at, _main) = (at, FindMain(at));
+        _at = at;
         var runs = at.Requests.Sum(request => request.Weight * request.Steps.Where(step => step.Place.IsQuery).Sum(step => step.Count));
         var least = Math.Max(LeastProcessors, HeavySeconds * runs / (at.Excess.To - at.Excess.From));
         _makesGarbage = GcRule.IsCausedByQueries(at) && at.Total(Signal.Allocated) >= HeavyBytes * runs;
@@ -31,6 +31,9 @@ internal sealed partial class SlowQueryRule : IRule
         var rival = isReading ? used / 2 : Math.Max(used, LargeShare * at.Mean(Signal.OthersCpu));
         _isDatabaseBusy = at.Mean(Signal.DatabaseCpu) >= Math.Max(least, rival);
         _isServiceBusy = isReading && (_makesGarbage || used * Math.Min(1, querying / (used + at.Mean(Signal.CpuWait))) >= least);
+
+        // Queries that fill the service, or its log, also delay its own code. That time says nothing against them.
+        _main = FindMain(at, delaysOwnCode: _makesGarbage || _isServiceBusy || LockRule.LogsErrors(at));
     }
 
     public bool? IsInnocent => _at.Excess.Has(StepKind.Query) && _at.Excess.IsShort(step => step.Place.Kind == StepKind.Query);
@@ -57,12 +60,12 @@ internal sealed partial class SlowQueryRule : IRule
     }
 
     // A light query that runs more often can add up to more, only by waiting behind the heavy one.
-    private static IGrouping<Place, Piece>? FindMain(Instance at)
+    private static IGrouping<Place, Piece>? FindMain(Instance at, bool delaysOwnCode)
     {
         var work = at.Excess.Whole.FindAll(piece => at.Has(piece) && piece.Place.Name != TargetSpan.Connecting
             && piece.Kind is not (StepKind.BeforeServer or StepKind.Unknown or StepKind.Connection)
             && !at.WaitsForDatabase(piece));
-        work = LockRule.LogsErrors(at) ? work.FindAll(piece => !piece.Place.IsOwn) : work;
+        work = delaysOwnCode ? work.FindAll(piece => !piece.Place.IsOwn) : work;
         var queries = work.Where(piece => piece.Place.IsQuery).GroupBy(piece => piece.Place).ToList();
         var most = queries.Max(query => (double?)query.Size());
         return queries.Where(query => most >= LargeShare * work.Size() && query.Size() >= LargeShare * most)

@@ -21,6 +21,13 @@ public sealed partial class DiagnoserTests
             .With((Signal.Threads, 11), (Signal.ThreadQueue, 50), (Signal.DatabaseUsed, 4), (Signal.DatabaseWaiters, 40)));
 
     [Fact]
+    public void Diagnose_GarbageOfRowsDelaysOwnCodeMoreThanTheQuery_NamesTheQuery() => AssertOnly(
+        "slow-query",
+        "SELECT a",
+        new ImaginedRun { Stacks = [new(ThreadActivity.Running, "Shows.List", "", 1.5) { IsQuerying = true }] }
+            .Slow(Before, 2).Slow(Query, 0.3).Slow(After, 0.7).With((Signal.Cpu, 1.5), (Signal.GcPause, 0.43), (Signal.Allocated, 500e6)));
+
+    [Fact]
     public void Diagnose_SlowRequestsAfterOneSecond_AreNotInTheTableEither()
     {
         var run = new ImaginedRun { From = 0 }.Slow(After, number => number is > 15 and < 25 ? 1.2 : 0).Slow(Query, 0.4, every: 5);
