@@ -360,8 +360,12 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
 
     private void Fail(Exception failure, bool hasMetClose = false)
     {
-        _meter.Messages?.Broke(failure, _ct);
-        _meter.Broke(failure, hasMetClose);
+        // If a gRPC client ends a call while it writes a message, the body throws the call's status instead of the cancellation.
+        var isEndedCall = _meter.Messages is not null
+            && ErrorKind.From(failure) is "RpcException.Cancelled" or "RpcException.DeadlineExceeded";
+        var cause = isEndedCall ? new OperationCanceledException() : failure;
+        _meter.Messages?.Broke(cause, _ct);
+        _meter.Broke(cause, hasMetClose);
         _meter.Returned();
         _response?.Dispose();
         var result = _result;

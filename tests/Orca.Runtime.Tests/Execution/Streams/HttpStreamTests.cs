@@ -356,6 +356,35 @@ public class HttpStreamTests
         Assert.Equal(errors.Length == 0, Results.RequestVerdictTests.Judge(measured, "shop http.errors == 0").ExitCode == 0);
     }
 
+    [Theory]
+    [InlineData("grpc:Cancelled", "")]
+    [InlineData("grpc:NotFound", "TimeoutException×1")]
+    public async Task Grpc_ClientEndsACallWhileItSends_CountsAsIfItHadWaited(string expected, string errors)
+    {
+        await using var server = await KestrelAsync(
+            context => Task.WhenAny(Task.Delay(Timeout.Infinite, context.RequestAborted)),
+            listen => listen.Protocols = HttpProtocols.Http2);
+        using var sending = new CancellationTokenSource();
+        var method = new Method<byte[], byte[]>(MethodType.Unary, "shop.Cart", "Get", Marshallers.Create(Cancel, Cancel), Bytes);
+
+        var measured = await PassAsync(server.Address(), async (user, _) =>
+        {
+            user.Expect(expected);
+            var invoker = GrpcChannel.ForAddress(user.Context.Target!, new() { HttpHandler = user.HttpHandler }).CreateCallInvoker();
+            var options = new CallOptions(cancellationToken: sending.Token);
+            await Assert.ThrowsAsync<RpcException>(() => invoker.AsyncUnaryCall(method, null, options, []).ResponseAsync);
+        });
+
+        var http = measured.Endpoints["POST /shop.Cart/Get"].Http;
+        Assert.Equal((1, errors), (http.Total.Count, http.Errors.Text()));
+
+        byte[] Cancel(byte[] message)
+        {
+            sending.Cancel();
+            return message;
+        }
+    }
+
     private static AsyncDuplexStreamingCall<byte[], byte[]> Call(VirtualUser user, CancellationToken ct) =>
         GrpcChannel.ForAddress(user.Context.Target!, new() { HttpHandler = user.HttpHandler }).CreateCallInvoker()
             .AsyncDuplexStreamingCall(Watch, null, new(cancellationToken: ct));
