@@ -20,6 +20,16 @@ public sealed class QueueExampleTests
     }
 
     [Fact]
+    public void Queue_TheStoreForgetsAReplacedDrone_CallsNothingLost()
+    {
+        var report = new QueueRun(new()) { Drones = 3, KillsDroneAt = 2, ReplacesDrone = true, NewLeaderAt = 8, LosesStore = true }.Run();
+
+        var queue = Assert.Single(report.Queues!.Value);
+        Assert.Equal((Verdict.Invalid, 0), (report.Verdict, queue.Lost));
+        Assert.True(queue.Unknown > 0);
+    }
+
+    [Fact]
     public void Queue_Healthy_PassesAndEndsLongBeforeItsWait()
     {
         var run = new QueueRun(new()) { Drones = 3, Wait = 600, Limits = ["delivery.shipped.lost == 0"] };

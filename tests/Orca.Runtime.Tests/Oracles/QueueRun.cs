@@ -50,6 +50,9 @@ internal sealed class QueueRun(SimulatedQueue queue)
 
     public int? NewLeaderAt { get; init; }
 
+    /// <summary>Gets whether the new leader finds an empty store, and so knows nothing of the drone that was replaced.</summary>
+    public bool LosesStore { get; init; }
+
     /// <summary>Gets what says whether the next snapshot or receipt gets lost on its way.</summary>
     public Func<bool> Skips { get; init; } = () => false;
 
@@ -105,6 +108,12 @@ internal sealed class QueueRun(SimulatedQueue queue)
             }
 
             _drones.FindAll(drone => !drone.IsOver && !Skips()).ForEach(drone => Cut(drone, at));
+            if (second == NewLeaderAt && LosesStore)
+            {
+                _stored.Clear();
+                _drones[0].Newest = null;
+            }
+
             ledger = second == NewLeaderAt ? StartLeader(plan) : ledger;
             _drones.FindAll(drone => drone.Newest is not null).ForEach(drone => ledger.Add(drone.Newest!));
             var live = _drones.Where((_, number) => !queue.Killed.Contains(number) || second < KillsDroneAt + 3);
@@ -115,20 +124,22 @@ internal sealed class QueueRun(SimulatedQueue queue)
             }
         }
 
-        return ledger.Complete(new() { EndTime = queue.Time.GetUtcNow(), RunTime = plan.Duration });
+        string[] successors = LosesStore ? [_drones[^1].Key.Drone] : [];
+        return ledger.Complete(new() { EndTime = queue.Time.GetUtcNow(), RunTime = plan.Duration, WithoutPredecessors = successors });
 
         static ReadOnlyMemory<byte> Encode(RunInterval interval) => StoredResults.Encode(interval);
     }
 
     private RunLedger StartLeader(RunPlan plan)
     {
+        var known = _drones.Skip(LosesStore ? queue.Killed.Count : 0).Take(Drones);
         var ledger = new RunLedger(new()
         {
             RunId = "run-1",
             Swarm = "default",
             Plan = plan,
             Packages = [new("Oracle", "1.0.0", "abc=")],
-            Drones = [.. _drones.Take(Drones).Select((drone, rank) => new ReportedDrone(drone.Key.Drone, drone.Key.Life, rank, "host"))],
+            Drones = [.. known.Select((drone, rank) => new ReportedDrone(drone.Key.Drone, drone.Key.Life, rank, "host"))],
             StartTime = queue.Time.GetUtcNow(),
         });
         Assert.Null(ledger.Restore(_stored, []));

@@ -89,7 +89,7 @@ internal sealed class RunOutcome(
     {
         IsDone = ending.IsDone,
         Target = ending.Work,
-        Queues = series.Queues.Tallies,
+        Queues = ending.WithoutPredecessors.Count == 0 ? series.Queues.Tallies : series.Queues.TallyWithForgottenDrone(),
         DistanceSpread = Drones.Count == 0 ? 0 : Drones.Max(drone => drone.Distance) - Drones.Min(drone => drone.Distance),
         Drones = [.. Drones.Select(drone => drone.Member.Newest!)],
         Locate = Whole is null ? location => In(location).Judged : null,

@@ -17,8 +17,7 @@ internal sealed class QueueLedger(RunPlan plan)
     /// <summary>Gets the delays that the last <see cref="Add"/> has added to each account.</summary>
     public List<Histogram> RecentDelays { get; private set; } = [];
 
-    public List<QueueTally> Tallies => _tallies ??=
-        [.. Accounts.Select(account => new QueueTally(account, new(account.Groups, _members, KnownUntil, plan.Scenarios.Length)))];
+    public List<QueueTally> Tallies => _tallies ??= Tally(_members);
 
     /// <summary>Gets the time up to which all drones that still work have reported.</summary>
     private long KnownUntil => _members.Where(one => one.IsWorking).Select(one => one.Until).DefaultIfEmpty(QueueTime.Never).Min();
@@ -51,6 +50,9 @@ internal sealed class QueueLedger(RunPlan plan)
         RecentDelays = [.. Accounts.Zip(before, (account, earlier) => account.Delay.Since(earlier))];
     }
 
+    /// <summary>Returns the tallies of a run that also had a drone of which nothing is known.</summary>
+    public List<QueueTally> TallyWithForgottenDrone() => Tally([.. _members, new(Sender: 0, new(), Until: 0) { IsLost = true }]);
+
     public byte[] WriteReceipt()
     {
         var known = KnownUntil;
@@ -58,6 +60,9 @@ internal sealed class QueueLedger(RunPlan plan)
             && Accounts.TrueForAll(account => account.Missing.All(message => message.SentAt + account.Queue.Wait.Ticks < known));
         return new QueueReceipt { IsDrained = isDrained, Taken = _taken, Accounts = Accounts.ConvertAll(one => one.Encode()) }.Encode();
     }
+
+    private List<QueueTally> Tally(List<QueueMember> members) =>
+        Accounts.ConvertAll(account => new QueueTally(account, new(account.Groups, members, KnownUntil, plan.Scenarios.Length)));
 
     private bool IsAhead(QueueMember member) => member.Snapshot.Offset > _taken.GetValueOrDefault(member.Sender);
 
