@@ -113,8 +113,7 @@ internal sealed class ApacheServer : IAsyncDisposable
     public async Task<Line[]> StopAsync()
     {
         const int GracefulStop = 28; // SIGWINCH
-        Signals.Send(_process.Id, GracefulStop);
-        await _process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        await Signals.EndAsync(_process, GracefulStop, TestContext.Current.CancellationToken);
         var lines = (await File.ReadAllLinesAsync(_folder.At("access.log"))).Select(line => line.Split(' '));
         return [.. lines.Where(line => line[1] != "OPTIONS")
             .Select(line => new Line(line[0], line[2], line[3], line[4].Replace(@"\\", @"\")))];
@@ -122,12 +121,7 @@ internal sealed class ApacheServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited)
-        {
-            Signals.Send(_process.Id, Signals.Terminate);
-        }
-
-        await _process.WaitForExitAsync();
+        await Signals.EndAsync(_process, Signals.Terminate, CancellationToken.None);
         _process.Dispose();
         _folder.Dispose();
     }

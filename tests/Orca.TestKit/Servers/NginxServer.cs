@@ -53,8 +53,7 @@ internal sealed class NginxServer : IAsyncDisposable
     /// <summary>Stops the server, and returns its log, with lines such as <c>GET /cart 200</c>.</summary>
     public async Task<string[]> StopAsync()
     {
-        Signals.Send(_process.Id, Signals.Terminate);
-        await _process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        await Signals.EndAsync(_process, Signals.Terminate, TestContext.Current.CancellationToken);
         return await File.ReadAllLinesAsync(Path.Combine(_folder.Path, "access.log"));
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace Orca.TestKit.Servers;
@@ -15,6 +16,18 @@ internal static partial class Signals
         {
             throw new InvalidOperationException($"Signal {signal} did not reach process {processId}: error {Marshal.GetLastPInvokeError()}.");
         }
+    }
+
+    /// <summary>Repeats a signal until the process has ended. nginx sleeps through one that comes just before it waits.</summary>
+    public static async Task EndAsync(Process process, int signal, CancellationToken ct)
+    {
+        var ended = process.WaitForExitAsync(ct);
+        while (!ended.IsCompleted && kill(process.Id, signal) == 0)
+        {
+            await Task.WhenAny(ended, Task.Delay(TimeSpan.FromSeconds(1), ct));
+        }
+
+        await ended;
     }
 
     [LibraryImport("libc", SetLastError = true)]
