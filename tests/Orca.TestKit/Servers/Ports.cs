@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -11,6 +12,9 @@ internal static class Ports
     private const int First = 20_000;
     private const int Last = 32_000;
 
+    // A port is unused until its server has started, and while that restarts.
+    private static readonly ConcurrentDictionary<int, bool> Given = new();
+
     public static int Free()
     {
         while (true)
@@ -20,7 +24,10 @@ internal static class Ports
             {
                 using var probe = new TcpListener(IPAddress.Loopback, port);
                 probe.Start();
-                return port;
+                if (Given.TryAdd(port, true))
+                {
+                    return port;
+                }
             }
             catch (SocketException)
             {
