@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Runtime.CompilerServices;
 using Orca.Execution.Platform;
 using Orca.Execution.Streams;
 
@@ -27,6 +28,9 @@ internal sealed class CountingContent : HttpContent
 
     /// <summary>Gets whether the body has begun and not ended, as while a gRPC client streams.</summary>
     public bool IsSending { get; private set; }
+
+    /// <summary>Gets whether the server has yet to take the first message of a gRPC call, which may be unary.</summary>
+    public bool IsInFirstMessage { get; private set; }
 
     /// <summary>Returns whether a request's body can be produced a second time.</summary>
     public static bool CanRepeat(HttpContent? body) => body switch
@@ -85,12 +89,20 @@ internal sealed class CountingContent : HttpContent
         public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken ct = default)
         {
             body.Add(buffer.Span);
-            return Inner.WriteAsync(buffer, ct);
+            return body.Messages is { Measured: null } ? WriteFirstMessageAsync(buffer, ct) : Inner.WriteAsync(buffer, ct);
         }
 
         protected override void Dispose(bool disposing)
         {
             // The stream belongs to the connection.
+        }
+
+        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+        private async ValueTask WriteFirstMessageAsync(ReadOnlyMemory<byte> buffer, CancellationToken ct)
+        {
+            body.IsInFirstMessage = true;
+            await Inner.WriteAsync(buffer, ct);
+            body.IsInFirstMessage = false;
         }
     }
 }

@@ -15,21 +15,30 @@ internal sealed partial class RequestMeter
 
     private bool IsGrpc => ContentType.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase);
 
+    private TimeSpan? Deadline => GrpcTimeout.Parse(HttpStream.Header(_request!.Headers, GrpcTimeout.Header));
+
+    // A client doesn't tell why it ends a call. It rounds the timeout up, and starts its timer before Orca gets the request.
+    private bool IsAtDeadline => _clock.Duration(_clock.Now - _began + (_response is null ? 0 : _waited)) >= 0.9 * Deadline;
+
+    private bool IsCanceledAsExpected => _expected.ContainsGrpc(GrpcCancelled) && !IsAtDeadline;
+
+    // The test may end a stream at any time, so only a deadline shows that a reply was due.
+    private bool LacksReply => IsStream ? Body!.Bytes == 0 && IsAtDeadline : !(Messages?.HasReply ?? Body!.Bytes > 0);
+
     // A stream without a message looks like a unary call. It is none if its user listens, or expects to end it.
-    private bool AwaitsReply => !IsRecorded && IsGrpc && _hasWaitedForBody && !IsStream && !(Messages?.HasReply ?? Body!.Bytes > 0)
-        && !user.Streams.HasListened && !_expected.ContainsGrpc(GrpcCancelled) && !_expected.ContainsGrpc(GrpcDeadlineExceeded);
+    private bool AwaitsReply => !IsRecorded && IsGrpc && _hasWaitedForBody && LacksReply
+        && !user.Streams.HasListened && !IsCanceledAsExpected && !_expected.ContainsGrpc(GrpcDeadlineExceeded);
 
     /// <summary>Records a call that its client ended before any headers, if the call was sent, and the test expects that end.</summary>
     private bool TryRecordExpectedEnd(Exception failure)
     {
         var wasSent = Messages is not null && _attempts > 0;
-        if (!wasSent || _response is not null || failure is not OperationCanceledException || IsInterrupted || !IsBeforeTimeout)
+        if (!wasSent || _response is not null || failure is not OperationCanceledException || IsCutByRun || !IsBeforeTimeout)
         {
             return false;
         }
 
-        var hasDeadline = _request!.Headers.NonValidated.Contains("grpc-timeout");
-        var status = hasDeadline && _expected.ContainsGrpc(GrpcDeadlineExceeded) ? GrpcDeadlineExceeded : GrpcCancelled;
+        var status = Deadline is null || IsCanceledAsExpected || (IsInterrupted && !IsAtDeadline) ? GrpcCancelled : GrpcDeadlineExceeded;
         if (!_expected.ContainsGrpc(status))
         {
             return false;

@@ -13,12 +13,14 @@ internal sealed partial class RequestMeter
 
     /// <summary>Gets whether the request is a stream, which need not end. Thread-safe.</summary>
     public bool IsStream => Messages is { } messages
-        && (messages.Measured is not null || _request?.Content is CountingContent { IsSending: true });
+        && (messages.Measured is not null || _request?.Content is CountingContent { IsSending: true, IsInFirstMessage: false });
 
     // A request that is given up after a whole grace has timed out, like that of a stop.
     private bool HadItsTime => _clock.Duration(_clock.Now - _began) >= user.Load.CleanUpTime;
 
-    private bool IsInterrupted => (user.IsCut && !user.IsStopping) || (IsLate && IsCanceledWithItsUser && !HadItsTime);
+    private bool IsCutByRun => user.IsCut && !user.IsStopping;
+
+    private bool IsInterrupted => IsCutByRun || (IsLate && IsCanceledWithItsUser && !HadItsTime);
 
     // The user's token may be a new one by now.
     private bool IsCanceledWithItsUser => _clock.Now >= user.DismissedAt && IsBeforeTimeout;

@@ -12,9 +12,10 @@ internal sealed partial class RequestMeter
     // Before the end of the run, only a timeout of the client or the test cancels a request. A stop's grace is one too.
     private (string Kind, string Message) Explain(Exception failure) => failure switch
     {
+        OperationCanceledException when IsInterrupted => (HttpMeasurement.Interrupted, NoResponse),
         OperationCanceledException when !user.IsCut && _request!.Content is CountingContent { IsSending: true, Messages: not null } =>
             (nameof(TimeoutException), "no response while the call was still sending (on user.HttpHandler, http.timeout lets it send)"),
-        OperationCanceledException => (IsInterrupted ? HttpMeasurement.Interrupted : nameof(TimeoutException), NoResponse),
+        OperationCanceledException => (nameof(TimeoutException), NoResponse),
         _ when _response is not null && ErrorKind.From(failure) == HttpMeasurement.ResponseEnded =>
             (HttpMeasurement.ResponseEnded, "The response ended prematurely, after its headers."),
         InvalidDataException when _response is not null => (HttpMeasurement.UndecodableBody, failure.Message),
