@@ -54,6 +54,25 @@ public sealed class ProcessorLimitTests
     }
 
     [Theory]
+    [InlineData(0, 0.5, "The test process of drone d2 stood still for 4 s.")]
+    [InlineData(2, 0, "The test process of drones d1, d2 stood still for up to 4 s.")]
+    [InlineData(0, 5, "was busy: 97% of its CPU time")]
+    public void Finish_SuspendedOnABusyMachine_NamesEachDroneUnlessThreadsWereBlockedLonger(int first, double blocked, string words)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 1_000, 10)), drones: 2);
+        foreach (var (drone, suspended) in run.Drones.Zip([first, 4]))
+        {
+            drone.Iterate(3_000).MachineShare = 0.97;
+            drone[0].Missed = 2_000;
+            var snapshot = drone.Cut(10, final: true);
+            var health = snapshot.Health with { Suspended = TimeSpan.FromSeconds(suspended), Blocked = TimeSpan.FromSeconds(blocked) };
+            run.Ledger.Add(snapshot with { Health = health });
+        }
+
+        Assert.Contains(words, run.Complete(10).Sentence.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("pay p99 < 50ms", 100, 0.099, Verdict.Invalid)]
     [InlineData("pay rate > 200/s", 100, 0.099, Verdict.Invalid)]
     [InlineData("pay p99 < 50ms", 400, 0.099, Verdict.Failed)]

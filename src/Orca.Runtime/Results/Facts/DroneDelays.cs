@@ -90,16 +90,20 @@ internal sealed class DroneDelays
     /// <summary>Explains why the drones didn't keep up with the work of all scenarios, and what to do about it.</summary>
     public (string What, Advice Advice) Diagnose(ScenarioMeasurement work)
     {
-        var longest = _members.MaxBy(member => member.Newest!.Health.Suspended);
-        var time = longest?.Newest!.Health.Suspended ?? TimeSpan.Zero;
-        if (time == TimeSpan.Zero || _members.Any(member => member.BusiestShare >= BusyMachine || HadBlockedThreads(member)))
+        var suspended = _members.Where(member => member.Newest!.Health.Suspended > TimeSpan.Zero).ToList();
+        var time = suspended.Select(member => member.Newest!.Health.Suspended).DefaultIfEmpty().Max();
+
+        // On a busy machine, threads that wait for a processor seem blocked for moments.
+        var wasBlockedLonger = _members.Any(member => HadBlockedThreads(member) && member.Newest!.Health.Blocked > time);
+        if (suspended.Count == 0 || wasBlockedLonger || _members.Any(member => member.BusiestShare >= BusyMachine))
         {
             return DiagnoseLoad(work);
         }
 
-        var who = _run.IsLocal ? "Orca's process" : $"The test process of drone {longest!.Key.Drone}";
+        var drones = Phrases.Names([.. suspended.Select(member => member.Key.Drone).Distinct().Order(StringComparer.Ordinal)]);
+        var who = _run.IsLocal ? "Orca's process" : $"The test process of {drones}";
         return (
-            $"{who} stood still for {Figures.Time(time.TotalMilliseconds)}.",
+            $"{who} stood still for {(_run.IsLocal || suspended.Count == 1 ? "" : "up to ")}{Figures.Time(time.TotalMilliseconds)}.",
             new("keep-awake", "It was probably suspended, as by Ctrl+Z, a debugger, or a paused machine. Run again."));
     }
 
