@@ -30,7 +30,7 @@ public sealed class GrpcDeadlineTests
     [InlineData(MethodType.ClientStreaming, true, Distant, "grpc:NotFound", "")]
     [InlineData(MethodType.ClientStreaming, true, Passed, "grpc:NotFound", TimedOut)]
     [InlineData(MethodType.ClientStreaming, true, Passed, "grpc:DeadlineExceeded", "")]
-    public async Task Call_EndsWhileItSends_FailsIfAReplyWasDue(MethodType type, bool hasHeaders, string due, string expects, string errors)
+    public async Task Call_EndsWhileItSends_FailsIfAReplyIsDue(MethodType type, bool hasHeaders, string due, string expects, string errors)
     {
         using var end = new CancellationTokenSource();
         await using var server = await KestrelAsync(
