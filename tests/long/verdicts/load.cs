@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.6.0
+#:sdk Orca.Sdk@2.7.0
 using System.Text.RegularExpressions;
 
 // The jobs that tests/long/verdicts/run runs. Both kinds of load on the shop ask for 20 requests a second.
