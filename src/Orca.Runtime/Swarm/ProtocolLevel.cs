@@ -5,8 +5,10 @@ namespace Orca.Swarm;
 /// <summary>Numbers what releases have added to the protocol since Orca 2.4, whose level is 0.</summary>
 internal static class ProtocolLevel
 {
-    /// <summary>Level 1 (2.5) knows tokens, libraries, and traces, and counts retired members. Level 2 (2.6) knows queues.</summary>
-    public const int Current = 2;
+    /// <summary>
+    /// Level 1 (2.5) knows tokens, libraries, and traces, and counts retired members. Level 2 (2.6) knows queues. Level 3 is Orca 2.7.
+    /// </summary>
+    public const int Current = 3;
 
     /// <summary>Returns why a drone of a level can't take part in a run, or null. It would only name a key that it doesn't know.</summary>
     public static string? ExplainRefusal(int level, RunPlan plan) => level switch
