@@ -173,7 +173,7 @@ internal sealed class RunMembership
         {
             await Task.Delay(RunTimings.Poll, _options.Clock, ct);
         }
-        while (!await FollowAsync(ct));
+        while (!await FollowAsync(version: null, ct));
 
         if (Entry is null)
         {
@@ -379,7 +379,7 @@ internal sealed class RunMembership
             // The store has lost data.
             await _options.Store.PutAsync(_hash, [_run], [], null, ct);
         }
-        else if (reply.Run == _run.Version || await FollowAsync(ct))
+        else if (reply.Run == _run.Version || await FollowAsync(reply.Run, ct))
         {
             ExtendLease(alive, aliveSent);
         }
@@ -426,9 +426,9 @@ internal sealed class RunMembership
         }
     }
 
-    private async Task<bool> FollowAsync(CancellationToken ct)
+    private async Task<bool> FollowAsync(long? version, CancellationToken ct)
     {
-        if (!(await _options.Store.ReadAsync(_hash, ["run"], ct)).TryGet(out var registers, out _) || !registers.TryGetValue("run", out var run))
+        if (await CompressedRun.ReadAsync(_options.Store, _hash, Document, version, ct) is not { } run)
         {
             return false;
         }

@@ -10,6 +10,9 @@ internal static class ProtocolLevel
     /// </summary>
     public const int Current = 3;
 
+    /// <summary>The first level that reads the compressed run document, and the acknowledgments of queues.</summary>
+    public const int Lean = 3;
+
     /// <summary>Returns why a drone of a level can't take part in a run, or null. It would only name a key that it doesn't know.</summary>
     public static string? ExplainRefusal(int level, RunPlan plan) => level switch
     {
