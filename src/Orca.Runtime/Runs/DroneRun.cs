@@ -1,4 +1,3 @@
-using Orca.Measurement.Queues;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Runs.Transfer;
@@ -324,16 +323,11 @@ internal sealed partial class DroneRun(
 
     private async Task PassReceiptsAsync(ITestWorker worker, CancellationToken ct)
     {
-        var version = 0L;
+        var relay = new QueueRelay(options.Store, options.Names.Log(Document.Run));
         while (!membership.Plan!.Queues.IsEmpty)
         {
             await Task.Delay(membership.Plan.Interval / 3, options.Clock, ct);
-            var read = await options.Store.ReadAsync(options.Names.Log(Document.Run), [QueueReceipt.Register], ct);
-            if (read.TryGet(out var found, out _) && found.TryGetValue(QueueReceipt.Register, out var receipt) && receipt.Version > version)
-            {
-                version = receipt.Version;
-                worker.TakeReceipt(receipt.Value);
-            }
+            await relay.PassAsync(worker, ct);
         }
     }
 

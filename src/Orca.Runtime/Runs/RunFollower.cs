@@ -150,6 +150,9 @@ internal sealed class RunFollower : IAsyncDisposable
 
         public ValueTask<Outcome<Dictionary<string, Register>>> ReadAsync(string hash, string[]? names, CancellationToken ct) => store.ReadAsync(hash, names, ct);
 
+        public ValueTask<Outcome<Register[]>> ReadLaterAsync(string hash, string name, long version, CancellationToken ct) =>
+            store.ReadLaterAsync(hash, name, version, ct);
+
         public ValueTask<IAsyncDisposable> ListenAsync(string channel, AsyncSignal signal, CancellationToken ct) => store.ListenAsync(channel, signal, ct);
     }
 }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
-using Orca.Measurement.Queues;
 using Orca.Measurement.Wire;
 using Orca.Plans;
 using Orca.Results;
@@ -24,6 +23,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     private const int SnapshotsPerRead = 50;
 
     private readonly string _log = options.Names.Log(options.RunId);
+    private readonly QueueRelay _queues = new(options.Store, options.Names.Log(options.RunId));
     private readonly RunSinks _sinks = new(options.Sinks, options.Clock, options.Logger);
     private readonly HashSet<string> _noted = new(StringComparer.Ordinal);
     private readonly ConcurrentQueue<(Register Entry, Action? Then)> _unsaved = new();
@@ -36,7 +36,6 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     private long _version;
     private long? _start;
     private int _events;
-    private int _receipts;
 
     /// <summary>The time since the common start, or null if there is none.</summary>
     public TimeSpan? RunTime => _start is { } start ? options.Clock.GetElapsedTime(start) : null;
@@ -161,6 +160,11 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             hasAnswered = hasAnswered && await AddSnapshotsAsync(view, page, ct);
         }
 
+        if (!await _queues.CatchUpAsync(_ledger!, ct))
+        {
+            return false;
+        }
+
         if (!view.Document!.IsOver)
         {
             await PublishSeriesAsync(RunTime!.Value, TimeSpan.MaxValue, ct);
@@ -181,10 +185,9 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         }
 
         // A follower has no version, and writes nothing.
-        if (_version > 0 && _ledger.TakeReceipt() is { } receipt)
+        if (_version > 0)
         {
-            Register entry = new(QueueReceipt.Register, RunVersion.Count(_version, ++_receipts), receipt);
-            await options.Store.PutAsync(_log, [entry], [], null, ct);
+            await _queues.ConfirmAsync(_ledger, live.Select(entry => all[entry.Member].Record), _version, ct);
         }
 
         return hasAnswered;

@@ -21,6 +21,9 @@ internal interface ISwarmStore
     /// <summary>Reads the registers of a hash by name: all, or those with the given names.</summary>
     ValueTask<Outcome<Dictionary<string, Register>>> ReadAsync(string hash, string[]? names, CancellationToken ct);
 
+    /// <summary>Reads one register, but only if it's later than a version.</summary>
+    ValueTask<Outcome<Register[]>> ReadLaterAsync(string hash, string name, long version, CancellationToken ct);
+
     /// <summary>Sets <paramref name="signal"/> whenever someone signals the channel, until disposed. Signals can get lost, so also read the store regularly.</summary>
     ValueTask<IAsyncDisposable> ListenAsync(string channel, AsyncSignal signal, CancellationToken ct);
 }

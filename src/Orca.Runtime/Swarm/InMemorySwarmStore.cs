@@ -50,6 +50,15 @@ internal sealed class InMemorySwarmStore(TimeProvider clock) : ISwarmStore
         }
     }
 
+    public ValueTask<Outcome<Register[]>> ReadLaterAsync(string hash, string name, long version, CancellationToken ct)
+    {
+        lock (_lock)
+        {
+            Register[] later = _hashes.GetValueOrDefault(hash)?.GetValueOrDefault(name) is { } one && one.Version > version ? [one] : [];
+            return new(later);
+        }
+    }
+
     public ValueTask<IAsyncDisposable> ListenAsync(string channel, AsyncSignal signal, CancellationToken ct)
     {
         var listener = new Listener(this, channel, signal);

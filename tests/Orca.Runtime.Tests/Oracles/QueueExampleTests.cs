@@ -130,6 +130,23 @@ public sealed class QueueExampleTests
     }
 
     [Theory]
+    [InlineData(4, false)]
+    [InlineData(4, true)]
+    [InlineData(13, false)]
+    [InlineData(13, true)]
+    public void Backlog_NewLeader_HasTheSameAccount(int at, bool losesCheckpoint)
+    {
+        Assert.Equivalent(Run(newLeaderAt: null), Run(at), strict: true);
+
+        QueueStatistics Run(int? newLeaderAt)
+        {
+            var queue = new SimulatedQueue { Delay = 8, Jitter = 2, Fates = number => number % 9 == 0 ? (Fate)(number % 8) : default };
+            QueueRun run = new(queue) { Drones = 3, Rate = 100, Wait = 15, NewLeaderAt = newLeaderAt, LosesCheckpoint = losesCheckpoint };
+            return run.Run().Queues!.Value[0];
+        }
+    }
+
+    [Theory]
     [InlineData(33, Verdict.Passed)]
     [InlineData(37, Verdict.Failed)]
     public void Trial_ConsumersTake35ASecond_FailsAboveThat(int rate, Verdict verdict)

@@ -55,7 +55,7 @@ public sealed class QueueOracleTests
         {
             Drones = random.Next(killsDrone ? 2 : 1, 4),
             Receivers = random.Next(6),
-            Rate = random.Next(5, 30),
+            Rate = random.Next(5, 30) + (seed % 3 == 0 ? 250 : 0),
             Length = random.Next(5, 9),
             WarmUp = random.Next(2),
             Wait = 4,
@@ -63,6 +63,7 @@ public sealed class QueueOracleTests
             KillsDroneAt = killsDrone ? random.Next(1, 5) : null,
             ReplacesDrone = random.Next(2) == 0,
             NewLeaderAt = random.Next(1, 16),
+            LosesCheckpoint = seed % 2 == 0,
             Skips = () => random.NextDouble() < skips,
         }.Run();
         return (report, queue.Log.FindAll(message => message.IsMeasured));

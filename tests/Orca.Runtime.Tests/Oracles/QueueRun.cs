@@ -24,6 +24,7 @@ internal sealed class QueueRun(SimulatedQueue queue)
 
     private readonly List<Drone> _drones = [];
     private readonly List<ReadOnlyMemory<byte>> _stored = [];
+    private byte[]? _checkpoint;
 
     public int Drones { get; init; } = 1;
 
@@ -52,6 +53,9 @@ internal sealed class QueueRun(SimulatedQueue queue)
 
     /// <summary>Gets whether the new leader finds an empty store, and so knows nothing of the drone that was replaced.</summary>
     public bool LosesStore { get; init; }
+
+    /// <summary>Gets whether the new leader finds no checkpoint, and so needs all that the drones have kept.</summary>
+    public bool LosesCheckpoint { get; init; }
 
     /// <summary>Gets what says whether the next snapshot or receipt gets lost on its way.</summary>
     public Func<bool> Skips { get; init; } = () => false;
@@ -116,12 +120,14 @@ internal sealed class QueueRun(SimulatedQueue queue)
 
             ledger = second == NewLeaderAt ? StartLeader(plan) : ledger;
             _drones.FindAll(drone => drone.Newest is not null).ForEach(drone => ledger.Add(drone.Newest!));
+            if (_checkpoint is not null && ledger.NeedsCheckpoint())
+            {
+                ledger.TakeCheckpoint(QueueReceipt.Decode(_checkpoint));
+            }
+
             var live = _drones.Where((_, number) => !queue.Killed.Contains(number) || second < KillsDroneAt + 3);
             _stored.AddRange(ledger.CloseIntervals([.. live.Select(drone => drone.Key)], at).Select(Encode));
-            if (ledger.TakeReceipt() is { } receipt)
-            {
-                _drones.FindAll(_ => !Skips()).ForEach(drone => drone.Engine.Queues!.Take(receipt));
-            }
+            Confirm(ledger);
         }
 
         string[] successors = LosesStore ? [_drones[^1].Key.Drone] : [];
@@ -130,8 +136,19 @@ internal sealed class QueueRun(SimulatedQueue queue)
         static ReadOnlyMemory<byte> Encode(RunInterval interval) => StoredResults.Encode(interval);
     }
 
+    private void Confirm(RunLedger ledger)
+    {
+        var (receipt, acknowledgment, checkpoint) = ledger.ConfirmQueues(mayAcknowledge: true);
+        _checkpoint = checkpoint ?? _checkpoint;
+        foreach (var bytes in new[] { receipt, acknowledgment }.OfType<byte[]>())
+        {
+            _drones.FindAll(_ => !Skips()).ForEach(drone => drone.Engine.Queues!.Take(bytes));
+        }
+    }
+
     private RunLedger StartLeader(RunPlan plan)
     {
+        _checkpoint = LosesStore || LosesCheckpoint ? null : _checkpoint;
         var known = _drones.Skip(LosesStore ? queue.Killed.Count : 0).Take(Drones);
         var ledger = new RunLedger(new()
         {
@@ -165,7 +182,7 @@ internal sealed class QueueRun(SimulatedQueue queue)
         drone.IsOver = drone.TearDown?.IsCompleted == true;
         var header = new SnapshotHeader(drone.Key.Drone, drone.Key.Life, 0, (long)at.TotalSeconds, at, drone.IsOver);
         var measured = drone.Recorder.Cut(header, new() { SchedulingDelay = new(drone.Recorder.Precision) });
-        var bytes = SnapshotCodec.Encode(measured with { Queues = drone.Engine.Queues?.Cut() });
+        var bytes = SnapshotCodec.Encode(measured with { Queues = drone.Engine.Queues?.Cut(drone.IsOver) });
         LargestSnapshot = Math.Max(LargestSnapshot, bytes.Length);
         Assert.True(SnapshotCodec.Decode(bytes).TryGet(out var snapshot, out _));
         drone.Newest = snapshot;

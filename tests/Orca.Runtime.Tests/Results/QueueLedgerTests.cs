@@ -1,4 +1,5 @@
 using Orca.Measurement.Queues;
+using Orca.Measurement.Wire;
 using Orca.Plans;
 using Orca.Results.Queues;
 using Orca.TestKit;
@@ -30,15 +31,41 @@ public sealed class QueueLedgerTests
     public void Fuzz_DamagedLogsAndReceipts_StillGiveAReceipt() => Fuzz.Run(1_000, random =>
     {
         var log = Write(arrivalsFrom: 1);
-        var receipt = Read(new() { Log = log }).WriteReceipt();
+        var receipt = new QueueReceipt
+        {
+            Taken = { [1] = log.Length },
+            Accounts = [Read(new() { Log = log }).Accounts[0].Encode(isRelative: random.Next(2) == 0)],
+        }.Encode();
         random.NextBytes(receipt.AsSpan(random.Next(receipt.Length - 2), random.Next(3)));
         random.NextBytes(log.AsSpan(random.Next(log.Length - 2), random.Next(3)));
 
         var ledger = Read(new() { Receipt = receipt, Offset = log.Length, Log = log });
 
         Assert.Equal(0, ledger.Tallies[0].ToStatistics().Lost);
-        Assert.NotNull(QueueReceipt.Decode(ledger.WriteReceipt()));
+        Assert.NotNull(QueueReceipt.Decode(ledger.Confirm(mayAcknowledge: false).Receipt));
     });
+
+    [Fact]
+    public void Add_PartialLogWithoutItsCheckpoint_ConfirmsNothingAndCallsNothingLost()
+    {
+        var ledger = Read(new() { Log = Write(arrivalsFrom: 1) });
+        QueueSnapshot partial = new() { IsPartial = true, Offset = 9_000, Receivers = [new(1, false, 0, QueueTime.Never)] };
+
+        ledger.Add([new(1, partial, QueueTime.Of(TimeSpan.FromSeconds(40))) { IsWorking = true }]);
+
+        Assert.Equal(default, ledger.Confirm(mayAcknowledge: true));
+        Assert.Equal((QueueGap.None, 0), (ledger.Accounts[0].Gap, ledger.Tallies[0].Lost));
+    }
+
+    [Fact]
+    public void Write_PartialSnapshot_HasNoFieldThatOrca26Reads()
+    {
+        using var to = new WireWriter();
+        new QueueSnapshot { IsPartial = true, Offset = 9, IsQuiet = true, Log = [1] }.Write(to);
+
+        var fields = new WireReader(to.Written);
+        Assert.True(fields.Next() && fields.Field > 7 && fields.AtEnd);
+    }
 
     [Theory]
     [InlineData("a b", 5, "p99 < 1s", "isn't the name of a channel")]

@@ -65,6 +65,9 @@ internal sealed class DrivenSwarm
     /// <summary>Called when a run document was sent to the store.</summary>
     public Action? DocumentPut { get; set; }
 
+    /// <summary>Called with each register that a process has read.</summary>
+    public Action<SimulatedProcess, Register>? RegisterRead { get; set; }
+
     public bool IsAnnounced => ReadRun() is not null;
 
     public RunDocument Document => DocumentOf("run-1");

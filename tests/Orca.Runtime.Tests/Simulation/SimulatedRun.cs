@@ -37,6 +37,7 @@ internal sealed class SimulatedRun
         _trace.Time = _swarm.World.Time;
         var drones = _dice.Next(10) == 0 ? _dice.Next(8, 21) : _dice.Next(1, 7);
         _plan = SimulatedLocations.AddTo(DrawPlan(drones), _swarm, seed);
+        _plan = seed % 5 < 2 ? SimulatedBroker.AddTo(_plan) : _plan;
         _trace.Note($"seed {seed}: {drones} drones, {weather}");
         _trace.Note(PlanFile.Write(_plan).ReplaceLineEndings(""));
         DrawSetups();
@@ -164,6 +165,7 @@ internal sealed class SimulatedRun
         CheckTotals();
         _violations.AddRange(_operator.Check(_report));
         _violations.AddRange(SimulatedLocations.Check(_plan, _swarm, _report));
+        _violations.AddRange(_swarm.Workers.Broker.Check(_report, _swarm));
         CheckVerdict();
     }
 

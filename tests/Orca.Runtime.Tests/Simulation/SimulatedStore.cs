@@ -18,13 +18,28 @@ internal sealed class SimulatedStore(DrivenSwarm swarm, SimulatedProcess process
     }
 
     public ValueTask<Outcome<Dictionary<string, Register>>> ReadAsync(string hash, string[]? names, CancellationToken ct) =>
-        CallAsync(() => DrivenSwarm.Now(swarm.Store.ReadAsync(hash, names, default)));
+        CallAsync(() => Note(swarm.Store.ReadAsync(hash, names, default), found => found.Values));
+
+    public ValueTask<Outcome<Register[]>> ReadLaterAsync(string hash, string name, long version, CancellationToken ct) =>
+        CallAsync(() => Note(swarm.Store.ReadLaterAsync(hash, name, version, default), found => found));
 
     public ValueTask<IAsyncDisposable> ListenAsync(string channel, AsyncSignal signal, CancellationToken ct)
     {
         var listener = new Listener(swarm, channel, () => Deliver(signal));
         swarm.Listeners.Add(listener);
         return new(listener);
+    }
+
+    private Outcome<T> Note<T>(ValueTask<Outcome<T>> read, Func<T, IEnumerable<Register>> list)
+        where T : class
+    {
+        var outcome = DrivenSwarm.Now(read);
+        if (swarm.RegisterRead is { } note && outcome.TryGet(out var found, out _))
+        {
+            list(found).ToList().ForEach(register => note(process, register));
+        }
+
+        return outcome;
     }
 
     private void Deliver(AsyncSignal signal)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Threading.Channels;
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
+using Orca.Measurement.Queues;
 using Orca.Measurement.Wire;
 using Orca.Plans;
 using Orca.Plans.Schedule;
@@ -23,6 +24,7 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
     private readonly List<(ScenarioSchedule Schedule, ArrivalCursor Cursor, SimulatedIterations Iterations)> _schedules = [];
     private WorkerAssignment? _assignment;
     private Recorder? _recorder;
+    private QueueOutbox? _outbox;
     private ShareTimeline? _shares;
     private Task _running = Task.CompletedTask;
     private Share? _taken;
@@ -43,11 +45,14 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
 
     private RunPlan Plan => _assignment!.Plan;
 
+    private ulong Sender => MessageId.SenderOf(_assignment!.Drone, _assignment.Life);
+
     private TimeSpan RunTime => swarm.Clock.GetElapsedTime(_start);
 
     public async Task<Problem?> PrepareAsync(WorkerAssignment assignment, CancellationToken ct)
     {
         _assignment = assignment;
+        _outbox = Plan.Queues.IsEmpty ? null : new(Sender);
         swarm.Assignments.Add(assignment);
         _recorder = new(assignment.Plan.Precision, [.. assignment.Plan.Scenarios.Select(scenario => scenario.Name)]);
         await swarm.WhilePreparing(assignment.Drone);
@@ -105,6 +110,8 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
         : _heartbeat = new(swarm.Clock.GetTimestamp(), IsDone) { Epoch = _shares!.Current.Epoch };
 
     public void ExtendLease(long until) => _right = Math.Max(_right, until);
+
+    public void TakeReceipt(ReadOnlyMemory<byte> receipt) => _outbox!.Take(QueueReceipt.Decode(receipt.Span)!, receipt.ToArray());
 
     public void Stop()
     {
@@ -253,6 +260,10 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
         swarm.Starts.Add(new(_assignment!.Drone, _assignment.Life, Plan.Scenarios[scenario].Name, kind, number, due, RunTime));
         _recorder![scenario].Started(MeasuredPart.Measured);
         _recorder![scenario].Iteration(MeasuredPart.Measured, 1_000_000, 1_000_000);
+        if (kind == StartKind.Arrival && _outbox is not null)
+        {
+            swarm.Broker.Send(Sender, _outbox, RunTime);
+        }
     }
 
     private void Cut(TimeSpan runTime, bool final)
@@ -260,6 +271,12 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
         swarm.CutsOf(_assignment!.Drone, _assignment.Life).Add((_started, _missed));
         var header = new SnapshotHeader(_assignment.Drone, _assignment.Life, _shares!.Current.Epoch, ++_sequence, runTime, final);
         var health = new DroneHealth { SchedulingDelay = new Histogram(Plan.Precision), Processors = 1 };
-        _snapshots.Writer.TryWrite(new(_sequence, runTime, final, SnapshotCodec.Encode(_recorder!.Cut(header, health))));
+        if (_outbox is not null)
+        {
+            swarm.Broker.Deliver(Sender, _outbox, runTime, final);
+        }
+
+        var snapshot = _recorder!.Cut(header, health) with { Queues = _outbox?.Cut(final) };
+        _snapshots.Writer.TryWrite(new(_sequence, runTime, final, SnapshotCodec.Encode(snapshot)));
     }
 }

@@ -8,6 +8,8 @@ internal sealed class SimulatedWorkers(SimulatedTime clock) : ITestWorkerFactory
 {
     public SimulatedTime Clock { get; } = clock;
 
+    public SimulatedBroker Broker { get; } = new();
+
     public List<string> SwarmSetUps { get; } = [];
 
     public List<string> SwarmTearDowns { get; } = [];

@@ -35,6 +35,20 @@ public abstract class SwarmStoreContract : IAsyncLifetime
         Assert.Equal(["a=two (2)", "b=two (2)", "c=five (5)"], registers.Order(StringComparer.Ordinal));
     }
 
+    [Theory]
+    [InlineData("a", 1, "two (2)")]
+    [InlineData("a", 2, "")]
+    [InlineData("none", 0, "")]
+    public async Task ReadLater_ThanAVersion_ReturnsOnlyALaterOne(string name, long version, string expected)
+    {
+        var store = Connect();
+        await PutAsync(store, At("a", 2, "two"));
+
+        var later = Workshop.Good(await store.ReadLaterAsync(Hash, name, version, Ct));
+
+        Assert.Equal(expected, string.Concat(later.Select(one => $"{Encoding.UTF8.GetString(one.Value.Span)} ({one.Version})")));
+    }
+
     [Fact]
     public async Task Put_LargeVersions_AreExact()
     {

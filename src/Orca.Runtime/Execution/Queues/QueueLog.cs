@@ -9,17 +9,11 @@ namespace Orca.Execution.Queues;
 /// <summary>Keeps what happens to the messages of declared queues on this drone, until the leader has it. Thread-safe.</summary>
 internal sealed class QueueLog(RunState run, ImmutableArray<QueueSettings> queues, ulong sender)
 {
-    private const int MostBytes = 32 << 20;
-
     private readonly Lock _lock = new();
-    private readonly List<byte> _events = [];
+    private readonly QueueOutbox _outbox = new(sender);
     private readonly long[] _sent = new long[queues.Length];
-    private byte[] _receipt = [];
-    private double _progress;
-    private long _offset;
     private long _iterations;
     private long _clockError;
-    private bool _isFull;
     private volatile bool _isQuiet;
     private volatile bool _isDrained;
     private volatile bool _isReleased;
@@ -85,7 +79,7 @@ internal sealed class QueueLog(RunState run, ImmutableArray<QueueSettings> queue
 
     public void Fail(long iteration) => Add(new(QueueEventKind.IterationFailed, 0, new(sender, 0)) { By = iteration });
 
-    /// <summary>Keeps the leader's receipt in place of the events that are in it.</summary>
+    /// <inheritdoc cref="QueueOutbox.Take"/>
     public void Take(byte[] encoded)
     {
         if (QueueReceipt.Decode(encoded) is not { } receipt)
@@ -95,35 +89,19 @@ internal sealed class QueueLog(RunState run, ImmutableArray<QueueSettings> queue
 
         lock (_lock)
         {
-            var taken = receipt.Taken.GetValueOrDefault(sender) - _offset;
-            if (receipt.Progress < _progress || taken < 0 || taken > _events.Count)
-            {
-                return;
-            }
-
-            _events.RemoveRange(0, (int)taken);
-            _offset += taken;
-            (_receipt, _progress, _isDrained) = (encoded, receipt.Progress, receipt.IsDrained);
+            _outbox.Take(receipt, encoded);
+            _isDrained = _outbox.IsDrained;
         }
     }
 
-    public QueueSnapshot Cut()
+    public QueueSnapshot Cut(bool isFinal)
     {
         // In this order, the log has all that happened while these receivers were there, and before the users were quiet.
         var (isQuiet, receivers) = (IsQuiet, Receivers.List(TimeOf(run.Clock.Now)));
         lock (_lock)
         {
             _clockError = Math.Max(_clockError, run.Shared?.Error.Ticks ?? 0);
-            return new()
-            {
-                Receipt = _receipt,
-                Offset = _offset,
-                Log = [.. _events],
-                IsQuiet = isQuiet,
-                IsFull = _isFull,
-                ClockError = _clockError,
-                Receivers = receivers,
-            };
+            return _outbox.Cut(isFinal) with { IsQuiet = isQuiet, ClockError = _clockError, Receivers = receivers };
         }
     }
 
@@ -131,11 +109,7 @@ internal sealed class QueueLog(RunState run, ImmutableArray<QueueSettings> queue
     {
         lock (_lock)
         {
-            _isFull |= _events.Count >= MostBytes;
-            if (!_isFull)
-            {
-                happened.Write(_events);
-            }
+            _outbox.Add(happened);
         }
     }
 }

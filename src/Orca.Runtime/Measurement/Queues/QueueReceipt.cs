@@ -3,11 +3,9 @@ using Orca.Measurement.Wire;
 namespace Orca.Measurement.Queues;
 
 /// <summary>The leader's accounts of the queues, and how much of each drone's log is in them.</summary>
-internal sealed class QueueReceipt
+/// <remarks>Without the accounts, it's an <i>acknowledgment</i>: a drone then keeps those events, but stops sending them.</remarks>
+internal sealed record QueueReceipt
 {
-    /// <summary>The name of its register in the log of a run.</summary>
-    public const string Register = "queues";
-
     /// <summary>Gets or sets whether no more message is sent or awaited.</summary>
     public bool IsDrained { get; set; }
 
@@ -15,6 +13,11 @@ internal sealed class QueueReceipt
     public Dictionary<ulong, long> Taken { get; init; } = [];
 
     public List<byte[]> Accounts { get; init; } = [];
+
+    /// <summary>Gets the peak backlog of each queue, in an acknowledgment. The events alone don't give it.</summary>
+    public List<long> Peaks { get; init; } = [];
+
+    public bool IsAcknowledgment => Accounts.Count == 0;
 
     /// <summary>Gets a number that is higher for a later receipt.</summary>
     public double Progress => Taken.Values.Sum(bytes => (double)bytes);
@@ -37,10 +40,31 @@ internal sealed class QueueReceipt
                 case 3:
                     receipt.Accounts.Add(fields.Bytes().ToArray());
                     break;
+                case 4:
+                    receipt.Peaks.AddRange(ReadPeaks(new(fields.Bytes())));
+                    break;
             }
         }
 
         return fields.Failed ? null : receipt;
+    }
+
+    public static List<long> ReadPeaks(WireReader from)
+    {
+        List<long> peaks = [];
+        while (!from.AtEnd)
+        {
+            peaks.Add((long)Math.Min(from.Varint(), int.MaxValue));
+        }
+
+        return peaks;
+    }
+
+    public static void WritePeaks(int field, List<long> peaks, WireWriter to)
+    {
+        var start = to.Begin(field);
+        to.Varints([.. peaks]);
+        to.End(start);
     }
 
     public byte[] Encode()
@@ -55,6 +79,7 @@ internal sealed class QueueReceipt
         }
 
         Accounts.ForEach(account => to.Bytes(3, account));
+        WritePeaks(4, Peaks, to);
         return to.Written.ToArray();
     }
 }

@@ -6,6 +6,12 @@ namespace Orca.Measurement.Queues;
 /// <remarks>So the newest snapshots are all that a new leader needs, and yet they don't grow with the length of the run.</remarks>
 internal sealed record QueueSnapshot
 {
+    private const int PartialField = 9;
+
+    /// <summary>Gets whether it leaves out the receipt, and the events that the leader has acknowledged.</summary>
+    /// <remarks>It's then wrapped in a field that Orca 2.6 skips. Such a leader sees no events until the drone sends them all.</remarks>
+    public bool IsPartial { get; init; }
+
     public byte[] Receipt { get; init; } = [];
 
     /// <summary>Gets how many bytes of the drone's log came before <see cref="Log"/>.</summary>
@@ -24,9 +30,36 @@ internal sealed record QueueSnapshot
 
     public List<ReceiverSpan> Receivers { get; init; } = [];
 
+    /// <summary>Gets the peak backlogs of the latest acknowledgment.</summary>
+    public List<long> Peaks { get; init; } = [];
+
     public static QueueSnapshot? Read(WireReader fields)
     {
-        var read = new QueueSnapshot();
+        var first = fields;
+        if (!first.Next() || first.Field != PartialField)
+        {
+            return ReadFields(fields, new());
+        }
+
+        var wrapped = new WireReader(first.Bytes());
+        return first.Failed ? null : ReadFields(wrapped, new() { IsPartial = true });
+    }
+
+    public void Write(WireWriter to)
+    {
+        if (!IsPartial)
+        {
+            WriteFields(to);
+            return;
+        }
+
+        var start = to.Begin(PartialField);
+        WriteFields(to);
+        to.End(start);
+    }
+
+    private static QueueSnapshot? ReadFields(WireReader fields, QueueSnapshot read)
+    {
         while (fields.Next())
         {
             read = fields.Field switch
@@ -38,6 +71,7 @@ internal sealed record QueueSnapshot
                 5 => read with { IsFull = fields.Count(1) == 1 },
                 6 => read with { ClockError = fields.Count(QueueTime.Never) },
                 7 => read with { Receivers = ReadReceivers(new(fields.Bytes())) },
+                8 => read with { Peaks = QueueReceipt.ReadPeaks(new(fields.Bytes())) },
                 _ => read,
             };
         }
@@ -45,7 +79,7 @@ internal sealed record QueueSnapshot
         return fields.Failed ? null : read;
     }
 
-    public void Write(WireWriter to)
+    private void WriteFields(WireWriter to)
     {
         to.Bytes(1, Receipt);
         to.Number(2, Offset);
@@ -56,6 +90,7 @@ internal sealed record QueueSnapshot
         var start = to.Begin(7);
         Receivers.ForEach(span => to.Varints(span.Group, span.IsStop ? 1 : 0, span.From, span.To));
         to.End(start);
+        QueueReceipt.WritePeaks(8, Peaks, to);
     }
 
     private static List<ReceiverSpan> ReadReceivers(WireReader from)

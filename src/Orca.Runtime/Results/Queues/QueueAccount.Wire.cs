@@ -9,13 +9,14 @@ internal sealed partial class QueueAccount
 {
     private const int FiguresField = 1;
     private const int DelayField = 2;
+    private const int RelativeFiguresField = 3;
 
     /// <summary>Decodes an account. Invalid bytes give an empty one with a gap.</summary>
     public static QueueAccount Decode(ReadOnlySpan<byte> bytes, QueueSettings queue, RunPlan plan)
     {
         var account = new QueueAccount(queue, plan);
         var fields = new WireReader(bytes);
-        var isValid = fields.Next() && account.ReadFigures(new(fields.Bytes()));
+        var isValid = fields.Next() && account.ReadFigures(new(fields.Bytes()), fields.Field == RelativeFiguresField);
         if (isValid && fields.Next())
         {
             var delay = HistogramWire.Read(new(fields.Bytes()), new(DecodeBudget.Usual));
@@ -26,20 +27,19 @@ internal sealed partial class QueueAccount
         return isValid && !fields.Failed ? account : new(queue, plan) { Gap = QueueGap.EventsMissing };
     }
 
-    public byte[] Encode()
+    /// <param name="isRelative">
+    /// Whether each message has its differences to the one before it. These compress well, but Orca 2.6 can't read them.
+    /// </param>
+    public byte[] Encode(bool isRelative)
     {
         using var to = new WireWriter();
-        var start = to.Begin(FiguresField);
+        var start = to.Begin(isRelative ? RelativeFiguresField : FiguresField);
         to.Varints(Sent, Delivered, Withdrawn, Duplicates, Late, PeakBacklog, LastSent, LastArrived, (long)Gap);
         Trend.Write(to);
         WriteAll(Groups, group => to.Varints(group));
         WriteAll(_known, known => new MessageId(known.Key, known.Value).Write(to));
         WriteAll(_early, id => id.Write(to));
-        WriteAll(_outstanding, one =>
-        {
-            one.Key.Write(to);
-            to.Varints(one.Value.SentAt, one.Value.Iteration, one.Value.HasFailed ? 1 : 0, one.Value.IsWithdrawn ? 1 : 0);
-        });
+        WriteOutstanding(to, isRelative);
         to.End(start);
         HistogramWire.Write(DelayField, Delay, to);
         return to.Written.ToArray();
@@ -56,7 +56,41 @@ internal sealed partial class QueueAccount
 
     private static long Count(ref WireReader from) => (long)Math.Min(from.Varint(), QueueTime.Never);
 
-    private bool ReadFigures(WireReader from)
+    private void WriteOutstanding(WireWriter to, bool isRelative)
+    {
+        var ids = _outstanding.Keys.ToArray();
+        if (isRelative)
+        {
+            Array.Sort(ids, static (one, other) => (one.Sender, one.Sequence).CompareTo((other.Sender, other.Sequence)));
+        }
+
+        to.Varints(ids.Length);
+        (MessageId Id, OutstandingMessage Message) last = default;
+        foreach (var id in ids)
+        {
+            var message = _outstanding[id];
+            to.Varints((long)(id.Sender - last.Id.Sender), id.Sequence - last.Id.Sequence);
+            to.Varints(message.SentAt - last.Message.SentAt, message.Iteration - last.Message.Iteration);
+            to.Varints(message.HasFailed ? 1 : 0, message.IsWithdrawn ? 1 : 0);
+            last = isRelative ? (id, message) : default;
+        }
+    }
+
+    private void ReadOutstanding(ref WireReader from, bool isRelative)
+    {
+        (MessageId Id, OutstandingMessage Message) last = default;
+        for (var left = from.Varint(); left > 0 && !from.Failed; left--)
+        {
+            var id = new MessageId(last.Id.Sender + from.Varint(), last.Id.Sequence + (long)from.Varint());
+            var sentAt = Math.Clamp(last.Message.SentAt + (long)from.Varint(), QueueTime.SetUp, QueueTime.Never);
+            var iteration = last.Message.Iteration + (long)from.Varint();
+            var message = new OutstandingMessage(sentAt, iteration, HasFailed: from.Varint() == 1, IsWithdrawn: from.Varint() == 1);
+            _outstanding[id] = message;
+            last = isRelative ? (id, message) : default;
+        }
+    }
+
+    private bool ReadFigures(WireReader from, bool isRelative)
     {
         (Sent, Delivered, Withdrawn) = (Count(ref from), Count(ref from), Count(ref from));
         (Duplicates, Late, PeakBacklog) = (Count(ref from), Count(ref from), Count(ref from));
@@ -79,11 +113,7 @@ internal sealed partial class QueueAccount
             _early.Add(MessageId.Read(ref from));
         }
 
-        for (var left = from.Varint(); left > 0 && !from.Failed; left--)
-        {
-            _outstanding[MessageId.Read(ref from)] = new(QueueTime.Read(ref from), Count(ref from), from.Varint() == 1, from.Varint() == 1);
-        }
-
+        ReadOutstanding(ref from, isRelative);
         return !from.Failed;
     }
 }

@@ -33,6 +33,9 @@ internal sealed partial class QueueAccount(QueueSettings queue, RunPlan plan)
 
     public long PeakBacklog { get; private set; }
 
+    /// <summary>Gets the number of messages that the account lists one by one.</summary>
+    public int Listed => _outstanding.Count + _early.Count;
+
     public long LastSent { get; private set; }
 
     public long LastArrived { get; private set; }
@@ -119,11 +122,14 @@ internal sealed partial class QueueAccount(QueueSettings queue, RunPlan plan)
         }
 
         PeakBacklog = now > _measuredFrom ? Math.Max(PeakBacklog, Backlog) : 0;
-        if (_outstanding.Count + _early.Count > MostOutstanding)
+        if (Listed > MostOutstanding)
         {
             GiveUp(QueueGap.TooManyOutstanding);
         }
     }
+
+    /// <summary>Takes a peak that an earlier leader has seen.</summary>
+    public void RaisePeak(long backlog) => PeakBacklog = Math.Max(PeakBacklog, backlog);
 
     public void GiveUp(QueueGap why)
     {

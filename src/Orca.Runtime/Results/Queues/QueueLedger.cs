@@ -8,7 +8,13 @@ namespace Orca.Results.Queues;
 /// <summary>Joins the logs of all drones into one account for each queue, and writes the receipt that lets them forget those.</summary>
 internal sealed class QueueLedger(RunPlan plan)
 {
+    private const int FewMessages = 200;
+    private const int BytesPerMessage = 23;
+
     private Dictionary<ulong, long> _taken = [];
+    private Dictionary<ulong, long> _takenAtReceipt = [];
+    private int? _goneAtReceipt;
+    private bool _awaitsWholeLogs;
     private List<QueueMember> _members = [];
     private List<QueueTally>? _tallies;
 
@@ -17,18 +23,32 @@ internal sealed class QueueLedger(RunPlan plan)
     /// <summary>Gets the delays that the last <see cref="Add"/> has added to each account.</summary>
     public List<Histogram> RecentDelays { get; private set; } = [];
 
+    /// <summary>Gets or sets the latest checkpoint that the store had when this ledger needed one.</summary>
+    public QueueReceipt? Checkpoint { get; set; }
+
     public List<QueueTally> Tallies => _tallies ??= Tally(_members);
 
     /// <summary>Gets the time up to which all drones that still work have reported.</summary>
     private long KnownUntil => _members.Where(one => one.IsWorking).Select(one => one.Until).DefaultIfEmpty(QueueTime.Never).Min();
 
+    /// <summary>Returns whether another leader may have taken events that this one never saw.</summary>
+    public bool MayBeBehind(IEnumerable<QueueMember> members) => _taken.Count == 0 || members.Any(IsAhead);
+
     /// <summary>Adds what is new in the logs of all members.</summary>
     public void Add(List<QueueMember> members)
     {
         (_members, _tallies) = (members, null);
-        if (members.Exists(IsAhead))
+        if (MayBeBehind(members))
         {
             AdoptReceipt();
+        }
+
+        // The store has lost the checkpoint. Until the drones send all that they have kept, none is a witness that a message is lost.
+        _awaitsWholeLogs = members.Exists(member => member is { IsWorking: true, Snapshot.IsPartial: true } && IsAhead(member));
+        if (_awaitsWholeLogs)
+        {
+            (_members, RecentDelays) = ([], []);
+            return;
         }
 
         var before = Accounts.ConvertAll(account => account.Delay.Copy());
@@ -47,18 +67,62 @@ internal sealed class QueueLedger(RunPlan plan)
         var failed = Apply(others);
         var now = Math.Min(KnownUntil, members.Select(member => member.Until).DefaultIfEmpty().Max());
         Accounts.ForEach(account => account.Settle(now, failed));
+        foreach (var (account, peak) in members.SelectMany(member => Accounts.Zip(member.Snapshot.Peaks)))
+        {
+            account.RaisePeak(peak);
+        }
+
         RecentDelays = [.. Accounts.Zip(before, (account, earlier) => account.Delay.Since(earlier))];
     }
 
     /// <summary>Returns the tallies of a run that also had a drone of which nothing is known.</summary>
     public List<QueueTally> TallyWithForgottenDrone() => Tally([.. _members, new(Sender: 0, new(), Until: 0) { IsLost = true }]);
 
-    public byte[] WriteReceipt()
+    /// <summary>Confirms the events so far: with a receipt while that is small, and else mostly with an acknowledgment.</summary>
+    /// <param name="mayAcknowledge">Whether all drones know acknowledgments.</param>
+    public QueueConfirmation Confirm(bool mayAcknowledge)
+    {
+        if (_awaitsWholeLogs)
+        {
+            return default;
+        }
+
+        var head = new QueueReceipt { IsDrained = IsDrained(), Taken = _taken };
+        var listed = Accounts.Sum(account => (long)account.Listed);
+        if (!mayAcknowledge || listed <= FewMessages)
+        {
+            return new() { Receipt = WriteReceipt(head) };
+        }
+
+        return new()
+        {
+            Receipt = IsReceiptDue(listed) ? WriteReceipt(head) : null,
+            Acknowledgment = (head with { Peaks = Accounts.ConvertAll(account => account.PeakBacklog) }).Encode(),
+            Checkpoint = (head with { Accounts = Accounts.ConvertAll(account => account.Encode(isRelative: true)) }).Encode(),
+        };
+    }
+
+    // A receipt goes to each drone, so it's due when it's smaller than the events that the average drone keeps.
+    // It's also due when a drone is gone, because no other one has its events.
+    private bool IsReceiptDue(long listed)
+    {
+        var kept = _taken.Select(log => (double)log.Value - _takenAtReceipt.GetValueOrDefault(log.Key)).DefaultIfEmpty().ToList();
+        return kept.Average() >= listed * BytesPerMessage || kept.Max() >= QueueOutbox.MostBytes / 4 || CountGone() != _goneAtReceipt;
+    }
+
+    private byte[] WriteReceipt(QueueReceipt head)
+    {
+        (_takenAtReceipt, _goneAtReceipt) = (new(_taken), CountGone());
+        return (head with { Accounts = Accounts.ConvertAll(account => account.Encode(isRelative: false)) }).Encode();
+    }
+
+    private int CountGone() => _members.Count(member => !member.IsWorking);
+
+    private bool IsDrained()
     {
         var known = KnownUntil;
-        var isDrained = _members.TrueForAll(member => !member.IsWorking || member.Snapshot.IsQuiet)
+        return _members.TrueForAll(member => !member.IsWorking || member.Snapshot.IsQuiet)
             && Accounts.TrueForAll(account => account.Missing.All(message => message.SentAt + account.Queue.Wait.Ticks < known));
-        return new QueueReceipt { IsDrained = isDrained, Taken = _taken, Accounts = Accounts.ConvertAll(one => one.Encode()) }.Encode();
     }
 
     private List<QueueTally> Tally(List<QueueMember> members) =>
@@ -66,13 +130,14 @@ internal sealed class QueueLedger(RunPlan plan)
 
     private bool IsAhead(QueueMember member) => member.Snapshot.Offset > _taken.GetValueOrDefault(member.Sender);
 
-    // Another leader has taken events that this one never saw. Each drone's log continues the latest receipt that any of them has.
+    // A whole log continues the latest receipt that any drone has, and a partial one continues the checkpoint.
     private void AdoptReceipt()
     {
-        var receipt = _members.Select(member => QueueReceipt.Decode(member.Snapshot.Receipt)).MaxBy(one => one?.Progress);
+        var receipts = _members.Select(member => QueueReceipt.Decode(member.Snapshot.Receipt));
+        var receipt = receipts.Prepend(Checkpoint).MaxBy(one => one?.Progress);
         if (receipt?.Accounts.Count == plan.Queues.Length)
         {
-            _taken = receipt.Taken;
+            _taken = new(receipt.Taken);
             Accounts = [.. receipt.Accounts.Zip(plan.Queues, (bytes, queue) => QueueAccount.Decode(bytes, queue, plan))];
         }
     }
@@ -130,6 +195,12 @@ internal sealed class QueueLedger(RunPlan plan)
         return failed;
     }
 }
+
+/// <summary>What the leader writes after an interval. Each part is an encoded <see cref="QueueReceipt"/>, or null.</summary>
+/// <param name="Receipt">The accounts, which each drone keeps in place of its events.</param>
+/// <param name="Acknowledgment">Says which events the drones needn't send again.</param>
+/// <param name="Checkpoint">The accounts with the acknowledged events, for a follower or the next leader.</param>
+internal readonly record struct QueueConfirmation(byte[]? Receipt, byte[]? Acknowledgment, byte[]? Checkpoint);
 
 /// <summary>One life of a drone, with what it has reported up to a time.</summary>
 internal sealed record QueueMember(ulong Sender, QueueSnapshot Snapshot, long Until)

@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Orca.Measurement;
+using Orca.Measurement.Queues;
 using Orca.Measurement.Wire;
 using Orca.Plans;
 using Orca.Results.Facts;
 using Orca.Results.Findings;
 using Orca.Results.Merging;
+using Orca.Results.Queues;
 using Orca.Results.Series;
 using Orca.Results.Text;
 using Orca.Results.Thresholds;
@@ -184,13 +186,19 @@ internal sealed class RunLedger
         return closed;
     }
 
-    /// <summary>Returns the receipt for the drones' events of queues, if there is a new one.</summary>
-    public byte[]? TakeReceipt()
+    /// <summary>Confirms the drones' events of queues, once after each interval.</summary>
+    public QueueConfirmation ConfirmQueues(bool mayAcknowledge)
     {
-        var receipt = _owesReceipt ? _series.Queues.WriteReceipt() : null;
+        var confirmation = _owesReceipt ? _series.Queues.Confirm(mayAcknowledge) : default;
         _owesReceipt = false;
-        return receipt;
+        return confirmation;
     }
+
+    /// <summary>Returns whether the newest snapshots may leave out events of queues that only a checkpoint has.</summary>
+    public bool NeedsCheckpoint() => !_started.Plan.Queues.IsEmpty
+        && _series.Queues.MayBeBehind(_members.Values.Select(member => member.InQueues with { Snapshot = member.Newest?.Queues ?? new() }));
+
+    public void TakeCheckpoint(QueueReceipt? checkpoint) => _series.Queues.Checkpoint = checkpoint;
 
     /// <summary>Returns the failed thresholds that end the run.</summary>
     public IReadOnlyList<ThresholdResult> BrokenAbortingThresholds() =>

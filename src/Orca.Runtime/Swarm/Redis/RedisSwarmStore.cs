@@ -64,6 +64,9 @@ internal sealed class RedisSwarmStore(RedisConnection connection) : ISwarmStore
     public ValueTask<Outcome<Dictionary<string, Register>>> ReadAsync(string hash, string[]? names, CancellationToken ct) =>
         connection.CallAsync("return the state of the swarm", db => names is null ? ReadAllAsync(db, hash) : ReadNamedAsync(db, hash, names), ct);
 
+    public ValueTask<Outcome<Register[]>> ReadLaterAsync(string hash, string name, long version, CancellationToken ct) =>
+        connection.CallAsync("return the state of the swarm", db => ReadIfLaterAsync(db, hash, name, version), ct);
+
     public ValueTask<IAsyncDisposable> ListenAsync(string channel, AsyncSignal signal, CancellationToken ct) => connection.ListenAsync(channel, signal, ct);
 
     private static async Task<Dictionary<string, Register>> ReadAllAsync(IDatabase db, string hash)
@@ -79,6 +82,12 @@ internal sealed class RedisSwarmStore(RedisConnection connection) : ISwarmStore
         var values = await db.HashGetAsync(hash, [.. names.SelectMany(name => (RedisValue[])[name, name + "#"])], CommandFlags.DemandMaster);
         return names.Select((name, i) => (Name: name, Value: values[2 * i], Version: values[(2 * i) + 1])).Where(field => !field.Value.IsNull)
             .ToDictionary(field => field.Name, field => new Register(field.Name, ToVersion(field.Version), field.Value), StringComparer.Ordinal);
+    }
+
+    private static async Task<Register[]> ReadIfLaterAsync(IDatabase db, string hash, string name, long version)
+    {
+        var stored = ToVersion(await db.HashGetAsync(hash, name + "#", CommandFlags.DemandMaster));
+        return stored > version ? [.. (await ReadNamedAsync(db, hash, [name])).Values.Where(one => one.Version > version)] : [];
     }
 
     private static bool IsVersion(string field) => field.EndsWith('#');
