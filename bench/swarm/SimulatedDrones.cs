@@ -5,8 +5,8 @@ using Orca.Swarm;
 namespace Orca.SwarmBench;
 
 /// <summary>Writes the heartbeats and snapshots of many drones, at the times at which real ones do.</summary>
-/// <remarks>Real drones each read the run document, which one processor can't do for thousands. These read it once for all.</remarks>
-internal sealed class SimulatedDrones(ISwarmStore store, int count, int seconds)
+/// <remarks>One processor can't parse the run document for thousands. So one drone reads it, and its bytes count for each.</remarks>
+internal sealed class SimulatedDrones(ISwarmStore store, int count, int seconds, bool arePods)
 {
     // Each turn writes the heartbeats of a fifth of the drones.
     private const int Turns = 5;
@@ -14,25 +14,13 @@ internal sealed class SimulatedDrones(ISwarmStore store, int count, int seconds)
     private readonly SyntheticMeasurements _measurements = new();
     private readonly SwarmClock _clock = new(TimeProvider.System);
     private readonly TimeSpan _interval = Setting.IntervalOf(count);
-    private readonly MemberRecord[] _records = [.. Enumerable.Range(0, count).Select(number => new MemberRecord
-    {
-        Drone = $"drone-{number:0000}",
-        Life = "1",
-        Since = 1,
-        Host = $"host-{number:0000}",
-        Location = Setting.Locations[number % Setting.Locations.Length],
-        State = MemberState.Joined,
-        FollowsChanges = true,
-        FollowsShifts = true,
-        FollowsExactSchedule = true,
-        WorksWithSpares = true,
-    })];
+    private readonly MemberRecord[] _records = CreateRecords(count, arePods);
 
-    /// <summary>Takes part in the run until it is over. Returns the size of its largest document, in bytes.</summary>
-    public async Task<int> RunAsync()
+    /// <summary>Takes part in the run. Returns the bytes of its largest document, and the most that all drones read for a change.</summary>
+    public async Task<(int Document, long Change)> RunAsync()
     {
         using var timer = new PeriodicTimer(RunTimings.HeartbeatPeriod / Turns);
-        var (hash, version, largest) = (Setting.Names.Run(Setting.RunId), 0L, 0);
+        var (hash, version, largest, mostRead) = (Setting.Names.Run(Setting.RunId), 0L, 0, 0L);
         RunDocument? document = null;
         for (var turn = 1; document is not { IsOver: true } && await timer.WaitForNextTickAsync(); turn++)
         {
@@ -55,14 +43,44 @@ internal sealed class SimulatedDrones(ISwarmStore store, int count, int seconds)
             }
 
             _clock.Add(sent, reply.Time);
-            if (reply.Run > version && (await store.ReadAsync(hash, ["run"], default)).TryGet(out var read, out _)
-                && SwarmJson.ReadRun(read["run"]).TryGet(out var later, out _))
+            var reader = new CountingStore(store);
+            if (reply.Run > version && await CompressedRun.ReadAsync(reader, hash, document, reply.Run, default) is { } run
+                && SwarmJson.ReadRun(run).TryGet(out var later, out _))
             {
-                (document, version, largest) = (later, read["run"].Version, Math.Max(largest, read["run"].Value.Length));
+                (document, version) = (later, run.Version);
+                (largest, mostRead) = (Math.Max(largest, run.Value.Length), Math.Max(mostRead, reader.Bytes));
             }
         }
 
-        return largest;
+        return (largest, mostRead * count);
+    }
+
+    private static MemberRecord[] CreateRecords(int count, bool arePods)
+    {
+        var random = new Random(1);
+        var numbered = Enumerable.Range(0, count).Select(number => new MemberRecord
+        {
+            Drone = $"drone-{number:0000}",
+            Life = "1",
+            Since = 1,
+            Host = $"host-{number:0000}",
+            Location = Setting.Locations[number % Setting.Locations.Length],
+            State = MemberState.Joined,
+            Check = new() { ConnectMs = 1 },
+            Level = ProtocolLevel.Current,
+            FollowsChanges = true,
+            FollowsShifts = true,
+            FollowsExactSchedule = true,
+            WorksWithSpares = true,
+        });
+        return [.. arePods ? numbered.Select(AsPod) : numbered];
+
+        MemberRecord AsPod(MemberRecord record)
+        {
+            var name = $"orca-drone-{record.Location}-7d9f8b6c5d-{random.GetString("bcdfghjklmnpqrstvwxz2456789", 5)}";
+            var check = new ConnectionCheck { ConnectMs = Math.Round(10 * random.NextDouble(), 3) };
+            return record with { Drone = name, Host = name, Life = random.GetHexString(8, lowercase: true), Check = check };
+        }
     }
 
     private MemberRecord Follow(RunDocument document, int number, List<Register> snapshots)
@@ -72,7 +90,7 @@ internal sealed class SimulatedDrones(ISwarmStore store, int count, int seconds)
         {
             var setsUpSwarm = document.SwarmSetUpBy == MemberRecord.NameOf(record.Drone, record.Life);
             return document.SwarmIsSetUp
-                ? record with { State = MemberState.Armed, Check = new() { ConnectMs = 1 } }
+                ? record with { State = MemberState.Armed }
                 : record with { State = setsUpSwarm ? MemberState.SwarmSetUp : MemberState.Joined };
         }
 
