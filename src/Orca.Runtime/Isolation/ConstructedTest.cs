@@ -57,6 +57,7 @@ internal sealed class ConstructedTest : IAsyncDisposable
 
             where = "the lambda of Services";
             test.Register?.Invoke(registered);
+            where = "building its service provider";
             var hosted = HostedServices.Prepare(registered);
             services = registered.BuildServiceProvider();
             where = $"the constructor of {test.Type.FullName}";

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -13,7 +12,7 @@ internal sealed class HostedServices
 
     private readonly Type _contract;
     private readonly Type? _validator;
-    private readonly Lifetime _lifetime;
+    private readonly HostLifetime _lifetime = new();
     private readonly Stack<object> _started = [];
     private readonly List<Task> _watching = [];
 
@@ -23,8 +22,7 @@ internal sealed class HostedServices
         _validator = registered.Select(service => service.ServiceType)
             .FirstOrDefault(type => type.FullName == "Microsoft.Extensions.Options.IStartupValidator");
         var lifetime = FindType("IHostApplicationLifetime")!;
-        _lifetime = (Lifetime)DispatchProxy.Create(lifetime, typeof(Lifetime));
-        registered.TryAdd(ServiceDescriptor.Singleton(lifetime, _lifetime));
+        registered.TryAdd(ServiceDescriptor.Singleton(lifetime, _lifetime.Implement(lifetime)));
     }
 
     public static bool AreWanted(IServiceCollection registered) =>
@@ -122,42 +120,6 @@ internal sealed class HostedServices
         catch (Exception e)
         {
             _lifetime.Stop($"the hosted service {service.GetType().Name} threw {e.GetType().Name}: {e.Message}");
-        }
-    }
-
-    /// <summary>Implements the test's <c>IHostApplicationLifetime</c>.</summary>
-    internal class Lifetime : DispatchProxy
-    {
-        public CancellationTokenSource Started { get; } = new();
-
-        public CancellationTokenSource Stopping { get; } = new();
-
-        public CancellationTokenSource Stopped { get; } = new();
-
-        public Action<string>? StopRun { get; set; }
-
-        public void Stop(string reason)
-        {
-            if (!Stopping.IsCancellationRequested)
-            {
-                StopRun?.Invoke(reason);
-            }
-        }
-
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
-        {
-            switch (targetMethod!.Name)
-            {
-                case "get_ApplicationStarted":
-                    return Started.Token;
-                case "get_ApplicationStopping":
-                    return Stopping.Token;
-                case "get_ApplicationStopped":
-                    return Stopped.Token;
-                default:
-                    Stop("a hosted service called StopApplication");
-                    return null;
-            }
         }
     }
 }
