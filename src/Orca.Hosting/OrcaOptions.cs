@@ -47,7 +47,7 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the path of a plan file. Default: the package's own <c>orca.json</c>.</summary>
     public string? Plan { get; set; }
 
-    /// <summary>Gets or sets the environment whose <c>orca.&lt;environment&gt;.json</c> overrides the plan. Default: none.</summary>
+    /// <summary>Gets or sets the environment whose <c>orca.&lt;environment&gt;.json</c> overrides the plan. Separate several with commas: later ones win. Default: none.</summary>
     public string? Environment { get; set; }
 
     /// <summary>Gets plan settings by path (<c>scenarios.browse.load[0].for</c> → <c>10s</c>). They override the plan and its environment. Default: none.</summary>
@@ -105,7 +105,7 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the location of this host's drones, such as <c>eu</c>. A plan can give each location a share of the load, and reports have metrics for each. Default: none.</summary>
     public string? Location { get; set; }
 
-    /// <summary>Gets the IDs of packages that drones may load, as patterns with <c>*</c> and <c>?</c>. Required with Redis, except with <see cref="AcceptFromLeader"/>. Default: none; without Redis, drones then load any package.</summary>
+    /// <summary>Gets the IDs of packages that this host may start, and that its drones may load, as patterns with <c>*</c> and <c>?</c>. Required for drones with Redis, except with <see cref="AcceptFromLeader"/>. Default: none, which allows all.</summary>
     public IList<string> AllowedPackages { get; } = [];
 
     /// <summary>Gets the only feeds from which drones take the packages of <see cref="AllowedPackages"/>: folders or v3 addresses. Default: none, which allows all feeds.</summary>
@@ -114,7 +114,7 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets whether drones run packages that a leader sends through Redis. Anyone who can write to Redis can then run any code on them. Default: no.</summary>
     public bool AcceptFromLeader { get; set; }
 
-    /// <summary>Gets the hosts that drones may put under load, as patterns: <c>*.staging.example</c>, <c>localhost:8080</c>. A drone takes no part in a run against another host, and a request of <c>user.Http</c> to another host fails. Default: none, which allows all.</summary>
+    /// <summary>Gets the hosts that the runs and drones of this host may put under load, as patterns: <c>*.staging.example</c>, <c>localhost:8080</c>. A run against another host is refused, and a request of <c>user.Http</c> to another host fails. Default: none, which allows all.</summary>
     public IList<string> AllowedTargets { get; } = [];
 
     /// <summary>
@@ -146,6 +146,9 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the tenant of the command line, for <see cref="DiagnoseRedis"/>.</summary>
     internal string? Tenant { get; set; }
 
+    /// <summary>Gets or sets whether the orca command or a program that is a load test leads with these options.</summary>
+    internal bool IsOfCommand { get; set; }
+
     /// <summary>Gets or sets whether Orca is all that runs in this process.</summary>
     internal bool OwnsProcess { get; set; }
 
@@ -157,6 +160,8 @@ public sealed partial class OrcaOptions
 
     /// <summary>Gets or sets whether a program's setup has failed, so that there is no target to look for.</summary>
     internal bool HasNoTarget { get; set; }
+
+    internal Runs.StartPolicy Allowed => new([.. AllowedPackages], new([.. AllowedTargets]));
 
     internal bool Diagnoses => Diagnose || DiagnosesNamed || !CountWork;
 

@@ -28,6 +28,7 @@ public sealed record OrcaRunRequest(string Package)
     public IList<string> Thresholds { get; init; } = [];
 
     /// <summary>Gets the environment whose <c>orca.&lt;environment&gt;.json</c> in the package overrides its plan. Default: none.</summary>
+    /// <remarks>Separate several with commas, as in <c>staging,soak</c>. Later ones win.</remarks>
     public string? Environment { get; init; }
 
     /// <summary>Gets a plan to use instead of the package's <c>orca.json</c>. Default: none.</summary>

@@ -96,7 +96,8 @@ internal sealed class StartChecker(
 
         // The name becomes part of a path.
         Reject("environment", form.IsUrl && form.Environment.Length > 0 ? "A URL has no environment. Leave this empty."
-            : form.Environment.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.') ? null : "Use only letters, digits, '.', '-', and '_'.");
+            : form.Environment.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.' or EnvironmentNames.Separator) ? null
+            : "Use only letters, digits, '.', '-', and '_'. Separate several environments with commas.");
 
         void Reject(string field, string? why) => check.Problems.AddRange(why is null ? [] : (Note[])[new(field, why)]);
     }

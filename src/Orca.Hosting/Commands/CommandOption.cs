@@ -18,6 +18,9 @@ internal sealed record CommandOption(string Names, string? Value, string Help, A
     /// <summary>Gets whether messages leave out the value, because it may contain a password. Of a pair, they show the name.</summary>
     public bool IsPrivate { get; init; }
 
+    /// <summary>Gets a function that turns the values of a repeated option into the only one that is applied. Default: none.</summary>
+    public Func<IEnumerable<string>, string>? Merge { get; init; }
+
     /// <summary>Reads a value that was checked.</summary>
     public static T Read<T>(string text)
         where T : IParsable<T> => ValueText.TryParse<T>(text, out var value, out var fault) ? value : throw new FormatException(fault);
@@ -77,7 +80,7 @@ internal static class CommandOptionExtensions
         .Where(result => !result.Implicit && ReferenceEquals(CommandOption.Of(result.Option), option))
         .SelectMany(result => option.Value is not null ? result.Tokens.Select(token => token.Value) : result.Tokens is [.., { Value: ['f' or 'F', ..] }] ? [] : ["true"]);
 
-    public static string? Get(this ParseResult parsed, CommandOption option) => parsed.GetAll(option).LastOrDefault();
+    public static string? Get(this ParseResult parsed, CommandOption option) => parsed.GetMerged(option).LastOrDefault();
 
     public static bool Has(this ParseResult parsed, CommandOption option) => parsed.GetAll(option).Any();
 
@@ -103,7 +106,7 @@ internal static class CommandOptionExtensions
     {
         foreach (var option in parsed.CommandResult.Command.Options.Select(CommandOption.Of).OfType<CommandOption>())
         {
-            foreach (var value in parsed.GetAll(option).Where(value => option.Check?.Invoke(value) is null))
+            foreach (var value in parsed.GetMerged(option).Where(value => option.Check?.Invoke(value) is null))
             {
                 option.Apply?.Invoke(options, value);
             }
@@ -111,4 +114,7 @@ internal static class CommandOptionExtensions
 
         return options;
     }
+
+    private static IEnumerable<string> GetMerged(this ParseResult parsed, CommandOption option) =>
+        option.Merge is { } merge && parsed.Has(option) ? [merge(parsed.GetAll(option))] : parsed.GetAll(option);
 }

@@ -134,8 +134,16 @@ internal static class RunOptions
         IsPrivate = true,
     };
 
+    public static readonly CommandOption Environment = new(
+        "--environment -e",
+        "name",
+        "The environment to use: orca.<name>.json, or an entry of http-client.env.json. Can be repeated: later ones override earlier ones.",
+        (options, text) => options.Environment = text)
+    {
+        Merge = EnvironmentNames.Join,
+    };
+
     public static readonly CommandOption Target = new("--target -t", "url", "The address of the system under load.", (options, text) => options.Set["target"] = Quote(text));
-    public static readonly CommandOption Environment = new("--environment -e", "name", "The environment to use: orca.<name>.json, or an entry of http-client.env.json.", (options, text) => options.Environment = text);
     public static readonly CommandOption Once = new("--once", null, "Run one iteration of each scenario, and show each step.", (options, _) => options.Once = true);
     public static readonly CommandOption Swarm = new("--swarm", "name", "The name of the swarm, the group of drones that share runs. Default: default.", (options, text) => options.Swarm = text);
     public static readonly CommandOption Tenant = new(

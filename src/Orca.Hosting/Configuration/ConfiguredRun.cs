@@ -93,7 +93,8 @@ internal sealed class ConfiguredRun
             : problems;
 
     private Task<Outcome<PreparedRun>> PrepareAsync(RunRequest request, CancellationToken ct) =>
-        new RunPreparation(_resolver, _installer, static () => RandomNumberGenerator.GetInt32(int.MaxValue)).PrepareAsync(request, ct);
+        new RunPreparation(_resolver, _installer, static () => RandomNumberGenerator.GetInt32(int.MaxValue))
+            .PrepareAsync(request with { Allowed = _options.Allowed }, ct);
 
     private Outcome<RunRequest> CreateRequest(int? drones)
     {

@@ -18,7 +18,7 @@ internal sealed class HttpEnvironment
     private readonly List<string> _headers = [];
     private readonly SortedSet<string> _names = new(StringComparer.Ordinal);
     private readonly string _folder;
-    private readonly string? _chosen;
+    private readonly string[] _chosen;
 
     /// <summary>Reads each editor's files from a folder, or from the nearest folder above that has any.</summary>
     public HttpEnvironment(string folder, string? name)
@@ -39,7 +39,7 @@ internal sealed class HttpEnvironment
         }
 
         _names.Remove(Shared);
-        _chosen = name is null || _names.Contains(name) ? name : FindName(name);
+        _chosen = name is null ? [] : Array.ConvertAll(EnvironmentNames.Split(name, whole => Match(whole) is not null), FindName);
     }
 
     /// <summary>Gets why the settings of VS Code can't be read, or an empty text. It matters only if something is missing.</summary>
@@ -50,15 +50,15 @@ internal sealed class HttpEnvironment
 
     /// <summary>Gets the REST Client's default headers as lines, if the environment is the REST Client's alone.</summary>
     public IEnumerable<string> DefaultHeaders =>
-        _chosen is not null && !_entries.Exists(entry => entry.Environment == _chosen && Files.Contains(entry.File)) ? _headers : [];
+        _chosen is not [] && !_entries.Exists(entry => _chosen.Contains(entry.Environment) && Files.Contains(entry.File)) ? _headers : [];
 
     public RequestPart? Find(string name) => Find(name, _chosen);
 
-    public RequestPart? FindShared(string name) => Find(name, Shared);
+    public RequestPart? FindShared(string name) => Find(name, []);
 
     /// <summary>Returns the names in an object of the chosen environment.</summary>
     public IEnumerable<string> ListMembers(string name) => _entries
-        .Where(entry => entry.Environment == _chosen || entry.Environment == Shared).Select(entry => entry.Find(name))
+        .Where(entry => _chosen.Contains(entry.Environment) || entry.Environment == Shared).Select(entry => entry.Find(name))
         .Where(found => found?.ValueKind == JsonValueKind.Object)
         .SelectMany(found => found!.Value.EnumerateObject(), (_, member) => member.Name).Distinct();
 
@@ -66,7 +66,7 @@ internal sealed class HttpEnvironment
     public string[] Miss(string name)
     {
         string[] known = [.. _entries.Where(entry => entry.Find(name) is not null).Select(entry => entry.Environment).Distinct()];
-        if (_chosen is null && _names.Count == 1 && known is [var only])
+        if (_chosen is [] && _names.Count == 1 && known is [var only])
         {
             Missed = only;
         }
@@ -105,15 +105,19 @@ internal sealed class HttpEnvironment
         return root.TryGetProperty(Setting, out var environments) ? [.. environments.EnumerateObject()] : [];
     }
 
+    private string? Match(string name) =>
+        _names.Contains(name) ? name : _names.FirstOrDefault(known => known.Equals(name, StringComparison.OrdinalIgnoreCase));
+
     private string FindName(string name)
     {
         var advice = _names.Count == 0 ? $"Define it in {Files[0]} beside the file." : NearestName.Advice(name, [.. _names]);
-        return _names.FirstOrDefault(known => known.Equals(name, StringComparison.OrdinalIgnoreCase))
-            ?? throw new FormatException($"No environment '{name}' found. {advice}{Unreadable}");
+        return Match(name) ?? throw new FormatException($"No environment '{name}' found. {advice}{Unreadable}");
     }
 
-    private RequestPart? Find(string name, string? environment)
+    private RequestPart? Find(string name, string[] environments)
     {
+        var environment = environments
+            .LastOrDefault(one => _entries.Exists(entry => entry.Environment == one && entry.Find(name) is not null));
         var entry = _entries
             .Where(entry => (entry.Environment == environment || entry.Environment == Shared) && entry.Find(name) is not null)
             .OrderBy(entry => Files.Contains(entry.File)).ThenBy(entry => entry.Environment != Shared).LastOrDefault();

@@ -84,13 +84,14 @@ internal sealed class RunLauncher(
                 return new(ExitCode.BadInput, null, problems);
             }
 
-            if (!options.Once && CountLimits.Check(prepared.Plan, options.CountWork, options.HasHook) is { } uncounted)
+            if (Refuse(prepared.Plan, options) is { } refusal)
             {
-                return new(ExitCode.BadInput, null, [uncounted]);
+                return new(ExitCode.BadInput, null, [refusal]);
             }
 
             var plan = leading.Sinks.OfType<ISeriesSource>().Aggregate(prepared.Plan, (before, source) => source.Prepare(before));
             plan = RevisionTags.AddTo(plan, Environment.GetEnvironmentVariable);
+            plan = options.Allowed.Targets.AddTo(plan);
             prepared = prepared with
             {
                 Plan = options.Once ? TakeOnce(plan) : plan,
@@ -132,10 +133,17 @@ internal sealed class RunLauncher(
     public int? CountLocalDrones(OrcaOptions options) => shared.AcceptsOtherProcesses ? null : options.Drones;
 
     /// <summary>Reads the plan, and locks its package.</summary>
-    public Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, ITestSource? tests, CancellationToken ct)
+    public async Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, ITestSource? tests, CancellationToken ct)
     {
         var local = CountLocalDrones(options);
-        return tests?.PrepareAsync(options, local, clock, ct) ?? new ConfiguredRun(options, clock).PrepareAsync(local, ct);
+        var preparing = tests?.PrepareAsync(options, local, clock, ct) ?? new ConfiguredRun(options, clock).PrepareAsync(local, ct);
+        var outcome = await preparing.ConfigureAwait(false);
+        if (tests is not PreparedSource && outcome.TryGet(out var prepared, out _))
+        {
+            RunPreface.Write(prepared, options, Console.Error);
+        }
+
+        return outcome;
     }
 
     /// <summary>Turns each exception of a run into its result.</summary>
@@ -159,6 +167,9 @@ internal sealed class RunLauncher(
             return new(ExitCode.Aborted, null, [new($"Orca itself failed: {e.Message}") { Advice = "Please report this with the details from the log." }]);
         }
     }
+
+    private static Problem? Refuse(RunPlan plan, OrcaOptions options) =>
+        options.Allowed.Refuse(plan) ?? (options.Once ? null : CountLimits.Check(plan, options.CountWork, options.HasHook));
 
     // A sink that throws or hangs doesn't change the run's result.
     private async Task ReleaseAsync(IRunSink sink)

@@ -39,7 +39,12 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
 
     private PreparedRun Finish(PreparedRun prepared) => prepared with
     {
-        Plan = prepared.Plan with { Warnings = [.. Plan.Warnings.Union(prepared.Plan.Warnings)], IgnoredInput = Plan.IgnoredInput },
+        Plan = prepared.Plan with
+        {
+            Warnings = [.. Plan.Warnings.Union(prepared.Plan.Warnings)],
+            IgnoredInput = Plan.IgnoredInput,
+            Environments = Plan.Environments,
+        },
         Stop = Lifecycle?.Stop,
         TearDown = Lifecycle is null ? null : Lifecycle.TearDownAsync,
     };

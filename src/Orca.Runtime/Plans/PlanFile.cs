@@ -20,6 +20,7 @@ internal static class PlanFile
 
         var problems = new PlanProblems();
         var warnings = new LayerWarnings();
+        var secrets = new DeclaredSecrets(options.PlanOfPackage);
         var merged = new PlanNode(JsonValueKind.Object, new PlanSource("the plan", -1, 0));
         foreach (var (order, layer) in layers.Index())
         {
@@ -30,6 +31,7 @@ internal static class PlanFile
                     CheckScenarios(merged, root, problems);
                 }
 
+                secrets.Add(root);
                 var before = merged;
                 merged = PlanMerge.Merge(merged, root, "", problems);
                 warnings.Add(before, merged, layer.Name);
@@ -42,13 +44,22 @@ internal static class PlanFile
             return problems.ToImmutable();
         }
 
-        var ofLayers = layers.Select(layer => layer.Warning).OfType<string>().ToList();
-        return new PlanReader(new PlanSection(merged, "", problems), options).Read().TryGet(out var plan, out var invalid)
-            ? ScenarioChoice.Keep(
-                plan with { Warnings = warnings.Find(plan), IgnoredInput = ofLayers.Count > 0 ? string.Join(' ', ofLayers) : null },
-                [.. layers.SelectMany(layer => layer.OnlyScenarios)])
-            : invalid;
+        if (!new PlanReader(new PlanSection(merged, "", problems), options).Read().TryGet(out var plan, out var invalid))
+        {
+            return invalid;
+        }
+
+        plan = plan with
+        {
+            Warnings = warnings.Find(plan),
+            IgnoredInput = Join(" ", layers.Select(layer => layer.Warning).OfType<string>()),
+            Environments = Join(", ", layers.Where(layer => layer.IsEnvironment).Select(layer => Path.GetFileName(layer.Name))),
+        };
+        return ScenarioChoice.Keep(secrets.MarkReplacements(plan), [.. layers.SelectMany(layer => layer.OnlyScenarios)]);
     }
+
+    private static string? Join(string separator, IEnumerable<string> texts) =>
+        string.Join(separator, texts) is { Length: > 0 } joined ? joined : null;
 
     // A setting with a misspelled name would otherwise create a scenario.
     private static void CheckScenarios(PlanNode plan, PlanNode settings, PlanProblems problems)
@@ -83,6 +94,9 @@ internal sealed record PlanReadOptions
 
     /// <summary>Whether to report a problem if neither the plan nor <see cref="Package"/> names a package.</summary>
     public bool PackageRequired { get; init; }
+
+    /// <summary>The package's own <c>orca.json</c>, or null. What it declares secret stays secret in any other plan.</summary>
+    public string? PlanOfPackage { get; init; }
 
     /// <summary>The name of the plan if the plan has neither a name nor a package.</summary>
     public string DefaultName { get; init; } = "plan";

@@ -14,6 +14,9 @@ internal sealed record PlanLayer(string Name, string Json)
     /// <summary>Whether the layer only changes settings of the layers below it.</summary>
     public bool IsOverride { get; private init; }
 
+    /// <summary>Whether the layer is that of an environment.</summary>
+    public bool IsEnvironment { get; init; }
+
     /// <summary>Creates the layer that takes the place of this one, from the plan of the layers below it. Default: none.</summary>
     public Func<RunPlan, Outcome<PlanLayer>>? Derive { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Orca.Plans.FileFormat;
 
 namespace Orca.Plans;
 
@@ -30,22 +31,29 @@ internal static class Redaction
     }
 
     /// <summary>Hides credentials in the target, headers, proxy, parameters, tags, and link of a plan.</summary>
-    public static RunPlan HideCredentials(RunPlan plan) => plan with
+    public static RunPlan HideCredentials(RunPlan plan) => HideCredentials(plan, [.. DeclaredSecrets.FindReplacements(plan)]);
+
+    private static RunPlan HideCredentials(RunPlan plan, string[] secrets) => plan with
     {
         Target = plan.Target is null ? null : HideCredentials(plan.Target),
-        Parameters = HideCredentials(plan.Parameters),
+        Parameters = HideCredentials(plan.Parameters, secrets),
         Traces = plan.Traces is { Link: { } link } ? plan.Traces with { Link = HideCredentials(link) } : plan.Traces,
         Tags = plan.Tags.ToImmutableSortedDictionary(tag => tag.Key, tag => HideCredentials(tag.Key, tag.Value), plan.Tags.KeyComparer),
-        Scenarios = [.. plan.Scenarios.Select(scenario => scenario with { Http = HideCredentials(scenario.Http), Parameters = HideCredentials(scenario.Parameters) })],
+        Scenarios = [.. plan.Scenarios.Select(scenario =>
+            scenario with { Http = HideCredentials(scenario.Http, secrets), Parameters = HideCredentials(scenario.Parameters, secrets) })],
     };
 
     /// <summary>Hides the whole value of a setting whose name is that of a credential, or else the credentials in it.</summary>
     public static string HideCredentials(string name, string value) =>
         value.Length > 0 && Credentials.IsName(name) && !bool.TryParse(value, out _) ? Credentials.Hidden : HideCredentials(value);
 
-    private static HttpSettings HideCredentials(HttpSettings http) => http with
+    private static string HideCredentials(string name, string value, string[] secrets) =>
+        secrets.Contains(value) ? Credentials.Hidden : HideCredentials(name, value);
+
+    private static HttpSettings HideCredentials(HttpSettings http, string[] secrets) => http with
     {
-        Headers = http.Headers.ToImmutableSortedDictionary(pair => pair.Key, pair => HideCredentials(pair.Key, pair.Value), StringComparer.OrdinalIgnoreCase),
+        Headers = http.Headers.ToImmutableSortedDictionary(
+            pair => pair.Key, pair => HideCredentials(pair.Key, pair.Value, secrets), StringComparer.OrdinalIgnoreCase),
         Auth = http.Auth is null ? null : HideCredentials(http.Auth),
         Proxy = Uri.TryCreate(http.Proxy, UriKind.Absolute, out var proxy) && proxy.UserInfo.Length > 0 ? $"{proxy.Scheme}://{Credentials.Hidden}@{proxy.Authority}" : http.Proxy,
     };
@@ -63,9 +71,10 @@ internal static class Redaction
     private static Uri HideCredentials(Uri address) =>
         Uri.TryCreate(HideCredentials(address.OriginalString), UriKind.Absolute, out var hidden) ? hidden : new($"{address.Scheme}://{address.Authority}/");
 
-    private static ImmutableSortedDictionary<string, ParameterValue> HideCredentials(ImmutableSortedDictionary<string, ParameterValue> parameters) =>
+    private static ImmutableSortedDictionary<string, ParameterValue> HideCredentials(
+        ImmutableSortedDictionary<string, ParameterValue> parameters, string[] secrets) =>
         parameters.Where(pair => !pair.Key.StartsWith(PrivatePrefix, StringComparison.Ordinal)).ToImmutableSortedDictionary(
             pair => pair.Key,
-            pair => pair.Value.Text is null ? pair.Value : pair.Value with { Text = HideCredentials(pair.Key, pair.Value.Text) },
+            pair => pair.Value.Text is null ? pair.Value : pair.Value with { Text = HideCredentials(pair.Key, pair.Value.Text, secrets) },
             parameters.KeyComparer);
 }

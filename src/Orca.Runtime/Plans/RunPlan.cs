@@ -105,6 +105,9 @@ public sealed record RunPlan
     /// <summary>Gets the sentences about files and variables that the run ignores, or null. The result begins with them.</summary>
     internal string? IgnoredInput { get; init; }
 
+    /// <summary>Gets the files or names of the environments that were applied, in order, or null.</summary>
+    internal string? Environments { get; init; }
+
     internal ImmutableArray<string> AllWarnings => IgnoredInput is null ? Warnings : Warnings.Add(IgnoredInput);
 
     /// <summary>Names a setting of a time in advice: as a key of the plan or, without code, with its option.</summary>

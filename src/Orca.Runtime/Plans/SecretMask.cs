@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Orca.Plans.FileFormat;
 
 namespace Orca.Plans;
 
@@ -32,7 +33,8 @@ internal sealed partial class SecretMask
     {
         var settings = plan.Parameters.Concat(plan.Scenarios.SelectMany(scenario => scenario.Parameters)).ToList();
         var secrets = settings.Select(pair => pair.Value.Secret).Concat(plan.Scenarios.SelectMany(scenario => scenario.Http.Secrets))
-            .OfType<string>().Select(findSecret).Concat(SetUpValues.In(plan)).OfType<string>().ToList();
+            .OfType<string>().Select(findSecret).Concat(SetUpValues.In(plan)).OfType<string>()
+            .Concat(DeclaredSecrets.FindReplacements(plan)).ToList();
         var named = settings.Where(pair => Credentials.IsName(pair.Key)).Select(pair => pair.Value.Text).OfType<string>()
             .Concat(plan.Tags.Where(tag => Credentials.IsName(tag.Key)).Select(tag => tag.Value))
             .Concat(plan.Scenarios.Select(scenario => scenario.Http.Auth).OfType<HttpAuth>().SelectMany(SecretsOf));

@@ -7,9 +7,29 @@ namespace Orca.Plans;
 /// <summary>The hosts that tests can put under load, as patterns such as <c>*.staging.example</c> or <c>localhost:8080</c>. No patterns allow all hosts.</summary>
 internal sealed record TargetRules(ImmutableArray<string> Patterns)
 {
+    private const string LeaderKey = Redaction.PrivatePrefix + "allowedTargets";
+
     public static TargetRules Any { get; } = new([]);
 
-    public bool Allows(Uri address)
+    /// <summary>Gets the rules of the run's leader, which must allow an address too, or null.</summary>
+    private TargetRules? OfLeader { get; init; }
+
+    /// <summary>Puts a leader's rules into its plan, because only the drones see where a test's code sends its requests.</summary>
+    public RunPlan AddTo(RunPlan plan) => Patterns.IsEmpty
+        ? plan
+        : plan with { Parameters = plan.Parameters.Remove(LeaderKey).Add(LeaderKey, new(string.Join('\n', Patterns))) };
+
+    /// <summary>Narrows a drone's rules by those that a leader has put into its plan.</summary>
+    public TargetRules Within(RunPlan plan) =>
+        plan.Parameters.GetValueOrDefault(LeaderKey)?.Text is { } text ? this with { OfLeader = new([.. text.Split('\n')]) } : this;
+
+    public bool Allows(Uri address) => Matches(address) && OfLeader?.Matches(address) != false;
+
+    /// <summary>Names the rules that forbid an address.</summary>
+    public string Name(Uri forbidden) =>
+        Matches(forbidden) ? $"AllowedTargets of the leader ({OfLeader})" : $"AllowedTargets of this drone ({this})";
+
+    private bool Matches(Uri address)
     {
         foreach (var pattern in Patterns)
         {

@@ -79,7 +79,7 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
             }
         }
 
-        if (!Read([.. layers, .. request.Overrides], request, package).TryGet(out var plan, out var invalid))
+        if (!Read([.. layers, .. request.Overrides], request, package, contents.PlanJson).TryGet(out var plan, out var invalid))
         {
             return invalid;
         }
@@ -107,6 +107,11 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
     // A lock file replaces resolving, even if the feeds have newer versions.
     private async Task<Outcome<PackageLock>> LockAsync(PackageRequest package, RunRequest request, CancellationToken ct)
     {
+        if (request.Allowed.Refuse(package.Id) is { } refusal)
+        {
+            return refusal;
+        }
+
         var file = request.PlanFile is { } plan ? PackageLockFile.Beside(plan) : null;
         if (file is not null && !request.WritesLock && File.Exists(file))
         {
@@ -128,11 +133,12 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
         return request.WritesLock && file is not null && PackageLockFile.Write(file, pinned) is { } unwritten ? unwritten : pinned;
     }
 
-    private static Outcome<RunPlan> Read(IReadOnlyList<PlanLayer> layers, RunRequest request, PackageRequest? package) =>
+    private static Outcome<RunPlan> Read(IReadOnlyList<PlanLayer> layers, RunRequest request, PackageRequest? package, string? own = null) =>
         PlanFile.Read(layers, new PlanReadOptions
         {
             Package = package,
             PackageRequired = true,
+            PlanOfPackage = own,
             DefaultName = request.PlanFile is null ? package!.Id : Path.GetFileNameWithoutExtension(request.PlanFile),
         });
 
@@ -150,15 +156,33 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
         return environment is null ? null : ReadEnvironment(file, environment, layers);
     }
 
-    /// <summary>Adds the layer of an environment, from its file beside a plan file.</summary>
-    public static Problem? ReadEnvironment(string planFile, string environment, List<PlanLayer> layers)
+    /// <summary>Adds the layers of one or several environments, from their files beside a plan file.</summary>
+    public static Problem? ReadEnvironment(string planFile, string environments, List<PlanLayer> layers)
     {
-        var file = Path.ChangeExtension(planFile, $".{environment}.json");
-        if (File.Exists(file))
+        foreach (var name in EnvironmentNames.Split(environments, name => File.Exists(GetFile(name))))
         {
-            return ReadFiles(file, environment: null, layers);
+            // A name from a web request must not lead to another folder.
+            var file = GetFile(name);
+            if (name.AsSpan().ContainsAny('/', '\\') || !File.Exists(file))
+            {
+                return UnknownEnvironment(planFile, name, file);
+            }
+
+            if (ReadFiles(file, environment: null, layers) is { } unreadable)
+            {
+                return unreadable;
+            }
+
+            layers[^1] = layers[^1] with { IsEnvironment = true };
         }
 
+        return null;
+
+        string GetFile(string name) => Path.ChangeExtension(planFile, $".{name}.json");
+    }
+
+    private static Problem UnknownEnvironment(string planFile, string environment, string file)
+    {
         var known = Environments(planFile);
         return new Problem($"The plan has no environment '{environment}': {file} doesn't exist.")
         {
@@ -235,6 +259,9 @@ internal sealed record RunRequest
 
     /// <summary>Whether to write the lock file beside the plan file again. Default: no, an existing one is used.</summary>
     public bool WritesLock { get; init; }
+
+    /// <summary>What the leader may start. It doesn't fetch another package.</summary>
+    public StartPolicy Allowed { get; init; } = new([], TargetRules.Any);
 
     /// <summary>The number of drones if no others can join, or null.</summary>
     public int? Drones { get; init; }

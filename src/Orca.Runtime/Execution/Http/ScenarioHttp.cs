@@ -82,7 +82,7 @@ internal sealed class ScenarioHttp : IDisposable
         }
 
         return Connections.Proxy is { } proxy && !_load.Targets.Allows(proxy)
-            ? new($"AllowedTargets of this drone ({_load.Targets}) does not allow the proxy {proxy.Host}:{proxy.Port}.") { Advice = "Add the proxy to AllowedTargets." }
+            ? new($"{_load.Targets.Name(proxy)} does not allow the proxy {proxy.Host}:{proxy.Port}.") { Advice = "Add the proxy to AllowedTargets." }
             : Connections.CheckCertificates() ?? CheckTarget() ?? CheckSources() ?? ReadAccounts();
     }
 
@@ -149,7 +149,7 @@ internal sealed class ScenarioHttp : IDisposable
     {
         if (!_load.Targets.Allows(address))
         {
-            throw new InvalidOperationException($"AllowedTargets of this drone ({_load.Targets}) does not allow {address.Host}:{address.Port}.");
+            throw new InvalidOperationException($"{_load.Targets.Name(address)} does not allow {address.Host}:{address.Port}.");
         }
 
         if (ReferenceEquals(Target, Origins.NoTarget) && address.Host == Origins.NoTarget.Host)

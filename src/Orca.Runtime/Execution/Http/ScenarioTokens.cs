@@ -152,7 +152,7 @@ internal sealed class ScenarioTokens(ScenarioLoad load, LoadEngineOptions option
         var address = request.RequestUri!;
         if (!load.Targets.Allows(address))
         {
-            var text = $"AllowedTargets of this drone ({load.Targets}) does not allow the identity provider {address.Host}:{address.Port}.";
+            var text = $"{load.Targets.Name(address)} does not allow the identity provider {address.Host}:{address.Port}.";
             throw new TokenException(text, TokenFault.Client) { Advice = "Add it to AllowedTargets." };
         }
 

@@ -1,0 +1,20 @@
+using Orca.Packages;
+using Orca.Plans;
+
+namespace Orca.Runs;
+
+/// <summary>What a leader may start, whatever its drones accept.</summary>
+/// <param name="Packages">The IDs of packages, as patterns. No patterns allow all.</param>
+/// <param name="Targets">The hosts that its runs may put under load.</param>
+internal sealed record StartPolicy(IReadOnlyList<string> Packages, TargetRules Targets)
+{
+    private DronePolicy Rules => new([.. Packages.DefaultIfEmpty("*")]) { AllowedTargets = Targets, LendsAccount = true };
+
+    public Problem? Refuse(string package) => Rules.Refuse(new PackageVersion(package, "")) is { } refusal
+        ? refusal with { Advice = "Choose another package, or add this one to Orca:AllowedPackages of the host that starts the run." }
+        : null;
+
+    public Problem? Refuse(RunPlan plan) => Rules.Refuse(plan) is { } refusal
+        ? refusal with { Advice = "Choose another target, or add this one to Orca:AllowedTargets of the host that starts the run." }
+        : null;
+}
