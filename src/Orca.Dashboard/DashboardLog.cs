@@ -20,4 +20,7 @@ internal static partial class DashboardLog
 
     [LoggerMessage(1904, LogLevel.Warning, "Run {RunId}: {Problem}")]
     public static partial void HadProblem(ILogger logger, string runId, Problem problem);
+
+    [LoggerMessage(1905, LogLevel.Warning, "Orca:Dashboard:{Key} has no effect, because {Reason}.")]
+    public static partial void UnusedKey(ILogger logger, string key, string reason);
 }

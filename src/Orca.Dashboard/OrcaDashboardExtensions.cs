@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orca.Dashboard;
 using Orca.Dashboard.Access;
@@ -56,7 +57,8 @@ public static class OrcaDashboardExtensions
         services.GetRequiredService<RunEndpoints>().Map(routes);
 
         // The application adds its authorization after this call.
-        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() => guard.LogTokenIfNeeded(services.GetRequiredService<EndpointDataSource>()));
+        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() =>
+            guard.LogSignIn(services.GetRequiredService<EndpointDataSource>(), services.GetRequiredService<ILogger<DashboardOptions>>()));
         return group;
     }
 }

@@ -23,6 +23,9 @@ internal static partial class HostingLog
     [LoggerMessage(1811, LogLevel.Warning, "Run {Run}: {Problem}")]
     public static partial void RunHadProblem(ILogger logger, string run, Problem problem);
 
+    [LoggerMessage(1812, LogLevel.Warning, "{Sentences}")]
+    public static partial void UnusedKeys(ILogger logger, string sentences);
+
     [LoggerMessage(1890, LogLevel.Warning, "Orca:{Option} has no effect any more. Instead, {Replacement}")]
     public static partial void NoEffect(ILogger logger, string option, string replacement);
 }

@@ -27,11 +27,33 @@ internal sealed class AccessGuard(IOptions<DashboardOptions> configured, TimePro
     /// <summary>Creates a token that signs in once. Other users of the machine can read the command line of a browser.</summary>
     public string CreateTicket() => _ticket = CreateToken();
 
-    public void LogTokenIfNeeded(EndpointDataSource endpoints)
+    /// <summary>Logs the random token if it is needed, and the keys that this kind of sign-in doesn't use.</summary>
+    public void LogSignIn(EndpointDataSource endpoints, ILogger keysLogger)
     {
-        if (_options.Token is null && endpoints.Endpoints.OfType<RouteEndpoint>().FirstOrDefault(GuardedRoutes.IsHome) is { } home && !RequiresAuthorization(home))
+        if (endpoints.Endpoints.OfType<RouteEndpoint>().FirstOrDefault(GuardedRoutes.IsHome) is not { } home)
+        {
+            return;
+        }
+
+        if (RequiresAuthorization(home))
+        {
+            WarnIfSet(_options.Token, nameof(_options.Token), "the host's authorization decides");
+            WarnIfSet(_options.ReadToken, nameof(_options.ReadToken), "the host's authorization decides");
+            return;
+        }
+
+        WarnIfSet(_options.OperatePolicy, nameof(_options.OperatePolicy), "the dashboard is mapped without RequireAuthorization()");
+        if (_options.Token is null)
         {
             DashboardLog.RandomToken(logger, home.RoutePattern.RawText ?? "/", Token);
+        }
+
+        void WarnIfSet(string? value, string key, string reason)
+        {
+            if (value is not null)
+            {
+                DashboardLog.UnusedKey(keysLogger, key, reason);
+            }
         }
     }
 

@@ -7,6 +7,8 @@ namespace Orca.Hosting.Commands;
 /// <summary>Groups and lays out options, for the help of the tool, the help of a program, and the manual.</summary>
 internal static class CommandHelp
 {
+    public const string RepeatedOptions = "If you repeat an option that doesn't say \"Can be repeated\", its last value counts.";
+
     private const int MostWithoutGroups = 8;
     private const int NameWidth = 27;
     private const int LeastWidth = 60;
@@ -53,6 +55,7 @@ internal static class CommandHelp
             lines.AddRange(["", $"{section.Title}:", .. section.Rows.SelectMany(FormatRow)]);
         }
 
+        lines.AddRange(["", .. Wrap(RepeatedOptions)]);
         return string.Join(System.Environment.NewLine, lines);
     }
 

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Leaders;
@@ -59,6 +60,7 @@ internal static class CommandHost
         Action<OrcaOptions> apply = options =>
         {
             parsed?.Apply(options);
+            options.IsOfCommand = true;
             options.Service = service;
             options.FindsLeaks = series is LeakSeries;
         };
@@ -90,6 +92,7 @@ internal static class CommandHost
             return problems.ToImmutableArray();
         }
 
+        OptionUses.WarnOfUnused(parsed, new(builder.Services, host.Services.GetRequiredService<IOptions<OrcaOptions>>().Value), series);
         return Outcome<IHost>.From(host);
     }
 
@@ -99,7 +102,11 @@ internal static class CommandHost
 
     /// <summary>Reads where and how to show results, for a command without a host.</summary>
     public static OrcaOptions ReadOutputOptions(ParseResult parsed) =>
-        parsed.Apply(new ConfigurationBuilder().AddEnvironmentVariables().Build()[$"{OrcaOptions.Section}:{nameof(OrcaOptions.Out)}"] is { Length: > 0 } folder ? new() { Out = folder } : new());
+        parsed.Apply(ConfiguredValues.FromEnvironment()[nameof(OrcaOptions.Out)] is { Length: > 0 } folder ? new() { Out = folder } : new());
+
+    /// <summary>Reads where packages come from, and what overrides a plan, for a command that inspects what a leader would run.</summary>
+    public static OrcaOptions ReadPackageOptions(ParseResult parsed) => parsed.Apply(ConfiguredValues.Bind(
+        ConfiguredValues.FromEnvironment(), new OrcaOptions(), ["Feeds", "NuGetConfigRoot", "Cache", "Environment", "Set"]));
 
     /// <summary>Opens the page and writes the JSON, if the options ask for that.</summary>
     public static LoadTestResult Show(LoadTestResult result, ParseResult? parsed, CommandOutput output)

@@ -25,6 +25,7 @@ internal static class HttpOptions
         "The account for --auth: name:password, a CSV file in the folder 'data' with one for each user, or process.",
         SetAccount)
     {
+        Merge = Enumerable.Last,
         IsPrivate = true,
     };
 
@@ -48,6 +49,7 @@ internal static class HttpOptions
 
     public static readonly CommandOption Client = new("--client", "id[:secret]", "The OAuth client that requests tokens.", SetClient)
     {
+        Merge = Enumerable.Last,
         IsPrivate = true,
     };
 

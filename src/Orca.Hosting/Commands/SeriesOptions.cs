@@ -32,7 +32,7 @@ internal static class SeriesOptions
         Check = CommandOption.Between(1, ComparisonSeries.MostRounds, "isn't a number of rounds. Write 1 to 100."),
     };
 
-    public static readonly CommandOption Within = new("--within", "share|time", "The smallest difference that matters in a comparison. Repeat it to set both. Default: 10% and 1ms.")
+    public static readonly CommandOption Within = new("--within", "share|time", "The smallest difference that matters in a comparison. Can be repeated, to set both. Default: 10% and 1ms.")
     {
         Check = text => Change(new(), text) is null ? "isn't a difference. Write a share such as 5%, or a time such as 2ms." : null,
     };
@@ -40,7 +40,7 @@ internal static class SeriesOptions
     public static readonly CommandOption Until = new(
         "--until",
         "conditions",
-        "The thresholds that a rate must meet, such as \"p99 < 200ms, errors < 0.1%\". Default: the plan's thresholds. "
+        "The thresholds that a rate must meet, such as \"p99 < 200ms, errors < 0.1%\". Can be repeated. Default: the plan's thresholds. "
             + "If none limits latency, also p99 < 1s without think time.");
     public static readonly CommandOption Scenario = new("--scenario", "name", "The scenario to run, if the plan has several.");
     public static readonly CommandOption From = new("--from", "rate", "The first rate. Default: 10/s.") { Check = RunOptions.Rate.Check };

@@ -14,26 +14,31 @@ internal static class ConfiguredValues
         where TOptions : class
     {
         builder.Services.AddSingleton<IOptionsChangeTokenSource<TOptions>, ConfigurationChangeTokenSource<TOptions>>();
-        builder.Configure<IConfiguration>((options, configuration) =>
-        {
-            var values = new ConfigurationBuilder().AddInMemoryCollection(configuration.GetSection(section).AsEnumerable()).Build().GetSection(section);
-            foreach (var value in values.GetChildren().Where(child => child.Value is not null))
-            {
-                var type = typeof(TOptions).GetProperty(value.Key, BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase)?.PropertyType;
-                value.Value = Rewrite(value.Value!, type);
-            }
-
-            Bind(values, options);
-        });
+        builder.Configure<IConfiguration>((options, configuration) => Bind(configuration.GetSection(section), options));
     }
 
-    // The binder also sets a property without a key, to its own value. That would fix TLS before a flag has named the server.
-    private static void Bind(IConfigurationSection values, object options)
+    /// <summary>Reads the section <c>Orca</c> from environment variables.</summary>
+    public static IConfigurationSection FromEnvironment() =>
+        new ConfigurationBuilder().AddEnvironmentVariables().Build().GetSection(OrcaOptions.Section);
+
+    /// <summary>Binds the values of a section, or only some of its keys.</summary>
+    public static TOptions Bind<TOptions>(IConfigurationSection section, TOptions options, string[]? keys = null)
+        where TOptions : class
     {
+        var chosen = keys?.SelectMany(key => section.GetSection(key).AsEnumerable()).Where(pair => pair.Value is not null);
+        var values = new ConfigurationBuilder().AddInMemoryCollection(chosen ?? section.AsEnumerable()).Build().GetSection(section.Path);
+        foreach (var value in values.GetChildren().Where(child => child.Value is not null))
+        {
+            var property = typeof(TOptions).GetProperty(value.Key, BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase);
+            value.Value = Rewrite(value.Value!, property?.PropertyType);
+        }
+
+        // The binder also sets a property without a key, to its own value. That would fix TLS before a flag has named the server.
         var redis = string.IsNullOrEmpty(values[nameof(RedisOptions.Tls)]) ? options as RedisOptions : null;
         var given = redis?.GivenTls;
         values.Bind(options);
         redis?.GivenTls = given;
+        return options;
     }
 
     // What the converter can't read is left to the binder, whose error names the key.

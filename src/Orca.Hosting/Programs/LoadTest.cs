@@ -14,6 +14,7 @@ using Orca.Execution.Platform;
 using Orca.Execution.Warmup;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
+using Orca.Hosting.Configuration;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Programs;
 using Orca.Hosting.Series;
@@ -365,7 +366,7 @@ public sealed partial class LoadTest
         }
 
         // A swarm needs this program as a package. 'orca run' packs it, and names the package in the environment.
-        var configured = new ConfigurationBuilder().AddEnvironmentVariables().Build().GetSection(OrcaOptions.Section);
+        var configured = ConfiguredValues.FromEnvironment();
         if (parsed?.Has(RunOptions.Push) == true || (isSwarm && configured[nameof(OrcaOptions.Package)] is null))
         {
             return Refuse([new($"'dotnet run' can't run the load test on a swarm: use 'orca run {FileName} --redis ADDRESS'.")]);

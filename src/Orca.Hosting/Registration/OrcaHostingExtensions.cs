@@ -161,6 +161,7 @@ public static partial class OrcaHostingExtensions
             LegacyOptions.AddTo(services);
             services.AddSingleton<OptionsCheck>();
             services.AddSingleton<IValidateOptions<OrcaOptions>, OrcaOptionsRules>();
+            services.AddHostedService(provider => ActivatorUtilities.CreateInstance<UnusedKeysService>(provider, services));
             services.TryAddSingleton(TimeProvider.System);
             services.AddSingleton<MemberLoops>();
             services.AddSingleton<DroneGroup>();

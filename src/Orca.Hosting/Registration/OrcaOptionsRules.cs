@@ -12,6 +12,8 @@ namespace Orca.Hosting.Registration;
 /// <summary>Validates the options that leader and drones share.</summary>
 internal sealed class OrcaOptionsRules(IEnumerable<ISwarmConnector> connectors, IConfiguration configuration) : IValidateOptions<OrcaOptions>
 {
+    public static readonly string[] Subsections = ["Redis", "Dashboard", "Elasticsearch"];
+
     public ValidateOptionsResult Validate(string? name, OrcaOptions options)
     {
         var checks = new OptionsChecks();
@@ -26,7 +28,7 @@ internal sealed class OrcaOptionsRules(IEnumerable<ISwarmConnector> connectors, 
         checks.Require(
             string.IsNullOrWhiteSpace(options.NuGetConfigRoot) || Directory.Exists(options.NuGetConfigRoot),
             $"Orca:NuGetConfigRoot is '{options.NuGetConfigRoot}', but that folder doesn't exist: set it to the folder in which the search for nuget.config files starts.");
-        foreach (var unknown in OptionsCheck.FindUnknownKeys<OrcaOptions>(configuration, OrcaOptions.Section, "Redis", "Dashboard", "Elasticsearch"))
+        foreach (var unknown in OptionsCheck.FindUnknownKeys<OrcaOptions>(configuration, OrcaOptions.Section, Subsections))
         {
             checks.Require(false, $"{unknown}");
         }

@@ -21,8 +21,8 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
 {
     public const string Scenario = "requests";
 
-    /// <summary>Gets layers that only warn of what this run leaves unused.</summary>
-    private PlanLayer[] Unused { get; init; } = [];
+    /// <summary>Gets empty layers, which name the environments of this run, and what it leaves unused.</summary>
+    private PlanLayer[] Notices { get; init; } = [];
 
     private bool FailsOnGraphQlErrors { get; init; }
 
@@ -51,6 +51,8 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             HeaderTemplate[] headers = [.. parsed.GetAll(Header).Select(line => RequestList.ReadHeader(line, value => [new(PartKind.Text, value)]))];
             if (source.Kind == RunSourceKind.Url)
             {
+                var hasVariable = parsed.GetAll(RunOptions.Param).Any(pair => pair.Split('=')[0] != TlsFiles.PasswordParameter);
+                OptionUses.Warn(parsed, "a URL has no variables", hasVariable ? [RunOptions.Param] : []);
                 return ReadUrl(source.Name, headers, parsed);
             }
 
@@ -66,10 +68,15 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             {
                 run.List.Notes.ForEach(Console.Error.WriteLine);
                 var folder = Path.GetDirectoryName(Path.GetFullPath(source.Name))!;
-                string[] plans = ["orca.json", $"orca.{parsed.Get(RunOptions.Environment)}.json"];
+                var environments = parsed.GetAll(RunOptions.Environment).ToList();
+                string[] plans = ["orca.json", .. environments.Select(name => $"orca.{name}.json")];
                 return run with
                 {
-                    Unused = [.. plans.SelectMany(plan => PlanLayer.WarnOfUnused(folder, plan, "Use --threshold."))],
+                    Notices =
+                    [
+                        .. plans.SelectMany(plan => PlanLayer.WarnOfUnused(folder, plan, "Use --threshold.")),
+                        .. environments.Select(name => new PlanLayer($"the environment {name}", "{}") { IsEnvironment = true }),
+                    ],
                     FailsOnGraphQlErrors = parsed.Has(FailOnGraphQlErrors),
                 };
             }
@@ -150,7 +157,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         }
 
         if (!ConfiguredRun.ReadOverrides(options).TryGet(out var overrides, out var problems)
-            || !builder.Build([.. Unused, .. overrides]).TryGet(out var plan, out problems))
+            || !builder.Build([.. Notices, .. overrides]).TryGet(out var plan, out problems))
         {
             return problems;
         }
@@ -236,7 +243,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         return new(new Uri(list.Target!).Host, list, IsUrl: true)
         {
             FailsOnGraphQlErrors = parsed.Has(FailOnGraphQlErrors),
-            Unused = Variable().IsMatch($"{url} {parsed.Get(Body)} {string.Join(' ', parsed.GetAll(Header))}")
+            Notices = Variable().IsMatch($"{url} {parsed.Get(Body)} {string.Join(' ', parsed.GetAll(Header))}")
                 ? [new("command line", "{}") { Warning = "A run of a URL sends {{…}} as it is. To fill in variables, use a .http file." }]
                 : [],
         };

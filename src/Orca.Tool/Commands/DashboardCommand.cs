@@ -79,6 +79,9 @@ internal sealed class DashboardCommand : ToolCommand
         if (parsed.Has(RunOptions.Elastic) || !string.IsNullOrWhiteSpace(builder.Configuration["Orca:Elasticsearch:Url"]))
         {
             CommandHost.AddElasticsearch(parsed, dashboard);
+            return;
         }
+
+        OptionUses.Warn(parsed, OptionUses.NoStore, RunOptions.Kibana);
     }
 }

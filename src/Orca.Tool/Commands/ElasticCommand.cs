@@ -47,17 +47,19 @@ internal static class ElasticCommand
 /// <summary><c>orca elastic setup</c>: creates templates, data streams, index, and dashboards.</summary>
 internal sealed class ElasticSetUpCommand : ToolCommand
 {
-    private readonly Option<string> _swarm = new("--swarm") { Description = "The swarm whose runs will be stored. Default: default.", HelpName = "name", DefaultValueFactory = _ => "default" };
+    private static readonly CommandOption Swarm = new("--swarm", "name", "The swarm whose runs will be stored. Default: default.");
 
     public ElasticSetUpCommand()
         : base("setup", "Creates the templates and data streams for runs, and with --kibana the dashboards. You can safely run the command again.", "orca elastic setup --elastic https://elastic.internal:9200 --swarm nightly")
     {
-        this.AddOptions(RunOptions.Elastic, RunOptions.Kibana);
-        Options.Add(_swarm);
+        this.AddOptions(RunOptions.Elastic, RunOptions.Kibana, Swarm);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) => new CommandOutput(json: false).Text(
-        ElasticCommand.ReadOptions(parsed).TryGet(out var options, out var problems) ? await ElasticsearchStore.SetUpAsync(options, parsed.GetValue(_swarm)!, ct).ConfigureAwait(false) : problems);
+        ElasticCommand.ReadOptions(parsed).TryGet(out var options, out var problems) ? await ElasticsearchStore.SetUpAsync(options, ReadSwarm(parsed), ct).ConfigureAwait(false) : problems);
+
+    private static string ReadSwarm(ParseResult parsed) =>
+        parsed.Get(Swarm) ?? ConfiguredRun.NullIfBlank(ConfiguredValues.FromEnvironment()[nameof(OrcaOptions.Swarm)]) ?? "default";
 }
 
 /// <summary><c>orca elastic replay</c>: stores the documents that runs have left.</summary>
@@ -74,8 +76,13 @@ internal sealed class ElasticReplayCommand : ToolCommand
         _legacy.AddTo(this);
     }
 
-    protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) => new CommandOutput(json: false).Text(
-        ElasticCommand.ReadOptions(parsed).TryGet(out var options, out var problems) ? await _legacy.ReplayAsync(options, parsed, _folder, ct).ConfigureAwait(false) : problems);
+    protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
+    {
+        OptionUses.Warn(parsed, "only 'orca elastic setup' imports the dashboards", RunOptions.Kibana);
+        return new CommandOutput(json: false).Text(ElasticCommand.ReadOptions(parsed).TryGet(out var options, out var problems)
+            ? await _legacy.ReplayAsync(options, parsed, _folder, ct).ConfigureAwait(false)
+            : problems);
+    }
 }
 
 /// <summary><c>orca elastic files</c>: writes the templates and dashboards to a folder.</summary>

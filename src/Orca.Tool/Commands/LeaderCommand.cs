@@ -30,6 +30,8 @@ internal sealed class LeaderCommand : ToolCommand
             return output.Problem(new("'--stand-by' needs the run to stand by for. Add --run-id."));
         }
 
+        OptionUses.Warn(parsed, "a standby starts no run", parsed.Has(StandBy) ? [Package, Plan] : []);
+
         // A service, which reads the address from its environment, may start before its server, and waits for it.
         if (parsed.Has(RunOptions.Redis) && await CommandHost.ReachAsync(parsed, ct).ConfigureAwait(false) is { } unreachable)
         {

@@ -38,7 +38,7 @@ internal sealed class ListCommand : ToolCommand
             return output.Problem(new($"'{source.Name}' is {(source.Requests is null ? "a plan" : "a list of requests")}, not a package, so it contains no tests.") { Advice = "Name the package or its project." });
         }
 
-        var options = source.Apply(parsed.Apply(new()));
+        var options = source.Apply(CommandHost.ReadPackageOptions(parsed));
         if (!(await new ConfiguredRun(options, TimeProvider.System).ListTestsAsync(ct).ConfigureAwait(false)).TryGet(out var tests, out problems))
         {
             return output.Problems(problems);

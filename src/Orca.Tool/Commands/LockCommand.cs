@@ -36,7 +36,7 @@ internal sealed class LockCommand : ToolCommand
             return output.Problem(new($"Can't lock '{parsed.GetValue(_plan)}': it isn't a plan file.") { Advice = "Pass a plan file that names a package." });
         }
 
-        var options = source.Apply(parsed.Apply(new()));
+        var options = source.Apply(CommandHost.ReadPackageOptions(parsed));
         if (!(await new ConfiguredRun(options, TimeProvider.System).ReadPlanAsync(ct, writesLock: true).ConfigureAwait(false)).TryGet(out var plan, out problems))
         {
             return output.Problems(problems);

@@ -173,19 +173,19 @@ internal sealed class RunsCommand() : SwarmCommand(
 /// <summary>A command that sends a request to the leader of a run.</summary>
 internal abstract class RunRequestCommand : SwarmCommand
 {
-    private readonly Option<string?> _reason = new("--reason") { Description = "The reason, shown in the report.", HelpName = "text" };
+    private static readonly CommandOption Reason = new("--reason", "text", "The reason, shown in the report.");
 
     protected RunRequestCommand(string name, string description, params IReadOnlyList<string> examples)
         : base(name, description, examples)
     {
         Arguments.Add(Run);
-        Options.Add(_reason);
+        this.AddOptions(Reason);
     }
 
     protected Argument<string> Run { get; } = new("run") { Description = "The run ID, as listed by 'orca runs'." };
 
     /// <summary>Says who sends the request, and why.</summary>
-    protected string GetSender(ParseResult parsed) => $"{Environment.UserName} on {Environment.MachineName}" + (parsed.GetValue(_reason) is { } reason ? $": {reason}" : "");
+    protected static string GetSender(ParseResult parsed) => $"{Environment.UserName} on {Environment.MachineName}" + (parsed.Get(Reason) is { } reason ? $": {reason}" : "");
 }
 
 /// <summary><c>orca stop</c>: asks a run's leader to end it.</summary>

@@ -35,7 +35,8 @@ internal sealed class ValidateCommand : ToolCommand
             return output.Problems(problems);
         }
 
-        var options = source.Apply(parsed.Apply(new()));
+        OptionUses.Warn(parsed, OptionUses.NoPackage, source.Requests is null ? [] : RunOptions.Packages);
+        var options = source.Apply(CommandHost.ReadPackageOptions(parsed));
         if (!(source.Requests?.BuildPlan(options) ?? await new ConfiguredRun(options, TimeProvider.System).ReadPlanAsync(ct).ConfigureAwait(false)).TryGet(out var plan, out problems))
         {
             return output.Problems(problems);
