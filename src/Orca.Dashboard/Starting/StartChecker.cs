@@ -209,6 +209,7 @@ internal sealed class StartChecker(
         (_, "scenarios" or "warmUp" or "thresholds") when form.For.Length + form.Load.Length > 0 =>
             new(form.For.Length > 0 ? "for" : "load", problem.ToString()),
         (ProblemCode.SeveralStages, _) => new("for", "The plan has several stages. Fill in the load too, or leave this empty."),
+        (ProblemCode.UnknownEnvironment, _) when form.Environment.Length == 0 => new("environment", problem.ToString()),
         (ProblemCode.UnknownEnvironment, _) => new("environment", $"The plan has no environment '{form.Environment}'. {problem.Advice}"),
         (ProblemCode.UnknownVersion, _) => new("version", problem.ToString()),
         _ when form.File.Length == 0 => DescribePackage(form, problem.ToString()),
