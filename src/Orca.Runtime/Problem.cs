@@ -82,4 +82,7 @@ internal enum ProblemCode
 
     /// <summary>The service that Orca had started exited during the test.</summary>
     ServiceExited,
+
+    /// <summary>The key of a request has started a run for another request.</summary>
+    KeyInUse,
 }

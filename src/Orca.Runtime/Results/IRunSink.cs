@@ -65,6 +65,9 @@ public sealed record RunStarted
     /// <summary>Gets the wall-clock time at which the load begins.</summary>
     public required DateTimeOffset StartTime { get; init; }
 
+    /// <inheritdoc cref="RunReport.StartedBy"/>
+    public string? StartedBy { get; init; }
+
     /// <summary>Gets whether this leader took over the run. Its sinks get the earlier intervals again, which the sinks of the lost leader may have stored.</summary>
     public bool TakenOver { get; init; }
 

@@ -24,6 +24,12 @@ public sealed record RunReport
     /// <summary>Gets the swarm's name.</summary>
     public string Swarm { get; init; } = "";
 
+    /// <summary>Gets the user of a host who started the run, or <see langword="null"/>.</summary>
+    public string? StartedBy { get; init; }
+
+    /// <summary>Gets the user of a host who stopped the run, or <see langword="null"/>.</summary>
+    public string? StoppedBy { get; init; }
+
     /// <summary>Gets what happened, and what to do about it.</summary>
     public RunSentence Sentence { get; init; } = new("");
 

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Orca.Plans;
 using Orca.Runs.Workers;
 using Orca.Swarm;
 using Orca.Swarm.Redis;
@@ -13,11 +12,15 @@ internal sealed class Drone(DroneOptions options)
     private readonly Dictionary<string, long> _postponed = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _versions = new(StringComparer.Ordinal);
     private readonly HashSet<string> _noSpareFor = new(StringComparer.Ordinal);
+    private readonly SwarmOverview _swarm = new(options.Store, options.Names);
     private readonly SwarmClock _clock = new(options.Clock);
     private readonly AsyncSignal _changed = new(options.Clock);
     private readonly AsyncSignal _runChanged = new(options.Clock);
     private volatile string? _run;
     private long _since;
+
+    private ListedDrone Listed =>
+        new(options.Drone, options.Host, OrcaVersion.Number, _run) { Life = options.Life, Location = options.Location };
 
     /// <summary>Works until canceled.</summary>
     public async Task RunAsync(CancellationToken ct)
@@ -34,7 +37,7 @@ internal sealed class Drone(DroneOptions options)
                 {
                     _run = membership.Document.Run;
                     _runChanged.Set();
-                    var run = new DroneRun(options, membership, token => FindOlderRunAsync(membership.Document, token));
+                    var run = new DroneRun(options, membership, token => FindNeedierRunAsync(membership.Document.Run, token));
                     await run.RunAsync(ct);
                     _versions[_run] = membership.Version;
                     Remember(_run, run.End);
@@ -79,17 +82,36 @@ internal sealed class Drone(DroneOptions options)
         }
     }
 
-    // Runs that wait for their quorum come first.
+    // A drone considers each run once, even if the store returns to an older state, unless it waits for a feed or has moved.
+    // Runs that want it for their quorum come first, and then vacancies. With nothing else to do, it joins or declines any run.
     private async Task<RunMembership?> FindWorkAsync(long since, CancellationToken ct)
     {
         var runs = await ListRunsAsync(ct);
-        return await FindRunAsync(runs, since, ct) ?? await FindVacancyAsync(runs, since, ct);
+        var announced = ListAnnounced(runs, run => !_considered.Contains(run) || IsDueAgain(run));
+        var vacant = ListVacant(runs);
+        var hasChoice = announced.Length > 0 && announced.Length + vacant.Length > 1;
+        WaitingLine? line = null;
+        if (hasChoice && !(await _swarm.GetLineAsync(announced, ct)).TryGet(out line, out _))
+        {
+            return null;
+        }
+
+        // The line counts a drone that waits for a feed as one that has declined.
+        var isWanted = announced.ToLookup(run => line is null || _considered.Contains(run.Run) || line.Wants(run.Run, Listed));
+        if (isWanted[true].FirstOrDefault() is { HandsOver: true } next && line?.Needs(next.Run, Listed) == true)
+        {
+            // It keeps its turn while it's between two leaders.
+            return await FindRunAsync([next], since, ct);
+        }
+
+        return await FindRunAsync(isWanted[true], since, ct)
+            ?? await FindVacancyAsync(vacant, since, ct)
+            ?? await FindRunAsync(isWanted[false], since, ct);
     }
 
-    // A drone considers each run once, even if the store returns to an older state, unless it waits for a feed or has moved.
-    private async Task<RunMembership?> FindRunAsync(Register[] runs, long since, CancellationToken ct)
+    private async Task<RunMembership?> FindRunAsync(IEnumerable<RunEntry> announced, long since, CancellationToken ct)
     {
-        foreach (var run in ListAnnounced(runs, run => !_considered.Contains(run) || IsDueAgain(run)))
+        foreach (var run in announced)
         {
             if (await ReadIfLedAsync(run.Run, ct) is not { } register)
             {
@@ -112,12 +134,9 @@ internal sealed class Drone(DroneOptions options)
     }
 
     // A life that was on a run's roster never returns to it, because its measurements would begin again.
-    private async Task<RunMembership?> FindVacancyAsync(Register[] runs, long since, CancellationToken ct)
+    private async Task<RunMembership?> FindVacancyAsync(RunEntry[] vacant, long since, CancellationToken ct)
     {
-        var open = runs.Where(run => !_noSpareFor.Contains(run.Name) || IsDueAgain(run.Name))
-            .Select(run => SwarmJson.Read<RunEntry>(run)).OfType<RunEntry>()
-            .Where(run => run.Vacancies?.Contains(options.Location) == true);
-        foreach (var run in open.OrderBy(run => run.Announced))
+        foreach (var run in vacant)
         {
             if (await ReadIfLedAsync(run.Run, ct) is not { } register || !SwarmJson.ReadRun(register).TryGet(out var document, out _)
                 || !document.Vacancies.Any(vacancy => vacancy.Location == options.Location))
@@ -136,27 +155,31 @@ internal sealed class Drone(DroneOptions options)
         return null;
     }
 
-    // All drones agree on the order of runs, so the oldest one gets its quorum. Drones that still prepare for it count.
-    private async Task<string?> FindOlderRunAsync(RunDocument current, CancellationToken ct)
+    // Only an older run takes a drone from a run that wants it. All drones agree on that order, so the oldest run gets its quorum.
+    private async Task<string?> FindNeedierRunAsync(string current, CancellationToken ct)
     {
-        var announced = ListAnnounced(await ListRunsAsync(ct), run => !_considered.Contains(run));
-        foreach (var run in announced.TakeWhile(run => OldestFirst(run.Announced, run.Run, current) < 0))
+        var runs = await ListRunsAsync(ct);
+        var announced = ListAnnounced(runs, run => run == current || !_considered.Contains(run) || IsDueAgain(run));
+        var vacant = ListVacant(runs);
+        if (!Array.Exists(announced, run => run.Run == current) || announced.Length + vacant.Length == 1
+            || !(await _swarm.GetLineAsync(announced, ct)).TryGet(out var line, out _))
+        {
+            return null;
+        }
+
+        var rivals = line.Wants(current, Listed)
+            ? announced.TakeWhile(run => run.Run != current).Where(run => line.Needs(run.Run, Listed))
+            : announced.Where(run => line.Needs(run.Run, Listed) || (run.Run != current && _considered.Contains(run.Run))).Concat(vacant);
+        foreach (var run in rivals)
         {
             if (await ReadIfLedAsync(run.Run, ct) is { } register
-                && SwarmJson.ReadRun(register).TryGet(out var document, out _) && document.Phase == RunPhase.Announcing
-                && PlanFile.ReadAnnounced(document.Plan).TryGet(out var plan, out _)
-                && (await new SwarmOverview(options.Store, options.Names).GetDronesAsync(options.Clock, ct)).TryGet(out var drones, out _)
-                && LocationRules.Needs(plan, [.. drones.Where(drone => drone.Run == run.Run).Select(drone => drone.Location)],
-                    options.Location))
+                && SwarmJson.ReadRun(register).TryGet(out var document, out _) && document.NeedsDrones)
             {
                 return run.Run;
             }
         }
 
         return null;
-
-        static int OldestFirst(DateTimeOffset announced, string run, RunDocument other) =>
-            announced == other.Announced ? string.CompareOrdinal(run, other.Run) : announced.CompareTo(other.Announced);
     }
 
     private async Task<Register[]> ListRunsAsync(CancellationToken ct) =>
@@ -169,12 +192,15 @@ internal sealed class Drone(DroneOptions options)
             .OrderBy(run => run.Announced).ThenBy(run => run.Run, StringComparer.Ordinal),
     ];
 
+    private RunEntry[] ListVacant(Register[] runs) =>
+    [
+        .. runs.Where(run => !_noSpareFor.Contains(run.Name) || IsDueAgain(run.Name)).Select(run => SwarmJson.Read<RunEntry>(run))
+            .OfType<RunEntry>().Where(run => run.Vacancies?.Contains(options.Location) == true).OrderBy(run => run.Announced),
+    ];
+
     // A run's leader may be gone. If another one takes over, this drone finds the run again.
     private async Task<Register?> ReadIfLedAsync(string run, CancellationToken ct) =>
-        await ReadAsync(run, "leader", ct) is { } beat && long.TryParse(beat.Value.Span, out var time)
-        && _clock.Now - DateTimeOffset.FromUnixTimeMilliseconds(time) <= RunTimings.LeaderLostAfter
-            ? await ReadAsync(run, "run", ct)
-            : null;
+        (await _swarm.ReadIfLedAsync(run, _clock.Now - RunTimings.LeaderLostAfter, ct))?.Run;
 
     private bool IsDueAgain(string run) =>
         _postponed.TryGetValue(run, out var earlier) && options.Clock.GetElapsedTime(earlier) >= RunTimings.FeedRetry;
@@ -191,9 +217,6 @@ internal sealed class Drone(DroneOptions options)
 
         return entry;
     }
-
-    private async Task<Register?> ReadAsync(string run, string name, CancellationToken ct) =>
-        (await options.Store.ReadAsync(options.Names.Run(run), [name], ct)).TryGet(out var registers, out _) && registers.TryGetValue(name, out var register) ? register : null;
 
     // The version is the store's time, so that a restarted drone replaces its earlier life, and anyone can see who is alive.
     private async Task ShowPresenceAsync(CancellationToken ct)

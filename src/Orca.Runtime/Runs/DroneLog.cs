@@ -44,7 +44,7 @@ internal static partial class DroneLog
     [LoggerMessage(1119, LogLevel.Information, "Drone {Drone} was asked to stop, and leaves run {Run}: its slots go to the others")]
     public static partial void Leaving(ILogger logger, string drone, string run);
 
-    [LoggerMessage(1140, LogLevel.Information, "Drone {Drone} leaves run {Run} for now, because the older run {Older} lacks drones")]
+    [LoggerMessage(1140, LogLevel.Information, "Drone {Drone} leaves run {Run} for now, because run {Older} lacks drones")]
     public static partial void Moved(ILogger logger, string drone, string run, string older);
 
     [LoggerMessage(1150, LogLevel.Information, "Drone {Drone} sets up to replace {Other} in run {Run}")]

@@ -9,10 +9,11 @@ namespace Orca.Runs;
 /// <summary>The story of one run on one drone, from the announcement until the drone is idle again.</summary>
 /// <param name="options">What the drone works with.</param>
 /// <param name="membership">The drone's membership in the run.</param>
-/// <param name="findOlderRun">Returns the ID of an older run that needs this drone, or null.</param>
+/// <param name="findNeedierRun">Returns the ID of a run that should have this drone instead, or null.</param>
 internal sealed partial class DroneRun(
-    DroneOptions options, RunMembership membership, Func<CancellationToken, Task<string?>> findOlderRun)
+    DroneOptions options, RunMembership membership, Func<CancellationToken, Task<string?>> findNeedierRun)
 {
+    private readonly TestLogRelay _testLog = new(options, membership);
     private bool _hasSetUpSwarm;
     private Task<Outcome<SwarmSetUpResult>>? _swarmSetUp;
     private Task<Problem?>? _setUp;
@@ -49,6 +50,11 @@ internal sealed partial class DroneRun(
 
         await membership.JoinAsync(worker, isSpare: false, ct);
         await TakePartAsync(worker, GetReadyAsync, ct);
+        if (Document.Phase == RunPhase.Announcing && End == DroneRunEnd.TookNoPart)
+        {
+            // The run has lost its leader, and a later one will need this drone again.
+            End = DroneRunEnd.Moved;
+        }
 
         async Task<Share?> GetReadyAsync(CancellationToken token) =>
             await AwaitSwarmSetUpAsync(worker, token) && await ArmForStartAsync(worker, token) ? await AwaitStartAsync(token) : null;
@@ -59,6 +65,7 @@ internal sealed partial class DroneRun(
         // 1. From here on, the drone sends heartbeats and follows the run document.
         DroneLog.Joined(options.Logger, options.Drone, options.Life, Document.Run);
         await using var beating = membership.BeginBeating();
+        await using var logging = new OwnedLoop(_testLog.KeepSendingAsync);
 
         // 2. Set up, and wait for the share that applies at run time zero.
         if (await UnlessStoppedAsync(getReady, ct) is not { } share)
@@ -115,6 +122,7 @@ internal sealed partial class DroneRun(
         Culture = Document.Culture,
         Location = options.Location,
         RequestStop = membership.RequestStop,
+        Logged = options.SharesConsole ? null : _testLog.Add,
         Receive = Document.LeaderSendsPackages && options is { Policy.AcceptsFromLeader: true, Chunks: { } chunks } ? new PackageReceiver(options, chunks, Document.Run).ReceiveAsync : null,
     };
 
@@ -229,7 +237,7 @@ internal sealed partial class DroneRun(
             }
 
             await membership.Changed.WaitAsync(RunTimings.Poll, ct);
-            if (await MoveToOlderRunAsync(ct))
+            if (await MoveToOtherRunAsync(ct))
             {
                 return false;
             }
@@ -239,13 +247,13 @@ internal sealed partial class DroneRun(
     }
 
     // Otherwise, two runs could each hold some of the drones that both need.
-    private async Task<bool> MoveToOlderRunAsync(CancellationToken ct)
+    private async Task<bool> MoveToOtherRunAsync(CancellationToken ct)
     {
-        if (Document.Phase == RunPhase.Announcing && await findOlderRun(ct) is { } older
-            && Document.Phase == RunPhase.Announcing && await membership.TryMoveAsync(older, ct))
+        if (Document.Phase == RunPhase.Announcing && await findNeedierRun(ct) is { } other
+            && Document.Phase == RunPhase.Announcing && await membership.TryMoveAsync(other, ct))
         {
             End = DroneRunEnd.Moved;
-            DroneLog.Moved(options.Logger, options.Drone, Document.Run, older);
+            DroneLog.Moved(options.Logger, options.Drone, Document.Run, other);
         }
 
         return End == DroneRunEnd.Moved;
@@ -377,6 +385,7 @@ internal sealed partial class DroneRun(
             await Task.Delay(RunTimings.HeartbeatPeriod, options.Clock, ct);
         }
 
+        await _testLog.SendAsync(ct);
         while (!await membership.SendAsync(newest, Finish, ct))
         {
             await Task.Delay(RunTimings.HeartbeatPeriod, options.Clock, ct);
@@ -418,7 +427,7 @@ internal sealed partial class DroneRun(
         return takesNoPart;
     }
 
-    private Task FailAsync(Problem problem, CancellationToken ct)
+    private async Task FailAsync(Problem problem, CancellationToken ct)
     {
         _hasFailed = true;
         if (!options.SharesConsole)
@@ -426,7 +435,8 @@ internal sealed partial class DroneRun(
             DroneLog.Failed(options.Logger, options.Drone, Document.Run, problem);
         }
 
-        return membership.ShowAsync(
+        await _testLog.SendAsync(ct);
+        await membership.ShowAsync(
             own => own with { State = MemberState.Failed, Reason = problem.ToString(), Request = problem.Request }, ct);
     }
 }
@@ -440,7 +450,7 @@ internal enum DroneRunEnd
     /// <summary>It has declined only because a feed doesn't serve a package yet.</summary>
     WaitsForFeed,
 
-    /// <summary>It has left for an older run before this one had its quorum.</summary>
+    /// <summary>It has left before the run had its quorum: for another run, or because there was no leader.</summary>
     Moved,
 
     /// <summary>It came as a spare, but the run had no place for it this time.</summary>

@@ -2,7 +2,6 @@ using System.Text;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Merging;
-using Orca.Results.Text;
 using Orca.Swarm;
 
 namespace Orca.Runs;
@@ -12,10 +11,8 @@ namespace Orca.Runs;
 /// Every half second, the leader reads what its members say, and decides on the next step (<see cref="RunDecisions"/>). Each step is one write of
 /// the run document, which only succeeds if no other leader has written since. So there's never more than one leader whose decisions count.
 /// </remarks>
-internal sealed class Leader
+internal sealed partial class Leader
 {
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
-
     private readonly LeaderOptions _options;
     private readonly PreparedRun? _prepared;
     private readonly string _hash;
@@ -23,14 +20,13 @@ internal sealed class Leader
     private readonly RunResults _results;
     private readonly AsyncSignal _changed;
     private readonly SwarmClock _clock;
+    private readonly RunListing _listing;
     private RunPlan? _plan;
     private long _version;
     private StopRequest? _stop;
     private (RunPhase Phase, string? SetUpBy, bool IsSetUp, bool TearsDown) _step;
     private long _stepSince;
-    private volatile Register[] _entry = [];
-    private volatile ListedDrone[] _drones = [];
-    private string? _verdict;
+    private long? _heldUpAt;
 
     /// <param name="options">What the leader works with.</param>
     /// <param name="prepared">The run to start, or null to take over the run with the ID in the options.</param>
@@ -42,6 +38,7 @@ internal sealed class Leader
         _results = new(options);
         _changed = new(options.Clock);
         _clock = new(options.Clock);
+        _listing = new(options, _clock);
     }
 
     /// <summary>Gets what to call when this leader has announced the run, or has taken it over.</summary>
@@ -56,9 +53,10 @@ internal sealed class Leader
     /// <summary>Ends the load now. The run ends with a report of the load until then. Thread-safe; only the first call counts.</summary>
     /// <param name="reason">Who asks, and why.</param>
     /// <param name="interrupted">Whether it was Ctrl-C.</param>
-    public void RequestStop(string reason, bool interrupted)
+    /// <param name="by">The user that a host has authenticated, or null.</param>
+    public void RequestStop(string reason, bool interrupted, string? by = null)
     {
-        Interlocked.CompareExchange(ref _stop, new(reason, interrupted), null);
+        Interlocked.CompareExchange(ref _stop, new(reason, interrupted) { By = by }, null);
         _changed.Set();
     }
 
@@ -91,10 +89,16 @@ internal sealed class Leader
 
     private async Task<RunResult> LeadAsync(CancellationToken ct)
     {
-        Leading?.Invoke();
-        ListRun();
+        _listing.Update(_view, _plan!);
         await using var beating = new OwnedLoop(BeatAsync);
-        await using var searching = new OwnedLoop(ListDronesAsync);
+        await using var showing = new OwnedLoop(_listing.KeepShowingAsync);
+        await using var reading = new OwnedLoop(_listing.KeepReadingAsync);
+        if (_prepared?.Terms is not null)
+        {
+            await ListAsync(ct);
+        }
+
+        Leading?.Invoke();
         await using var sending = _options.Sender is { } sender ? new OwnedLoop(over => sender.RunAsync(_options, () => Document, reason => RequestStop(reason, false), over)) : null;
         await _results.OpenAsync(_version, ct);
         foreach (var warning in _prepared?.Warnings.AddRange(_prepared.Plan.AllWarnings) ?? [])
@@ -110,104 +114,13 @@ internal sealed class Leader
                 return result;
             }
 
+            if (MayLeave)
+            {
+                return await LeaveAsync(ct);
+            }
+
             await _changed.WaitAsync(period, ct);
         }
-    }
-
-    private async Task<RunResult?> AnnounceAsync(PreparedRun prepared, CancellationToken ct)
-    {
-        // The first answer tells the time of the store.
-        await PutAsync([], [], null, ct);
-        var document = new RunDocument
-        {
-            Run = _options.RunId,
-            Announced = _clock.Now,
-            Leader = _options.Leader,
-            Phase = RunPhase.Announcing,
-            Plan = PlanFile.Write(AnnouncedPlan.ForDrones(prepared.Plan)),
-            Thresholds = AnnouncedPlan.ListThresholds(prepared.Plan),
-            NamesCookies = true,
-            Lock = prepared.Lock,
-            LeaderSendsPackages = prepared.LeaderSendsPackages,
-            Culture = prepared.Culture,
-            Changes = [],
-            Warnings = prepared.Plan.Warnings.IsEmpty ? null : prepared.Plan.Warnings,
-            IgnoredInput = prepared.Plan.IgnoredInput,
-        };
-        _version = RunVersion.NextTerm(0, _options.Random);
-        var (tried, failingFor) = (_options.Clock.GetTimestamp(), TimeSpan.Zero);
-        while (!await WriteAsync(document, [], ct))
-        {
-            await _view.ReadAsync(ct);
-            if (!Leads && _view.Document is { } other)
-            {
-                return new(ExitCode.Aborted, null, [other.IsOver
-                    ? new($"Run {_options.RunId} exists already: it's {Name(other.Phase)}.") { Advice = "Start the new run with another ID." }
-                    : new($"Run {_options.RunId} has another leader.") { Advice = "Wait until it is gone, or start a new run." }]);
-            }
-
-            // One try never uses up the time, because this process may have stood still in it.
-            failingFor += TimeSpan.FromTicks(Math.Min(_options.Clock.GetElapsedTime(tried).Ticks, ConnectTimeout.Ticks / 2));
-            tried = _options.Clock.GetTimestamp();
-            if ((_view.Problem ?? _view.WriteProblem) is { } problem && (_stop is not null || failingFor >= ConnectTimeout))
-            {
-                return new(ExitCode.Aborted, null, [problem]);
-            }
-
-            await Task.Delay(RunTimings.HeartbeatPeriod, _options.Clock, ct);
-        }
-
-        LeaderLog.Announced(_options.Logger, _options.RunId, Figures.Count(prepared.Plan.Quorum.Min, "drone"));
-        await OldEntries.RemoveAsync(_options.Store, _options.Names, _clock.Now, ct);
-        return null;
-    }
-
-    // Whoever has seen a run's leader silent for long enough begins the next term. If several do, the store accepts one. The answer also tells the
-    // time of the store, so if it gets lost, the leader writes again.
-    private async Task<RunResult?> TakeOverAsync(CancellationToken ct)
-    {
-        var began = _options.Clock.GetTimestamp();
-        while (true)
-        {
-            if (_stop is { } stop)
-            {
-                return new(stop.Interrupted ? ExitCode.Interrupted : ExitCode.Aborted, null, [new($"The run was stopped before it started: {stop.Reason}")]);
-            }
-
-            var hasAnswered = await _view.ReadAsync(ct) is not null;
-            if (_view.Document is { IsOver: true } over)
-            {
-                return new(ExitCode.BadInput, null, [new($"Run {_options.RunId} is {Name(over.Phase)}: there is nothing to lead.")]);
-            }
-
-            if (_view.Document is { } document && (Leads || (hasAnswered && _view.LeaderSilence > RunTimings.LeaderLostAfter)))
-            {
-                if (!AnnouncedPlan.Read(document).TryGet(out _plan, out var problems))
-                {
-                    return new(ExitCode.BadInput, null, problems);
-                }
-
-                _version = Leads ? Math.Max(_version, _view.Version) : RunVersion.NextTerm(_view.Version, _options.Random);
-                if (await WriteAsync(document with { Leader = _options.Leader }, [], ct))
-                {
-                    break;
-                }
-
-                if (_view.WriteProblem is not null)
-                {
-                    _view.ForgetSilence(_options.Clock.GetTimestamp());
-                }
-            }
-            else if (hasAnswered && _view.Document is null && !_options.StandsBy && _options.Clock.GetElapsedTime(began) > RunTimings.LeaderLostAfter)
-            {
-                return new(ExitCode.BadInput, null, [new($"Run {_options.RunId} is not known in swarm {_options.Names.Swarm}.") { Advice = "Check the ID; a run is kept for 24 hours." }]);
-            }
-
-            await _view.KeepLastSnapshotsAsync(ct);
-            await _changed.WaitAsync(RunTimings.HeartbeatPeriod, ct);
-        }
-
-        return null;
     }
 
     private async Task<RunResult?> StepAsync(CancellationToken ct)
@@ -216,11 +129,7 @@ internal sealed class Leader
         var pause = await _view.ReadAsync(ct);
         if (!Leads)
         {
-            var replaced = new Problem($"Another leader has taken over run {_options.RunId}; this one stops.")
-            {
-                Advice = $"The report comes from the other one. If that one is lost too, run 'orca resume {_options.RunId}'.",
-            };
-            return new(ExitCode.Aborted, null, [replaced]);
+            return Replaced();
         }
 
         // 2. Take their measurements, and tell what has happened.
@@ -242,10 +151,10 @@ internal sealed class Leader
             _results.Note(RunEventKind.Warning, "redis-away", $"The leader had no response from the swarm from run time {(now - pause.Value).TotalSeconds:0.0} s to {now.TotalSeconds:0.0} s.");
         }
 
-        if (ListRun() && Document.Vacancies.Any())
+        if (_listing.Update(_view, _plan!) && Document.Vacancies.Any())
         {
             // Load may be missing until a spare drone has heard of this.
-            await _options.Store.PutAsync(_options.Names.Runs, _entry, [], _options.Names.DronesChannel, ct);
+            await _listing.ListAsync(wakesDrones: true, ct);
         }
 
         _results.Note(GetStatus());
@@ -293,6 +202,12 @@ internal sealed class Leader
             (_step, _stepSince) = (step, _options.Clock.GetTimestamp());
         }
 
+        var standing = _listing.Standing;
+        if (standing.Place is { IsHeldUp: true } && Document.Terms?.QueueTimeout is not null)
+        {
+            _heldUpAt = _options.Clock.GetTimestamp();
+        }
+
         return new()
         {
             Document = Document,
@@ -306,8 +221,12 @@ internal sealed class Leader
             InTouchFor = _view.InTouchFor,
             Time = _clock.Now,
             LocalDrones = _options.LocalDrones,
-            Mismatched = Array.FindAll(_drones, drone => drone.Mismatch is not null),
-            Busy = Array.FindAll(_drones, drone => drone is { Mismatch: null, Run: { } run } && run != _options.RunId),
+            Mismatched = standing.Mismatched,
+            Busy = standing.Busy,
+            Place = standing.Place,
+            SinceHeldUp = _heldUpAt is { } heldUp ? _options.Clock.GetElapsedTime(heldUp) : null,
+            Overlaps = standing.Overlaps,
+            TestLog = _view.TestLog,
             Stop = Stop,
             LoadRequests = _view.LoadRequests,
             FailedThreshold = _results.FailedThreshold,
@@ -369,23 +288,10 @@ internal sealed class Leader
             var time = Encoding.UTF8.GetBytes($"{_clock.Now.ToUnixTimeMilliseconds()}");
             await PutAsync([new("leader", RunVersion.Count(_version, beat), time)], [], null, ct);
 
-            // Idle drones read the list of runs when they are signaled.
-            await _options.Store.PutAsync(_options.Names.Runs, _entry, [], _view.Document is { Phase: RunPhase.Announcing } ? _options.Names.DronesChannel : null, ct);
+            // Idle drones read the list of runs when they are signaled. A long line would keep them busy with that.
+            var isNext = _view.Document is { Phase: RunPhase.Announcing } && _listing.Standing.Place is not { Number: > 1 };
+            await _listing.ListAsync(wakesDrones: isNext, ct);
             await Task.Delay(RunTimings.HeartbeatPeriod, _options.Clock, ct);
-        }
-    }
-
-    // A drone that works on another run, or has another protocol version, doesn't even decline this run.
-    private async Task ListDronesAsync(CancellationToken ct)
-    {
-        var swarm = new SwarmOverview(_options.Store, _options.Names);
-        while (_options.LocalDrones is null && Document.Phase == RunPhase.Announcing)
-        {
-            await Task.Delay(RunTimings.Poll, _options.Clock, ct);
-            if (Document.Phase == RunPhase.Announcing && (await swarm.GetDronesAsync(_options.Clock, ct)).TryGet(out var drones, out _))
-            {
-                _drones = drones;
-            }
         }
     }
 
@@ -393,6 +299,11 @@ internal sealed class Leader
     private async Task<RunResult> EndAsync(RunDocument last, Problem? problem, CancellationToken ct)
     {
         var now = _options.Clock.GetUtcNow();
+        if (last.StartTime is not null && _view.Problem is null)
+        {
+            await _listing.ReadAsync(ct);
+        }
+
         _results.Note(GetStatus() with { Document = last });
         var members = _view.GetMembers();
         RunEnding ending;
@@ -423,9 +334,14 @@ internal sealed class Leader
             ending = AddServiceExit(RunOutline.End(_options, _plan!, last, _view, _results.RunTime.Value));
         }
 
-        var (report, unstored) = await _results.CompleteAsync(ending, ct);
-        _verdict = report.Verdict.ToString().ToLowerInvariant();
+        var (report, unstored) = await _results.CompleteAsync(ending with { StoppedBy = last.StoppedBy }, ct);
+        last = last with { Verdict = report.Verdict.ToString().ToLowerInvariant(), ExitCode = report.ExitCode };
         await LetDronesGoAsync(RunRemains.OfDocument(last, _plan!), ct);
+        if (!Leads && last.Terms is { HandsOver: true })
+        {
+            return Replaced();
+        }
+
         var unsent = await _results.EndAsync(report, ct);
         LeaderLog.Ended(_options.Logger, _options.RunId, report.Verdict);
         report = _results.WithoutMissingPage(report);
@@ -452,8 +368,11 @@ internal sealed class Leader
                 }
             }
 
-            ListRun();
-            await _options.Store.PutAsync(_options.Names.Runs, _entry, [], null, either.Token);
+            if (Leads)
+            {
+                await ListAsync(either.Token);
+                await _listing.ShowAsync(either.Token);
+            }
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
@@ -466,21 +385,6 @@ internal sealed class Leader
         Phase = RunPhase.Completed,
         Ended = Document.Ended ?? (_results.RunTime < _plan!.Duration ? new(_results.RunTime!.Value.TotalMilliseconds, $"Redis was away for {_view.AwayFor.TotalSeconds:0} s, so the leader gave up: {_view.Problem!.What}") : null),
     };
-
-    // Returns whether the entry has changed.
-    private bool ListRun()
-    {
-        if (_entry is [var listed] && listed.Version == _view.Version)
-        {
-            return false;
-        }
-
-        var verdict = Document.IsOver ? _verdict : null;
-        var entry = new RunEntry(_options.RunId, _plan!.Name, _options.Leader, Document.Phase, Document.Announced, _clock.Now, verdict);
-        string?[] vacancies = [.. Document.Vacancies.Select(vacancy => vacancy.Location).Distinct()];
-        _entry = [new(_options.RunId, _view.Version, SwarmJson.Write(entry with { Vacancies = vacancies is [] ? null : vacancies }))];
-        return true;
-    }
 
     private RunStarted Describe(RunDocument document, DateTimeOffset startTime) => RunOutline.Start(_options, _plan!, document, startTime) with { TakenOver = _prepared is null };
 

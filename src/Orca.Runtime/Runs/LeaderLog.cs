@@ -25,6 +25,9 @@ internal static partial class LeaderLog
     [LoggerMessage(1014, LogLevel.Warning, "Run {Run}: the results of the previous leader are incomplete: {Problem}")]
     public static partial void NotRestored(ILogger logger, string run, Problem problem);
 
+    [LoggerMessage(1040, LogLevel.Information, "Run {Run} goes on, and this leader leaves it to the next one")]
+    public static partial void HandedOver(ILogger logger, string run);
+
     [LoggerMessage(1009, LogLevel.Information, "Run {Run} ended: {Verdict}")]
     public static partial void Ended(ILogger logger, string run, Verdict verdict);
 

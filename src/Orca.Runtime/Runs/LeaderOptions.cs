@@ -17,6 +17,9 @@ internal sealed record LeaderOptions
 
     public required ISwarmStore Store { get; init; }
 
+    /// <summary>The store in which runs with <see cref="LocalDrones"/> see each other, or null if they needn't.</summary>
+    public ISwarmStore? SharedStore { get; init; }
+
     /// <summary>Sends packages to the drones of a run without a feed, or null if the store can't carry them.</summary>
     public PackageSender? Sender { get; init; }
 
@@ -25,6 +28,9 @@ internal sealed record LeaderOptions
 
     /// <summary>Whether a leader without a plan waits for a run that doesn't exist yet. Default: no.</summary>
     public bool StandsBy { get; init; }
+
+    /// <summary>Whether a leader without a plan returns as soon as it sees that the run has another leader. Default: no.</summary>
+    public bool Adopts { get; init; }
 
     public required IReadOnlyList<IRunSink> Sinks { get; init; }
 
@@ -39,4 +45,8 @@ internal sealed record LeaderOptions
 /// <param name="ExitCode">The exit code of the process.</param>
 /// <param name="Report">The report, or null if the run didn't get that far.</param>
 /// <param name="Problems">What prevented the run, or went wrong besides it.</param>
-internal sealed record RunResult(int ExitCode, RunReport? Report, ImmutableArray<Problem> Problems);
+internal sealed record RunResult(int ExitCode, RunReport? Report, ImmutableArray<Problem> Problems)
+{
+    /// <summary>Whether the run's result is up to another leader.</summary>
+    public bool IsLedElsewhere { get; init; }
+}

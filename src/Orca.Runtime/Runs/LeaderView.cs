@@ -38,6 +38,9 @@ internal sealed class LeaderView(LeaderOptions options)
     /// <summary>All requests to change the load, whether they were obeyed or not.</summary>
     public List<LoadRequest> LoadRequests { get; } = [];
 
+    /// <summary>The sample of the test's own warnings and errors.</summary>
+    public List<TestLogEntry> TestLog { get; } = [];
+
     /// <summary>Why the store didn't answer the last time, or null.</summary>
     public Problem? Problem { get; private set; }
 
@@ -49,8 +52,18 @@ internal sealed class LeaderView(LeaderOptions options)
 
     public TimeSpan InTouchFor => options.Clock.GetElapsedTime(_inTouchSince);
 
-    /// <summary>How long ago the run's leader last changed anything.</summary>
-    public TimeSpan LeaderSilence => options.Clock.GetElapsedTime(Math.Max(ChangedAt("run"), ChangedAt("leader")));
+    /// <summary>Whether the run's leader has changed anything lately, and hasn't handed the run over.</summary>
+    public bool HasLeader => Document is not { IsHandedOver: true }
+        && options.Clock.GetElapsedTime(Math.Max(ChangedAt("run"), ChangedAt("leader"))) <= RunTimings.LeaderLostAfter;
+
+    /// <summary>The last heartbeat of the run's leader. Its version is 0 if there is none.</summary>
+    public Register LeaderBeat => _registers.GetValueOrDefault("leader").Register;
+
+    /// <summary>Returns the time of the store's clock in a leader's heartbeat, or null.</summary>
+    public static DateTimeOffset? ReadTime(Register beat) =>
+        long.TryParse(beat.Value.Span, out var time) && time >= 0 && time <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? DateTimeOffset.FromUnixTimeMilliseconds(time)
+            : null;
 
     /// <summary>Returns whether the store has been away for longer than a time.</summary>
     /// <remarks>One failed read proves little: this process may have stood still, or its machine may have just woken up.</remarks>
@@ -219,7 +232,18 @@ internal sealed class LeaderView(LeaderOptions options)
                 _knowsStart |= _inTouchSince < now;
             }
         }
-        else if (register.Name.StartsWith(StopRequest.Prefix, StringComparison.Ordinal))
+        else if (!TakeOther(register))
+        {
+            return;
+        }
+
+        _registers[register.Name] = (register, now);
+    }
+
+    // Returns whether the register is one to keep.
+    private bool TakeOther(in Register register)
+    {
+        if (register.Name.StartsWith(StopRequest.Prefix, StringComparison.Ordinal))
         {
             Stop ??= SwarmJson.Read<StopRequest>(register);
         }
@@ -227,12 +251,17 @@ internal sealed class LeaderView(LeaderOptions options)
         {
             LoadRequests.Add(request);
         }
-        else if (register.Name != "leader" && !register.Name.StartsWith(MemberRecord.MovePrefix, StringComparison.Ordinal))
+        else if (register.Name.StartsWith(TestLogEntry.Prefix, StringComparison.Ordinal)
+            && SwarmJson.Read<TestLogEntry>(register) is { } entry)
         {
-            return;
+            TestLog.Add(entry);
+        }
+        else
+        {
+            return register.Name == "leader" || register.Name.StartsWith(MemberRecord.MovePrefix, StringComparison.Ordinal);
         }
 
-        _registers[register.Name] = (register, now);
+        return true;
     }
 
     private void JoinHistory(long now)

@@ -36,10 +36,6 @@ internal static class LocationRules
         return counted.Count >= plan.Quorum.Min && FindMissing(plan, counted).IsEmpty;
     }
 
-    /// <summary>Returns whether a run that has some drones needs one more in a location.</summary>
-    public static bool Needs(RunPlan plan, IReadOnlyList<string?> drones, string? location) => Accepts(plan, location)
-        && (drones.Count(other => Accepts(plan, other)) < plan.Quorum.Min || FindMissing(plan, drones).Contains(location!));
-
     /// <summary>Returns for how long the members that joined have been a quorum.</summary>
     public static TimeSpan GetQuorumTime(RunPlan plan, List<MemberView> joined) => plan.Locations
         .Select(location => joined.Where(member => member.Record.Location == location.Name).Max(member => member.Known))

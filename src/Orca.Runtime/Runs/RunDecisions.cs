@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Results.Text;
-using Orca.Runs.Transfer;
 using Orca.Swarm;
 
 namespace Orca.Runs;
@@ -13,8 +12,11 @@ internal static class RunDecisions
     /// <summary>Returns the next step, or null while there is something to wait for.</summary>
     public static Decision? Decide(RunStatus run) => run.Document.Phase switch
     {
-        RunPhase.Announcing or RunPhase.Starting when run.Stop is { } stop => Abort(run, new($"The run was stopped before it started: {stop.Reason}")),
-        RunPhase.Announcing => CloseRoster(run),
+        RunPhase.Announcing or RunPhase.Starting when run.Stop is { } stop => StopBeforeStart(run, stop),
+
+        // A new leader can't tell yet which of the members are still there.
+        RunPhase.Announcing when run.IsTakenOver && run.InTouchFor <= RunTimings.SeenWithin => null,
+        RunPhase.Announcing => CloseRoster(run) ?? LeaveLine(run),
         RunPhase.Starting when !run.Document.SwarmIsSetUp => SetUpSwarm(run),
         RunPhase.Starting => StartLoad(run),
         RunPhase.Running or RunPhase.Draining =>
@@ -22,6 +24,23 @@ internal static class RunDecisions
             ?? LoadChangeRules.Decide(run) ?? Complete(run),
         _ => null,
     };
+
+    private static Decision StopBeforeStart(RunStatus run, StopRequest stop) => Abort(
+        run with { Document = run.Document with { StoppedBy = stop.By } }, new($"The run was stopped before it started: {stop.Reason}"));
+
+    private static Decision? LeaveLine(RunStatus run)
+    {
+        if (run is not { Place: { IsHeldUp: true } place, Document.Terms.QueueTimeout: { } most } || run.Time - run.Document.Announced < most)
+        {
+            return null;
+        }
+
+        return Abort(run, new($"The run got no turn within {most.TotalSeconds:0} s (QueueTimeout). It was still behind {place.Behind}.")
+        {
+            Code = ProblemCode.NoQuorum,
+            Advice = "Start it later, start more drones, or raise Orca:QueueTimeout of the host.",
+        });
+    }
 
     // The quorum's minimum must join in time. Then the run waits a little longer for others, up to the maximum.
     private static Decision? CloseRoster(RunStatus run)
@@ -81,11 +100,17 @@ internal static class RunDecisions
             + (run.Mismatched.Count > 1 ? $" In all, {run.Mismatched.Count} drones have another protocol version." : ""))
         {
             Code = ProblemCode.NoQuorum,
-            Advice = run.Mismatched.Count > 0 ? SwarmJson.VersionAdvice
-                : run.Busy.Count > 0 ? $"Wait until the drones are idle, raise {run.Plan.NameSetting("joinTimeout")}, or start more drones."
-                : "Start more drones in this swarm, allow them to load the package, or lower the quorum.",
+            Advice = AdviseOnQuorum(run),
         });
     }
+
+    private static string AdviseOnQuorum(RunStatus run) => run switch
+    {
+        { Mismatched.Count: > 0 } => SwarmJson.VersionAdvice,
+        { Busy.Count: > 0, Place: null or { CanBeServed: true } } =>
+            $"Wait until the drones are idle, raise {run.Plan.NameSetting("joinTimeout")}, or start more drones.",
+        _ => "Start more drones in this swarm, allow them to load the package, or lower the quorum.",
+    };
 
     // One member runs the setup for the swarm. If it fails, the next one does.
     private static Decision? SetUpSwarm(RunStatus run)
@@ -280,7 +305,7 @@ internal static class RunDecisions
         if (document.Ended is null && run.Stop is { } stop)
         {
             var end = new EarlyEnd(0, $"The run was stopped: {stop.Reason}", Interrupted: stop.Interrupted) { Limit = stop.Limit };
-            return new(End(document, run, end));
+            return new(End(document, run, end) with { StoppedBy = stop.By });
         }
 
         if (document.Ended is null && run.ServiceExit is { } exit)
@@ -368,96 +393,6 @@ internal static class RunDecisions
 
     private static Decision Abort(RunStatus run, Problem problem, ImmutableArray<RosterEntry>? roster = null) =>
         new(run.Document with { Phase = RunPhase.Aborted, Reason = problem.What, Roster = roster ?? run.Document.Roster }) { Problem = problem };
-}
-
-/// <summary>What a leader knows of its run at a moment.</summary>
-internal sealed record RunStatus
-{
-    public required RunDocument Document { get; init; }
-
-    /// <summary>The version of the document.</summary>
-    public required long Version { get; init; }
-
-    public required RunPlan Plan { get; init; }
-
-    public required IReadOnlyDictionary<string, MemberView> Members { get; init; }
-
-    /// <summary>The time since the common start. Zero before the start is known.</summary>
-    public TimeSpan RunTime { get; init; }
-
-    /// <summary>The time since the run entered its phase, or a step in it such as the setup for the swarm.</summary>
-    public required TimeSpan SinceLastStep { get; init; }
-
-    /// <summary>Whether another leader began the run, so that this one may have seen only the end of the last step.</summary>
-    public bool IsTakenOver { get; init; }
-
-    /// <summary>The packages that the leader sends through Redis, or null if none has moved.</summary>
-    public TransferStatus? Transfer { get; init; }
-
-    /// <summary>The time that counts against <c>joinTimeout</c>. It begins again whenever bytes of a package arrive.</summary>
-    public TimeSpan WaitedForQuorum => Transfer?.Quiet is { } quiet && quiet < SinceLastStep ? quiet : SinceLastStep;
-
-    /// <summary>How long the leader has been able to read the store without a longer pause.</summary>
-    public required TimeSpan InTouchFor { get; init; }
-
-    /// <summary>The store's clock.</summary>
-    public required DateTimeOffset Time { get; init; }
-
-    /// <inheritdoc cref="LeaderOptions.LocalDrones"/>
-    public int? LocalDrones { get; init; }
-
-    /// <summary>The drones of the swarm that have another protocol version.</summary>
-    public IReadOnlyList<ListedDrone> Mismatched { get; init; } = [];
-
-    /// <summary>The drones of the swarm that work on other runs.</summary>
-    public IReadOnlyList<ListedDrone> Busy { get; init; } = [];
-
-    /// <summary>The drones of the swarm, if a replacement may depend on them and the store has listed them; else null.</summary>
-    public IReadOnlyList<ListedDrone>? Drones { get; init; }
-
-    public StopRequest? Stop { get; init; }
-
-    public IReadOnlyList<LoadRequest> LoadRequests { get; init; } = [];
-
-    /// <summary>The threshold that ends the load because it failed, or null.</summary>
-    public string? FailedThreshold { get; init; }
-
-    public bool IsTargetUnreachable { get; init; }
-
-    /// <summary>How the service that Orca had started has exited, or null.</summary>
-    public Problem? ServiceExit { get; init; }
-
-    public MemberView? Find(string member) => Members.GetValueOrDefault(member);
-}
-
-/// <summary>What a leader knows of a member at a moment.</summary>
-/// <param name="Record">What the member says about itself.</param>
-/// <param name="Version">The version of that: the member's heartbeat.</param>
-/// <param name="Known">How long the leader has known it.</param>
-/// <param name="Silence">How long ago the leader saw its last heartbeat.</param>
-/// <param name="IsFinal">Whether its final snapshot has arrived.</param>
-internal sealed record MemberView(MemberRecord Record, long Version, TimeSpan Known, TimeSpan Silence, bool IsFinal)
-{
-    public string Name { get; } = MemberRecord.NameOf(Record.Drone, Record.Life);
-
-    /// <summary>The version of its last move to an older run, or 0.</summary>
-    public long MoveVersion { get; init; }
-
-    /// <summary>The reason that it gave when it finished, or null. In its record, the teardown for the swarm replaces that.</summary>
-    public string? FinishedWith { get; init; }
-
-    public MemberState State => Record.State;
-
-    public bool Leaves => Record.LeavesAtMs is not null;
-
-    /// <summary>Whether its lease has ended. A later life under its name doesn't prove that: both may be running.</summary>
-    public bool IsLost => Silence > RunTimings.LostAfter;
-
-    /// <summary>Whether nothing more will come from it. After its final snapshot, a member also says how its teardown went.</summary>
-    public bool HasEnded => IsLost || State == MemberState.Failed || (IsFinal && State >= MemberState.Finished);
-
-    /// <summary>Whether nothing but its silence says that it's lost.</summary>
-    public bool IsSilent => IsLost && !Leaves && State != MemberState.Failed;
 }
 
 /// <summary>The next step of a run.</summary>

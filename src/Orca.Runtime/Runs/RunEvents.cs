@@ -15,7 +15,28 @@ internal static class RunEvents
     private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns everything that has happened so far. Each text stays the same, so a leader can tell it once.</summary>
-    public static IEnumerable<RunEvent> GetAll(RunStatus run)
+    public static IEnumerable<RunEvent> GetAll(RunStatus run) =>
+        OfTerms(run).Concat(OfDrones(run)).Concat(run.Overlaps).Concat(run.TestLog.Select(Quote));
+
+    private static IEnumerable<RunEvent> OfTerms(RunStatus run)
+    {
+        if (run.Document.Terms?.StartedBy is { } user)
+        {
+            yield return Create(RunEventKind.Phase, "started-by", $"{user} started the run.");
+        }
+
+        if (run is { Document: { Phase: RunPhase.Announcing, Terms: not null }, Place: { IsHeldUp: true } or { CanBeServed: false } })
+        {
+            yield return Create(RunEventKind.Phase, "waiting-in-line", $"{run.Place}");
+        }
+    }
+
+    // The text doesn't name the drone, so a message that all drones log appears once.
+    private static RunEvent Quote(TestLogEntry entry) => entry.IsError
+        ? Create(RunEventKind.Warning, "test-error", $"The test logged an error: {entry.Text}", entry.Drone)
+        : Create(RunEventKind.Warning, "test-warning", $"The test logged a warning: {entry.Text}", entry.Drone);
+
+    private static IEnumerable<RunEvent> OfDrones(RunStatus run)
     {
         var document = run.Document;
         if (run.Stop is { } stop)
@@ -26,9 +47,9 @@ internal static class RunEvents
         foreach (var member in run.Members.Values.OrderByDescending(member => member.Known))
         {
             var drone = member.Record.Drone;
-            if (member.Record.MovesTo is { } older)
+            if (member.Record.MovesTo is { } other)
             {
-                yield return Create(RunEventKind.Phase, "drone-moved", $"{drone} takes part in the older run {older} first.", drone);
+                yield return Create(RunEventKind.Phase, "drone-moved", $"{drone} takes part in run {other} first.", drone);
             }
             else if (member.State == MemberState.Declined && !LocationRules.Accepts(run.Plan, member.Record.Location))
             {

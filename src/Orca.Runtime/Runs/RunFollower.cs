@@ -50,7 +50,7 @@ internal sealed class RunFollower : IAsyncDisposable
 
         var members = _view.GetMembers();
         await ReadEventsAsync(ct);
-        _results.Note(new RunStatus { Document = document, Version = _view.Version, Plan = _plan!, Members = members, SinceLastStep = default, InTouchFor = default, Time = _clock.Now, Stop = _view.Stop });
+        _results.Note(new RunStatus { Document = document, Version = _view.Version, Plan = _plan!, Members = members, SinceLastStep = default, InTouchFor = default, Time = _clock.Now, Stop = _view.Stop, TestLog = _view.TestLog });
         if (_results.RunTime is not null)
         {
             await _results.FollowSeriesAsync(ct);
@@ -59,7 +59,8 @@ internal sealed class RunFollower : IAsyncDisposable
 
         Progress = new(document, _plan!, [.. members.Values.Select(member => member.Record)], GetReport(document))
         {
-            HasLeader = _view.LeaderSilence <= RunTimings.LeaderLostAfter,
+            HasLeader = _view.HasLeader,
+            Events = [.. _results.Events],
             Age = _clock.Now - document.Announced,
             Fetching = document.Phase == RunPhase.Announcing ? await FindFetchingAsync(members.Values, ct) : [],
         };
@@ -75,7 +76,7 @@ internal sealed class RunFollower : IAsyncDisposable
             _results.Begin(RunOutline.Start(_options, _plan!, last, last.Announced), start: null);
             var code = _view.Stop is null ? ProblemCode.NoQuorum : ProblemCode.None;
             var problem = new Problem(last.Reason ?? "The load never began.") { Code = code };
-            ending = new() { EndTime = last.Announced, RunTime = TimeSpan.Zero, Aborted = problem };
+            ending = new() { EndTime = last.Announced, RunTime = TimeSpan.Zero, Aborted = problem, StoppedBy = last.StoppedBy };
         }
         else if (await _results.ReadSnapshotsAsync(_view, [.. last.Roster.Select(entry => entry.Member)], ct))
         {
@@ -165,6 +166,9 @@ internal sealed class RunFollower : IAsyncDisposable
 internal sealed record RunProgress(RunDocument Document, RunPlan Plan, ImmutableArray<MemberRecord> Members, RunReport? Report)
 {
     public bool HasLeader { get; init; } = true;
+
+    /// <summary>All events so far, also before the load.</summary>
+    public ImmutableArray<RunEvent> Events { get; init; } = [];
 
     /// <summary>The drones that prepare to join.</summary>
     public ImmutableArray<string> Fetching { get; init; } = [];

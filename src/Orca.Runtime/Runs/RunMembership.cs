@@ -160,15 +160,15 @@ internal sealed class RunMembership
         }
     }
 
-    /// <summary>Leaves for an older run. Returns false, and stays, if the leader has put this drone on its roster meanwhile.</summary>
+    /// <summary>Leaves for another run. Returns false, and stays, if the leader has put this drone on its roster meanwhile.</summary>
     /// <remarks>
     /// Once the store has the move, it rejects a roster from a leader that hasn't seen it. A leader before Orca 2.2 has no such guard, so
     /// the drone gives its roster a moment to arrive.
     /// </remarks>
-    public async Task<bool> TryMoveAsync(string older, CancellationToken ct)
+    public async Task<bool> TryMoveAsync(string other, CancellationToken ct)
     {
-        var reason = $"It takes part in the older run {older} first.";
-        await ShowAsync(own => own with { State = MemberState.Declined, Reason = reason, MovesTo = older }, ct);
+        var reason = $"It takes part in run {other} first.";
+        await ShowAsync(own => own with { State = MemberState.Declined, Reason = reason, MovesTo = other }, ct);
         do
         {
             await Task.Delay(RunTimings.Poll, _options.Clock, ct);

@@ -23,6 +23,7 @@ internal static class RunOutline
         Unreachable = [.. document.Roster.Where(entry => entry is { State: RosterState.Dropped, Check.Failure: not null }).Select(Describe)],
         Shares = document.Locations,
         StartTime = startTime,
+        StartedBy = document.Terms?.StartedBy,
         IsLocal = options.LocalDrones is not null,
     };
 
@@ -51,6 +52,7 @@ internal static class RunOutline
             RunTime = last.Ended is { } ended ? TimeSpan.FromMilliseconds(ended.AtMs) : plan.Duration,
             IsDone = last.Ended is { IsDone: true },
             Aborted = last.Ended is { ByThreshold: false, IsDone: false, Limit: null } early ? new Problem(early.Reason) : null,
+            StoppedBy = last.StoppedBy,
             Limit = last.Ended?.Limit,
             Interrupted = last.Ended is { Interrupted: true },
             AbortedByThreshold = last.Ended is { ByThreshold: true },

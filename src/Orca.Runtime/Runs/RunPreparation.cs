@@ -285,6 +285,9 @@ internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArra
     /// <summary>The name of the current culture for the tests. Default: each drone's own.</summary>
     public string? Culture { get; init; }
 
+    /// <summary>What the host has set for the run, or null.</summary>
+    public RunTerms? Terms { get; init; }
+
     /// <summary>A stop that came before the run had a leader, or null. The run then only writes its report.</summary>
     public StopRequest? Stop { get; init; }
 

@@ -43,6 +43,9 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     /// <summary>The merged measurements, or null before the report has begun.</summary>
     public RunLedger? Ledger => _ledger;
 
+    /// <summary>All events so far.</summary>
+    public IReadOnlyList<RunEvent> Events => _ledger?.Events ?? _eventsBeforeStart;
+
     /// <summary>The threshold that ends the load because it failed, or null.</summary>
     public string? FailedThreshold => _ledger?.BrokenAbortingThresholds() is [var failed, ..] ? failed.Text : null;
 

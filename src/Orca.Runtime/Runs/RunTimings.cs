@@ -29,6 +29,9 @@ internal static class RunTimings
     /// <summary>How long a leader may be silent before another one takes over.</summary>
     public static readonly TimeSpan LeaderLostAfter = TimeSpan.FromSeconds(3);
 
+    /// <summary>How long a waiting run without a leader keeps its drones from other runs. By then, another host has adopted it.</summary>
+    public static readonly TimeSpan PlaceKept = TimeSpan.FromSeconds(15);
+
     /// <summary>A leader that couldn't read the store for so long doesn't know who was silent in the meantime.</summary>
     public static readonly TimeSpan DisconnectedAfter = TimeSpan.FromSeconds(2.5);
 

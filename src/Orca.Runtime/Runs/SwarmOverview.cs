@@ -13,16 +13,20 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
 
     /// <summary>Returns the drones that are alive, by name, whatever their protocol version.</summary>
     /// <remarks>Without a clock, it doesn't wait for drones of another protocol to show that they are alive.</remarks>
-    public async Task<Outcome<ListedDrone[]>> GetDronesAsync(TimeProvider? clock, CancellationToken ct)
+    public async Task<Outcome<ListedDrone[]>> GetDronesAsync(TimeProvider? clock, CancellationToken ct) =>
+        (await store.PutAsync(names.Drones, [], [], null, ct)).TryGet(out var reply, out var problems)
+            ? await GetDronesAsync(reply.Time, clock, ct)
+            : problems;
+
+    private async Task<Outcome<ListedDrone[]>> GetDronesAsync(DateTimeOffset now, TimeProvider? clock, CancellationToken ct)
     {
-        if (!(await store.PutAsync(names.Drones, [], [], null, ct)).TryGet(out var reply, out var problems)
-            || !(await store.ReadAsync(names.Drones, null, ct)).TryGet(out var drones, out problems))
+        if (!(await store.ReadAsync(names.Drones, null, ct)).TryGet(out var drones, out var problems))
         {
             return problems;
         }
 
         // Each drone writes the store's time every second.
-        var since = (reply.Time - RunTimings.LostAfter).ToUnixTimeMilliseconds();
+        var since = (now - RunTimings.LostAfter).ToUnixTimeMilliseconds();
         var alive = drones.Values.Where(drone => drone.Version >= since).ToList();
 
         // A drone of another protocol may not write the time. It's alive if its entry changes.
@@ -50,21 +54,62 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
             ? runs.Values.Select(run => SwarmJson.Read<RunEntry>(run)).OfType<RunEntry>().OrderByDescending(run => run.Changed).ToArray()
             : problems;
 
+    /// <summary>Returns the line, including those of the listed runs whose leaders are older than Orca 2.7.</summary>
+    public async Task<Outcome<WaitingLine>> GetLineAsync(IEnumerable<RunEntry> listed, CancellationToken ct)
+    {
+        if (!(await store.PutAsync(names.Line, [], [], null, ct)).TryGet(out var reply, out var problems)
+            || !(await store.ReadAsync(names.Line, null, ct)).TryGet(out var stored, out problems)
+            || !(await GetDronesAsync(reply.Time, clock: null, ct)).TryGet(out var drones, out problems))
+        {
+            return problems;
+        }
+
+        var runs = stored.Values.Select(run => SwarmJson.Read<RunDemand>(run)).OfType<RunDemand>().ToList();
+        var since = reply.Time - RunTimings.PlaceKept;
+        var shown = runs.Where(run => run.Seen >= since).Select(run => run.Run).ToHashSet(StringComparer.Ordinal);
+        foreach (var entry in listed.Where(entry => !entry.IsOver && !shown.Contains(entry.Run)))
+        {
+            if (await ReadIfLedAsync(entry.Run, since, ct) is var (register, seen)
+                && SwarmJson.ReadRun(register).TryGet(out var document, out _)
+                && PlanFile.ReadAnnounced(document.Plan).TryGet(out var plan, out _))
+            {
+                runs.Insert(0, RunListing.Describe(document, plan, seen));
+            }
+        }
+
+        return new WaitingLine(runs, drones, reply.Time);
+    }
+
+    /// <summary>Returns a run's document and its leader's last heartbeat, or null if there was none since a time.</summary>
+    public async Task<(Register Run, DateTimeOffset Seen)?> ReadIfLedAsync(string run, DateTimeOffset since, CancellationToken ct) =>
+        await ReadAsync(run, "leader", ct) is { } beat && LeaderView.ReadTime(beat) is { } seen && seen >= since
+        && await ReadAsync(run, "run", ct) is { } document
+            ? (document, seen)
+            : null;
+
     /// <summary>Asks a run's leader to end the load. Returns a problem if there's no such run, or if it's over.</summary>
-    public async Task<Problem?> StopAsync(string run, string by, CancellationToken ct)
+    public Task<Problem?> StopAsync(string run, string by, CancellationToken ct) => StopAsync(run, new StopRequest(by), ct);
+
+    /// <inheritdoc cref="StopAsync(string, string, CancellationToken)"/>
+    public async Task<Problem?> StopAsync(string run, StopRequest stop, CancellationToken ct)
     {
         if (await CheckRunAsync(run, ct) is { } problem)
         {
             return problem;
         }
 
-        var request = new Register(StopRequest.Prefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8)), 1, SwarmJson.Write(new StopRequest(by)));
+        var request = new Register(StopRequest.Prefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8)), 1, SwarmJson.Write(stop));
         return (await store.PutAsync(names.Run(run), [request], [], names.LeaderChannel(run), ct)).TryGet(out _, out var problems) ? null : problems[0];
     }
 
     /// <summary>Asks a run's leader to change the load of a scenario. Returns the change once the leader has announced it.</summary>
     public async Task<Outcome<LoadChange>> ChangeLoadAsync(string run, string scenario, string load, string by, TimeProvider clock, CancellationToken ct) =>
         await CheckRunAsync(run, ct) is { } problem ? problem : await new LoadChangeSender(store, names, run, clock).SendAsync(scenario, load, by, ct);
+
+    private async Task<Register?> ReadAsync(string run, string name, CancellationToken ct) =>
+        (await store.ReadAsync(names.Run(run), [name], ct)).TryGet(out var registers, out _) && registers.TryGetValue(name, out var found)
+            ? found
+            : null;
 
     private async Task<Problem?> CheckRunAsync(string run, CancellationToken ct)
     {
@@ -78,7 +123,7 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
             return new Problem($"Swarm '{names.Swarm}' has no run '{run}'.") { Advice = runs.Length == 0 ? "It has had no run lately." : $"Its newest runs are: {string.Join(", ", runs.Take(5).Select(entry => entry.Run))}." };
         }
 
-        if (found.Phase is RunPhase.Completed or RunPhase.Aborted)
+        if (found.IsOver)
         {
             return new Problem($"Run '{run}' is over: it is {found.Phase.ToString().ToLowerInvariant()} since {found.Changed:u}.");
         }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Orca.Plans.Schedule;
 
 namespace Orca.Swarm;
@@ -41,7 +42,7 @@ internal sealed record MemberRecord
     /// <summary>What failed outside its iterations, once it has finished. Drones before Orca 2.3 give only a reason.</summary>
     public ImmutableArray<PartFailure>? Failures { get; init; }
 
-    /// <summary>The older run for which it has declined this one for now, or null.</summary>
+    /// <summary>The run for which it has declined this one for now, or null.</summary>
     public string? MovesTo { get; init; }
 
     /// <summary>What the setup for the swarm returned, by scenario, if this member ran it.</summary>
@@ -109,7 +110,7 @@ internal sealed record MemberRecord
 
     public const string Prefix = "member/";
 
-    /// <summary>Begins the name of a register that changes when a member moves to an older run. Orca 2.0 and 2.1 skip it.</summary>
+    /// <summary>Begins the name of a register that changes when a member moves to another run. Orca 2.0 and 2.1 skip it.</summary>
     public const string MovePrefix = "moved/";
 }
 
@@ -187,6 +188,33 @@ internal sealed record RunEntry(string Run, string Name, string Leader, RunPhase
 {
     /// <summary>The locations in which the run wants a spare drone, with null for none; or null if it wants no drone.</summary>
     public string?[]? Vacancies { get; init; }
+
+    /// <summary>The plan's target as <c>host:port</c>, or null. Leaders before Orca 2.7 write neither this nor what follows.</summary>
+    public string? Target { get; init; }
+
+    /// <inheritdoc cref="RunTerms.StartedBy"/>
+    public string? StartedBy { get; init; }
+
+    /// <inheritdoc cref="RunDocument.StoppedBy"/>
+    public string? StoppedBy { get; init; }
+
+    /// <inheritdoc cref="RunTerms.HandsOver"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HandsOver { get; init; }
+
+    public int? ExitCode { get; init; }
+
+    [JsonIgnore]
+    public bool IsOver => Phase is RunPhase.Completed or RunPhase.Aborted;
+}
+
+/// <summary>A warning or an error that a test has logged: a register <c>logged/…</c>, which leaders before Orca 2.7 skip.</summary>
+/// <param name="Drone">The drone's name.</param>
+/// <param name="IsError">Whether it's worse than a warning.</param>
+/// <param name="Text">The message, without secrets.</param>
+internal sealed record TestLogEntry(string Drone, bool IsError, string Text)
+{
+    public const string Prefix = "logged/";
 }
 
 /// <summary>Asks a run's leader to end the load. From another process, it's a register <c>request/{random ID}</c>.</summary>
@@ -197,6 +225,9 @@ internal sealed record StopRequest(string Reason, bool Interrupted = false)
     public const string Prefix = "request/";
 
     public string Reason { get; } = Credentials.Hide(Reason);
+
+    /// <summary>The user that a host has authenticated, or null.</summary>
+    public string? By { get; init; }
 
     /// <summary>
     /// The error kind of the limit that a drone has met, or null. A leader before Orca 2.2 skips it, and aborts the run.

@@ -12,12 +12,14 @@ internal static class OldEntries
         await RemoveAsync(store, names.Drones, drone => drone.Version < oldest.ToUnixTimeMilliseconds(), ct);
     }
 
+    /// <summary>Returns the register that removes a stored one, unless that has changed since.</summary>
+    public static Register Empty(Register stored) => stored with { Version = stored.Version + 1, Value = default };
+
     private static async Task RemoveAsync(ISwarmStore store, string hash, Func<Register, bool> isOld, CancellationToken ct)
     {
         if ((await store.ReadAsync(hash, null, ct)).TryGet(out var registers, out _))
         {
-            var emptied = registers.Values.Where(isOld).Select(entry => entry with { Version = entry.Version + 1, Value = default });
-            await store.PutAsync(hash, [.. emptied], [], null, ct);
+            await store.PutAsync(hash, [.. registers.Values.Where(isOld).Select(Empty)], [], null, ct);
         }
     }
 }

@@ -20,6 +20,12 @@ internal sealed record RunDocument
 
     public required string Leader { get; init; }
 
+    /// <summary>Whether its leader has left, so that the next one can take over at once.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsHandedOver { get; init; }
+
+    public RunTerms? Terms { get; init; }
+
     public required RunPhase Phase { get; init; }
 
     /// <summary>The plan as a plan file, with its seed.</summary>
@@ -113,6 +119,15 @@ internal sealed record RunDocument
 
     /// <summary>Why the run was aborted, or null.</summary>
     public string? Reason { get; init; }
+
+    /// <summary>The user whose request stopped the run, or null.</summary>
+    public string? StoppedBy { get; init; }
+
+    /// <summary>The verdict once the run is over, for its entry in the list of runs. Leaders before Orca 2.7 don't write it.</summary>
+    public string? Verdict { get; init; }
+
+    /// <summary>The exit code that comes with <see cref="Verdict"/>.</summary>
+    public int? ExitCode { get; init; }
 
     [JsonIgnore]
     public bool IsOver => Phase is RunPhase.Completed or RunPhase.Aborted;

@@ -92,6 +92,9 @@ internal sealed class SlotSetConverter : JsonConverter<SlotSet>
 [JsonSerializable(typeof(ListedWatcher))]
 [JsonSerializable(typeof(RunHeader))]
 [JsonSerializable(typeof(RunEntry))]
+[JsonSerializable(typeof(RunDemand))]
+[JsonSerializable(typeof(RunKey))]
+[JsonSerializable(typeof(TestLogEntry))]
 [JsonSerializable(typeof(StopRequest))]
 [JsonSerializable(typeof(LoadRequest))]
 internal sealed partial class SwarmJsonContext : JsonSerializerContext;

@@ -22,6 +22,9 @@ internal sealed partial class SwarmNames
     /// <summary>The hash with one entry for each run.</summary>
     public string Runs => _prefix + "runs";
 
+    /// <summary>The hash with the demand of each run that waits, runs, or has just ended.</summary>
+    public string Line => _prefix + "line";
+
     /// <summary>The channel that tells drones to read the store. Leaders signal it.</summary>
     public string DronesChannel => _prefix + "changed";
 
@@ -33,6 +36,9 @@ internal sealed partial class SwarmNames
 
     /// <summary>The key with the observations of a watcher that its leader hasn't taken yet.</summary>
     public string Batch(string watcher) => $"{_prefix}watcher:{watcher}:batch";
+
+    /// <summary>The hash that names the run of a request's key.</summary>
+    public string Key(string hashOfKey) => $"{_prefix}key:{hashOfKey}";
 
     /// <summary>The hash of a run: its document, the leader's heartbeat, its members, and requests.</summary>
     public string Run(string id) => $"{_prefix}run:{id}";

@@ -25,7 +25,7 @@ public sealed class WaitingRunsTests
     public void Runs_RosterIsDelayedWithoutTheGuard_OneHasADroneThatLeft() =>
         Assert.Contains(
             FindFaults(1_000, Mutation.MovesNotCompared, delaysRoster: true),
-            fault => fault.Contains("older run", StringComparison.Ordinal));
+            fault => fault.Contains("takes part in run", StringComparison.Ordinal));
 
     [Fact]
     public async Task Run_OlderOneHoldsTheDronesForTooLong_NamesIt()
@@ -63,7 +63,7 @@ public sealed class WaitingRunsTests
 
         Assert.True(older.Result.IsCompleted);
         Assert.Equal((Verdict.Passed, Verdict.Passed), ((await older.Result).Report!.Verdict, report.Verdict));
-        Assert.Contains(report.Events, happened => happened.Text == "drone-2 takes part in the older run run-1 first.");
+        Assert.Contains(report.Events, happened => happened.Text == "drone-2 takes part in run run-1 first.");
         Assert.DoesNotContain(report.Events, happened => happened.Kind == RunEventKind.DroneDeclined);
     }
 

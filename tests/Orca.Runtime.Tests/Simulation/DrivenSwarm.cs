@@ -75,6 +75,10 @@ internal sealed class DrivenSwarm
     /// <summary>The drones that <c>orca swarm</c> shows.</summary>
     public ListedDrone[] ShownDrones => Workshop.Good(Now(new ValueTask<Outcome<ListedDrone[]>>(new SwarmOverview(Store, Names).GetDronesAsync(World.Time, default))));
 
+    public RunEntry[] Entries => Workshop.Good(Now<Outcome<RunEntry[]>>(new(new SwarmOverview(Store, Names).GetRunsAsync(default))));
+
+    public WaitingLine Line => Workshop.Good(Now<Outcome<WaitingLine>>(new(new SwarmOverview(Store, Names).GetLineAsync(Entries, default))));
+
     /// <summary>The term of the run's leader: how many leaders the run has had.</summary>
     public long Term => RunVersion.GetTerm(ReadRun()!.Value.Version);
 
@@ -221,14 +225,14 @@ internal sealed class DrivenSwarm
     }
 
     public (Leader Run, Task<RunResult> Result, SimulatedProcess Process) Lead(
-        RunPlan plan, int? drones = null, string id = "run-1", IRunSink[]? sinks = null)
+        RunPlan plan, int? drones = null, string id = "run-1", IRunSink[]? sinks = null, RunTerms? terms = null)
     {
         var process = World.NewProcess("leader");
         var options = CreateLeaderOptions(process) with { LocalDrones = drones, RunId = id, Sinks = sinks ?? [] };
 
         // The loops of the sinks begin with the leader.
         using var context = new ContextScope(process);
-        var run = new Leader(options, new PreparedRun(plan, CreateLock(), []));
+        var run = new Leader(options, new PreparedRun(plan, CreateLock(), []) { Terms = terms });
         return (run, process.Start(() => run.RunAsync(CancellationToken.None)), process);
     }
 
@@ -285,7 +289,7 @@ internal sealed class DrivenSwarm
         }
     }
 
-    private LeaderOptions CreateLeaderOptions(SimulatedProcess process) => new()
+    public LeaderOptions CreateLeaderOptions(SimulatedProcess process) => new()
     {
         Leader = process.Name,
         RunId = "run-1",
@@ -299,7 +303,7 @@ internal sealed class DrivenSwarm
 
     private SimulatedStore Connect(SimulatedProcess process) => new(this, process, _weather);
 
-    private static PackageLock CreateLock() => new()
+    public static PackageLock CreateLock() => new()
     {
         Root = new("Driven.Tests", "1.0.0"),
         Packages = [new LockedPackage("Driven.Tests", "1.0.0", Convert.ToBase64String(new byte[64]), ImmutableArray<string>.Empty, [])],

@@ -19,6 +19,7 @@ internal static class FindingRules
         TokenRules.ProviderShouldUseTls,
         RunNotes.OnIsolation,
         RunNotes.OnServices,
+        RunNotes.OnSharedTarget,
         RunNotes.OnChangedLoad,
         RunNotes.OnReplacements,
         DelayNotes.OnOwnDelay,

@@ -20,6 +20,16 @@ internal static class RunNotes
         where happened.Code == "test-services"
         select new PlainFinding("test-services", Severity.Note, happened.Text);
 
+    public static IEnumerable<RunFinding> OnSharedTarget(RunOutcome run)
+    {
+        var others = run.Events.Where(happened => happened.Code == "target-shared").ToList();
+        if (others is [var first, ..])
+        {
+            var more = others.Count > 1 ? $" The events name {Figures.Count(others.Count - 1, "further run")}." : "";
+            yield return new PlainFinding("target-shared", Severity.Note, first.Text + more);
+        }
+    }
+
     public static IEnumerable<RunFinding> OnReplacements(RunOutcome run)
     {
         foreach (var refusal in run.Events.Where(happened => happened.Code == "no-spares"))

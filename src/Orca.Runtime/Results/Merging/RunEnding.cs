@@ -23,6 +23,9 @@ internal sealed record RunEnding
     /// <summary>Whether the user pressed Ctrl+C (exit code 130).</summary>
     public bool Interrupted { get; init; }
 
+    /// <inheritdoc cref="RunReport.StoppedBy"/>
+    public string? StoppedBy { get; init; }
+
     /// <summary>Whether an aborting threshold ended the load.</summary>
     public bool AbortedByThreshold { get; init; }
 

@@ -34,6 +34,8 @@ internal static class ReportBuilder
             RunId = run.Started.RunId,
             Name = plan.Name,
             Swarm = run.Started.Swarm,
+            StartedBy = run.Started.StartedBy,
+            StoppedBy = ending.StoppedBy,
             Sentence = new FirstSentence(run, findings).Write(),
             Verdict = judgement.Verdict,
             ExitCode = judgement.ExitCode,

@@ -50,6 +50,8 @@ internal sealed class RunLedger
     /// <summary>The intervals closed so far.</summary>
     public IReadOnlyList<RunInterval> Intervals => _series.Closed;
 
+    public IReadOnlyList<RunEvent> Events => _events;
+
     /// <summary>Restores the intervals and events that earlier leaders stored in Redis. Call this before any other method except <see cref="Follow"/>.</summary>
     /// <remarks>
     /// Add the newest snapshots before you close intervals. The next interval is a wide one, with all work that is in the snapshots but not in the

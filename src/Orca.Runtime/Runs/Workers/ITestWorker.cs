@@ -111,6 +111,9 @@ internal sealed record WorkerAssignment(string RunId, string Drone, string Life,
 
     /// <summary>Asks the leader to end the load. The worker calls it on any thread, before its final snapshot. Default: nothing.</summary>
     public Action<StopRequest>? RequestStop { get; init; }
+
+    /// <summary>Gets a sample of the test's warnings and errors, on any thread. Default: nothing does.</summary>
+    public Action<TestLogEntry>? Logged { get; init; }
 }
 
 /// <summary>The place of a drone among the drones of a run.</summary>

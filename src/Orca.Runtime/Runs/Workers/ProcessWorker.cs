@@ -274,6 +274,9 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             case FrameKind.RequestStop:
                 _assignment!.RequestStop?.Invoke(FrameCodec.Body<StopRequest>(frame));
                 break;
+            case FrameKind.Logged:
+                _assignment!.Logged?.Invoke(FrameCodec.Body<TestLogEntry>(frame));
+                break;
             case FrameKind.Log:
                 _log.Write(FrameCodec.Body<LogBody>(frame));
                 break;

@@ -160,6 +160,7 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
             Location = body.Location,
             Targets = new([.. body.Targets]),
             RequestStop = request => Send(FrameCodec.EncodeJson(FrameKind.RequestStop, request)),
+            Logged = entry => Send(FrameCodec.EncodeJson(FrameKind.Logged, entry)),
         };
         return _worker.PrepareAsync(assignment, ct);
     }

@@ -39,6 +39,7 @@ internal enum FrameKind : byte
     Log,
     Heartbeat,
     RequestStop,
+    Logged,
 }
 
 /// <summary>A heartbeat of the child. All processes of a machine have the same clock.</summary>
@@ -236,4 +237,5 @@ internal static class FrameCodec
 [JsonSerializable(typeof(ResponseBody))]
 [JsonSerializable(typeof(LogBody))]
 [JsonSerializable(typeof(StopRequest))]
+[JsonSerializable(typeof(TestLogEntry))]
 internal sealed partial class FrameJsonContext : JsonSerializerContext;

@@ -1,0 +1,53 @@
+namespace Orca.Swarm;
+
+/// <summary>The drones that a run wants, and the target that it loads. Its leader writes this into the hash <c>line</c> every second.</summary>
+/// <param name="Run">The run ID.</param>
+/// <param name="Name">The plan's name.</param>
+/// <param name="Phase">The run's phase.</param>
+/// <param name="Announced">When the run was announced.</param>
+/// <param name="Seen">When its leader wrote this, on the store's clock.</param>
+/// <param name="Expires">When its drones give up if it has no leader from now on.</param>
+/// <param name="Drones">The quorum of a waiting run, and later the size of its roster.</param>
+internal sealed record RunDemand(
+    string Run, string Name, RunPhase Phase, DateTimeOffset Announced, DateTimeOffset Seen, DateTimeOffset Expires, int Drones)
+{
+    /// <summary>The drones for each location of the plan, or null if any drone will do.</summary>
+    public Dictionary<string, int>? Locations { get; init; }
+
+    /// <summary>The members that can't or may not run it, or null.</summary>
+    public HashSet<string>? Declined { get; init; }
+
+    /// <inheritdoc cref="RunDocument.IsHandedOver"/>
+    public bool IsHandedOver { get; init; }
+
+    /// <summary>Its load, once the start is known; null if the plan has no target.</summary>
+    public TargetLoad? Load { get; init; }
+
+    public bool Accepts(ListedDrone drone) => drone.Mismatch is null
+        && Locations?.ContainsKey(drone.Location ?? "") != false
+        && Declined?.Contains(MemberRecord.NameOf(drone.Drone, drone.Life ?? "")) != true;
+
+    /// <summary>Returns how many drones the quorum needs in addition to these.</summary>
+    public int CountMissing(IEnumerable<ListedDrone> drones)
+    {
+        var locations = drones.Where(Accepts).Select(drone => drone.Location).ToList();
+        return Math.Max(Drones - locations.Count, Locations?.Keys.Count(name => !locations.Contains(name)) ?? 0);
+    }
+
+    /// <summary>Returns whether a drone can be in a location that suits both runs.</summary>
+    public bool CompetesWith(RunDemand other) =>
+        Locations is null || other.Locations is null || Locations.Keys.Any(other.Locations.ContainsKey);
+}
+
+/// <summary>When a run loads a target, on the store's clock.</summary>
+/// <param name="Target">The target, as <c>host:port</c>.</param>
+/// <param name="From">The start of the load.</param>
+/// <param name="To">Its end, as far as it's known.</param>
+internal sealed record TargetLoad(string Target, DateTimeOffset From, DateTimeOffset To)
+{
+    public bool HasOverlapped(TargetLoad other, DateTimeOffset now)
+    {
+        var both = From > other.From ? From : other.From;
+        return Target == other.Target && both < To && both < other.To && both < now;
+    }
+}

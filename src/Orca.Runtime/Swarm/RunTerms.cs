@@ -1,0 +1,62 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Orca.Swarm;
+
+/// <summary>What the host that started a run has set for it. Each later leader keeps to it, unless it's older than Orca 2.7.</summary>
+internal sealed record RunTerms
+{
+    /// <summary>The user who started the run, or null.</summary>
+    public string? StartedBy { get; init; }
+
+    /// <summary>How long the run may wait behind others. If null, that time counts against <c>joinTimeout</c>.</summary>
+    public TimeSpan? QueueTimeout { get; init; }
+
+    /// <summary>Whether other hosts adopt the run when it has no leader.</summary>
+    public bool HandsOver { get; init; }
+
+    public RunKey? Key { get; init; }
+}
+
+/// <summary>Ties the key of a request to one run ID. Every caller may announce that ID, because the store accepts only one.</summary>
+/// <param name="Hash">The hash of the key.</param>
+/// <param name="Request">The hash of the request.</param>
+/// <param name="Run">The run ID.</param>
+internal sealed record RunKey(string Hash, string Request, string Run)
+{
+    private const string RegisterName = "key";
+
+    /// <summary>Returns the first claim of a key, which has the proposed run ID if this call is the first.</summary>
+    public static async Task<Outcome<RunKey>> ClaimAsync(
+        ISwarmStore store, SwarmNames names, string key, string request, string proposedRun, CancellationToken ct)
+    {
+        var own = new RunKey(HashOf(key), HashOf(request), proposedRun);
+        var hash = names.Key(own.Hash);
+
+        // Because of the guard, a repeated request doesn't keep the key for longer than its run.
+        if (!(await store.PutAsync(hash, [own.ToRegister()], [(RegisterName, 0)], null, ct)).TryGet(out _, out var problems)
+            || !(await store.ReadAsync(hash, [RegisterName], ct)).TryGet(out var stored, out problems))
+        {
+            return problems;
+        }
+
+        return SwarmJson.Read<RunKey>(stored.GetValueOrDefault(RegisterName)) switch
+        {
+            null => new Problem("Redis has lost the key of the request.") { Advice = "Send the request again." },
+            { } first when first.Request == own.Request => first,
+            { } first => new Problem($"The key belongs to run {first.Run}, which another request started.")
+            {
+                Code = ProblemCode.KeyInUse,
+                Advice = "Repeat that request unchanged, or choose another key.",
+            },
+        };
+    }
+
+    /// <summary>Writes the key again, so that it outlasts a long run or a loss of data.</summary>
+    public async Task RenewAsync(ISwarmStore store, SwarmNames names, CancellationToken ct) =>
+        await store.PutAsync(names.Key(Hash), [ToRegister()], [], null, ct);
+
+    private static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private Register ToRegister() => new(RegisterName, 1, SwarmJson.Write(this));
+}
