@@ -24,6 +24,7 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
     private int _nextInterval;
     private Observations? _seen;
     private CountTally? _tally;
+    private Task _lateStart = Task.CompletedTask;
 
     public string Name => "diagnosis";
 
@@ -97,9 +98,15 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
         BeginCounting(started.Plan);
         _model.Add(new Observation.Gap(
             $"The leader was replaced, so {(Counts ? "counts" : "causes")} come only from the time after that.", At: null, IsLoss: Counts));
+        _lateStart = StartLateAsync(started.Plan, ct);
+        await _lateStart.ConfigureAwait(false);
+    }
+
+    private async Task StartLateAsync(RunPlan plan, CancellationToken ct)
+    {
         foreach (var source in sources)
         {
-            if (await source.StartAsync(_model, started.Plan, ct).ConfigureAwait(false) is { } problem)
+            if (await source.StartAsync(_model, plan, ct).ConfigureAwait(false) is { } problem)
             {
                 _model.NoteUnwatched(problem);
             }
@@ -188,6 +195,9 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
         {
             return _seen;
         }
+
+        // A run that was taken over can end before its leader has found out that a source is missing.
+        await _lateStart.WaitAsync(ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // Sinks get the last intervals only after the report is stored.
         foreach (var interval in intervals.Where(interval => interval.Detail is not null))
