@@ -18,14 +18,14 @@ internal static partial class LegacyDrone
             return http.Total;
         }
 
-        var shortest = new Histogram(all.Precision);
-        for (var index = all.NextIndex(0); index >= 0 && ended > 0; index = all.NextIndex(index + 1))
+        List<(int, long)> counts = [];
+        foreach (var (index, count) in all.Counts.ToList())
         {
-            var count = Math.Min(ended, all.CountAt(index));
-            shortest.PageOrNew(index / Histogram.PageSize)[index % Histogram.PageSize] = count;
+            counts.Add((index, Math.Clamp(ended, 0, count)));
             ended -= count;
         }
 
+        var shortest = new Histogram(all.Precision, EncodedCounts.Of(counts));
         shortest.Recount();
         return http.Total.Plus(all.Since(shortest));
     }

@@ -3,7 +3,9 @@ namespace Orca.Measurement;
 /// <summary>Counts by number, such as an HTTP status or an error kind. For one writer, and few numbers.</summary>
 internal sealed class CountsByNumber
 {
-    private Table _table = new(8);
+    private static readonly Table None = new(0);
+
+    private Table _table = None;
 
     /// <summary>Gets the counts so far. Thread-safe.</summary>
     public IEnumerable<KeyValuePair<int, long>> All
@@ -39,7 +41,7 @@ internal sealed class CountsByNumber
         var place = table.Used;
         if (place == table.Codes.Length)
         {
-            table = new(place * 2) { Used = place };
+            table = new(Math.Max(2, place * 2)) { Used = place };
             _table.Codes.CopyTo(table.Codes, 0);
             _table.Counts.CopyTo(table.Counts, 0);
             Volatile.Write(ref _table, table);

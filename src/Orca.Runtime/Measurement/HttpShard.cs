@@ -40,8 +40,15 @@ internal sealed class HttpShard(int precision) : HttpMeasurement(precision)
         Waited.RecordIfKnown(request.Waited);
     }
 
-    public void RecordTiming(int name, long time) =>
-        ((name < _timings.Length ? _timings[name] : null) ?? PartShard.Put(ref _timings, name, new(Total.Precision))).Record(time);
+    public Histogram Timing(int name) =>
+        (name < _timings.Length ? _timings[name] : null) ?? PartShard.Put(ref _timings, name, new(Total.Precision));
+
+    /// <inheritdoc cref="PartShard.MoveValuesTo"/>
+    public void MoveValuesTo(HttpShard to)
+    {
+        Figures.MoveValues(this, to, Total.Precision);
+        PartShard.Each(Timings, (times, name) => times.MoveTo(to.Timing(name)));
+    }
 
     /// <summary>Records what only endpoints have: the phases, and a time for the requests that broke or weren't read.</summary>
     public void RecordPhases(in RequestMeasurement request)

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orca.Measurement;
 
-/// <summary>Records the measurements of one run on one drone. Recording takes no lock and allocates nothing.</summary>
+/// <summary>Records the measurements of one run on one drone. Recording threads never wait for each other.</summary>
 internal sealed class Recorder
 {
     /// <summary>How many attachments a drone keeps in a run.</summary>

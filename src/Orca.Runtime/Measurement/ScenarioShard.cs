@@ -90,6 +90,30 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
         counts[number]++;
     }
 
+    /// <summary>Moves the values of all histograms to a shard that only the calling thread writes to. The counters stay.</summary>
+    public void MoveValuesTo(PartShard to)
+    {
+        Figures.MoveValues(this, to, Precision);
+        Each(StepShards, (step, number) => StepMeasurement.Figures.MoveValues(step, to.Step(number), Precision));
+        Each(EndpointShards, (endpoint, number) => endpoint.MoveValuesTo(to.Endpoint(number)));
+        Each(MetricShards, (metric, number) => metric.Distribution?.MoveTo(to.Metric(number).DistributionOrNew()));
+        Each(StreamShards, (stream, number) => StreamMeasurement.Figures.MoveValues(stream, to.Stream(number, stream.Level), Precision));
+        Each(DeliveryShards, (channel, number) => DeliveryMeasurement.Figures.MoveValues(channel, to.Delivery(number), Precision));
+        Each(StageShards, (stage, number) => StageMeasurement.Figures.MoveValues(stage, to.Stage(number), Precision));
+    }
+
+    public static void Each<T>(ReadOnlySpan<T?> shards, Action<T, int> visit)
+        where T : class
+    {
+        for (var number = 0; number < shards.Length; number++)
+        {
+            if (shards[number] is { } shard)
+            {
+                visit(shard, number);
+            }
+        }
+    }
+
     public static T Put<T>(ref T?[] shards, int number, T shard)
         where T : class
     {
@@ -164,13 +188,18 @@ internal sealed class MetricShard(int precision)
 
     public void Record(long value)
     {
+        DistributionOrNew().Record(value);
+        Recorded();
+    }
+
+    public Histogram DistributionOrNew()
+    {
         if (_distribution is null)
         {
             Volatile.Write(ref _distribution, new(precision));
         }
 
-        _distribution.Record(value);
-        Recorded();
+        return _distribution;
     }
 
     /// <summary>Adds the values to a sum. All threads share the last value of a gauge.</summary>

@@ -114,9 +114,20 @@ internal sealed record SlowMeasurement : IMeasured<SlowMeasurement>
     public static SlowMeasurement Create(int precision) => new();
 
     /// <summary>Returns the slowest of some requests, the slowest first.</summary>
-    public static SlowMeasurement[] Top(IEnumerable<SlowMeasurement> requests) =>
-    [
-        .. requests.OrderByDescending(request => request.Nanoseconds).ThenBy(request => request.StartTicks)
-            .ThenBy(request => request.Address, StringComparer.Ordinal).Take(SlowestRequests.Count),
-    ];
+    public static SlowMeasurement[] Top(IEnumerable<SlowMeasurement> requests)
+    {
+        // Nearly always, they are the top of one drone already.
+        var all = requests.ToArray();
+        var isTop = all.Length <= SlowestRequests.Count;
+        for (var i = 1; isTop && i < all.Length; i++)
+        {
+            isTop = all[i - 1].Nanoseconds > all[i].Nanoseconds;
+        }
+
+        return isTop ? all :
+        [
+            .. all.OrderByDescending(request => request.Nanoseconds).ThenBy(request => request.StartTicks)
+                .ThenBy(request => request.Address, StringComparer.Ordinal).Take(SlowestRequests.Count),
+        ];
+    }
 }

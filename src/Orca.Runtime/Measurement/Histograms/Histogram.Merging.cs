@@ -1,68 +1,63 @@
-using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Orca.Measurement.Histograms;
 
 /// <content>Adding histograms, and subtracting earlier states.</content>
 internal sealed partial class Histogram
 {
+    // A few added values wait in the list, so that a long run's sum isn't copied for each interval.
+    private const int FewValues = 64, MostWaiting = 256;
+
+    // The sum of many drones is quicker in pages.
+    private const int MergesBeforePages = 8;
+
+    private int _merges;
+
     /// <summary>Adds all values of another histogram, which may be recording meanwhile. It is exact if the precision is the same.</summary>
     public void Add(Histogram other)
     {
-        if (other._packed is { } packed && other.Precision == Precision)
+        if (other._count > 0)
         {
-            // Nothing records into a decoded histogram.
-            if (other._count > 0)
-            {
-                packed.AddTo(this);
-                _count += other._count;
-                _sumAdded += other.Sum;
-                (_min, _max) = (Math.Min(_min, other._min), Math.Max(_max, other._max));
-            }
+            Add(other.ReadValues(), other._layout);
         }
-        else
-        {
-            AddLive(other);
-        }
-
-        _clamped += other._clamped;
     }
 
-    private void AddLive(Histogram other)
+    /// <summary>Moves the values to another histogram, while the writer may be recording. A paged histogram keeps them.</summary>
+    public void MoveTo(Histogram other)
     {
-        var added = other.Precision == Precision ? AddPages(other._pages) : AddBuckets(other);
-
-        // The writer sets the exact figures before the counts, so they are read after them.
-        Interlocked.MemoryBarrier();
-        if (added > 0)
+        if (_count == 0)
         {
-            _count += added;
-            _sumAdded += other.Sum;
+            return;
+        }
 
-            // The exact figures may already include a value whose count was not read yet.
-            _min = Math.Min(_min, Math.Max(other._min, _layout.LowestAt(NextIndex(0))));
-            _max = Math.Max(_max, Math.Min(other._max, _layout.HighestAt(LastIndex())));
+        lock (this)
+        {
+            if (_pages.Length == 0)
+            {
+                other.Add(this);
+                (_encoded, _count, _clamped, _min, _max) = (EncodedCounts.Empty, 0, 0, long.MaxValue, -1);
+                (_sumAdded, _sumLow, _sumHigh) = (0, 0, 0);
+            }
         }
     }
 
     /// <summary>Adds the difference of two states of another histogram, like <see cref="Since"/>.</summary>
     public void AddSince(Histogram later, Histogram earlier)
     {
-        if (earlier._count == 0 || later.Precision != Precision || earlier.Precision != Precision || later._packed is not { } now || earlier._packed is not { } before)
+        if (earlier._count == 0 || earlier.Precision != later.Precision)
         {
-            Add(earlier._count == 0 ? later : later.Since(earlier));
+            Add(later);
             return;
         }
 
-        var (added, first, last) = now.AddSince(before, this);
-        if (added > 0)
+        var (now, then) = (later.ReadValues(), earlier.ReadValues());
+        var since = now with
         {
-            _count += added;
-            _sumAdded += Int128.Max(0, later.Sum - earlier.Sum);
-            _min = Math.Min(_min, Math.Max(later.MinSince(earlier, first), _layout.LowestAt(NextIndex(0))));
-            _max = Math.Max(_max, Math.Min(later.MaxSince(earlier, last), _layout.HighestAt(LastIndex())));
-        }
-
-        _clamped += Math.Max(0, later._clamped - earlier._clamped);
+            Counts = now.Counts.Since(then.Counts),
+            Sum = Int128.Max(0, now.Sum - then.Sum),
+            Clamped = Math.Max(0, now.Clamped - then.Clamped),
+        };
+        Add(since, later._layout);
     }
 
     /// <summary>Returns the values recorded since an earlier state of the same histogram.</summary>
@@ -70,118 +65,85 @@ internal sealed partial class Histogram
     public Histogram Since(Histogram earlier)
     {
         var since = new Histogram(Precision);
-        if (earlier._count == 0 || earlier.Precision != Precision)
-        {
-            since.Add(this);
-            return since;
-        }
-
-        if (_packed is { } now && earlier._packed is { } then)
-        {
-            since._count = now.AddSince(then, since).Added;
-        }
-        else
-        {
-            var (pages, before) = (Table, earlier.Table);
-            for (var number = 0; number < pages.Length; number++)
-            {
-                if (pages[number] is { } page)
-                {
-                    since.SetDifference(number, page, number < before.Length ? before[number] : null);
-                }
-            }
-        }
-
-        if (since._count > 0)
-        {
-            since._sumAdded = Int128.Max(0, Sum - earlier.Sum);
-            since._min = MinSince(earlier, since.NextIndex(0));
-            since._max = MaxSince(earlier, since.LastIndex());
-        }
-
-        since._clamped = Math.Max(0, _clamped - earlier._clamped);
+        since.AddSince(this, earlier);
         return since;
     }
 
-    private long MinSince(Histogram earlier, int first) => _min < earlier._min ? _min : Math.Max(_min, _layout.LowestAt(first));
-
-    private long MaxSince(Histogram earlier, int last) => _max > earlier._max ? _max : Math.Min(_max, _layout.HighestAt(last));
-
-    private long AddPages(long[]?[] pages)
+    private Values ReadValues()
     {
-        var added = 0L;
-        for (var number = 0; number < pages.Length; number++)
+        lock (this)
         {
-            if (Volatile.Read(ref pages[number]) is { } page && page.AsSpan().ContainsAnyExcept(0L))
-            {
-                added += Table is { Length: > 0 } mine && mine[number] is { } own ? AddCounts(page, own) : CopyCounts(page, number);
-            }
+            // The writer of pages sets the exact figures before the counts, so they are read after them.
+            return new(Encode(), Sum, _min, _max, _clamped);
         }
-
-        return added;
     }
 
-    /// <summary>Adds the counts of a page, and returns their sum. Each count is read once, as it may change meanwhile.</summary>
-    private static long AddCounts(long[] from, long[] to)
+    private void Add(in Values values, HistogramLayout layout)
     {
-        var sum = Vector<long>.Zero;
-        for (var i = 0; i < PageSize; i += Vector<long>.Count)
-        {
-            var counts = new Vector<long>(from, i);
-            (new Vector<long>(to, i) + counts).CopyTo(to, i);
-            sum += counts;
-        }
-
-        return Vector.Sum(sum);
-    }
-
-    /// <summary>Copies the counts of a page that this histogram doesn't have yet, and returns their sum.</summary>
-    private long CopyCounts(long[] from, int number)
-    {
-        var to = GC.AllocateUninitializedArray<long>(PageSize);
-        var sum = Vector<long>.Zero;
-        for (var i = 0; i < PageSize; i += Vector<long>.Count)
-        {
-            var counts = new Vector<long>(from, i);
-            counts.CopyTo(to, i);
-            sum += counts;
-        }
-
-        Publish(number, to);
-        return Vector.Sum(sum);
-    }
-
-    /// <summary>Adds a histogram of another precision: each bucket counts as its largest value.</summary>
-    private long AddBuckets(Histogram other)
-    {
-        var added = 0L;
-        for (var index = other.NextIndex(0); index >= 0; index = other.NextIndex(index + 1))
-        {
-            var (count, to) = (other.CountAt(index), _layout.IndexOf(Math.Min(HistogramLayout.Highest, other._layout.HighestAt(index))));
-            PageOrNew(to >> PageBits)[to & (PageSize - 1)] += count;
-            added += count;
-        }
-
-        return added;
-    }
-
-    private void SetDifference(int number, long[] later, long[]? earlier)
-    {
-        if (earlier is not null && later.AsSpan().SequenceEqual(earlier))
+        var counts = layout == _layout ? values.Counts : Convert(values.Counts, layout);
+        if (counts.Total == 0)
         {
             return;
         }
 
-        var page = AddPage(number);
-        var sum = Vector<long>.Zero;
-        for (var i = 0; i < PageSize; i += Vector<long>.Count)
+        lock (this)
         {
-            var before = earlier is null ? Vector<long>.Zero : new Vector<long>(earlier, i);
-            var counts = Vector.Max(new Vector<long>(later, i) - before, Vector<long>.Zero);
-            counts.CopyTo(page, i);
-            sum += counts;
+            AddCounts(counts);
+            _count += counts.Total;
+            _sumAdded += values.Sum;
+            _clamped += values.Clamped;
+            _min = Math.Min(_min, Math.Max(values.Min, _layout.LowestAt(counts.First)));
+            _max = Math.Max(_max, Math.Min(values.Max, _layout.HighestAt(counts.Last)));
+        }
+    }
+
+    private void AddCounts(EncodedCounts counts)
+    {
+        if (_merges == MergesBeforePages)
+        {
+            SwitchToPages();
         }
 
-        _count += Vector.Sum(sum);
+        if (_pages.Length > 0)
+        {
+            AddToPages(counts, _pages);
+        }
+        else if (_count > 0 && counts.Total <= FewValues)
+        {
+            AddToRecent(counts);
+        }
+        else
+        {
+            _encoded = _encoded.Plus(counts);
+            _merges++;
+        }
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void AddToRecent(EncodedCounts counts)
+    {
+        _recent ??= [];
+        if (_recent.Count + counts.Total > MostWaiting)
+        {
+            EncodeRecent();
+        }
+
+        _recent.EnsureCapacity(_recent.Count + (int)counts.Total);
+        for (var reader = new CountReader(counts.Bytes); reader.Read() is > 0 and var count;)
+        {
+            for (var i = 0; i < count; i++)
+            {
+                _recent.Add(reader.Index);
+            }
+        }
+    }
+
+    /// <summary>Converts counts of another precision: each bucket counts as its largest value.</summary>
+    private EncodedCounts Convert(EncodedCounts counts, HistogramLayout layout) => EncodedCounts.Of(
+        from one in counts.ToList()
+        group one.Count by _layout.IndexOf(Math.Min(HistogramLayout.Highest, layout.HighestAt(one.Index))) into bucket
+        select (bucket.Key, bucket.Sum()));
+
+    /// <summary>Counts with their exact figures. Minimum and maximum may be those of more values than were counted.</summary>
+    private readonly record struct Values(EncodedCounts Counts, Int128 Sum, long Min, long Max, long Clamped);
 }

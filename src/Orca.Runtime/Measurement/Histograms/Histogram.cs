@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -6,28 +7,30 @@ namespace Orca.Measurement.Histograms;
 
 /// <summary>Counts values from 0 to <see cref="HistogramLayout.Highest"/> in HdrHistogram's layout, and keeps the exact count, sum, minimum, and maximum.</summary>
 /// <remarks>
-/// For one writer. Other threads read it by adding it to their own histogram with <see cref="Add"/>. They see complete counts only
-/// after the writer has stopped.
+/// For one writer. Other threads read it by adding it to their own histogram with <see cref="Add(Histogram)"/>. They see complete counts only
+/// after the writer has stopped. A test has hundreds of histograms, and most get few values in an interval. So there are two forms:
+/// <code>
+/// compact   encoded counts, which copies share, and a list of the values since the last read; under a lock
+/// paged     a number for each bucket, after many values without a read; recording takes no lock
+/// </code>
 /// </remarks>
+[SuppressMessage("Reliability", "CA2002", Justification = "A separate lock would add a third to each of thousands of empty histograms.")]
 internal sealed partial class Histogram
 {
-    /// <summary>How many counts a page has. It takes 2 KiB.</summary>
-    public const int PageSize = 1 << PageBits;
-
-    /// <summary>How many bits of an index tell the place in a page.</summary>
-    public const int PageBits = 8;
-
+    // A page takes 2 KiB, and times from 1 to 100 ms need 27 of them.
+    private const int PageBits = 8, PageSize = 1 << PageBits;
+    private const int RecordsBeforePages = 2_048;
     private const int SumBits = 21;
 
     private readonly HistogramLayout _layout;
     private readonly int _halfMagnitude;
     private readonly long _mask;
 
-    // Pages are created when needed, and stay. The table is created with the first page.
-    private long[]?[] _pages = [];
+    private EncodedCounts _encoded = EncodedCounts.Empty;
+    private List<int>? _recent;
 
-    // Decoded counts stay packed until more than a sum or a percentile is needed, which is rare.
-    private PackedCounts? _packed;
+    // Empty in the compact form. Pages are created when needed.
+    private long[]?[] _pages = [];
 
     // The writer keeps the sum in two parts, each of which a reader can read at once.
     private ulong _sumLow;
@@ -44,9 +47,9 @@ internal sealed partial class Histogram
         (_halfMagnitude, _mask) = (_layout.HalfMagnitude, _layout.Mask);
     }
 
-    /// <summary>Creates a histogram from decoded counts. Call <see cref="Restore"/> or <see cref="Recount"/> next.</summary>
-    public Histogram(int precision, PackedCounts packed)
-        : this(precision) => _packed = packed;
+    /// <summary>Creates a histogram from its counts. Call <see cref="Restore"/> or <see cref="Recount"/> next.</summary>
+    public Histogram(int precision, EncodedCounts counts)
+        : this(precision) => _encoded = counts;
 
     public int Precision => _layout.Digits;
 
@@ -69,44 +72,36 @@ internal sealed partial class Histogram
     public double Mean => _count == 0 ? 0 : (double)Sum / _count;
 
     /// <summary>Gets the buckets that have values, in ascending order.</summary>
-    public IEnumerable<HistogramBucket> Buckets
+    public IEnumerable<HistogramBucket> Buckets =>
+        Counts.ToList().Select(one => new HistogramBucket(_layout.LowestAt(one.Index), _layout.HighestAt(one.Index), one.Count));
+
+    /// <summary>Gets all counts, and leaves the histogram compact. No other thread may be recording.</summary>
+    internal EncodedCounts Counts
     {
         get
         {
-            for (var index = NextIndex(0); index >= 0; index = NextIndex(index + 1))
+            lock (this)
             {
-                yield return new(_layout.LowestAt(index), _layout.HighestAt(index), CountAt(index));
+                (_encoded, _pages) = (Encode(), []);
+                return _encoded;
             }
         }
     }
 
-    /// <summary>Records a value, in nanoseconds or a metric's own unit. It takes no lock, and allocates only the first time that it needs a page.</summary>
+    /// <summary>Records a value, in nanoseconds or a metric's own unit. It allocates only for a longer list or a new page.</summary>
     public void Record(long value)
     {
-        if ((ulong)value > HistogramLayout.Highest)
-        {
-            value = Clamp(value);
-        }
-
         var bucket = 63 - _halfMagnitude - BitOperations.LeadingZeroCount((ulong)(value | _mask));
         var index = (bucket << _halfMagnitude) + (int)(value >> bucket);
         var pages = _pages;
         var number = index >> PageBits;
-        var page = ((uint)number < (uint)pages.Length ? pages[number] : null) ?? AddPage(number);
-
-        _sumLow += (ulong)value & ((1UL << SumBits) - 1);
-        _sumHigh += (ulong)value >> SumBits;
-        if (value < _min)
+        if ((ulong)value > HistogramLayout.Highest || (uint)number >= (uint)pages.Length || pages[number] is not { } page)
         {
-            _min = value;
+            RecordWithLock(value);
+            return;
         }
 
-        if (value > _max)
-        {
-            _max = value;
-        }
-
-        _count++;
+        AddToFigures(value);
 
         // Written last, so that a reader that sees this count also sees its value in sum, minimum, and maximum.
         ref var count = ref Unsafe.Add(ref MemoryMarshal.GetArrayDataReference(page), index & (PageSize - 1));
@@ -162,112 +157,17 @@ internal sealed partial class Histogram
         }
 
         var rank = Math.Clamp((long)Math.Ceiling((decimal)percentile / 100 * _count), 1, _count);
-        if (_packed is { } packed)
-        {
-            return Math.Clamp(_layout.HighestAt(packed.IndexOf(rank)), _min, _max);
-        }
-
-        for (var number = 0; number < _pages.Length; number++)
-        {
-            var page = Page(number);
-            if (SumOf(page) is var inPage && inPage < rank)
-            {
-                rank -= inPage;
-                continue;
-            }
-
-            for (var i = 0; i < page.Length; i++)
-            {
-                rank -= page[i];
-                if (rank <= 0)
-                {
-                    return Math.Clamp(_layout.HighestAt((number << PageBits) + i), _min, _max);
-                }
-            }
-        }
-
-        return _max;
+        return Math.Clamp(_layout.HighestAt(Counts.IndexOf(rank)), _min, _max);
     }
 
     /// <summary>Counts the values in the buckets above that of a value.</summary>
-    public long CountAbove(long value) => value >= Max
-        ? 0
-        : _packed?.CountAfter(_layout.IndexOf(value)) ?? Buckets.Where(bucket => bucket.Lowest > value).Sum(bucket => bucket.Count);
-
-    /// <summary>Returns the first index from <paramref name="index"/> on that has values, or -1.</summary>
-    public int NextIndex(int index)
-    {
-        if (_packed is { } packed && index <= packed.First)
-        {
-            return packed.First;
-        }
-
-        var pages = Table;
-        for (var number = index >> PageBits; number < pages.Length; number++)
-        {
-            var from = Math.Max(index, number << PageBits) & (PageSize - 1);
-            if (pages[number] is { } page)
-            {
-                var offset = page.AsSpan(from).IndexOfAnyExcept(0L);
-                if (offset >= 0)
-                {
-                    return (number << PageBits) + from + offset;
-                }
-            }
-        }
-
-        return -1;
-    }
-
-    /// <summary>Returns the last index that has values, or -1.</summary>
-    public int LastIndex()
-    {
-        if (_packed is { } packed)
-        {
-            return packed.Last;
-        }
-
-        var pages = _pages;
-        for (var number = pages.Length - 1; number >= 0; number--)
-        {
-            var offset = pages[number].AsSpan().LastIndexOfAnyExcept(0L);
-            if (offset >= 0)
-            {
-                return (number << PageBits) + offset;
-            }
-        }
-
-        return -1;
-    }
-
-    /// <summary>Returns the count at an index. Its page must exist.</summary>
-    public long CountAt(int index) => Table[index >> PageBits]![index & (PageSize - 1)];
-
-    /// <summary>Gets the length of the page table, or 0 if nothing was recorded.</summary>
-    public int Pages => Table.Length;
-
-    /// <summary>Returns the counts of a page, or an empty span if it has none.</summary>
-    public ReadOnlySpan<long> Page(int number) => Volatile.Read(ref Table[number]);
-
-    /// <summary>Returns the counts of a page for a decoder to fill. Call <see cref="Recount"/> at the end.</summary>
-    public Span<long> PageOrNew(int number) => (_pages.Length == 0 ? null : _pages[number]) ?? AddPage(number);
-
-    private long[]?[] Table => _packed is null ? _pages : Unpack();
+    public long CountAbove(long value) => value >= Max ? 0 : Counts.CountAfter(value < 0 ? -1 : _layout.IndexOf(value));
 
     /// <summary>Computes count, minimum, and maximum from the buckets, and the sum from their middles.</summary>
     public void Recount()
     {
-        (_count, _sumAdded, _sumLow, _sumHigh) = (0, 0, 0, 0);
-        for (var index = NextIndex(0); index >= 0; index = NextIndex(index + 1))
-        {
-            var count = CountAt(index);
-            _count += count;
-            _sumAdded += (Int128)count * (_layout.LowestAt(index) + ((_layout.HighestAt(index) - _layout.LowestAt(index)) / 2));
-        }
-
-        (_min, _max) = _count == 0
-            ? (long.MaxValue, -1)
-            : (_layout.LowestAt(NextIndex(0)), Math.Min(HistogramLayout.Highest, _layout.HighestAt(LastIndex())));
+        var sum = Buckets.Aggregate(Int128.Zero, (all, bucket) => all + ((Int128)bucket.Count * ((bucket.Lowest + bucket.Highest) / 2)));
+        Restore(Counts.Total, sum, 0, HistogramLayout.Highest, _clamped);
     }
 
     /// <summary>Sets the exact figures that a snapshot has besides the counts, limited to values that the counts allow.</summary>
@@ -276,65 +176,97 @@ internal sealed partial class Histogram
         (_count, _clamped, _sumLow, _sumHigh) = (count, clamped, 0, 0);
         if (count > 0)
         {
-            var (first, last) = (NextIndex(0), LastIndex());
+            var (first, last) = (_encoded.First, _encoded.Last);
             _sumAdded = Int128.Clamp(sum, 0, (Int128)count * HistogramLayout.Highest);
             _min = Math.Clamp(min, _layout.LowestAt(first), _layout.HighestAt(first));
             _max = Math.Max(_min, Math.Clamp(max, _layout.LowestAt(last), _layout.HighestAt(last)));
         }
     }
 
-    private static long SumOf(ReadOnlySpan<long> page)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void AddToFigures(long value)
     {
-        var sum = Vector<long>.Zero;
-        foreach (var counts in MemoryMarshal.Cast<long, Vector<long>>(page))
+        _sumLow += (ulong)value & ((1UL << SumBits) - 1);
+        _sumHigh += (ulong)value >> SumBits;
+        if (value < _min)
         {
-            sum += counts;
+            _min = value;
         }
 
-        return Vector.Sum(sum);
+        if (value > _max)
+        {
+            _max = value;
+        }
+
+        _count++;
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private long Clamp(long value)
+    private void RecordWithLock(long given)
     {
-        _clamped++;
-        return value < 0 ? 0 : HistogramLayout.Highest;
-    }
-
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private long[] AddPage(int number)
-    {
-        var pages = Table;
-        return pages.Length > 0 && pages[number] is { } unpacked ? unpacked : Publish(number, new long[PageSize]);
-    }
-
-    private long[] Publish(int number, long[] page)
-    {
-        var pages = Table;
-        if (pages.Length == 0)
+        var value = Math.Clamp(given, 0, HistogramLayout.Highest);
+        lock (this)
         {
-            Volatile.Write(ref _pages, pages = new long[]?[(_layout.Length + PageSize - 1) >> PageBits]);
+            if (_recent?.Count >= RecordsBeforePages)
+            {
+                SwitchToPages();
+            }
+
+            if (_pages.Length > 0)
+            {
+                CountIn(_pages, _layout.IndexOf(value))++;
+            }
+            else
+            {
+                (_recent ??= []).Add(_layout.IndexOf(value));
+            }
+
+            AddToFigures(value);
+            _clamped += value == given ? 0 : 1;
+        }
+    }
+
+    /// <summary>Returns all counts, and leaves the pages to their writer. The caller has the lock.</summary>
+    private EncodedCounts Encode()
+    {
+        _merges = 0;
+        if (_pages.Length > 0)
+        {
+            return EncodedCounts.OfPages(_pages);
         }
 
-        Volatile.Write(ref pages[number], page);
-        return page;
+        EncodeRecent();
+        return _encoded;
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private long[]?[] Unpack()
+    private void EncodeRecent()
     {
-        if (_packed is { } packed)
+        if (_recent is { Count: > 0 })
         {
-            var unpacked = new Histogram(Precision);
-            packed.AddTo(unpacked);
-
-            // The order matters: a reader that finds nothing packed must find the pages.
-            Volatile.Write(ref _pages, unpacked._pages);
-            Volatile.Write(ref _packed, null);
+            _encoded = _encoded.Plus(EncodedCounts.OfIndexes(CollectionsMarshal.AsSpan(_recent)));
+            _recent.Clear();
         }
-
-        return _pages;
     }
+
+    private void SwitchToPages()
+    {
+        var pages = new long[]?[(_layout.Length + PageSize - 1) >> PageBits];
+        AddToPages(Encode(), pages);
+        (_pages, _encoded, _recent) = (pages, EncodedCounts.Empty, null);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void AddToPages(EncodedCounts counts, long[]?[] pages)
+    {
+        for (var reader = new CountReader(counts.Bytes); reader.Read() is > 0 and var count;)
+        {
+            CountIn(pages, reader.Index) += count;
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ref long CountIn(long[]?[] pages, int index) =>
+        ref (pages[index >> PageBits] ??= new long[PageSize])[index & (PageSize - 1)];
 }
 
 /// <summary>How many values were from <paramref name="Lowest"/> to <paramref name="Highest"/>, both included.</summary>

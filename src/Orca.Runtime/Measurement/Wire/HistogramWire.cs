@@ -5,7 +5,7 @@ namespace Orca.Measurement.Wire;
 /// <summary>Reads and writes a histogram in a snapshot: its V2 encoding, and the exact figures that this doesn't contain.</summary>
 internal static class HistogramWire
 {
-    // The approximate memory of the object, without its pages.
+    // The approximate memory of the object, without its counts.
     private const int Cost = 2_000;
 
     /// <summary>Writes a histogram as a field, unless it is empty.</summary>

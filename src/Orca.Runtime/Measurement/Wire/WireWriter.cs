@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Orca.Measurement.Wire;
@@ -37,6 +38,7 @@ internal sealed class WireWriter : IDisposable
     public void Varint(ulong value) => Advance(Varint(value, Reserve(MostBytesOfVarint)));
 
     /// <summary>Writes a number with seven bits per byte, and returns its length.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Varint(ulong value, Span<byte> to)
     {
         var at = 0;
@@ -132,9 +134,6 @@ internal sealed class WireWriter : IDisposable
         Advance(count);
         return span;
     }
-
-    /// <summary>Returns bytes that were written before, to change them.</summary>
-    public Span<byte> Patch(int start, int count) => _buffer.AsSpan(start, count);
 
     public void Dispose()
     {

@@ -108,8 +108,8 @@ public class HdrEncodingTests
     {
         var bytes = HdrEncoding.Encode(MeasuredValues.Recorded([1, 1L << 20, 1L << 30]));
 
-        Assert.False(HdrEncoding.DecodeCounts(bytes, new(2 * 2048), out _).TryGet(out _, out _));
-        Assert.True(HdrEncoding.DecodeCounts(bytes, new(3 * 2048), out var total).TryGet(out _, out _));
+        Assert.False(HdrEncoding.DecodeCounts(bytes, new(bytes.Length - 41), out _).TryGet(out _, out _));
+        Assert.True(HdrEncoding.DecodeCounts(bytes, new(bytes.Length - 40), out var total).TryGet(out _, out _));
         Assert.Equal(3, total);
     }
 

@@ -260,13 +260,9 @@ public class HistogramTests
         var (recorded, part) = (MeasuredValues.Recorded(values), MeasuredValues.Recorded(values.Take(values.Length / 2)));
 
         Assert.All(MeasuredValues.Percentiles, percentile => Assert.Equal(recorded.ValueAt(percentile), Decoded(recorded).ValueAt(percentile)));
-        Assert.Equal(recorded.LastIndex(), Decoded(recorded).LastIndex());
+        Assert.Equal(recorded.Counts.Last, Decoded(recorded).Counts.Last);
         Assert.Equal(HdrEncoding.Encode(recorded), HdrEncoding.Encode(Decoded(recorded)));
-        for (var index = recorded.NextIndex(0); index >= 0; index = recorded.NextIndex(index + 1))
-        {
-            Assert.Equal(index, Decoded(recorded).NextIndex(index));
-        }
-
+        Assert.Equal(recorded.Counts.ToList(), Decoded(recorded).Counts.ToList());
         MeasuredValues.AssertSame(recorded, Decoded(recorded));
         MeasuredValues.AssertSame(recorded.Since(part), Decoded(recorded).Since(part));
         MeasuredValues.AssertSame(recorded.Since(part), recorded.Since(Decoded(part)));
@@ -287,13 +283,9 @@ public class HistogramTests
     public void Decode_LargeCounts_KeepsThem()
     {
         long[] counts = [1, 8_191, 8_192, 1L << 31, 1L << 33, (1L << 49) + 5, 7];
-        var (earlier, later, sum) = (new Histogram(4), new Histogram(4), new Histogram(4));
-        for (var i = 0; i < counts.Length; i++)
-        {
-            earlier.PageOrNew(i * 300)[i] = (counts[i] + 1) / 2;
-            later.PageOrNew(i * 300)[i] = counts[i];
-        }
-
+        var earlier = new Histogram(4, EncodedCounts.Of(counts.Select((count, i) => (i * 76_801, (count + 1) / 2))));
+        var later = new Histogram(4, EncodedCounts.Of(counts.Select((count, i) => (i * 76_801, count))));
+        var sum = new Histogram(4);
         earlier.Recount();
         later.Recount();
 

@@ -165,19 +165,14 @@ public class SnapshotCodecTests
     }
 
     [Fact]
+    [Trait("Duration", "Slow")]
     public void Decode_TooMuchMemory_ReturnsProblem()
     {
-        // With one value per page, three bytes need 2 KiB.
-        var histogram = new Histogram(4);
-        for (var index = 0; index < histogram.Layout.IndexOf(HistogramLayout.Highest); index += Histogram.PageSize)
+        // A step without values has a few bytes, but its objects need hundreds.
+        var (set, step) = (new ScenarioMeasurement(4), new StepMeasurement(4) { Http = new(4), Inner = new(4) });
+        for (var i = 0; i < 220_000; i++)
         {
-            histogram.Record(histogram.Layout.LowestAt(index));
-        }
-
-        var set = new ScenarioMeasurement(4);
-        for (var i = 0; i < 100; i++)
-        {
-            set.Steps.Add("step " + i, new(4) { Service = histogram });
+            set.Steps.Add($"{i}", step);
         }
 
         var bytes = SnapshotCodec.Encode(new()
@@ -186,7 +181,7 @@ public class SnapshotCodecTests
             Health = Health(4),
             Scenarios = [new() { Name = "a", Measured = set, WarmUp = new(4) }],
         });
-        Assert.InRange(bytes.Length, 1, 1 << 20);
+        Assert.InRange(bytes.Length, 1, 4 << 20);
         var before = GC.GetAllocatedBytesForCurrentThread();
         Assert.False(SnapshotCodec.Decode(bytes).TryGet(out _, out _));
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2 * DecodeBudget.Usual);
