@@ -93,7 +93,7 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
             Add(report);
 
             // The queue was too full for these.
-            foreach (var interval in report.Intervals.Where(interval => interval.Merged == 0))
+            foreach (var interval in report.Intervals)
             {
                 Add(interval);
             }
@@ -161,7 +161,8 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
 
     private void Add(RunInterval interval)
     {
-        if (_intervals.Add(interval.Number))
+        // The parts of a merged interval are stored already.
+        if (interval.Merged == 0 && _intervals.Add(interval.Number))
         {
             foreach (var document in _documents!.Create(interval))
             {

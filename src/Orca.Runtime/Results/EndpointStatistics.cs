@@ -37,13 +37,14 @@ public sealed record EndpointStatistics
     internal TimeStatistics? Times => Http.Total ?? Http.FirstByte;
 
     /// <summary>Lists a scenario's endpoints by name. Drones can have kept different ones, so those with the fewest requests may join the rest.</summary>
-    internal static ImmutableArray<EndpointStatistics> Create(ScenarioMeasurement set, double seconds) =>
+    internal static ImmutableArray<EndpointStatistics> Create(ScenarioMeasurement set, double seconds, List<string>? names = null) =>
     [
         .. set.Endpoints.Where(endpoint => endpoint.Value.Http.Requests > 0)
             .OrderBy(endpoint => endpoint.Key == NameTable.OtherName).ThenByDescending(endpoint => endpoint.Value.Http.Requests).ThenBy(endpoint => endpoint.Key, StringComparer.Ordinal)
             .Index()
             .GroupBy(
                 one => one.Index < EndpointTable.Cap ? one.Item.Key : NameTable.OtherName, one => one.Item.Value, StringComparer.Ordinal)
+            .Where(parts => names?.Contains(parts.Key) != false)
             .OrderBy(parts => parts.Key, StringComparer.Ordinal).Select(parts => Create(parts.Key, parts, set.Precision, seconds)),
     ];
 

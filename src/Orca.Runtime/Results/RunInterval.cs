@@ -19,7 +19,7 @@ public sealed record RunInterval
     /// <summary>Gets whether this interval replaces several regular ones, because a drone's measurements were missing between them, or the run had no leader at that time.</summary>
     public bool Wide { get; init; }
 
-    /// <summary>Gets how many intervals, from <see cref="Number"/> on, this one replaces in the report of a run of more than an hour; otherwise 0.</summary>
+    /// <summary>Gets how many intervals, from <see cref="Number"/> on, this one replaces in the report of a long run; otherwise 0.</summary>
     /// <remarks>The delays in <see cref="Drones"/> are then the highest among those intervals.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Merged { get; init; }
@@ -52,6 +52,8 @@ public sealed record RunInterval
 
     /// <summary>Gets all measurements of the interval. Not available in reports.</summary>
     internal IntervalDetail? Detail { get; init; }
+
+    internal int NextNumber => Number + Math.Max(1, Merged);
 
     /// <summary>Gets the length of the interval in seconds. Never zero, so you can divide by it.</summary>
     [JsonIgnore]

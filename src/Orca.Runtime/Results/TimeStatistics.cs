@@ -52,25 +52,27 @@ public sealed record TimeStatistics
     [JsonIgnore]
     public ImmutableArray<BucketStatistics> Buckets { get; init; } = [];
 
-    internal static TimeStatistics? Create(Histogram times, bool withBuckets = false) => times.Count == 0 ? null : new()
+    internal static TimeStatistics? Create(Histogram times, bool withBuckets = false) => times.Count == 0 ? null : CreateForInterval(times)! with
     {
         Buckets = withBuckets ? BucketStatistics.Create(times, 1e6) : [],
+        P75 = Milliseconds(times.ValueAt(75)),
+        P999 = Milliseconds(times.ValueAt(99.9)),
+        P9999 = Milliseconds(times.ValueAt(99.99)),
+    };
+
+    /// <summary>Creates the statistics of an interval, without the less common percentiles, to keep reports short.</summary>
+    internal static TimeStatistics? CreateForInterval(Histogram times) => times.Count == 0 ? null : new()
+    {
         Count = times.Count,
         Min = Milliseconds(times.Min),
         Mean = times.Mean / 1e6,
         P50 = Milliseconds(times.ValueAt(50)),
-        P75 = Milliseconds(times.ValueAt(75)),
         P90 = Milliseconds(times.ValueAt(90)),
         P95 = Milliseconds(times.ValueAt(95)),
         P99 = Milliseconds(times.ValueAt(99)),
-        P999 = Milliseconds(times.ValueAt(99.9)),
-        P9999 = Milliseconds(times.ValueAt(99.99)),
         Max = Milliseconds(times.Max),
         Clamped = times.Clamped,
     };
-
-    /// <summary>Creates the statistics of an interval, without the less common percentiles, to keep reports short.</summary>
-    internal static TimeStatistics? CreateForInterval(Histogram times) => Create(times) is { } all ? all with { P75 = 0, P999 = 0, P9999 = 0 } : null;
 
     internal static double Milliseconds(long nanoseconds) => nanoseconds / 1e6;
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Orca.Measurement.Wire;
@@ -16,7 +15,6 @@ namespace Orca.Runs;
 /// <summary>The results of a run on its leader. Sends events, intervals, and the report to the sinks, and keeps events and intervals in the store for a leader that takes over.</summary>
 internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
 {
-    private const int PageSize = 200;
     private const string WorkEntry = "work";
 
     // Redis and its client each keep a whole answer in memory, and a snapshot can have 100 KB.
@@ -26,11 +24,10 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     private readonly QueueRelay _queues = new(options.Store, options.Names.Log(options.RunId));
     private readonly RunSinks _sinks = new(options.Sinks, options.Clock, options.Logger);
     private readonly HashSet<string> _noted = new(StringComparer.Ordinal);
-    private readonly ConcurrentQueue<(Register Entry, Action? Then)> _unsaved = new();
-    private readonly AsyncSignal _more = new(options.Clock);
+    private readonly RunLog _saved = new(options);
+    private Checkpoint? _checkpoint;
     private List<ReadOnlyMemory<byte>> _earlierIntervals = [];
     private List<RunEvent> _eventsBeforeStart = [];
-    private OwnedLoop? _saving;
     private RunLedger? _ledger;
     private SeriesRelay? _relay;
     private long _version;
@@ -63,15 +60,14 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             await ReadEarlierAsync(ct);
         }
 
-        // If all drones are in this process, no other leader can take over.
-        _saving ??= options.LocalDrones is null ? new OwnedLoop(SaveAsync) : null;
+        _saved.Open(version);
     }
 
     /// <summary>Reads the intervals and events that leaders have saved. Returns the number of events.</summary>
     public async Task<int> ReadEarlierAsync(CancellationToken ct)
     {
-        _earlierIntervals = await ReadEarlierAsync("interval", ct);
-        var events = await ReadEarlierAsync("event", ct);
+        (_checkpoint, _earlierIntervals) = await _saved.ReadIntervalsAsync(ct);
+        var events = await _saved.ReadEventsAsync(ct);
         _events = events.Count;
         var known = _eventsBeforeStart.Select(happened => happened.Text).ToHashSet(StringComparer.Ordinal);
         foreach (var json in events)
@@ -98,15 +94,15 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         if (start is not null)
         {
             _relay = new(options, _ledger, started.Interval, _version);
-            _sinks.Begin(started with { EarlierIntervals = _earlierIntervals.Count });
+            _sinks.Begin(started with { EarlierIntervals = (_checkpoint?.Count ?? 0) + _earlierIntervals.Count });
         }
 
-        if (_ledger.Restore(_earlierIntervals, _eventsBeforeStart, _sinks.Restored) is { } problem)
+        if (_ledger.Restore(_earlierIntervals, _eventsBeforeStart, _sinks.Restored, _checkpoint) is { } problem)
         {
             LeaderLog.NotRestored(options.Logger, options.RunId, problem);
         }
 
-        (_earlierIntervals, _eventsBeforeStart) = ([], []);
+        (_checkpoint, _earlierIntervals, _eventsBeforeStart) = (null, [], []);
     }
 
     /// <summary>Adds everything that has happened in a run.</summary>
@@ -138,7 +134,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         happened = happened with { Time = options.Clock.GetUtcNow(), RunTime = RunTime };
         if (happened.Code == ReplacementEvents.HandedOver)
         {
-            Save("event", _events++, () => StoredResults.Encode(happened));
+            _saved.Add(_events++, happened);
             return;
         }
 
@@ -179,7 +175,12 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             .Where(entry => entry.State == RosterState.Active || all[entry.Member] is { Leaves: true, IsLost: false });
         foreach (var interval in view.Document.IsOver ? [] : _ledger!.CloseIntervals([.. live.Select(entry => new MemberKey(entry.Drone, entry.Life))], RunTime!.Value))
         {
-            Save("interval", interval.Number, () => StoredResults.Encode(interval), () => _sinks.Interval(interval));
+            _saved.Add(interval, () => _sinks.Interval(interval));
+        }
+
+        if (_saved.NeedsCheckpoint)
+        {
+            _saved.Add(_ledger!.CreateCheckpoint());
         }
 
         foreach (var happened in _ledger!.TakeEvents())
@@ -225,11 +226,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     /// <summary>Sends the report to all sinks and waits for them. Returns their problems.</summary>
     public Task<IReadOnlyList<Problem>> EndAsync(RunReport report, CancellationToken ct)
     {
-        while (_unsaved.TryDequeue(out var left))
-        {
-            left.Then?.Invoke();
-        }
-
+        _saved.SkipUnsaved();
         return _sinks.EndAsync(report, RunTimings.SinkWait, ct);
     }
 
@@ -238,11 +235,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_saving is not null)
-        {
-            await _saving.DisposeAsync();
-        }
-
+        await _saved.DisposeAsync();
         await _sinks.DisposeAsync();
     }
 
@@ -296,67 +289,6 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     {
         LeaderLog.Happened(options.Logger, ConsoleProgress.IsGrave(happened) ? LogLevel.Warning : LogLevel.Information, options.RunId, happened.Text);
         _sinks.Event(happened);
-        Save("event", _events++, () => StoredResults.Encode(happened));
-    }
-
-    // If Redis loses its data, these entries stay lost. A leader that takes over later then shows the time before as one long interval.
-    private void Save(string kind, int number, Func<ReadOnlyMemory<byte>> encode, Action? then = null)
-    {
-        if (_saving is not null)
-        {
-            _unsaved.Enqueue((new($"{kind}/{number}", RunVersion.Count(_version, 1), encode()), then));
-            _more.Set();
-        }
-        else
-        {
-            then?.Invoke();
-        }
-    }
-
-    private async Task SaveAsync(CancellationToken ct)
-    {
-        while (true)
-        {
-            while (_unsaved.TryPeek(out var next))
-            {
-                if (!(await options.Store.PutAsync(_log, [next.Entry], [], null, ct)).TryGet(out _, out _))
-                {
-                    await Task.Delay(RunTimings.HeartbeatPeriod, options.Clock, ct);
-                }
-                else if (_unsaved.TryDequeue(out var saved))
-                {
-                    saved.Then?.Invoke();
-                }
-            }
-
-            await _more.WaitAsync(RunTimings.Poll, ct);
-        }
-    }
-
-    private async Task<List<ReadOnlyMemory<byte>>> ReadEarlierAsync(string kind, CancellationToken ct)
-    {
-        List<ReadOnlyMemory<byte>> entries = [];
-        var term = 0L;
-        while (true)
-        {
-            string[] names = [.. Enumerable.Range(entries.Count, PageSize).Select(number => $"{kind}/{number}")];
-            if (!(await options.Store.ReadAsync(_log, names, ct)).TryGet(out var page, out _))
-            {
-                await Task.Delay(RunTimings.HeartbeatPeriod, options.Clock, ct);
-                continue;
-            }
-
-            foreach (var name in names)
-            {
-                // After the entries of the last leader, there can be older ones of a leader that it replaced.
-                if (!page.TryGetValue(name, out var entry) || RunVersion.GetTerm(entry.Version) < term)
-                {
-                    return entries;
-                }
-
-                term = RunVersion.GetTerm(entry.Version);
-                entries.Add(entry.Value);
-            }
-        }
+        _saved.Add(_events++, happened);
     }
 }

@@ -159,7 +159,7 @@ public class RunSinksTests
         await using var sinks = new RunSinks([sink], _clock);
         for (var i = 0; i < SinkQueue.Limit * 2; i++)
         {
-            sinks.Restored(Interval(i));
+            sinks.Restored(Interval(i), () => new([], []));
         }
 
         // The report contains all intervals, but the sink gets only the last one from there.

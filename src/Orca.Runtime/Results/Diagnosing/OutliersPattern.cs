@@ -75,7 +75,7 @@ internal static class OutliersPattern
 
         return null;
 
-        long CountFrom(long time) => times.Buckets.Where(bucket => bucket.Highest >= time).Sum(bucket => bucket.Count);
+        long CountFrom(long time) => times.Counts.CountAfter(times.Layout.IndexOf(time) - 1);
 
         long MedianOfTop(long count) => times.ValueAt(100 - (50.0 * count / times.Count));
     }

@@ -62,6 +62,10 @@ internal sealed class RunOutcome(
 
     public RedisOutages Outages => field ??= new(this);
 
+    /// <summary>Gets whether measurements came too late again and again, for a tenth of the run, although Redis answered.</summary>
+    public bool ReportingFellBehind => series.Widened >= 5 && series.Missing * started.Interval >= series.ClosedTo / 10
+        && !events.Any(happened => happened.Code == "redis-away");
+
     public IReadOnlyList<RunEvent> Events => events;
 
     public bool EndedEarly =>

@@ -23,6 +23,7 @@ internal static class BacklogRules
         select new GrownBacklog(finished, asked, run.Plan.Scenarios.Length > 1, isOpaque)
         {
             Scenario = name,
+            WasOrcaBehind = run.ReportingFellBehind,
             Mention = Mention.Context,
             Advice = isOpaque && run.Plan.WarmUp == TimeSpan.Zero
                 ? new("warm-up-clients", "If a client library starts slowly, as EF Core does, give the plan a warmUp.")
@@ -52,10 +53,12 @@ internal static class BacklogRules
 internal sealed record GrownBacklog(double Finished, double Asked, bool NamesScenario, bool IsOpaque)
     : RunFinding("backlog", Severity.Warning)
 {
+    public bool WasOrcaBehind { get; init; }
+
     public override (string, double?)[] Values => [("finishedRate", Finished), ("askedRate", Asked)];
 
     public override string Describe() =>
-        $"{(IsOfDrones || IsOpaque ? "The run" : "The target")} finished {Rate(Finished)} of the {Rate(Asked)} asked"
+        $"{(IsOfDrones || IsOpaque || WasOrcaBehind ? "The run" : "The target")} finished {Rate(Finished)} of the {Rate(Asked)} asked"
         + $"{(NamesScenario ? $" by '{Scenario}'" : "")}."
         + (IsOpaque ? " Orca can't see whether its steps spent their time in the target or in the test's own code." : "");
 

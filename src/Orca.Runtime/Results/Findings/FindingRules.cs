@@ -22,6 +22,7 @@ internal static class FindingRules
         RunNotes.OnSharedTarget,
         RunNotes.OnChangedLoad,
         RunNotes.OnReplacements,
+        RunNotes.OnReporting,
         DelayNotes.OnOwnDelay,
         ColdDrones.Find,
         FailureRules.ExplainDefaultLimit,

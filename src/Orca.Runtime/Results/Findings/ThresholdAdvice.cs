@@ -112,7 +112,7 @@ internal static class ThresholdAdvice
         }
 
         var leads = planned.Step is { } named ? FindEndpoints(work, named, result.IsOfEndpoint) : null;
-        var endpoints = EndpointStatistics.Create(work, 0).Where(endpoint => leads?.Contains(endpoint.Name) != false).ToList();
+        var endpoints = EndpointStatistics.Create(work, 0, leads).ToList();
         return RequestText.Slowest(endpoints, name, ReadEndpoint) is { } lead
             ? new(LookAtEndpoint, lead) { Subject = endpoints.MaxBy(ReadEndpoint)!.Name, Statistic = quoted }
             : Charts;

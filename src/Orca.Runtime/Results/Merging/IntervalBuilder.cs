@@ -42,7 +42,7 @@ internal sealed class IntervalBuilder(RunStarted started)
             },
             Scenarios = scenarios.MoveToImmutable(),
             WarmUp = warmUp.ToImmutable(),
-            Detail = new(work.Measured, work.WarmUp) { Locations = work.Locations },
+            Detail = work.ToDetail(),
         };
     }
 

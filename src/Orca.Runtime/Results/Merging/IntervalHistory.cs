@@ -5,30 +5,43 @@ namespace Orca.Results.Merging;
 /// <summary>Keeps the closed intervals for the report: all of them for an hour, and then a limited number, with the older ones merged.</summary>
 /// <remarks>
 /// Percentiles can't be merged, and the histograms of all intervals would fill the memory. So each group of intervals is added up while
-/// it closes, and its figures wait until they replace the group.
+/// it closes, and its figures wait until they replace the group. A test with many steps keeps fewer intervals, also in its first hour.
 /// </remarks>
 internal sealed class IntervalHistory(RunStarted started, IntervalBuilder builder)
 {
     public const int MaxIntervals = 3_000;
 
+    /// <summary>How many steps all intervals may have together. Each takes about 250 bytes of memory, and 450 in <c>report.json</c>.</summary>
+    public const int MaxSteps = 100_000;
+
+    private const int MinIntervals = 100;
+
     // An hour of load, and the time that its last iterations can take.
     private readonly TimeSpan _keepsAllFor = TimeSpan.FromHours(1) + started.Plan.Grace;
-    private readonly int _groupSize = Math.Max(2, (int)Math.Ceiling(started.Plan.Duration / started.Interval / (MaxIntervals / 2)));
+    private readonly double _planned = started.Plan.Duration / started.Interval;
     private readonly List<RunInterval> _kept = [];
     private readonly List<RunInterval> _group = [];
-    private readonly Queue<RunInterval> _waiting = [];
+    private Queue<RunInterval> _waiting = [];
     private MeasuredWork? _groupWork;
+    private int _mostSteps = 1;
 
     /// <summary>Gets the intervals in order, without detail.</summary>
     public IReadOnlyList<RunInterval> Kept => _kept;
 
     public int NextNumber { get; private set; }
 
+    private int LimitBySteps => Math.Max(MinIntervals, MaxSteps / _mostSteps);
+
+    private int GroupSize => Math.Max(2, (int)Math.Ceiling(_planned / (Math.Min(MaxIntervals, LimitBySteps) / 2)));
+
+    private bool HasTooMany => _kept.Count > LimitBySteps || (_kept.Count > MaxIntervals && _kept[^1].To > _keepsAllFor);
+
     public void Add(RunInterval interval, MeasuredWork work)
     {
         NextNumber++;
         _kept.Add(interval with { Detail = null });
-        if (started.Plan.Duration <= TimeSpan.FromHours(1))
+        _mostSteps = Math.Max(_mostSteps, CountSteps(interval));
+        if (started.Plan.Duration <= TimeSpan.FromHours(1) && _planned <= LimitBySteps)
         {
             return;
         }
@@ -37,10 +50,9 @@ internal sealed class IntervalHistory(RunStarted started, IntervalBuilder builde
         {
             _group.Add(_kept[^1]);
             (_groupWork ??= new(started.Plan)).Add(work);
-            _groupWork.Locations = LocationWork.Sum([.. _groupWork.Locations, .. work.Locations]);
         }
 
-        if (_group.Count == _groupSize || interval.Correction || (interval.From < started.Plan.WarmUp && interval.To >= started.Plan.WarmUp))
+        if (_group.Count >= GroupSize || interval.Correction || (interval.From < started.Plan.WarmUp && interval.To >= started.Plan.WarmUp))
         {
             EndGroup();
         }
@@ -49,7 +61,7 @@ internal sealed class IntervalHistory(RunStarted started, IntervalBuilder builde
     /// <summary>Replaces the oldest groups, if there are too many intervals.</summary>
     public void Shorten()
     {
-        while (_kept.Count > MaxIntervals && _kept[^1].To > _keepsAllFor && _waiting.TryDequeue(out var merged))
+        while (HasTooMany && _waiting.TryDequeue(out var merged))
         {
             var first = _kept.FindIndex(interval => interval.Number == merged.Number);
             _kept[first] = merged;
@@ -57,24 +69,57 @@ internal sealed class IntervalHistory(RunStarted started, IntervalBuilder builde
         }
     }
 
+    /// <summary>Creates the checkpoint of all intervals, from the sum of their work.</summary>
+    public Checkpoint CreateCheckpoint(MeasuredWork all)
+    {
+        var group = _groupWork is null ? null : StoredResults.ToStored(Merge(_group, _groupWork));
+        return new(NextNumber, StoredResults.ToStored(Merge(_kept, all)), [.. _kept], [.. _waiting], group);
+    }
+
+    /// <summary>Begins with the intervals of a checkpoint. Returns false if they don't fit together.</summary>
+    public bool Restore(Checkpoint checkpoint)
+    {
+        var groupWork = checkpoint.Group?.Decode(started.Plan)?.Work;
+        if (!checkpoint.IsConsistent(started.Plan) || (checkpoint.Group is not null && groupWork is null))
+        {
+            return false;
+        }
+
+        (NextNumber, _groupWork, _mostSteps) = (checkpoint.Count, groupWork, Math.Max(1, checkpoint.Kept.Max(CountSteps)));
+        _kept.AddRange(checkpoint.Kept);
+        _group.AddRange(checkpoint.Kept.TakeLast(checkpoint.Group?.Interval.Merged ?? 0));
+        _waiting = new(checkpoint.Waiting);
+        return true;
+    }
+
+    private static int CountSteps(RunInterval interval) =>
+        Math.Max(interval.Scenarios.Sum(figures => figures.Steps.Length), interval.WarmUp.Sum(figures => figures.Steps.Length));
+
     private void EndGroup()
     {
-        if (_group is [var first, .., var last])
+        if (_group.Count > 1)
         {
-            var bounds = first with
-            {
-                To = last.To,
-                Merged = _group.Count,
-                Wide = _group.Exists(interval => interval.Wide),
-                Missing = [.. _group.SelectMany(interval => interval.Missing).Distinct().Order(StringComparer.Ordinal)],
-                Drones = [.. _group.SelectMany(interval => interval.Drones).GroupBy(drone => drone.Drone, StringComparer.Ordinal).Select(Merge)],
-                Series = RunSeries.Merge(_group.Select(interval => new SeriesSample(interval.From, interval.To, interval.Series))),
-            };
-            _waiting.Enqueue(builder.Build(bounds, _groupWork!, [.. last.Scenarios.Select(scenario => scenario.Users)]) with { Detail = null });
+            var merged = Merge(_group, _groupWork!) with { Detail = null };
+            _mostSteps = Math.Max(_mostSteps, CountSteps(merged));
+            _waiting.Enqueue(merged);
         }
 
         _group.Clear();
         _groupWork = null;
+    }
+
+    private RunInterval Merge(List<RunInterval> parts, MeasuredWork work)
+    {
+        var bounds = parts[0] with
+        {
+            To = parts[^1].To,
+            Merged = parts[^1].NextNumber - parts[0].Number,
+            Wide = parts.Exists(interval => interval.Wide),
+            Missing = [.. parts.SelectMany(interval => interval.Missing).Distinct().Order(StringComparer.Ordinal)],
+            Drones = [.. parts.SelectMany(interval => interval.Drones).GroupBy(drone => drone.Drone, StringComparer.Ordinal).Select(Merge)],
+            Series = RunSeries.Merge(parts.Select(interval => new SeriesSample(interval.From, interval.To, interval.Series))),
+        };
+        return builder.Build(bounds, work, [.. parts[^1].Scenarios.Select(scenario => scenario.Users)]);
     }
 
     private static DroneFigures Merge(IEnumerable<DroneFigures> parts) => parts.Last() with

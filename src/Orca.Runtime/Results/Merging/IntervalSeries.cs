@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orca.Measurement;
 using Orca.Results.Queues;
 using Orca.Results.Series;
 
@@ -9,12 +8,14 @@ namespace Orca.Results.Merging;
 /// <remarks>
 /// An interval closes when every live member has a snapshot for its exact end. If a member skipped that snapshot, the interval extends to the
 /// next boundary that all members have, and is marked as wide. After two more interval lengths, it closes without the members that are late.
+/// If all are late, it waits for the first of them, so that load that ran never looks like none.
 /// A leader that takes over a run only knows the newest snapshots and the intervals closed before. It begins with one wide interval,
 /// which contains the work in these snapshots minus the work in these intervals.
 /// </remarks>
 internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<LedgerMember> members)
 {
     private const int IntervalsWaited = 2;
+    private const int MostPending = 4;
 
     private readonly IntervalBuilder _builder = new(started);
     private readonly List<SnapshotDelta> _deltas = [];
@@ -44,6 +45,9 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     /// <summary>The number of intervals that were merged into a wider one, or closed without a drone.</summary>
     public int Missing { get; private set; }
 
+    /// <summary>How often this leader had to close a wide interval.</summary>
+    public int Widened { get; private set; }
+
     /// <summary>The work of all closed intervals, without the correction.</summary>
     public MeasuredWork ClosedWork { get; } = new(started.Plan);
 
@@ -59,40 +63,45 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     private TimeSpan WorkFrom => _resuming ? TimeSpan.Zero : ClosedTo;
 
     /// <summary>Adds the next interval that an earlier leader closed, and returns it with its figures. Returns null if it isn't the next one, or doesn't match the plan.</summary>
-    public RunInterval? Restore(RunInterval interval, Snapshot measured, ImmutableArray<LocationWork>? ofLocations = null)
+    public RunInterval? Restore(StoredInterval stored)
     {
-        var locations = ofLocations ?? [];
-        if (interval.Number != History.NextNumber
-            || (!interval.Correction && (interval.From != ClosedTo || interval.To <= interval.From))
-            || !measured.Scenarios.Select(scenario => scenario.Name).SequenceEqual(started.Plan.Scenarios.Select(scenario => scenario.Name), StringComparer.Ordinal)
-            || measured.Scenarios.Any(scenario => scenario.Measured.Precision != started.Plan.Precision || scenario.WarmUp.Precision != started.Plan.Precision)
-            || locations.Any(one => one?.Response.Precision != started.Plan.Precision)
-            || locations.Any(one => (one.Active ?? one.Response).Precision != started.Plan.Precision))
+        var interval = stored.Interval;
+        var isNext = interval.Number == History.NextNumber
+            && (interval.Correction || (interval.From == ClosedTo && interval.To > interval.From));
+        return !isNext ? null : Restore(stored, (restored, work) =>
         {
-            return null;
-        }
-
-        var work = new MeasuredWork(started.Plan, [.. measured.Scenarios.Select(scenario => scenario.Measured)], [.. measured.Scenarios.Select(scenario => scenario.WarmUp)]);
-        work.Locations = locations;
-        RunInterval restored;
-        try
-        {
-            restored = _builder.Build(interval, work, [.. measured.Scenarios.Select(scenario => scenario.Users)]);
             History.Add(restored, work);
-        }
-        catch (OverflowException)
+            if (!restored.Correction)
+            {
+                CountClosed(restored, work);
+            }
+
+            return true;
+        });
+    }
+
+    /// <summary>Begins with the intervals of a checkpoint, and returns their sum. Returns null if it doesn't match the plan.</summary>
+    public RunInterval? Restore(Checkpoint checkpoint) => Restore(checkpoint.Sum, (_, work) =>
+    {
+        if (!History.Restore(checkpoint))
         {
-            // No real run has such high figures, so the data is forged.
-            return null;
+            return false;
         }
 
-        (_restored ??= new(started.Plan)).Add(work);
-        if (!interval.Correction)
+        foreach (var interval in checkpoint.Kept)
         {
-            CountClosed(interval, work);
+            NoteClosed(interval);
         }
 
-        return restored;
+        Missing = checkpoint.Missing;
+        ClosedWork.Add(work);
+        return true;
+    });
+
+    public Checkpoint CreateCheckpoint()
+    {
+        var checkpoint = History.CreateCheckpoint(ClosedWork);
+        return checkpoint with { Missing = Missing, Sum = checkpoint.Sum with { DelaysAtWarmUp = DelaysAtWarmUp() } };
     }
 
     /// <summary>Ends the restore. The next interval will contain all work that isn't in restored intervals.</summary>
@@ -137,6 +146,31 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
         return WithTraces(interval);
     }
 
+    private RunInterval? Restore(StoredInterval stored, Func<RunInterval, MeasuredWork, bool> accept)
+    {
+        if (stored.Decode(started.Plan) is not var (work, users))
+        {
+            return null;
+        }
+
+        try
+        {
+            var restored = _builder.Build(stored.Interval, work, users);
+            if (!accept(restored, work))
+            {
+                return null;
+            }
+
+            (_restored ??= new(started.Plan)).Add(work);
+            return restored;
+        }
+        catch (OverflowException)
+        {
+            // No real run has such high figures, so the data is forged.
+            return null;
+        }
+    }
+
     private TimeSpan? FindNextEnd(TimeSpan runTime)
     {
         if (FindClosable(TimeSpan.Zero) is { } closable)
@@ -144,10 +178,17 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
             return closable;
         }
 
+        // Only a member with a snapshot at the start of the interval can have work in it. That of the others goes into the correction.
         var due = ClosedTo + Length;
+        var inStep = members.Where(member => member.CanFill(ClosedTo, due)).ToList();
+        var first = FindReportedByAny(inStep, due);
+        if (first is null && inStep.Count > 0 && members.All(member => member.Pending < MostPending))
+        {
+            return null;
+        }
 
         // Don't wait for slow members any longer. If the others skipped boundaries too, use the first that any of them has.
-        var next = FindClosable(due) ?? FindReportedByAny(due) ?? due;
+        var next = FindClosable(due) ?? first ?? FindReportedByAny(members, due) ?? due;
         return runTime < next + (IntervalsWaited * Length) ? null : next;
     }
 
@@ -200,10 +241,10 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     }
 
     /// <summary>Finds the first boundary from <paramref name="due"/> on by which any member has reported. Null if there is none.</summary>
-    private TimeSpan? FindReportedByAny(TimeSpan due)
+    private TimeSpan? FindReportedByAny(IEnumerable<LedgerMember> some, TimeSpan due)
     {
         TimeSpan? first = null;
-        foreach (var member in members)
+        foreach (var member in some)
         {
             if (member.FindPending(due) is { } at && (first is null || at < first))
             {
@@ -266,6 +307,7 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
             },
             work,
             _builder.CountUsers(work, members));
+        Widened += interval.Wide && !_resuming ? 1 : 0;
         _resuming = false;
         CountClosed(interval, work);
         History.Add(interval, work);
@@ -296,12 +338,17 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     {
         var length = interval.To - interval.From;
         Missing += (interval.Wide ? (int)Math.Ceiling(length / Length) - 1 : 0) + (interval.Missing.IsEmpty ? 0 : 1);
-        ClosedTo = interval.To;
         ClosedWork.Add(work);
+        NoteClosed(interval);
+    }
+
+    private void NoteClosed(RunInterval interval)
+    {
+        ClosedTo = interval.To;
         _queueSeries.Note(interval);
         for (var i = 0; i < _lastFinished.Length; i++)
         {
-            _lastFinished[i] = work.Measured[i].Finished > 0 ? interval.To : _lastFinished[i];
+            _lastFinished[i] = interval.Scenarios[i].Response is not null ? interval.To : _lastFinished[i];
         }
     }
 

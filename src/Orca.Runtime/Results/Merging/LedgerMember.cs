@@ -50,6 +50,9 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
     /// <summary>The run time of the newest snapshot.</summary>
     public TimeSpan MeasuredTo => Newest?.Header.RunTime ?? TimeSpan.Zero;
 
+    /// <summary>The number of snapshots that wait for their interval.</summary>
+    public int Pending => _pending.Count;
+
     /// <summary>The last snapshot whose work is in a closed interval.</summary>
     public Snapshot? LastClosed { get; private set; }
 
@@ -91,6 +94,10 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
 
         return true;
     }
+
+    /// <summary>Whether the member has a snapshot for the start of an interval, and has reached its end or still can.</summary>
+    public bool CanFill(TimeSpan from, TimeSpan to) =>
+        (ClosedTo == from || FindPending(from) == from) && (MeasuredTo >= to || (IsLive && Newest is not { Header.Final: true }));
 
     /// <summary>Whether an interval can end at <paramref name="boundary"/>: the member has a snapshot for this exact run time, or won't send more.</summary>
     public bool CanCloseAt(TimeSpan boundary)

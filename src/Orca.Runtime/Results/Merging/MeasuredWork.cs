@@ -24,10 +24,12 @@ internal sealed class MeasuredWork
 
     public ImmutableArray<ScenarioMeasurement> WarmUp { get; }
 
-    /// <summary>Gets or sets each location's part of an interval's work. Adding work doesn't change it.</summary>
+    /// <summary>Gets or sets each location's part of an interval's work. Adding snapshots doesn't change it.</summary>
     public ImmutableArray<LocationWork> Locations { get; set; } = [];
 
     public bool IsEmpty { get; private set; } = true;
+
+    public IntervalDetail ToDetail() => new(Measured, WarmUp) { Locations = Locations };
 
     /// <summary>Adds all work of a snapshot.</summary>
     public void Add(Snapshot snapshot) => Add(null, snapshot);
@@ -56,6 +58,7 @@ internal sealed class MeasuredWork
     public void Add(MeasuredWork other)
     {
         IsEmpty &= other.IsEmpty;
+        Locations = LocationWork.Sum([.. Locations, .. other.Locations]);
         for (var i = 0; i < Measured.Length; i++)
         {
             Measured[i].Add(other.Measured[i]);

@@ -16,11 +16,7 @@ internal sealed class RestoredWork(RunPlan plan)
     /// <summary>The restored work that hasn't been found in any snapshot yet.</summary>
     public MeasuredWork Unmatched => _unmatched;
 
-    public void Add(MeasuredWork work)
-    {
-        _unmatched.Add(work);
-        _unmatched.Locations = LocationWork.Sum([.. _unmatched.Locations, .. work.Locations]);
-    }
+    public void Add(MeasuredWork work) => _unmatched.Add(work);
 
     /// <summary>Subtracts the restored work. What belongs to drones that haven't reported yet is kept, and subtracted later.</summary>
     public MeasuredWork SubtractFrom(MeasuredWork work)

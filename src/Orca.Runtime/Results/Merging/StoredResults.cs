@@ -3,9 +3,11 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
 using Orca.Measurement.Wire;
+using Orca.Plans;
 using Orca.Results.Reporting;
 using Orca.Results.Series;
 
@@ -34,36 +36,48 @@ internal static class StoredResults
         ReportReader.ReadPart<TargetWork>(Encoding.UTF8.GetString(bytes.Span));
 
     /// <summary>Encodes an interval returned by <see cref="RunLedger.CloseIntervals"/>, as JSON compressed by zlib. The checksum of zlib detects damaged data.</summary>
-    public static byte[] Encode(RunInterval interval)
+    public static byte[] Encode(RunInterval interval) => Encode(ToStored(interval));
+
+    public static StoredInterval ToStored(RunInterval interval)
     {
         var (detail, series) = (interval.Detail!, interval.Series.RemoveAll(WorkSeries.Has));
-        return Encode(new StoredInterval
+        return new()
         {
-            Interval = interval with { Total = IntervalFigures.None, Scenarios = [], WarmUp = [], Series = series },
+            Interval = interval with { Total = IntervalFigures.None, Scenarios = [], WarmUp = [], Series = series, Detail = null },
             FirstFailed = [.. interval.Thresholds.Index().Where(threshold => threshold.Item.FirstFailedAt == interval.To).Select(threshold => new FailedThreshold(threshold.Index, threshold.Item, threshold.Item.Predicate))],
             DelaysAtWarmUp = detail.DelaysAtWarmUp,
             Locations = detail.Locations.IsEmpty ? null : detail.Locations,
             Work = SnapshotCodec.Encode(CreateSnapshot(interval, detail), lean: true),
-        });
+        };
     }
 
-    public static byte[] Encode(StoredInterval stored)
+    public static byte[] Encode(StoredInterval stored) => Compress(stored, StoredJsonContext.Default.StoredInterval);
+
+    public static byte[] Encode(Checkpoint checkpoint) => Compress(checkpoint, StoredJsonContext.Default.Checkpoint);
+
+    /// <summary>Decodes an interval, or returns a problem if the data isn't valid.</summary>
+    public static Outcome<StoredInterval> DecodeInterval(ReadOnlyMemory<byte> bytes) =>
+        Decode("an interval", bytes, () => Decompress(bytes, StoredJsonContext.Default.StoredInterval));
+
+    public static Outcome<Checkpoint> DecodeCheckpoint(ReadOnlyMemory<byte> bytes) =>
+        Decode("a checkpoint", bytes, () => Decompress(bytes, StoredJsonContext.Default.Checkpoint));
+
+    private static byte[] Compress<T>(T stored, JsonTypeInfo<T> type)
     {
         using var bytes = new MemoryStream();
         using (var zlib = new ZLibStream(bytes, CompressionLevel.Optimal, leaveOpen: true))
         {
-            JsonSerializer.Serialize(zlib, stored, StoredJsonContext.Default.StoredInterval);
+            JsonSerializer.Serialize(zlib, stored, type);
         }
 
         return bytes.ToArray();
     }
 
-    /// <summary>Decodes an interval, or returns a problem if the data isn't valid.</summary>
-    public static Outcome<StoredInterval> DecodeInterval(ReadOnlyMemory<byte> bytes) => Decode("an interval", bytes, () =>
+    private static T? Decompress<T>(ReadOnlyMemory<byte> bytes, JsonTypeInfo<T> type)
     {
         using var zlib = new ZLibStream(new MemoryStream(bytes.ToArray()), CompressionMode.Decompress);
-        return JsonSerializer.Deserialize(zlib, StoredJsonContext.Default.StoredInterval);
-    });
+        return JsonSerializer.Deserialize(zlib, type);
+    }
 
     private static Outcome<T> Decode<T>(string what, ReadOnlyMemory<byte> bytes, Func<T?> decode)
         where T : class
@@ -104,6 +118,27 @@ internal sealed record StoredInterval
 
     /// <summary>The measurements, encoded like a drone's snapshot.</summary>
     public required byte[] Work { get; init; }
+
+    /// <summary>Decodes the measurements, and the users of each scenario. Returns null if they are invalid, or of another plan.</summary>
+    public (MeasuredWork Work, ImmutableArray<int> Users)? Decode(RunPlan plan)
+    {
+        if (!SnapshotCodec.Decode(Work).TryGet(out var snapshot, out _))
+        {
+            return null;
+        }
+
+        var (scenarios, locations) = (snapshot.Scenarios, Locations ?? []);
+        if (!scenarios.Select(one => one.Name).SequenceEqual(plan.Scenarios.Select(one => one.Name), StringComparer.Ordinal)
+            || scenarios.Any(one => one.Measured.Precision != plan.Precision || one.WarmUp.Precision != plan.Precision)
+            || locations.Any(one => one?.Response.Precision != plan.Precision || (one.Active ?? one.Response).Precision != plan.Precision))
+        {
+            return null;
+        }
+
+        var work = new MeasuredWork(plan, [.. scenarios.Select(one => one.Measured)], [.. scenarios.Select(one => one.WarmUp)]);
+        work.Locations = locations;
+        return (work, [.. scenarios.Select(one => one.Users)]);
+    }
 }
 
 /// <summary>A failed threshold, and its index in the plan.</summary>
@@ -137,6 +172,7 @@ internal sealed class HistogramConverter : JsonConverter<Histogram>
         typeof(CamelCaseConverter<SeriesKind>),
     ])]
 [JsonSerializable(typeof(StoredInterval))]
+[JsonSerializable(typeof(Checkpoint))]
 [JsonSerializable(typeof(RunEvent))]
 [JsonSerializable(typeof(SeriesSample))]
 internal sealed partial class StoredJsonContext : JsonSerializerContext;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Orca.Measurement;
 using Orca.Measurement.Queues;
-using Orca.Measurement.Wire;
 using Orca.Plans;
 using Orca.Results.Facts;
 using Orca.Results.Findings;
@@ -24,6 +23,10 @@ internal sealed class RunLedger
 {
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(5);
 
+    // A report's cost grows with its steps and endpoints. The dashboard takes a run without one for 30 s as unfinished.
+    private const int ManyNames = 100;
+    private static readonly TimeSpan PeriodOfManyNames = TimeSpan.FromSeconds(15);
+
     private readonly RunStarted _started;
     private readonly Dictionary<MemberKey, LedgerMember> _members = [];
     private readonly List<RunEvent> _events = [];
@@ -33,7 +36,7 @@ internal sealed class RunLedger
     private readonly ImmutableArray<PlannedLoad> _planned;
     private readonly IntervalSeries _series;
     private ImmutableArray<LoadChange> _changes = [];
-    private TimeSpan _reportedTo;
+    private TimeSpan _reportDue = ReportPeriod;
     private bool _owesReceipt;
 
     public RunLedger(RunStarted started)
@@ -60,9 +63,14 @@ internal sealed class RunLedger
     /// </remarks>
     /// <param name="series">The stored intervals, in order.</param>
     /// <param name="events">The stored events, in order.</param>
-    /// <param name="restored">Called for each restored interval, with its detail.</param>
+    /// <param name="restored">Called for each restored interval, with a function that decodes its detail again.</param>
+    /// <param name="checkpoint">What replaces the intervals before the stored ones, or null.</param>
     /// <returns>Why the restore ended before the last interval, or null.</returns>
-    public Problem? Restore(IEnumerable<ReadOnlyMemory<byte>> series, IEnumerable<RunEvent> events, Action<RunInterval>? restored = null)
+    public Problem? Restore(
+        IEnumerable<ReadOnlyMemory<byte>> series,
+        IEnumerable<RunEvent> events,
+        Action<RunInterval, Func<IntervalDetail>>? restored = null,
+        Checkpoint? checkpoint = null)
     {
         _series.Resume();
         _events.InsertRange(0, events);
@@ -74,37 +82,33 @@ internal sealed class RunLedger
             }
         }
 
-        foreach (var bytes in series)
+        if (checkpoint is not null && Take(checkpoint.Sum, _series.Restore(checkpoint)) is { } mismatch)
         {
-            if (!StoredResults.DecodeInterval(bytes).TryGet(out var stored, out var problems) || !SnapshotCodec.Decode(stored.Work).TryGet(out var measured, out problems))
-            {
-                return problems[0];
-            }
+            return mismatch;
+        }
 
-            if (_series.Restore(stored.Interval, measured, stored.Locations) is not { } interval)
+        return series
+            .Select(bytes => StoredResults.DecodeInterval(bytes).TryGet(out var stored, out var problems)
+                ? Take(stored, _series.Restore(stored))
+                : problems[0])
+            .FirstOrDefault(problem => problem is not null);
+
+        Problem? Take(StoredInterval stored, RunInterval? interval)
+        {
+            if (interval is null)
             {
                 return new($"Interval {stored.Interval.Number} of an earlier leader doesn't match the plan or the intervals before it.");
             }
 
             _series.History.Shorten();
-            restored?.Invoke(interval);
-            foreach (var (member, delay) in stored.DelaysAtWarmUp)
-            {
-                GetMember(member).DelayAtWarmUp = delay;
-            }
-
-            foreach (var (index, result, predicate) in stored.FirstFailed)
-            {
-                if (index < _started.Plan.Thresholds.Length && _started.Plan.Thresholds[index] is var threshold && threshold.Text == result.Text)
-                {
-                    var whole = result with { Step = threshold.Step, Predicate = predicate ?? LegacyLeader.PredicateOf(result) };
-                    AddFailure(threshold, whole, stored.Interval.To);
-                }
-            }
+            restored?.Invoke(interval with { Detail = null }, () => stored.Decode(_started.Plan)!.Value.Work.ToDetail());
+            RestoreFacts(stored);
+            return null;
         }
-
-        return null;
     }
+
+    /// <summary>Creates what can replace all closed intervals for <see cref="Restore"/>. Any thread may read it.</summary>
+    public Checkpoint CreateCheckpoint() => _series.CreateCheckpoint();
 
     /// <summary>Adds a snapshot. Returns false if the same or a newer one of that life exists.</summary>
     public bool Add(Snapshot snapshot)
@@ -278,12 +282,13 @@ internal sealed class RunLedger
     private RunReport? ReportIfDue()
     {
         var (at, whole) = (_series.ClosedTo, _started.Plan.Duration);
-        if (whole <= 2 * ReportPeriod || at < _reportedTo + ReportPeriod)
+        if (whole <= 2 * ReportPeriod || at < _reportDue)
         {
             return null;
         }
 
-        _reportedTo = at;
+        var names = _series.ClosedWork.Measured.Sum(set => set.Steps.Count + set.Endpoints.Count);
+        _reportDue = at + (names < ManyNames ? ReportPeriod : PeriodOfManyNames);
         var ofAll = _started.Plan.Iterations is null ? $" of {Figures.Clock(whole)}" : "";
         var unfinished = new Problem($"The run is unfinished: these figures end at {Figures.Clock(at)}{ofAll}.") { Advice = "Its process was killed, or is still running." };
         var ending = new RunEnding { EndTime = _started.StartTime + at, RunTime = at < whole ? at : whole, Aborted = unfinished, IsProvisional = true };
@@ -336,6 +341,23 @@ internal sealed class RunLedger
 
         static bool HasConnected(StreamMeasurement stream) =>
             stream is { Level: StreamMeasurement.Connection, Opened: > 0 } or { Received: > 0 };
+    }
+
+    private void RestoreFacts(StoredInterval stored)
+    {
+        foreach (var (member, delay) in stored.DelaysAtWarmUp)
+        {
+            GetMember(member).DelayAtWarmUp = delay;
+        }
+
+        foreach (var (index, result, predicate) in stored.FirstFailed)
+        {
+            if (_started.Plan.Thresholds.ElementAtOrDefault(index) is { } threshold && threshold.Text == result.Text)
+            {
+                var whole = result with { Step = threshold.Step, Predicate = predicate ?? LegacyLeader.PredicateOf(result) };
+                AddFailure(threshold, whole, stored.Interval.To);
+            }
+        }
     }
 
     private LedgerMember GetMember(MemberKey key)

@@ -50,10 +50,11 @@ internal sealed class RunSinks(IReadOnlyList<IRunSink> sinks, TimeProvider clock
     }
 
     /// <summary>Sends an interval that an earlier leader closed to all sinks.</summary>
-    public void Restored(RunInterval interval)
+    /// <remarks>Its detail is decoded when a sink gets to it, because thousands of them wouldn't fit into memory.</remarks>
+    public void Restored(RunInterval interval, Func<IntervalDetail> decode)
     {
-        _nextInterval = interval.Number + 1;
-        Each(queue => queue.Kept(interval));
+        _nextInterval = interval.NextNumber;
+        Each(queue => queue.Kept(() => interval with { Detail = decode() }));
     }
 
     public void Event(RunEvent happened) => Each(queue => queue.Event(happened));
@@ -102,7 +103,7 @@ internal sealed class RunSinks(IReadOnlyList<IRunSink> sinks, TimeProvider clock
     {
         foreach (var interval in report.Intervals.Where(interval => interval.Number >= _nextInterval))
         {
-            Each(queue => queue.Kept(interval));
+            Each(queue => queue.Kept(() => interval));
         }
 
         // The files come first, because other sinks show their path.

@@ -46,7 +46,7 @@ internal sealed class SinkQueue : IAsyncDisposable
     }
 
     /// <summary>Adds an interval even if the queue is full. Used for the intervals of an earlier leader, and for the last ones of a run, which all come at once.</summary>
-    public void Kept(RunInterval interval) => Enqueue((sink, ct) => sink.IntervalAsync(interval, ct));
+    public void Kept(Func<RunInterval> interval) => Enqueue((sink, ct) => sink.IntervalAsync(interval(), ct));
 
     /// <summary>Adds an event. There is no limit, because thousands of drones join at once, and the report keeps all events.</summary>
     public void Event(RunEvent happened) => Enqueue((sink, ct) => sink.EventAsync(happened, ct));
