@@ -13,7 +13,7 @@ internal sealed class Comparison(Options options)
         Usage: bench/compare/run [--rows cost,rate] [--rounds 5] [--seconds 3] [--json results.jsonl]
           --rows     the rows to run, by their names in docs/reference/performance.md. Default: all
           --rounds   how often to run each subject
-          --seconds  how long to measure the rows without a target, the soak, and the rows light, drone, and quota
+          --seconds  how long to measure the rows without a target, the soak, and the rows at a fixed rate
           --packages a folder with Orca's packages. Default: packs the repository
           --before   a folder with the packages of another version, to compare with
           --works    for the row change: get, visit, http2 (the default), step, gzip, chunks, length, grpc

@@ -12,13 +12,22 @@ internal sealed class Rounds
         {
             foreach (var (name, runAsync) in subjects)
             {
-                if (!rounds._readings.TryGetValue(name, out var readings))
-                {
-                    rounds._readings[name] = readings = [];
-                }
+                await rounds.AddAsync(name, await runAsync());
+            }
+        }
 
-                readings.Add(await runAsync());
-                await Console.Error.WriteLineAsync($"  round {round + 1}: {name} {readings[^1].ToJson()}");
+        return rounds;
+    }
+
+    /// <summary>Runs the subjects of each round at the same time. Together, they must leave their processor mostly idle.</summary>
+    public static async Task<Rounds> RunTogetherAsync(int count, params (string Name, Func<Task<Reading>> RunAsync)[] subjects)
+    {
+        var rounds = new Rounds();
+        for (var round = 0; round < count; round++)
+        {
+            foreach (var (subject, reading) in subjects.Zip(await Task.WhenAll(subjects.Select(subject => subject.RunAsync()))))
+            {
+                await rounds.AddAsync(subject.Name, reading);
             }
         }
 
@@ -38,6 +47,13 @@ internal sealed class Rounds
     /// <summary>Gets a figure of the subject <c>orca</c>, with its ratio to another subject if that ran.</summary>
     public Figure Beside(string row, string what, string unit, string other) =>
         new($"{row}.{what}", Median("orca", r => r[what]), unit, other, Has(other) ? Ratio("orca", other, r => r[what]) : null);
+
+    private Task AddAsync(string name, Reading reading)
+    {
+        _readings.TryAdd(name, []);
+        _readings[name].Add(reading);
+        return Console.Error.WriteLineAsync($"  round {_readings[name].Count}: {name} {reading.ToJson()}");
+    }
 
     private static double Middle(IEnumerable<double> values)
     {

@@ -21,6 +21,8 @@ internal sealed class RowSettings(Options options) : IDisposable
     /// <summary>Gets the folder of another OpenSSL's libraries, or an empty text.</summary>
     public string OpenSsl { get; } = options.Text("openssl");
 
+    public int SecondsOr(int usual) => options.Number("seconds", usual);
+
     public async Task<Installation> InstallAsync() => _orca ??= await Installation.CreateAsync(options.Text("packages"));
 
     /// <summary>Installs the version to compare with, if the options name one.</summary>
