@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
 using Orca.Dashboard.Pages;
+using Orca.Hosting.History;
 
 namespace Orca.Dashboard;
 

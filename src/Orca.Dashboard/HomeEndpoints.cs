@@ -1,12 +1,13 @@
+using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Logging;
 using Orca.Dashboard.Access;
-using Orca.Dashboard.History;
 using Orca.Dashboard.Pages;
 using Orca.Dashboard.Runs;
 using Orca.Dashboard.Starting;
 using Orca.Hosting;
+using Orca.Hosting.History;
 using Orca.Hosting.Leaders;
 using Orca.Results;
 
@@ -20,6 +21,8 @@ internal sealed class HomeEndpoints(
     RunCatalog catalog,
     StartChecker checker,
     OrcaRunner runner,
+    RunFinder finder,
+    RunGate gate,
     TimeProvider clock,
     ILogger<HomeEndpoints> logger)
 {
@@ -32,9 +35,10 @@ internal sealed class HomeEndpoints(
         routes.Get("reports/{**folder}", ShowReportAsync);
         routes.Get("compare", CompareAsync);
         routes.Get("api/drones", _ => Visit.Json(swarm.Drones.Select(drone => new { drone.Drone, drone.Host, drone.Version, drone.Run })));
+        routes.Get("api/swarm", DescribeSwarmAsync);
         routes.Get("api/reports", async visit => Visit.Json((await history.ListAsync(visit.Aborted)).Select(run => new { run.Folder, Run = run.Head?.RunId, run.Head?.Name, State = run.Word, run.Sentence, run.Time, run.P99 })));
         routes.Get("api/reports/{**folder}", DownloadAsync);
-        routes.Post<StartForm>("api/check", async (visit, form) => Visit.Json(await checker.CheckAsync(form, visit.Aborted)));
+        routes.Post<StartForm>("api/check", CheckAsync);
         routes.Post<StartForm>("api/runs", StartAsync);
     }
 
@@ -52,7 +56,7 @@ internal sealed class HomeEndpoints(
 
     private async Task<HomePage> CreateHomeAsync(Visit visit)
     {
-        var going = board.Going.Select(run => run.View).Where(view => view is { IsOver: false, Progress: not null });
+        var going = board.Going.Select(RunView.Of).Where(view => view is { IsOver: false, Progress: not null });
         var finished = await catalog.ListKnownAsync(visit.Aborted);
         return new(visit, [.. going], swarm, await history.ListRowsAsync(visit.Aborted), finished, clock.GetUtcNow());
     }
@@ -103,6 +107,30 @@ internal sealed class HomeEndpoints(
         return ComparePage.Show(visit, [.. reports.OrderBy(report => report.EndTime)]);
     }
 
+    private async Task<IResult> DescribeSwarmAsync(Visit visit)
+    {
+        try
+        {
+            return Visit.Json(await runner.GetSwarmAsync(visit.Aborted));
+        }
+        catch (IOException e)
+        {
+            return visit.Defer(e.Message);
+        }
+    }
+
+    private async Task<IResult> CheckAsync(Visit visit, StartForm form)
+    {
+        var check = await checker.CheckAsync(form, visit.Aborted);
+        if (check.Prepared is { } prepared)
+        {
+            var admitted = await gate.AdmitAsync(visit.Context.User, prepared, visit.Aborted);
+            check.Problems.AddRange(admitted.Problems.Select(refusal => new Note(null, refusal.What)));
+        }
+
+        return Visit.Json(check);
+    }
+
     private async Task<IResult> StartAsync(Visit visit, StartForm form)
     {
         var check = await checker.CheckAsync(form, visit.Aborted);
@@ -113,20 +141,24 @@ internal sealed class HomeEndpoints(
 
         try
         {
-            var run = await runner.StartAsync(check.Options, check.Prepared!, CancellationToken.None);
+            var caller = new Caller(visit.Context.User, form.Key, JsonSerializer.Serialize(form, Visit.JsonOptions));
+            var run = await runner.StartAsync(check.Options, check.Prepared!, caller, CancellationToken.None);
             DashboardLog.Commanded(logger, run.Id, visit.User, $"starts {check.Prepared!.Lock.Root}.");
 
             // The browser opens the run's page next.
-            while (board.Find(run.Id)?.View.Progress is null && !run.Completion.IsCompleted)
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(20), clock);
-            }
-
+            await finder.WaitForNewsAsync(run, CancellationToken.None);
             return Visit.Json(new { Run = run.Id }, StatusCodes.Status201Created);
         }
         catch (OrcaStartException e)
         {
-            return visit.Reject(StatusCodes.Status409Conflict, e.Problems[0].ToString());
+            var text = e.Problems[0].ToString();
+            return e switch
+            {
+                { IsForbidden: true } => visit.Reject(StatusCodes.Status403Forbidden, text),
+                { IsTransient: true } => visit.Defer(text, StatusCodes.Status409Conflict),
+                { Problems: [{ Code: ProblemCode.KeyInUse }] } => visit.Reject(StatusCodes.Status422UnprocessableEntity, text, "key"),
+                _ => visit.Reject(StatusCodes.Status409Conflict, text),
+            };
         }
     }
 }

@@ -3,9 +3,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orca.Dashboard.Access;
-using Orca.Dashboard.Runs;
+using Orca.Hosting;
 using Orca.Hosting.Leaders;
-using Orca.Runs;
 
 namespace Orca.Dashboard;
 
@@ -21,21 +20,18 @@ internal sealed class LiveServer(TimeProvider clock, ILoggerFactory loggers) : I
     private static bool HasDesktop => !Console.IsErrorRedirected
         && (!OperatingSystem.IsLinux() || Array.Exists(["DISPLAY", "WAYLAND_DISPLAY", "BROWSER"], name => Environment.GetEnvironmentVariable(name) is { Length: > 0 }));
 
-    public async Task<LoadTestResult> WatchAsync(LeaderOptions run, Func<Task<LoadTestResult>> lead)
+    public async Task WatchAsync(OrcaRun run)
     {
         var isFirst = _app is null;
         _app ??= await StartAsync();
-        var (page, guard) = ($"{_app.Urls.First()}/runs/{run.RunId}?token=", _app.Services.GetRequiredService<AccessGuard>());
-        return await _app.Services.GetRequiredService<RunBoard>().WatchAsync(run, async () =>
+        var (page, guard) = ($"{_app.Urls.First()}/runs/{run.Id}?token=", _app.Services.GetRequiredService<AccessGuard>());
+        var board = _app.Services.GetRequiredService<RunBoard>();
+        board.Follow(board.Add(run));
+        await Console.Error.WriteLineAsync($"Live: {page}{guard.Token}");
+        if (isFirst && HasDesktop)
         {
-            await Console.Error.WriteLineAsync($"Live: {page}{guard.Token}");
-            if (isFirst && HasDesktop)
-            {
-                Hosting.Commands.ReportPage.Browse(page + guard.CreateTicket());
-            }
-
-            return await lead();
-        });
+            Hosting.Commands.ReportPage.Browse(page + guard.CreateTicket());
+        }
     }
 
     public async ValueTask DisposeAsync()

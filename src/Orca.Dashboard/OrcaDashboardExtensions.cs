@@ -7,9 +7,8 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orca.Dashboard;
 using Orca.Dashboard.Access;
-using Orca.Dashboard.History;
-using Orca.Dashboard.Runs;
 using Orca.Dashboard.Starting;
+using Orca.Hosting.History;
 using Orca.Hosting.Leaders;
 
 namespace Orca.Hosting;
@@ -24,17 +23,14 @@ public static class OrcaDashboardExtensions
     public static OrcaLeaderBuilder AddOrcaDashboard(this IHostApplicationBuilder builder, Action<DashboardOptions>? configure = null)
     {
         var services = OrcaHostingExtensions.AddOrca(builder, configure: null);
-        if (services.All(service => service.ServiceType != typeof(RunBoard)))
+        if (services.All(service => service.ServiceType != typeof(DashboardRole)))
         {
             services.AddOptions<DashboardOptions>().BindConfiguration(DashboardOptions.Section).ValidateOnStart();
             services.AddSingleton<IValidateOptions<DashboardOptions>, DashboardOptionsRules>();
             OrcaHostingExtensions.AddRunner(services);
-            services.AddSingleton<AccessGuard>().AddSingleton<RunBoard>().AddSingleton<RunEndpoints>().AddSingleton<HomeEndpoints>();
-            services.AddSingleton<ReportHistory>().AddSingleton<StartChecker>().AddSingleton<SwarmWatch>();
-            services.AddSingleton<TestFolder>().AddSingleton<RunCatalog>().AddSingleton<HistoryEndpoints>();
-            services.AddSingleton<IRunWatcher>(static provider => provider.GetRequiredService<RunBoard>());
+            services.AddSingleton<DashboardRole>().AddSingleton<AccessGuard>().AddSingleton<StartChecker>().AddSingleton<TestFolder>();
+            services.AddSingleton<RunEndpoints>().AddSingleton<HomeEndpoints>().AddSingleton<HistoryEndpoints>();
             services.AddHostedService(static provider => provider.GetRequiredService<RunCatalog>());
-            services.AddHostedService(static provider => provider.GetRequiredService<SwarmWatch>());
         }
 
         return new(configure is null ? services : services.Configure(configure));

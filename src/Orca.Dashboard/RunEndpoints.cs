@@ -2,15 +2,26 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orca.Dashboard.Access;
-using Orca.Dashboard.History;
 using Orca.Dashboard.Pages;
 using Orca.Dashboard.Runs;
+using Orca.Hosting;
+using Orca.Hosting.History;
+using Orca.Hosting.Leaders;
 using Orca.Plans;
+using Orca.Results;
+using Orca.Swarm;
 
 namespace Orca.Dashboard;
 
-/// <summary>The page, the events, and the commands of a run. <c>--live</c> serves only these.</summary>
-internal sealed class RunEndpoints(RunBoard board, TimeProvider clock, IHostApplicationLifetime lifetime, ILogger<RunEndpoints> logger, ReportHistory? history = null)
+/// <summary>The page, the events, and the commands of a run. <c>--live</c> serves only these, and has no runner.</summary>
+internal sealed class RunEndpoints(
+    RunBoard board,
+    TimeProvider clock,
+    IHostApplicationLifetime lifetime,
+    ILogger<RunEndpoints> logger,
+    OrcaRunner? runner = null,
+    RunGate? gate = null,
+    ReportHistory? history = null)
 {
     private const int MaxReason = 200;
 
@@ -19,50 +30,103 @@ internal sealed class RunEndpoints(RunBoard board, TimeProvider clock, IHostAppl
     public void Map(GuardedRoutes routes)
     {
         routes.Get("runs/{run}", ShowAsync);
-        routes.Get("api/runs", _ => Visit.Json(board.Going.Select(run => Describe(run.View))));
-        routes.Get("api/runs/{run}", DescribeAsync);
-        routes.Get("api/runs/{run}/events", StreamAsync);
+        routes.Get("api/runs", ListAsync);
+        routes.Get("api/runs/{run}", visit => WithRunAsync(visit, run => Visit.Json(RunJson.Of(run))));
+        routes.Get("api/runs/{run}/progress", visit => WithRunAsync(visit, run =>
+            Visit.Json(RunJson.WithProgress(run, Number(visit, "intervals") ?? 0))));
+        routes.Get("api/runs/{run}/report", visit => WithRunAsync(visit, run => Download(visit, run)));
+        routes.Get("api/runs/{run}/events", visit => WithRunAsync(visit, async run => Stream(await AskGateAsync(visit, run), run)));
         routes.Post<StopCommand>("api/runs/{run}/stop", StopAsync);
         routes.Post<LoadCommand>("api/runs/{run}/load", ChangeLoadAsync);
     }
 
-    private static object Describe(RunView view) => new
+    private static int? Number(Visit visit, string name) => int.TryParse(visit.Query(name), out var number) ? number : null;
+
+    private static IResult NotFound(Visit visit) =>
+        visit.Reject(StatusCodes.Status404NotFound, $"No run '{visit.Route("run")}' is in progress.");
+
+    private static IResult Download(Visit visit, OrcaRun run) => run.Tracker.News.Result switch
     {
-        Run = view.Report.RunId,
-        view.Report.Name,
-        State = view.Word,
-        view.IsOver,
-        Sentence = view.Report.Sentence.ToString(),
-        RunTime = view.Report.RunTime.TotalMilliseconds,
-        Iterations = view.Report.Totals.Finished,
-        view.Report.Totals.Failed,
-        view.Report.Totals.Response?.P99,
+        null => visit.Reject(StatusCodes.Status409Conflict, "The run hasn't ended yet."),
+        { Report: { } report } => TypedResults.Stream(body => RunReportJson.WriteAsync(report, body, visit.Aborted), "application/json"),
+        _ => visit.Reject(StatusCodes.Status404NotFound, "This host has no report of the run."),
     };
 
-    private static IResult NotFound(Visit visit) => visit.Reject(StatusCodes.Status404NotFound, $"No run '{visit.Route("run")}' is in progress.");
+    private Task<IResult> WithRunAsync(Visit visit, Func<OrcaRun, IResult> answer) =>
+        WithRunAsync(visit, run => Task.FromResult(answer(run)));
 
-    private WatchedRun? FindGoing(Visit visit) => board.Find(visit.Route("run")) is { View.IsOver: false } run ? run : null;
-
-    private async Task<PastRun?> FindPastAsync(Visit visit) => history is null ? null : await history.FindFinishedAsync(visit.Route("run"), near: null, visit.Aborted);
-
-    private async Task<IResult> ShowAsync(Visit visit) =>
-        board.Find(visit.Route("run")) is { } run ? RunPage.Show(visit, run.View)
-        : await FindPastAsync(visit) is { } past ? TypedResults.LocalRedirect(past.GetLink(visit.Root))
-        : NotFound(visit);
-
-    private async Task<IResult> DescribeAsync(Visit visit) =>
-        board.Find(visit.Route("run")) is { } run ? Visit.Json(Describe(run.View))
-        : await FindPastAsync(visit) is { Head: { } head } ? Visit.Json(Describe(new(head)))
-        : NotFound(visit);
-
-    private async Task<IResult> StreamAsync(Visit visit)
+    private async Task<IResult> WithRunAsync(Visit visit, Func<OrcaRun, Task<IResult>> answer)
     {
-        var run = board.Find(visit.Route("run"));
-        if (run is null)
+        OrcaRun? run;
+        try
         {
-            return await FindPastAsync(visit) is { } past && (await past.ReadAsync(visit.Aborted)).TryGet(out var report, out _)
-                ? TypedResults.ServerSentEvents(RunFeed.Ended(visit, new(report)))
-                : NotFound(visit);
+            run = runner is null ? board.Find(visit.Route("run")) : await runner.FindAsync(visit.Route("run"), visit.Aborted);
+        }
+        catch (IOException e)
+        {
+            return visit.Defer(e.Message);
+        }
+
+        return run switch
+        {
+            null => NotFound(visit),
+            { Completion.IsCompleted: true, State: not OrcaRunState.Ended } => visit.Defer((await run.Completion).Problems[0].ToString()),
+            _ => await answer(run),
+        };
+    }
+
+    private Task<IResult> CommandAsync(Visit visit, OrcaAction action, Func<OrcaRun, Task<IResult>> command) =>
+        WithRunAsync(visit, async run =>
+        {
+            if (run.State == OrcaRunState.Ended)
+            {
+                return NotFound(visit);
+            }
+
+            return await RefuseAsync(visit, action, run) is { } refusal
+                ? visit.Reject(StatusCodes.Status403Forbidden, refusal.What)
+                : await command(run);
+        });
+
+    private async Task<Problem?> RefuseAsync(Visit visit, OrcaAction action, OrcaRun run) =>
+        gate is null ? null : await gate.RefuseAsync(visit.Context.User, action, run, visit.Aborted);
+
+    private async Task<Visit> AskGateAsync(Visit visit, OrcaRun run) => visit with
+    {
+        IsOnlooker = visit.MayOperate && run.State != OrcaRunState.Ended
+            && await RefuseAsync(visit, OrcaAction.Stop, run) is not null && await RefuseAsync(visit, OrcaAction.Change, run) is not null,
+    };
+
+    private async Task<IResult> ListAsync(Visit visit)
+    {
+        if (runner is null || visit.Query("all") != "true")
+        {
+            return Visit.Json(board.Going.Select(RunJson.Of));
+        }
+
+        var all = await runner.ListAsync(visit.Aborted);
+        return Visit.Json(all.Skip(Number(visit, "skip") ?? 0).Take(Number(visit, "take") ?? HomePage.MostRows).Select(RunJson.Of));
+    }
+
+    private async Task<IResult> ShowAsync(Visit visit)
+    {
+        // The page of a stored report opens without reading all its intervals.
+        var id = visit.Route("run");
+        if (history is not null && board.Find(id) is null && await history.FindFinishedAsync(id, near: null, visit.Aborted) is { } past)
+        {
+            return TypedResults.LocalRedirect(past.GetLink(visit.Root));
+        }
+
+        return await WithRunAsync(visit, async run => RunJson.IsOnlyArchived(run)
+            ? TypedResults.LocalRedirect($"{visit.Root}history/runs/{Uri.EscapeDataString(id)}")
+            : RunPage.Show(await AskGateAsync(visit, run), RunView.Of(run)));
+    }
+
+    private IResult Stream(Visit visit, OrcaRun run)
+    {
+        if (RunJson.IsOnlyArchived(run))
+        {
+            return NotFound(visit);
         }
 
         // Otherwise nginx holds the events back.
@@ -79,16 +143,16 @@ internal sealed class RunEndpoints(RunBoard board, TimeProvider clock, IHostAppl
             return visit.Reject(StatusCodes.Status400BadRequest, $"Write why you stop the run, in at most {MaxReason} characters.", "reason");
         }
 
-        return FindGoing(visit) is not { } run ? NotFound(visit)
-            : await run.Swarm.StopAsync(run.Id, $"{visit.User}: {reason}", visit.Aborted) is { } problem ? visit.Reject(StatusCodes.Status409Conflict, problem.ToString())
-            : Done(visit, $"stops it: {Credentials.Hide(reason)}", new { Run = run.Id });
+        var stop = new StopRequest($"{visit.User}: {reason}", command.Interrupted) { By = RunGate.NameOf(visit.Context.User) };
+        return await CommandAsync(visit, OrcaAction.Stop, async run => await run.SendStopAsync(stop, visit.Aborted) is { } problem
+            ? visit.Defer(problem.ToString(), StatusCodes.Status409Conflict)
+            : Done(visit, $"stops it: {Credentials.Hide(reason)}", new { Run = run.Id }));
     }
 
-    private async Task<IResult> ChangeLoadAsync(Visit visit, LoadCommand command) =>
-        FindGoing(visit) is not { } run ? NotFound(visit)
-        : (await run.Swarm.ChangeLoadAsync(run.Id, command.Scenario, command.Load, visit.User, clock, visit.Aborted)).TryGet(out var change, out var problems)
+    private Task<IResult> ChangeLoadAsync(Visit visit, LoadCommand command) => CommandAsync(visit, OrcaAction.Change, async run =>
+        (await run.ChangeLoadAsync(command.Scenario, command.Load, visit.User, visit.Aborted)).TryGet(out var change, out var problems)
             ? Done(visit, $"changes the load: {change}", new { change.Scenario, change.Load, From = change.From.TotalMilliseconds, Text = change.ToString() })
-            : visit.Reject(StatusCodes.Status400BadRequest, problems[0].ToString(), "load");
+            : visit.Reject(StatusCodes.Status400BadRequest, problems[0].ToString(), "load"));
 
     private IResult Done(Visit visit, string action, object answer)
     {
@@ -96,7 +160,7 @@ internal sealed class RunEndpoints(RunBoard board, TimeProvider clock, IHostAppl
         return Visit.Json(answer);
     }
 
-    private sealed record StopCommand(string Reason = "");
+    private sealed record StopCommand(string Reason = "", bool Interrupted = false);
 
     private sealed record LoadCommand(string Scenario = LoadChange.AllScenarios, string Load = "");
 }

@@ -17,7 +17,7 @@ internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDispo
 {
     private OtlpReceiver? _receiver;
 
-    public Outcome<IRunSink> CreateSink(OrcaOptions options, ISwarmConnector swarm, ISwarmConnector watchers)
+    public Outcome<IRunSink> CreateSink(OrcaOptions options, TargetWatch watch, ISwarmConnector swarm, ISwarmConnector watchers)
     {
         var local = new EventPipeSource(options.FindsListener, [.. options.DiagnoseProcesses], clock);
         List<IDiagnosisSource> sources =
@@ -33,7 +33,7 @@ internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDispo
             sources.Add(new OtlpSource(receiver, clock));
         }
 
-        return new DiagnosisSink(sources, options.WatchedBefore)
+        return new DiagnosisSink(sources, watch.WatchedBefore)
         {
             Swarm = WatchChannel.Open(swarm, options.Swarm, clock)?.Watchers,
             Goal = (options.CountWork, options.Diagnoses) switch
@@ -42,8 +42,8 @@ internal sealed class EntryPoint(TimeProvider clock) : IDiagnostics, IAsyncDispo
                 (true, false) => WatchGoal.Counts,
                 _ => WatchGoal.Both,
             },
-            Sampling = options.Sampling,
-            HasHook = options.HasHook,
+            Sampling = watch.Sampling,
+            HasHook = watch.HasHook,
         };
     }
 

@@ -21,6 +21,12 @@ internal static partial class ElasticsearchLog
         + "Run 'orca elastic setup', and give the key for runs 'index', 'auto_configure', and 'read' on it")]
     public static partial void ResultsSkipped(this ILogger logger, string index);
 
+    [LoggerMessage(1721, LogLevel.Information, "Sent what earlier runs had left in {Folder}. {Result}")]
+    public static partial void Replayed(this ILogger logger, string folder, string result);
+
+    [LoggerMessage(1722, LogLevel.Warning, "{Problem} This host keeps trying.")]
+    public static partial void NotReplayed(this ILogger logger, Problem problem);
+
     [LoggerMessage(1719, LogLevel.Warning, "Orca:Elasticsearch:{Key} has no effect: {Reason}")]
     public static partial void NoEffect(ILogger logger, string key, string reason);
 }

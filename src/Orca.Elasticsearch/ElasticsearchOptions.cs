@@ -77,4 +77,6 @@ public partial class ElasticsearchOptions
         !Uri.TryCreate(address, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https") ? $"is '{address}', which isn't an http or https address"
         : uri.UserInfo.Length > 0 ? $"contains credentials for {uri.Host}. Set UserName and Password instead"
         : null).FirstOrDefault(fault => fault is not null);
+
+    internal string GetFolder(string reports) => string.IsNullOrWhiteSpace(Folder) ? reports : Folder;
 }

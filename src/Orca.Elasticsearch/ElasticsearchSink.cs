@@ -155,6 +155,13 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
         _client = new(options.Url, options, clock);
         _setup = new(_client, swarm);
         _file = new(Path.Combine(folder, runId + DocumentFile.Extension), swarm);
+        if (_file.Failure is not null && File.Exists(_file.Path))
+        {
+            // The run's former leader still has the file, or this host is sending it.
+            _file.Dispose();
+            _file = new(Path.Combine(folder, $"{runId}-{Guid.NewGuid():n}{DocumentFile.Extension}"), swarm);
+        }
+
         _sender = new(_client, _setup, _file, takenOver ? clock.GetTimestamp() : null, clock, logger);
         _import = _kibana?.ImportAsync(update: false, CancellationToken.None);
     }

@@ -20,7 +20,7 @@ public static partial class OrcaElasticsearchExtensions
         {
             // Only once: the configuration would override what an earlier call configured.
             builder.Services.AddOptions<ElasticsearchOptions>().BindConfiguration(ElasticsearchOptions.Section).PostConfigure<UnusedKeys>((options, keys) => keys.Warn(options)).ValidateOnStart();
-            builder.Services.AddSingleton<UnusedKeys>();
+            builder.Services.AddSingleton<UnusedKeys>().AddHostedService<ReplayService>();
             builder.Services.AddSingleton<IRunArchive>(static provider => new ElasticsearchArchive(
                 provider.GetRequiredService<IOptions<ElasticsearchOptions>>().Value,
                 provider.GetRequiredService<IOptions<OrcaOptions>>().Value.Swarm,
@@ -38,7 +38,7 @@ public static partial class OrcaElasticsearchExtensions
         {
             var options = provider.GetRequiredService<IOptions<ElasticsearchOptions>>().Value;
             var reports = provider.GetRequiredService<IOptions<OrcaOptions>>().Value.Out;
-            return new ElasticsearchSink(options, string.IsNullOrWhiteSpace(options.Folder) ? reports : options.Folder, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<ElasticsearchSink>>());
+            return new ElasticsearchSink(options, options.GetFolder(reports), provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<ElasticsearchSink>>());
         });
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
@@ -8,6 +9,12 @@ namespace Orca.Hosting;
 internal sealed class LoadOverride
 {
     private static readonly TimeSpan TimeForIterations = TimeSpan.FromHours(24);
+
+    /// <summary>Gets what problems call the source of these options.</summary>
+    public string LayerName { get; init; } = "command line";
+
+    /// <summary>Gets the stages that replace each chosen scenario's load. Default: none.</summary>
+    public ImmutableArray<LoadStage> Stages { get; init; } = [];
 
     public string? Rate { get; set; }
 
@@ -28,7 +35,7 @@ internal sealed class LoadOverride
     /// <summary>Gets or sets whether the plan already has these options, so that they only have to outlast further settings.</summary>
     public bool IsApplied { get; set; }
 
-    private bool SetsLoad => this is not { Rate: null, Users: null, Iterations: null, For: null };
+    private bool SetsLoad => this is not { Rate: null, Users: null, Iterations: null, For: null, Stages: [] };
 
     /// <summary>Combines the options with settings. A setting of a whole load comes before them, and all others after them, because a pace or a warm-up must fit the new load.</summary>
     public Outcome<PlanLayer[]> ToLayers(IReadOnlyDictionary<string, string> settings)
@@ -44,12 +51,12 @@ internal sealed class LoadOverride
         var locations = string.Join(',', Locations.Select(Quote));
         PlanLayer?[] layers =
         [
-            Locations.Count > 0 ? new("command line", $$"""{ "locations": [{{locations}}] }""") : null,
+            Locations.Count > 0 ? new(LayerName, $$"""{ "locations": [{{locations}}] }""") : null,
             isEarly.Contains(true) ? early : null,
-            derives ? new("command line", "{}") { Derive = Derive } : null,
+            derives ? new(LayerName, "{}") { Derive = Stages is [] ? Derive : ReplaceStages } : null,
             isEarly.Contains(false) ? late : null,
-            SetsLoad || Thresholds.Count > 0 ? new("command line", "{}") { Derive = Finish } : null,
-            Scenarios.Count > 0 ? new("command line", "{}") { OnlyScenarios = [.. Scenarios] } : null,
+            SetsLoad || Thresholds.Count > 0 ? new(LayerName, "{}") { Derive = Finish } : null,
+            Scenarios.Count > 0 ? new(LayerName, "{}") { OnlyScenarios = [.. Scenarios] } : null,
         ];
         return layers.OfType<PlanLayer>().ToArray();
     }
@@ -58,7 +65,7 @@ internal sealed class LoadOverride
     public static string Quote(string text) => JsonValue.Create(text).ToJsonString();
 
     /// <summary>Creates a layer that adds thresholds to those of a plan.</summary>
-    public static Outcome<PlanLayer> AddThresholds(string layer, RunPlan plan, IEnumerable<string> texts) => PlanLayer.FromSettings(
+    private static Outcome<PlanLayer> AddThresholds(string layer, RunPlan plan, IEnumerable<string> texts) => PlanLayer.FromSettings(
         layer, texts.Index().ToDictionary(added => $"thresholds[{plan.Thresholds.Length + added.Index}]", added => Quote(added.Item)));
 
     private static bool IsWholeLoad(string path, string value) => PlanPath.Split(path) switch
@@ -81,7 +88,7 @@ internal sealed class LoadOverride
 
         var missing = Thresholds.Where(text => !IsApplied || !plan.Thresholds.Any(threshold => threshold.Text.Trim() == text.Trim()))
             .Where(text => !IsApplied || !IsLeftOut(text));
-        return AddThresholds("command line", plan, missing);
+        return AddThresholds(LayerName, plan, missing);
     }
 
     private IEnumerable<Scenario> Chosen(RunPlan plan) =>
@@ -175,7 +182,29 @@ internal sealed class LoadOverride
             }
         }
 
-        // A new load has other stages. The run names the thresholds that it leaves out.
+        return WithoutStageThresholds(plan, settings);
+    }
+
+    private Outcome<PlanLayer> ReplaceStages(RunPlan plan)
+    {
+        Dictionary<string, string> settings = Stages.All(stage => stage is IterationsStage) ? new() { ["warmUp"] = "0s" } : [];
+        foreach (var scenario in Chosen(plan))
+        {
+            var path = $"scenarios['{scenario.Name}']";
+            settings[$"{path}.load"] = PlanWriter.Load(Stages).ToJsonString();
+            settings[$"{path}.maxUsers"] = $"{ScenarioReader.MaxUsersUnder(scenario, Stages)}";
+            if (!Stages.Any(stage => stage is UsersStage or IterationsStage))
+            {
+                settings[$"{path}.pace"] = "0s";
+            }
+        }
+
+        return WithoutStageThresholds(plan, settings);
+    }
+
+    // A new load has other stages. The run names the thresholds that it leaves out.
+    private Outcome<PlanLayer> WithoutStageThresholds(RunPlan plan, Dictionary<string, string> settings)
+    {
         var replaced = plan.Scenarios.Select(one => one.Name).Where(name => settings.ContainsKey($"scenarios['{name}'].load"));
         var kept = plan.Thresholds.RemoveAll(threshold => threshold.Stage is not null && replaced.Any(threshold.IsAbout));
         if (kept.Length < plan.Thresholds.Length)
@@ -184,6 +213,6 @@ internal sealed class LoadOverride
             settings["thresholds"] = written.ToJsonString();
         }
 
-        return PlanLayer.FromSettings("command line", settings);
+        return PlanLayer.FromSettings(LayerName, settings);
     }
 }

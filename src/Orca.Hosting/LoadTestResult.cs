@@ -22,6 +22,9 @@ public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableAr
     /// <summary>Gets the folder with <c>report.html</c> and <c>summary.md</c>, or <see langword="null"/>.</summary>
     public string? Folder { get => field ?? Report?.Folder; internal init; }
 
+    /// <summary>Gets whether this isn't the run's end: this host has stopped, or lost the run. Ask another one for its ID.</summary>
+    public bool IsLedElsewhere { get; init; }
+
     /// <summary>Gets the answer of a series, ready to be shown.</summary>
     internal Results.Answers.Answer? Answer { get; init; }
 

@@ -8,7 +8,7 @@ public sealed partial class OrcaOptions
     /// <summary>The configuration section that these options are bound from.</summary>
     public const string Section = "Orca";
 
-    /// <summary>The environment variable that sets <see cref="WatchedBefore"/>, for a series with a process for each run.</summary>
+    /// <summary>The environment variable that tells a process of a series whether an earlier run has watched the target.</summary>
     internal const string WatchedBeforeVariable = "ORCA_WATCHED_BEFORE";
 
     /// <summary>Gets or sets the name of the swarm. A leader uses only drones with the same swarm name. Its characters are 1 to 40 of <c>a-z</c>, <c>0-9</c> and <c>-</c>. Default: <c>default</c>.</summary>
@@ -55,6 +55,18 @@ public sealed partial class OrcaOptions
 
     /// <summary>Gets or sets how many runs a runner or a dashboard leads at once, at most. Default: 20.</summary>
     public int MaxRuns { get; set; } = 20;
+
+    /// <summary>
+    /// Gets or sets whether a runner or a dashboard that shuts down leaves its runs to another replica, or to its own next start.
+    /// It then also takes over such runs. Needs Redis. Default: no, so it stops its runs.
+    /// </summary>
+    public bool HandOverRuns { get; set; }
+
+    /// <summary>
+    /// Gets or sets how long a run of a runner or a dashboard can wait behind other runs, such as <c>02:00:00</c>, up to a day.
+    /// Default: none, so that time counts toward the plan's <c>joinTimeout</c>.
+    /// </summary>
+    public TimeSpan? QueueTimeout { get; set; }
 
     /// <summary>Gets or sets the folder for reports; each run gets a subfolder. Default: <c>orca-reports</c>.</summary>
     public string Out { get; set; } = "orca-reports";
@@ -140,9 +152,6 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the service that Orca starts as the target, or null. Configuration must never set it.</summary>
     internal ServiceSettings? Service { get; set; }
 
-    /// <summary>Gets or sets whether that service has Orca's startup hook.</summary>
-    internal bool HasHook { get; set; }
-
     /// <summary>Gets or sets the tenant of the command line, for <see cref="DiagnoseRedis"/>.</summary>
     internal string? Tenant { get; set; }
 
@@ -170,22 +179,6 @@ public sealed partial class OrcaOptions
             || (CountWork && !HasNoTarget && string.IsNullOrWhiteSpace(DiagnoseOtlp))));
 
     internal bool WatchesTarget => FindsListener || DiagnoseProcesses.Count > 0 || !string.IsNullOrWhiteSpace(DiagnoseOtlp);
-
-    /// <summary>Gets whether an earlier run of the series has watched the target. A missing source is then a gap, not bad input.</summary>
-    internal bool WatchedBefore { get; private set; } = System.Environment.GetEnvironmentVariable(WatchedBeforeVariable) is "true";
-
-    /// <summary>Gets when a diagnosis samples stacks. Only a comparison of checkouts sets the variable.</summary>
-    internal Results.Sampling Sampling { get; private set; } =
-        System.Environment.GetEnvironmentVariable(WatchedBeforeVariable) is null ? Results.Sampling.Routine : Results.Sampling.Fixed;
-
-    /// <summary>Copies the options for one run of a series, which shows its own progress.</summary>
-    internal OrcaOptions ForSeries(string folder, bool watchedBefore, Results.Sampling sampling)
-    {
-        var copy = (OrcaOptions)MemberwiseClone();
-        (copy.Out, copy.Console, copy.Once, copy.WatchedBefore) = (folder, ConsoleOutput.None, false, watchedBefore);
-        copy.Sampling = sampling;
-        return copy;
-    }
 }
 
 /// <summary>How a leader gets its run.</summary>

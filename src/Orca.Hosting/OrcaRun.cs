@@ -1,11 +1,13 @@
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Trends;
 using Orca.Runs;
 using Orca.Swarm;
 
 namespace Orca.Hosting;
 
-/// <summary>The run that a host leads. Use it to wait for the end of the run, to change its load, or to stop it. Safe for use from any thread.</summary>
+/// <summary>A run. Use it to wait for the end of the run, to change its load, or to stop it. Safe for use from any thread.</summary>
+/// <remarks>Its methods act as the host. To ask the rules of <c>Authorize</c>, call those of <see cref="IOrcaRunner"/>.</remarks>
 public sealed class OrcaRun
 {
     private const string ByHost = "the host";
@@ -13,9 +15,26 @@ public sealed class OrcaRun
     private readonly TaskCompletionSource<LoadTestResult> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _abandoned = new();
+    private readonly CancellationTokenSource _handingOver = new();
     private StopRequest? _stop;
+    private RunPlan? _plan;
 
-    internal OrcaRun(string id) => Id = id;
+    /// <summary>Creates a run that has ended, such as in a fake runner.</summary>
+    /// <param name="id">The run's ID.</param>
+    /// <param name="result">Its result. The run has the intervals and events of its report.</param>
+    public OrcaRun(string id, LoadTestResult result)
+        : this(id)
+    {
+        ArgumentNullException.ThrowIfNull(result);
+        IsFollowed = true;
+        Complete(result);
+    }
+
+    internal OrcaRun(string id)
+    {
+        Id = id;
+        Listed = new(id, "", OrcaRunState.Waiting);
+    }
 
     /// <summary>Gets the run's ID, which its report and the <c>orca</c> command use too.</summary>
     public string Id { get; }
@@ -23,16 +42,41 @@ public sealed class OrcaRun
     /// <summary>Gets the run's result, once it has ended. Never faults.</summary>
     public Task<LoadTestResult> Completion => _completion.Task;
 
+    /// <summary>Gets how far the run has come.</summary>
+    public OrcaRunState State => Tracker.State;
+
+    /// <summary>Gets the place of a runner's run among those that wait for drones, from 1, or <see langword="null"/>.</summary>
+    public int? PlaceInLine => State == OrcaRunState.Waiting ? Tracker.News.Place?.Number : null;
+
+    /// <summary>Gets the plan with credentials masked. It's <see langword="null"/> before the start, and from Elasticsearch.</summary>
+    public RunPlan? Plan { get => _plan; init => _plan = value; }
+
+    /// <summary>Gets the run as a list shows it now, with who started it.</summary>
+    public OrcaRunSummary Summary => Tracker.News.Result switch
+    {
+        { Report: { } report } => OrcaRunSummary.Of(RunSummary.Of(report)) with { Id = Id },
+        _ => Listed with { State = State, PlaceInLine = PlaceInLine },
+    };
+
+    /// <summary>The summary without a report.</summary>
+    internal OrcaRunSummary Listed { get; set; }
+
+    /// <summary>Whether its intervals and its result come from a follower, because another process has led it.</summary>
+    internal bool IsFollowed { get; set; }
+
+    /// <summary>Whether this process takes it over, so that the result will come from that leader.</summary>
+    internal bool IsAdopted { get; set; }
+
     /// <summary>Whether the leader sets the exit code of the process. False if <see cref="OrcaHostingExtensions.RunOrcaAsync"/> returns it instead.</summary>
     internal bool SetsExitCode { get; set; } = true;
 
-    /// <summary>Sends changes of the load to the run's leader. Null until the run has one.</summary>
-    internal LoadChangeSender? Changes { get; set; }
+    /// <summary>Where the run's state is. Null until the run has a leader, and after its end.</summary>
+    internal LeaderOptions? Source { get; set; }
 
     /// <summary>Completes when drones can see the run.</summary>
     internal TaskCompletionSource Announced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    internal IntervalFeed Feed { get; } = new();
+    internal RunTracker Tracker { get; } = new();
 
     /// <summary>The first request to stop, or null.</summary>
     internal StopRequest? StopRequest => Volatile.Read(ref _stop);
@@ -43,6 +87,9 @@ public sealed class OrcaRun
     /// <summary>Cancelled when the run is abandoned.</summary>
     internal CancellationToken Abandoned => _abandoned.Token;
 
+    /// <summary>Cancelled when its leader should leave the run to another one.</summary>
+    internal CancellationToken HandingOver => _handingOver.Token;
+
     internal int StoppedExitCode => StopRequest is { Interrupted: true } ? ExitCode.Interrupted : ExitCode.Aborted;
 
     internal LoadTestResult AbandonedResult => new(StoppedExitCode, null, [new("The run was abandoned before it ended, so its measurements are lost.")]);
@@ -51,7 +98,13 @@ public sealed class OrcaRun
     /// <param name="cancellationToken">Cancels only the reading.</param>
     /// <remarks>A reader never slows the run. One that starts late or falls behind gets the latest 256 intervals.</remarks>
     public IAsyncEnumerable<RunInterval> ReadIntervalsAsync(CancellationToken cancellationToken = default) =>
-        Feed.ReadAsync(cancellationToken);
+        Tracker.Intervals.ReadAsync(cancellationToken);
+
+    /// <summary>Returns the run's events until it has ended, with a sample of the test's own warnings and errors.</summary>
+    /// <param name="cancellationToken">Cancels only the reading.</param>
+    /// <remarks>A reader that starts late gets the latest 1,024 events first.</remarks>
+    public IAsyncEnumerable<RunEvent> ReadEventsAsync(CancellationToken cancellationToken = default) =>
+        Tracker.Events.ReadAsync(cancellationToken);
 
     /// <summary>Stops the load. The run ends as <see cref="Verdict.Aborted"/>, with a report of the load until that time. Only the first reason counts.</summary>
     /// <param name="reason">Who stops the run, and why. Shown in the report.</param>
@@ -73,7 +126,8 @@ public sealed class OrcaRun
         ArgumentNullException.ThrowIfNull(load);
         ArgumentException.ThrowIfNullOrWhiteSpace(by);
         return Completion.IsCompleted ? new Problem("The run has ended.")
-            : Changes is { } changes ? await changes.SendAsync(scenario, load, by, cancellationToken).ConfigureAwait(false)
+            : Source is { } source ? await new LoadChangeSender(source.Store, source.Names, Id, source.Clock)
+                .SendAsync(scenario, load, by, cancellationToken).ConfigureAwait(false)
             : new Problem("The run hasn't started yet.") { Advice = "Try again when its drones are ready." };
     }
 
@@ -105,6 +159,21 @@ public sealed class OrcaRun
         }
     }
 
+    /// <summary>Puts a request to stop into the store, where it outlives this process. Returns why it can't, or null.</summary>
+    internal async Task<Problem?> SendStopAsync(StopRequest request, CancellationToken ct)
+    {
+        var problem = Source is { } source
+            ? await new SwarmOverview(source.Store, source.Names).StopAsync(Id, request, ct).ConfigureAwait(false)
+            : new("The run has ended.");
+        if (problem is null)
+        {
+            // Redis can lose it.
+            Stop(request);
+        }
+
+        return problem;
+    }
+
     /// <summary>Ends the run without waiting for its iterations or its report.</summary>
     internal void Abandon()
     {
@@ -112,12 +181,27 @@ public sealed class OrcaRun
         _abandoned.Cancel();
     }
 
+    internal void HandOver() => _handingOver.Cancel();
+
+    internal void Describe(RunPlan shown, string? startedBy, DateTimeOffset announced)
+    {
+        Listed = Listed with { Name = shown.Name, Tags = shown.Tags, StartedBy = startedBy, Time = announced };
+        _plan = shown;
+    }
+
     internal void Complete(LoadTestResult result)
     {
+        if (IsFollowed && result.Report is { } report)
+        {
+            Tracker.Add(report.Intervals, report.Events);
+        }
+
+        Tracker.Finish(result);
         _completion.TrySetResult(result);
-        Feed.End();
+        Tracker.Intervals.End();
+        Tracker.Events.End();
 
         // A store in memory has all snapshots of the run.
-        Changes = null;
+        Source = null;
     }
 }

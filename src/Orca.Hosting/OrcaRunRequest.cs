@@ -1,4 +1,7 @@
+using System.Security.Claims;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Orca.Plans;
 
 namespace Orca.Hosting;
@@ -8,6 +11,7 @@ namespace Orca.Hosting;
 public sealed record OrcaRunRequest(string Package)
 {
     private const string LayerName = "request";
+    private const int MaxKey = 200;
 
     /// <summary>Gets the package's version, a floating version such as <c>2.*</c>, or a range. Default: the latest stable one.</summary>
     public string? Version { get; init; }
@@ -34,11 +38,34 @@ public sealed record OrcaRunRequest(string Package)
     /// <summary>Gets a plan to use instead of the package's <c>orca.json</c>. Default: none.</summary>
     public RunPlan? Plan { get; init; }
 
+    /// <summary>Gets the only scenarios to run, with their thresholds. Default: none, so all run.</summary>
+    public IList<string> Scenarios { get; init; } = [];
+
+    /// <summary>Gets the stages that replace the load of each scenario that runs. Default: none, so each keeps its load.</summary>
+    public IList<LoadStage> Load { get; init; } = [];
+
+    /// <summary>Gets settings of the plan by path, as for <c>--set</c>: <c>warmUp</c> → <c>10s</c>. Default: none.</summary>
+    /// <remarks>They can't add a secret, a file, or a route to another server, such as a proxy.</remarks>
+    public IDictionary<string, string> Set { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Gets a text with which repeats of this request start only one run, on any replica. Default: none.</summary>
+    /// <remarks>It has at most 200 characters, and lasts until a day after the run. Another request with it is refused.</remarks>
+    public string? Key { get; init; }
+
+    /// <summary>Gets who starts the run, for the rules of <c>Authorize</c> and for the report. Default: nobody.</summary>
+    [JsonIgnore]
+    public ClaimsPrincipal? User { get; init; }
+
+    internal static Problem? CheckKey(string? key) => key is null || (key.Length <= MaxKey && !string.IsNullOrWhiteSpace(key))
+        ? null
+        : new("The key is blank or too long.") { Advice = $"Write 1 to {MaxKey} characters, such as nightly-2027-01-02." };
+
     internal Problem? Check() => this switch
     {
         _ when string.IsNullOrWhiteSpace(Package) => new("The request names no package.") { Advice = "Pass the ID of a test package." },
         { Plan: not null, Environment: not null } => new("The request has both a plan and an environment.") { Advice = "Remove one." },
-        _ => null,
+        _ when Load?.Any(stage => stage is null) == true => new("A stage of the request's load is null.") { Advice = "Remove it." },
+        _ => CheckKey(Key),
     };
 
     internal Outcome<PlanLayer> WritePlan()
@@ -56,8 +83,15 @@ public sealed record OrcaRunRequest(string Package)
         }
     }
 
+    /// <summary>Writes a valid request as a text that is the same for each repeat.</summary>
+    internal string WriteText() => JsonSerializer.Serialize<object?[]>(
+    [
+        Package, Version, Target?.OriginalString, Quorum, Environment, Thresholds, Scenarios, ToJson(Parameters), ToJson(Tags), ToJson(Set),
+        Plans.FileFormat.PlanWriter.Load(Load ?? []), Plan is null ? null : PlanFile.Write(Plan),
+    ]);
+
     // A request that was bound from JSON can have null anywhere.
-    internal PlanLayer[] WriteOverrides()
+    internal Outcome<PlanLayer[]> WriteOverrides()
     {
         JsonObject keys = new() { ["parameters"] = ToJson(Parameters), ["tags"] = ToJson(Tags) };
         if (Target is not null)
@@ -70,14 +104,21 @@ public sealed record OrcaRunRequest(string Package)
             keys["quorum"] = Quorum;
         }
 
-        string[] thresholds = [.. (Thresholds ?? []).Select(text => text ?? "")];
-        return
-        [
-            new(LayerName, keys.ToJsonString()),
-            new(LayerName, "{}") { Derive = plan => LoadOverride.AddThresholds(LayerName, plan, thresholds) },
-        ];
+        var load = new LoadOverride { LayerName = LayerName, Stages = [.. Load ?? []] };
+        load.Scenarios.AddRange((Scenarios ?? []).Select(name => name ?? ""));
+        load.Thresholds.AddRange((Thresholds ?? []).Select(text => text ?? ""));
+        var settings = Set?.ToDictionary(setting => setting.Key, setting => setting.Value ?? "null") ?? [];
+        if (!load.ToLayers(settings).TryGet(out var layers, out var problems))
+        {
+            return problems;
+        }
+
+        // The typed values win, because a host may fix the target, and pass its user's settings on.
+        PlanLayer typed = new(LayerName, keys.ToJsonString());
+        return settings.Count == 0 ? (PlanLayer[])[typed, .. layers] : [typed, .. layers, typed];
     }
 
     private static JsonObject ToJson(IDictionary<string, string>? texts) =>
-        new(texts?.Select(text => KeyValuePair.Create(text.Key, (JsonNode?)text.Value)) ?? []);
+        new(texts?.OrderBy(text => text.Key, StringComparer.Ordinal)
+            .Select(text => KeyValuePair.Create(text.Key, (JsonNode?)text.Value)) ?? []);
 }

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Orca.Dashboard.History;
+using Orca.Hosting.History;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Trends;

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Orca.Dashboard.Pages;
+using Orca.Hosting.Leaders;
 
 namespace Orca.Dashboard.Access;
 
@@ -26,10 +27,15 @@ internal sealed record Visit(HttpContext Context, Right Right, string Root, bool
 
     public bool MayOperate => Right == Right.Operate;
 
+    /// <summary>Gets whether the host's rules keep the sender from changing and stopping the run on the page.</summary>
+    public bool IsOnlooker { get; init; }
+
+    public bool MaySteer => MayOperate && !IsOnlooker;
+
     public bool MayStart => MayOperate && HasHome;
 
     /// <summary>Gets what a report calls the sender.</summary>
-    public string User => Context.User.Identity?.Name is { Length: > 0 } name ? PlainText.OneLine(name) : "a user of the dashboard";
+    public string User => RunGate.NameOf(Context.User) ?? "a user of the dashboard";
 
     public CancellationToken Aborted => Context.RequestAborted;
 
@@ -38,6 +44,13 @@ internal sealed record Visit(HttpContext Context, Right Right, string Root, bool
     public string Route(string name) => Context.Request.RouteValues[name] as string ?? "";
 
     public string Query(string name) => Context.Request.Query[name].ToString();
+
+    /// <summary>Rejects a request that can succeed later, or on another replica.</summary>
+    public IResult Defer(string text, int status = StatusCodes.Status503ServiceUnavailable)
+    {
+        Context.Response.Headers.RetryAfter = "2";
+        return Reject(status, text);
+    }
 
     /// <summary>Answers a browser with a page, and others with JSON.</summary>
     public IResult Reject(int status, string text, string? field = null) => Context.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal)

@@ -1,3 +1,5 @@
+using Orca.Hosting.History;
+
 namespace Orca.Dashboard.History;
 
 /// <summary>The runs of one test that a request chooses: those of one load and target, optionally of one branch, and one page.</summary>

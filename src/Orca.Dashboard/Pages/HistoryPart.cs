@@ -1,5 +1,5 @@
 using Orca.Dashboard.Access;
-using Orca.Dashboard.History;
+using Orca.Hosting.History;
 using Orca.Plans;
 using Orca.Results.Text;
 using Orca.Results.Views;
@@ -54,10 +54,11 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
             : tags.Concat(texts).Any(text => text?.Contains(word, StringComparison.OrdinalIgnoreCase) == true);
 
     private static bool Matches(FinishedRun run, string word) =>
-        Matches(word, GetTags(run.Summary.Tags), run.Summary.Name, run.Summary.Id, run.Verdict, run.Summary.Sentence);
+        Matches(word, GetTags(run.Summary.Tags), run.Summary.Name, run.Summary.Id, run.Summary.StartedBy, run.Verdict, run.Summary.Sentence);
 
     private bool Matches(HistoryEntry run, string word) =>
-        Matches(word, GetTags(run.Head?.Tags), run.Name, run.Head?.RunId, GetWord(run), run.Sentence, (run as PastSeries)?.Kind);
+        Matches(word, GetTags(run.Head?.Tags), run.Name, run.Head?.RunId, run.Head?.StartedBy, GetWord(run), run.Sentence,
+            (run as PastSeries)?.Kind);
 
     private string GetWord(HistoryEntry row) => row.IsRunning(now) ? "running" : row.Word;
 
@@ -106,6 +107,7 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
         [
             new("what happened", row => Draw(cell => WriteSentence(row, cell))),
             new("plan", row => row.Name ?? "", Priority.High),
+            new("started by", row => row.Head?.StartedBy is { } user ? new Cell(user) : null, Priority.Low),
             new("tags", row => string.Join(' ', GetTags(row.Head?.Tags)) is { Length: > 0 } tags ? new Cell(tags) : null, Priority.Low),
             new("p99", row => row is PastRun run ? CreateP99(run) : null, Priority.High),
             new("when", row => CreateTime(row.Time.UtcDateTime)),

@@ -1,6 +1,7 @@
 using Orca.Dashboard.Access;
-using Orca.Dashboard.History;
 using Orca.Dashboard.Runs;
+using Orca.Hosting.History;
+using Orca.Hosting.Leaders;
 using Orca.Results.Text;
 using Orca.Swarm;
 
@@ -29,11 +30,12 @@ internal sealed class HomePage(
         if (going.Count > 0)
         {
             page.Add($"<section class=\"stack\" id=\"going\" aria-label=\"Runs that are going on\">");
-            foreach (var view in going.Take(MostRows))
+            foreach (var view in going.Where(view => view.Place is null).Take(MostRows))
             {
                 WriteRun(view, page);
             }
 
+            WriteLine([.. going.Where(view => view.Place is not null).OrderBy(view => view.Place!.Number)], page);
             page.Add($"</section>");
         }
 
@@ -55,7 +57,8 @@ internal sealed class HomePage(
         var (report, plan) = (view.Report, view.Progress!.Plan);
         page.Add($"""
             <a class="card going" data-key="{report.RunId}" href="{visit.Root}runs/{Uri.EscapeDataString(report.RunId)}">
-            <header><h2>{report.Name}</h2><p>{report.Sentence.Text}</p><span class="verdict {HistoryEntry.GetTone(report)}">{view.Word}</span></header>
+            <header><h2>{report.Name}</h2><small>{report.StartedBy}</small><p>{report.Sentence.Text}</p>
+            <span class="verdict {HistoryEntry.GetTone(report)}">{view.Word}</span></header>
             """);
         LoadShape.Of(plan.Scenarios, view.Changes)?.Draw(report.RunTime, page);
         page.Add($"""
@@ -64,6 +67,28 @@ internal sealed class HomePage(
             <div><dt>failed so far</dt><dd>{Figures.Percent((double)report.Totals.Failed / Math.Max(1, report.Totals.Finished))}</dd></div>
             <div><dt>{(plan.Iterations is null ? "of" : "for")} {WorkText.SayLength(plan)}</dt><dd>{Figures.Clock(report.RunTime)}</dd></div></dl></a>
             """);
+    }
+
+    private void WriteLine(List<RunView> waiting, Markup page)
+    {
+        if (waiting.Count == 0)
+        {
+            return;
+        }
+
+        var part = waiting.Count > MostRows ? $"the first {MostRows} of {waiting.Count}" : "";
+        page.Add($"<section class=\"card\" id=\"line\"><h2>Waiting for drones <small>{part}</small></h2><ol>");
+        foreach (var view in waiting.Take(MostRows))
+        {
+            var report = view.Report;
+            page.Add($"""
+                <li data-key="{report.RunId}">{view.Place!.Number}.
+                <a href="{visit.Root}runs/{Uri.EscapeDataString(report.RunId)}">{report.Name}</a>
+                <span>{report.StartedBy}</span><small>{report.RunId}</small></li>
+                """);
+        }
+
+        page.Add($"</ol></section>");
     }
 
     private void WriteDrones(IReadOnlyList<ListedDrone> drones, Markup page)

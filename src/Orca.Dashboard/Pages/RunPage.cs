@@ -43,8 +43,8 @@ internal static class RunPage
     {
         State = view.State,
         Duration = view.Progress?.Plan is { Iterations: null } plan ? plan.Duration : null,
-        Actions = visit.MayOperate ? PageFrame.Part(part => WriteActions(visit, view, part)) : Trusted.None,
-        Steering = visit.MayOperate && view.Changeable.Any() ? PageFrame.Part(part => WriteSteering(view, part)) : Trusted.None,
+        Actions = visit.MaySteer ? PageFrame.Part(part => WriteActions(visit, view, part)) : Trusted.None,
+        Steering = visit.MaySteer && view.Changeable.Any() ? PageFrame.Part(part => WriteSteering(view, part)) : Trusted.None,
     });
 
     private static void WriteActions(Visit visit, RunView view, Markup page)

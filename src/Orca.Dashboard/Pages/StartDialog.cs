@@ -42,7 +42,8 @@ internal static class StartDialog
         }
 
         page.AppendMarkup("""
-            <label for="start-parameters">Parameters</label><textarea id="start-parameters" name="parameters" rows="2" placeholder="name=value, one on each line" aria-describedby="start-parameters-note"></textarea>
+            <span id="start-fields"></span>
+            <label for="start-parameters">Parameters</label><textarea id="start-parameters" name="parameters" rows="2" placeholder="any other as name=value, one on each line" aria-describedby="start-parameters-note"></textarea>
             <output id="start-parameters-note"></output><div id="preview"></div>
             <div class="actions"><output id="start-form-note"></output><button type="button" data-closes>Cancel</button><button class="primary">Start</button></div></form></dialog>
             """);

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
+using Orca.Hosting.History;
 using Orca.Results.Text;
 using Orca.Results.Trends;
 using Orca.Results.Views;

@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Orca.Dashboard.Access;
 using Orca.Dashboard.Pages;
+using Orca.Hosting;
 using Orca.Plans;
 using Orca.Results.Files.Page;
 using Orca.Results.Text;
@@ -22,11 +23,11 @@ internal sealed class RunFeed(TimeProvider clock, CancellationToken stopping)
     private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromSeconds(2);
 
-    private readonly ConditionalWeakTable<RunView, ConcurrentDictionary<(string Root, Right Right, string Scope, long After), Lazy<string>>> _shared = [];
+    private readonly ConditionalWeakTable<RunView, ConcurrentDictionary<(string Root, bool MaySteer, string Scope, long After), Lazy<string>>> _shared = [];
     private int _streams;
     private long _polled;
 
-    public async IAsyncEnumerable<SseItem<string>> StreamAsync(Visit visit, WatchedRun run, string scope, long after)
+    public async IAsyncEnumerable<SseItem<string>> StreamAsync(Visit visit, OrcaRun run, string scope, long after)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(visit.Aborted, stopping);
         var stays = Interlocked.Increment(ref _streams) <= MostStreams;
@@ -34,7 +35,7 @@ internal sealed class RunFeed(TimeProvider clock, CancellationToken stopping)
         {
             while (true)
             {
-                var (isLast, changed, view) = (ended.IsCancellationRequested, run.Changed, run.View);
+                var (isLast, changed, view) = (ended.IsCancellationRequested, run.Tracker.Changed, RunView.Of(run));
                 var data = GetShared(visit, view, scope, after);
                 after = Math.Max(after, Milliseconds(view.Report.Intervals.LastOrDefault()?.To ?? default));
                 yield return new(data) { EventId = after > 0 ? after.ToString(CultureInfo.InvariantCulture) : null, ReconnectionInterval = PollPeriod };
@@ -56,9 +57,6 @@ internal sealed class RunFeed(TimeProvider clock, CancellationToken stopping)
         }
     }
 
-    /// <summary>Returns the only event of a run from the history.</summary>
-    public static IAsyncEnumerable<string> Ended(Visit visit, RunView view) => AsyncEnumerable.Repeat(Write(visit, view, "", 0), 1);
-
     /// <summary>Gives the tabs without a stream the time to ask once more.</summary>
     public Task WaitForPollersAsync() => clock.GetElapsedTime(Volatile.Read(ref _polled)) < RepeatAfter ? Task.Delay(1.5 * PollPeriod, clock) : Task.CompletedTask;
 
@@ -67,7 +65,7 @@ internal sealed class RunFeed(TimeProvider clock, CancellationToken stopping)
     private string GetShared(Visit visit, RunView view, string scope, long after)
     {
         var events = _shared.GetOrCreateValue(view);
-        var key = view.IsOver ? (visit.Root, visit.Right, "", 0) : (visit.Root, visit.Right, scope, after);
+        var key = view.IsOver ? (visit.Root, visit.MaySteer, "", 0) : (visit.Root, visit.MaySteer, scope, after);
         return events.Count < MostShared ? events.GetOrAdd(key, new Lazy<string>(() => Write(visit, view, scope, after))).Value : Write(visit, view, scope, after);
     }
 

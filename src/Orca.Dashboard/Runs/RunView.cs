@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Orca.Hosting;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Text;
@@ -16,6 +18,12 @@ namespace Orca.Dashboard.Runs;
 internal sealed record RunView(RunReport Report, string? State = null, RunProgress? Progress = null)
 {
     private const int MostDronesNamed = 8;
+
+    // All tabs share the view of a moment, and so its events.
+    private static readonly ConditionalWeakTable<RunNews, RunView> Views = [];
+
+    /// <summary>Gets the place of a run that waits behind another one, or null.</summary>
+    public LinePlace? Place { get; private init; }
 
     public bool IsOver => State is null;
 
@@ -36,9 +44,20 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
 
     public static RunView Unannounced(string id) => new RunView(new RunReport { RunId = id, Verdict = default, ExitCode = 0 }).Saying("waiting", Verdict.Aborted, new("Waiting for the run to be announced."));
 
-    public static RunView Of(RunProgress run)
+    public static RunView Of(OrcaRun run) => Views.GetValue(run.Tracker.News, news =>
     {
-        var view = run.Report is null ? Waiting(run) : Judge(run, run.Report);
+        if (news.Result?.Report is { } report)
+        {
+            return new(report);
+        }
+
+        var view = news.Progress is { } progress ? Of(progress, news.Place) : Unannounced(run.Id);
+        return news.Result is { } result ? view.EndedBy(result.Problems.FirstOrDefault() ?? new("The run ended without a report.")) : view;
+    });
+
+    private static RunView Of(RunProgress run, LinePlace? place)
+    {
+        var view = run.Report is null ? Waiting(run, place) : Judge(run, run.Report);
         view = run switch
         {
             { Outage: { } outage } => view.Saying("no news", Verdict.Aborted, new($"No news since {Figures.Clock(view.Report.RunTime)}.") { Effect = outage.What, Advice = "The dashboard keeps trying." }),
@@ -57,8 +76,9 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
 
     private RunView Saying(string? state, Verdict color, RunSentence sentence) => this with { State = state, Report = Report with { Verdict = color, Sentence = sentence } };
 
-    private static RunView Waiting(RunProgress run)
+    private static RunView Waiting(RunProgress run, LinePlace? place)
     {
+        place = run.Document.Phase == RunPhase.Announcing && place is { CanBeServed: true, IsHeldUp: true } ? place : null;
         var (document, needed) = (run.Document, run.Plan.Quorum.Min);
         var joined = run.Members.Count(member => member.State is not (MemberState.Declined or MemberState.Failed));
         var present = run.Members.Where(member => member.State != MemberState.Declined).Select(member => member.Location);
@@ -80,9 +100,10 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
         {
             Name = run.Plan.Name,
             Plan = JsonElement.Parse(PlanFile.WriteRedacted(run.Plan)),
-            Sentence = new(text) { Effect = string.Join(' ', doings.Concat(fetching)) },
+            StartedBy = document.Terms?.StartedBy,
+            Sentence = new(place?.ToString() ?? text) { Effect = string.Join(' ', doings.Concat(fetching)) },
         };
-        return new(report, "waiting", run);
+        return new(report, "waiting", run) { Place = place };
     }
 
     // A threshold such as 'count > 1000' isn't broken while the run can still reach it.

@@ -1,11 +1,10 @@
 using Microsoft.Extensions.Options;
 using Orca.Dashboard.Access;
-using Orca.Dashboard.History;
 using Orca.Dashboard.Pages;
-using Orca.Dashboard.Runs;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Configuration;
+using Orca.Hosting.History;
 using Orca.Hosting.HttpFiles;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Sources;
@@ -33,16 +32,22 @@ internal sealed class StartChecker(
     public async Task<StartCheck> CheckAsync(StartForm form, CancellationToken ct)
     {
         var check = new StartCheck(defaults.Create(Options.DefaultName));
-        var policy = new DronePolicy([.. check.Options.AllowedPackages.DefaultIfEmpty("*")])
-        {
-            AllowedTargets = new([.. check.Options.AllowedTargets]),
 
-            // On a swarm, the accounts are the drones', and so is the decision.
-            LendsAccount = check.Options.LendAccount || swarm.IsSwarm,
-        };
+        // On a swarm, the accounts are the drones', and so is the decision.
+        var policy = check.Options.Allowed with { LendsAccount = check.Options.LendAccount || swarm.IsSwarm };
         var files = folder.List();
         check.File = files.Find(file => file.Name == form.File);
         ReadFields(form, check);
+        if (OrcaRunRequest.CheckKey(form.Key) is { } badKey)
+        {
+            check.Problems.Add(new("key", badKey.ToString()));
+        }
+
+        if (form.Parameters.Any(IsReserved))
+        {
+            check.Problems.Add(new("parameters", "A parameter has a name that isn't valid, or that Orca reserves. Choose another one."));
+        }
+
         if (FindUnfitSource(form, check, files, policy) is { } unfit)
         {
             check.Problems.Add(unfit);
@@ -62,7 +67,11 @@ internal sealed class StartChecker(
         {
             check.Problems.Add(new("target", forbidden.What));
         }
-        else if ((swarm.Outage ?? ReportFiles.Check(check.Options.Out)) is { } unusable)
+        else if (await RefuseReachAsync(form, check, policy, prepared.Plan, ct) is { } beyond)
+        {
+            check.Problems.Add(new("set", beyond.ToString()));
+        }
+        else if (FindUnusable(form, check) is { } unusable)
         {
             check.Problems.Add(new(null, unusable.ToString()));
         }
@@ -73,6 +82,29 @@ internal sealed class StartChecker(
 
         return check;
     }
+
+    // A request with a key may be repeated, so the runner refuses it as transient.
+    private Problem? FindUnusable(StartForm form, StartCheck check) =>
+        (form.Key is null ? swarm.Outage : null) ?? ReportFiles.Check(check.Options.Out);
+
+    private async Task<Problem?> RefuseReachAsync(StartForm form, StartCheck check, StartPolicy policy, RunPlan plan, CancellationToken ct)
+    {
+        if (form.Set.Count + form.Tags.Count == 0 || !PlanReach.Of(plan).Any())
+        {
+            return null;
+        }
+
+        // The other lists, and a load, may be valid only with the settings.
+        var plain = form with { Set = [], Tags = [], Thresholds = [], Scenarios = [], Load = "", For = "", Iterations = "" };
+        var other = new StartCheck(defaults.Create(Options.DefaultName)) { File = check.File };
+        ReadFields(plain, other);
+        (await PrepareAsync(plain, other, policy, ct)).TryGet(out var own, out _);
+        return PlanReach.Refuse(plan, own?.Plan);
+    }
+
+    // The name becomes part of a setting's path, where it could name a secret.
+    private static bool IsReserved(string? parameter) => parameter?.Split('=')[0] is { } name
+        && (name.Contains("']", StringComparison.Ordinal) || name.StartsWith(Redaction.PrivatePrefix, StringComparison.OrdinalIgnoreCase));
 
     private void ReadFields(StartForm form, StartCheck check)
     {
@@ -102,9 +134,9 @@ internal sealed class StartChecker(
         void Reject(string field, string? why) => check.Problems.AddRange(why is null ? [] : (Note[])[new(field, why)]);
     }
 
-    private Note? FindUnfitSource(StartForm form, StartCheck check, List<TestFile> files, DronePolicy policy)
+    private Note? FindUnfitSource(StartForm form, StartCheck check, List<TestFile> files, StartPolicy policy)
     {
-        var refusal = policy.Refuse(new PackageVersion(check.Options.Package!, ""))?.What;
+        var refusal = policy.Refuse(check.Options.Package!)?.What;
         if (form.File.Length > 0)
         {
             if (check.File is null)
@@ -152,7 +184,7 @@ internal sealed class StartChecker(
         check.Choices["version"] = hasPackage ? [.. (await catalog.FindVersionsAsync(form.Package, ct)).Take(MostChoices)] : [];
     }
 
-    private async Task<Outcome<PreparedRun>> PrepareAsync(StartForm form, StartCheck check, DronePolicy policy, CancellationToken ct)
+    private async Task<Outcome<PreparedRun>> PrepareAsync(StartForm form, StartCheck check, StartPolicy policy, CancellationToken ct)
     {
         var (options, drones) = (check.Options, swarm.IsSwarm ? (int?)null : check.Options.Drones);
         if (form.IsUrl)
@@ -191,7 +223,7 @@ internal sealed class StartChecker(
             }
 
             // A file of the build can have changed the ID.
-            if (policy.Refuse(new PackageVersion(packed.Id, packed.Version)) is { } refusal)
+            if (policy.Refuse(packed.Id) is { } refusal)
             {
                 return new Problem(refusal.What);
             }
@@ -232,11 +264,18 @@ internal sealed class StartChecker(
         check.Warnings.AddRange(prepared.Warnings.Select(warning => new Note(null, warning)));
         if (swarm.IsSwarm && free < plan.Quorum.Min)
         {
-            check.Warnings.Add(new("quorum", $"{plan.Quorum.Min} needed, but {free} free. The run waits up to {Figures.Clock(plan.JoinTimeout)}."));
+            var wait = (swarm.Drones.Count >= plan.Quorum.Min ? check.Options.QueueTimeout : null) ?? plan.JoinTimeout;
+            check.Warnings.Add(new("quorum", $"{plan.Quorum.Min} needed, but {free} free. The run waits up to {Figures.Clock(wait)}."));
         }
 
         check.Notes.Add(new("quorum", swarm.IsSwarm ? $"{plan.Quorum.Min} needed, {free} free" : $"{plan.Quorum.Min} on this machine"));
-        check.Preview = StartDialog.Preview(plan, form.ToCommand(swarm.IsSwarm));
+        check.Choices["environment"] = [.. prepared.Environments];
+        check.Parameters = isBuiltIn ? [] : [.. plan.Parameters.Select(parameter => ParameterField.Of(parameter.Key, parameter.Value))];
+        check.Preview = StartDialog.Preview(plan, (form with { Parameters = [.. form.Parameters.Select(Mask)] }).ToCommand(swarm.IsSwarm));
+
+        string? Mask(string? pair) => pair?.Split('=')[0] is { } name && plan.Parameters.GetValueOrDefault(name)?.Text == Credentials.Hidden
+            ? $"{name}={Credentials.Hidden}"
+            : pair;
     }
 }
 
@@ -251,6 +290,8 @@ internal sealed class StartCheck(OrcaOptions options)
 
     public Dictionary<string, string[]> Choices { get; } = [];
 
+    public ParameterField[]? Parameters { get; set; }
+
     public string? Preview { get; set; }
 
     internal OrcaOptions Options => options;
@@ -260,6 +301,13 @@ internal sealed class StartCheck(OrcaOptions options)
 
     /// <summary>Gets or sets the run, if there are no problems.</summary>
     internal PreparedRun? Prepared { get; set; }
+}
+
+/// <summary>A parameter of the plan, which gets a field in the form.</summary>
+internal sealed record ParameterField(string Name, string? Value, bool IsSecret)
+{
+    public static ParameterField Of(string name, ParameterValue masked) =>
+        masked.Text is null or Credentials.Hidden ? new(name, null, IsSecret: true) : new(name, masked.Text, IsSecret: false);
 }
 
 /// <summary>Creates the test that requests a URL. Only the orca command has it.</summary>

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Orca.Hosting.Commands;
 
@@ -17,6 +19,7 @@ internal sealed partial record StartForm
 
     public string Target { get; init; } = "";
 
+    [JsonConverter(typeof(NumberConverter))]
     public string Quorum { get; init; } = "";
 
     /// <summary>Gets a rate such as <c>50/s</c>, or a number of users such as <c>20 users</c>.</summary>
@@ -24,7 +27,23 @@ internal sealed partial record StartForm
 
     public string For { get; init; } = "";
 
+    [JsonConverter(typeof(NumberConverter))]
+    public string Iterations { get; init; } = "";
+
     public IReadOnlyList<string?> Parameters { get; init; } = [];
+
+    public IReadOnlyList<string?> Tags { get; init; } = [];
+
+    public IReadOnlyList<string?> Thresholds { get; init; } = [];
+
+    public IReadOnlyList<string?> Scenarios { get; init; } = [];
+
+    public IReadOnlyList<string?> Locations { get; init; } = [];
+
+    public IReadOnlyList<string?> Set { get; init; } = [];
+
+    /// <inheritdoc cref="Hosting.OrcaRunRequest.Key"/>
+    public string? Key { get; init; }
 
     internal bool IsUrl => Package.Contains("://", StringComparison.Ordinal);
 
@@ -36,12 +55,18 @@ internal sealed partial record StartForm
     {
         (string Field, CommandOption Option, string Value)[] all =
         [
+            .. Set.Select(setting => ("set", RunOptions.Set, setting ?? "")),
             ("environment", RunOptions.Environment, Environment),
             ("target", RunOptions.Target, Target.Trim()),
             ("quorum", isSwarm ? RunOptions.Quorum : RunOptions.Drones, Quorum.Trim()),
             Load.Trim().Split("user") is [{ Length: > 0 } users, "" or "s"] ? ("load", RunOptions.Users, users.Trim()) : ("load", RunOptions.Rate, Load.Trim()),
             ("for", RunOptions.For, For.Trim()),
             .. Parameters.Select(parameter => ("parameters", RunOptions.Param, parameter ?? "")),
+            ("iterations", RunOptions.Iterations, Iterations.Trim()),
+            .. Tags.Select(tag => ("tags", RunOptions.Set, WriteTag(tag ?? ""))),
+            .. Thresholds.Select(threshold => ("thresholds", RunOptions.Threshold, threshold ?? "")),
+            .. Scenarios.Select(scenario => ("scenarios", RunOptions.Scenario, scenario ?? "")),
+            .. Locations.Select(location => ("locations", RunOptions.Location, location ?? "")),
         ];
         return all.Where(given => given.Value.Length > 0);
     }
@@ -53,8 +78,20 @@ internal sealed partial record StartForm
         .. GetOptions(isSwarm).Select(given => $"{given.Option.Name} {Quote(given.Value)}"),
         .. isSwarm ? (string[])["--redis ADDRESS"] : []]);
 
+    private static string WriteTag(string tag) =>
+        tag.Split('=', 2) is [var name, var value] ? $"tags['{name}']={Hosting.LoadOverride.Quote(value)}" : tag;
+
     private static string Quote(string text) => PlainWord().IsMatch(text) ? text : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     [GeneratedRegex(@"\A[\w@=:/.-]+\z")]
     private static partial Regex PlainWord();
+
+    /// <summary>Reads a text, or a number as its text.</summary>
+    private sealed class NumberConverter : JsonConverter<string>
+    {
+        public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            reader.TokenType == JsonTokenType.Number ? JsonElement.ParseValue(ref reader).GetRawText() : reader.GetString();
+
+        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
+    }
 }

@@ -48,6 +48,7 @@ internal sealed class ConfiguredRun
     {
         PlanLayer? plan = null;
         if (!ReadOverrides(_options).TryGet(out var overrides, out var problems)
+            || !asked.WriteOverrides().TryGet(out var own, out problems)
             || (asked.Plan is not null && !asked.WritePlan().TryGet(out plan, out problems)))
         {
             return problems;
@@ -58,10 +59,40 @@ internal sealed class ConfiguredRun
             Package = new(asked.Package, NullIfBlank(asked.Version)),
             Plan = plan,
             Environment = NullIfBlank(asked.Environment) ?? NullIfBlank(_options.Environment),
-            Overrides = [.. overrides, .. asked.WriteOverrides()],
+            Overrides = [.. overrides, .. own],
             Drones = drones,
         };
         return await PrepareAsync(request, ct).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads what the package of a request offers, without running its code.</summary>
+    public async Task<Outcome<OrcaPackage>> DescribeAsync(OrcaRunRequest asked, int? drones, CancellationToken ct)
+    {
+        if (_options.Allowed.Refuse(asked.Package) is { } refusal)
+        {
+            return refusal;
+        }
+
+        var installing = await InstallAsync(asked.Package, asked.Version, ct).ConfigureAwait(false);
+        if (!installing.TryGet(out var installed, out var problems)
+            || !TestPackageContents.Read(installed).TryGet(out var contents, out problems))
+        {
+            return problems;
+        }
+
+        var package = new OrcaPackage(installed.Lock.Root.Id, installed.Lock.Root.Version)
+        {
+            Tests = [.. contents.Tests.Select(test => new OrcaTest(test.Name, test.Description))],
+        };
+        if (contents.PlanJson is null && asked.Plan is null)
+        {
+            return package;
+        }
+
+        var preparing = await PrepareAsync(asked with { Version = $"[{package.Version}]" }, drones, ct).ConfigureAwait(false);
+        return preparing.TryGet(out var run, out problems)
+            ? package with { Environments = run.Environments, Plan = run.ShownPlan }
+            : problems;
     }
 
     /// <summary>Reads the plan as a leader would run it. If the plan file names no package, only the file is checked.</summary>
@@ -86,10 +117,14 @@ internal sealed class ConfiguredRun
 
     /// <summary>Lists the package's tests without running its code.</summary>
     public async Task<Outcome<TestDescription[]>> ListTestsAsync(CancellationToken ct) =>
-        (await _resolver.ResolveAsync(new(_options.Package!, NullIfBlank(_options.Version)), ct).ConfigureAwait(false)).TryGet(out var pinned, out var problems)
-        && (await _installer.InstallAsync(pinned, ct).ConfigureAwait(false)).TryGet(out var installed, out problems)
+        (await InstallAsync(_options.Package!, _options.Version, ct).ConfigureAwait(false)).TryGet(out var installed, out var problems)
         && TestPackageContents.Read(installed).TryGet(out var contents, out problems)
             ? contents.Tests.ToArray()
+            : problems;
+
+    private async Task<Outcome<InstalledPackage>> InstallAsync(string id, string? version, CancellationToken ct) =>
+        (await _resolver.ResolveAsync(new(id, NullIfBlank(version)), ct).ConfigureAwait(false)).TryGet(out var pinned, out var problems)
+            ? await _installer.InstallAsync(pinned, ct).ConfigureAwait(false)
             : problems;
 
     private Task<Outcome<PreparedRun>> PrepareAsync(RunRequest request, CancellationToken ct) =>

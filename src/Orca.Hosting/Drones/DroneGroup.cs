@@ -17,19 +17,14 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
         [.. Enumerable.Repeat(ConfiguredRun.NullIfBlank(options.Location)?.Trim(), options.Drones)];
 
     public Task RunAsync(
-        OrcaOptions options,
-        IReadOnlyList<string?> locations,
-        ISwarmConnector connector,
-        IReadOnlyDictionary<string, TestRegistration>? tests,
-        Func<bool>? needsProcess,
-        CancellationToken ct)
+        OrcaOptions options, IReadOnlyList<string?> locations, ISwarmConnector connector, LocalRun? run, CancellationToken ct)
     {
         var drones = DroneIds(options, locations.Count, connector).Zip(locations).ToDictionary();
         return Task.WhenAll(drones.Keys.Select(id => Task.Run(() => RunDroneAsync(id, CreateAsync, ct), CancellationToken.None)));
 
         async Task<DroneOptions> CreateAsync(string id)
         {
-            var drone = CreateOptions(id, options, connector, tests, needsProcess) with { Location = drones[id] };
+            var drone = CreateOptions(id, options, connector, run) with { Location = drones[id] };
             return connector.AcceptsOtherProcesses ? await DroneNames.ClaimAsync(drone, ct).ConfigureAwait(false) : drone;
         }
     }
@@ -67,15 +62,15 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
         loops.End(id);
     }
 
-    private DroneOptions CreateOptions(string id, OrcaOptions options, ISwarmConnector connector, IReadOnlyDictionary<string, TestRegistration>? tests, Func<bool>? needsProcess) => new()
+    private DroneOptions CreateOptions(string id, OrcaOptions options, ISwarmConnector connector, LocalRun? run) => new()
     {
         Drone = id,
         Host = Environment.MachineName,
-        SharesConsole = !connector.AcceptsOtherProcesses && options.Console != ConsoleOutput.None,
+        SharesConsole = !connector.AcceptsOtherProcesses && (run?.Console ?? options.Console) != ConsoleOutput.None,
         Names = connector.GetNames(options.Swarm),
         Store = connector.Store,
         Chunks = connector.Chunks,
-        Workers = DroneWorkers.Create(options, connector.AcceptsOtherProcesses, clock, loggers, tests, needsProcess),
+        Workers = DroneWorkers.Create(options, connector.AcceptsOtherProcesses, clock, loggers, run),
         Policy = ((connector.AcceptsOtherProcesses && !options.AcceptFromLeader) || options.AllowedPackages.Count > 0 ? new DronePolicy([.. options.AllowedPackages]) : DronePolicy.Any) with
         {
             AcceptsFromLeader = options.AcceptFromLeader || !connector.AcceptsOtherProcesses,
@@ -87,3 +82,11 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
         Logger = loggers.CreateLogger<Drone>(),
     };
 }
+
+/// <summary>The one run that drones in memory serve.</summary>
+/// <param name="Tests">The tests that are compiled into this process, or null.</param>
+/// <param name="Isolation">Where its tests run, or null if <paramref name="NeedsProcess"/> decides.</param>
+/// <param name="Console">What its leader writes to standard output.</param>
+/// <param name="NeedsProcess">Tells, once the run is announced, whether its test needs more than this process has.</param>
+internal sealed record LocalRun(
+    IReadOnlyDictionary<string, TestRegistration>? Tests, TestIsolation? Isolation, ConsoleOutput Console, Func<bool> NeedsProcess);

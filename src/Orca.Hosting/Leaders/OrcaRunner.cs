@@ -1,133 +1,185 @@
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
+using System.Security.Claims;
 using Microsoft.Extensions.Options;
 using Orca.Hosting.Configuration;
-using Orca.Results;
+using Orca.Plans;
 using Orca.Runs;
+using Orca.Swarm;
 
 namespace Orca.Hosting.Leaders;
 
-/// <summary>Leads the runs that a host's code or its dashboard starts, and stops them when the host stops.</summary>
+/// <summary>Starts, finds, changes, and stops runs for a host's code and for its dashboard.</summary>
 internal sealed class OrcaRunner(
     IOptionsFactory<OrcaOptions> defaults,
     OptionsCheck check,
-    RunLauncher launcher,
-    SinkFactory sinks,
-    TimeProvider clock,
-    ILogger<OrcaRunner> logger) : IOrcaRunner, IHostedLifecycleService, IAsyncDisposable
+    RunGate gate,
+    LedRuns led,
+    RunFinder finder,
+    SwarmWatch swarm,
+    TimeProvider clock) : IOrcaRunner
 {
-    private const int KeptEnded = 20;
+    private const string Anonymous = "an anonymous user";
 
-    private readonly Lock _lock = new();
-    private readonly List<(OrcaRun Run, Task Following)> _runs = [];
-    private readonly Queue<OrcaRun> _ended = [];
-    private bool _isStopping;
-
-    /// <summary>Gets or sets what the reports say if the host stops.</summary>
-    public string StopReason { get; set; } = "the host stops";
-
-    public IReadOnlyList<OrcaRun> Runs
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _runs.ConvertAll(entry => entry.Run);
-            }
-        }
-    }
+    public IReadOnlyList<OrcaRun> Runs => led.Runs;
 
     public OrcaRun? Find(string id) => Runs.LastOrDefault(run => run.Id == id);
 
-    public async Task<OrcaRun> StartAsync(OrcaRunRequest request, CancellationToken cancellationToken = default)
+    public Task<OrcaRun?> FindAsync(string id, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        if (request.Check() is { } invalid)
-        {
-            throw new OrcaStartException(invalid);
-        }
-
-        var options = ReadOptions();
-        var preparing = new ConfiguredRun(options, clock).PrepareAsync(request, launcher.CountLocalDrones(options), cancellationToken);
-        return (await preparing.ConfigureAwait(false)).TryGet(out var prepared, out var problems)
-            ? await StartAsync(options, prepared, cancellationToken).ConfigureAwait(false)
-            : throw new OrcaStartException(problems);
+        ArgumentNullException.ThrowIfNull(id);
+        return finder.FindAsync(id, asksArchive: true, cancellationToken);
     }
 
-    /// <summary>Starts a prepared run, and waits until it is announced.</summary>
-    public async Task<OrcaRun> StartAsync(OrcaOptions options, PreparedRun prepared, CancellationToken ct)
+    public Task<IReadOnlyList<OrcaRunSummary>> ListAsync(CancellationToken cancellationToken = default) =>
+        finder.ListAsync(cancellationToken);
+
+    public async Task<OrcaSwarmStatus> GetSwarmAsync(CancellationToken cancellationToken = default)
     {
+        if (!swarm.IsSwarm)
+        {
+            return new(WantedDrones: 0, Drones: 0, Runs.Count(run => !run.Completion.IsCompleted), WaitingRuns: 0);
+        }
+
+        if (!(await swarm.ReadAsync(cancellationToken)).TryGet(out var runs, out var problems))
+        {
+            throw new IOException(problems[0].ToString());
+        }
+
+        var line = runs.Line;
+        var running = runs.Entries.Count(entry => !entry.IsOver && entry.Phase != RunPhase.Announcing);
+        return new(line.WantedDrones, line.Drones.Length, running, line.WaitingRuns) { WantedByLocation = line.WantedByLocation };
+    }
+
+    public async Task<OrcaPackage> DescribeAsync(OrcaRunRequest request, CancellationToken cancellationToken = default)
+    {
+        var options = Check(request);
+        return Require(await new ConfiguredRun(options, clock).DescribeAsync(request, CountDrones(options), cancellationToken));
+    }
+
+    public async Task<OrcaRun> StartAsync(OrcaRunRequest request, CancellationToken cancellationToken = default)
+    {
+        var options = Check(request);
+        var package = new ConfiguredRun(options, clock);
+        var prepared = Require(await package.PrepareAsync(request, CountDrones(options), cancellationToken));
+
+        // Without rules, a whole plan comes from the host's code, which may name any secret.
+        if ((gate.HasRules || request.Set is { Count: > 0 }) && PlanReach.Of(prepared.Plan).Any())
+        {
+            var plain = new OrcaRunRequest(request.Package)
+            {
+                Version = $"[{prepared.Lock.Root.Version}]",
+                Environment = request.Environment,
+                Target = request.Target,
+                Plan = gate.HasRules ? null : request.Plan,
+            };
+            (await package.PrepareAsync(plain, CountDrones(options), cancellationToken)).TryGet(out var own, out _);
+            Require(PlanReach.Refuse(prepared.Plan, own?.Plan));
+        }
+
+        var caller = new Caller(request.User, request.Key, request.Key is null ? "" : request.WriteText());
+        return await StartAsync(options, prepared, caller, cancellationToken);
+    }
+
+    /// <summary>Starts a prepared run if the gate lets it pass, and waits until it is announced.</summary>
+    public async Task<OrcaRun> StartAsync(OrcaOptions options, PreparedRun prepared, Caller caller, CancellationToken ct)
+    {
+        Require(options.Allowed.Refuse(prepared.Plan));
+        if (!(await gate.AdmitAsync(caller.User, prepared, ct)).TryGet(out var admitted, out var refusal))
+        {
+            throw new OrcaStartException(refusal) { IsForbidden = true };
+        }
+
+        var newId = RunLauncher.CreateRunId(clock);
+        var key = await ClaimAsync(caller, newId, ct);
+        var id = key?.Run ?? newId;
+        if (id != newId && await FindStartedAsync(id, ct) is { } earlier)
+        {
+            return earlier;
+        }
+
+        var terms = new RunTerms
+        {
+            StartedBy = RunGate.NameOf(caller.User), QueueTimeout = options.QueueTimeout, HandsOver = led.HandsOver(options), Key = key,
+        };
         ct.ThrowIfCancellationRequested();
-        options.Mode = LeaderMode.Start;
-        options.RunId = null;
-        var run = Lead(options, new PreparedSource(prepared));
+        var run = led.Start(id, options, admitted with { Terms = terms });
         try
         {
-            await Task.WhenAny(run.Announced.Task, run.Completion).WaitAsync(ct).ConfigureAwait(false);
+            await Task.WhenAny(run.Announced.Task, run.Completion).WaitAsync(ct);
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (key is null)
         {
+            // With a key, another request may wait for the same run.
             run.Stop("its start was canceled");
             throw;
         }
 
-        if (run.Announced.Task.IsCompleted)
-        {
-            return run;
-        }
-
-        Forget(run);
-        var failed = await run.Completion.ConfigureAwait(false);
-        throw new OrcaStartException(failed.Problems) { IsTransient = failed.ExitCode != ExitCode.BadInput };
+        return await ConfirmAsync(run);
     }
 
-    /// <summary>Leads a run that has lost its leader, however many others there are.</summary>
-    public void TakeOver(string id)
+    public async Task<Outcome<OrcaRun>> StopAsync(
+        string id, ClaimsPrincipal user, string reason, CancellationToken cancellationToken = default)
     {
+        ArgumentException.ThrowIfNullOrWhiteSpace(reason);
+        if (!(await OpenAsync(id, user, OrcaAction.Stop, cancellationToken)).TryGet(out var run, out var problems))
+        {
+            return problems;
+        }
+
+        var name = RunGate.NameOf(user);
+        var stop = new StopRequest($"{name ?? Anonymous}: {reason}") { By = name };
+        return await run.SendStopAsync(stop, cancellationToken) is { } problem ? problem : run;
+    }
+
+    public async Task<Outcome<LoadChange>> ChangeLoadAsync(
+        string id, ClaimsPrincipal user, string scenario, string load, CancellationToken cancellationToken = default) =>
+        (await OpenAsync(id, user, OrcaAction.Change, cancellationToken)).TryGet(out var run, out var problems)
+            ? await run.ChangeLoadAsync(scenario, load, RunGate.NameOf(user) ?? Anonymous, cancellationToken)
+            : problems;
+
+    /// <summary>Finds a run in progress for a user who wants to change or stop it.</summary>
+    /// <exception cref="UnauthorizedAccessException">The gate refuses the user.</exception>
+    private async Task<Outcome<OrcaRun>> OpenAsync(string id, ClaimsPrincipal user, OrcaAction action, CancellationToken ct)
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        ArgumentNullException.ThrowIfNull(user);
         try
         {
-            var options = ReadOptions();
-            options.Mode = LeaderMode.Resume;
-            options.RunId = id;
-            Lead(options, tests: null);
+            if (await finder.FindAsync(id, asksArchive: false, ct) is not { State: not OrcaRunState.Ended } run)
+            {
+                return new Problem($"No run '{id}' is in progress.");
+            }
+
+            if (run.Completion.IsCompleted)
+            {
+                return (await run.Completion).Problems;
+            }
+
+            return await gate.RefuseAsync(user, action, run, ct) is { } refusal ? throw new UnauthorizedAccessException(refusal.What) : run;
         }
-        catch (OrcaStartException e)
+        catch (IOException e)
         {
-            HostingLog.RunHadProblem(logger, id, e.Problems[0]);
+            return new Problem(e.Message);
         }
     }
 
-    // This comes before any service stops. So sinks and drones of this host still work, and requests that follow a run can end.
-    public async Task StoppingAsync(CancellationToken cancellationToken)
-    {
-        List<(OrcaRun Run, Task Following)> all;
-        lock (_lock)
-        {
-            _isStopping = true;
-            all = [.. _runs];
-        }
+    private static T Require<T>(Outcome<T> outcome)
+        where T : class => outcome.TryGet(out var value, out var problems) ? value : throw new OrcaStartException(problems);
 
-        all.ForEach(entry => entry.Run.Stop(StopReason));
-        var ending = Task.WhenAll(all.Select(entry => entry.Following));
-        await ending.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        all.ForEach(entry => entry.Run.Abandon());
+    private static void Require(Problem? refusal)
+    {
+        if (refusal is not null)
+        {
+            throw new OrcaStartException(refusal);
+        }
     }
 
-    // A host can be disposed without a stop, as in a unit test.
-    public ValueTask DisposeAsync() => _isStopping ? default : new(StoppingAsync(CancellationToken.None));
+    private int? CountDrones(OrcaOptions options) => swarm.IsSwarm ? null : options.Drones;
 
-    Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedService.StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedLifecycleService.StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedService.StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedLifecycleService.StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    private OrcaOptions ReadOptions()
+    /// <summary>Checks a request and the host's options, and returns those.</summary>
+    private OrcaOptions Check(OrcaRunRequest request)
     {
+        ArgumentNullException.ThrowIfNull(request);
+        Require(request.Check());
         try
         {
             var options = defaults.Create(Options.DefaultName);
@@ -139,84 +191,53 @@ internal sealed class OrcaRunner(
         }
     }
 
-    private OrcaRun Lead(OrcaOptions options, ITestSource? tests)
+    private async Task<RunKey?> ClaimAsync(Caller caller, string newId, CancellationToken ct)
     {
-        options.Console = ConsoleOutput.None;
-        options.Once = false;
-
-        // A test that crashes must not end the host.
-        options.Isolation ??= TestIsolation.Process;
-        lock (_lock)
+        if (caller.Key is null)
         {
-            if (FindRefusal(options) is { } refusal)
-            {
-                throw new OrcaStartException(refusal) { IsTransient = true };
-            }
-
-            // A run outlives the web request that starts it, so it must not keep that request's trace, log scope, or user.
-            using var detached = ExecutionContext.SuppressFlow();
-            var run = launcher.Start(options, tests, CreateSinks());
-            _runs.Add((run, Task.Run(() => FollowAsync(run))));
-            return run;
-        }
-    }
-
-    private Problem? FindRefusal(OrcaOptions options)
-    {
-        if (_isStopping)
-        {
-            return new("The host is stopping, so it starts no more runs.");
+            return null;
         }
 
-        var leading = _runs.Count(entry => !entry.Run.Completion.IsCompleted);
-        return options.Mode == LeaderMode.Start && leading >= options.MaxRuns
-            ? new($"This host already leads as many runs as Orca:MaxRuns allows ({options.MaxRuns}).")
-            {
-                Advice = "Wait for one to end, or stop one.",
-            }
-            : null;
+        var claim = await RunKey.ClaimAsync(swarm.Store, swarm.Names, caller.Key, caller.Request, newId, ct);
+        return claim.TryGet(out var key, out var problems)
+            ? key
+            : throw new OrcaStartException(problems) { IsTransient = problems[0].Code != ProblemCode.KeyInUse };
     }
 
-    private IRunSink[] CreateSinks()
+    private async Task<OrcaRun?> FindStartedAsync(string id, CancellationToken ct)
     {
         try
         {
-            return sinks.Create();
+            return await finder.FindAsync(id, asksArchive: false, ct);
         }
-        catch (Exception e)
+        catch (IOException e)
         {
-            throw new OrcaStartException(new Problem($"Creating a sink for the run failed with {e.GetType().Name}: {e.Message}"));
+            throw new OrcaStartException(new Problem(e.Message)) { IsTransient = true };
         }
     }
 
-    private async Task FollowAsync(OrcaRun run)
+    // Returns the run if it was announced, here or by a replica with the same key.
+    private async Task<OrcaRun> ConfirmAsync(OrcaRun run)
     {
-        foreach (var problem in (await run.Completion.ConfigureAwait(false)).Problems)
+        if (run.Announced.Task.IsCompleted)
         {
-            HostingLog.RunHadProblem(logger, run.Id, problem);
-        }
-
-        lock (_lock)
-        {
-            if (!run.Announced.Task.IsCompleted)
+            if (swarm.IsSwarm)
             {
-                Forget(run);
-                return;
+                // The caller may ask for its place next.
+                await swarm.ReadAsync(CancellationToken.None);
             }
 
-            _ended.Enqueue(run);
-            if (_ended.Count > KeptEnded)
-            {
-                Forget(_ended.Dequeue());
-            }
+            return run;
         }
-    }
 
-    private void Forget(OrcaRun run)
-    {
-        lock (_lock)
-        {
-            _runs.RemoveAll(entry => entry.Run == run);
-        }
+        var failed = await run.Completion;
+        var other = failed.IsLedElsewhere ? await FindStartedAsync(run.Id, CancellationToken.None) : null;
+        return other ?? throw new OrcaStartException(failed.Problems) { IsTransient = failed.ExitCode != ExitCode.BadInput };
     }
 }
+
+/// <summary>Who starts a run.</summary>
+/// <param name="User">The user, or null.</param>
+/// <param name="Key">The key with which repeats start only one run, or null.</param>
+/// <param name="Request">A text that is the same for each repeat.</param>
+internal sealed record Caller(ClaimsPrincipal? User, string? Key, string Request);

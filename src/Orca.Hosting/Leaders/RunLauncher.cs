@@ -35,27 +35,26 @@ internal sealed class RunLauncher(
         "This run has no swarm, so the drones of all its locations run on this machine. Add --redis to send the load from there.";
 
     private static readonly TimeSpan DronesTimeout = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Starts a run, and returns at once.</summary>
-    /// <param name="options">Valid options. Don't change them during the run.</param>
-    /// <param name="tests">The plan and its tests, or null for the plan file or package that the options name.</param>
+    /// <param name="order">The run.</param>
     /// <param name="sinks">Get the progress and the report, in addition to console and files. Use each for one run only.</param>
-    public OrcaRun Start(OrcaOptions options, ITestSource? tests, params IEnumerable<IRunSink> sinks)
+    public OrcaRun Start(RunOrder order, params IEnumerable<IRunSink> sinks)
     {
-        var run = CreateRun(options.RunId, clock);
+        var run = CreateRun(order.Host.RunId, clock);
         _ = Task.Run(async () =>
         {
-            var result = await RunAsync(run, options, tests, sinks).ConfigureAwait(false);
-            await Task.WhenAll(sinks.Select(ReleaseAsync)).ConfigureAwait(false);
+            var result = await RunAsync(run, order, sinks).ConfigureAwait(false);
+            await factory.ReleaseAsync(sinks).ConfigureAwait(false);
             run.Complete(result);
         });
         return run;
     }
 
     /// <summary>Leads a run whose handle already exists, such as that of a host. The caller completes it. Never throws.</summary>
-    public Task<LoadTestResult> RunAsync(OrcaRun run, OrcaOptions options, ITestSource? tests, IEnumerable<IRunSink> sinks) => GuardAsync(run, async () =>
+    public Task<LoadTestResult> RunAsync(OrcaRun run, RunOrder order, IEnumerable<IRunSink> sinks) => GuardAsync(run, async () =>
     {
+        var (options, tests) = order;
         using var ended = new CancellationTokenSource();
         using var replaced = CancellationTokenSource.CreateLinkedTokenSource(ended.Token);
         var working = Task.CompletedTask;
@@ -63,17 +62,18 @@ internal sealed class RunLauncher(
         try
         {
             if (options is { WatchesTarget: true, FindsLeaks: false }
-                && !(await diagnostics.CreateSinkAsync(options, shared, run.Stopping).ConfigureAwait(false))
+                && !(await diagnostics.CreateSinkAsync(options, order.Watch, shared, run.Stopping).ConfigureAwait(false))
                     .TryGet(out diagnosis, out var missing))
             {
                 return new(ExitCode.BadInput, null, missing);
             }
 
             var connector = shared.AcceptsOtherProcesses ? shared : new InMemoryConnector(clock);
-            var leading = CreateOptions(run, options, connector, diagnosis is null ? sinks : sinks.Append(diagnosis));
+            var leading = CreateOptions(run, order, connector, diagnosis is null ? sinks : sinks.Append(diagnosis));
             PreparedRun? prepared = null;
+            LocalRun local = new(tests?.Tests, order.Isolation, order.Console, () => prepared is { NeedsProcess: true });
             working = StartDrones(DroneGroup.GetLocations(options), replaced.Token);
-            if (options.Mode != LeaderMode.Start)
+            if (order.Mode != LeaderMode.Start)
             {
                 HostingLog.Waiting(loggers.CreateLogger<LeaderService>(), leading.Leader, leading.RunId);
                 return await LeadAsync(run, leading, prepared: null).ConfigureAwait(false);
@@ -84,20 +84,17 @@ internal sealed class RunLauncher(
                 return new(ExitCode.BadInput, null, problems);
             }
 
-            if (Refuse(prepared.Plan, options) is { } refusal)
+            if (Refuse(prepared.Plan, order) is { } refusal)
             {
                 return new(ExitCode.BadInput, null, [refusal]);
             }
 
-            var plan = leading.Sinks.OfType<ISeriesSource>().Aggregate(prepared.Plan, (before, source) => source.Prepare(before));
-            plan = RevisionTags.AddTo(plan, Environment.GetEnvironmentVariable);
-            plan = options.Allowed.Targets.AddTo(plan);
             prepared = prepared with
             {
-                Plan = options.Once ? TakeOnce(plan) : plan,
+                Plan = Finish(prepared.Plan, order, leading.Sinks),
                 LeaderSendsPackages = options.SendPackages && leading.Sender is not null,
             };
-            if (connector != shared && !plan.Locations.IsEmpty)
+            if (connector != shared && !prepared.Plan.Locations.IsEmpty)
             {
                 // The drones started before the plan was known, so that they could warm up.
                 await replaced.CancelAsync().ConfigureAwait(false);
@@ -107,7 +104,7 @@ internal sealed class RunLauncher(
                 prepared = prepared with
                 {
                     Plan = prepared.Plan with { Quorum = Quorum.Exactly(locations.Length) },
-                    Warnings = options.Once ? prepared.Warnings : [.. prepared.Warnings, LocalLocations],
+                    Warnings = order.Once ? prepared.Warnings : [.. prepared.Warnings, LocalLocations],
                 };
             }
 
@@ -117,7 +114,7 @@ internal sealed class RunLauncher(
 
             Task StartDrones(IReadOnlyList<string?> locations, CancellationToken ct) => connector == shared
                 ? Task.CompletedTask
-                : drones.RunAsync(options, locations, connector, tests?.Tests, () => prepared is { NeedsProcess: true }, ct);
+                : drones.RunAsync(options, locations, connector, local, ct);
         }
         finally
         {
@@ -168,20 +165,15 @@ internal sealed class RunLauncher(
         }
     }
 
-    private static Problem? Refuse(RunPlan plan, OrcaOptions options) =>
-        options.Allowed.Refuse(plan) ?? (options.Once ? null : CountLimits.Check(plan, options.CountWork, options.HasHook));
+    private static Problem? Refuse(RunPlan plan, RunOrder order) =>
+        order.Host.Allowed.Refuse(plan) ?? (order.Once ? null : CountLimits.Check(plan, order.Host.CountWork, order.Watch.HasHook));
 
-    // A sink that throws or hangs doesn't change the run's result.
-    private async Task ReleaseAsync(IRunSink sink)
+    private static RunPlan Finish(RunPlan plan, RunOrder order, IEnumerable<IRunSink> sinks)
     {
-        try
-        {
-            await Task.Run(() => factory.ReleaseAsync(sink)).WaitAsync(DisposeTimeout, clock).ConfigureAwait(false);
-        }
-        catch (Exception e)
-        {
-            HostingLog.SinkNotDisposed(loggers.CreateLogger<LeaderService>(), sink.GetType().Name, e.Message);
-        }
+        plan = sinks.OfType<ISeriesSource>().Aggregate(plan, (before, source) => source.Prepare(before));
+        plan = order.IsOfRunner ? plan : RevisionTags.AddTo(plan, Environment.GetEnvironmentVariable);
+        plan = order.Host.Allowed.Targets.AddTo(plan);
+        return order.Once ? TakeOnce(plan) : plan;
     }
 
     // Fixed iterations end the run as soon as they have finished. There is time to debug them.
@@ -194,18 +186,23 @@ internal sealed class RunLauncher(
         Scenarios = [.. plan.Scenarios.Select(scenario => scenario with { Load = [new IterationsStage(1, 1, TimeSpan.FromHours(1))], StartAfter = TimeSpan.Zero })],
     };
 
-    private Task<LoadTestResult> LeadAsync(OrcaRun run, LeaderOptions options, PreparedRun? prepared) =>
-        watcher?.WatchAsync(options, () => RunLeaderAsync(run, options, prepared)) ?? RunLeaderAsync(run, options, prepared);
-
-    private static async Task<LoadTestResult> RunLeaderAsync(OrcaRun run, LeaderOptions options, PreparedRun? prepared)
+    private async Task<LoadTestResult> LeadAsync(OrcaRun run, LeaderOptions options, PreparedRun? prepared)
     {
+        run.Source = options;
+        if (prepared is not null)
+        {
+            run.Describe(prepared.ShownPlan, prepared.Terms?.StartedBy, clock.GetUtcNow());
+        }
+
+        run.Tracker.Reach(options.LocalDrones is null ? OrcaRunState.Waiting : OrcaRunState.Preparing);
+        await (watcher?.WatchAsync(run) ?? Task.CompletedTask).ConfigureAwait(false);
         var leader = new Leader(options, prepared) { Leading = () => run.Announced.TrySetResult() };
-        run.Changes = new(options.Store, options.Names, options.RunId, options.Clock);
+        await using var handingOver = run.HandingOver.Register(leader.HandOver).ConfigureAwait(false);
         await using var stopping = run.Stopping.Register(() =>
         {
             if (run.StopRequest is { } stop)
             {
-                leader.RequestStop(stop.Reason, stop.Interrupted);
+                leader.RequestStop(stop.Reason, stop.Interrupted, stop.By);
             }
         }).ConfigureAwait(false);
         using var activity = OrcaTelemetry.Activities.StartActivity("orca.run");
@@ -214,38 +211,40 @@ internal sealed class RunLauncher(
         activity?.SetTag("orca.run.id", result.Report?.RunId);
         activity?.SetTag("orca.run.verdict", result.Report?.Verdict.ToString());
         activity?.SetStatus(result.ExitCode == ExitCode.Passed ? ActivityStatusCode.Ok : ActivityStatusCode.Error);
-        return new(result.ExitCode, result.Report, result.Problems);
+        return new(result.ExitCode, result.Report, result.Problems) { IsLedElsewhere = result.IsLedElsewhere };
     }
 
     // Run IDs sort by time.
-    private static string CreateRunId(TimeProvider clock) =>
+    public static string CreateRunId(TimeProvider clock) =>
         clock.GetUtcNow().ToString("yyyyMMdd-HHmmss-", CultureInfo.InvariantCulture) + RandomNumberGenerator.GetString("abcdefghjkmnpqrstuvwxyz23456789", 4);
 
-    private LeaderOptions CreateOptions(OrcaRun run, OrcaOptions options, ISwarmConnector connector, IEnumerable<IRunSink> sinks) => new()
+    private LeaderOptions CreateOptions(OrcaRun run, RunOrder order, ISwarmConnector connector, IEnumerable<IRunSink> sinks) => new()
     {
         // Changes with every restart, even if the process ID is the same.
         Leader = $"{Environment.MachineName}-{Environment.ProcessId}-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(2))}",
         RunId = run.Id,
-        StandsBy = options.Mode == LeaderMode.StandBy,
-        Names = connector.GetNames(options.Swarm),
+        StandsBy = order.Mode == LeaderMode.StandBy,
+        Adopts = order is { IsOfRunner: true, Mode: LeaderMode.Resume },
+        Names = connector.GetNames(order.Host.Swarm),
         Store = connector.Store,
-        Sender = connector.Chunks is { } chunks ? new(chunks, new(ConfiguredRun.GetPackageOptions(options).CacheFolder)) : null,
-        LocalDrones = connector.AcceptsOtherProcesses ? null : options.Drones,
-        Sinks = [.. CreateOutputs(options), new TelemetrySink(telemetry, clock), run.Feed, .. sinks],
+        SharedStore = order.IsOfRunner && connector != shared ? shared.Store : null,
+        Sender = connector.Chunks is { } chunks ? new(chunks, new(ConfiguredRun.GetPackageOptions(order.Host).CacheFolder)) : null,
+        LocalDrones = CountLocalDrones(order.Host),
+        Sinks = [.. CreateOutputs(order), new TelemetrySink(telemetry, clock), run.Tracker, .. sinks],
         Clock = clock,
         Random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
         Logger = loggers.CreateLogger<Leader>(),
     };
 
-    private static IEnumerable<IRunSink> CreateOutputs(OrcaOptions options)
+    private static IEnumerable<IRunSink> CreateOutputs(RunOrder order)
     {
-        if (options.Once)
+        if (order.Once)
         {
-            return [OnceSink.ForStandardOutput(options.Verbose)];
+            return [OnceSink.ForStandardOutput(order.Host.Verbose)];
         }
 
-        IRunSink[] files = [new LastTimeSink(options.Out), new FilesSink(options.Out)];
-        return options.Console == ConsoleOutput.None ? files : [ConsoleSink.ForStandardOutput(options.Console == ConsoleOutput.Verdict), .. files];
+        IRunSink[] files = [new LastTimeSink(order.Out), new FilesSink(order.Out)];
+        return order.Console == ConsoleOutput.None ? files : [ConsoleSink.ForStandardOutput(order.Console == ConsoleOutput.Verdict), .. files];
     }
 }
 
@@ -269,8 +268,8 @@ internal interface ITestSource
 /// <summary>Shows the runs that this process leads. Orca.Dashboard implements it.</summary>
 internal interface IRunWatcher
 {
-    /// <summary>Calls <paramref name="lead"/> once, and returns its result.</summary>
-    Task<LoadTestResult> WatchAsync(LeaderOptions run, Func<Task<LoadTestResult>> lead);
+    /// <summary>Begins to show a run that is about to get its leader.</summary>
+    Task WatchAsync(OrcaRun run);
 }
 
 /// <summary>Runs exactly what was prepared, even if a feed has a later version by now.</summary>

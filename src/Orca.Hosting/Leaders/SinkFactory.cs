@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Orca.Results;
 
 namespace Orca.Hosting.Leaders;
@@ -8,18 +9,52 @@ namespace Orca.Hosting.Leaders;
 /// <remarks>The sinks of a run that hasn't ended are disposed with the host.</remarks>
 internal sealed class SinkFactory(IServiceCollection registered, IServiceProvider services) : IAsyncDisposable, IDisposable
 {
+    private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly TimeProvider _clock = services.GetRequiredService<TimeProvider>();
+    private readonly ILogger _logger = services.GetRequiredService<ILogger<LeaderService>>();
     private readonly ConcurrentDictionary<IRunSink, bool> _created = new(ReferenceEqualityComparer.Instance);
     private readonly ConcurrentDictionary<IRunSink, IAsyncDisposable> _scopes = new(ReferenceEqualityComparer.Instance);
 
-    public IRunSink[] Create() =>
-    [
-        .. registered.Where(service => service.ServiceType == typeof(IRunSink) && !service.IsKeyedService)
-            .Select(service => service.ImplementationInstance as IRunSink ?? Create(service)),
-        .. services.GetServices<ScopedSink>().DistinctBy(sink => sink.Type).Select(Create),
-    ];
+    /// <summary>Creates the sinks of a run. If a constructor throws, it releases the earlier ones.</summary>
+    public async Task<IRunSink[]> CreateAsync()
+    {
+        List<IRunSink> sinks = [];
+        try
+        {
+            foreach (var service in registered.Where(service => service.ServiceType == typeof(IRunSink) && !service.IsKeyedService))
+            {
+                sinks.Add(service.ImplementationInstance as IRunSink ?? Create(service));
+            }
 
-    /// <summary>Disposes a sink whose run has ended, if it was created for that run.</summary>
-    public async Task ReleaseAsync(IRunSink sink)
+            foreach (var registration in services.GetServices<ScopedSink>().DistinctBy(sink => sink.Type))
+            {
+                sinks.Add(await CreateAsync(registration).ConfigureAwait(false));
+            }
+
+            return [.. sinks];
+        }
+        catch
+        {
+            await ReleaseAsync(sinks).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Disposes the sinks that were created for a run. One that throws or hangs doesn't change the run's result.</summary>
+    public Task ReleaseAsync(IEnumerable<IRunSink> sinks) => Task.WhenAll(sinks.Select(async sink =>
+    {
+        try
+        {
+            await Task.Run(() => ReleaseAsync(sink)).WaitAsync(DisposeTimeout, _clock).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            HostingLog.SinkNotDisposed(_logger, sink.GetType().Name, e.Message);
+        }
+    }));
+
+    private async Task ReleaseAsync(IRunSink sink)
     {
         await using var scope = _scopes.TryRemove(sink, out var own) ? own : null;
         if (!_created.TryRemove(sink, out var isFromFactory) || sink is not (IAsyncDisposable or IDisposable))
@@ -54,13 +89,21 @@ internal sealed class SinkFactory(IServiceCollection registered, IServiceProvide
 
     public void Dispose() => _created.Keys.OfType<IDisposable>().ToList().ForEach(sink => sink.Dispose());
 
-    private IRunSink Create(ScopedSink registration)
+    private async Task<IRunSink> CreateAsync(ScopedSink registration)
     {
         var scope = services.CreateAsyncScope();
-        var sink = (IRunSink)ActivatorUtilities.CreateInstance(scope.ServiceProvider, registration.Type);
-        _created.TryAdd(sink, false);
-        _scopes.TryAdd(sink, scope);
-        return sink;
+        try
+        {
+            var sink = (IRunSink)ActivatorUtilities.CreateInstance(scope.ServiceProvider, registration.Type);
+            _created.TryAdd(sink, false);
+            _scopes.TryAdd(sink, scope);
+            return sink;
+        }
+        catch
+        {
+            await scope.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 
     private IRunSink Create(ServiceDescriptor service)

@@ -17,7 +17,7 @@ internal sealed class HostRoles(IServiceCollection services, OrcaOptions options
     /// <summary>Gets whether it leads any number of runs, for its code or its dashboard.</summary>
     public bool IsRunner => Has<OrcaRunner>();
 
-    public bool IsDashboard => IsRunner && Has<IRunWatcher>();
+    public bool IsDashboard => Has<DashboardRole>();
 
     public bool IsWatcher => Has<WatcherService>();
 

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Options;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Drones;
+using Orca.Hosting.History;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Registration;
 using Orca.Hosting.Telemetry;
@@ -129,11 +130,18 @@ public static partial class OrcaHostingExtensions
         services.TryAddSingleton<ISwarmConnector, InMemoryConnector>();
         services.TryAddSingleton<RunLauncher>();
         services.TryAddSingleton(provider => new SinkFactory(services, provider));
-        services.TryAddSingleton<OrcaRunner>();
-        return services.AddHostedService(static provider => provider.GetRequiredService<OrcaRunner>());
+        if (services.All(service => service.ServiceType != typeof(OrcaRunner)))
+        {
+            services.AddSingleton<OrcaRunner>().AddSingleton<RunGate>().AddSingleton<LedRuns>().AddSingleton<RunBoard>();
+            services.AddSingleton<SwarmWatch>().AddSingleton<RunFinder>().AddSingleton<ReportHistory>().AddSingleton<RunCatalog>();
+            services.AddHostedService(static provider => provider.GetRequiredService<LedRuns>());
+            services.AddHostedService(static provider => provider.GetRequiredService<SwarmWatch>());
+        }
+
+        return services;
     }
 
-    private static IServiceCollection AddChecks(IServiceCollection services)
+    internal static IServiceCollection AddChecks(IServiceCollection services)
     {
         if (services.All(service => service.ServiceType != typeof(LiveCheck)))
         {
@@ -179,8 +187,13 @@ public static partial class OrcaHostingExtensions
     {
         private static readonly TimeSpan Least = TimeSpan.FromMinutes(5);
 
-        public void PostConfigure(string? name, HostOptions options) =>
-            options.ShutdownTimeout = options.ShutdownTimeout > Least ? options.ShutdownTimeout : Least;
+        public void PostConfigure(string? name, HostOptions options)
+        {
+            if (options.ShutdownTimeout < Least && options.ShutdownTimeout != Timeout.InfiniteTimeSpan)
+            {
+                options.ShutdownTimeout = Least;
+            }
+        }
     }
 }
 

@@ -24,6 +24,9 @@ internal sealed class OrcaOptionsRules(IEnumerable<ISwarmConnector> connectors, 
         }
 
         checks.Require(options.MaxRuns >= 1, $"Orca:MaxRuns is {options.MaxRuns}; it must be at least 1.");
+        checks.Require(
+            options.QueueTimeout is null or { Ticks: > 0, TotalDays: <= 1 },
+            $"Orca:QueueTimeout is {options.QueueTimeout}; write more than 0 and at most a day, such as 02:00:00.");
         checks.Require(options.CacheLimit >= 0, $"Orca:CacheLimit is {options.CacheLimit}; it is a number of bytes.");
         checks.Require(
             string.IsNullOrWhiteSpace(options.NuGetConfigRoot) || Directory.Exists(options.NuGetConfigRoot),

@@ -56,9 +56,14 @@ internal sealed class SeriesLauncher(IRunSeries series, RunLauncher launcher, Si
 
         // Each side of a comparison has its own listener, but both have the same named processes.
         var watchedBefore = !_watched.Add(_options.FindsListener ? plan.Target : null);
-        var options = _options.ForSeries(folder, watchedBefore, series is ComparisonSeries ? Sampling.Fixed : Sampling.OnSigns);
-        var source = new PreparedSource(prepared with { Plan = plan }, tests?.Tests);
-        var run = launcher.Start(options, source, [output, .. sinks.Create()]);
+        var order = new RunOrder(_options, new PreparedSource(prepared with { Plan = plan }, tests?.Tests))
+        {
+            Out = folder,
+            Console = ConsoleOutput.None,
+            Once = false,
+            Watch = new(watchedBefore, series is ComparisonSeries ? Sampling.Fixed : Sampling.OnSigns, prepared.HasHook),
+        };
+        var run = launcher.Start(order, [output, .. await sinks.CreateAsync().ConfigureAwait(false)]);
         await using var stopping = whole.Stopping.Register(() => run.Stop(whole.StopRequest ?? new("the host stops", Interrupted: false))).ConfigureAwait(false);
         await using var abandoning = whole.Abandoned.Register(run.Abandon).ConfigureAwait(false);
         var result = await run.Completion.ConfigureAwait(false);

@@ -49,14 +49,13 @@ internal sealed class ServiceLauncher(
             return new(ExitCode.BadInput, null, [unfit]);
         }
 
-        prepared = CountsWork ? prepared with { Plan = WithoutTimeLimits(prepared.Plan) } : prepared;
+        prepared = CountsWork ? prepared with { Plan = WithoutTimeLimits(prepared.Plan), HasHook = true } : prepared;
         IDiagnostics? counter = null;
         if (CountsWork && !(await diagnostics.LoadAsync(_options, whole.Stopping).ConfigureAwait(false)).TryGet(out counter, out problems))
         {
             return new(ExitCode.BadInput, null, problems);
         }
 
-        _options.HasHook = CountsWork;
         using var hook = counter is null ? null : new HookFile(counter.OpenHook());
         var environment = new ServiceEnvironment(_settings, profile, hook?.FullName);
         using var builder = new ServiceBuilder(project, new(_settings.BaselineCache, clock), line => _output.WriteLine(line));
@@ -105,7 +104,8 @@ internal sealed class ServiceLauncher(
     private Task<LoadTestResult> RunAllAsync(ServiceBuild build, PreparedRun prepared)
     {
         _output.WriteLine($"{build.Title} is ready at {prepared.Plan.Target!.Scheme}://{prepared.Plan.Target.Authority}");
-        return runs?.RunAsync(prepared, _output) ?? launcher.RunAsync(whole, _options, new PreparedSource(prepared, tests?.Tests), sinks);
+        return runs?.RunAsync(prepared, _output)
+            ?? launcher.RunAsync(whole, new(_options, new PreparedSource(prepared, tests?.Tests)), sinks);
     }
 
     /// <summary>Compares two builds. Each run gets a new start of its side, so the sides never run at the same time.</summary>

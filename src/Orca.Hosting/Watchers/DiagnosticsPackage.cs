@@ -23,7 +23,7 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
     private IDiagnostics? _diagnostics;
 
     /// <summary>Creates the sink that watches the target during one run. Dispose it after the run. Thread-safe.</summary>
-    public async Task<Outcome<IRunSink>> CreateSinkAsync(OrcaOptions options, ISwarmConnector swarm, CancellationToken ct)
+    public async Task<Outcome<IRunSink>> CreateSinkAsync(OrcaOptions options, TargetWatch watch, ISwarmConnector swarm, CancellationToken ct)
     {
         RedisConnector? separate = null;
         if (!string.IsNullOrWhiteSpace(options.DiagnoseRedis) && !watchers.Connect(options).TryGet(out separate, out var problems))
@@ -32,7 +32,7 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
         }
 
         return (await LoadAsync(options, ct).ConfigureAwait(false)).TryGet(out var diagnostics, out problems)
-            ? diagnostics.CreateSink(options, swarm, separate ?? swarm)
+            ? diagnostics.CreateSink(options, watch, swarm, separate ?? swarm)
             : problems;
     }
 
@@ -137,10 +137,11 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
 internal interface IDiagnostics
 {
     /// <summary>Creates the sink for one run. Thread-safe.</summary>
-    /// <param name="options">The run's options.</param>
+    /// <param name="options">The host's options.</param>
+    /// <param name="watch">How this run watches.</param>
     /// <param name="swarm">The run's swarm, whose clock times it.</param>
     /// <param name="watchers">Where the watchers are, if that is on Redis.</param>
-    Outcome<IRunSink> CreateSink(OrcaOptions options, ISwarmConnector swarm, ISwarmConnector watchers);
+    Outcome<IRunSink> CreateSink(OrcaOptions options, TargetWatch watch, ISwarmConnector swarm, ISwarmConnector watchers);
 
     /// <summary>Finds the service for a test for leaks, on this machine or through the watchers.</summary>
     Task<Outcome<IHeapProbe>> OpenHeapsAsync(OrcaOptions options, RunPlan plan, ISwarmConnector watchers, CancellationToken ct);

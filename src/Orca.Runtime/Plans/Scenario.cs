@@ -6,6 +6,8 @@ namespace Orca.Plans;
 /// <summary>A scenario: one test with its load.</summary>
 public sealed partial record Scenario
 {
+    private readonly int? _maxUsers;
+
     /// <summary>Gets the scenario's name, unique in the plan. <c>swarm</c> is reserved.</summary>
     public required string Name { get; init; }
 
@@ -16,7 +18,11 @@ public sealed partial record Scenario
     public required ImmutableArray<LoadStage> Load { get; init; }
 
     /// <summary>Gets the most users in the swarm that rate stages can use. Default: the arrivals of 30 s at the peak rate, from 100 to 20,000.</summary>
-    public required int MaxUsers { get; init; }
+    public int MaxUsers
+    {
+        get => _maxUsers ?? FileFormat.ScenarioReader.DefaultMaxUsers(Load.IsDefault ? [] : Load);
+        init => _maxUsers = value;
+    }
 
     /// <summary>Gets the run time at which the first stage starts. Default: 0.</summary>
     public TimeSpan StartAfter { get; init; }

@@ -8,11 +8,25 @@ namespace Orca.Plans;
 internal sealed record TargetRules(ImmutableArray<string> Patterns)
 {
     private const string LeaderKey = Redaction.PrivatePrefix + "allowedTargets";
+    private const string RunKey = Redaction.PrivatePrefix + "ownTargets";
 
     public static TargetRules Any { get; } = new([]);
 
     /// <summary>Gets the rules of the run's leader, which must allow an address too, or null.</summary>
     private TargetRules? OfLeader { get; init; }
+
+    /// <summary>Gets the hosts that this run was authorized for, or null.</summary>
+    private TargetRules? OfRun { get; init; }
+
+    /// <summary>Limits a plan to its own target and identity providers, and further hosts. A plan without any stays unlimited.</summary>
+    public static RunPlan Confine(RunPlan plan, ICollection<string> others)
+    {
+        var own = plan.Scenarios.Select(scenario => scenario.Http.Auth?.Provider).Prepend(plan.Target).OfType<Uri>();
+        var patterns = string.Join('\n', own.Select(address => $"{address.Host}:{address.Port}").Union(others));
+        return plan.Target is null && others.Count == 0
+            ? plan
+            : plan with { Parameters = plan.Parameters.Remove(RunKey).Add(RunKey, new(patterns)) };
+    }
 
     /// <summary>Puts a leader's rules into its plan, because only the drones see where a test's code sends its requests.</summary>
     public RunPlan AddTo(RunPlan plan) => Patterns.IsEmpty
@@ -20,14 +34,23 @@ internal sealed record TargetRules(ImmutableArray<string> Patterns)
         : plan with { Parameters = plan.Parameters.Remove(LeaderKey).Add(LeaderKey, new(string.Join('\n', Patterns))) };
 
     /// <summary>Narrows a drone's rules by those that a leader has put into its plan.</summary>
-    public TargetRules Within(RunPlan plan) =>
-        plan.Parameters.GetValueOrDefault(LeaderKey)?.Text is { } text ? this with { OfLeader = new([.. text.Split('\n')]) } : this;
+    public TargetRules Within(RunPlan plan) => this with { OfLeader = Read(plan, LeaderKey), OfRun = Read(plan, RunKey) };
 
-    public bool Allows(Uri address) => Matches(address) && OfLeader?.Matches(address) != false;
+    public bool Allows(Uri address) => AllowsProxy(address) && OfRun?.Matches(address) != false;
+
+    // The caller of an authorized run can't choose its proxy.
+    public bool AllowsProxy(Uri address) => Matches(address) && OfLeader?.Matches(address) != false;
 
     /// <summary>Names the rules that forbid an address.</summary>
-    public string Name(Uri forbidden) =>
-        Matches(forbidden) ? $"AllowedTargets of the leader ({OfLeader})" : $"AllowedTargets of this drone ({this})";
+    public string Name(Uri forbidden) => this switch
+    {
+        _ when !Matches(forbidden) => $"AllowedTargets of this drone ({this})",
+        _ when OfLeader?.Matches(forbidden) == false => $"AllowedTargets of the leader ({OfLeader})",
+        _ => $"The host's Authorize ({OfRun})",
+    };
+
+    private static TargetRules? Read(RunPlan plan, string key) =>
+        plan.Parameters.GetValueOrDefault(key)?.Text is { } text ? new([.. text.Split('\n')]) : null;
 
     private bool Matches(Uri address)
     {

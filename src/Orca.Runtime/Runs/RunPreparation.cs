@@ -86,7 +86,11 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
 
         var unknown = UnknownTests(plan, contents, pinned.Root);
         var skipped = !request.IsLedByProgram && plan.Scenarios.Any(scenario => scenario.Test == contents.Program?.Name) ? contents.LeaderCalls : [];
-        return unknown.IsEmpty ? Finish(plan, pinned, request.Drones, skipped) with { NeedsProcess = contents.Needs.Unmet is not null } : unknown;
+        return !unknown.IsEmpty ? unknown : Finish(plan, pinned, request.Drones, skipped) with
+        {
+            NeedsProcess = contents.Needs.Unmet is not null,
+            Environments = Environments(Path.Combine(installed.Folder, "orca.json")),
+        };
     }
 
     // Finds mistakes that don't depend on the package's plan, before downloading the package.
@@ -276,6 +280,15 @@ internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArra
     /// <summary>The plan as drones and reports get it.</summary>
     public RunPlan Plan { get; init => field = value.WithTimedRates(); } = Plan.WithTimedRates();
 
+    /// <inheritdoc cref="Show"/>
+    public RunPlan ShownPlan => Show(Plan, Lock);
+
+    /// <summary>The names of the package's environments.</summary>
+    public IReadOnlyList<string> Environments { get; init; } = [];
+
+    /// <summary>Whether the service that Orca starts has the startup hook.</summary>
+    public bool HasHook { get; init; }
+
     /// <summary>Whether the package needs a framework or library that this process wasn't started with.</summary>
     public bool NeedsProcess { get; init; }
 
@@ -296,4 +309,8 @@ internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArra
 
     /// <summary>Returns a problem once the service that Orca has started has exited. That ends the load, and fails the run.</summary>
     public Func<Problem?>? FindServiceExit { get; init; }
+
+    /// <summary>The plan without credentials, and with the package that really runs, whichever one a setting names.</summary>
+    public static RunPlan Show(RunPlan plan, PackageLock pinned) =>
+        Redaction.HideCredentials(plan) with { Package = new(pinned.Root.Id, pinned.Root.Version) };
 }

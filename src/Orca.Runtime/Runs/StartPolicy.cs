@@ -8,7 +8,10 @@ namespace Orca.Runs;
 /// <param name="Targets">The hosts that its runs may put under load.</param>
 internal sealed record StartPolicy(IReadOnlyList<string> Packages, TargetRules Targets)
 {
-    private DronePolicy Rules => new([.. Packages.DefaultIfEmpty("*")]) { AllowedTargets = Targets, LendsAccount = true };
+    /// <summary>Gets whether a plan can log in with the account of the process. Default: yes.</summary>
+    public bool LendsAccount { get; init; } = true;
+
+    private DronePolicy Rules => new([.. Packages.DefaultIfEmpty("*")]) { AllowedTargets = Targets, LendsAccount = LendsAccount };
 
     public Problem? Refuse(string package) => Rules.Refuse(new PackageVersion(package, "")) is { } refusal
         ? refusal with { Advice = "Choose another package, or add this one to Orca:AllowedPackages of the host that starts the run." }

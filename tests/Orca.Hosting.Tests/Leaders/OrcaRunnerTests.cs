@@ -155,15 +155,15 @@ public sealed class OrcaRunnerTests : IDisposable
     [Fact]
     public async Task ReadIntervals_ReaderFallsBehind_GetsTheLatestInOrder()
     {
-        var feed = new IntervalFeed();
+        var feed = new RunTracker();
         foreach (var number in Enumerable.Range(0, 300))
         {
             await feed.IntervalAsync(new() { Number = number, From = default, To = default }, Ct);
         }
 
-        feed.End();
+        feed.Intervals.End();
 
-        Assert.Equal(Enumerable.Range(44, 256), await feed.ReadAsync(Ct).Select(interval => interval.Number).ToListAsync(Ct));
+        Assert.Equal(Enumerable.Range(44, 256), await feed.Intervals.ReadAsync(Ct).Select(one => one.Number).ToListAsync(Ct));
     }
 
     private static RunPlan PlanOf(LoadStage load) =>

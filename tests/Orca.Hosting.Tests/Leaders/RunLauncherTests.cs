@@ -46,8 +46,8 @@ public sealed class RunLauncherTests
                 await user.ThinkAsync(TimeSpan.FromMilliseconds(10));
             };
             var tests = new Dictionary<string, TestRegistration> { ["same"] = new(typeof(LambdaTest), null, ServiceDescriptor.Singleton(iteration)) };
-            return host.Services.GetRequiredService<RunLauncher>().Start(
-                new() { Drones = number + 1, Out = folder.Path, Console = ConsoleOutput.None }, new ProgramRun(Workshop.Good(new RunPlanBuilder("same").Scenario("same", load).Build()), tests));
+            return host.Services.GetRequiredService<RunLauncher>().Start(new RunOrder(
+                new() { Drones = number + 1, Out = folder.Path, Console = ConsoleOutput.None }, new ProgramRun(Workshop.Good(new RunPlanBuilder("same").Scenario("same", load).Build()), tests)));
         }
     }
 }

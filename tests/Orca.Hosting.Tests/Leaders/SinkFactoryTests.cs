@@ -18,11 +18,11 @@ public sealed class SinkFactoryTests
         builder.AddOrcaSwarm().AddSink<Sink>().AddSink(_ => new AsyncSink()).AddSink(_ => shared).Services.AddSingleton<IRunSink>(given);
         var host = builder.Build();
         var factory = host.Services.GetRequiredService<SinkFactory>();
-        var (ended, running) = (factory.Create(), factory.Create());
+        var (ended, running) = (await factory.CreateAsync(), await factory.CreateAsync());
         ((Sink)ended[0]).Throws = disposingThrows;
 
         // A run without a plan ends at once.
-        var result = await host.Services.GetRequiredService<RunLauncher>().Start(new() { Plan = "missing.json" }, null, ended).Completion;
+        var result = await host.Services.GetRequiredService<RunLauncher>().Start(new(new() { Plan = "missing.json" }, null), ended).Completion;
 
         Assert.Equal(ExitCode.BadInput, result.ExitCode);
         Assert.Equal([1, 1, 0, 0], DisposalsOf(ended));

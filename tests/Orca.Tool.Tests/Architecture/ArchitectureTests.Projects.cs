@@ -10,8 +10,8 @@ public sealed partial class ArchitectureTests
     {
         ["Orca.Hosting"] =
         [
-            Root, "Compatibility", "Configuration", "Connectors", "Telemetry", "Packing", "Services", "Drones", "Watchers", "Leaders",
-            "Series", "Registration", "Live", "Commands", "Programs", "HttpFiles", "Sources",
+            Root, "Compatibility", "Configuration", "Connectors", "Telemetry", "Packing", "Services", "Drones", "Watchers", "History",
+            "Leaders", "Series", "Registration", "Live", "Commands", "Programs", "HttpFiles", "Sources",
         ],
         ["Orca.Tool"] =
         [

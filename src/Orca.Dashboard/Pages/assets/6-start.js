@@ -1,10 +1,29 @@
 // The form that starts a run. Its button is never disabled: it leads to the first wrong field.
 const starting = { asked: 0, isBusy: false, built: '' };
 
+const readTypedParameters = () => input('start-parameters').value.split(/\r?\n/).filter(text => text.trim());
+
+const parameterFields = () => [...one('#start-fields').querySelectorAll('input')];
+
+/** @typedef {{ name: string, value?: string, isSecret: boolean }} Parameter */
+
+/** @type {(parameters: Parameter[]) => void} Gives each parameter of the plan a field. What the user has typed there stays. */
+const offerParameters = parameters => {
+  const typed = readTypedParameters().map(pair => pair.split('=')[0]), fresh = element('span');
+  for (const { name, value, isSecret } of parameters.filter(parameter => !typed.includes(parameter.name))) {
+    const id = `start-parameter-${encodeURIComponent(name)}`;
+    const kind = isSecret ? { type: 'password', autocomplete: 'new-password', placeholder: 'secret, as planned' } : { placeholder: value };
+    const label = Object.assign(element('label', { for: id, 'data-key': id }), { textContent: name });
+    fresh.append(label, element('input', { id, 'data-name': name, ...kind }), element('output', { id: `${id}-note` }));
+  }
+  morph(one('#start-fields'), fresh);
+};
+
 const readStartForm = () => {
   const fields = Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (one('#start form'))));
   if (fields.file) Object.assign(fields, { package: '', version: '' });
-  return { ...fields, parameters: String(fields.parameters).split(/\r?\n/).filter(text => text.trim()) };
+  const filled = parameterFields().filter(field => field.value).map(field => `${field.dataset.name}=${field.value}`);
+  return { ...fields, parameters: [...filled, ...readTypedParameters()] };
 };
 
 /** @type {(names: string[]) => void} Keeps the chosen file in the list, and leaves an unchanged list alone, because it may be open. */
@@ -36,7 +55,9 @@ const checkStartForm = async () => {
   if (/\.cs$/i.test(file) && file !== starting.built) tell('start-file', `Building ${file}…`);
   starting.built = file;
   const number = ++starting.asked, check = await send('check', readStartForm());
-  if (number === starting.asked) showCheck(file || input('start-package').value ? check : { choices: check.choices });
+  if (number !== starting.asked) return;
+  showCheck(file || input('start-package').value ? check : { choices: check.choices });
+  if (check.parameters) offerParameters(check.parameters);
 };
 
 on('click', '[data-opens="start"]', button => {
@@ -44,6 +65,8 @@ on('click', '[data-opens="start"]', button => {
   for (const [field, value] of Object.entries(JSON.parse(button.value || '{}'))) input(`start-${field}`).value = value;
   checkStartForm();
 });
+// A value for one test, such as a password, must not go to another.
+on('change', '#start-package, #start-file', () => offerParameters([]));
 on('change', '#start form', checkStartForm);
 on('submit', '#start form', async (_, event) => {
   event.preventDefault();

@@ -81,7 +81,7 @@ internal sealed class ScenarioHttp : IDisposable
             return new($"Creating the HTTP transport of scenario '{_load.Scenario.Name}' failed with {e.GetType().Name}: {ErrorKind.GetMessage(e)}");
         }
 
-        return Connections.Proxy is { } proxy && !_load.Targets.Allows(proxy)
+        return Connections.Proxy is { } proxy && !_load.Targets.AllowsProxy(proxy)
             ? new($"{_load.Targets.Name(proxy)} does not allow the proxy {proxy.Host}:{proxy.Port}.") { Advice = "Add the proxy to AllowedTargets." }
             : Connections.CheckCertificates() ?? CheckTarget() ?? CheckSources() ?? ReadAccounts();
     }

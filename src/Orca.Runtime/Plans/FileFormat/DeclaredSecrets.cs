@@ -7,7 +7,7 @@ internal sealed class DeclaredSecrets
 {
     // Drones of all versions mask a parameter whose name ends like this.
     private const string Suffix = "-secret";
-    private const string Prefix = Redaction.PrivatePrefix + "replaced:";
+    public const string Prefix = Redaction.PrivatePrefix + "replaced:";
 
     private readonly HashSet<string> _parameters = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _headers = new(StringComparer.OrdinalIgnoreCase);

@@ -19,6 +19,10 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
     /// <summary>Gets in a few words why the run can't be compared with others of its plan, or null.</summary>
     public string? Flaw { get; init; }
 
+    public string? StartedBy { get; init; }
+
+    public string? StoppedBy { get; init; }
+
     public double? Rate { get; init; }
 
     public double? ResponseP99 { get; init; }
@@ -30,6 +34,8 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
     {
         Sentence = report.Sentence.Text,
         Tags = report.Tags,
+        StartedBy = report.StartedBy,
+        StoppedBy = report.StoppedBy,
         Fingerprint = report.Fingerprint,
         Target = report.Tags.GetValueOrDefault(RunPlan.ServiceTag)
             ?? report.Target?.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/'),

@@ -1,10 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Orca.Hosting;
 using Orca.Results;
 using Orca.Results.Files;
 
-namespace Orca.Dashboard.History;
+namespace Orca.Hosting.History;
 
 /// <summary>The reports in the folder of <c>--out</c>. A request chooses among those that were found there, and never becomes a path. Thread-safe.</summary>
 internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider clock, ILogger<ReportHistory> logger)
@@ -65,27 +64,32 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
     public async Task<PastRun?> FindFinishedAsync(string runId, DateTimeOffset? near, CancellationToken ct) =>
         (await ListAsync(ct)).FirstOrDefault(run => !run.IsUnfinished && run.Head?.RunId == runId && (near is null || (run.Time - near.Value).Duration() < SameRunWithin));
 
+    /// <summary>Reads the report that <see cref="FindFinishedAsync"/> finds. Returns null if there is none, or it's damaged.</summary>
+    public async Task<RunReport?> ReadFinishedAsync(string runId, DateTimeOffset? near, CancellationToken ct) =>
+        await FindFinishedAsync(runId, near, ct) is { } known && (await known.ReadAsync(ct)).TryGet(out var report, out _)
+            ? report with { Folder = Path.GetDirectoryName(known.Path) }
+            : null;
+
     /// <summary>Stores the report of a run that another process has led. If that process has written one to this folder, returns that one instead.</summary>
     public async Task<RunReport> KeepAsync(RunReport report, CancellationToken ct)
     {
         Expire();
-        if (await FindFinishedAsync(report.RunId, report.StartTime ?? report.EndTime, ct) is { } known && (await known.ReadAsync(ct)).TryGet(out var leaders, out _))
+        if (await ReadFinishedAsync(report.RunId, report.StartTime ?? report.EndTime, ct) is { } leaders)
         {
             return leaders;
         }
 
-        try
+        var files = new FilesSink(Root);
+        if (!(await files.StoreAsync(report, ct)).TryGet(out var stored, out var problems))
         {
-            await new FilesSink(Root).EndAsync(report, ct);
-            Expire();
-            return report;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            var problem = new Problem($"The dashboard can't keep the report: {e.Message}");
-            DashboardLog.HadProblem(logger, report.RunId, problem);
+            var problem = new Problem($"This host can't keep the report: {problems[0]}");
+            HostingLog.RunHadProblem(logger, report.RunId, problem);
             return report with { Notes = report.Notes.Add(problem.What) };
         }
+
+        await files.EndAsync(stored, ct);
+        Expire();
+        return stored;
     }
 
     /// <summary>Finds the reports below a folder, and adds the folders of series to a list.</summary>

@@ -1,22 +1,29 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orca.Plans;
 using Orca.Results.Text;
 using Orca.Results.Trends;
 
-namespace Orca.Dashboard.History;
+namespace Orca.Hosting.History;
 
 /// <summary>The finished runs of the folder and of the store together, without those of series. Thread-safe.</summary>
-internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IRunArchive? archive = null) : IHostedService, IDisposable
+internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IServiceProvider services) : IHostedService, IDisposable
 {
     private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ClocksAgreeWithin = TimeSpan.FromSeconds(10);
     private static readonly ArchivedRuns Pending = new([], new("The dashboard is still waiting for the runs in Elasticsearch."));
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
     private Task _listing = Task.CompletedTask;
-    private ArchivedRuns _stored = archive is null ? new([]) : Pending;
+    private ArchivedRuns? _stored;
     private long? _listedAt;
+
+    // Creating it validates the options, which a runner leaves to its first use.
+    private IRunArchive? Archive => services.GetService<IRunArchive>();
+
+    private ArchivedRuns Stored => _stored ?? (Archive is null ? new([]) : Pending);
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -30,13 +37,13 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IRunA
         await _listing.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    public void Dispose() => _stopping.Dispose();
+    public void Dispose() => _stopping.Cancel();
 
     /// <summary>Lists the runs with what the store last returned, and never waits for it.</summary>
     public Task<FinishedRuns> ListKnownAsync(CancellationToken ct)
     {
         _ = RefreshAsync();
-        return AddFolderAsync(_stored, ct);
+        return AddFolderAsync(Stored, ct);
     }
 
     /// <summary>Lists the runs with what the store has now.</summary>
@@ -44,13 +51,13 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IRunA
     {
         var listing = RefreshAsync();
         await listing.WaitAsync(LongestWait, clock, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return await AddFolderAsync(listing.IsCompleted ? _stored : Pending, ct);
+        return await AddFolderAsync(listing.IsCompleted ? Stored : Pending, ct);
     }
 
     public async Task<FiguresOfRuns> ReadAsync(IReadOnlyList<FinishedRun> runs, CancellationToken ct)
     {
         List<string> ids = [.. runs.Where(run => run.Report is null).Select(run => run.Summary.Id)];
-        var read = ids.Count == 0 ? new Dictionary<string, List<FinalFigures>>() : await archive!.ReadAsync(ids, ct);
+        var read = ids.Count == 0 ? new Dictionary<string, List<FinalFigures>>() : await Archive!.ReadAsync(ids, ct);
         var stored = read.TryGet(out var found, out var problems) ? found : [];
         List<List<FinalFigures>?> figures = [];
         foreach (var run in runs)
@@ -67,8 +74,9 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IRunA
     {
         var reports = (await folder.ListRowsAsync(ct)).OfType<PastRun>().Where(run => run is { IsUnfinished: false, IsDamaged: false });
         var local = reports.Select(report => new FinishedRun(report.Summary!, report)).DistinctBy(run => Identify(run.Summary)).ToList();
-        var known = local.Select(run => Identify(run.Summary)).ToHashSet();
-        var all = stored.Runs.Where(run => !known.Contains(Identify(run))).Select(run => new FinishedRun(run)).Concat(local)
+        var known = local.ToLookup(run => run.Summary.Id, run => run.Summary);
+        var all = stored.Runs.Where(run => !known[run.Id].Any(own => IsSame(own, run)))
+            .Select(run => new FinishedRun(run)).Concat(local)
             .Where(run => !run.Summary.Tags.ContainsKey(FeedPositions.Name))
             .OrderByDescending(run => run.Summary.Time).ThenByDescending(run => run.Summary.Id, StringComparer.Ordinal);
         return new([.. all], stored.Problem);
@@ -77,12 +85,16 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IRunA
         static (string Id, long Start) Identify(RunSummary run) => (run.Id, run.Time.ToUnixTimeSeconds());
     }
 
+    // Each replica has its own clock. For a run without load, the leader takes the time of its end, and a follower that of its start.
+    private static bool IsSame(RunSummary local, RunSummary stored) =>
+        (local.Time - stored.Time).Duration() < (local.Rate is null && stored.Rate is null ? TimeSpan.FromDays(1) : ClocksAgreeWithin);
+
     // All requests share the result, so none of them cancels it.
     private Task RefreshAsync()
     {
         lock (_lock)
         {
-            if (archive is not null && _listing.IsCompleted && (_listedAt is not { } then || clock.GetElapsedTime(then) > FreshFor))
+            if (Archive is { } archive && _listing.IsCompleted && (_listedAt is not { } then || clock.GetElapsedTime(then) > FreshFor))
             {
                 _listing = Task.Run(async () =>
                 {

@@ -1,7 +1,7 @@
 using Orca.Plans;
 using Orca.Results.Trends;
 
-namespace Orca.Dashboard.History;
+namespace Orca.Hosting.History;
 
 /// <summary>A run in the history of its test.</summary>
 /// <param name="Summary">The summary.</param>

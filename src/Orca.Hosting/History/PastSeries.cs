@@ -9,7 +9,7 @@ using Orca.Results.Files;
 using Orca.Results.Leaks;
 using Orca.Results.Text;
 
-namespace Orca.Dashboard.History;
+namespace Orca.Hosting.History;
 
 /// <summary>A comparison, a search, or a test for leaks in the history, with the runs in its folder.</summary>
 internal sealed partial class PastSeries : HistoryEntry

@@ -3,7 +3,7 @@ using Orca.Results.Files;
 using Orca.Results.Files.Page;
 using Orca.Results.Trends;
 
-namespace Orca.Dashboard.History;
+namespace Orca.Hosting.History;
 
 /// <summary>A report in the history. It's marked as damaged once reading it fails.</summary>
 /// <param name="folder">Its folder below that of all reports, with slashes.</param>

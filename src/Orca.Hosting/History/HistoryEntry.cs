@@ -1,6 +1,6 @@
 using Orca.Results;
 
-namespace Orca.Dashboard.History;
+namespace Orca.Hosting.History;
 
 /// <summary>A row of the history: a run, or a series of runs.</summary>
 /// <param name="folder">Its folder below that of all reports, with slashes.</param>

@@ -1,0 +1,278 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Orca.Hosting.Connectors;
+using Orca.Hosting.History;
+using Orca.Results;
+using Orca.Runs;
+
+namespace Orca.Hosting.Leaders;
+
+/// <summary>Leads the runs that a runner starts or takes over. When the host stops, it stops them, or hands them over.</summary>
+internal sealed class LedRuns(
+    RunLauncher launcher,
+    SinkFactory sinks,
+    RunBoard board,
+    ReportHistory history,
+    ISwarmConnector connector,
+    TimeProvider clock,
+    ILogger<OrcaRunner> logger,
+    DashboardRole? dashboard = null) : IHostedLifecycleService, IAsyncDisposable
+{
+    private const int KeptEnded = 20;
+
+    private static readonly TimeSpan RetryTakeoverAfter = TimeSpan.FromSeconds(15);
+
+    private readonly Lock _lock = new();
+    private readonly List<OrcaRun> _runs = [];
+    private readonly Queue<OrcaRun> _ended = [];
+    private readonly Dictionary<OrcaRun, (bool HandsOver, Task Leading)> _leaders = [];
+    private readonly CancellationTokenSource _stopping = new();
+    private bool _isStopping;
+
+    /// <inheritdoc cref="IOrcaRunner.Runs"/>
+    public IReadOnlyList<OrcaRun> Runs
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _runs];
+            }
+        }
+    }
+
+    public bool HandsOver(OrcaOptions options) => options.HandOverRuns && connector.AcceptsOtherProcesses;
+
+    /// <summary>Begins to lead a new run. If this host knows a run with the ID already, it returns that one.</summary>
+    /// <exception cref="OrcaStartException">The host is full, or stops.</exception>
+    public OrcaRun Start(string id, OrcaOptions options, PreparedRun prepared)
+    {
+        lock (_lock)
+        {
+            if (board.Find(id) is null && FindRefusal(options) is { } refusal)
+            {
+                throw new OrcaStartException(refusal) { IsTransient = true };
+            }
+
+            var run = new OrcaRun(id);
+            var known = board.Add(run);
+            if (known == run)
+            {
+                _runs.Add(run);
+                AddLeader(run, options, () => LeadNewAsync(run, RunOrder.OfRunner(options, new PreparedSource(prepared))));
+            }
+
+            return known;
+        }
+    }
+
+    /// <summary>Leads a followed run that has lost its leader, however many others there are.</summary>
+    public void TakeOver(OrcaRun run, OrcaOptions options)
+    {
+        lock (_lock)
+        {
+            if (_isStopping || _leaders.Keys.Any(leader => leader.Id == run.Id))
+            {
+                return;
+            }
+
+            // The attempt has a separate handle, because the run continues if it fails.
+            var attempt = new OrcaRun(run.Id);
+            run.IsAdopted = true;
+            AddLeader(attempt, options, () => LeadAdoptedAsync(run, attempt, RunOrder.OfRunner(options, tests: null)));
+        }
+    }
+
+    // This comes before any service stops. So sinks and drones of this host still work, and requests that follow a run can end.
+    public async Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        Dictionary<OrcaRun, (bool HandsOver, Task Leading)> all;
+        lock (_lock)
+        {
+            _isStopping = true;
+            all = new(_leaders);
+        }
+
+        foreach (var (run, leader) in all)
+        {
+            if (leader.HandsOver && run.StopRequest is null)
+            {
+                run.HandOver();
+            }
+            else
+            {
+                run.Stop(dashboard is null ? "the host stops" : "the dashboard stops");
+            }
+        }
+
+        await _stopping.CancelAsync();
+        var ending = Task.WhenAll(all.Values.Select(leader => leader.Leading));
+        await ending.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        all.Keys.ToList().ForEach(run => run.Abandon());
+        await board.DisposeAsync();
+    }
+
+    // A host can be disposed without a stop, as in a unit test.
+    public ValueTask DisposeAsync() => _isStopping ? default : new(StoppingAsync(CancellationToken.None));
+
+    Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    Task IHostedService.StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    Task IHostedLifecycleService.StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    Task IHostedService.StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    Task IHostedLifecycleService.StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private Problem? FindRefusal(OrcaOptions options)
+    {
+        if (_isStopping)
+        {
+            return new("The host is stopping, so it starts no more runs.");
+        }
+
+        return _runs.Count(run => !run.Completion.IsCompleted) >= options.MaxRuns
+            ? new($"This host already leads as many runs as Orca:MaxRuns allows ({options.MaxRuns}).")
+            {
+                Advice = "Wait for one to end, or stop one.",
+            }
+            : null;
+    }
+
+    private void AddLeader(OrcaRun run, OrcaOptions options, Func<Task> lead)
+    {
+        _leaders[run] = (HandsOver(options), Detached.Run(LeadAndLeaveAsync));
+
+        async Task LeadAndLeaveAsync()
+        {
+            await lead();
+            lock (_lock)
+            {
+                _leaders.Remove(run);
+            }
+        }
+    }
+
+    private async Task LeadNewAsync(OrcaRun run, RunOrder order)
+    {
+        var leading = LeadAsync(run, order);
+        await Task.WhenAny(run.Announced.Task, leading);
+        var isAnnounced = run.Announced.Task.IsCompleted;
+        if (isAnnounced && dashboard is not null)
+        {
+            board.Follow(run);
+        }
+
+        var result = await leading;
+        if (isAnnounced && result.IsLedElsewhere && (dashboard is not null || HandsOver(order.Host)))
+        {
+            HostingLog.LeftRun(logger, run.Id);
+            Forget(run);
+            run.IsFollowed = true;
+            board.Follow(run);
+            return;
+        }
+
+        if (!isAnnounced || result.IsLedElsewhere)
+        {
+            board.Remove(run);
+        }
+
+        Complete(run, result);
+    }
+
+    private async Task LeadAdoptedAsync(OrcaRun run, OrcaRun attempt, RunOrder order)
+    {
+        HostingLog.TakesOver(logger, run.Id);
+        var leading = LeadAsync(attempt, order);
+        if (await Task.WhenAny(attempt.Announced.Task, leading) != leading)
+        {
+            lock (_lock)
+            {
+                _runs.Add(run);
+            }
+        }
+
+        var result = await leading;
+        if (result.Report is not null || attempt.Abandoned.IsCancellationRequested)
+        {
+            Complete(run, result);
+            return;
+        }
+
+        Forget(run);
+        run.IsAdopted = false;
+        Log(run, result.IsLedElsewhere ? [] : result.Problems);
+        var pause = result.IsLedElsewhere ? RunTimings.Poll : RetryTakeoverAfter;
+        await Task.Delay(pause, clock, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task<LoadTestResult> LeadAsync(OrcaRun run, RunOrder order)
+    {
+        // A constructor can wait for a database. Neither other runs nor a stop wait for it.
+        var creating = Task.Run(sinks.CreateAsync);
+        using var leaving = CancellationTokenSource.CreateLinkedTokenSource(run.Stopping, run.HandingOver);
+        IRunSink[] created;
+        try
+        {
+            created = await creating.WaitAsync(leaving.Token);
+        }
+        catch (OperationCanceledException) when (leaving.IsCancellationRequested)
+        {
+            _ = Task.Run(async () => await sinks.ReleaseAsync(await creating));
+            return new(ExitCode.Aborted, null, [new("The run was stopped before its sinks were ready.")]);
+        }
+        catch (Exception e)
+        {
+            return new(ExitCode.BadInput, null, [new($"Creating a sink for the run failed with {e.GetType().Name}: {e.Message}")]);
+        }
+
+        var result = await launcher.RunAsync(run, order, created);
+        await sinks.ReleaseAsync(created);
+        return result;
+    }
+
+    private void Complete(OrcaRun run, LoadTestResult result)
+    {
+        lock (_lock)
+        {
+            if (!run.Announced.Task.IsCompleted)
+            {
+                Forget(run);
+            }
+            else
+            {
+                _ended.Enqueue(run);
+            }
+
+            if (_ended.Count > KeptEnded)
+            {
+                Forget(_ended.Dequeue());
+            }
+        }
+
+        history.Expire();
+        run.Complete(result);
+        Log(run, result.Problems);
+    }
+
+    private void Log(OrcaRun run, IEnumerable<Problem> problems)
+    {
+        foreach (var problem in problems)
+        {
+            HostingLog.RunHadProblem(logger, run.Id, problem);
+        }
+    }
+
+    private void Forget(OrcaRun run)
+    {
+        lock (_lock)
+        {
+            _runs.Remove(run);
+        }
+    }
+}
+
+/// <summary>Marks a host with a dashboard. Its runner follows all runs of the swarm, and takes over each that loses its leader.</summary>
+internal sealed class DashboardRole;

@@ -1,0 +1,127 @@
+using System.Text.RegularExpressions;
+using Orca.Hosting.History;
+using Orca.Plans;
+using Orca.Swarm;
+
+namespace Orca.Hosting.Leaders;
+
+/// <summary>Finds and lists runs in this host, in Redis, in the folder of reports, and in Elasticsearch, in that order.</summary>
+internal sealed partial class RunFinder(
+    RunBoard board, LedRuns led, SwarmWatch swarm, ReportHistory history, RunCatalog catalog, TimeProvider clock)
+{
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(15);
+
+    /// <summary>Waits until a run has its first progress or its result. Returns false if that takes too long.</summary>
+    public async Task<bool> WaitForNewsAsync(OrcaRun run, CancellationToken ct)
+    {
+        var began = clock.GetTimestamp();
+        while (run.Tracker.News.Progress is not { Document.IsOver: false } && !run.Completion.IsCompleted)
+        {
+            if (clock.GetElapsedTime(began) > LongestWait)
+            {
+                return run.Plan is not null;
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(20), clock, ct);
+        }
+
+        return true;
+    }
+
+    /// <exception cref="IOException">Redis is unavailable, and nothing else has the run.</exception>
+    public async Task<OrcaRun?> FindAsync(string id, bool asksArchive, CancellationToken ct)
+    {
+        if (await FindHereAsync(id, ct) is { } here)
+        {
+            return here;
+        }
+
+        // An ID can be used again, so a run in progress comes before a report.
+        var (document, outage) = await ReadDocumentAsync(id, ct);
+        if (document is not { IsOver: false } && await ReadReportAsync(id, document?.Announced, ct) is { } reported)
+        {
+            return reported;
+        }
+
+        if (document is not null)
+        {
+            await swarm.ReadAsync(ct);
+            swarm.Follow(id);
+            return await FindHereAsync(id, ct);
+        }
+
+        var archived = asksArchive ? await ReadArchiveAsync(id, ct) : null;
+        return archived is not null || outage is null ? archived : throw new IOException(outage.ToString());
+    }
+
+    public async Task<IReadOnlyList<OrcaRunSummary>> ListAsync(CancellationToken ct)
+    {
+        var reading = catalog.ListAsync(ct);
+        var listed = swarm.IsSwarm && (await swarm.ReadAsync(ct)).TryGet(out var runs, out _)
+            ? runs.Entries.Select(entry => OrcaRunSummary.Of(entry) with { PlaceInLine = runs.Line.PlaceOf(entry.Run)?.Number })
+            : [];
+        var here = board.Going.Concat(led.Runs.Where(run => run.State == OrcaRunState.Ended)).Where(run => run.Plan is not null);
+        var stored = (await reading).Runs.Select(run => OrcaRunSummary.Of(run.Summary));
+        var all = here.Select(run => run.Summary).Concat(stored).Concat(listed).DistinctBy(run => run.Id);
+        return [.. all.OrderBy(run => run.State == OrcaRunState.Ended).ThenByDescending(run => run.Time)];
+    }
+
+    [GeneratedRegex(@"\A[a-z0-9-]{1,60}\z")]
+    private static partial Regex RunId();
+
+    private async Task<OrcaRun?> FindHereAsync(string id, CancellationToken ct)
+    {
+        if (board.Find(id) is not { } run)
+        {
+            return led.Runs.LastOrDefault(own => own.Id == id && own.State == OrcaRunState.Ended);
+        }
+
+        await Task.WhenAny(run.Announced.Task, run.Completion).WaitAsync(ct);
+        if (run.IsFollowed && !await WaitForNewsAsync(run, ct))
+        {
+            throw new IOException($"Redis didn't return run {id} in time.");
+        }
+
+        return run.Announced.Task.IsCompleted ? run : null;
+    }
+
+    private async Task<(RunDocument? Document, Problem? Outage)> ReadDocumentAsync(string id, CancellationToken ct)
+    {
+        if (!swarm.IsSwarm || !RunId().IsMatch(id))
+        {
+            return default;
+        }
+
+        if (!(await swarm.Store.ReadAsync(swarm.Names.Run(id), ["run"], ct)).TryGet(out var registers, out var problems))
+        {
+            return (null, problems[0]);
+        }
+
+        return registers.TryGetValue("run", out var register) && SwarmJson.ReadRun(register).TryGet(out var document, out _)
+            ? (document, null)
+            : default;
+    }
+
+    private async Task<OrcaRun?> ReadReportAsync(string id, DateTimeOffset? announced, CancellationToken ct)
+    {
+        if (await history.ReadFinishedAsync(id, announced, ct) is not { } report)
+        {
+            return null;
+        }
+
+        PlanFile.Read([new("report", report.Plan.GetRawText())], new()).TryGet(out var plan, out _);
+        return new(id, new(report.ExitCode, report, [])) { Plan = plan };
+    }
+
+    private async Task<OrcaRun?> ReadArchiveAsync(string id, CancellationToken ct)
+    {
+        if ((await catalog.ListAsync(ct)).Runs.Find(run => run.Summary.Id == id) is not { } found)
+        {
+            return null;
+        }
+
+        var summary = OrcaRunSummary.Of(found.Summary);
+        var missing = new Problem($"This host has no report of run {id}, only its summary from Elasticsearch.");
+        return new(id, new(summary.ExitCode!.Value, null, [missing])) { Listed = summary };
+    }
+}
