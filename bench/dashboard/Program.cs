@@ -5,6 +5,7 @@ var parts = new Dictionary<string, Func<Bench, Task>>
     ["history"] = Measurements.HistoryAsync,
     ["trends"] = Trends.FolderAsync,
     ["stored-trends"] = Trends.StoreAsync,
+    ["line"] = LongLine.RunAsync,
     ["first"] = Measurements.FirstChartAsync,
     ["tabs"] = Measurements.TabsAsync,
     ["hour"] = Measurements.HourAsync,

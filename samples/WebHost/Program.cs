@@ -1,58 +1,51 @@
+using Microsoft.AspNetCore.Authentication;
 using Orca.Hosting;
+using WebHost;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.WebHost.UseUrls(builder.Configuration["urls"] ?? "http://localhost:5080");
-builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
+var address = new Uri(builder.Configuration["urls"] ?? "http://localhost:5080");
+builder.WebHost.UseUrls(address.OriginalString);
+
+var teams = new Teams(builder.Configuration.GetSection("Teams").Get<Dictionary<string, Team>>() ?? [], address);
+builder.Services.AddSingleton(teams).AddAuthorization().AddHostedService<NightlyRun>();
+builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, SampleLogin>(SampleLogin.Name, null);
 
 // The sample's package keeps its version when you edit the test, so it must not stay in a cache.
 var cache = Directory.CreateTempSubdirectory("orca-sample-");
-builder.AddOrcaRunner(orca =>
+var orca = builder.AddOrcaRunner(options =>
 {
-    orca.NuGetConfigRoot = Path.Combine(builder.Environment.ContentRootPath, "feeds");
-    orca.Cache = cache.FullName;
-    orca.MaxRuns = 3;
-});
+    options.NuGetConfigRoot ??= Path.Combine(builder.Environment.ContentRootPath, "feeds");
+    options.Cache ??= cache.FullName;
+}).Authorize(teams.Allow);
+builder.AddOrcaDashboard();
+
+if (builder.Configuration.GetSection("Orca:Redis").Exists())
+{
+    builder.AddOrcaRunner(options =>
+    {
+        options.HandOverRuns = true;
+        options.QueueTimeout ??= TimeSpan.FromHours(2);
+    }).UseRedis();
+}
+
+if (builder.Configuration.GetSection("Orca:Elasticsearch").Exists())
+{
+    orca.AddElasticsearch();
+}
 
 var app = builder.Build();
 app.UseFileServer();
+app.MapHealthChecks("/health", new() { Predicate = check => check.Tags.Contains("live") });
+app.MapPost("/login", SampleLogin.SignInAsync);
+app.MapOrcaDashboard("/load").RequireAuthorization();
 
-// The system under load.
-app.MapGet("/hello", () => "Hello");
+var runs = app.MapGroup("/runs").RequireAuthorization();
+runs.MapPost("/", RunEndpoints.StartAsync);
+runs.MapGet("/{id}", RunEndpoints.WaitAsync);
+runs.MapDelete("/{id}", RunEndpoints.StopAsync);
 
-app.MapPost("/runs", async (IOrcaRunner runner, CancellationToken ct) =>
-{
-    try
-    {
-        var run = await runner.StartAsync(new OrcaRunRequest("Hello.LoadTests") { Target = new(app.Urls.First()) }, ct);
-        return Results.Accepted($"/runs/{run.Id}", new { run.Id });
-    }
-    catch (OrcaStartException e)
-    {
-        return Results.Problem(e.Message, statusCode: e.IsTransient ? 503 : 400);
-    }
-});
-
-app.MapGet("/runs/{id}/intervals", (string id, IOrcaRunner runner, CancellationToken ct) => runner.Find(id) is { } run
-    ? Results.ServerSentEvents(run.ReadIntervalsAsync(ct).Select(one => new { one.To.TotalSeconds, one.Total.Ok, one.Total.Failed }))
-    : Results.NotFound());
-
-app.MapGet("/runs/{id}", async (string id, IOrcaRunner runner, CancellationToken ct) =>
-{
-    if (runner.Find(id) is not { } run)
-    {
-        return Results.NotFound();
-    }
-
-    var result = await run.Completion.WaitAsync(ct);
-    return Results.Ok(new { Verdict = result.Report?.Verdict.ToString(), result.Report?.Sentence.Text, result.Folder });
-});
-
-app.MapDelete("/runs/{id}", (string id, IOrcaRunner runner) =>
-{
-    var run = runner.Find(id);
-    run?.Stop("a visitor pressed Stop");
-    return run is null ? Results.NotFound() : Results.Accepted();
-});
+// The systems under load.
+app.MapGet("/{team}/hello", (string? name) => $"Hello, {name}");
 
 await app.RunAsync();
 cache.Delete(recursive: true);

@@ -25,7 +25,7 @@ public abstract class HostedDashboard : IAsyncLifetime
 
     private protected Workshop Shop { get; } = new();
 
-    public async ValueTask InitializeAsync()
+    public virtual async ValueTask InitializeAsync()
     {
         var builder = DashboardServer.CreateBuilder("http://127.0.0.1:0");
         builder.AddOrcaDashboard(options => (options.Token, options.ReadToken) = (Token, ReadToken)).Services.Configure<OrcaOptions>(options =>
@@ -40,7 +40,7 @@ public abstract class HostedDashboard : IAsyncLifetime
         Client.BaseAddress = new($"{App.Urls.Single()}/load/");
     }
 
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         Client.Dispose();
         await App.StopAsync();

@@ -3,6 +3,8 @@ using System.Net;
 using System.Net.ServerSentEvents;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
+using Orca.Dashboard.Access;
+using Orca.Dashboard.Starting;
 using Orca.TestKit;
 
 namespace Orca.Tests.Dashboard;
@@ -49,7 +51,7 @@ public sealed class RunTests : HostedDashboard
     public async Task Check_AnyValueInAnyField_IsAnswered()
     {
         string[] values = ["null", "3", "[null]", "[\"']=\"]", "\"\\u0000\"", "\"\\ud800\"", "\"1e99\"", "\"[\"", $"\"Acme.{new string('a', 5000)}\"", "{"];
-        string[] fields = ["file", "package", "version", "environment", "target", "quorum", "load", "for", "parameters", "unknown"];
+        string[] fields = [.. Visit.JsonOptions.GetTypeInfo(typeof(StartForm)).Properties.Select(field => field.Name), "unknown"];
         foreach (var field in fields)
         {
             foreach (var value in values)

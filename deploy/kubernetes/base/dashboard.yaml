@@ -1,18 +1,28 @@
-# Shows the swarm in a browser, and takes over a run whose leader is lost. It listens only inside its pod:
-# run 'kubectl port-forward deployment/dashboard 6722', and open the address from 'kubectl logs deployment/dashboard'.
+# Shows the swarm in a browser, and takes over a run whose leader is lost. Each replica listens only inside its pod:
+# run 'kubectl port-forward POD 6722' for one of them, and open the address from 'kubectl logs POD'.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: dashboard
 spec:
-  strategy: { type: Recreate } # its volume serves one pod
+  replicas: 2
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: { maxSurge: 0, maxUnavailable: 1 }
   selector:
     matchLabels: { app: dashboard }
   template:
     metadata:
       labels: { app: dashboard }
     spec:
-      # Time to end the runs that it leads.
+      # The volume serves one node. With ReadWriteMany storage, remove this, so that a replica outlives the loss of a node.
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app: dashboard }
+      # Time for the runs that are ending. The other replica takes over the rest.
       terminationGracePeriodSeconds: 360
       automountServiceAccountToken: false
       securityContext:
@@ -21,6 +31,9 @@ spec:
         - name: dashboard
           image: orca
           args: [dashboard, --out, /history]
+          env:
+            - { name: Orca__HandOverRuns, value: "true" }
+            - { name: Orca__QueueTimeout, value: "02:00:00" }
           envFrom:
             - configMapRef: { name: settings }
             - secretRef: { name: secrets }
@@ -31,7 +44,7 @@ spec:
               command: [bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/6722 && printf "GET /health HTTP/1.0\r\n\r\n" >&3 && grep -q "^HTTP/1.1 200" <&3']
             timeoutSeconds: 5
           resources:
-            requests: { cpu: 250m, memory: 1Gi }
+            requests: { cpu: 125m, memory: 512Mi }
             limits: { memory: 1Gi }
           securityContext:
             runAsNonRoot: true

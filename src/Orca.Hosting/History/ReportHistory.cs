@@ -9,11 +9,13 @@ namespace Orca.Hosting.History;
 internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider clock, ILogger<ReportHistory> logger)
 {
     private const int Depth = 3;
+    private const int TurnAttempts = 100;
 
     // The runs of a comparison are in the folders of its sides.
     private const int SeriesDepth = 2;
 
     private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TurnPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SameRunWithin = TimeSpan.FromHours(12);
     private static readonly EnumerationOptions WithoutLinks = new() { AttributesToSkip = FileAttributes.ReparsePoint | FileAttributes.Hidden };
 
@@ -73,6 +75,7 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
     /// <summary>Stores the report of a run that another process has led. If that process has written one to this folder, returns that one instead.</summary>
     public async Task<RunReport> KeepAsync(RunReport report, CancellationToken ct)
     {
+        await using var turn = await TakeTurnAsync(ct);
         Expire();
         if (await ReadFinishedAsync(report.RunId, report.StartTime ?? report.EndTime, ct) is { } leaders)
         {
@@ -90,6 +93,25 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
         await files.EndAsync(stored, ct);
         Expire();
         return stored;
+    }
+
+    // Replicas that share the folder see the end of a run at the same time. Without the lock, a report is at worst there twice.
+    private async Task<FileStream?> TakeTurnAsync(CancellationToken ct)
+    {
+        for (var attempt = 0; attempt < TurnAttempts && ReportFiles.Check(Root) is null; attempt++)
+        {
+            try
+            {
+                var path = Path.Combine(Directory.CreateDirectory(Root).FullName, ".keeping");
+                return new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, 1, FileOptions.DeleteOnClose);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                await Task.Delay(TurnPause, clock, ct);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Finds the reports below a folder, and adds the folders of series to a list.</summary>

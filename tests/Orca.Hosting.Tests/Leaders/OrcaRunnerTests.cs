@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using Orca.Hosting;
 using Orca.Plans;
 using Orca.Results;
@@ -30,6 +31,11 @@ public sealed class OrcaRunnerTests : IDisposable
         {
           "scenarios": { "sample": { "load": [ { "iterations": 6, "users": 2, "for": "10m" } ] } },
           "thresholds": [ "errors < 1%" ], "tags": { "team": "shop" }, "parameters": { "word": "plain" }
+        }
+        """).File("orca.two.json", """
+        {
+          "scenarios": { "second": { "test": "sample", "pace": "1s", "load": [ { "users": 1, "for": "1h" } ] } },
+          "thresholds": [ "sample count > 0", "second count > 100" ], "parameters": { "password": "Sesame-4711" }
         }
         """));
 
@@ -80,6 +86,12 @@ public sealed class OrcaRunnerTests : IDisposable
             (new(Package) { Target = new("/shop", UriKind.Relative) }, "target"),
             (new(Package) { Thresholds = ["p99 << 1"], Tags = null! }, "p99 << 1"),
             (new(Package) { Environment = "mars" }, "mars"),
+            (new(Package) { Scenarios = ["smaple"] }, "smaple"),
+            (new(Package) { Load = [null!] }, "stage"),
+            (new(Package) { Load = [Load.Rate(decimal.MaxValue).For(hours: 1)] }, "rate"),
+            (new(Package) { Set = { ["warmUpp"] = "1s" } }, "warmUpp"),
+            (new(Package) { Set = { ["parameters.word"] = """{"secret":"any"}""" } }, "can't set a secret"),
+            (new(Package) { Key = " " }, "key"),
             (new(Package) { Plan = new() { Name = "empty", Scenarios = default } }, "incomplete"),
             (new(Package) { Plan = PlanOf(Load.Users(-1).For(hours: 1)) }, "users"),
         ];
@@ -94,6 +106,92 @@ public sealed class OrcaRunnerTests : IDisposable
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => runner.StartAsync(new(Package), new(canceled: true)));
         Assert.Empty(runner.Runs);
         Assert.Empty(_journals);
+    }
+
+    [Fact]
+    public async Task Start_ScenarioLoadAndSetting_KeepThePackagesThreshold()
+    {
+        using var host = await StartHostAsync(options => options.Isolation = TestIsolation.InProcess);
+        var request = new OrcaRunRequest(Package)
+        {
+            Environment = "two", Scenarios = ["second"], Load = [Load.Iterations(2, users: 2).For(hours: 1)], Set = { ["seed"] = "7" },
+        };
+
+        var run = await host.Services.GetRequiredService<IOrcaRunner>().StartAsync(request, Ct);
+        var events = await run.ReadEventsAsync(Ct).ToListAsync(Ct);
+
+        var report = (await run.Completion).Report!;
+        Assert.Equal((Verdict.Failed, 2, "second count > 100"), (report.Verdict, report.Totals.Ok, Assert.Single(report.Thresholds).Text));
+        Assert.Equal((7, OrcaRunState.Ended), (run.Plan!.Seed, run.State));
+        Assert.Contains(events, happened => happened.Code == "load-started");
+
+        using var restarted = await StartHostAsync();
+        var runner = restarted.Services.GetRequiredService<IOrcaRunner>();
+        var found = await runner.FindAsync(run.Id, Ct);
+        Assert.Equal((report.Folder, 7), ((await found!.Completion).Folder, found.Plan!.Seed));
+        Assert.Equal([(run.Id, Verdict.Failed)], (await runner.ListAsync(Ct)).Select(one => (one.Id, one.Verdict!.Value)));
+        Assert.Null(await runner.FindAsync("../other", Ct));
+    }
+
+    [Fact]
+    public async Task Describe_Package_HasItsTestsEnvironmentsAndMaskedPlan()
+    {
+        _shop.Add(TestPackage.WithTest("Acme.Bare"), TestPackage.WithTest("Other.Shop"));
+        using var host = await StartHostAsync(options => options.AllowedPackages.Add("Acme.*"));
+        var runner = host.Services.GetRequiredService<IOrcaRunner>();
+        var rate = Load.Rate(50).For(minutes: 1);
+
+        var package = await runner.DescribeAsync(new(Package) { Environment = "two", Load = [rate] }, Ct);
+
+        Assert.Equal(("1.0.0", "sample", "two"), (package.Version, package.Tests.Single().Name, package.Environments.Single()));
+        Assert.Equal(["password=***", "word=plain"], package.Parameters.Select(pair => $"{pair.Key}={pair.Value.Text}"));
+        Assert.Equal([1500, 1500], package.Plan!.Scenarios.Select(scenario => scenario.MaxUsers));
+        Assert.Equal(1500, new Scenario { Name = "a", Test = "a", Load = [rate] }.MaxUsers);
+        Assert.Null((await runner.DescribeAsync(new("Acme.Bare"), Ct)).Plan);
+        await Assert.ThrowsAsync<OrcaStartException>(() => runner.DescribeAsync(new("Other.Shop"), Ct));
+        Assert.False(Directory.Exists(Path.Combine(_shop.Cache, "other.shop")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Start_SinksConstructorWaitsAndThrows_BlocksNothingAndLeaksNoScope(bool hostStops)
+    {
+        using var database = new Database();
+        using var host = await StartHostAsync(add: orca => orca.AddSink<StuckSink>().Services.AddSingleton(database));
+        var runner = host.Services.GetRequiredService<IOrcaRunner>();
+        var starting = Task.Run(() => runner.StartAsync(new(Package), Ct), Ct);
+        await database.Asked.Task.WaitAsync(Ct);
+
+        Assert.Null(runner.Find("any"));
+        await (hostStops ? host.StopAsync(Ct) : Task.CompletedTask);
+        database.Set();
+
+        Assert.Equal(hostStops, (await Assert.ThrowsAsync<OrcaStartException>(() => starting)).IsTransient);
+        await Task.WhenAll(_journals.Select(journal => journal.Disposed.Task)).WaitAsync(TimeSpan.FromMinutes(1), Ct);
+        Assert.Equal(2, _journals.Count);
+        Assert.Empty(runner.Runs);
+    }
+
+    [Theory]
+    [InlineData(-1, -1)]
+    [InlineData(1000, 300_000)]
+    [InlineData(600_000, 600_000)]
+    public async Task ShutdownTimeout_OfTheHost_IsOnlyRaised(int given, int expected)
+    {
+        using var host = await StartHostAsync(add: orca =>
+            orca.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromMilliseconds(given)));
+
+        Assert.Equal(expected, host.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout.TotalMilliseconds);
+    }
+
+    [Fact]
+    public async Task AddHealthChecks_ToARunner_AddsBoth()
+    {
+        using var host = await StartHostAsync(add: orca => orca.AddHealthChecks());
+
+        var health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Ct);
+        Assert.Equal(["orca-live", "orca-ready"], health.Entries.Keys.Order());
     }
 
     [Fact]
@@ -169,7 +267,7 @@ public sealed class OrcaRunnerTests : IDisposable
     private static RunPlan PlanOf(LoadStage load) =>
         new() { Name = "own", Scenarios = [new() { Name = "sample", Test = "sample", Load = [load], MaxUsers = 10 }] };
 
-    private async Task<IHost> StartHostAsync(Action<OrcaOptions>? configure = null)
+    private async Task<IHost> StartHostAsync(Action<OrcaOptions>? configure = null, Action<OrcaLeaderBuilder>? add = null)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.ConfigureContainer(new DefaultServiceProviderFactory(new() { ValidateOnBuild = true, ValidateScopes = true }));
@@ -181,7 +279,8 @@ public sealed class OrcaRunnerTests : IDisposable
             options.Cache = _shop.Cache;
             options.Out = Path.Combine(_shop.Folder, "reports");
         }).AddSink<JournalSink>();
-        builder.AddOrcaRunner(configure).AddSink<JournalSink>();
+        var orca = builder.AddOrcaRunner(configure).AddSink<JournalSink>();
+        add?.Invoke(orca);
         var host = builder.Build();
         await host.StartAsync(Ct);
         return host;
@@ -193,7 +292,31 @@ public sealed class OrcaRunnerTests : IDisposable
 
         public List<string> Lines { get; } = [];
 
-        public void Dispose() => Lines.Add("disposed");
+        public TaskCompletionSource Disposed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public void Dispose()
+        {
+            Lines.Add("disposed");
+            Disposed.SetResult();
+        }
+    }
+
+    private sealed class Database : ManualResetEventSlim
+    {
+        public TaskCompletionSource Asked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    private sealed class StuckSink : IRunSink
+    {
+        public StuckSink(Journal journal, Database database)
+        {
+            journal.Lines.Add("connecting");
+            database.Asked.SetResult();
+            database.Wait();
+            throw new TimeoutException("The database is down.");
+        }
+
+        public string Name => "stuck";
     }
 
     private sealed class JournalSink(Journal journal) : IRunSink

@@ -36,6 +36,8 @@ public sealed class EveryKeyTests
         new("CacheLimit=1", @"\A(?!.*cache.stale.1\.0\.0).*acme\.probe.*end of files", "isolated"),
         new("Secrets:word=probe-secret", "probe-secret", "isolated"),
         new("MaxRuns=1", @"MaxRuns allows \(1\)"),
+        new("HandOverRuns=true", "handsOver.:true", "terms"),
+        new("QueueTimeout=01:02:03", "queueTimeout.:.01:02:03", "terms"),
         new("Swarm=probe-swarm", "probe-swarm"),
         new("Feeds:0=probe-feed NuGetConfigRoot=../other", "probe-feed"),
         new("NuGetConfigRoot=../other", "probe-root"),

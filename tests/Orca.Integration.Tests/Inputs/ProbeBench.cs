@@ -24,7 +24,10 @@ internal sealed class ProbeBench : IAsyncDisposable
 
     private const string ListKeys = """
         local keys = redis.call('keys', '*')
-        for i, key in ipairs(keys) do keys[i] = key .. (string.match(tostring(redis.pcall('hget', key, 'run')), 'SendsPackages') or '') end
+        for i, key in ipairs(keys) do
+          local run = tostring(redis.pcall('hget', key, 'run'))
+          keys[i] = key .. (string.match(run, 'SendsPackages') or '') .. (string.match(run, '"terms":%b{}') or '')
+        end
         return table.concat(keys, ' ')
         """;
 

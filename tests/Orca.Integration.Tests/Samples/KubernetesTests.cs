@@ -19,6 +19,10 @@ public sealed class KubernetesTests
 
         Assert.Equal(drones, Assert.Single(objects.OfType<V1Deployment>(), deployment => deployment.Metadata.Name == "drone").Spec.Replicas);
 
+        var dashboard = Assert.Single(objects.OfType<V1Deployment>(), deployment => deployment.Metadata.Name == "dashboard").Spec;
+        Assert.Equal(2, dashboard.Replicas);
+        Assert.Contains(dashboard.Template.Spec.Containers[0].Env, variable => variable is { Name: "Orca__HandOverRuns", Value: "true" });
+
         // Otherwise Kubernetes repeats a run that failed.
         var leader = Assert.Single(objects.OfType<V1Job>()).Spec;
         Assert.Equal((0, "Never"), (leader.BackoffLimit, leader.Template.Spec.RestartPolicy));

@@ -50,7 +50,8 @@ internal static class ScenarioReader
     public static int DefaultMaxUsers(ImmutableArray<LoadStage> load)
     {
         var peak = load.OfType<RateStage>().Select(stage => Math.Max(stage.From, stage.To)).DefaultIfEmpty().Max();
-        return (int)Math.Clamp(decimal.Ceiling(30 * peak), PlanLimits.MinDefaultRateUsers, PlanLimits.MaxDefaultRateUsers);
+        return (int)Math.Clamp(decimal.Ceiling(30 * Math.Clamp(peak, 0, PlanLimits.MaxRate)),
+            PlanLimits.MinDefaultRateUsers, PlanLimits.MaxDefaultRateUsers);
     }
 
     private static void CheckScenario(Scenario scenario, PlanSection section)
