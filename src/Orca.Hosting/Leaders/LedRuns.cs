@@ -204,6 +204,13 @@ internal sealed class LedRuns(
         Forget(run);
         run.IsAdopted = false;
         Log(run, result.IsLedElsewhere ? [] : result.Problems);
+        if (!result.IsLedElsewhere && attempt.Source is not null)
+        {
+            // The leader gave up, so Redis has probably lost the run. Its follower would wait forever.
+            board.Remove(run);
+            run.Complete(result with { IsLedElsewhere = true });
+        }
+
         var pause = result.IsLedElsewhere ? RunTimings.Poll : RetryTakeoverAfter;
         await Task.Delay(pause, clock, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

@@ -23,6 +23,10 @@ internal static class ExampleCompiler
             public static WebPage page;
             public static CancellationToken ct;
             public static WebApplicationBuilder builder;
+            public static WebApplication app;
+            public static HttpContext http;
+            public static IOrcaRunner runner;
+            public static OrcaRun run;
         }
         """;
 
