@@ -113,6 +113,46 @@ public sealed class SwarmDashboardTests(Chromium browser) : DashboardSetting, IC
         Assert.Empty(await Nginx.StopAsync());
     }
 
+    [Fact]
+    public async Task Run_WithParametersBehindAnother_WaitsInLineWithoutTheDashboardsCommit()
+    {
+        Publish(
+            """ "visit": { "load": [ { "rate": 3, "for": "5m" } ] } """,
+            """ "quorum": 3, "parameters": { "size": "1", "pin": { "secret": "pin" } }, """);
+        var redis = await StartSwarmAsync();
+        var commit = Environment.GetEnvironmentVariable("GIT_COMMIT");
+        Environment.SetEnvironmentVariable("GIT_COMMIT", "of-the-dashboard");
+        var starting = StartDashboardAsync(redis);
+        Environment.SetEnvironmentVariable("GIT_COMMIT", commit);
+        await starting;
+        var page = await OpenAsync();
+        await SubmitAsync();
+        await ReachAsync(page, 1);
+
+        await SubmitAsync();
+
+        await Expect(page.Locator("h1")).ToHaveTextAsync($"Waiting for drones: 1st in line, behind {Package}.");
+        await page.GotoAsync(_address);
+        await AssertAccessibleAsync(page, "line");
+        await page.ClickAsync("#line a");
+        await StopByKeyboardAsync(page);
+        await Expect(page.Locator(".verdict")).ToHaveTextAsync("aborted");
+        var report = ReadOnlyReport();
+        Assert.Equal(["pin=***", "size=7"], report.Plan.GetProperty("parameters").EnumerateObject().Select(one => $"{one.Name}={one.Value}"));
+        Assert.Empty(report.Tags);
+        Assert.Empty(browser.Complaints);
+
+        async Task SubmitAsync()
+        {
+            await page.ClickAsync("text=Start a run");
+            await page.FillAsync("#start-package", Package);
+            await page.Keyboard.PressAsync("Tab");
+            await page.FillAsync("#start-parameter-size", "7");
+            await page.FillAsync("#start-parameter-pin[type=password]", "typed-by-hand");
+            await page.Keyboard.PressAsync("Enter");
+        }
+    }
+
     private static async Task ChangeAsync(IPage page, string load)
     {
         await page.FillAsync("#new-load", load);
