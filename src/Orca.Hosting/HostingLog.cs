@@ -26,17 +26,14 @@ internal static partial class HostingLog
     [LoggerMessage(1812, LogLevel.Warning, "{Sentences}")]
     public static partial void UnusedKeys(ILogger logger, string sentences);
 
-    [LoggerMessage(1820, LogLevel.Warning, "Run {Run} has no leader. This host takes it over, unless another one does.")]
+    [LoggerMessage(1813, LogLevel.Warning, "Run {Run} has no leader. This host takes it over, unless another one does.")]
     public static partial void TakesOver(ILogger logger, string run);
 
-    [LoggerMessage(1821, LogLevel.Error, "This host can't follow run {Run}.")]
+    [LoggerMessage(1814, LogLevel.Error, "This host can't follow run {Run}.")]
     public static partial void NotFollowed(ILogger logger, string run, Exception exception);
 
-    [LoggerMessage(1822, LogLevel.Error, "A rule of Authorize failed, so it refuses the action {Action} on {Plan}.")]
+    [LoggerMessage(1815, LogLevel.Error, "A rule of Authorize failed, so it refuses the action {Action} on {Plan}.")]
     public static partial void RuleFailed(ILogger logger, OrcaAction action, string plan, Exception exception);
-
-    [LoggerMessage(1823, LogLevel.Information, "This host leaves run {Run} to another leader.")]
-    public static partial void LeftRun(ILogger logger, string run);
 
     [LoggerMessage(1890, LogLevel.Warning, "Orca:{Option} has no effect any more. Instead, {Replacement}")]
     public static partial void NoEffect(ILogger logger, string option, string replacement);

@@ -167,7 +167,6 @@ internal sealed class LedRuns(
         var result = await leading;
         if (isAnnounced && result.IsLedElsewhere && (dashboard is not null || HandsOver(order.Host)))
         {
-            HostingLog.LeftRun(logger, run.Id);
             Forget(run);
             run.IsFollowed = true;
             board.Follow(run);
