@@ -50,11 +50,16 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
         : Parts.Sum(part => part.ResponseFailed.Count + part.Interrupted + (part.Starting?.Tried - part.Starting?.Started ?? 0));
 
     /// <summary>Gets whether it fell silent or crashed. A drone that handed over its load didn't.</summary>
-    public bool IsLost => run.HasLost(member) && (!_newest.Header.Final || (member.BeforeLoss ?? _newest) != _newest);
+    public bool IsLost =>
+        run.HasLost(member) && (!_newest.Header.Final || member.WasLostAtOnce || (member.BeforeLoss ?? _newest) != _newest);
 
     /// <summary>Gets its work up to its loss, or all of it if it got error statuses afterwards: what the target answered counts.</summary>
-    public Snapshot BeforeLoss =>
-        member.BeforeLoss is { } before && CountErrorStatuses(before) == CountErrorStatuses(_newest) ? before : _newest;
+    public Snapshot? BeforeLoss => member switch
+    {
+        { WasLostAtOnce: true } => CountErrorStatuses(_newest) == 0 ? null : _newest,
+        { BeforeLoss: { } before } when CountErrorStatuses(before) == CountErrorStatuses(_newest) => before,
+        _ => _newest,
+    };
 
     private IEnumerable<ScenarioMeasurement> Parts =>
         _newest.Scenarios.SelectMany(one => (ScenarioMeasurement[])[one.Measured, one.WarmUp]);

@@ -62,7 +62,8 @@ internal sealed record CutOffDrones(List<DroneWork> Work) : DroneTrouble("drone-
 
     public override (string, double?)[] Values => [("since", Since.TotalMilliseconds)];
 
-    private TimeSpan Since => Work.Min(drone => (drone.Member.BeforeLoss ?? drone.Member.Newest!).Header.RunTime);
+    private TimeSpan Since => Work.Select(drone => drone.Member)
+        .Min(member => member.WasLostAtOnce ? TimeSpan.Zero : (member.BeforeLoss ?? member.Newest!).Header.RunTime);
 
     public override Snapshot? Keep(DroneWork drone) => drone.BeforeLoss;
 

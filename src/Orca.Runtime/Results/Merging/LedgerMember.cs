@@ -31,6 +31,9 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
     /// <summary>The newest snapshot at the moment when the drone was declared lost, or null.</summary>
     public Snapshot? BeforeLoss { get; set; }
 
+    /// <summary>Whether it was declared lost before its first snapshot, so that it has reported all its work after the loss.</summary>
+    public bool WasLostAtOnce { get; set; }
+
     /// <summary>How long work waited for a thread until the end of the warm-up.</summary>
     public Histogram? DelayAtWarmUp { get; set; }
 

@@ -178,6 +178,7 @@ internal sealed class RunLedger
         foreach (var member in _members.Values.Where(member => !member.IsLive))
         {
             member.BeforeLoss ??= member.Newest;
+            member.WasLostAtOnce |= member is { Newest: null, From.Ticks: 0 } && !_started.TakenOver;
         }
 
         List<RunInterval> closed = [];
