@@ -81,10 +81,20 @@ internal sealed class OtlpExporter(Uri address, IMeterFactory meters, TimeProvid
         return Sdk.CreateMeterProviderBuilder()
             .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddService("orca", autoGenerateServiceInstanceId: false).AddEnvironmentVariableDetector())
             .AddMeter(OrcaTelemetry.Name)
-            .AddView(instrument => instrument.Meter.Scope != meters || instrument.Name is "orca.members" or "orca.swarm.connected" ? MetricStreamConfiguration.Drop : null)
+            .AddView(Configure)
             .AddReader(new Reader(new OtlpMetricExporter(options)) { TemporalityPreference = temporality })
             .Build();
     }
+
+    private MetricStreamConfiguration? Configure(Instrument instrument) => instrument.Name switch
+    {
+        _ when instrument.Meter.Scope != meters => MetricStreamConfiguration.Drop,
+        "orca.members" or "orca.swarm.connected" => MetricStreamConfiguration.Drop,
+
+        // Each endpoint has five quantiles, so this has room for as many endpoints as the counters have by default.
+        "orca.endpoint.duration" => new() { CardinalityLimit = 10_000 },
+        _ => null,
+    };
 
     private static string? Read(string name) => Environment.GetEnvironmentVariable(Prefix + name)?.Trim() is [_, ..] text ? text : null;
 

@@ -10,12 +10,14 @@ namespace Orca.Hosting.Telemetry;
 /// <remarks>Times are gauges, because a histogram instrument only takes single values, and its buckets would lose the exact percentiles.</remarks>
 internal sealed class RunInstruments
 {
-    private readonly ConcurrentDictionary<string, RunInterval> _latest = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<RunLabels, RunInterval> _latest = new();
     private readonly Counter<long> _iterations;
     private readonly Counter<long> _iterationErrors;
     private readonly Counter<long> _steps;
     private readonly Counter<long> _requests;
     private readonly Counter<long> _requestErrors;
+    private readonly Counter<long> _endpointRequests;
+    private readonly Counter<long> _endpointErrors;
     private readonly Counter<long> _lost;
 
     public RunInstruments(Meter meter)
@@ -25,8 +27,10 @@ internal sealed class RunInstruments
         _steps = meter.CreateCounter<long>("orca.steps", "{step}", "Steps, by outcome.");
         _requests = meter.CreateCounter<long>("orca.requests", "{request}", "HTTP requests, by status.");
         _requestErrors = meter.CreateCounter<long>("orca.request.errors", "{request}", "Failed HTTP requests, by kind of error.");
+        _endpointRequests = meter.CreateCounter<long>("orca.endpoint.requests", "{request}", "HTTP requests, by endpoint.");
+        _endpointErrors = meter.CreateCounter<long>("orca.endpoint.errors", "{request}", "Failed HTTP requests, by endpoint.");
         _lost = meter.CreateCounter<long>("orca.drones.lost", "{drone}", "Drones that were lost or left during the load.");
-        Gauge("orca.run.time", "s", "The run time at the end of the latest interval.", (run, interval) => [new(interval.To.TotalSeconds, new Tag("run", run))]);
+        Gauge("orca.run.time", "s", "The run time at the end of the latest interval.", (run, interval) => [new(interval.To.TotalSeconds, run.Tags)]);
         ScenarioGauge("orca.users", "{user}", "Virtual users at work.", (_, scenario) => scenario.Users);
         ScenarioGauge("orca.users.planned", "{user}", "Virtual users that closed load asks for.", (_, scenario) => scenario.UsersAsked);
         ScenarioGauge("orca.rate.planned", "{arrivals_per_second}", "Arrivals per second that open load asks for.", (interval, scenario) =>
@@ -35,30 +39,48 @@ internal sealed class RunInstruments
         TimeGauge("orca.step.duration", "Times of steps in the latest interval.", part => part.Figures.Steps.SelectMany(step => Quantiles(step.Service, part.TagsOf(step.Name))));
         TimeGauge("orca.request.duration", "Times of HTTP requests in the latest interval.", part =>
             part.Requests.SelectMany(step => Quantiles(TimeStatistics.Create(step.Http.Total), part.TagsOf(step.Name))));
+        TimeGauge("orca.endpoint.duration", "Times of each endpoint's requests in the latest interval.", part =>
+            from endpoint in part.Endpoints
+            let times = endpoint.Select(one => one.Times).Aggregate((sum, more) => sum.Plus(more))
+            from quantile in Quantiles(TimeStatistics.CreateForInterval(times), part.TagsOfEndpoint(endpoint.Key))
+            select quantile);
 
-        void Gauge(string name, string unit, string description, Func<string, RunInterval, IEnumerable<Measurement<double>>> read) =>
+        void Gauge(string name, string unit, string description, Func<RunLabels, RunInterval, IEnumerable<Measurement<double>>> read) =>
             meter.CreateObservableGauge(name, () => _latest.SelectMany(run => read(run.Key, run.Value)), unit, description);
 
         void ScenarioGauge(string name, string unit, string description, Func<RunInterval, IntervalFigures, double> read) =>
-            Gauge(name, unit, description, (run, interval) => interval.Scenarios.Select(scenario => new Measurement<double>(read(interval, scenario), new Tag("scenario", scenario.Name), new Tag("run", run))));
+            Gauge(name, unit, description, (run, interval) => interval.Scenarios.Select(scenario => new Measurement<double>(read(interval, scenario), run.Tags.Prepend(new("scenario", scenario.Name)))));
 
         void TimeGauge(string name, string description, Func<Part, IEnumerable<Measurement<double>>> read) =>
             Gauge(name, "s", description, (run, interval) => PartsOf(run, interval).SelectMany(read));
     }
 
     /// <summary>Returns what an interval adds to the counters.</summary>
-    public IEnumerable<Increment> CountsOf(string run, RunInterval interval) =>
+    public IEnumerable<Increment> CountsOf(RunLabels run, RunInterval interval) =>
         _iterations.Enabled || _iterationErrors.Enabled || _steps.Enabled || _requests.Enabled || _requestErrors.Enabled
             ? PartsOf(run, interval).SelectMany(CountsOf)
             : [];
 
-    public Increment LostDrones(string run, int count) => new(_lost, [new("run", run)], count);
+    /// <summary>Returns what an interval adds to the counters of endpoints.</summary>
+    public IEnumerable<Increment> EndpointCountsOf(RunLabels run, RunInterval interval) =>
+        from part in _endpointRequests.Enabled || _endpointErrors.Enabled ? PartsOf(run, interval) : []
+        from endpoint in part.Endpoints
+        let tags = part.TagsOfEndpoint(endpoint.Key)
+        from increment in new Increment[]
+        {
+            new(_endpointRequests, tags, endpoint.Sum(one => one.Http.Requests)),
+            new(_endpointErrors, tags, endpoint.Sum(one => one.Http.Failed)),
+        }
+        where increment.Count != 0
+        select increment;
+
+    public Increment LostDrones(RunLabels run, int count) => new(_lost, run.Tags, count);
 
     /// <summary>Sets the gauges of a run.</summary>
-    public void Show(string run, RunInterval interval) => _latest[run] = interval;
+    public void Show(RunLabels run, RunInterval interval) => _latest[run] = interval;
 
     /// <summary>Sets a run's users and rates to 0, because a collector shows the last value of a gauge for minutes.</summary>
-    public void End(string run)
+    public void End(RunLabels run)
     {
         if (_latest.TryGetValue(run, out var last))
         {
@@ -66,7 +88,7 @@ internal sealed class RunInstruments
         }
     }
 
-    public void Remove(string run) => _latest.TryRemove(run, out _);
+    public void Remove(RunLabels run) => _latest.TryRemove(run, out _);
 
     private List<Increment> CountsOf(Part part)
     {
@@ -98,25 +120,32 @@ internal sealed class RunInstruments
         from quantile in new (string Name, double Milliseconds)[] { ("0.5", times.P50), ("0.9", times.P90), ("0.95", times.P95), ("0.99", times.P99), ("1", times.Max) }
         select new Measurement<double>(quantile.Milliseconds / 1000, tags.Append(new("quantile", quantile.Name)));
 
-    private static IEnumerable<Part> PartsOf(string run, RunInterval interval)
+    private static IEnumerable<Part> PartsOf(RunLabels run, RunInterval interval)
     {
         foreach (var (index, scenario) in interval.Scenarios.Index())
         {
-            yield return new(scenario, interval.Detail?.Measured[index], TagsOf("measured"));
+            yield return new(scenario, interval.Detail?.Measured[index], TagsOf("measured"), run);
             if (interval.WarmUp.FirstOrDefault(figures => figures.Name == scenario.Name) is { } warmUp)
             {
-                yield return new(warmUp, interval.Detail?.WarmUp[index], TagsOf("warm-up"));
+                yield return new(warmUp, interval.Detail?.WarmUp[index], TagsOf("warm-up"), run);
             }
 
-            Tag[] TagsOf(string part) => [new("scenario", scenario.Name), new("run", run), new("part", part)];
+            Tag[] TagsOf(string part) => [new("scenario", scenario.Name), .. run.Tags, new("part", part)];
         }
     }
 
     /// <summary>The measured work or the warm-up of one scenario in one interval.</summary>
-    private sealed record Part(IntervalFigures Figures, ScenarioMeasurement? Work, Tag[] Tags)
+    private sealed record Part(IntervalFigures Figures, ScenarioMeasurement? Work, Tag[] Tags, RunLabels Run)
     {
         public IEnumerable<(string Name, HttpMeasurement Http)> Requests => Work?.Steps.Where(step => step.Value.Http is not null).Select(step => (step.Key, step.Value.Http!)) ?? [];
 
+        public IEnumerable<IGrouping<string, EndpointMeasurement>> Endpoints =>
+            from endpoint in Work?.Endpoints ?? []
+            orderby endpoint.Value.Http.Requests descending
+            group endpoint.Value by Run.OfEndpoint(Figures.Name, endpoint.Key);
+
         public Tag[] TagsOf(string step) => [.. Tags, new("step", step)];
+
+        public Tag[] TagsOfEndpoint(string endpoint) => [.. Tags, new("endpoint", endpoint)];
     }
 }

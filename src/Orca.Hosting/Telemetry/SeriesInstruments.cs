@@ -12,7 +12,7 @@ namespace Orca.Hosting.Telemetry;
 /// </remarks>
 internal sealed class SeriesInstruments
 {
-    private readonly ConcurrentDictionary<string, ImmutableArray<SeriesValue>> _runs = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<RunLabels, ImmutableArray<SeriesValue>> _runs = new();
 
     public SeriesInstruments(Meter meter)
     {
@@ -20,14 +20,14 @@ internal sealed class SeriesInstruments
         meter.CreateObservableGauge("orca.series.cumulative", () => Read(isCount: true), description: "Named counts since the run began.");
     }
 
-    public void Add(string run, RunInterval interval)
+    public void Add(RunLabels run, RunInterval interval)
     {
         var kept = _runs.GetValueOrDefault(run, []).Where(value => IsCount(value) || interval.Correction);
         var added = interval.GetAllSeries().Where(value => IsCount(value) || !interval.Correction);
         _runs[run] = RunSeries.Merge([new(interval.From, interval.To, [.. kept, .. added])]);
     }
 
-    public void Remove(string run) => _runs.TryRemove(run, out _);
+    public void Remove(RunLabels run) => _runs.TryRemove(run, out _);
 
     private static bool IsCount(SeriesValue value) => value.Kind == SeriesKind.Count;
 
@@ -37,9 +37,9 @@ internal sealed class SeriesInstruments
         where IsCount(value) == isCount
         let tags = new KeyValuePair<string, object?>[]
         {
-            new("run", run.Key), new("group", value.Group), new("name", value.Name),
+            new("group", value.Group), new("name", value.Name),
             new("owner", value.Owner), new("figure", value.Figure), new("unit", value.Unit),
             new("location", value.Group == RunSeries.Locations ? value.Owner : null),
         }
-        select new Measurement<double>(value.Value, tags.Where(tag => tag.Value is string { Length: > 0 }));
+        select new Measurement<double>(value.Value, run.Key.Tags.Concat(tags).Where(tag => tag.Value is string { Length: > 0 }));
 }

@@ -11,6 +11,7 @@ internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock)
     private readonly RunCounters _counters = new();
     private RunStarted? _started;
     private int _lostEarlier;
+    private bool _hasEndpoints;
     private volatile bool _hasMissedExport;
     private Task _exporting = Task.CompletedTask;
 
@@ -18,19 +19,21 @@ internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock)
 
     public IReadOnlyList<Problem> Problems { get; private set; } = [];
 
+    private RunLabels Labels => field ??= new(_started!.RunId, _started.Plan);
+
     public ValueTask<Problem?> CheckAsync(CancellationToken ct) => new(telemetry.Exporter?.Start());
 
     public ValueTask BeginAsync(RunStarted started, CancellationToken ct)
     {
         _started = started;
-        Count(telemetry.Runs.LostDrones(started.RunId, _lostEarlier), isOfEarlierLeader: started.TakenOver);
+        Count(telemetry.Runs.LostDrones(Labels, _lostEarlier), isOfEarlierLeader: started.TakenOver);
 
         // The leader cancels the token when it ends, also without a report.
         ct.Register(() =>
         {
             _counters.ReleaseAll();
-            telemetry.Runs.Remove(started.RunId);
-            telemetry.Series.Remove(started.RunId);
+            telemetry.Runs.Remove(Labels);
+            telemetry.Series.Remove(Labels);
         });
         return default;
     }
@@ -44,18 +47,26 @@ internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock)
         }
 
         var isOfEarlierLeader = interval.Number < _started!.EarlierIntervals;
-        foreach (var increment in telemetry.Runs.CountsOf(_started.RunId, interval))
+        foreach (var increment in telemetry.Runs.CountsOf(Labels, interval))
         {
             Count(increment, isOfEarlierLeader);
         }
 
-        telemetry.Series.Add(_started.RunId, interval);
+        // Stored intervals have no endpoints, so the first that has any also has their requests under earlier leaders.
+        var hasEarlierRequests = !_hasEndpoints && _started.EarlierIntervals > 0;
+        foreach (var increment in telemetry.Runs.EndpointCountsOf(Labels, interval))
+        {
+            _hasEndpoints = true;
+            Count(increment, hasEarlierRequests);
+        }
+
+        telemetry.Series.Add(Labels, interval);
         if (interval.Correction)
         {
             return;
         }
 
-        telemetry.Runs.Show(_started.RunId, interval);
+        telemetry.Runs.Show(Labels, interval);
 
         // A slow collector misses intervals. Those of an earlier leader would set the counters back.
         if (telemetry.Exporter is { } exporter && _exporting.IsCompleted && !isOfEarlierLeader)
@@ -69,7 +80,7 @@ internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock)
     {
         if (happened.Kind == RunEventKind.DroneLost && _started is not null)
         {
-            _counters.Add(telemetry.Runs.LostDrones(_started.RunId, 1));
+            _counters.Add(telemetry.Runs.LostDrones(Labels, 1));
         }
         else if (happened.Kind == RunEventKind.DroneLost)
         {
@@ -83,11 +94,11 @@ internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock)
     {
         if (telemetry.Exporter is not { } exporter || _started is null)
         {
-            Finish(report.RunId);
+            Finish();
             return;
         }
 
-        var last = ExportLastAsync(exporter, _exporting, report.RunId);
+        var last = ExportLastAsync(exporter, _exporting);
         _exporting = last;
         await WaitForExportAsync(FinalWait, ct).ConfigureAwait(false);
         if (!last.IsCompleted || !await last.ConfigureAwait(false))
@@ -125,7 +136,7 @@ internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock)
         }
     }
 
-    private async Task<bool> ExportLastAsync(IMetricsExporter exporter, Task previous, string run)
+    private async Task<bool> ExportLastAsync(IMetricsExporter exporter, Task previous)
     {
         var began = clock.GetTimestamp();
         await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -136,14 +147,17 @@ internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock)
             await ExportAsync(exporter).ConfigureAwait(false);
         }
 
-        Finish(run);
+        Finish();
         return await exporter.ExportAsync().ConfigureAwait(false);
     }
 
-    private void Finish(string run)
+    private void Finish()
     {
         _counters.ReleaseAll();
-        telemetry.Runs.End(run);
+        if (_started is not null)
+        {
+            telemetry.Runs.End(Labels);
+        }
     }
 
     private async Task WaitForExportAsync(TimeSpan limit, CancellationToken ct) => await _exporting.WaitAsync(limit, clock, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

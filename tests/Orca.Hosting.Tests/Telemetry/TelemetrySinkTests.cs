@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
 using Orca.Hosting;
 using Orca.Hosting.Telemetry;
+using Orca.Measurement;
 using Orca.Results;
 using Orca.TestKit;
 using Orca.Tests.Results;
@@ -90,13 +91,13 @@ public sealed class TelemetrySinkTests
             values[$"{named["name"]} in {named.GetValueOrDefault("location")}"] = Math.Round(value);
         });
         listener.Start();
-        var series = new SeriesInstruments(meter);
+        var (series, labels) = (new SeriesInstruments(meter), new RunLabels("run-1", run.Started.Plan));
 
         for (var second = 1; second <= 2; second++)
         {
             run.Drones[0].Iterate(20, 10);
             run.Drones[1].Iterate(10, 250);
-            series.Add("run-1", run.Report(second)[0]);
+            series.Add(labels, run.Report(second)[0]);
         }
 
         listener.RecordObservableInstruments();
@@ -155,6 +156,24 @@ public sealed class TelemetrySinkTests
         Assert.Equal([0, 20], monitor.Samples["failed"]);
     }
 
+    // The endpoints of the successor's first interval include the 10 requests that the first leader has sent.
+    [Theory]
+    [InlineData(false, 15, 20)]
+    [InlineData(true, 0, 5)]
+    public async Task Export_EndpointsOfARunThatIsTakenOver_NeitherFallNorRepeat(bool sendsDeltas, long first, long second)
+    {
+        using var monitor = new Monitoring(exports: true) { SendsDeltas = sendsDeltas };
+        await monitor.Sink.BeginAsync(Started with { TakenOver = true, EarlierIntervals = 2 }, Ct);
+
+        foreach (var (number, requests) in new[] { (2, 15), (3, 5) })
+        {
+            var work = new ScenarioMeasurement(2) { Endpoints = { ["GET /"] = new(2) { Http = { Requests = requests } } } };
+            await monitor.Sink.IntervalAsync(Interval(number, ok: 5) with { Detail = new([work], [new(2)]) }, Ct);
+        }
+
+        Assert.Equal([first, second], monitor.Samples["orca.endpoint.requests"]);
+    }
+
     private static RunInterval Interval(int number, long ok, long failed = 0) => new()
     {
         Number = number,
@@ -191,7 +210,12 @@ public sealed class TelemetrySinkTests
             };
             _listener.SetMeasurementEventCallback<long>((instrument, count, tags, _) =>
             {
-                var series = instrument.Name == "orca.drones.lost" ? "lost" : $"{tags[1].Value}";
+                var series = instrument.Name switch
+                {
+                    "orca.drones.lost" => "lost",
+                    "orca.endpoint.requests" => instrument.Name,
+                    _ => $"{tags[1].Value}",
+                };
                 _totals[series] = _totals.GetValueOrDefault(series) + count;
             });
             _listener.Start();

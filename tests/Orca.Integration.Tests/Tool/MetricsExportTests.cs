@@ -78,6 +78,42 @@ public sealed class MetricsExportTests : IDisposable
         Assert.All(scraped, sample => Assert.Contains(sample.Value, report.Intervals.Select(interval => interval.Total.Response?.P99 / 1000)));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task Otlp_TenThousandPaths_StayWithinTheStatedSeriesAndHaveTheTags(int drones)
+    {
+        await using var prometheus = await PrometheusServer.StartAsync();
+        await using var target = await NginxServer.StartAsync("return 200 ok;");
+        _shop.Add(TestPackage.WithTest("Acme.Paths", body: """
+            public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) =>
+                await user.Http.GetStringAsync($"/page{user.Iteration}", ct);
+            """));
+        await File.WriteAllTextAsync(Path.Combine(_shop.Folder, "orca.json"), $$"""
+            {
+              "package": "Acme.Paths@1.0.0", "target": "http://127.0.0.1:{{target.Port}}/",
+              "tags": { "test-id": "nightly42", "run": "mine", "apiKey": "S3cretValue" },
+              "scenarios": { "sample": { "load": [ { "iterations": 10000, "users": 6, "for": "5m" } ] } }
+            }
+            """, Ct);
+
+        var report = ReportOf(await OrcaProcess.RunAsync(
+            _shop.Folder, "run", "orca.json", "--drones", $"{drones}", "--feed", _shop.Feed, "--cache", _shop.Cache,
+            "--otlp", prometheus.OtlpAddress, "--json"));
+        await prometheus.FlushAsync();
+
+        var labels = $"run='{report.RunId}',tag_test_id='nightly42',tag_run='mine',tag_apiKey='***'";
+        Assert.Equal(10_000, (await target.StopAsync()).Length);
+        Assert.Equal(10_000, await prometheus.SumAsync($"orca_requests_total{{{labels}}}"));
+        Assert.Equal(10_000, await prometheus.SumAsync($"orca_endpoint_requests_total{{{labels}}}"));
+        Assert.InRange((await prometheus.QueryAsync("orca_endpoint_requests_total")).Length, 200, 201);
+        Assert.InRange((await prometheus.QueryAsync("{__name__=~'orca_endpoint_.+'}")).Length, 202, 1_407);
+        if (drones == 1)
+        {
+            await AssertCountsAsync(prometheus, labels, report.Scenarios[0].Measured);
+        }
+    }
+
     // Of 500 requests in 5 s, 20 fail: in the first interval, in the middle, or in the last one.
     [Theory]
     [Trait("Duration", "Long")]
@@ -236,6 +272,12 @@ public sealed class MetricsExportTests : IDisposable
             var (name, http) = ($"step='{step.Name}'", step.Http!);
             expected.AddRange([("steps", $"{name},outcome='ok'", step.Ok), ("steps", $"{name},outcome='failed'", step.Failed), ("requests", name, http.Requests), ("request_errors", name, http.Failed)]);
             expected.AddRange(http.Statuses.Select(status => ("requests", $"{name},status='{status.Status}'", status.Count)));
+        }
+
+        foreach (var endpoint in work.Endpoints)
+        {
+            var name = $"endpoint='{endpoint.Name}'";
+            expected.AddRange([("endpoint_requests", name, endpoint.Http.Requests), ("endpoint_errors", name, endpoint.Http.Failed)]);
         }
 
         await Assert.AllAsync(expected, async counter => Assert.Equal(counter.Count, await prometheus.SumAsync($"orca_{counter.Name}_total{{{labels},{counter.Labels}}}")));
