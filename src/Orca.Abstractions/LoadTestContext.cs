@@ -34,11 +34,29 @@ public abstract class LoadTestContext
     /// <summary>Gets the clock for times and delays.</summary>
     public abstract TimeProvider Clock { get; }
 
-    /// <summary>Returns a value that the program's <c>SetUp</c> has shared, the same on every drone.</summary>
+    /// <summary>Gets a client for setups and teardowns, with the plan's target, trust, proxy, and login. Nothing measures it.</summary>
+    /// <remarks>It has its own cookies, and the account of the first user. Do not dispose it.</remarks>
+    public virtual HttpClient Http => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(Http)}.");
+
+    /// <summary>Gives the users of all scenarios and drones a value, which they get from <see cref="FromSetUp{T}"/>.</summary>
+    /// <typeparam name="T">A type that can be written as JSON and read again, such as a record or an array.</typeparam>
+    /// <param name="name">The value's name: up to 80 letters, digits, <c>-</c>, <c>_</c>, and <c>.</c>. Case doesn't matter.</param>
+    /// <param name="value">The value. All together can have 1,000,000 characters as JSON. On a swarm, they cross Redis.</param>
+    /// <remarks>Call it in <see cref="ISwarmSetup.SetUpSwarmAsync"/>.</remarks>
+    /// <exception cref="ArgumentException">The name isn't valid, or the value is too large or can't be serialized.</exception>
+    public virtual void Share<T>(string name, T value) =>
+        throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(Share)}.");
+
+    /// <summary>Returns a text that the setup has shared, the same on every drone.</summary>
     /// <param name="name">The value's name. Case doesn't matter.</param>
     /// <exception cref="InvalidOperationException">The run has no such value.</exception>
-    public string FromSetUp(string name) => Parameters[$"orca.private:setUp:{name}"] ?? throw new InvalidOperationException(
-        $"No SetUp has shared a value '{name}'. Call Share in SetUp, and run the program itself: its package doesn't run SetUp.");
+    public string FromSetUp(string name) => Parameters[SharedValues.TextPrefix + name] ?? FromSetUp<string>(name);
+
+    /// <summary>Returns a value that the setup has shared. The users of a scenario get the same object, so don't change it.</summary>
+    /// <typeparam name="T">The type that was shared.</typeparam>
+    /// <param name="name">The value's name. Case doesn't matter.</param>
+    /// <exception cref="InvalidOperationException">The run has no such value, or it has another type.</exception>
+    public virtual T FromSetUp<T>(string name) => SharedValues.Read<T>(name, key => Parameters[key]);
 
     /// <summary>Opens a file of the folder <c>data</c> beside the test: next to <c>load.cs</c>, or in the project. The package carries that folder.</summary>
     /// <param name="file">The file's path in that folder, such as <c>users.csv</c>.</param>

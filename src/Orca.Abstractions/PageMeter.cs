@@ -54,6 +54,12 @@ public abstract class PageMeter
     /// <summary>Gets or sets what frees memory before the user thinks for a second or more.</summary>
     public virtual Action? BeforeLongThinking { get; set; }
 
+    /// <summary>Counts that a call is sent again as a step of its own, whose time lacks the wait before it.</summary>
+    /// <param name="stepName">The step's name.</param>
+    public virtual void RepeatedCall(string stepName)
+    {
+    }
+
     /// <summary>Counts that a page has interactive parts, for which the test has opened no circuit.</summary>
     /// <param name="address">The page's address.</param>
     public virtual void LeftCircuit(Uri address)

@@ -18,4 +18,9 @@ public static class TaskSteps
     /// <inheritdoc cref="VirtualUser.StepAsync{T}(string, Func{CancellationToken, ValueTask{T}})"/>
     public static ValueTask<T> StepAsync<T>(this VirtualUser user, string name, Func<Step, CancellationToken, Task<T>> action) =>
         user.StepAsync(name, action, static (action, step, ct) => new ValueTask<T>(action(step, ct)));
+
+    /// <inheritdoc cref="VirtualUser.PollAsync"/>
+    public static ValueTask PollAsync(
+        this VirtualUser user, string name, Func<CancellationToken, Task<bool>> isDone, TimeSpan every, TimeSpan timeout) =>
+        user.PollAsync(name, ct => new ValueTask<bool>(isDone(ct)), every, timeout);
 }

@@ -13,8 +13,15 @@ public abstract class VirtualUser
     /// <summary>Gets the user's number, from 0, unique for the scenario in the whole swarm.</summary>
     public abstract long Id { get; }
 
-    /// <summary>Gets the number of the iteration, from 0. With open load and fixed iterations it's unique in the swarm, with closed load it counts this user's iterations.</summary>
-    /// <remarks>A user that moves to another drone, because its own is lost or stopped, counts from 0 again.</remarks>
+    /// <summary>Gets the user's number, from 0, unique across all scenarios and drones. Use it to give each user an account.</summary>
+    /// <remarks>The planned users of closed load come first, without gaps. Those of a rate, and those added by hand, follow.</remarks>
+    public virtual long IdInRun => Id;
+
+    /// <summary>
+    /// Gets the number of the iteration, from 0. With a rate or shared iterations, it's unique for the scenario in the whole swarm.
+    /// Otherwise, it counts this user's iterations.
+    /// </summary>
+    /// <remarks>A user of a timed stage that moves to another drone, because its own is lost or stopped, counts from 0 again.</remarks>
     public abstract long Iteration { get; }
 
     /// <summary>Gets the number of the row that a <see cref="DataFeed.Circular"/> feed returns in this iteration, from 0.</summary>
@@ -129,6 +136,20 @@ public abstract class VirtualUser
     /// <inheritdoc cref="StepAsync{TState}(string, TState, Func{TState, Step, CancellationToken, ValueTask})"/>
     /// <returns>The action's result.</returns>
     public abstract ValueTask<T> StepAsync<TState, T>(string name, TState state, Func<TState, Step, CancellationToken, ValueTask<T>> action);
+
+    /// <summary>Asks again and again until something is done, such as a job. That is one step, whose time includes the waits.</summary>
+    /// <param name="name">The step's name.</param>
+    /// <param name="isDone">Asks once. Its token is canceled at the timeout. An exception ends the polling, and fails the step.</param>
+    /// <param name="every">The wait between an answer and the next question.</param>
+    /// <param name="timeout">The time after which the step fails.</param>
+    /// <exception cref="TimeoutException">It wasn't done in time.</exception>
+    public virtual ValueTask PollAsync(string name, Func<CancellationToken, ValueTask<bool>> isDone, TimeSpan every, TimeSpan timeout)
+    {
+        ArgumentNullException.ThrowIfNull(isDone);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(every, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
+        return StepAsync(name, new Polling(isDone, every, timeout, Context.Clock).RunAsync);
+    }
 
     /// <summary>Counts whether a condition holds. A false check doesn't fail the iteration.</summary>
     /// <param name="name">The check's name.</param>

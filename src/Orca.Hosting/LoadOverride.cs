@@ -115,11 +115,21 @@ internal sealed class LoadOverride
         _ => false,
     };
 
+    private bool HasUsers(LoadStage stage) => stage switch
+    {
+        UsersStage(var first, var last, _) => first == Users && last == Users,
+        IterationsStage { IsPerUser: true } own => own.Users == Users,
+        _ => false,
+    };
+
+    // Other users must not change the number of iterations that each one's data suffices for.
+    private static string KeepIterationsPerUser(Scenario scenario) =>
+        scenario.Load is [IterationsStage { IsPerUser: true } own] ? $", \"iterationsPerUser\": {own.Iterations / own.Users}" : "";
+
     private string? FindUndone(Scenario scenario) =>
         ValueText.TryParseRate(Rate ?? "", out var rate, out _) && !scenario.Load.All(stage => stage is RateStage(var first, var last, _) && first == rate && last == rate) ? "--rate"
         : Iterations is not null && !HasIterations(scenario) ? "--iterations"
-        : Iterations is null && Users is not null
-            && !scenario.Load.All(stage => stage is UsersStage(var first, var last, _) && first == Users && last == Users) ? "--users"
+        : Iterations is null && Users is not null && !scenario.Load.All(HasUsers) ? "--users"
         : For is not null && scenario.End - scenario.StartAfter != For ? "--for"
         : null;
 
@@ -166,7 +176,7 @@ internal sealed class LoadOverride
             }
             else if (Users is not null)
             {
-                settings[$"{path}.load"] = $$"""[{ "users": {{Users}}, "for": "{{time}}" }]""";
+                settings[$"{path}.load"] = $$"""[{ "users": {{Users}}{{KeepIterationsPerUser(scenario)}}, "for": "{{time}}" }]""";
             }
             else if (For is not null && scenario.Load.Length > 1)
             {

@@ -39,12 +39,22 @@ public sealed class WebCall
     /// <param name="upTo">The longest time, in seconds.</param>
     public WebCall Think(double seconds, double upTo) => new(_user, _call with { Pause = seconds, LongestPause = upTo });
 
-    /// <summary>Returns a call that polls: it is sent again, at most 100 times, until its JSON has a value.</summary>
+    /// <summary>Returns a call that is sent until its JSON has a value. That is one step, whose time includes the waits.</summary>
+    /// <param name="path">The value's place, as for <see cref="WebPage.Json"/>.</param>
+    /// <param name="value">The value as text, such as <c>done</c>. Default: any but null.</param>
+    /// <param name="everySeconds">The wait between two calls.</param>
+    /// <param name="timeoutSeconds">The time after which the step fails.</param>
+    /// <remarks>The step has a name such as <c>Poll /jobs/{id}</c>. See <see cref="VirtualUser.PollAsync"/>.</remarks>
+    public WebCall Poll(string path, string? value = null, double everySeconds = 1, double timeoutSeconds = 100) =>
+        new(_user, _call with { Until = (path, value, everySeconds), PollTimeout = TimeSpan.FromSeconds(timeoutSeconds) });
+
+    /// <summary>Returns a call that is sent again, at most 100 times, until its JSON has a value. Each call is a step.</summary>
+    /// <remarks>To measure the whole wait, use <see cref="Poll"/>.</remarks>
     /// <param name="path">The value's place, as for <see cref="WebPage.Json"/>.</param>
     /// <param name="value">The value as text, such as <c>done</c>. Default: any but null.</param>
     /// <param name="everySeconds">The think time between two calls.</param>
     public WebCall Until(string path, string? value = null, double everySeconds = 1) =>
-        new(_user, _call with { Until = (path, value, everySeconds) });
+        new(_user, _call with { Until = (path, value, everySeconds), PollTimeout = null });
 
     /// <summary>Returns the call with a header, which replaces one of the same name.</summary>
     /// <param name="name">The name. It can be <c>Content-Type</c>.</param>
@@ -94,19 +104,42 @@ public sealed class WebCall
     /// <param name="ct">The token of the start or the iteration.</param>
     /// <exception cref="HttpRequestException">The response has an error status that the test doesn't expect.</exception>
     /// <exception cref="PageException">The call was redirected to a log-in page.</exception>
-    public Task<WebPage> SendAsync(string method, string address, CancellationToken ct) =>
-        _call.Until is null ? RunAsync(method, address, isCall: true, ct) : PollAsync(method, address, ct);
+    public Task<WebPage> SendAsync(string method, string address, CancellationToken ct) => _call switch
+    {
+        { Until: null } => RunAsync(method, address, isCall: true, ct),
+        { PollTimeout: { } timeout } => PollAsync(method, address, timeout, ct),
+        _ => RepeatAsync(method, address, ct),
+    };
 
     /// <summary>Sends it as a navigation in a new tab, with assets, for a form that a script has built.</summary>
     /// <inheritdoc cref="SendAsync" path="/param"/>
     public Task<WebPage> OpenAsync(string method, string address, CancellationToken ct) => RunAsync(method, address, isCall: false, ct);
 
-    private async Task<WebPage> PollAsync(string method, string address, CancellationToken ct)
+    private async Task<WebPage> PollAsync(string method, string address, TimeSpan timeout, CancellationToken ct)
+    {
+        var (path, value, seconds) = _call.Until!.Value;
+        WebPage? reply = null;
+        await _user.ThinkAsync(TimeSpan.FromSeconds(_call.Pause), TimeSpan.FromSeconds(_call.LongestPause ?? _call.Pause));
+        await _user.PollAsync($"Poll {NameOf(address)}", IsDoneAsync, TimeSpan.FromSeconds(seconds), timeout);
+        return reply!;
+
+        async ValueTask<bool> IsDoneAsync(CancellationToken limit)
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, limit);
+            reply = await Think(0).RunAsync(method, address, isCall: true, either.Token);
+            return reply.HasJson(path, value);
+        }
+    }
+
+    private string NameOf(string address) => _user.PageMeter.NameOf(WebPage.Resolve(_user, address));
+
+    private async Task<WebPage> RepeatAsync(string method, string address, CancellationToken ct)
     {
         var (path, value, seconds) = _call.Until!.Value;
         var reply = await RunAsync(method, address, isCall: true, ct);
         for (var calls = 1; calls < Limits.Polls && !reply.HasJson(path, value); calls++)
         {
+            _user.PageMeter.RepeatedCall($"{HttpMethod.Parse(method)} {NameOf(address)}");
             reply = await Think(seconds).RunAsync(method, address, isCall: true, ct);
         }
 
@@ -139,5 +172,7 @@ public sealed class WebCall
         public double? LongestPause { get; init; }
 
         public (string Path, string? Value, double Seconds)? Until { get; init; }
+
+        public TimeSpan? PollTimeout { get; init; }
     }
 }

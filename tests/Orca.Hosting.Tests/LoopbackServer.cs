@@ -6,17 +6,17 @@ using Microsoft.Extensions.Hosting;
 
 namespace Orca.Tests.Hosting;
 
-/// <summary>A small HTTP server. It responds to <c>/fail</c> with 500, and to other requests with the number of requests of the same client, which a cookie counts.</summary>
+/// <summary>A small HTTP server. By default, it responds to <c>/fail</c> with 500, and to other requests with the number of requests of the same client, which a cookie counts.</summary>
 internal sealed class LoopbackServer : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
-    public LoopbackServer()
+    public LoopbackServer(RequestDelegate? respond = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         _app = builder.Build();
-        _app.Run(RespondAsync);
+        _app.Run(respond ?? RespondAsync);
         _app.Start();
         Address = new(_app.Urls.Single());
     }

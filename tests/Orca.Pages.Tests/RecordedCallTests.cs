@@ -23,6 +23,28 @@ public sealed class RecordedCallTests
     }
 
     [Fact]
+    public async Task Poll_BesideUntil_IsOneStepWithItsWaits()
+    {
+        var calls = 0;
+        await using var site = await Site.StartAsync(context => context.Response.WriteAsJsonAsync(new { calls = ++calls }));
+
+        var result = await LoadTest.Create().Target(site.Origin)
+            .Scenario("visit", Load.Users(1, iterations: 1), async (user, ct) =>
+            {
+                Assert.Equal("3", (await user.Call().Poll("calls", "3", everySeconds: 0.1).GetAsync("/jobs/1", ct)).Json("calls"));
+                await user.Call().Until("calls", "5", everySeconds: 0).GetAsync("/old", ct);
+            })
+            .Threshold("swarm/'Poll /jobs/{id}' min > 150ms").Threshold("swarm/'GET /old' max < 1h")
+            .RunAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(
+            [("GET /old", 2L), ("Poll /jobs/{id}", 1)], result.Report!.Scenarios[0].Measured.Steps.Select(step => (step.Name, step.Ok)));
+        Assert.Equal(
+            [(true, null), (true, "each call, without the waits of Until")],
+            result.Report.Thresholds.Select(one => (one.Passed, one.Note)));
+    }
+
+    [Fact]
     public async Task Unique_LikeAnExample_KeepsItsShape()
     {
         await using var site = await Site.StartAsync(_ => Task.CompletedTask);

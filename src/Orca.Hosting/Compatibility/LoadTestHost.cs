@@ -80,9 +80,10 @@ public static class LoadTestHost
 
         async Task<bool> CallAsync(string hook, Func<ISwarmSetup, LoadTestContext, Task> call, CancellationToken limit)
         {
+            var context = new ScenarioContext(engine, engine.Tests[0]);
             try
             {
-                await (test.Test is ISwarmSetup setup ? Task.Run(() => call(setup, new ScenarioContext(engine, engine.Tests[0])), limit).WaitAsync(limit) : Task.CompletedTask);
+                await (test.Test is ISwarmSetup setup ? Task.Run(() => call(setup, context), limit).WaitAsync(limit) : Task.CompletedTask);
                 return true;
             }
             catch (Exception e)
@@ -90,6 +91,10 @@ public static class LoadTestHost
                 result.FirstException ??= limit.IsCancellationRequested ? null : e.ToString();
                 result.Add(new($"{hook} of test '{result.Test}' failed with {e.GetType().Name}: {e.Message}"), limit);
                 return false;
+            }
+            finally
+            {
+                await context.CloseHttpAsync();
             }
         }
     }

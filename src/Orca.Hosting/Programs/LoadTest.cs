@@ -42,6 +42,7 @@ public sealed partial class LoadTest
     private Action<IServiceCollection>? _register;
     private Action? _restoreOutput;
     private IRunSeries? _series;
+    private Dictionary<string, string> _userSecrets = [];
 
     private LoadTest(string name, ProgramArguments? arguments) => (_name, _arguments, _plan) = (name, arguments, new(name));
 
@@ -395,7 +396,8 @@ public sealed partial class LoadTest
         ParseResult? parsed, ProgramRun run, IConfiguration configured, CommandOutput output, CancellationToken ct)
     {
         var console = parsed is null ? TextWriter.Null : Console.Error;
-        var fixture = new ProgramFixture(_setUp, _tearDown, name => configured[$"{nameof(OrcaOptions.Secrets)}:{name}"], console);
+        _userSecrets = UserSecrets.OfProgram(console);
+        var fixture = new ProgramFixture(_setUp, _tearDown, FindSecret, _http, console);
         if (ServiceOptions.Read(parsed, _service) is not null)
         {
             return await RunHostAsync(run with { Fixture = fixture }).ConfigureAwait(false);
@@ -410,6 +412,8 @@ public sealed partial class LoadTest
         }
 
         return result;
+
+        string? FindSecret(string name) => configured[$"{nameof(OrcaOptions.Secrets)}:{name}"] ?? _userSecrets.GetValueOrDefault(name);
 
         // A run that is stopped already still needs its host, for the report.
         async Task<LoadTestResult> RunHostAsync(ProgramRun ready) => BuildHost(parsed, ready, _results).TryGet(out var host, out var found)
@@ -459,6 +463,7 @@ public sealed partial class LoadTest
             options.Console = parsed is null ? ConsoleOutput.None : options.Console;
             options.Once = parsed?.Has(RunOptions.Once) == true;
             ChooseWatched(options, run);
+            UserSecrets.AddTo(options, parsed?.Has(RunOptions.Redis) == true ? [] : _userSecrets);
 
             // The plan already has what the command line sets.
             options.Load.IsApplied = true;

@@ -1,3 +1,4 @@
+using Orca.Execution.Http;
 using Orca.Plans;
 
 namespace Orca.Hosting.Programs;
@@ -7,15 +8,17 @@ internal sealed record ProgramFixture(
     Func<SetUpContext, CancellationToken, Task>? SetUp,
     Func<SetUpContext, CancellationToken, Task>? TearDown,
     Func<string, string?> FindSecret,
+    HttpSetUp Http,
     TextWriter Console)
 {
     /// <summary>Runs the setup, then the load on the plan with the values that the setup has shared, and then the teardown.</summary>
     public async Task<LoadTestResult> RunAsync(
         RunPlan plan, Func<RunPlan, ProgramLifecycle, Task<LoadTestResult>> load, CancellationToken ct)
     {
-        var context = new SetUpContext(plan, FindSecret);
+        var context = new SetUpContext(plan, FindSecret) { HttpSetUp = Http };
         using var lifecycle = new ProgramLifecycle(context, TearDown, TimeProvider.System);
         await lifecycle.SetUpAsync(SetUp, Console, ct).ConfigureAwait(false);
+        await context.CloseHttpAsync().ConfigureAwait(false);
         var result = await load(context.Plan, lifecycle).ConfigureAwait(false);
 
         // After a single load, the leader has done this before its report.

@@ -80,6 +80,7 @@ internal sealed class ProgramLifecycle : IDisposable
             }
         }
 
+        await _context.CloseHttpAsync().ConfigureAwait(false);
         return first is null ? null : first with { Code = ProblemCode.FailedTearDown };
     }
 

@@ -1,4 +1,7 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orca.Execution.Http;
+using Orca.Execution.Scenarios;
 using Orca.Plans;
 
 namespace Orca;
@@ -10,6 +13,8 @@ public sealed class SetUpContext
 {
     private readonly Lock _lock = new();
     private readonly Func<string, string?> _findSecret;
+    private readonly IConfigurationRoot _withShared;
+    private SetUpClient? _client;
 
     internal SetUpContext(RunPlan plan, Func<string, string?> findSecret)
     {
@@ -17,13 +22,20 @@ public sealed class SetUpContext
         var values = plan.Parameters.ToDictionary(
             pair => pair.Key, pair => pair.Value.Secret is { } name ? findSecret(name) : pair.Value.Text);
         Parameters = new ConfigurationBuilder().AddInMemoryCollection(values).Build();
+        _withShared = new ConfigurationBuilder().AddInMemoryCollection(values).Build();
     }
 
     /// <summary>Gets the address of the system under load, also if <c>--target</c> sets it, or <see langword="null"/>.</summary>
     public Uri? Target => Plan.Target;
 
-    /// <summary>Gets the plan's parameters. Secrets come from the environment of this process, and are missing if it lacks them.</summary>
+    /// <summary>Gets the plan's parameters. A secret is missing unless the environment or the user secrets here have it.</summary>
     public IConfiguration Parameters { get; }
+
+    /// <inheritdoc cref="LoadTestContext.Http"/>
+    public HttpClient Http => LazyInitializer.EnsureInitialized(ref _client, () => new(DescribeRun(), Plan.Scenarios[0])).Http;
+
+    /// <summary>Gets the program's handlers, transport, and function for tokens, or null.</summary>
+    internal HttpSetUp? HttpSetUp { get; init; }
 
     /// <summary>Gets the plan with the values that were shared so far.</summary>
     internal RunPlan Plan { get; private set; }
@@ -31,19 +43,48 @@ public sealed class SetUpContext
     internal SecretMask Mask => SecretMask.For(Plan, _findSecret);
 
     /// <summary>
-    /// Gives all users a value, which they get from <see cref="LoadTestContext.FromSetUp"/>. It is masked like a secret.
+    /// Gives all users a text, which they get from <see cref="LoadTestContext.FromSetUp(string)"/>. It is masked like a secret.
     /// </summary>
     /// <param name="name">The value's name: up to 80 letters, digits, <c>-</c>, <c>_</c>, and <c>.</c>. Case doesn't matter.</param>
     /// <param name="value">The value, of up to 16,384 characters. On a swarm, it crosses Redis.</param>
     /// <exception cref="ArgumentException">The name isn't valid, or the value is too long or one too many.</exception>
-    public void Share(string name, string value)
+    public void Share(string name, string value) => Share<string>(name, value);
+
+    /// <inheritdoc cref="LoadTestContext.Share" path="/*[not(self::remarks)]"/>
+    public void Share<T>(string name, T value)
     {
-        ArgumentNullException.ThrowIfNull(name);
-        ArgumentNullException.ThrowIfNull(value);
         lock (_lock)
         {
-            var plan = SetUpValues.With(Plan, name, value);
-            Plan = SetUpValues.Check(plan, name, value) is { } fault ? throw new ArgumentException(fault) : plan;
+            Plan = SetUpValues.With(Plan, name, value);
+            foreach (var (key, shared) in Plan.Parameters.Where(pair => SetUpValues.IsKey(pair.Key)))
+            {
+                _withShared[key] = shared.Text;
+            }
         }
+    }
+
+    /// <summary>Returns a value that the setup has shared, for example to delete in the teardown what it has created.</summary>
+    /// <inheritdoc cref="LoadTestContext.FromSetUp{T}" path="/*[not(self::summary)]"/>
+    public T FromSetUp<T>(string name) => SharedValues.Read<T>(name, key => Plan.Parameters.GetValueOrDefault(key)?.Text);
+
+    /// <inheritdoc cref="SetUpClient.CloseAsync"/>
+    internal Task CloseHttpAsync() => _client?.CloseAsync() ?? Task.CompletedTask;
+
+    private LoadEngineOptions DescribeRun()
+    {
+        var scenario = Plan.Scenarios[0];
+        var secrets = scenario.Http.Secrets.Distinct().Where(name => _findSecret(name) is not null);
+        return new()
+        {
+            RunId = "setup",
+            Plan = Plan,
+            Tests = [new(scenario, new LambdaTest((_, _) => default), _withShared, NullLogger.Instance) { HttpSetUp = HttpSetUp }],
+            Drone = new(0, 1),
+            Recorder = new(precision: 1, [scenario.Name]),
+            Mask = Mask,
+            Secrets = secrets.ToDictionary(name => name, name => _findSecret(name)!),
+            Clock = TimeProvider.System,
+            Logger = NullLogger.Instance,
+        };
     }
 }

@@ -18,6 +18,12 @@ public readonly struct Stages : IEnumerable<LoadStage>
     /// <summary>Creates a load of one stage.</summary>
     public static implicit operator Stages(LoadStage stage) => new([stage]);
 
+    /// <summary>Creates a load of the stages in an array.</summary>
+    public static implicit operator Stages(LoadStage[] stages) => Create(stages);
+
+    /// <summary>Creates a load of the stages in a list.</summary>
+    public static implicit operator Stages(List<LoadStage> stages) => new([.. stages]);
+
     /// <inheritdoc/>
     public IEnumerator<LoadStage> GetEnumerator() => ((IEnumerable<LoadStage>)(_stages ?? [])).GetEnumerator();
 

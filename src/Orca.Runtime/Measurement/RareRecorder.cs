@@ -225,6 +225,41 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
+    public void TokenWithheld(string origin)
+    {
+        lock (_lock)
+        {
+            Tokens.Withheld++;
+            Tokens.WithheldFrom ??= NameTable.Shorten(mask(origin), NameTable.MostCharacters);
+        }
+    }
+
+    /// <summary>Records that a request went to a host or, for null, to the target.</summary>
+    public void SentTo(string? host)
+    {
+        lock (_lock)
+        {
+            _work.ReachedTarget |= host is null ? 1L : 0;
+            _work.OtherHost ??= host is null ? null : NameTable.Shorten(mask(host), NameTable.MostCharacters);
+        }
+    }
+
+    public void Retried()
+    {
+        lock (_lock)
+        {
+            _work.Retried++;
+        }
+    }
+
+    public void FoundInCode(string name)
+    {
+        lock (_lock)
+        {
+            _work.NamesInCode[NameTable.Shorten(name, NameTable.MostCharacters)] = new(0, null);
+        }
+    }
+
     public void RefreshRefused()
     {
         lock (_lock)

@@ -89,6 +89,15 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     public TokenMeasurement? Tokens;
 
+    /// <summary>The iterations in <see cref="Uncovered"/> that only failed by statuses after which the same endpoint succeeded.</summary>
+    public long Retried;
+
+    /// <summary>1 if a request went to the plan's target. Drones before 2.7 send neither this nor <see cref="OtherHost"/>.</summary>
+    public long ReachedTarget;
+
+    /// <summary>Where a request went before the first one to the target, or null.</summary>
+    public string? OtherHost;
+
     /// <summary>The figures of what has ended.</summary>
     public static FigureList<ScenarioMeasurement> Ends { get; } = new FigureList<ScenarioMeasurement>()
         .Count(5, static set => ref set.Interrupted)
@@ -126,7 +135,11 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Part(55, static set => ref set.Rejected)
         .Part(56, static set => ref set.Pages)
         .Part(60, static set => ref set.Tokens)
-        .Parts(61, static set => set.GraphQlErrors);
+        .Parts(61, static set => set.GraphQlErrors)
+        .Count(70, static set => ref set.Retried)
+        .Highest(71, static set => ref set.ReachedTarget, 1)
+        .Text(72, static set => ref set.OtherHost)
+        .Parts(73, static set => set.NamesInCode, inSeries: false);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()
@@ -149,6 +162,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     /// <summary>The errors of <see cref="CarriedFailed"/> and <see cref="InterruptedFailed"/>, by kind.</summary>
     public Dictionary<string, ErrorCount> ErrorsWithoutTime { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>If scenarios were left out: the names in shared thresholds that the test's code contains. The counts are 0.</summary>
+    public Dictionary<string, ErrorCount> NamesInCode { get; init; } = new(StringComparer.Ordinal);
 
     /// <summary>The stuck users, by step.</summary>
     public Dictionary<string, StuckMeasurement> Stuck { get; init; } = new(StringComparer.Ordinal);

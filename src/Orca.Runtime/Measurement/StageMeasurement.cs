@@ -34,6 +34,9 @@ internal sealed class StageMeasurement(int precision) : IMeasured<StageMeasureme
     /// <summary>The run time at which the last iteration ended, in ticks.</summary>
     public long LastEnd;
 
+    /// <summary>The requests, or null if no threshold needs their times.</summary>
+    public RequestTimes? RequestTimes;
+
     public static FigureList<StageMeasurement> Figures { get; } = new FigureList<StageMeasurement>()
         .Histogram(2, static stage => ref stage.Response)
         .Histogram(3, static stage => ref stage.WithThinking)
@@ -45,7 +48,8 @@ internal sealed class StageMeasurement(int precision) : IMeasured<StageMeasureme
         .Count(9, static stage => ref stage.FailedRequests)
         .Count(10, static stage => ref stage.Done, long.MaxValue)
         .Count(11, static stage => ref stage.Overdue)
-        .Highest(12, static stage => ref stage.LastEnd, SnapshotReader.MostTicks);
+        .Highest(12, static stage => ref stage.LastEnd, SnapshotReader.MostTicks)
+        .Part(20, static stage => ref stage.RequestTimes);
 
     public Histogram Active() => Response.Since(WithThinking).Plus(WithoutThinking);
 

@@ -40,6 +40,12 @@ internal sealed class TokenMeasurement(int precision) : IMeasured<TokenMeasureme
     /// <summary>The refresh tokens that the provider refused.</summary>
     public long RefusedRefreshes;
 
+    /// <summary>The requests that failed with 401 at another origin than the target, which gets no token.</summary>
+    public long Withheld;
+
+    /// <summary>The first such origin.</summary>
+    public string? WithheldFrom;
+
     public static FigureList<TokenMeasurement> Figures { get; } = new FigureList<TokenMeasurement>()
         .Histogram(2, static tokens => ref tokens.Times)
         .Count(3, static tokens => ref tokens.Failed)
@@ -52,7 +58,9 @@ internal sealed class TokenMeasurement(int precision) : IMeasured<TokenMeasureme
         .Count(10, static tokens => ref tokens.Refused)
         .Count(11, static tokens => ref tokens.RefusedInRenewal)
         .Text(12, static tokens => ref tokens.Refusal)
-        .Count(13, static tokens => ref tokens.RefusedRefreshes);
+        .Count(13, static tokens => ref tokens.RefusedRefreshes)
+        .Count(20, static tokens => ref tokens.Withheld)
+        .Text(21, static tokens => ref tokens.WithheldFrom);
 
     public static TokenMeasurement Create(int precision) => new(precision);
 }

@@ -21,7 +21,20 @@ public sealed record PauseStage(TimeSpan Duration) : LoadStage(Duration);
 /// <param name="Iterations">The number of iterations in the swarm.</param>
 /// <param name="Users">The number of users in the swarm that share the iterations.</param>
 /// <param name="Duration">The most time that the iterations can take.</param>
-public sealed record IterationsStage(long Iterations, int Users, TimeSpan Duration) : LoadStage(Duration);
+public sealed record IterationsStage(long Iterations, int Users, TimeSpan Duration) : LoadStage(Duration)
+{
+    /// <summary>Gets whether each user runs an equal part of the iterations. Otherwise, faster users run more.</summary>
+    public bool IsPerUser { get; internal init; }
+
+    /// <summary>Sets the most time that the iterations can take.</summary>
+    /// <inheritdoc cref="UntimedStage{TStage}.For(TimeSpan)" path="/param"/>
+    public IterationsStage For(TimeSpan duration) => this with { Duration = duration };
+
+    /// <summary>Sets the most time that the iterations can take.</summary>
+    /// <inheritdoc cref="UntimedStage{TStage}.For(double, double, double)" path="/param"/>
+    public IterationsStage For(double hours = 0, double minutes = 0, double seconds = 0) =>
+        For(UntimedStage<IterationsStage>.Sum(hours, minutes, seconds));
+}
 
 /// <summary>A stage that starts a number of iterations per second (open load), no matter how long they take.</summary>
 /// <param name="From">Arrivals per second in the swarm at the start, with at most six decimals.</param>

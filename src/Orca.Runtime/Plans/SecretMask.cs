@@ -17,8 +17,8 @@ internal sealed partial class SecretMask
     // A server or a test that shortens a token may not mark the cut. Other secrets often begin with a host's name.
     private const int StartOfToken = 16;
 
-    private readonly (string Text, bool IsBase64)[] _forms;
     private readonly string[] _thresholds;
+    private (string Text, bool IsBase64)[] _forms;
 
     /// <param name="secrets">The values to hide.</param>
     /// <param name="thresholds">The plan's thresholds. Names in them stay as they are, or the thresholds wouldn't find them.</param>
@@ -31,9 +31,10 @@ internal sealed partial class SecretMask
     /// <summary>Creates the mask for the secrets that a plan names, and the credentials that it contains.</summary>
     public static SecretMask For(RunPlan plan, Func<string, string?> findSecret)
     {
-        var settings = plan.Parameters.Concat(plan.Scenarios.SelectMany(scenario => scenario.Parameters)).ToList();
+        var settings = plan.Parameters.Concat(plan.Scenarios.SelectMany(scenario => scenario.Parameters))
+            .Where(pair => !SetUpValues.IsJson(pair.Key)).ToList();
         var secrets = settings.Select(pair => pair.Value.Secret).Concat(plan.Scenarios.SelectMany(scenario => scenario.Http.Secrets))
-            .OfType<string>().Select(findSecret).Concat(SetUpValues.In(plan)).OfType<string>()
+            .OfType<string>().Select(findSecret).Concat(SetUpValues.FindSecrets(SetUpValues.ParametersOf(plan))).OfType<string>()
             .Concat(DeclaredSecrets.FindReplacements(plan)).ToList();
         var named = settings.Where(pair => Credentials.IsName(pair.Key)).Select(pair => pair.Value.Text).OfType<string>()
             .Concat(plan.Tags.Where(tag => Credentials.IsName(tag.Key)).Select(tag => tag.Value))
@@ -44,6 +45,17 @@ internal sealed partial class SecretMask
         return new(
             secrets.Concat(secrets.Concat(named).Concat(embedded).SelectMany(PartsOf).Where(IsDistinctive)),
             [.. plan.Thresholds.Select(threshold => threshold.Text)]);
+    }
+
+    /// <summary>Also hides what the setup for the swarm has shared, which the plan doesn't have.</summary>
+    public void AddShared(IEnumerable<KeyValuePair<string, string?>> values)
+    {
+        var secrets = SetUpValues.FindSecrets(values).ToList();
+        if (this != None && secrets.Count > 0)
+        {
+            var added = new SecretMask(secrets.Concat(secrets.SelectMany(PartsOf).Where(IsDistinctive)));
+            Volatile.Write(ref _forms, [.. _forms.Union(added._forms)]);
+        }
     }
 
     public string Hide(string text)

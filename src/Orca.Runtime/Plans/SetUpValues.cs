@@ -1,36 +1,100 @@
+using System.Text.Json;
+
 namespace Orca.Plans;
 
-/// <summary>
-/// Keeps the values of a program's <c>SetUp</c> in its plan, so that each drone and each later leader of the run has them.
-/// </summary>
-/// <remarks>They are private parameters, which reports leave out. <see cref="LoadTestContext.FromSetUp"/> reads the same keys.</remarks>
+/// <summary>Limits the <see cref="SharedValues"/> of a run, and finds the secrets among them.</summary>
+/// <remarks>
+/// Those of a program are in its plan, and those of a library in the swarm's state, so each drone and each later leader has them.
+/// </remarks>
 internal static class SetUpValues
 {
-    private const string Prefix = Redaction.PrivatePrefix + "setUp:";
+    /// <summary>The most characters of JSON in all values together. 10,000 GUIDs have 390,001.</summary>
+    public const int MaxJsonLength = 1_000_000;
+
     private const int MaxNameLength = 80;
     private const int MaxValues = 100;
 
-    public static RunPlan With(RunPlan plan, string name, string value) =>
-        plan with { Parameters = plan.Parameters.SetItem(Prefix + name, new(value)) };
+    // Each text that a run reports is searched for each secret.
+    private const int MaxSecretsInValue = 100;
 
-    /// <summary>Returns why drones would reject a plan to which this value was added, or null.</summary>
-    public static string? Check(RunPlan plan, string name, string value)
+    public static bool IsJson(string key) => key.StartsWith(SharedValues.JsonPrefix, StringComparison.Ordinal);
+
+    public static bool IsKey(string key) => IsJson(key) || key.StartsWith(SharedValues.TextPrefix, StringComparison.Ordinal);
+
+    public static IEnumerable<KeyValuePair<string, string?>> ParametersOf(RunPlan plan) =>
+        plan.Parameters.Select(pair => KeyValuePair.Create(pair.Key, pair.Value.Text));
+
+    /// <inheritdoc cref="Create" path="/exception"/>
+    public static RunPlan With<T>(RunPlan plan, string name, T value)
+    {
+        var (key, text) = Create(name, value, ParametersOf(plan));
+        return plan with { Parameters = plan.Parameters.SetItem(key, new(text)) };
+    }
+
+    /// <summary>Returns the parameter for a value that is added to some parameters.</summary>
+    /// <exception cref="ArgumentException">The value can't be shared.</exception>
+    public static (string Key, string Text) Create<T>(string name, T value, IEnumerable<KeyValuePair<string, string?>> parameters)
+    {
+        var (key, text) = SharedValues.Write(name, value);
+        var others = parameters.Where(pair => pair.Value is not null && !pair.Key.Equals(key, StringComparison.OrdinalIgnoreCase)).ToList();
+        return FindFault(name, key, text, others) is { } fault ? throw new ArgumentException(fault) : (key, text);
+    }
+
+    /// <summary>Lists the shared texts, and those in other values whose names look like credentials.</summary>
+    public static IEnumerable<string> FindSecrets(IEnumerable<KeyValuePair<string, string?>> parameters) =>
+        from pair in parameters
+        where IsKey(pair.Key) && pair.Value is not null
+        from secret in IsJson(pair.Key) ? FindCredentials(pair.Key[SharedValues.JsonPrefix.Length..], pair.Value!) : [pair.Value!]
+        select secret;
+
+    private static string? FindFault(string name, string key, string text, List<KeyValuePair<string, string?>> others)
     {
         if (name.Length > MaxNameLength || !NameRules.IsScenario(name))
         {
             return $"The name of a shared value needs up to {MaxNameLength} letters and digits, with '-', '_', or '.' between them.";
         }
 
-        if (value.Length > PlanLimits.MaxTextLength)
+        if (!IsJson(key) && text.Length > PlanLimits.MaxTextLength)
         {
-            return $"The value '{name}' has {value.Length} characters; the maximum is {PlanLimits.MaxTextLength}. Use a data file.";
+            return $"The value '{name}' has {text.Length} characters; the maximum is {PlanLimits.MaxTextLength}. "
+                + "Share an array or a record in place of the text, or use a data file.";
         }
 
-        return In(plan).Count() > MaxValues || plan.Parameters.Count > PlanLimits.MaxParameters
+        if (IsJson(key) && text.Length + others.Where(pair => IsJson(pair.Key)).Sum(pair => pair.Value!.Length) > MaxJsonLength)
+        {
+            return $"The value '{name}' has {text.Length} characters as JSON; all shared values together can have {MaxJsonLength}. "
+                + "Share only what users need, such as the IDs.";
+        }
+
+        if (others.Exists(pair => IsKey(pair.Key) && pair.Key.EndsWith($":{name}", StringComparison.OrdinalIgnoreCase)))
+        {
+            return $"The value '{name}' was already shared with another type. Choose another name.";
+        }
+
+        return others.Count(pair => IsKey(pair.Key)) >= MaxValues || others.Count >= PlanLimits.MaxParameters
             ? $"The value '{name}' is one too many: a run can share {MaxValues}. Put several into one, or into a file."
             : null;
     }
 
-    public static IEnumerable<string?> In(RunPlan plan) =>
-        plan.Parameters.Where(pair => pair.Key.StartsWith(Prefix, StringComparison.Ordinal)).Select(pair => pair.Value.Text);
+    private static List<string> FindCredentials(string name, string json)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(json);
+            return [.. FindCredentials(name, document.RootElement).Distinct().Take(MaxSecretsInValue)];
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            // No setup has written this, and no user can read it.
+            return [];
+        }
+    }
+
+    private static IEnumerable<string> FindCredentials(string name, JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => value.EnumerateObject().SelectMany(member => FindCredentials(member.Name, member.Value)),
+        JsonValueKind.Array => value.EnumerateArray().SelectMany(item => FindCredentials(name, item)),
+        JsonValueKind.String when Credentials.IsName(name) || Credentials.IsName(name.TrimEnd('s')) => [value.GetString()!],
+        _ => [],
+    };
 }

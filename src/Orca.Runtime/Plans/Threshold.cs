@@ -76,6 +76,9 @@ public sealed record Statistic(StatisticKind Kind)
     /// <summary>Gets which figure of streams or stamps the statistic is about, or null. A channel is in <see cref="Name"/>.</summary>
     internal StreamFigure? Of { get; init; }
 
+    /// <summary>Gets which figure of all requests in its scope the statistic is about, as in <c>http.p95</c>, or null.</summary>
+    internal RequestFigure? OfRequests { get; init; }
+
     /// <summary>Gets which of the target's work the statistic is about, or null.</summary>
     internal WorkKind? Work { get; init; }
 
@@ -154,6 +157,12 @@ public enum WorkKind
 
     /// <summary>The bytes of a response's body.</summary>
     Sent,
+}
+
+internal enum RequestFigure
+{
+    Total,
+    FirstByte,
 }
 
 internal enum StreamFigure

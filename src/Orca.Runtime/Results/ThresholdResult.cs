@@ -41,6 +41,9 @@ public sealed record ThresholdResult
     /// <summary>Gets whether fewer than 10 samples are above the percentile, and more could change the result.</summary>
     public bool Few { get; init; }
 
+    /// <summary>Gets what the value leaves out, such as <c>without think time</c>, or <see langword="null"/>.</summary>
+    public string? Note { get; init; }
+
     /// <summary>Gets whether the threshold ended the run.</summary>
     public bool EndedRun { get; init; }
 

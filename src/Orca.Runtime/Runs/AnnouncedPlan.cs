@@ -16,9 +16,12 @@ internal static class AnnouncedPlan
         ? [.. plan.Thresholds.Select(threshold => new AnnouncedThreshold(threshold.Text, threshold.After, threshold.Abort))]
         : null;
 
-    /// <summary>Keeps the thresholds from which a drone learns which of its failures are counted.</summary>
-    public static RunPlan ForDroneIn(string? location, RunPlan plan) =>
-        plan with { Thresholds = plan.Thresholds.RemoveAll(one => one.Stage is not null || (one.Location ?? location) != location) };
+    /// <summary>Keeps the thresholds from which a drone learns which of its failures are counted, and which requests to time.</summary>
+    public static RunPlan ForDroneIn(string? location, RunPlan plan) => plan with
+    {
+        Thresholds = plan.Thresholds.RemoveAll(
+            one => one.Statistic.OfRequests is null && (one.Stage is not null || (one.Location ?? location) != location)),
+    };
 
     /// <summary>Reads the plan that a drone in a location runs.</summary>
     public static Outcome<RunPlan> ReadForDroneIn(string? location, RunDocument document)
@@ -50,5 +53,7 @@ internal static class AnnouncedPlan
     private static RunPlan WithNamedCookies(RunPlan plan) =>
         plan with { Scenarios = [.. plan.Scenarios.Select(one => one with { Http = one.Http with { NamedCookies = one.Http.Cookies } })] };
 
-    private static bool IsNew(Threshold threshold) => threshold.Stage is not null || threshold.Location is not null;
+    // A drone that can't time requests for a threshold must reject it.
+    private static bool IsNew(Threshold threshold) =>
+        threshold.Statistic.OfRequests is null && (threshold.Stage is not null || threshold.Location is not null);
 }

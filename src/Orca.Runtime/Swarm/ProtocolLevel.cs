@@ -16,6 +16,10 @@ internal static class ProtocolLevel
     /// <summary>Returns why a drone of a level can't take part in a run, or null. It would only name a key that it doesn't know.</summary>
     public static string? ExplainRefusal(int level, RunPlan plan) => level switch
     {
+        < 3 when plan.Scenarios.Any(scenario => scenario.Load.Any(stage => stage is IterationsStage { IsPerUser: true })) =>
+            "The plan has iterations for each user, which needs Orca 2.7 or later. Update the drone.",
+        < 3 when plan.Thresholds.FirstOrDefault(threshold => threshold.Statistic.OfRequests is not null) is { } threshold =>
+            $"The plan has the threshold '{threshold.Text}', which needs Orca 2.7 or later. Update the drone.",
         < 2 when !plan.Queues.IsEmpty => "The plan declares a queue, which needs Orca 2.6 or later. Update the drone.",
         < 1 when FindNew(plan) is { } what => $"The plan {what}, which needs Orca 2.5 or later. Update the drone.",
         _ => null,

@@ -77,7 +77,10 @@ internal sealed record CallStep(string Method, Value Address, CallBody? Body, bo
 }
 
 /// <summary>A JSON path, and perhaps its value.</summary>
-internal sealed record Until(Value[] Arguments, double EverySeconds);
+internal sealed record Until(Value[] Arguments, double EverySeconds)
+{
+    public double TimeoutSeconds => Math.Max(30, Math.Round(100 * EverySeconds));
+}
 
 /// <summary>The least and the most seconds of a random pause.</summary>
 internal sealed record Pause(double Least, double Most);

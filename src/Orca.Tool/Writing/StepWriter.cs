@@ -106,8 +106,9 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         return name is null ? action : $"user.StepAsync({Quote(name)}{Comma}async ct => await {action})";
     }
 
-    private IEnumerable<string> WriteUntil(CallStep call) =>
-        call.Until is { } until ? [$".Until({values.Write(until.Arguments)}, everySeconds: {Number(until.EverySeconds)})"] : [];
+    private IEnumerable<string> WriteUntil(CallStep call) => call.Until is var (arguments, every)
+        ? [$".Poll({values.Write(arguments)}, everySeconds: {Number(every)}, timeoutSeconds: {Number(call.Until.TimeoutSeconds)})"]
+        : [];
 
     private string WriteCheck(Check check) => string.Concat(values.Within(check.Within))
         + values.Link(check.Kind == CheckKind.Match ? "Match" : $"Ensure{check.Kind}", check.Arguments);

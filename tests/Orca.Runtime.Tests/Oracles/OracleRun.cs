@@ -48,6 +48,9 @@ internal sealed class OracleRun
     /// <summary>Gets what answers requests in place of the target, or null.</summary>
     public HttpMessageHandler? Transport { get; init; }
 
+    /// <summary>Gets whether the other drones run the fixed iterations that a stopped one hasn't begun.</summary>
+    public bool HandsOverIterations { get; init; }
+
     /// <summary>Gets how far each drone's clock is said to be off.</summary>
     public TimeSpan ClockError { get; init; }
 
@@ -200,13 +203,14 @@ internal sealed class OracleRun
         {
             var (from, others) = (TimeSpan.FromSeconds(at + 1), drones.FindAll(drone => drone != gone && !drone.IsGone));
             var epoch = 1 + drones.Count(drone => drone.IsGone);
+            gone.Engine.Update(new(epoch, from, SlotSet.Create(gone.Slots.Total, [])));
+            var leftovers = HandsOverIterations && !isLost ? AwaitLeftovers(gone.Engine) : [];
             foreach (var (drone, part) in others.Zip(gone.Slots.Split(others.Count)))
             {
                 drone.Slots = drone.Slots.Union(part);
-                drone.Engine.Update(new(epoch, from, drone.Slots));
+                drone.Engine.Update(new(epoch, from, drone.Slots) { Leftovers = [.. Leftover.PartOf(leftovers, part)] });
             }
 
-            gone.Engine.Update(new(epoch, from, SlotSet.Create(gone.Slots.Total, [])));
             (gone.IsGone, gone.IsLost) = (true, isLost);
             ledger.Note(new(RunEventKind.DroneLost, _time.GetUtcNow(), $"{gone.Key.Drone} is gone.")
             {
@@ -214,6 +218,17 @@ internal sealed class OracleRun
                 RunTime = from,
             });
         }
+    }
+
+    private Leftover[] AwaitLeftovers(LoadEngine leaving)
+    {
+        var limit = _time.Now + TimeSpan.FromSeconds(0.1);
+        while (leaving.Progress!.Leftovers is null)
+        {
+            Assert.True(_time.FireNext(limit), "The drone doesn't say what it leaves.");
+        }
+
+        return [.. leaving.Progress.Leftovers.Value];
     }
 
     private SimulatedDrone StartDrone(RunPlan plan, int rank, TimeSpan start)

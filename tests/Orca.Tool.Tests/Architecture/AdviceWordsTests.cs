@@ -10,9 +10,12 @@ namespace Orca.Tests.Architecture;
 /// <summary>Advice that names C# or a key of the plan needs other words for a URL or a .http file.</summary>
 public sealed partial class AdviceWordsTests
 {
-    // Only a test with think time, feeds, pages, messages, or its own clients gets these.
+    // Only a test with think time, polling, feeds, pages, messages, or its own clients gets these.
     private static readonly string[] OnlyForCode =
-        ["avoid-blocking", "libraries", "log-in", "provide-rows", "raise-grace", "raise-max-users", "until", "warm-up-clients"];
+    [
+        "avoid-blocking", "finish-polling", "libraries", "log-in", "provide-rows", "raise-grace", "raise-max-users", "until",
+        "warm-up-clients",
+    ];
 
     private static readonly List<(string Code, string Text, string[] Others)> All = [.. FindAdvice()];
 

@@ -73,7 +73,9 @@ public sealed partial class DocumentsTests
             from block in Blocks(document, "csharp")
             let shown = Flat(SdkLine().Replace(block.Code, ""))
             where !Compiled.Value.Any(code => code.Contains(shown, StringComparison.Ordinal))
-            from error in ExampleCompiler.FindErrors(block.Code)
+            let helpers = Blocks(document, "csharp").Select(other => other.Code)
+                .Where(code => code != block.Code && code.Contains("public static class", StringComparison.Ordinal))
+            from error in ExampleCompiler.FindErrors(block.Code, helpers)
             select $"{document}: {error} in:\n{block.Code}");
 
     [Fact]

@@ -36,8 +36,9 @@ internal static class ExampleCompiler
         ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Select(file => MetadataReference.CreateFromFile(file)));
 
-    public static IEnumerable<Diagnostic> FindErrors(string code) =>
-        Surroundings.AddSyntaxTrees(CSharpSyntaxTree.ParseText(code.Replace("#:", "//", StringComparison.Ordinal)))
+    public static IEnumerable<Diagnostic> FindErrors(string code, params IEnumerable<string> helpers) =>
+        Surroundings.AddSyntaxTrees(helpers.Select(helper => CSharpSyntaxTree.ParseText(helper)))
+            .AddSyntaxTrees(CSharpSyntaxTree.ParseText(code.Replace("#:", "//", StringComparison.Ordinal)))
             .GetDiagnostics(TestContext.Current.CancellationToken)
             .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error && diagnostic.Id != NoEntryPoint);
 }

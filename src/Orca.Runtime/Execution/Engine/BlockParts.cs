@@ -42,9 +42,9 @@ internal sealed class BlockParts(ClosedLoadScheduler scheduler, ScenarioLoad loa
     {
         foreach (var leftover in leftovers.Where(leftover => leftover.Scenario == load.Index))
         {
-            if (leftover.Next is { } next && SlotSet.TryParse(leftover.Slots, out var slots))
+            if (leftover.Next is not null && SlotSet.TryParse(leftover.Slots, out var slots))
             {
-                _parts.ElementAtOrDefault(leftover.Block)?.Inherited.Add((slots.Shift(load.Shift), next));
+                _parts.ElementAtOrDefault(leftover.Block)?.Inherited.Add((slots.Shift(load.Shift), leftover));
             }
         }
     }
@@ -57,7 +57,8 @@ internal sealed class BlockParts(ClosedLoadScheduler scheduler, ScenarioLoad loa
         [
             .. from part in _parts.Index()
                from portion in part.Item.Portions
-               select new Leftover(load.Index, part.Index, portion.Slots.ShiftBack(load.Shift).ToString(), portion.Close()),
+               from leftover in portion.Close(slots => new(load.Index, part.Index, slots.ShiftBack(load.Shift).ToString()))
+               select leftover,
         ];
     }
 
@@ -109,8 +110,8 @@ internal sealed class BlockPart(ClosedLoadScheduler scheduler, IterationBlock bl
 
     public IterationBlock Block { get; set; } = block;
 
-    /// <summary>Gets slots of stopped drones, each with the number of their first iteration that is left.</summary>
-    public List<(SlotSet Slots, long Next)> Inherited { get; } = [];
+    /// <summary>Gets slots of stopped drones, each with the iterations that are left.</summary>
+    public List<(SlotSet Slots, Leftover? Left)> Inherited { get; } = [];
 
     public IReadOnlyList<FixedIterationSource> Portions => Volatile.Read(ref _portions);
 
@@ -118,7 +119,7 @@ internal sealed class BlockPart(ClosedLoadScheduler scheduler, IterationBlock bl
     public bool HasBegun { get; private set; }
 
     /// <summary>Returns whether no iteration of the stage is left to start at a run time.</summary>
-    public bool IsGivenOut(TimeSpan at) => at >= Block.To || (HasBegun && Portions.All(portion => portion.Given >= portion.Count));
+    public bool IsGivenOut(TimeSpan at) => at >= Block.To || (HasBegun && Portions.All(portion => !portion.HasWork));
 
     public bool IsDone(TimeSpan at) => at >= Block.To || (HasBegun && Portions.All(portion => portion.IsDone));
 
@@ -137,17 +138,21 @@ internal sealed class BlockPart(ClosedLoadScheduler scheduler, IterationBlock bl
         _owned = _owned is null ? gained : _owned.Union(gained);
 
         // After the stage has begun, only a stopped drone says what it has run. The rest of a lost one is a gap, which the report shows.
-        var sources = Block.From >= share.From ? [(gained, Block.First)] : Inherited;
-        FixedIterationSource[] portions =
-        [
-            .. from source in sources
-               let next = Math.Clamp(source.Next, Block.First, Block.End)
-               let left = Block with { First = next, Count = Block.End - next }
-               let portion = new FixedIterationSource(scheduler, left, gained.Intersect(source.Slots))
-               where portion.Count > 0
-               select portion,
-        ];
+        var sources = Block.From >= share.From ? [(gained, null)] : Inherited;
+        var portions = sources.Select(source => CreatePortion(gained.Intersect(source.Slots), source.Left))
+            .Where(portion => portion.HasWork).ToList();
         Volatile.Write(ref _portions, [.. _portions, .. portions]);
         return portions;
+    }
+
+    private FixedIterationSource CreatePortion(SlotSet slots, Leftover? left)
+    {
+        if (Block.IsPerUser)
+        {
+            return new PerUserIterationSource(scheduler, Block, slots, left?.Begun ?? []);
+        }
+
+        var next = Math.Clamp(left?.Next ?? Block.First, Block.First, Block.End);
+        return new SharedIterationSource(scheduler, Block with { First = next, Count = Block.End - next }, slots);
     }
 }

@@ -355,7 +355,7 @@ internal sealed class ClosedLoadScheduler
     }
 
     private bool Launch(ClosedUser user) =>
-        !user.IsHeldBack && user.Source.HasWork && MayWork(user, _run.Clock.Now) && user.TryQueue();
+        !user.IsHeldBack && user.Source.HasWorkFor(user) && MayWork(user, _run.Clock.Now) && user.TryQueue();
 
     private long EndHolds(long now)
     {

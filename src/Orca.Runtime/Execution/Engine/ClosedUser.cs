@@ -17,7 +17,7 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
     // Kept in 32 bits, because a drone can have 100,000 users.
     public override long Number => id;
 
-    /// <summary>Gets or sets how many iterations the user has begun under users stages.</summary>
+    /// <summary>Gets or sets how many iterations the user has begun, except shared ones.</summary>
     public long OwnIterations { get; set; }
 
     /// <summary>Gets or sets whether the load wants the user to iterate.</summary>
@@ -78,7 +78,7 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
     protected override void EndForRate(IterationEnd end, long now, long thinkTime)
     {
         KeepThinkTime(end, now, thinkTime);
-        if (!Source.HasWork)
+        if (!Source.HasWorkFor(this))
         {
             Load.Recorder.Rare.LastIterationEnded(Load.Run.Clock.At(now));
         }

@@ -58,6 +58,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         _isSetUp = true;
         provisional = Shift(provisional);
         var problem = _load.Http.SetUp() ?? await _hooks.StartHostedAsync(ct) ?? await _hooks.SetUpAsync(ct);
+        await _load.Context.CloseHttpAsync();
         _load.Test = SimulatedUser.TrackCallers(_load.Test);
         _arrivals.SkipPast();
         if (problem is not null)
@@ -183,6 +184,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
 
         // A run that was abandoned has had no teardown, and doesn't wait.
         await _hooks.CloseScopesAsync(new(canceled: true));
+        await _load.Context.CloseHttpAsync();
         _load.Dispose();
     }
 

@@ -439,12 +439,8 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
 
     private void Count(in RequestMeasurement measured)
     {
-        user.Load.Recorder.Request(_owner.Part, measured);
-        user.Load.Stages?.Request(_began, measured.Failure?.Kind);
-        foreach (var step in _outer)
-        {
-            user.Load.Recorder.InnerRequest(_owner.Part, step.Number, measured);
-        }
+        user.Load.CountRequest(_owner.Part, _began, _outer, measured);
+        user.FailuresSoFar?.NoteRetry(measured);
     }
 
     private void Record(in RequestMeasurement measured, string? outcome)

@@ -18,6 +18,8 @@ internal sealed class ScenarioHttp : IDisposable
     private readonly string? _certificatePassword;
     private string? _targetPath;
     private volatile bool _isInUse;
+    private bool _hasReachedTarget;
+    private bool _hasGoneElsewhere;
 
     public ScenarioHttp(ScenarioLoad load, LoadEngineOptions options, ScenarioTest test)
     {
@@ -157,6 +159,11 @@ internal sealed class ScenarioHttp : IDisposable
             throw new InvalidOperationException(
                 $"'{address.PathAndQuery}' is a relative address and the plan names no target. Set \"target\" in the plan, or request an absolute address.");
         }
+
+        if (!_hasReachedTarget)
+        {
+            NoteHost(address);
+        }
     }
 
     public UserLogin CreateLogin(HttpAuth auth, Account? account) => new(auth, account, Target, Connections.Routes, _load.Recorder);
@@ -245,6 +252,20 @@ internal sealed class ScenarioHttp : IDisposable
         }
     }
 
+    private void NoteHost(Uri address)
+    {
+        if (address.Port == Target.Port && address.IdnHost == Target.IdnHost)
+        {
+            _hasReachedTarget = true;
+            _load.Recorder.Rare.SentTo(host: null);
+        }
+        else if (!_hasGoneElsewhere)
+        {
+            _hasGoneElsewhere = true;
+            _load.Recorder.Rare.SentTo(address.Authority);
+        }
+    }
+
     private void NoteProxy(string proxy)
     {
         if (Connections.Proxy is null)
@@ -277,7 +298,7 @@ internal sealed class ScenarioHttp : IDisposable
 /// <summary>The handlers, the transport, and the token of a load test that is written in code, for all its scenarios.</summary>
 internal sealed class HttpSetUp
 {
-    public List<Func<VirtualUser, DelegatingHandler>> Handlers { get; } = [];
+    public List<Func<VirtualUser, DelegatingHandler>> Handlers { get; init; } = [];
 
     public Func<HttpMessageHandler>? Transport { get; set; }
 

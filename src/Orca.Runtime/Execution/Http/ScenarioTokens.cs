@@ -30,9 +30,9 @@ internal sealed class ScenarioTokens(ScenarioLoad load, LoadEngineOptions option
     private HttpSettings Settings => load.Scenario.Http;
 
     /// <summary>Finds the token endpoint, and gets the first token, so that a refused client ends the run before the load.</summary>
-    /// <param name="user">The number of a user that this drone is likely to have.</param>
+    /// <param name="user">The number of a user that this drone is likely to have, or null to get no token yet.</param>
     /// <param name="ct">Ends the setup.</param>
-    public async Task<Problem?> SetUpAsync(long user, CancellationToken ct)
+    public async Task<Problem?> SetUpAsync(long? user, CancellationToken ct)
     {
         if (Function is not null && (Settings.Auth is not null || load.Http.Target == Origins.NoTarget))
         {
@@ -51,11 +51,15 @@ internal sealed class ScenarioTokens(ScenarioLoad load, LoadEngineOptions option
             else if (Settings.Auth is { Scheme: AuthScheme.OAuth2 } auth)
             {
                 await DiscoverAsync(auth).WaitAsync(ct);
-                await StaggerAsync(user, ct);
             }
 
-            _ofDrone?.Hold();
-            await (Of(user)?.EnsureAsync() ?? Task.CompletedTask).WaitAsync(ct);
+            if (user is { } number)
+            {
+                await (_client is null ? Task.CompletedTask : StaggerAsync(number, ct));
+                _ofDrone?.Hold();
+                await (Of(number)?.EnsureAsync() ?? Task.CompletedTask).WaitAsync(ct);
+            }
+
             return null;
         }
         catch (TokenException e)

@@ -3,7 +3,7 @@ using Orca.Plans;
 
 namespace Orca.Execution.Http;
 
-/// <summary>Keeps the last request of a setup, which sends it with its own <see cref="HttpClient"/>. Thread-safe.</summary>
+/// <summary>Keeps the last request of a setup, which may send it with its own <see cref="HttpClient"/>. Thread-safe.</summary>
 /// <remarks>It listens only to the events about the ends of requests, so .NET starts no activity, and adds no header.</remarks>
 internal sealed class SetUpWatch : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>, IDisposable
 {
@@ -30,6 +30,17 @@ internal sealed class SetUpWatch : IObserver<DiagnosticListener>, IObserver<KeyV
     {
         Flow.Value = this;
         await setUp();
+    }
+
+    /// <summary>Keeps a request if the caller runs in a setup.</summary>
+    public static void Keep(HttpRequestMessage request, HttpResponseMessage response)
+    {
+        if (Flow.Value is { } watch)
+        {
+            // The body of an error is kept as the setup reads it. Any other may be a long stream.
+            response.Content = (int)response.StatusCode >= 400 ? new CountingContent(response.Content) : response.Content;
+            watch._last = new(request, response, null);
+        }
     }
 
     /// <summary>Returns the last request, or null.</summary>
@@ -76,9 +87,7 @@ internal sealed class SetUpWatch : IObserver<DiagnosticListener>, IObserver<KeyV
         }
         else if (value.Key == ResponseEvent && Read("Response") is HttpResponseMessage { RequestMessage: { } request } response)
         {
-            // The body of an error is kept as the setup reads it. Any other may be a long stream.
-            response.Content = (int)response.StatusCode >= 400 ? new CountingContent(response.Content) : response.Content;
-            _last = new(request, response, null);
+            Keep(request, response);
         }
 
         object? Read(string property) => value.Value?.GetType().GetProperty(property)?.GetValue(value.Value);

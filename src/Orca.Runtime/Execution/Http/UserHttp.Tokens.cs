@@ -48,6 +48,10 @@ internal sealed partial class UserHttp
             using var secrets = Recent.Hide(request, hasFailed: true);
             _user.Load.Recorder.Rare.TokenRefused(isReplaced, UserToken.ReadRefusal(response));
         }
+        else if (_token?.IsWithheldFrom(request) == true)
+        {
+            _user.Load.Recorder.Rare.TokenWithheld($"{request.RequestUri!.Scheme}://{request.RequestUri.Authority}");
+        }
     }
 
     private async Task<HttpResponseMessage> MeasureWithFirstTokenAsync(

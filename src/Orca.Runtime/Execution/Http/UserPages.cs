@@ -77,6 +77,14 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
         user.Load.Recorder.Rare.SentToLogin(NameOf(address));
     }
 
+    public override void RepeatedCall(string stepName)
+    {
+        if (!IsInStep && !user.IsMuted)
+        {
+            user.Load.Recorder.OwnStep(user.PartAt(user.Load.Run.Clock.Now), user.Load.Recorder.StepOf(stepName)).Repeats++;
+        }
+    }
+
     public override void LeftCircuit(Uri address)
     {
         using var secrets = http.Recent.HideInEndpoint();

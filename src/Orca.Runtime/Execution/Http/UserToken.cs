@@ -65,6 +65,9 @@ internal sealed partial class UserToken(SimulatedUser user, Token token, bool is
         return true;
     }
 
+    public bool IsWithheldFrom(HttpRequestMessage request) =>
+        !isSentByTest && !Origins.AreSame(request.RequestUri!, user.Load.Http.Target) && Read(request.Headers, Header) is null;
+
     /// <summary>Waits for a valid token. That time counts in no step and no iteration.</summary>
     public async Task WaitAsync(CancellationToken ct)
     {

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Reflection.Metadata;
+using System.Reflection.Metadata.Ecma335;
 
 namespace Orca.Execution.Platform;
 
@@ -20,5 +21,21 @@ internal static class CompiledCode
             .Select(member => member.Parent.Kind == HandleKind.TypeReference
                 ? metadata.GetString(metadata.GetTypeReference((TypeReferenceHandle)member.Parent).Name)
                 : null)];
+    }
+
+    /// <summary>Returns the string literals of an assembly.</summary>
+    public static unsafe List<string> ListTexts(Assembly assembly)
+    {
+        List<string> texts = [];
+        if (assembly.TryGetRawMetadata(out var bytes, out var length))
+        {
+            var metadata = new MetadataReader(bytes, length);
+            for (var text = metadata.GetNextHandle(default(UserStringHandle)); !text.IsNil; text = metadata.GetNextHandle(text))
+            {
+                texts.Add(metadata.GetUserString(text));
+            }
+        }
+
+        return texts;
     }
 }

@@ -65,6 +65,16 @@ internal sealed record LoadEngineOptions
 
     /// <summary>Gets the <see cref="LimitKind"/> when the process has run out of something, and ends its load.</summary>
     public Action<string>? LimitMet { get; init; }
+
+    /// <summary>Gives all tests one of the <see cref="SharedValues"/> of the swarm's setup. Call it before users start.</summary>
+    public void Share(string key, string text)
+    {
+        Mask.AddShared([new(key, text)]);
+        foreach (var test in Tests)
+        {
+            test.Parameters[key] = text;
+        }
+    }
 }
 
 /// <summary>A test instance and the scenario that it runs for.</summary>

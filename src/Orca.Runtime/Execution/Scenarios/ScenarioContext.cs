@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Configuration;
@@ -14,6 +15,9 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
 {
     private const int MaxAttachmentBytes = 64 * 1024;
     private const int MaxReasonCharacters = 500;
+
+    private readonly ConcurrentDictionary<(string Name, Type Type), Lazy<object>> _shared = new();
+    private SetUpClient? _client;
 
     public override string RunId => options.RunId;
 
@@ -33,15 +37,39 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
 
     public override TimeProvider Clock => options.Clock;
 
-    private ScenarioHttp Http => load?.Http ?? throw new InvalidOperationException("Each drone needs its own handlers and transport. Add them in SetUpAsync.");
+    public override HttpClient Http => LazyInitializer.EnsureInitialized(ref _client, () => new(options, test.Scenario, load)).Http;
+
+    private ScenarioHttp OfUsers => load?.Http ?? throw new InvalidOperationException("Each drone needs its own handlers and transport. Add them in SetUpAsync.");
+
+    /// <inheritdoc cref="SetUpClient.CloseAsync"/>
+    public Task CloseHttpAsync() => _client?.CloseAsync() ?? Task.CompletedTask;
+
+    public override void Share<T>(string name, T value)
+    {
+        if (load is not null)
+        {
+            throw new InvalidOperationException("Only the setup for the whole swarm can share a value. Call Share in SetUpSwarmAsync.");
+        }
+
+        lock (_shared)
+        {
+            var (key, text) = SetUpValues.Create(name, value, Parameters.AsEnumerable());
+            options.Share(key, text);
+        }
+    }
+
+    // Users ask in each iteration, so a value is read once. Only the setup for the swarm can still replace it.
+    public override T FromSetUp<T>(string name) => load is null
+        ? base.FromSetUp<T>(name)
+        : (T)_shared.GetOrAdd((name, typeof(T)), static (key, context) => context.ReadLater<T>(key.Name), this).Value;
 
     public override DataFile Data(string file) => DataFolder.Open(options.DataFolder, file);
 
-    public override void AddHttpHandler(Func<VirtualUser, DelegatingHandler> create) => Http.AddHandler(create);
+    public override void AddHttpHandler(Func<VirtualUser, DelegatingHandler> create) => OfUsers.AddHandler(create);
 
-    public override void UseToken(TokenFunction getToken) => Http.UseToken(getToken);
+    public override void UseToken(TokenFunction getToken) => OfUsers.UseToken(getToken);
 
-    public override void UseHttpTransport(HttpMessageHandler transport) => Http.UseTransport(transport);
+    public override void UseHttpTransport(HttpMessageHandler transport) => OfUsers.UseTransport(transport);
 
     public override void StopRun(string reason)
     {
@@ -75,4 +103,6 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
 
     protected override (int[] Counts, long Used) DealRows(int rows) =>
         (RowDeal.Deal(options.Plan, Drone.Count, rows, options.DroneLocations), FeedPositions.Of(options.Plan)?.Unique ?? 0);
+
+    private Lazy<object> ReadLater<T>(string name) => new(() => base.FromSetUp<T>(name)!);
 }

@@ -11,6 +11,7 @@ namespace Orca.Execution.Scenarios;
 internal sealed class ScenarioLoad : IDisposable
 {
     private readonly ConcurrentDictionary<string, string?> _errorPlaces = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _stepsWithRequestTimes;
     private readonly TimeSpan _warmUp;
     private long _firstPauseAt = long.MaxValue;
 
@@ -27,6 +28,7 @@ internal sealed class ScenarioLoad : IDisposable
         Scopes = new(test.Services);
         Lifecycle = new(this, options);
         Cover = new(options.Plan, Scenario.Name);
+        Ids = new(options.Plan, index);
         Recorder = options.Recorder[index];
         StartWatch = new(options.Mask, withDetail: Recorder.HasTranscript);
         Context = new ScenarioContext(options, test, this);
@@ -45,6 +47,10 @@ internal sealed class ScenarioLoad : IDisposable
         // Without a warm-up, what users do before the load is measured too, such as logging in.
         MeasuredFrom = _warmUp > TimeSpan.Zero ? long.MaxValue : long.MinValue;
         HttpStep = Recorder.StepOf(StepMeasurement.OutsideSteps);
+
+        var ofRequests = options.Plan.Thresholds.Where(one => one.IsAbout(Scenario.Name) && one.Statistic.OfRequests is not null).ToList();
+        _stepsWithRequestTimes = [.. ofRequests.Select(threshold => threshold.Step).OfType<string>()];
+        TimesRequestsOfStages = ofRequests.Exists(threshold => threshold.Stage is not null);
 
         // Endpoints that thresholds name must not end up among those beyond the limit.
         EndpointsInThresholds =
@@ -67,6 +73,11 @@ internal sealed class ScenarioLoad : IDisposable
     public ServiceScopes Scopes { get; init; }
 
     public FailureCover Cover { get; }
+
+    public UserIds Ids { get; }
+
+    /// <summary>Gets whether a threshold needs the times of the requests in a stage.</summary>
+    public bool TimesRequestsOfStages { get; }
 
     public HashSet<string> EndpointsInThresholds { get; }
 
@@ -119,7 +130,7 @@ internal sealed class ScenarioLoad : IDisposable
     /// <summary>Gets the recorder of stages; null for a load of one stage, and until the start is known.</summary>
     public StageRecorder? Stages { get; private set; }
 
-    public LoadTestContext Context { get; }
+    public ScenarioContext Context { get; }
 
     public DroneInfo Drone { get; }
 
@@ -227,6 +238,19 @@ internal sealed class ScenarioLoad : IDisposable
         }
     }
 
+    /// <summary>Records a request for its step and endpoint, for the stage in which it began, and for the steps around it.</summary>
+    public void CountRequest(MeasuredPart part, long began, UserStep[] outer, in RequestMeasurement request)
+    {
+        Recorder.Request(part, request);
+        Stages?.Request(began, request);
+        TimeForThresholds(part, request.Step, request);
+        foreach (var step in outer)
+        {
+            Recorder.InnerRequest(part, step.Number, request);
+            TimeForThresholds(part, step.Number, request);
+        }
+    }
+
     /// <summary>Logs the first exception of each error kind, and finds the line of the test that threw it. Returns the message with that line.</summary>
     public ErrorFacts DescribeError(string kind, Exception exception)
     {
@@ -253,6 +277,15 @@ internal sealed class ScenarioLoad : IDisposable
     }
 
     public void Dispose() => Http.Dispose();
+
+    private void TimeForThresholds(MeasuredPart part, int step, in RequestMeasurement request)
+    {
+        if (_stepsWithRequestTimes.Count > 0 && _stepsWithRequestTimes.Contains(Recorder.NameOfStep(step)))
+        {
+            var measured = Recorder.OwnStep(part, step);
+            (measured.RequestTimes ??= new(measured.Service.Precision)).Record(request);
+        }
+    }
 
     private void SetTimesOfStages()
     {

@@ -59,13 +59,17 @@ internal sealed class StageRecorder
         }
     }
 
-    public void Request(long began, string? errorKind)
+    public void Request(long began, in RequestMeasurement request)
     {
         if (PeriodAt(began) is >= 0 and var period)
         {
             var stage = _recorder.Stage(period);
             stage.Requests++;
-            stage.FailedRequests += errorKind is null or HttpMeasurement.Interrupted ? 0 : 1;
+            stage.FailedRequests += request.Failure?.Kind is null or HttpMeasurement.Interrupted ? 0 : 1;
+            if (_load.TimesRequestsOfStages)
+            {
+                (stage.RequestTimes ??= new(stage.Response.Precision)).Record(request);
+            }
         }
     }
 

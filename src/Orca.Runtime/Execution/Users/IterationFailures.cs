@@ -23,7 +23,27 @@ internal sealed class IterationFailures(ScenarioLoad load)
     {
         var isCovered = outer.Append(step).Any(
             place => load.Cover.CoversRequest(place?.Name ?? StepMeasurement.OutsideSteps, load.Recorder.Endpoints.NameOf(endpoint)));
-        return Add(new(kind) { IsCovered = isCovered, IsOfRequest = true, HasThrown = !HttpMeasurement.IsStatus(kind) });
+        return Add(new(kind) { IsCovered = isCovered, Endpoint = endpoint, HasThrown = !HttpMeasurement.IsStatus(kind) });
+    }
+
+    /// <summary>Takes a request that succeeded as a retry of those to its endpoint that have failed.</summary>
+    public void NoteRetry(in RequestMeasurement request)
+    {
+        lock (_lock)
+        {
+            foreach (var failure in _all)
+            {
+                failure.IsRetried |= request.Failure is null && failure.Endpoint == request.Endpoint;
+            }
+        }
+    }
+
+    public bool WereAllRetried()
+    {
+        lock (_lock)
+        {
+            return _all.TrueForAll(failure => !failure.FailsIteration || failure.IsRetried);
+        }
     }
 
     /// <summary>Adds a failure that the test has declared.</summary>
@@ -128,7 +148,12 @@ internal sealed class Failure(string firstKind)
 
     public Exception? Exception { get; set; }
 
-    public bool IsOfRequest { get; init; }
+    /// <summary>Gets the number of the endpoint whose request failed, or null.</summary>
+    public int? Endpoint { get; init; }
+
+    public bool IsOfRequest => Endpoint is not null;
+
+    public bool IsRetried { get; set; }
 
     public bool IsAfterWarmUp { get; set; }
 

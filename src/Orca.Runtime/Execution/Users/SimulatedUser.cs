@@ -62,6 +62,8 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         }
     }
 
+    public sealed override long IdInRun => Load.Ids.InRun(Id);
+
     /// <summary>Gets or sets whether the test has told this user from the others: by its ID, its state, or its cookies.</summary>
     protected bool IsKnown { get; set; }
 
@@ -164,6 +166,20 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         step.End(null);
         Steps.Return(step);
         return new ValueTask<T>(result);
+    }
+
+    public override async ValueTask PollAsync(
+        string name, Func<CancellationToken, ValueTask<bool>> isDone, TimeSpan every, TimeSpan timeout)
+    {
+        try
+        {
+            await base.PollAsync(name, isDone, every, timeout);
+        }
+        catch (Exception) when (IsCut && !IsMuted)
+        {
+            Load.Recorder.OwnStep(PartAt(Load.Run.Clock.Now), Load.Recorder.StepOf(name)).CutPolls++;
+            throw;
+        }
     }
 
     public override bool Check(string name, bool passed)
@@ -470,6 +486,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
             Volatile.Write(ref _think, think);
         }
 
+        scope.Step?.NoteThinking();
         Load.Run.Wheel.Add(think, due);
         return wait;
     }

@@ -5,7 +5,7 @@ using Orca.Plans;
 
 namespace Orca.Execution.Users;
 
-/// <summary>Takes the place of a user while a token is fetched, with its number and cookies. Nothing that it does is reported.</summary>
+/// <summary>Takes the place of a user for a token or a setup, with its number and cookies. Nothing that it does is reported.</summary>
 internal sealed class StandIn : SimulatedUser
 {
     public StandIn(ScenarioLoad load, long number, CookieJar? cookies)
@@ -35,14 +35,16 @@ internal sealed class StandIn : SimulatedUser
     {
         var tests = options.Tests
             .Select(test => test with { Scenario = test.Scenario with { Http = Aside(test.Scenario.Http) }, HttpSetUp = null });
-        var recorder = new Recorder(precision: 1, [.. options.Tests.Select(test => test.Scenario.Name)]);
-        var twin = new ScenarioLoad(options with { Tests = [.. tests], Recorder = recorder }, load.Index, load.Run)
+        var twin = new ScenarioLoad(options with { Tests = [.. tests], Recorder = CreateRecorder(options) }, load.Index, load.Run)
         {
             Scopes = load.Scopes,
         };
         twin.Http.ShareTransportOf(load.Http);
         return twin;
     }
+
+    public static Recorder CreateRecorder(LoadEngineOptions options) =>
+        new(precision: 1, [.. options.Tests.Select(test => test.Scenario.Name)]);
 
     /// <summary>Closes its client, but not the shared connections.</summary>
     public void Close()

@@ -12,6 +12,9 @@ internal abstract partial class UserLoop
     public IterationFailures Failures =>
         OwnExtras.Failures ?? Interlocked.CompareExchange(ref OwnExtras.Failures, new(Load), null) ?? OwnExtras.Failures;
 
+    /// <summary>Gets the failures of the iteration, or null if it has had none.</summary>
+    public IterationFailures? FailuresSoFar => _extras?.Failures;
+
     /// <summary>
     /// Gets whether nothing more is recorded of the user: the measurements are final, except for the stops of the teardown.
     /// </summary>
@@ -211,6 +214,11 @@ internal abstract partial class UserLoop
         }
 
         Load.Recorder.Rare.Failed(uncovered?.Kind, uncovered?.Message ?? default, isInterrupted);
+        if (uncovered is not null && thrown is null && !isInterrupted && Failures.WereAllRetried())
+        {
+            Load.Recorder.Rare.Retried();
+        }
+
         if (isInterrupted || Part == MeasuredPart.WarmUp)
         {
             Load.Recorder.Rare.FailedWithoutTime(first.Kind, first.Message);

@@ -17,6 +17,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
     private string? _failKind;
     private string? _failMessage;
     private long _began;
+    private bool _hasThought;
     private UserStep[]? _outerOfParent;
 
     // The contexts around and inside the last action. With the same one around the next, entering the flow allocates nothing.
@@ -76,7 +77,15 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         }
 
         (Parent, IsOpen, HasRequests, IsRejected) = (new(parent), true, false, false);
+        _hasThought = false;
         user.Activity.BeginStep(Parent);
+    }
+
+    /// <summary>Notes that the test thinks in this step. Orca also leaves other waits out, such as that for a token.</summary>
+    public void NoteThinking()
+    {
+        _hasThought = true;
+        Array.ForEach(Outer, static outer => outer._hasThought = true);
     }
 
     /// <summary>Makes this the step of the caller's flow, and of all flows that start from it, until <see cref="Exit"/>.</summary>
@@ -137,6 +146,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
             return;
         }
 
+        CountThinking(now);
         using var secrets = kind is null && StatusFailure is null ? default : user.HideSecrets();
         if (isCut)
         {
@@ -155,6 +165,14 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         else if (StatusFailure is not null || user.Outcomes?.TryHold(this, _part, time) != true)
         {
             recorder.Step(_part, Number, time, StatusFailure?.Kind, StatusFailure?.Message, IsRejected);
+        }
+    }
+
+    private void CountThinking(long now)
+    {
+        if (_hasThought && Activity.ThinkTime(now) > 0)
+        {
+            user.Load.Recorder.OwnStep(_part, Number).WithThinking++;
         }
     }
 }

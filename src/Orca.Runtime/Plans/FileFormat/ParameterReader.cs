@@ -78,9 +78,10 @@ internal sealed class ParameterReader
 
     private void Add(string key, ParameterValue value, PlanSource source, string path)
     {
-        if (value.Text?.Length > PlanLimits.MaxTextLength)
+        var most = SetUpValues.IsJson(key) ? SetUpValues.MaxJsonLength : PlanLimits.MaxTextLength;
+        if (value.Text?.Length > most)
         {
-            _section.Problems.Add(path, source, $"The text has {value.Text.Length} characters; the maximum is {PlanLimits.MaxTextLength}", "Put long data into a file in the test package.");
+            _section.Problems.Add(path, source, $"The text has {value.Text.Length} characters; the maximum is {most}", "Put long data into a file in the test package.");
             return;
         }
 

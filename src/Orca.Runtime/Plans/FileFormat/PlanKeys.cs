@@ -88,7 +88,7 @@ internal static class PlanKeys
     // The keys of these objects only have a meaning together.
     public static ImmutableArray<string> Quorum { get; } = ["min", "max", "wait"];
 
-    public static ImmutableArray<string> UsersStage { get; } = ["users", "to", "for"];
+    public static ImmutableArray<string> UsersStage { get; } = ["users", "to", "for", "iterationsPerUser"];
 
     public static ImmutableArray<string> RateStage { get; } = ["rate", "to", "for", "iterations", "arrivals", "users"];
 

@@ -103,6 +103,10 @@ internal static class PlanWriter
                 Set(json, "arrivals", rate.Arrivals == ArrivalPattern.Uniform ? null : PlanValue.Word<ArrivalPattern>().Write(rate.Arrivals));
                 Set(json, "users", rate.Users);
                 break;
+            case IterationsStage { IsPerUser: true } own:
+                json["users"] = own.Users;
+                json["iterationsPerUser"] = own.Users == 0 ? 1 : own.Iterations / own.Users;
+                break;
             case IterationsStage iterations:
                 json["iterations"] = iterations.Iterations;
                 json["users"] = iterations.Users;

@@ -130,6 +130,7 @@ internal static class ScenarioReader
             "rate" => Rate(stage),
             "iterations" => Iterations(stage),
             "pause" => Pause(stage),
+            _ when stage.Has("iterationsPerUser") => IterationsPerUser(stage),
             _ => Users(stage),
         };
     }
@@ -140,6 +141,14 @@ internal static class ScenarioReader
         var from = stage.Int("users", 0, PlanLimits.MaxUsers);
         var to = stage.Int("to", 0, PlanLimits.MaxUsers) ?? from;
         return For(stage) is { } time && from is not null && to is not null ? new UsersStage(from.Value, to.Value, time) : null;
+    }
+
+    private static IterationsStage? IterationsPerUser(PlanSection stage)
+    {
+        RejectUnknownKeys(stage, PlanKeys.UsersStage.Remove("to"), "iterationsPerUser");
+        var users = stage.Int("users", 1, PlanLimits.MaxUsers);
+        var each = stage.Long("iterationsPerUser", 1, PlanLimits.MaxIterations / PlanLimits.MaxUsers);
+        return For(stage) is { } time && users is not null && each is not null ? Orca.Load.Users(users.Value, each.Value).For(time) : null;
     }
 
     private static RateStage? Rate(PlanSection stage)

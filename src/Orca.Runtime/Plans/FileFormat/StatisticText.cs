@@ -15,7 +15,8 @@ internal static partial class StatisticText
 
     private static readonly string[] Known =
         ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "active.p99", "ok.p99", "failed.p99", "rate", "count",
-            "errors", "http.errors", "dropped", "stuck", "checks", "checks.<name>", "metric.<name>.<statistic>", "messages.sent",
+            "errors", "http.errors", "http.p95", "http.ok.p95", "http.firstByte.p95", "http.count", "http.rate",
+            "dropped", "stuck", "checks", "checks.<name>", "metric.<name>.<statistic>", "messages.sent",
             "messages.received", "messages.sent.rate", "messages.received.rate", "first.p95", "gap.p99", "streams.errors",
             "delivery.<channel>.<statistic>", .. Enum.GetValues<WorkKind>().Select(kind => $"target.{CountLimits.NameOf(kind)}")];
 
@@ -34,6 +35,7 @@ internal static partial class StatisticText
 
     /// <summary>Returns whether drones measure the statistic for each stage.</summary>
     public static bool IsOfStages(Statistic statistic) => statistic is { Of: null, Ok: null, OfService: false }
+        and not { OfRequests: not null, Kind: StatisticKind.Rate }
         && (IsTime(statistic)
             || statistic.Kind is StatisticKind.Rate or StatisticKind.Count or StatisticKind.Errors or StatisticKind.HttpErrors);
 
@@ -101,7 +103,23 @@ internal static partial class StatisticText
         return plain with { OfService = time == ServicePrefix, OfActive = time == ActivePrefix, Ok = ok };
     }
 
-    private static Statistic? OfGroup(string[] words) => words is ["target", var name] ? CountLimits.Find(name) : OfStreams(words);
+    private static Statistic? OfGroup(string[] words) => words switch
+    {
+        ["target", var name] => CountLimits.Find(name),
+        ["http", var figure] => OfRequests(figure),
+        _ => OfStreams(words),
+    };
+
+    private static Statistic? OfRequests(string figure) => figure.Split('.', 2) switch
+    {
+        ["firstbyte" or "ttfb" or "waiting", var rest] when Time(rest) is { } time =>
+            time with { OfRequests = RequestFigure.FirstByte },
+        ["ok", var rest] when Time(rest) is { } time => time with { OfRequests = RequestFigure.Total, Ok = true },
+        ["count" or "rate"] => Plain(figure)! with { OfRequests = RequestFigure.Total },
+        _ => Time(figure) is { } time ? time with { OfRequests = RequestFigure.Total } : null,
+    };
+
+    private static Statistic? Time(string figure) => Plain(UsualSpelling(figure)) is { } plain && IsTime(plain) ? plain : null;
 
     private static Statistic? OfStreams(string[] words) => words switch
     {
@@ -110,7 +128,7 @@ internal static partial class StatisticText
         ["messages", "received"] => new(StatisticKind.Count) { Of = StreamFigure.Received },
         ["messages", "received.rate"] => new(StatisticKind.Rate) { Of = StreamFigure.Received },
         ["streams", "errors"] => new(StatisticKind.StreamErrors) { Of = StreamFigure.Errors },
-        ["first" or "gap", var figure] when Plain(UsualSpelling(figure)) is { } time && IsTime(time) =>
+        ["first" or "gap", var figure] when Time(figure) is { } time =>
             time with { Of = words[0] == "gap" ? StreamFigure.Gap : StreamFigure.First },
         _ => null,
     };

@@ -187,7 +187,7 @@ internal sealed partial class ThresholdText
         else if (!StatisticText.IsOfStages(statistic))
         {
             Fail(during.Index + 1, "Orca doesn't measure this statistic for each stage",
-                "Use a percentile, mean, min, or max, also after 'active.', or rate, count, errors, or http.errors.");
+                "Use a percentile, mean, min, or max, also after 'active.' or 'http.', or rate, count, errors, or http.errors.");
         }
 
         return number;

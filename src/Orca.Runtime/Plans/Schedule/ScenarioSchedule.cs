@@ -42,7 +42,7 @@ internal sealed class ScenarioSchedule
             var to = from + stage.Duration;
             if (stage is IterationsStage iterations)
             {
-                blocks.Add(new IterationBlock(first, iterations.Iterations, iterations.Users, from, to));
+                blocks.Add(new(first, iterations.Iterations, iterations.Users, from, to) { IsPerUser = iterations.IsPerUser });
                 first += iterations.Iterations;
             }
 
@@ -168,6 +168,9 @@ internal sealed class ScenarioSchedule
 /// <param name="To">The run time at which the stage ends.</param>
 internal sealed record IterationBlock(long First, long Count, int Users, TimeSpan From, TimeSpan To)
 {
+    /// <inheritdoc cref="IterationsStage.IsPerUser"/>
+    public bool IsPerUser { get; init; }
+
     /// <summary>The number after the last iteration.</summary>
     public long End => First + Count;
 

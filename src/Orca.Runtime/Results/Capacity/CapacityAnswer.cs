@@ -75,7 +75,7 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
         ChartLine[] lines =
         [
             .. rules.Conditions.Where(
-                limit => limit is { Step: null, Statistic: { Kind: StatisticKind.Percentile, Percentile: 99, Of: null } })
+                limit => limit is { Step: null, Statistic: { Kind: StatisticKind.Percentile, Percentile: 99, Of: null, OfRequests: null } })
                 .Select(limit => new ChartLine(limit.Text, "bad", [(0, limit.Value), (rates.Ticks[^1], limit.Value)]) { IsDashed = true }),
             .. Draw(trials.FindAll(trial => trial.Kind == TrialKind.Search), "short", "○□△"),
             .. Draw(trials.FindAll(trial => trial.Kind == TrialKind.Confirm), "long", "●■▲"),

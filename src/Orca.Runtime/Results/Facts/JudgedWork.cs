@@ -234,8 +234,8 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         };
         var cut = kind switch
         {
-            Counted.Step when set.Steps.GetValueOrDefault(name) is { } step =>
-                Share(step.Interrupted, step.Ok + step.Failed + step.Interrupted),
+            Counted.Step when set.Steps.GetValueOrDefault(name) is { } step && Math.Max(step.Interrupted, step.CutPolls) is var open =>
+                Share(open, step.Ok + step.Failed + open),
             Counted.Endpoint when set.Endpoints.GetValueOrDefault(name)?.Http is { } http =>
                 Share(http.CountErrors(error => error == HttpMeasurement.Interrupted), http.Requests),
             _ => 0,

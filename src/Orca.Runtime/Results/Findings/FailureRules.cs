@@ -38,7 +38,10 @@ internal static class FailureRules
                     Violation = overLimit is null ? rejected : null,
                     NamesScenario = run.Plan.Scenarios.Length > 1,
                     Advice = HttpMeasurement.IsRejection(cause.Kind)
-                        ? new(cause.Advice.Code, $"{cause.Advice.For(run.Plan.Kind)} {AdviseToExpect(run, cause)}") { Subject = cause.Kind }
+                        ? new(cause.Advice.Code, Join(cause.Advice.For(run.Plan.Kind).Text, AdviseToExpect(run, cause))!)
+                        {
+                            Subject = cause.Kind,
+                        }
                         : cause.Advice,
                 };
             }
@@ -73,6 +76,20 @@ internal static class FailureRules
             Advice = Join(AdviseToExpect(run, finding.Failure), add) is { } text ? new("expect-or-limit-errors", text) : null,
         };
     }
+
+    /// <summary>A retry hides an error from the test, but the target has still made it.</summary>
+    public static IEnumerable<RunFinding> ExplainRetries(RunOutcome run, Judgement judged) =>
+        from work in run.Failed
+        where judged.Find(Rule.IterationsFailed, work.Name) is { Excuse: null }
+        where work.Work.Retried > 0 && !work.AreTooMany(excused: work.Work.Retried)
+        let threshold = SuggestedThreshold.ToAllow(run, work.Name, "http.errors")
+        where threshold is not null
+        select new RetriedErrors(work.Work.Retried)
+        {
+            Scenario = work.Name,
+            Mention = Mention.AsideWithAdvice,
+            Advice = new("allow-retried-errors", $"To allow such errors, add {threshold}."),
+        };
 
     public static IEnumerable<RunFinding> ExplainDefaultLimit(RunOutcome run)
     {
@@ -123,7 +140,8 @@ internal static class FailureRules
                 $"add the line '> {{% client.assert(response.status < 400 || response.status === {status}) %}}' below the request",
             _ => $"add --set http.expect={status}",
         };
-        return HttpMeasurement.IsStatus(status) ? $"If the test expects this status, {how}." : null;
+        var lacksToken = status == "401" && run.Judged.Swarm.Tokens?.Withheld > 0;
+        return HttpMeasurement.IsStatus(status) && !lacksToken ? $"If the test expects this status, {how}." : null;
     }
 }
 
@@ -165,6 +183,14 @@ internal sealed record FailedIterations(FailureCause Failure, Tally Iterations, 
         var until = When.To is { } to ? $"to {Figures.Time(to.TotalMilliseconds)}" : "on";
         return $"{timeouts} from {Figures.Time(from.TotalMilliseconds)} {until}";
     }
+}
+
+internal sealed record RetriedErrors(long Iterations) : RunFinding("errors-retried", Severity.Note)
+{
+    public override (string, double?)[] Values => [("iterations", Iterations)];
+
+    public override string Describe() =>
+        $"In {Figures.Count(Iterations, "iteration")}, the same endpoint succeeded afterward, but a retried error still counts.";
 }
 
 /// <summary>Requests that failed, whatever became of their iterations.</summary>

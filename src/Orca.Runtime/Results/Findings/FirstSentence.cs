@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orca.Plans;
 using Orca.Results.Facts;
 using Orca.Results.Text;
+using Orca.Results.Thresholds;
 using static Orca.Results.Text.Phrases;
 
 namespace Orca.Results.Findings;
@@ -9,7 +10,7 @@ namespace Orca.Results.Findings;
 /// <summary>Words the ranked findings as the first sentence: the decisive one and its effect, or how well the run passed.</summary>
 internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
 {
-    private readonly ImmutableArray<ThresholdResult> _thresholds = run.Thresholds;
+    private readonly ImmutableArray<ThresholdResult> _thresholds = SkippedThresholds.RemoveFrom(run);
 
     private string AllThresholds => _thresholds.Length == 2 ? "Both thresholds" : $"All {_thresholds.Length} thresholds";
 
@@ -86,7 +87,8 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
         }
 
         // The failures of one scenario don't explain the threshold of another.
-        if (failed == 1 && first.Scenario is { } scenario && !IsAboutWorkOf(run.Plan.Thresholds[0], scenario))
+        if (failed == 1 && first.Scenario is { } scenario
+            && !IsAboutWorkOf(run.Plan.Thresholds[run.Thresholds.IndexOf(_thresholds[0])], scenario))
         {
             return others.First(other => other.Threshold is not null).Describe();
         }

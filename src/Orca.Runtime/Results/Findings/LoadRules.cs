@@ -98,12 +98,13 @@ internal sealed class LoadRules(RunOutcome run, int scenario)
     {
         var users = run.Plan.Scenarios[scenario].Load.OfType<IterationsStage>().Min(stage => stage.Users);
         var limit = WhoseLimit(run, scenario, _load.IterationsPlanned, users);
+        var more = run.Plan.Scenarios[scenario].Load.Any(stage => stage is IterationsStage { IsPerUser: true }) ? "time" : "users or time";
         return new(_load.IterationsFinished ?? 0, _load.IterationsPlanned)
         {
             Limit = limit,
             Advice = limit == LimitOwner.Test
-                ? new("extend-stage", "Give the stage more users or time.")
-                : new("speed-up-or-extend-stage", "Make the target faster, or give the stage more users or time.")
+                ? new("extend-stage", $"Give the stage more {more}.")
+                : new("speed-up-or-extend-stage", $"Make the target faster, or give the stage more {more}.")
                 {
                     WithoutCode = "Make the target faster, or raise --users or --for.",
                 },

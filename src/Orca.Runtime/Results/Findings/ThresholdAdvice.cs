@@ -50,6 +50,11 @@ internal static class ThresholdAdvice
             return new("load-location", "That location ran no iteration. Give the scenario more users, or the location a larger share.");
         }
 
+        if (result is { Value: null } or { Unknown: true } && work.Steps.GetValueOrDefault(planned.Step ?? "")?.CutPolls > 0)
+        {
+            return new("finish-polling", "Check that the target finishes the job. To wait for it, raise 'grace' above the poll's timeout.");
+        }
+
         var stage = judged.FindStage(planned);
         if (result.Value is null)
         {
@@ -58,7 +63,8 @@ internal static class ThresholdAdvice
                 : new("check-stage", "Check the number of the stage, and the target's log. The stage may be too short for an iteration.");
         }
 
-        if (result.Unknown && planned.Step is null && 2 * work.InterruptedThinking > work.Interrupted + work.Dropped)
+        if (result.Unknown && planned is { Step: null, Statistic.OfRequests: null }
+            && 2 * work.InterruptedThinking > work.Interrupted + work.Dropped)
         {
             return RaiseGrace;
         }
@@ -90,7 +96,8 @@ internal static class ThresholdAdvice
             ? $"p{Figures.Number(statistic.Percentile)}"
             : $"{statistic.Kind}".ToLowerInvariant();
         var quoted = $"{planned.Scenario} {name}";
-        var active = work.Thinking is not null && planned is { Step: null, Statistic.OfActive: false, Operator: "<" or "<=" }
+        var active = work.Thinking is not null
+            && planned is { Step: null, Statistic: { OfActive: false, OfRequests: null }, Operator: "<" or "<=" }
             ? Read(stage?.Active() ?? work.Active())
             : (double?)null;
         if (active < result.Limit)
@@ -100,12 +107,12 @@ internal static class ThresholdAdvice
         }
 
         // Steps and endpoints have figures only for the whole load.
-        if (stage is not null)
+        if (stage is not null || statistic.OfRequests == RequestFigure.FirstByte)
         {
             return Charts;
         }
 
-        if (!result.IsOfEndpoint && FindSlowest(work, planned.Step, statistic) is { } slowest)
+        if (!result.IsOfEndpoint && statistic.OfRequests is null && FindSlowest(work, planned.Step, statistic) is { } slowest)
         {
             var text = $"Look at step '{slowest}' first: its {name} was {Figures.Time(Read(work.Steps[slowest].Service))}.";
             return new(LookAtStep, text) { Subject = slowest, Statistic = quoted };

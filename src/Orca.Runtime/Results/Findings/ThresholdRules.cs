@@ -29,6 +29,15 @@ internal static class ThresholdRules
         }
     }
 
+    public static IEnumerable<RunFinding> NoteSkipped(RunOutcome run)
+    {
+        if (run.Thresholds.Except(SkippedThresholds.RemoveFrom(run)).Select(result => $"'{result.Text}'").ToList() is [_, ..] skipped)
+        {
+            var text = $"With --scenario, this run skips {string.Join(", ", skipped)}, for which its scenarios measured nothing.";
+            yield return new PlainFinding("thresholds-skipped", Severity.Note, text);
+        }
+    }
+
     /// <summary>A target on the drones' machine has to share its processors with them.</summary>
     public static IEnumerable<RunFinding> NameFullMachine(RunOutcome run)
     {

@@ -42,15 +42,28 @@ internal static class TokenRules
 
         if (tokens.Refused > 0)
         {
-            var areMost = 2 * tokens.Refused > run.Judged.Swarm.Requests.Sum(http => http.Failed);
-            var isCause = areMost && judged.Violations.Exists(IsOfFailures);
-            yield return ExplainRefusals(tokens) with { Mention = isCause ? Mention.Lead : Mention.None };
+            yield return ExplainRefusals(tokens) with { Mention = LeadIfCause(tokens.Refused) };
+        }
+
+        if (tokens is { Withheld: > 0, WithheldFrom: { } origin })
+        {
+            yield return new WithheldToken(tokens.Withheld)
+            {
+                Subject = origin,
+                Mention = LeadIfCause(tokens.Withheld),
+                Advice = new("send-own-token", "Set the header Authorization on those requests, or make that service the target."),
+            };
         }
 
         if (tokens.RefusedRefreshes > 0)
         {
             yield return new RefusedRefreshes(tokens.RefusedRefreshes);
         }
+
+        Mention LeadIfCause(long refused) =>
+            2 * refused > run.Judged.Swarm.Requests.Sum(http => http.Failed) && judged.Violations.Exists(IsOfFailures)
+                ? Mention.Lead
+                : Mention.None;
     }
 
     public static IEnumerable<RunFinding> ProviderShouldUseTls(RunOutcome run) =>
@@ -106,6 +119,14 @@ internal sealed record RefusedToken(long Refused, string? Why) : RunFinding("tok
 
     public override string Describe() => $"The target refused the token of {Figures.Count(Refused, "request")}"
         + (Why is null ? "." : $": {PlainText.OneLine(Why).TrimEnd('.', ' ')}.");
+}
+
+internal sealed record WithheldToken(long Refused) : RunFinding("token-withheld", Severity.Warning)
+{
+    public override (string, double?)[] Values => [("refused", Refused)];
+
+    public override string Describe() =>
+        $"Orca sends the token only to the target, so it withheld it from {Subject}, which refused {Figures.Count(Refused, "request")}.";
 }
 
 internal sealed record RevokedToken(long Refused) : RunFinding("token-revoked", Severity.Note)

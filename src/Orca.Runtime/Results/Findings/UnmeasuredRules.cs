@@ -2,9 +2,27 @@ using Orca.Results.Facts;
 
 namespace Orca.Results.Findings;
 
-/// <summary>The rule about scenarios that the figures and thresholds of a run say nothing about.</summary>
+/// <summary>The rules about a target and scenarios that the figures and thresholds of a run say nothing about.</summary>
 internal static class UnmeasuredRules
 {
+    /// <summary>A client with its own base address ignores <c>--target</c>.</summary>
+    public static IEnumerable<RunFinding> TargetShouldGetRequests(RunOutcome run)
+    {
+        if (run.Plan.Target is { Scheme: "http" or "https" } target && run.Judged.Swarm is { ReachedTarget: 0, OtherHost: { } other })
+        {
+            var text = $"No measured request went to the target {target.Authority}. The first went to {other}.";
+            yield return new PlainFinding("target-unused", Severity.Warning, text)
+            {
+                Subject = other,
+                Mention = Mention.Aside,
+                Advice = new("use-target", "Use relative addresses, and give your own client the BaseAddress user.Context.Target.")
+                {
+                    WithoutCode = "Use relative addresses, or correct --target.",
+                },
+            };
+        }
+    }
+
     /// <summary>The iterations of other scenarios can keep a threshold on all of them, however slow this one was.</summary>
     public static IEnumerable<RunFinding> EachScenarioShouldBeMeasured(RunOutcome run) =>
         from scenario in run.Plan.Scenarios.Index()

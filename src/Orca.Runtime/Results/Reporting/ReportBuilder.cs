@@ -8,6 +8,7 @@ using Orca.Results.Diagnosing;
 using Orca.Results.Facts;
 using Orca.Results.Findings;
 using Orca.Results.Merging;
+using Orca.Results.Thresholds;
 using Orca.Results.Verdicts;
 
 namespace Orca.Results.Reporting;
@@ -51,7 +52,7 @@ internal static class ReportBuilder
             LoadChanges = run.Changes,
             Packages = run.Started.Packages,
             Tags = Redaction.HideCredentials(plan).Tags,
-            Thresholds = run.Thresholds,
+            Thresholds = SkippedThresholds.RemoveFrom(run),
             Totals = BuildMeasured(run.Judged, JudgedWork.SwarmName),
             TracesSent = plan.Traces is null ? null : run.Members.Sum(member => member.Newest?.Scenarios.Sum(one => one.Traces.Count)),
             Scenarios = [.. plan.Scenarios.Select((scenario, i) => BuildScenario(run, scenario, i))],

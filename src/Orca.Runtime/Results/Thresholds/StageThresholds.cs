@@ -19,6 +19,11 @@ internal static class StageThresholds
             return ThresholdReading.Missing($"{name} didn't begin.");
         }
 
+        if (threshold.Statistic.OfRequests is not null)
+        {
+            return RequestThresholds.Read(threshold, work.FindScenario(threshold.Scenario)!, work);
+        }
+
         if (kind == StatisticKind.HttpErrors)
         {
             return measured.Requests == 0

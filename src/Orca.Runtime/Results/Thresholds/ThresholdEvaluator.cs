@@ -47,7 +47,12 @@ internal static class ThresholdEvaluator
             set = work.FindStartingIn(threshold.Scenario, named) ?? set;
         }
 
-        var span = work.GetSpan(threshold.Scenario).TotalSeconds;
+        return statistic.OfRequests is null ? Read(threshold, set, work) : RequestThresholds.Read(threshold, set, work);
+    }
+
+    private static ThresholdReading Read(Threshold threshold, ScenarioMeasurement set, JudgedWork work)
+    {
+        var (statistic, span) = (threshold.Statistic, work.GetSpan(threshold.Scenario).TotalSeconds);
         switch (statistic.Kind)
         {
             case StatisticKind.Checks:
@@ -81,7 +86,7 @@ internal static class ThresholdEvaluator
             : (0, 0, null);
         if (ok + failed == 0)
         {
-            return ThresholdReading.Missing($"{Name(threshold)} never occurred: {(threshold.Step is null ? "no iteration" : "no such step or endpoint")} finished in the measured time.{Overflow(threshold.Step is not null && set.Steps.ContainsKey(NameTable.OtherName))}");
+            return ThresholdReading.Missing($"{Name(threshold)} {ExplainAbsence(threshold, set)}");
         }
 
         var counted = statistic.Ok switch { true => ok - CountRejected(threshold, set), false => failed, _ => ok + failed };
@@ -92,9 +97,39 @@ internal static class ThresholdEvaluator
                 : ThresholdReading.Missing("The run ended before any time was measured.", "/s"),
             StatisticKind.Count => new(counted, ""),
             StatisticKind.Errors => Part(threshold, failed, ok + failed),
-            _ => Time(threshold, times),
+            _ => WithWaits(Time(threshold, times), threshold, set),
         };
     }
+
+    /// <summary>Adds what the time of a step says nothing about.</summary>
+    private static ThresholdReading WithWaits(ThresholdReading reading, Threshold threshold, ScenarioMeasurement set)
+    {
+        if (threshold.Step is null || set.Steps.GetValueOrDefault(threshold.Step) is not { } step)
+        {
+            return reading;
+        }
+
+        // A user that polls is never stuck, so nothing else would keep a job that never ends from passing by the mean of the others.
+        return reading with
+        {
+            Percentile = threshold.Statistic.Kind == StatisticKind.Mean && step.CutPolls > 0 ? 100 : reading.Percentile,
+            Note = step switch
+            {
+                { Repeats: > 0 } => "each call, without the waits of Until",
+                { WithThinking: > 0 } => "without think time",
+                _ => null,
+            },
+        };
+    }
+
+    private static string ExplainAbsence(Threshold threshold, ScenarioMeasurement set) => threshold.Step switch
+    {
+        null => "never occurred: no iteration finished in the measured time.",
+        StepMeasurement.OutsideSteps => "isn't a step, but the requests outside steps. Use a statistic of requests, such as http.p95.",
+        var step when set.Steps.GetValueOrDefault(step)?.CutPolls > 0 => "never finished: it was still polling when the run ended.",
+        _ => "never occurred: no such step or endpoint finished in the measured time."
+            + Overflow(set.Steps.ContainsKey(NameTable.OtherName)),
+    };
 
     /// <summary>Returns the location of a threshold if no drone has it; otherwise null.</summary>
     public static string? FindUnknownLocation(Threshold threshold, JudgedWork work) =>
@@ -292,6 +327,12 @@ internal sealed record ThresholdReading(double? Value, string Unit)
 
     /// <summary>The percentile, or null for other statistics.</summary>
     public double? Percentile { get; init; }
+
+    /// <summary>For a statistic of requests, the share of them that has no such time.</summary>
+    public double Untimed { get; init; }
+
+    /// <inheritdoc cref="ThresholdResult.Note"/>
+    public string? Note { get; init; }
 
     /// <summary>Whether there are so few samples that more could change the result.</summary>
     public bool Few { get; init; }

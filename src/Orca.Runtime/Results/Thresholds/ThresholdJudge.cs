@@ -32,6 +32,7 @@ internal static class ThresholdJudge
             Limit = limit,
             Unit = reading.Unit,
             Few = reading.Few,
+            Note = reading.Note,
         };
         if (reading.Value is not { } value)
         {
@@ -41,7 +42,7 @@ internal static class ThresholdJudge
         // A limit such as 40/min is rounded to millionths per second.
         value = reading.Unit == "/s" && Math.Abs(value - limit) <= 0.5 / PlanLimits.MicrosPerUnit ? limit : value;
         result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
-        if (reading.Percentile is { } percentile && UnknownShare(threshold, work, ofTarget: false) is var unknown
+        if (reading.Percentile is { } percentile && UnknownShare(threshold, reading, work, ofTarget: false) is var unknown
             && IsUnknown(percentile, unknown))
         {
             var gap = $"{Figures.Beside(100 * unknown, 100 - percentile, "%").Value} of the work was dropped, missed, interrupted, or lost";
@@ -86,23 +87,25 @@ internal static class ThresholdJudge
         var thinking = withoutThinking && SubjectOf(threshold, work).Kind == Counted.Iterations
             ? StageThresholds.WeighUnknown(threshold, work) * set.InterruptedThinking / Math.Max(1, set.Started + set.Dropped + set.Missed)
             : 0;
-        var percentile = ThresholdEvaluator.Read(threshold, work).Percentile ?? 100;
-        return IsUnknown(percentile, UnknownShare(threshold, work, ofTarget: true) - thinking);
+        var reading = ThresholdEvaluator.Read(threshold, work);
+        return IsUnknown(reading.Percentile ?? 100, UnknownShare(threshold, reading, work, ofTarget: true) - thinking);
     }
 
     private static bool IsEmptied(RunOutcome rest, Threshold threshold) =>
         threshold.Location is { } name && rest.Locations.Contains(name) && rest.In(name).Totals.IsEmpty;
 
-    private static double UnknownShare(Threshold threshold, JudgedWork work, bool ofTarget)
+    private static double UnknownShare(Threshold threshold, ThresholdReading reading, JudgedWork work, bool ofTarget)
     {
         var (kind, name) = SubjectOf(threshold, work);
-        return StageThresholds.WeighUnknown(threshold, work) * work.UnknownShare(threshold.Scenario, kind, name, ofTarget);
+        var share = StageThresholds.WeighUnknown(threshold, work) * work.UnknownShare(threshold.Scenario, kind, name, ofTarget);
+        return share + reading.Untimed - (share * reading.Untimed);
     }
 
-    // A stream that is cut off has recorded its messages and its silence.
-    private static (Counted Kind, string Name) SubjectOf(Threshold threshold, JudgedWork work) => threshold.Statistic.Of is null
-        ? ThresholdEvaluator.SubjectOf(threshold, work.FindScenario(threshold.Scenario)!)
-        : (Counted.Step, "");
+    // A stream that is cut off has recorded its messages and its silence. Requests count their own interruptions.
+    private static (Counted Kind, string Name) SubjectOf(Threshold threshold, JudgedWork work) =>
+        threshold.Statistic is { Of: null, OfRequests: null }
+            ? ThresholdEvaluator.SubjectOf(threshold, work.FindScenario(threshold.Scenario)!)
+            : (Counted.Step, "");
 
     /// <summary>Whether a percentile is unknown because of work without a time, which could be slower than all other work.</summary>
     private static bool IsUnknown(double percentile, double unknownShare) => unknownShare > 0 && percentile / 100 > 1 - unknownShare + 1e-12;

@@ -74,7 +74,7 @@ internal sealed class Excuses(RunOutcome run)
     {
         // Drones measure their delays and missing load for the whole scenario, and all of that can have been in one stage.
         var (statistic, share) = (one.Planned!.Statistic, StageThresholds.GetShare(one.Planned, WorkOf(one)));
-        var isResponse = one.Planned.Step is null && statistic is { OfService: false, Of: null };
+        var isResponse = one.Planned.Step is null && statistic is { OfService: false, Of: null, OfRequests: null };
         var tail = share < 1 ? statistic with { Percentile = 100 - (share * (100 - statistic.Percentile)) } : statistic;
         return WorkOf(one).Delays.EstimateDelay(tail, isResponse, SetOf(one)) / (statistic.Kind == StatisticKind.Mean ? share : 1);
     }

@@ -31,7 +31,8 @@ internal sealed class Rules(RunOutcome run, int scenario)
 
     /// <summary>Returns whether a threshold is a violation: it is broken or in doubt, and its time has come.</summary>
     public static bool Counts(RunOutcome run, Violation threshold) => run.Ending.Started
-        && (threshold.Rule == Rule.ThresholdBroken || threshold.Excuse is not null) && !IsOpen(run, threshold.Planned!, threshold.Result!);
+        && (threshold.Rule == Rule.ThresholdBroken || threshold.Excuse is not null) && !IsOpen(run, threshold.Planned!, threshold.Result!)
+        && !SkippedThresholds.Contains(run, threshold.Planned!, threshold.Result!);
 
     /// <summary>Returns the rule that a queue breaks, or null. While the run goes on, any message can still arrive.</summary>
     public static Rule? FindBroken(RunOutcome run, QueueTally queue) => queue switch

@@ -53,7 +53,7 @@ internal static class RunTables
                 { Value: null } => "never occurred",
                 _ => null,
             };
-            return string.Join(", ", new[] { state, threshold.Few ? "few samples" : null }.OfType<string>());
+            return string.Join(", ", new[] { state, threshold.Note, threshold.Few ? "few samples" : null }.OfType<string>());
         }
     }
 

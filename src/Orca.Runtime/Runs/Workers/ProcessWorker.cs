@@ -100,9 +100,12 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         return response.ProblemWithCode is { } problem ? problem : new SwarmSetUpResult(response.AnySwarmSetUp, response.SwarmState.ToImmutableSortedDictionary(StringComparer.Ordinal));
     }
 
-    public async Task<Problem?> SetUpAsync(WorkerPlace place, CancellationToken ct) => (await RequestAsync(
-        FrameKind.SetUp,
-        request => new PlaceBody
+    public async Task<Problem?> SetUpAsync(WorkerPlace place, CancellationToken ct)
+    {
+        _mask.AddShared(place.SwarmState!);
+        return (await RequestAsync(FrameKind.SetUp, Describe, ct)).ProblemWithCode;
+
+        PlaceBody Describe(int request) => new()
         {
             Request = request,
             Index = place.Drone.Index,
@@ -112,8 +115,8 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             Late = place.Late,
             Locations = place.Locations,
             SwarmState = new(place.SwarmState.ToDictionary(), StringComparer.Ordinal),
-        },
-        ct)).ProblemWithCode;
+        };
+    }
 
     public async Task<ConnectionCheck?> CheckConnectionAsync(CancellationToken ct) =>
         (await RequestAsync(FrameKind.CheckConnection, request => new RequestBody(request), ct)).Check;

@@ -19,7 +19,7 @@ internal static class UniqueFeedSearch
         CompiledCode.FindUses(assembly, members).Exists(owner => (owner ?? nameof(DataFeed)) == type);
 
     /// <summary>Lists an assembly, those that are loaded beside it, and its libraries.</summary>
-    private static IEnumerable<Assembly> ListCode(Assembly code)
+    public static IEnumerable<Assembly> ListCode(Assembly code)
     {
         var context = AssemblyLoadContext.GetLoadContext(code) ?? AssemblyLoadContext.Default;
         HashSet<Assembly> libraries = [];

@@ -121,13 +121,21 @@ internal sealed class ScriptRun(TracedVisit visit, VirtualUser user, Player play
         call = step.Body is null ? call : WithBody(call, step.Body);
         if (step.Until is { Arguments: var end } until)
         {
-            call = call.Until(_values.Text(end[0]), _values.TextAt(end, 1), until.EverySeconds);
+            call = call.Poll(_values.Text(end[0]), _values.TextAt(end, 1), until.EverySeconds, until.TimeoutSeconds);
         }
 
         var address = _values.Text(step.Address);
-        return step.OpensPage
-            ? _values.Page = await call.OpenAsync(step.Method, address, ct)
-            : await call.SendAsync(step.Method, address, ct);
+        try
+        {
+            return step.OpensPage
+                ? _values.Page = await call.OpenAsync(step.Method, address, ct)
+                : await call.SendAsync(step.Method, address, ct);
+        }
+        catch (TimeoutException e) when (step.Until is not null)
+        {
+            // The application answers, so another guess may lead to the value.
+            throw new InvalidOperationException(e.Message, e);
+        }
     }
 
     private WebCall WithBody(WebCall call, CallBody body)

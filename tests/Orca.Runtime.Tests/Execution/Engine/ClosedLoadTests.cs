@@ -271,7 +271,7 @@ public sealed class ClosedLoadTests
         var slots = SlotSet.ForRank(1, 3);
         var block = new IterationBlock(First: 10, Count: 20, Users: 4, TimeSpan.Zero, TimeSpan.FromSeconds(1));
 
-        var duty = new FixedIterationSource(null!, block, slots);
+        var duty = new SharedIterationSource(null!, block, slots);
         var numbers = Enumerable.Range(0, 30).Select(n => duty.NumberOf(n)).TakeWhile(n => n >= 0);
 
         Assert.Equal(Enumerable.Range(10, 20).Where(k => slots.Owns(k % 4)).Select(k => (long)k), numbers);

@@ -61,6 +61,7 @@ internal static class ThresholdsPart
         var outcome = threshold.Statistic.Ok switch { true => "passed ", false => "failed ", null => "" };
         var things = outcome + threshold.Step switch
         {
+            _ when threshold.Statistic.OfRequests is not null => "requests",
             null => "iterations",
             var name when work.Exists(one => one.Steps.Any(step => step.Name == name)) => "runs of this step",
             var name when work.Exists(one => one.Endpoints.Any(endpoint => endpoint.Name == name)) => "requests to this endpoint",
@@ -82,7 +83,8 @@ internal static class ThresholdsPart
             { Kind: StatisticKind.Metric } => "a metric of the test",
             { Kind: StatisticKind.Dropped } => "arrivals without a free user",
             { Kind: StatisticKind.Stuck } => "stuck user time or arrivals",
-            _ when threshold.Step is not null => $"time of {things}",
+            { OfRequests: RequestFigure.FirstByte } => "time to the first byte of responses",
+            _ when threshold.Step is not null || threshold.Statistic.OfRequests is not null => $"time of {things}",
             { OfActive: true } => $"time of whole {things}, {WorkText.WithoutThinking}",
             { OfService: true } => $"time of whole {things}, from their actual start",
             _ => $"time of whole {things}{thinking}",
@@ -99,7 +101,7 @@ internal static class ThresholdsPart
             { Undecided: true } => "undecided",
             _ => null,
         };
-        string?[] notes = [state, threshold.Few ? "few samples" : null, threshold.EndedRun ? "ended the run" : null];
+        string?[] notes = [state, threshold.Note, threshold.Few ? "few samples" : null, threshold.EndedRun ? "ended the run" : null];
         return notes.OfType<string>();
     }
 }

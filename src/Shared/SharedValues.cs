@@ -1,0 +1,67 @@
+using System.Text.Json;
+
+namespace Orca;
+
+/// <summary>Writes and reads the values that a setup shares. They are private parameters, which reports leave out.</summary>
+internal static class SharedValues
+{
+    public const string TextPrefix = "orca.private:setUp:";
+    public const string JsonPrefix = "orca.private:setUpJson:";
+
+    /// <summary>Returns the parameter for a value, after proving that it reads back the same.</summary>
+    /// <exception cref="ArgumentException">It doesn't.</exception>
+    public static (string Key, string Text) Write<T>(string name, T value)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        if (value is null or string)
+        {
+            return (TextPrefix + name, value as string ?? throw new ArgumentNullException(nameof(value), $"The value '{name}' is null."));
+        }
+
+        try
+        {
+            var options = CreateOptions();
+            var json = JsonSerializer.SerializeToElement(value, options);
+            return JsonElement.DeepEquals(json, JsonSerializer.SerializeToElement(json.Deserialize<T>(options), options))
+                ? (JsonPrefix + name, json.GetRawText())
+                : throw new JsonException("It reads back differently, as if a property had no public setter");
+        }
+        catch (Exception e) when (e is JsonException or NotSupportedException or InvalidOperationException or ArgumentException)
+        {
+            throw new ArgumentException(
+                $"The value '{name}' can't be shared as JSON: {FirstSentence(e)}. Share plain data, such as a record or an array.");
+        }
+    }
+
+    /// <exception cref="InvalidOperationException">No value of that name and type was shared.</exception>
+    public static T Read<T>(string name, Func<string, string?> findParameter)
+    {
+        var (text, json) = (findParameter(TextPrefix + name), findParameter(JsonPrefix + name));
+        if (text is T same)
+        {
+            return same;
+        }
+
+        if (text is null && json is null)
+        {
+            throw new InvalidOperationException(
+                $"No SetUp has shared a value '{name}'. Call Share in SetUp, and run the program itself: its package doesn't run SetUp. "
+                + "In a library, call it in SetUpSwarmAsync.");
+        }
+
+        try
+        {
+            return JsonSerializer.Deserialize<T>(json ?? JsonSerializer.Serialize(text), CreateOptions())!;
+        }
+        catch (Exception e) when (e is JsonException or NotSupportedException)
+        {
+            throw new InvalidOperationException(
+                $"The shared value '{name}' has another type: {FirstSentence(e)}. Call FromSetUp<T> with the type that was shared.");
+        }
+    }
+
+    // Tuples have fields. Static options would keep a test's types from being unloaded.
+    private static JsonSerializerOptions CreateOptions() => new() { IncludeFields = true, PropertyNameCaseInsensitive = true };
+
+    private static string FirstSentence(Exception e) => e.Message.Split(". ")[0].TrimEnd('.');
+}
