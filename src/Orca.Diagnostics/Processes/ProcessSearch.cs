@@ -160,6 +160,14 @@ internal static class ProcessSearch
         {
             using var client = new TcpClient();
             await client.ConnectAsync(addresses, port, either.Token).ConfigureAwait(false);
+            if (PortOwners.ListListeners() is null)
+            {
+                return new($"Connections to {place} are forwarded, or reach a process that neither the system nor lsof lists.")
+                {
+                    Advice = $"Install lsof if it is missing. {NameIt} {Elsewhere}",
+                };
+            }
+
             return new($"Connections to {place} are forwarded, as for a container's published port, so Orca can't tell the process.")
             {
                 Advice = $"{NameIt} {Elsewhere}",

@@ -10,32 +10,68 @@ using Orca.Measurement;
 
 namespace Orca.Hosting.Services;
 
-/// <summary>Finds the listeners of a TCP port: in /proc on Linux, in the TCP table on Windows, and with lsof elsewhere.</summary>
+/// <summary>Finds the listeners of a TCP port: in /proc on Linux, in the TCP table on Windows, and otherwise with lsof.</summary>
 internal static partial class PortOwners
 {
     private const StringSplitOptions Trimmed = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+
+    private static string Lsof => OperatingSystem.IsMacOS() ? "/usr/sbin/lsof" : "lsof";
+
+    /// <summary>Returns the system's list of listeners, or null if that may be incomplete.</summary>
+    /// <remarks>macOS 27 lists only the caller's own sockets, and a sandbox may list none.</remarks>
+    public static IPEndPoint[]? ListListeners()
+    {
+        try
+        {
+            var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+            return OperatingSystem.IsWindows() || (OperatingSystem.IsLinux() && listeners.Length > 0) ? listeners : null;
+        }
+        catch (NetworkInformationException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Asks lsof for the listeners of one process.</summary>
+    public static async Task<IEnumerable<IPEndPoint>> ListListenersAsync(int processId, TimeProvider clock, CancellationToken ct) =>
+        (await ListWithLsofAsync(["-a", $"-p{processId}", "-iTCP"], clock, ct).ConfigureAwait(false)).Select(socket => socket.Listener);
+
+    /// <summary>Returns whether a port of this machine accepts a connection.</summary>
+    public static async Task<bool> IsOpenAsync(EndPoint listener, TimeProvider clock, CancellationToken ct)
+    {
+        using var timeout = new CancellationTokenSource(ConnectTimeout, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
+        try
+        {
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(listener, either.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception e) when (e is SocketException || (e is OperationCanceledException && !ct.IsCancellationRequested))
+        {
+            return false;
+        }
+    }
 
     /// <summary>Returns the IDs that this user may see, or null if nothing listens.</summary>
     public static async Task<int[]?> FindAsync(IPAddress[] addresses, int port, TimeProvider clock, CancellationToken ct)
     {
-        if (!IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(Accepts))
+        if (ListListeners() is not { } listeners)
+        {
+            return await AskLsofAsync(port, Accepts, clock, ct).ConfigureAwait(false) is [_, ..] owners ? owners : null;
+        }
+
+        if (!listeners.Any(Accepts))
         {
             return null;
         }
 
-        if (OperatingSystem.IsLinux())
-        {
-            return FindInProc(Accepts);
-        }
-
-        if (OperatingSystem.IsWindows())
-        {
-            return [.. FindOnWindows(isIPv6: false, Accepts).Union(FindOnWindows(isIPv6: true, Accepts))];
-        }
-
-        return await AskLsofAsync(port, Accepts, clock, ct).ConfigureAwait(false);
+        return OperatingSystem.IsWindows()
+            ? [.. FindOnWindows(isIPv6: false, Accepts).Union(FindOnWindows(isIPv6: true, Accepts))]
+            : FindInProc(Accepts);
 
         // The tables differ in whether an IPv6 address has its scope.
         bool Accepts(IPEndPoint listener) => listener.Port == port
@@ -55,13 +91,27 @@ internal static partial class PortOwners
 
     public static async Task<int[]> AskLsofAsync(int port, Func<IPEndPoint, bool> accepts, TimeProvider clock, CancellationToken ct)
     {
-        // Each process has a line such as p17, and then one such as n127.0.0.1:80 or n*:80 for each socket.
-        var output = await RunAsync("lsof", ["-nP", "-Fpn", $"-iTCP:{port}", "-sTCP:LISTEN"], clock, ct).ConfigureAwait(false);
-        var processes = $"\n{output}".Split("\np").Select(process => process.Split('\n'));
-        return [.. processes.Where(lines => lines.Any(IsAccepted)).Select(lines => ReadId(lines[0])).OfType<int>()];
+        var sockets = await ListWithLsofAsync([$"-iTCP:{port}"], clock, ct).ConfigureAwait(false);
+        return [.. sockets.Where(socket => accepts(socket.Listener)).Select(socket => socket.Owner).Distinct()];
+    }
 
-        bool IsAccepted(string line) => line is ['n', .. var name]
-            && IPEndPoint.TryParse(name.Replace("*", "0.0.0.0", StringComparison.Ordinal), out var listener) && accepts(listener);
+    private static async Task<List<(int Owner, IPEndPoint Listener)>> ListWithLsofAsync(
+        string[] selection, TimeProvider clock, CancellationToken ct)
+    {
+        // Each process has a line such as p17, and then one such as n127.0.0.1:80 or n*:80 for each socket.
+        var output = await RunAsync(Lsof, ["-nP", "-Fpn", .. selection, "-sTCP:LISTEN"], clock, ct).ConfigureAwait(false);
+        List<(int, IPEndPoint)> sockets = [];
+        int? owner = null;
+        foreach (var line in output.Replace("*", "0.0.0.0", StringComparison.Ordinal).Split('\n'))
+        {
+            owner = line is ['p', .. var id] ? ReadId(id) : owner;
+            if (owner is not null && line is ['n', .. var name] && IPEndPoint.TryParse(name, out var listener))
+            {
+                sockets.Add((owner.Value, listener));
+            }
+        }
+
+        return sockets;
     }
 
     // The table is a count, followed by rows of MIB_TCPROW_OWNER_PID or MIB_TCP6ROW_OWNER_PID. Each row ends with its process.

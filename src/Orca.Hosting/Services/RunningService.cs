@@ -1,3 +1,4 @@
+using System.Net;
 using Orca.Runs.Workers.Child;
 
 namespace Orca.Hosting.Services;
@@ -58,7 +59,10 @@ internal sealed class RunningService(ServiceBuild build, ServiceEnvironment envi
     /// <summary>Waits for the exit of a service that has stopped listening. A short run can end between the two.</summary>
     public async Task AwaitPendingExitAsync()
     {
-        if (!ServiceProbe.ListListeners().Any(listener => listener.Port == _address!.Port))
+        var own = new DnsEndPoint(_address!.IdnHost, _address.Port);
+        var isListening = PortOwners.ListListeners()?.Any(listener => listener.Port == own.Port)
+            ?? await PortOwners.IsOpenAsync(own, clock, CancellationToken.None).ConfigureAwait(false);
+        if (!isListening)
         {
             await Task.WhenAny(_process!.Exited, Task.Delay(ExitTime, clock)).ConfigureAwait(false);
         }

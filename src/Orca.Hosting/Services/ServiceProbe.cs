@@ -1,5 +1,5 @@
+using System.Globalization;
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 
@@ -17,7 +17,7 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
     private static readonly TimeSpan UnannouncedDelay = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan OtherPortTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly IPEndPoint[] _before = ListListeners();
+    private readonly IPEndPoint[] _before = PortOwners.ListListeners() ?? [];
     private readonly HashSet<IPEndPoint> _checked = [];
     private readonly Dictionary<IPEndPoint, long> _ownedSince = [];
 
@@ -47,7 +47,7 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
                 var host = ChooseHost([.. port.Select(listener => listener.Address)]);
                 using var response = await SendAsync(new UriBuilder("http", host, port.Key).Uri, ct).ConfigureAwait(false)
                     ?? await SendAsync(new UriBuilder("https", host, port.Key).Uri, ct).ConfigureAwait(false);
-                if (response is not null && Evaluate(response) is { } outcome)
+                if (response is not null && await EvaluateAsync(response, service, ct).ConfigureAwait(false) is { } outcome)
                 {
                     return outcome;
                 }
@@ -60,8 +60,6 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
     }
 
     public void Dispose() => _http.Dispose();
-
-    public static IPEndPoint[] ListListeners() => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
 
     private static int FindFreePort()
     {
@@ -86,11 +84,47 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
         return addresses[0].ToString();
     }
 
+    // Each is given by its loopback address.
+    private static List<IPEndPoint> ListAnnounced(GuardedProcess service)
+    {
+        List<IPEndPoint> announced = [];
+        foreach (var groups in Announcement().Matches(service.Log.Text).Select(match => match.Groups))
+        {
+            var host = IPAddress.TryParse(groups["host"].Value, out var named) && IPAddress.IsLoopback(named) ? named : IPAddress.Loopback;
+            if (ushort.TryParse(groups["port"].Value, CultureInfo.InvariantCulture, out var port))
+            {
+                announced.Add(new(host, port));
+            }
+        }
+
+        return announced;
+    }
+
+    private async Task<List<IPEndPoint>> ListOpenedAsync(GuardedProcess service, CancellationToken ct)
+    {
+        if (PortOwners.ListListeners() is { } listeners)
+        {
+            return [.. listeners.Except(_before)];
+        }
+
+        // lsof can be missing, and doesn't see the children of a script. So also try the assigned and the announced ports.
+        List<IPEndPoint> opened = [.. await PortOwners.ListListenersAsync(service.Id, clock, ct).ConfigureAwait(false)];
+        foreach (var named in ListAnnounced(service).Append(new(IPAddress.Loopback, Port)))
+        {
+            if (!opened.Exists(one => one.Port == named.Port) && await PortOwners.IsOpenAsync(named, clock, ct).ConfigureAwait(false))
+            {
+                opened.Add(named);
+            }
+        }
+
+        return opened;
+    }
+
     private async Task<List<IPEndPoint>> FindListenersAsync(GuardedProcess service, CancellationToken ct)
     {
-        var opened = ListListeners().Except(_before).ToList();
-        var announced = Announcement().Matches(service.Log.Text).Select(match => match.Groups["port"].Value).ToList();
-        var named = opened.FindAll(listener => listener.Port == Port || announced.Contains($"{listener.Port}"));
+        var opened = await ListOpenedAsync(service, ct).ConfigureAwait(false);
+        var announced = ListAnnounced(service);
+        var named = opened.FindAll(listener => listener.Port == Port || announced.Exists(one => one.Port == listener.Port));
         if (named.Count > 0)
         {
             return named;
@@ -125,13 +159,14 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
         }
     }
 
-    private Outcome<Uri>? Evaluate(HttpResponseMessage response)
+    private async Task<Outcome<Uri>?> EvaluateAsync(HttpResponseMessage response, GuardedProcess service, CancellationToken ct)
     {
         var asked = response.RequestMessage!.RequestUri!;
         if (asked.Scheme == Uri.UriSchemeHttp
             && response.Headers.Location is { IsAbsoluteUri: true, Scheme: "https" } secure && secure.Host == asked.Host)
         {
-            if (ListListeners().Except(_before).Any(listener => listener.Port == secure.Port))
+            var opened = await ListOpenedAsync(service, ct).ConfigureAwait(false);
+            if (opened.Exists(listener => listener.Port == secure.Port))
             {
                 State = $"it redirects to port {secure.Port}, which doesn't respond";
                 return null;
@@ -153,6 +188,6 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
     }
 
     // What ASP.NET Core logs. Serilog adds quotes.
-    [GeneratedRegex("""Now listening on: \W{0,2}https?://[^\s"/]+:(?<port>\d+)""")]
+    [GeneratedRegex("""Now listening on: \W{0,2}https?://(?<host>[^\s"/]+):(?<port>\d+)""")]
     private static partial Regex Announcement();
 }
