@@ -22,7 +22,19 @@ internal sealed record ServiceSettings(string Path)
     /// <summary>Gets the folder for the builds of baselines, or null for the default.</summary>
     public string? BaselineCache { get; init; }
 
+    /// <summary>Gets which settings files a baseline uses, or null to stop if they have uncommitted changes.</summary>
+    public SettingsChoice? BaselineSettings { get; init; }
+
     public static bool IsValidTimeout(TimeSpan time) => time > TimeSpan.Zero && time <= TimeSpan.FromHours(1);
 
     public static bool IsValidReadyPath(string path) => !path.Contains("://", StringComparison.Ordinal);
+}
+
+internal enum SettingsChoice
+{
+    /// <summary>The baseline gets the settings of the working tree.</summary>
+    Copy,
+
+    /// <summary>The baseline keeps its own.</summary>
+    Keep,
 }

@@ -60,7 +60,7 @@ internal static class SeriesOptions
         };
 
     public static readonly CommandOption[] LeakRounds = [Iterations, Users];
-    public static readonly CommandOption[] Comparison = [Against, Rounds, Within, ServiceOptions.BaselineCache];
+    public static readonly CommandOption[] Comparison = [Against, Rounds, Within, .. ServiceOptions.Baseline];
     public static readonly CommandOption[] Search = [Until, Scenario, From, Max, For];
 
     private static Problem NoBaseline => new("'--against' names no baseline.")

@@ -44,6 +44,15 @@ internal static class ServiceOptions
             Check = CheckPath,
         };
 
+    public static readonly CommandOption BaselineSettings = new(
+        "--baseline-settings",
+        "copy or keep",
+        "Copy your settings files to the baseline, or let it keep its own. Default: stop if they have uncommitted changes.")
+    {
+        Check = text => text is "copy" or "keep" ? null : "is unknown. Write copy or keep.",
+    };
+
+    public static readonly CommandOption[] Baseline = [BaselineCache, BaselineSettings];
     public static readonly CommandOption[] All = [Service, Prepare, Variable, Ready, Timeout];
 
     /// <summary>Reads the service that valid options name, or null. They override a program's code, as <c>--target</c> does.</summary>
@@ -68,6 +77,7 @@ internal static class ServiceOptions
             Timeout = parsed.Get(Timeout) is { } time ? CommandOption.Read<TimeSpan>(time) : settings.Timeout,
             Variables = settings.Variables.SetItems(pairs),
             BaselineCache = parsed.Get(BaselineCache),
+            BaselineSettings = parsed.Get(BaselineSettings) is { } choice ? Enum.Parse<SettingsChoice>(choice, ignoreCase: true) : null,
         };
     }
 
@@ -76,7 +86,7 @@ internal static class ServiceOptions
     {
         if (service is null)
         {
-            return Array.Find([.. All, BaselineCache], parsed.Has) is { } stray
+            return Array.Find([.. All, .. Baseline], parsed.Has) is { } stray
                 ? new($"'{stray.Name}' is for a service that Orca starts: add --service with its project.")
                 : null;
         }

@@ -58,7 +58,7 @@ internal sealed class ServiceLauncher(
 
         using var hook = counter is null ? null : new HookFile(counter.OpenHook());
         var environment = new ServiceEnvironment(_settings, profile, hook?.FullName);
-        using var builder = new ServiceBuilder(project, new(_settings.BaselineCache, clock), line => _output.WriteLine(line));
+        using var builder = new ServiceBuilder(project, _settings, clock, line => _output.WriteLine(line));
         if (series is ComparisonSeries { HasAddress: false } comparison)
         {
             var both = await builder.BuildBothAsync(comparison.Baseline, whole.Stopping).ConfigureAwait(false);

@@ -88,9 +88,10 @@ internal sealed class BaselineSlot(string folder, string key, FileStream held, T
         }
     }
 
-    /// <summary>Returns the baseline if the slot has its complete build.</summary>
-    public CachedBaseline? Find() =>
-        Read(folder) is { } cached && cached.Key == key && File.Exists(cached.Program.Assembly) && Directory.Exists(cached.Checkout)
+    /// <summary>Returns the baseline if the slot has its complete build, with the same hash of its settings.</summary>
+    public CachedBaseline? Find(string settings) =>
+        Read(folder) is { } cached && (cached.Key, cached.Settings) == (key, settings)
+        && File.Exists(cached.Program.Assembly) && Directory.Exists(cached.Checkout)
             ? cached
             : null;
 
@@ -104,9 +105,9 @@ internal sealed class BaselineSlot(string folder, string key, FileStream held, T
     }
 
     /// <summary>Records a complete build, or that it was used again.</summary>
-    public void Keep(string checkout, ServiceProgram program) => File.WriteAllText(
+    public void Keep(string checkout, ServiceProgram program, string settings) => File.WriteAllText(
         Path.Combine(folder, RecordName),
-        JsonSerializer.Serialize(new(key, checkout, program, clock.GetUtcNow()), BaselineJsonContext.Default.CachedBaseline));
+        JsonSerializer.Serialize(new(key, checkout, program, clock.GetUtcNow(), settings), BaselineJsonContext.Default.CachedBaseline));
 
     public void Dispose() => held.Dispose();
 
@@ -130,7 +131,8 @@ internal sealed class BaselineSlot(string folder, string key, FileStream held, T
     }
 }
 
-internal sealed record CachedBaseline(string Key, string Checkout, ServiceProgram Program, DateTimeOffset LastUsed);
+internal sealed record CachedBaseline(
+    string Key, string Checkout, ServiceProgram Program, DateTimeOffset LastUsed, string? Settings = null);
 
 [JsonSourceGenerationOptions(RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true)]
 [JsonSerializable(typeof(CachedBaseline))]

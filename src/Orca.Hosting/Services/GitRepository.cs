@@ -23,7 +23,6 @@ internal sealed record GitRepository(string Root, string Prefix)
         + "In GitHub Actions, give actions/checkout 'fetch-depth: 0'.";
 
     private static readonly string[] Sources = ["*.cs", "*.fs", "*.vb", "*.razor", "*.cshtml"];
-    private static readonly string[] Settings = [":(glob)appsettings*.json", ":(glob)*.env"];
 
     public static async Task<Outcome<GitRepository>> FindAsync(string folder, CancellationToken ct)
     {
@@ -125,10 +124,6 @@ internal sealed record GitRepository(string Root, string Prefix)
             log.Explain($"Git can't check out {commit[..7]} of {Root}. If that commit is missing, run 'git fetch' there.");
     }
 
-    /// <summary>Lists the settings in the folder of <see cref="Prefix"/> that git ignores, by their names.</summary>
-    public Task<string[]> ListLocalSettingsAsync(CancellationToken ct) =>
-        ListAsync(["-C", $"./{Prefix}", "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--", .. Settings], ct);
-
     /// <summary>Lists the source files in which the working tree differs from a commit.</summary>
     public async Task<List<ChangedFile>> ListChangesAsync(string commit, CancellationToken ct)
     {
@@ -181,10 +176,11 @@ internal sealed record GitRepository(string Root, string Prefix)
         return File.Exists(Path.Combine(kept, "HEAD")) ? new(kept, "") : null;
     }
 
-    private async Task<string?> ReadAsync(string[] arguments, CancellationToken ct) =>
+    /// <summary>Returns the output of a command, or null if it fails.</summary>
+    public async Task<string?> ReadAsync(string[] arguments, CancellationToken ct) =>
         (await RunAsync(Root, arguments, ct).ConfigureAwait(false)).TryGet(out var text, out _) ? text.TrimEnd('\n') : null;
 
-    private async Task<string[]> ListAsync(string[] arguments, CancellationToken ct) =>
+    public async Task<string[]> ListAsync(string[] arguments, CancellationToken ct) =>
         (await ReadAsync(arguments, ct).ConfigureAwait(false))?.Split('\0', StringSplitOptions.RemoveEmptyEntries) ?? [];
 }
 

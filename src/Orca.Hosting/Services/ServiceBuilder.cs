@@ -2,12 +2,14 @@ namespace Orca.Hosting.Services;
 
 /// <summary>Builds a service from the working tree, and maybe its baseline, which stays reserved until this is disposed.</summary>
 /// <param name="project">The service in the working tree.</param>
-/// <param name="cache">The builds of baselines.</param>
+/// <param name="settings">What the user has set.</param>
+/// <param name="clock">The clock of the cache.</param>
 /// <param name="say">Shows a line of progress.</param>
-internal sealed class ServiceBuilder(ServiceProject project, BaselineCache cache, Action<string> say) : IDisposable
+internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings settings, TimeProvider clock, Action<string> say) : IDisposable
 {
     private const string SameDatabase = "Both sides will use the database that their settings name.";
 
+    private readonly BaselineCache _cache = new(settings.BaselineCache, clock);
     private BaselineSlot? _slot;
 
     public Task<Outcome<ServiceBuild>> BuildAsync(CancellationToken ct) =>
@@ -39,6 +41,11 @@ internal sealed class ServiceBuilder(ServiceProject project, BaselineCache cache
             };
         }
 
+        if (await BaselineSettings.CheckFolderAsync(project.FullPath, other.File, settings, ct).ConfigureAwait(false) is { } unshared)
+        {
+            return unshared;
+        }
+
         say($"Comparing {project.Name} with the baseline {other.File}. {SameDatabase}");
         var title = $"{project.Name} in {folder}";
         return (await BuildAsync(ct).ConfigureAwait(false)).TryGet(out var candidate, out var problems)
@@ -55,32 +62,39 @@ internal sealed class ServiceBuilder(ServiceProject project, BaselineCache cache
         }
 
         if (!(await GitRepository.FindAsync(project.Folder, ct).ConfigureAwait(false)).TryGet(out var git, out var problems)
-            || !(await git.ResolveAsync(revision, ct).ConfigureAwait(false)).TryGet(out var commit, out problems)
-            || !cache.Take($"{commit.Id} {project.FullPath}").TryGet(out _slot, out problems))
+            || !(await git.ResolveAsync(revision, ct).ConfigureAwait(false)).TryGet(out var commit, out problems))
         {
             return problems;
         }
 
-        say($"Comparing the working tree with commit {commit}. {SameDatabase}");
+        // The key isn't that of Orca 2.6, which would take a checkout with copied settings for the commit.
+        var chosen = await BaselineSettings.ChooseAsync(git, commit.Id, project, settings, ct).ConfigureAwait(false);
+        if (!chosen.TryGet(out var files, out problems) || !_cache.Take($"{project.FullPath}@{commit.Id}").TryGet(out _slot, out problems))
+        {
+            return problems;
+        }
+
+        say($"Comparing the working tree with commit {commit}. {SameDatabase} {files.Note}".TrimEnd());
         var current = await GitRepository.FindAsync(Environment.CurrentDirectory, ct).ConfigureAwait(false);
         var here = current.TryGet(out var around, out _) && around.Root == git.Root ? around.Prefix : "";
         var changes = await git.ListChangesAsync(commit.Id, ct).ConfigureAwait(false);
         Outcome<ServiceBuild> built;
-        using (await cache.LockBuildsAsync(ct).ConfigureAwait(false))
+        using (await _cache.LockBuildsAsync(ct).ConfigureAwait(false))
         {
             built = await BuildAsync(project, project.Name, Path.Combine(git.Root, here), ct).ConfigureAwait(false);
         }
 
         return built.TryGet(out var candidate, out problems)
-            && (await BuildCommitAsync(git, commit, here, ct).ConfigureAwait(false)).TryGet(out var baseline, out problems)
+            && (await BuildCommitAsync(git, commit, files, here, ct).ConfigureAwait(false)).TryGet(out var baseline, out problems)
                 ? new ComparedBuilds(baseline, candidate, commit, changes)
                 : problems;
     }
 
-    private async Task<Outcome<ServiceBuild>> BuildCommitAsync(GitRepository git, BaselineCommit commit, string here, CancellationToken ct)
+    private async Task<Outcome<ServiceBuild>> BuildCommitAsync(
+        GitRepository git, BaselineCommit commit, BaselineSettings files, string here, CancellationToken ct)
     {
         var title = $"{project.Name} at {commit.ShortId}";
-        var cached = _slot!.Find();
+        var cached = _slot!.Find(files.Hash);
         var checkout = cached?.Checkout ?? _slot.Clear();
         say(cached is null ? $"Building {title}" : $"{title} is already built.");
         if (cached is null && await git.CheckOutAsync(commit.Id, checkout, ct).ConfigureAwait(false) is { } problem)
@@ -95,29 +109,15 @@ internal sealed class ServiceBuilder(ServiceProject project, BaselineCache cache
             return new Problem($"Commit {commit} has no {path}.") { Advice = "Compare with a revision that has the service at this path." };
         }
 
-        await CopyLocalSettingsAsync(git, git with { Root = checkout }, ct).ConfigureAwait(false);
+        files.CopyTo(checkout);
         var program = cached?.Program;
         if (program is null && !(await old.BuildAsync(title, project.Folder, ct).ConfigureAwait(false)).TryGet(out program, out var errors))
         {
             return errors;
         }
 
-        _slot.Keep(checkout, program);
+        _slot.Keep(checkout, program, files.Hash);
         return new ServiceBuild(title, program, Directory.CreateDirectory(Path.Combine(checkout, here)).FullName);
-    }
-
-    // Without an appsettings.Development.json that git ignores, the baseline would fall back to another database.
-    private static async Task CopyLocalSettingsAsync(GitRepository from, GitRepository to, CancellationToken ct)
-    {
-        foreach (var name in await to.ListLocalSettingsAsync(ct).ConfigureAwait(false))
-        {
-            File.Delete(Path.Combine(to.Root, to.Prefix, name));
-        }
-
-        foreach (var name in await from.ListLocalSettingsAsync(ct).ConfigureAwait(false))
-        {
-            File.Copy(Path.Combine(from.Root, from.Prefix, name), Path.Combine(to.Root, to.Prefix, name), overwrite: true);
-        }
     }
 
     private async Task<Outcome<ServiceBuild>> BuildAsync(ServiceProject service, string title, string prepareFolder, CancellationToken ct)

@@ -38,6 +38,8 @@ internal sealed class CheckoutComparison(MirroredFile baseline, MirroredFile can
 
     public async Task<int> RunAsync(CancellationToken ct)
     {
+        var unshared = await CheckSettingsAsync(ct).ConfigureAwait(false);
+
         // Only the tests know their parameters, so they judge all other arguments.
         var parsed = new Command("load-test").AddOptions([SeriesOptions.Rounds, SeriesOptions.Within, RunOptions.Out, RunOptions.Quiet, RunOptions.Open, RunOptions.Json, RunOptions.Push, .. RunOptions.Packages])
             .Parse(arguments, ProgramArguments.Syntax);
@@ -45,6 +47,11 @@ internal sealed class CheckoutComparison(MirroredFile baseline, MirroredFile can
         if (parsed.Errors.FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid)
         {
             return output.Problem(new(invalid.Message));
+        }
+
+        if (unshared is not null)
+        {
+            return output.Problem(unshared);
         }
 
         // Both sides share these folders.
@@ -72,6 +79,27 @@ internal sealed class CheckoutComparison(MirroredFile baseline, MirroredFile can
             signal.Cancel = true;
             stopping.Cancel();
         }
+    }
+
+    // Each test sees only its own checkout, so it doesn't get the option. A service in its code may have a command that prepares it.
+    private async Task<Problem?> CheckSettingsAsync(CancellationToken ct)
+    {
+        var parsed = new Command("load-test").AddOptions(ServiceOptions.Service, ServiceOptions.Prepare, ServiceOptions.BaselineSettings)
+            .Parse(arguments, ProgramArguments.Syntax);
+        if (parsed.Errors.FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid)
+        {
+            return new(invalid.Message);
+        }
+
+        var code = await File.ReadAllTextAsync(candidate.File, ct).ConfigureAwait(false);
+        var inCode = code.Contains(".Service(", StringComparison.Ordinal) ? new ServiceSettings(candidate.File) { Prepare = "" } : null;
+        if (ServiceOptions.Read(parsed, inCode) is not { } service)
+        {
+            return null;
+        }
+
+        ProgramArguments.Take(arguments, ServiceOptions.BaselineSettings.Name);
+        return await BaselineSettings.CheckFolderAsync(candidate.File, baseline.File, service, ct).ConfigureAwait(false);
     }
 
     private static async Task<LoadTestResult> RunOneAsync(

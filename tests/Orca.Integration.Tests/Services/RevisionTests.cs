@@ -151,6 +151,48 @@ public sealed class RevisionTests : IDisposable
         Assert.Equal(before, _repository.Snapshot());
     }
 
+    [Fact]
+    public async Task Compare_UncommittedSettings_RunsNothingUntilTheUserChooses()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "The preparation needs a Unix shell.");
+        _repository.Write("src/appsettings.Production.json", """{ "Local": "team" }""");
+        await _repository.CommitAsync("src/Program.cs", Version("same"));
+        _repository.Write("src/appsettings.Production.json", """{ "Local": "private-db" }""");
+        _repository.Write(".git/info/exclude", ".env");
+        var ignored = _repository.Write(".env", "private-db\n");
+        string[] prepare = ["--prepare", "(cat .env || echo team) >>\"$WITNESS/resets\""];
+        var before = _repository.Snapshot();
+
+        AssertRejected(await RunAsync(prepare), "uncommitted settings in src/appsettings.Production.json");
+        Assert.Empty(Directory.GetFiles(_folder.Path));
+
+        var copied = await RunAsync([.. prepare, "--baseline-settings", "copy"]);
+        Assert.Equal(before, _repository.Snapshot());
+        File.Delete(ignored);
+        var kept = await RunAsync([.. prepare, "--baseline-settings", "keep"]);
+
+        Assert.All([copied, kept], run => Assert.True(run.ExitCode == ExitCode.Passed, $"{run}"));
+        Assert.Equal(["same private-db True", "same private-db False", "same team True", "same private-db False"], ReadStarts(""));
+        Assert.Equal(["private-db", "private-db", "team", "team"], File.ReadLines(_folder.At("resets")));
+        var cached = Directory.GetFiles(_folder.At("baselines"), "*", SearchOption.AllDirectories);
+        Assert.DoesNotContain(cached, file => File.ReadAllText(file).Contains("private-db"));
+    }
+
+    [Theory]
+    [InlineData("shop.http --service src")]
+    [InlineData("load.cs")]
+    public async Task Compare_FolderWithoutTheUncommittedSettings_RunsNothing(string test)
+    {
+        _repository.Write("load.cs", """await LoadTest.Create(args).Service("src").RunAsync();""");
+        await _repository.CommitAsync(".env", "team");
+        await _repository.GitAsync("worktree", "add", "../other");
+        _repository.Write(".env", "private");
+
+        var run = await OrcaProcess.RunAsync(_repository.Root, ["run", .. test.Split(' '), "--against", "../other", "--json"]);
+
+        AssertRejected(run, @"uncommitted settings in \.env");
+    }
+
     [Theory]
     [InlineData("return;", "Missing();", @"Building Shop failed:\n  .*Program.cs\(1,1\): error CS0103")]
     [InlineData("Missing();", "return;", @"Building Shop at \w{7} failed:\n  .*Program.cs\(1,1\): error CS0103")]

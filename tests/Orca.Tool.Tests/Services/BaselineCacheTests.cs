@@ -22,10 +22,10 @@ public sealed class BaselineCacheTests : IDisposable
         {
             var key = $"{random.Next(8)}";
             using var slot = Workshop.Good(Cache.Take(key));
-            var cached = slot.Find();
+            var cached = slot.Find(settings: "");
             Assert.Equal(used.TakeLast(BaselineCache.Slots).Contains(key), cached is not null);
             var program = cached?.Program ?? Build(slot, key);
-            slot.Keep(program.Folder, program);
+            slot.Keep(program.Folder, program, settings: "");
             Assert.Equal(key, File.ReadAllText(program.Assembly));
             used.Remove(key);
             used.Add(key);
@@ -43,7 +43,7 @@ public sealed class BaselineCacheTests : IDisposable
         }
 
         using var second = Workshop.Good(Cache.Take("main"));
-        Assert.Null(second.Find());
+        Assert.Null(second.Find(settings: ""));
     }
 
     [Fact]
@@ -51,9 +51,9 @@ public sealed class BaselineCacheTests : IDisposable
     {
         var slots = Enumerable.Range(0, BaselineCache.Slots).Select(_ => Workshop.Good(Cache.Take("main"))).ToList();
         var program = Build(slots[0], "main");
-        slots[0].Keep(program.Folder, program);
+        slots[0].Keep(program.Folder, program, settings: "");
 
-        Assert.Single(slots, slot => slot.Find() is not null);
+        Assert.Single(slots, slot => slot.Find(settings: "") is not null);
         Assert.Contains("using all 5 baselines", Assert.Single(Cache.Take("main").Problems).What);
         slots.ForEach(slot => slot.Dispose());
     }
