@@ -15,21 +15,23 @@ namespace Orca.Hosting.Commands;
 /// </remarks>
 internal sealed record OptionalPackage(string Name, CommandOption Option)
 {
-    public static readonly OptionalPackage Elasticsearch = new("Orca.Elasticsearch", RunOptions.Elastic);
-    public static readonly OptionalPackage OpenTelemetry = new("Orca.OpenTelemetry", RunOptions.Otlp);
+    public static readonly OptionalPackage OpenTelemetry = new("Orca.OpenTelemetry", RunOptions.Otlp) { CanBorrow = File.Exists };
 
-    // It uses so many internal types that only the program's own release fits.
-    public static readonly OptionalPackage Dashboard = new("Orca.Dashboard", RunOptions.Live) { LoadFromTool = null };
+    // These use internal types, so only the program's own release fits.
+    public static readonly OptionalPackage Dashboard = new("Orca.Dashboard", RunOptions.Live);
+    public static readonly OptionalPackage Elasticsearch =
+        new("Orca.Elasticsearch", RunOptions.Elastic) { CanBorrow = ReleaseAssemblies.IsOfThisRelease };
 
-    /// <summary>Gets how to load the tool's file if the program lacks the package, or null to never use that file.</summary>
-    private Func<string, Assembly>? LoadFromTool { get; init; } = Assembly.LoadFrom;
+    /// <summary>Gets whether the tool's file fits if the program lacks the package, or null to never use that file.</summary>
+    private Func<string, bool>? CanBorrow { get; init; }
 
     /// <summary>Adds the package's services, with the settings that have a value. Returns a problem if the package is missing.</summary>
     public Problem? AddTo(OrcaLeaderBuilder leader, params (string Key, string? Value)[] settings)
     {
         if (Load() is not { } package)
         {
-            var otherWay = LoadFromTool is null ? "Add it to the project" : "Start the test with 'orca run'";
+            var withTool = StartingTool.Folder is null ? "Start the test with 'orca run'" : $"Update the tool to {OrcaVersion.Number}";
+            var otherWay = CanBorrow is null ? "Add it to the project" : withTool;
             return new($"'{Option.Name}' needs the package {Name}.")
             {
                 Advice = $"{otherWay}, or add '#:package {Name}@{OrcaVersion.Number}'.",
@@ -51,7 +53,7 @@ internal sealed record OptionalPackage(string Name, CommandOption Option)
         catch (FileNotFoundException)
         {
             var file = StartingTool.Folder is { } tool ? Path.Combine(tool, $"{Name}.dll") : null;
-            return File.Exists(file) ? LoadFromTool?.Invoke(file) : null;
+            return file is not null && CanBorrow?.Invoke(file) == true ? Assembly.LoadFrom(file) : null;
         }
     }
 }

@@ -1,11 +1,9 @@
-using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.Loader;
 using Microsoft.Extensions.Logging;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Services;
-using Orca.Packages;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Leaks;
@@ -63,8 +61,7 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
                 };
             }
 
-            var assemblies = fetched.Assets.Where(file => file.Asset.Kind == AssetKind.Assembly);
-            _loaded = PrivateContext.Open([.. assemblies.Select(assembly => assembly.File)]);
+            _loaded = PrivateContext.Open(fetched);
         }
 
         var entryPoint = _loaded!.GetType($"{Name}.EntryPoint")!;
@@ -79,7 +76,7 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
         foreach (var folder in new[] { AppContext.BaseDirectory, StartingTool.Folder }.OfType<string>())
         {
             var file = Path.Combine(folder, $"{Name}.dll");
-            if (File.Exists(file) && FileVersionInfo.GetVersionInfo(file).ProductVersion?.Split('-', '+')[0] == OrcaVersion.Number)
+            if (ReleaseAssemblies.IsOfThisRelease(file))
             {
                 return PrivateContext.Open(Directory.GetFiles(folder, "*.dll"));
             }
@@ -96,7 +93,7 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
         }
     }
 
-    private async Task<Outcome<InstalledPackage>> FetchAsync(OrcaOptions options, CancellationToken ct)
+    private Task<Outcome<string[]>> FetchAsync(OrcaOptions options, CancellationToken ct)
     {
         // A program in one file got Orca from the feeds of its own folder.
         var packages = ConfiguredRun.GetPackageOptions(options);
@@ -105,11 +102,7 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
             packages = packages with { ConfigurationRoot = folder };
         }
 
-        var request = new PackageRequest(Name, OrcaVersion.Package);
-        var resolved = await new PackageResolver(packages, clock).ResolveAsync(request, ct).ConfigureAwait(false);
-        return resolved.TryGet(out var pinned, out var problems)
-            ? await new PackageInstaller(packages, clock: clock).InstallAsync(pinned, ct).ConfigureAwait(false)
-            : problems;
+        return ReleaseAssemblies.FetchAsync(new(Name, OrcaVersion.Package), packages, clock, ct);
     }
 
     /// <summary>Keeps the package's libraries apart, so that they never decide which versions a test gets.</summary>

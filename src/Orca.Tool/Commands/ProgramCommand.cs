@@ -34,14 +34,44 @@ internal static class ProgramCommand
         var parsed = new Command("load-test").AddOptions(RunOptions.Redis, RunOptions.Json, RunOptions.NoPush, ProgramArguments.Help).Parse(arguments, ProgramArguments.Syntax);
         var output = new CommandOutput(parsed.Has(RunOptions.Json));
         var push = ProgramArguments.Take(arguments, RunOptions.Push.Name);
-        return Check(program, parsed, push) is { } problem
-            ? output.Problem(problem)
-            : await PrepareAndRunAsync(program, arguments, parsed, push, output, ct).ConfigureAwait(false);
+        if (Check(program, parsed, push) is { } problem)
+        {
+            return output.Problem(problem);
+        }
+
+        await WarnOfDroppedEnvironmentsAsync(program, arguments, ct).ConfigureAwait(false);
+        var chosen = await LentPackages.ChooseAsync(program.Name, arguments, ct).ConfigureAwait(false);
+        if (!chosen.TryGet(out var lent, out var problems))
+        {
+            return output.Problems(problems);
+        }
+
+        using (lent)
+        {
+            return await PrepareAndRunAsync(program, arguments, parsed, push, lent, ct).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task WarnOfDroppedEnvironmentsAsync(RunSource program, List<string> arguments, CancellationToken ct)
+    {
+        var parsed = new Command("load-test").AddOptions(RunOptions.Environment).Parse(arguments, ProgramArguments.Syntax);
+        if (parsed.GetAll(RunOptions.Environment).ToList() is not [_, .., var last])
+        {
+            return;
+        }
+
+        var read = await ProgramPackages.ReadAsync(program.Name, ct).ConfigureAwait(false);
+        if (read.TryGet(out var packages, out _) && Version.Parse(packages.Release.Split('-')[0]) < new Version(2, 7))
+        {
+            var warning = $"{Path.GetFileName(program.Name)} uses Orca {packages.Release}, which applies only the last environment";
+            await Console.Error.WriteLineAsync($"{warning}, '{last}'. To apply all, update it to 2.7 or later.").ConfigureAwait(false);
+        }
     }
 
     private static async Task<int> PrepareAndRunAsync(
-        RunSource program, List<string> arguments, ParseResult parsed, string? push, CommandOutput output, CancellationToken ct)
+        RunSource program, List<string> arguments, ParseResult parsed, string? push, LentPackages lent, CancellationToken ct)
     {
+        var output = new CommandOutput(parsed.Has(RunOptions.Json));
         var inputs = new Lazy<ProjectInputs>(() => ProjectInputs.Find(program.Name));
         var isSwarm = parsed.Has(RunOptions.Redis) && !parsed.Has(ProgramArguments.Help);
         var reaching = isSwarm ? Task.Run(() => CommandHost.ReachAsync(parsed, ct), ct) : Task.FromResult<Problem?>(null);
@@ -60,10 +90,7 @@ internal static class ProgramCommand
         }
 
         string[] command = [.. start, .. arguments];
-        var environment = new Dictionary<string, string>
-        {
-            [StartingTool.Variable] = Path.Combine(AppContext.BaseDirectory, "Orca.Elasticsearch.dll"),
-        };
+        var environment = new Dictionary<string, string> { [StartingTool.Variable] = lent.StoreAssembly };
         if (checksFirst && await CheckArgumentsAsync(command, environment, ct).ConfigureAwait(false) is not ExitCode.Passed and var code)
         {
             return code == ExitCode.Interrupted ? code : ExitCode.BadInput;
