@@ -11,11 +11,16 @@ public sealed class Startup : ILoadTestStartup
     {
         services.AddMassTransit(bus =>
         {
+            bus.DisableUsageTelemetry();
             bus.AddConsumer<OrcaConsumer>();
             bus.UsingRabbitMq((context, rabbit) =>
             {
                 rabbit.Host(new Uri(parameters["amqp"]!));
-                rabbit.ConfigureEndpoints(context);
+                rabbit.ReceiveEndpoint("orca-shipped", queue =>
+                {
+                    queue.QueueExpiration = TimeSpan.FromSeconds(10);
+                    queue.ConfigureConsumer<OrcaConsumer>(context);
+                });
             });
         });
         services.Configure<MassTransitHostOptions>(options => options.WaitUntilStarted = true);

@@ -24,6 +24,12 @@ start_rabbit() {
   rabbit=$!
 }
 
+# lacks_queue NAME
+lacks_queue() {
+  HOME="$work/rabbit" ERL_EPMD_PORT="$epmd_port" /usr/lib/rabbitmq/bin/rabbitmqctl --node orca@localhost list_queues >"$work/queues.txt" &&
+    ! grep -qF "$1" "$work/queues.txt"
+}
+
 # start_mosquitto: sets its port $mqtt. Without a configuration file, it listens only on loopback.
 start_mosquitto() {
   mqtt="$(free_ports 1)"
