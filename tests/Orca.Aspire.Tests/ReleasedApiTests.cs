@@ -11,5 +11,6 @@ public sealed class ReleasedApiTests
     [InlineData("2.3")]
     [InlineData("2.4")]
     [InlineData("2.5")]
+    [InlineData("2.6")]
     public void PublicApi_AsBuilt_BreaksNoProgram(string release) => Faults.None(ReleasedRecord.FindBreaks("Orca.Aspire", release));
 }

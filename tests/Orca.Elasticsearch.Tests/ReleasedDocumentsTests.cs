@@ -13,6 +13,7 @@ public sealed class ReleasedDocumentsTests
     [InlineData("2.3", 513)]
     [InlineData("2.4", 392)]
     [InlineData("2.5", 395)]
+    [InlineData("2.6", 360)]
     [Trait("Duration", "Slow")]
     public async Task Replay_UnsentDocuments_StoresEachUnchanged(string release, int documents)
     {
@@ -35,6 +36,7 @@ public sealed class ReleasedDocumentsTests
     [InlineData("2.2")]
     [InlineData("2.4")]
     [InlineData("2.5")]
+    [InlineData("2.6")]
     public void Templates_OfARelease_KeepEveryFieldAndChangeOnlyWithTheirVersion(string release)
     {
         var current = JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))!;

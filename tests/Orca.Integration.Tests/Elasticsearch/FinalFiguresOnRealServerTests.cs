@@ -90,6 +90,20 @@ public sealed class FinalFiguresOnRealServerTests
     }
 
     [Fact]
+    public async Task Store_WithFinalFiguresOfARelease_ShowsAllOfThem()
+    {
+        await SetUpAsReleasedAsync("2.6");
+        var stored = ReadReleasedDocuments("2.6").Replace("-default\"", $"-{_swarm}\"", StringComparison.Ordinal);
+
+        await StoreServer.SendAsync(HttpMethod.Post, "_bulk?refresh=true", stored);
+
+        var json = ReleasedRecord.Read("report.json", "2.6");
+        await CheckFiguresAsync(json);
+        using var archive = await OpenAsync();
+        Assert.Equal(Workshop.Good(RunReportJson.Read(json)).Fingerprint, Assert.Single((await archive.ListAsync(Token)).Runs).Fingerprint);
+    }
+
+    [Fact]
     public async Task Archive_MoreRunsThanTheServerReturns_ReadsAllOrSaysWhyNot()
     {
         using var archive = await OpenAsync(pageSize: 4);
@@ -139,9 +153,9 @@ public sealed class FinalFiguresOnRealServerTests
             await StoreServer.SendAsync(HttpMethod.Put, $"{path}-{_swarm}", template.ToJsonString());
         }
 
-        // No release had a template for results, so an empty one hides today's.
+        // Before 2.6, there was no template for results, so an empty one hides today's.
         await StoreServer.SendAsync(
-            HttpMethod.Put, $"_index_template/none-{_swarm}", $$"""{"priority":600,"index_patterns":["orca-results-{{_swarm}}"]}""");
+            HttpMethod.Put, $"_index_template/none-{_swarm}", $$"""{"priority":599,"index_patterns":["orca-results-{{_swarm}}"]}""");
     }
 
     private async Task<ElasticsearchArchive> OpenAsync(int pageSize = 100) =>

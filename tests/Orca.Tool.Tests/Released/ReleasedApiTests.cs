@@ -21,6 +21,7 @@ public sealed class ReleasedApiTests
     [InlineData("2.3", "112b01df1d5b41dee58172f2527abbbfe049bd88acbc818656fafd24fd4ae25e")]
     [InlineData("2.4", "79abe75c171bf16e6537a299817127120a56e0a4037c078e8a6438a297137ddd")]
     [InlineData("2.5", "79242692aa91fa3927f9b5b80cff0b117b76ed38d8b2b5a7524534dcf2c5a74d")]
+    [InlineData("2.6", "90368e746392dc51d6586296f2558c0df9a78974d970f9ff517d3ebb7baffee1")]
     public void Record_OfARelease_NeverChanges(string release, string hash)
     {
         var files = ReleasedRecord.ListFiles(release).Select(file => ReleasedRecord.PathOf(file, release));
@@ -67,6 +68,14 @@ public sealed class ReleasedApiTests
     [InlineData("2.5", "Orca.SignalR")]
     [InlineData("2.5", "Orca.Pages")]
     [InlineData("2.5", "Orca.Blazor")]
+    [InlineData("2.6", "Orca.Abstractions")]
+    [InlineData("2.6", "Orca.Runtime")]
+    [InlineData("2.6", "Orca.Hosting")]
+    [InlineData("2.6", "Orca.Elasticsearch")]
+    [InlineData("2.6", "Orca.Dashboard")]
+    [InlineData("2.6", "Orca.SignalR")]
+    [InlineData("2.6", "Orca.Pages")]
+    [InlineData("2.6", "Orca.Blazor")]
     public void PublicApi_AsBuilt_BreaksNoProgram(string release, string library) =>
         Faults.None(ReleasedRecord.FindBreaks(library, release));
 

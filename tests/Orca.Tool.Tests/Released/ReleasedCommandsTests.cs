@@ -158,3 +158,6 @@ public sealed class ReleasedCommandsOf24Tests() : ReleasedCommandsTests("2.4", "
 
 [Trait("Duration", "Slow")]
 public sealed class ReleasedCommandsOf25Tests() : ReleasedCommandsTests("2.5", "1.5.0", "All 9 thresholds held", "82.946365");
+
+[Trait("Duration", "Slow")]
+public sealed class ReleasedCommandsOf26Tests() : ReleasedCommandsTests("2.6", "1.6.0", "All 9 thresholds held", "59.345528");

@@ -19,7 +19,8 @@ public sealed class ReleasedConfigurationTests
     private static readonly string[] Required =
         ["Orca:Plan=orca.json", "Orca:AllowedPackages:0=*", "Orca:Redis:Endpoints:0=redis.example:6379", "Orca:Elasticsearch:Url=https://elastic.example"];
 
-    public static TheoryData<string> Lines => [.. ((string[])["2.0", "2.1", "2.2", "2.3", "2.4", "2.5"]).SelectMany(ReadLines).Distinct()];
+    public static TheoryData<string> Lines =>
+        [.. ((string[])["2.0", "2.1", "2.2", "2.3", "2.4", "2.5", "2.6"]).SelectMany(ReadLines).Distinct()];
 
     [Theory]
     [MemberData(nameof(Lines))]

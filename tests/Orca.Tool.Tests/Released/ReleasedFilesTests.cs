@@ -22,6 +22,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.3")]
     [InlineData("2.4")]
     [InlineData("2.5")]
+    [InlineData("2.6")]
     public void Report_ReadAndWritten_KeepsEveryFigure(string release)
     {
         var stored = JsonNode.Parse(ReleasedRecord.Read("report.json", release))!.AsObject();
@@ -39,6 +40,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.3")]
     [InlineData("2.4")]
     [InlineData("2.5")]
+    [InlineData("2.6")]
     public void Lock_ReadAndWritten_KeepsEveryHash(string release)
     {
         var pinned = Workshop.Good(PackageLockFile.Read(ReleasedRecord.PathOf("orca.lock.json", release)));
@@ -55,6 +57,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.3")]
     [InlineData("2.4")]
     [InlineData("2.5")]
+    [InlineData("2.6")]
     public void Plan_WithoutNewSettings_IsWrittenAsTheReleaseWroteIt(string release)
     {
         var announced = Workshop.Good(SwarmJson.ReadRun(ReadRegister("run", release))).Plan;
@@ -73,6 +76,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.3")]
     [InlineData("2.4")]
     [InlineData("2.5")]
+    [InlineData("2.6")]
     public void Registers_ReadAndWritten_KeepEveryField(string release) => Faults.None(
     [
         .. FindLosses<RunDocument>("run", release), .. FindLosses<MemberRecord>("member", release),
@@ -189,6 +193,7 @@ public sealed class ReleasedFilesTests
     [InlineData("2.3")]
     [InlineData("2.4")]
     [InlineData("2.5")]
+    [InlineData("2.6")]
     public void EventAndInterval_ReadAndWritten_KeepEveryField(string release)
     {
         var (happened, interval) = (ReadBytes("swarm/event.json", release), ReadBytes("swarm/interval.bin", release));

@@ -74,3 +74,5 @@ public abstract class ReleasedLocationsTests(string release)
 public sealed class ReleasedLocationsOf24Tests() : ReleasedLocationsTests("2.4");
 
 public sealed class ReleasedLocationsOf25Tests() : ReleasedLocationsTests("2.5");
+
+public sealed class ReleasedLocationsOf26Tests() : ReleasedLocationsTests("2.6");

@@ -13,7 +13,7 @@ internal static class ReleasedProgram
 {
     /// <summary>Starts a site, and runs the program of a package against it on two drones. The run must pass.</summary>
     public static async Task PassAsync(
-        string release, string package, Action<WebApplication> map, Action<IServiceCollection>? addServices = null)
+        string release, string package, Action<WebApplication> map, Action<IServiceCollection>? addServices = null, params string[] options)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -31,7 +31,12 @@ internal static class ReleasedProgram
             File.Copy(library, folder.At("program", "lib", "net10.0", Path.GetFileName(library)));
         }
 
-        var ended = await OrcaProcess.RunProgramAsync(program, folder.Path, ["--target", target.Urls.Single(), "--drones", "2"]);
+        // These libraries take Microsoft.Extensions from the framework of ASP.NET Core.
+        var settings = Path.ChangeExtension(typeof(ReleasedProgram).Assembly.Location, ".runtimeconfig.json");
+        File.Copy(settings, Path.ChangeExtension(program, ".runtimeconfig.json"), overwrite: true);
+
+        var ended = await OrcaProcess.RunProgramAsync(
+            program, folder.Path, ["--target", target.Urls.Single(), "--drones", "2", .. options]);
 
         Assert.True(ended.ExitCode == ExitCode.Passed, ended.ToString());
     }
