@@ -32,7 +32,7 @@ internal static class OptionUses
         WarnIf(options.Once, "--once shows its steps instead of a report", [Out, Open, Quiet]);
         WarnIf(series is CapacitySeries, "a search chooses its own load", [Rate, Users, Iterations, For]);
         WarnIf(series is LeakSeries, "a test for leaks runs rounds of iterations", [Rate, For, Threshold, CountWork, DiagnoseOtlp]);
-        WarnIf(series is ComparisonSeries && !hasRevision, "the baseline isn't a git revision", [ServiceOptions.BaselineCache]);
+        WarnIf(series is ComparisonSeries && !hasRevision, "the baseline isn't a git revision", ServiceOptions.Baseline);
         WarnIf(hasNoPackage && !options.WatchesTarget, NoPackage, RunOptions.Packages);
         WarnIf(!host.HasStore, NoStore, [Kibana]);
         WarnIf(host.IsLocalProgram && parsed.Get(Quorum) != $"{options.Drones}", "a local program uses all its --drones", [Quorum]);

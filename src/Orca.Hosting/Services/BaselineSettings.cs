@@ -59,10 +59,17 @@ internal sealed partial class BaselineSettings
             return null;
         }
 
-        var changes = await new SettingsFiles(service.Prepare is not null).ListChangesAsync(git, "HEAD", ct).ConfigureAwait(false);
-        return changes.FindAll(IsLacking) is [_, ..] edits
-            ? Reject(edits, $"Make the same changes in that checkout, or add {ToKeep}")
-            : null;
+        try
+        {
+            var changes = await new SettingsFiles(service.Prepare is not null).ListChangesAsync(git, "HEAD", ct).ConfigureAwait(false);
+            return changes.FindAll(IsLacking) is [_, ..] edits
+                ? Reject(edits, $"Make the same changes in that checkout, or add {ToKeep}")
+                : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new($"Orca can't read a settings file: {e.Message}") { Advice = $"Fix that, or add {ToKeep}" };
+        }
 
         bool IsLacking(SettingsChange change)
         {
