@@ -19,7 +19,7 @@ namespace Orca.Compare.Loads;
 /// Two processes record random times instead of sending requests, and pass their snapshots through pipes. The leader merges them, writes
 /// its files, and keeps its log in Redis. Ten intervals before the end, it starts again from that log, like a leader that takes over.
 /// </remarks>
-internal sealed class Day(int seconds, int port)
+internal sealed class Day(int seconds, int precision, int port)
 {
     private const int Endpoints = 100, IterationsOfDrone = 5, Samples = 10;
     private const MeasuredPart Part = MeasuredPart.Measured;
@@ -35,6 +35,7 @@ internal sealed class Day(int seconds, int port)
         {
             Name = "day",
             Seed = 1,
+            Precision = precision,
             Scenarios = [new() { Name = "shop", Test = "shop", MaxUsers = 50, Load = [new RateStage(10, 10, new(0, 0, seconds))] }],
         },
         Packages = [],
@@ -42,10 +43,12 @@ internal sealed class Day(int seconds, int port)
         StartTime = DateTimeOffset.UnixEpoch,
     };
 
+    public static Day From(Options options) => new(options.Number("seconds", 0), options.Number("precision", 3), options.Number("port", 0));
+
     /// <summary>Writes a snapshot for each character that the leader sends.</summary>
-    public static Reading RunDrone(int rank, int seconds)
+    public Reading RunDrone(int rank)
     {
-        var (recorder, random) = (new Recorder(3, ["shop"]), new Random(rank));
+        var (recorder, random) = (new Recorder(precision, ["shop"]), new Random(rank));
         using var output = new BinaryWriter(Console.OpenStandardOutput());
         for (var second = 1; Console.In.Read() >= 0; second++)
         {
@@ -55,7 +58,7 @@ internal sealed class Day(int seconds, int port)
             }
 
             SnapshotHeader header = new(Members[rank].Drone, Members[rank].Life, 0, second, TimeSpan.FromSeconds(second), second == seconds);
-            var bytes = SnapshotCodec.Encode(recorder.Cut(header, new() { SchedulingDelay = new(3) }));
+            var bytes = SnapshotCodec.Encode(recorder.Cut(header, new() { SchedulingDelay = new(precision) }));
             output.Write(bytes.Length);
             output.Write(bytes);
         }
@@ -167,8 +170,8 @@ internal sealed class Day(int seconds, int port)
 
     private Process StartDrone(int rank)
     {
-        string[] arguments = [typeof(Day).Assembly.Location, "load", "day-drone", "--rank", $"{rank}", "--seconds", $"{seconds}"];
-        var drone = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        var line = $"{typeof(Day).Assembly.Location} load day-drone --rank {rank} --seconds {seconds} --precision {precision}";
+        var drone = Process.Start(new ProcessStartInfo("dotnet", line) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
         drone.StandardInput.Write('.');
         return drone;
     }

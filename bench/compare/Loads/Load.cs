@@ -17,8 +17,8 @@ internal static class Load
         "bare-sleep" => BareSleep.RunAsync(options),
         "orca-measure" => Task.FromResult(OrcaMeasure.Run(options)),
         "bare-measure" => Task.FromResult(BareMeasure.Run(options)),
-        "day-leader" => new Day(options.Number("seconds", 0), options.Number("port", 0)).LeadAsync(),
-        "day-drone" => Task.FromResult(Day.RunDrone(options.Number("rank", 0), options.Number("seconds", 0))),
+        "day-leader" => Day.From(options).LeadAsync(),
+        "day-drone" => Task.FromResult(Day.From(options).RunDrone(options.Number("rank", 0))),
         _ => throw new ArgumentException($"{name}: not a load."),
     };
 

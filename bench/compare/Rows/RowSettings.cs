@@ -14,6 +14,8 @@ internal sealed class RowSettings(Options options) : IDisposable
 
     public int LightSeconds { get; } = options.Number("seconds", 30);
 
+    public int Precision { get; } = options.Number("precision", 3);
+
     public string[] Loads { get; } = options.Text("loads", "10,100,1000,users").Split(',');
 
     public string[] Works { get; } = options.Text("works", "get,visit,http2").Split(',');

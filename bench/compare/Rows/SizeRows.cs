@@ -74,7 +74,8 @@ internal static class SizeRows
         // The limits are those of deploy/kubernetes, where .NET gives the heap 384 of 512 MiB.
         var port = Nginx.FreePort();
         using var redis = new Observed($"redis-server --bind 127.0.0.1 --port {port} --save '' --maxmemory 192mb", Machine.All);
-        var leader = $"dotnet {typeof(Own).Assembly.Location} load day-leader --port {port} --seconds {settings.SecondsOr(90_000)}";
+        var leader = $"dotnet {typeof(Own).Assembly.Location} load day-leader --port {port} "
+            + $"--seconds {settings.SecondsOr(90_000)} --precision {settings.Precision}";
         var command = await Command.RunAsync($"env DOTNET_GCHeapHardLimit=0x18000000 {leader}", Machine.All);
         var reading = Reading.FromJson(command.Output.Split('\n').Last(line => line.StartsWith('{')));
         return [.. reading.Select(value => new Figure($"day.{value.Key}", value.Value, "MB"))];
