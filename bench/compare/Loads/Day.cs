@@ -57,7 +57,8 @@ internal sealed class Day(int seconds, int precision, int port)
                 Iterate(recorder[0], random);
             }
 
-            SnapshotHeader header = new(Members[rank].Drone, Members[rank].Life, 0, second, TimeSpan.FromSeconds(second), second == seconds);
+            var (drone, life) = Members[rank];
+            SnapshotHeader header = new(drone, life, 0, second, TimeSpan.FromSeconds(second), second == seconds);
             var bytes = SnapshotCodec.Encode(recorder.Cut(header, new() { SchedulingDelay = new(precision) }));
             output.Write(bytes.Length);
             output.Write(bytes);
@@ -164,7 +165,7 @@ internal sealed class Day(int seconds, int precision, int port)
         drone.StandardInput.Write('.');
         var input = new BinaryReader(drone.StandardOutput.BaseStream);
         var bytes = input.ReadBytes(input.ReadInt32());
-        ledger.Add(SnapshotCodec.Decode(bytes).TryGet(out var snapshot, out var why) ? snapshot : throw new InvalidDataException(why[0].What));
+        ledger.Add(SnapshotCodec.Decode(bytes).TryGet(out var snapshot, out _) ? snapshot : throw new InvalidDataException());
         return bytes;
     }
 

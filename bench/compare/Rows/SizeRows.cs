@@ -17,7 +17,8 @@ internal static class SizeRows
         var (orca, before, seconds) = (await settings.InstallAsync(), await settings.InstallBeforeAsync(), settings.SecondsOr(40));
         Subject[] ofBefore = before is null ? [] : [("before", () => RunFileAsync(before, Endpoints, seconds))];
         var rounds = await Rounds.RunAsync(
-            settings.Rounds, [("orca", () => RunFileAsync(orca, Endpoints, seconds)), ("one", () => RunFileAsync(orca, 1, seconds)), .. ofBefore]);
+            settings.Rounds,
+            [("orca", () => RunFileAsync(orca, Endpoints, seconds)), ("one", () => RunFileAsync(orca, 1, seconds)), .. ofBefore]);
         return
         [
             rounds.Beside("endpoints", "cpu", "s", "one") with { MostRatio = 1.3 },

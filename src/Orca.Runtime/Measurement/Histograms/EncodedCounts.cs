@@ -201,7 +201,7 @@ internal sealed class EncodedCounts
             (_last, _total) = (index, _total + count);
         }
 
-        /// <summary>Copies a reader's counts up to an index. Only the first is encoded again, because the gap before it can differ.</summary>
+        /// <summary>Copies a reader's counts up to an index. The first is encoded again, because its gap can differ.</summary>
         [MethodImpl(MethodImplOptions.AggressiveOptimization)]
         public void Copy(scoped ref CountReader from, int lastIndex)
         {

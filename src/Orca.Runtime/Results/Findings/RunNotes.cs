@@ -48,8 +48,8 @@ internal static class RunNotes
     {
         if (run.ReportingFellBehind)
         {
-            var text = $"Orca's reporting couldn't keep up, so {Figures.Count(run.Series.Missing, "interval")} were merged into longer ones, "
-                + "or lack a drone. The totals are exact. Set a longer interval, or give Orca more CPU time.";
+            var text = $"Orca's reporting couldn't keep up, so {Figures.Count(run.Series.Missing, "interval")} were merged into "
+                + "longer ones, or lack a drone. The totals are exact. Set a longer interval, or give Orca more CPU time.";
             yield return new PlainFinding("reporting-behind", Severity.Note, text);
         }
     }

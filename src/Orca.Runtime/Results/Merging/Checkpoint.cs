@@ -3,7 +3,7 @@ using Orca.Plans;
 
 namespace Orca.Results.Merging;
 
-/// <summary>All that a leader keeps of the first intervals of a run: their figures for the chart, and the sum of their measurements.</summary>
+/// <summary>What a leader keeps of the first intervals: their figures for the chart, and the sum of their measurements.</summary>
 /// <param name="Count">The number of the intervals.</param>
 /// <param name="Sum">All of them as one interval.</param>
 /// <param name="Kept">The intervals as the report has them.</param>

@@ -5,13 +5,13 @@ namespace Orca.Results.Merging;
 /// <summary>Keeps the closed intervals for the report: all of them for an hour, and then a limited number, with the older ones merged.</summary>
 /// <remarks>
 /// Percentiles can't be merged, and the histograms of all intervals would fill the memory. So each group of intervals is added up while
-/// it closes, and its figures wait until they replace the group. A test with many steps keeps fewer intervals, also in its first hour.
+/// it closes, and its figures wait until they replace the group. With many steps, that begins within the first hour.
 /// </remarks>
 internal sealed class IntervalHistory(RunStarted started, IntervalBuilder builder)
 {
     public const int MaxIntervals = 3_000;
 
-    /// <summary>How many steps all intervals may have together. Each takes about 250 bytes of memory, and 450 in <c>report.json</c>.</summary>
+    /// <summary>How many steps all intervals may have together. Each takes 250 bytes of memory, and 500 of JSON.</summary>
     public const int MaxSteps = 100_000;
 
     private const int MinIntervals = 100;
