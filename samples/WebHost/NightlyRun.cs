@@ -2,7 +2,7 @@ using Orca.Hosting;
 
 namespace WebHost;
 
-/// <summary>Starts each team's nightly test at 02:00 UTC. Every replica asks each minute of that hour, and the key starts it once.</summary>
+/// <summary>Starts each team's nightly test at 02:00 UTC. All replicas ask throughout that hour, and the key starts it once.</summary>
 public sealed class NightlyRun(IOrcaRunner runner, Teams teams, TimeProvider clock, ILogger<NightlyRun> logger) : BackgroundService
 {
     public async Task StartDueAsync(DateTimeOffset now, CancellationToken ct)

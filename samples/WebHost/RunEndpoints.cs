@@ -22,7 +22,8 @@ public static class RunEndpoints
         }
         catch (OrcaStartException e)
         {
-            return Results.Problem(e.Message, statusCode: e switch { { IsForbidden: true } => 403, { IsTransient: true } => 503, _ => 400 });
+            var status = e switch { { IsForbidden: true } => 403, { IsTransient: true } => 503, _ => 400 };
+            return Results.Problem(e.Message, statusCode: status);
         }
     }
 

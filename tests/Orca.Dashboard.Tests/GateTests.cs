@@ -197,6 +197,12 @@ public sealed class GateTests : HostedDashboard
         Assert.DoesNotContain("typed-by-hand", check.ToJsonString());
     }
 
+    [Theory]
+    [InlineData("/shop/?token=x", "/shop/")]
+    [InlineData("/shop/token=x/../../search/", "/")]
+    public async Task Plan_ForARule_NeverHasAPathThatOnlyMaskingMade(string path, string shown) =>
+        Assert.Equal(shown, (await Runner.DescribeAsync(Request with { Target = new(_shop.Url + path) }, Ct)).Plan!.Target!.AbsolutePath);
+
     [Fact]
     public void Request_BoundFromJson_HasNoUser() =>
         Assert.Null(JsonSerializer.Deserialize<OrcaRunRequest>("""{ "Package": "a", "User": {} }""")!.User);

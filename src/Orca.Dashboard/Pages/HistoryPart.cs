@@ -53,8 +53,8 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
             ? tags.Any(tag => tag.Split(' ')[0].Equals(word, StringComparison.OrdinalIgnoreCase))
             : tags.Concat(texts).Any(text => text?.Contains(word, StringComparison.OrdinalIgnoreCase) == true);
 
-    private static bool Matches(FinishedRun run, string word) =>
-        Matches(word, GetTags(run.Summary.Tags), run.Summary.Name, run.Summary.Id, run.Summary.StartedBy, run.Verdict, run.Summary.Sentence);
+    private static bool Matches(FinishedRun run, string word) => Matches(
+        word, GetTags(run.Summary.Tags), run.Summary.Name, run.Summary.Id, run.Summary.StartedBy, run.Verdict, run.Summary.Sentence);
 
     private bool Matches(HistoryEntry run, string word) =>
         Matches(word, GetTags(run.Head?.Tags), run.Name, run.Head?.RunId, run.Head?.StartedBy, GetWord(run), run.Sentence,

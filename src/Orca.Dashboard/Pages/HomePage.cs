@@ -48,6 +48,8 @@ internal sealed class HomePage(
         new HistoryPart(visit, rows, finished, now).Write(page);
     }
 
+    private static string NameOwner(Results.RunReport report) => report.StartedBy is { } user ? $"by {user}" : "";
+
     // A run of a series may have no report yet, but has the name of its plan.
     private bool IsShownAbove(HistoryEntry row) =>
         going.Any(view => row is PastSeries ? row.Head is null || view.Report.Name == row.Name : view.Report.RunId == row.Head?.RunId);
@@ -57,7 +59,7 @@ internal sealed class HomePage(
         var (report, plan) = (view.Report, view.Progress!.Plan);
         page.Add($"""
             <a class="card going" data-key="{report.RunId}" href="{visit.Root}runs/{Uri.EscapeDataString(report.RunId)}">
-            <header><h2>{report.Name}</h2><small>{report.StartedBy}</small><p>{report.Sentence.Text}</p>
+            <header><h2>{report.Name}</h2><small>{NameOwner(report)}</small><p>{report.Sentence.Text}</p>
             <span class="verdict {HistoryEntry.GetTone(report)}">{view.Word}</span></header>
             """);
         LoadShape.Of(plan.Scenarios, view.Changes)?.Draw(report.RunTime, page);
@@ -84,7 +86,7 @@ internal sealed class HomePage(
             page.Add($"""
                 <li data-key="{report.RunId}">{view.Place!.Number}.
                 <a href="{visit.Root}runs/{Uri.EscapeDataString(report.RunId)}">{report.Name}</a>
-                <span>{report.StartedBy}</span><small>{report.RunId}</small></li>
+                <span>{NameOwner(report)}</span><small>{report.RunId}</small></li>
                 """);
         }
 

@@ -43,12 +43,19 @@ internal static class RunPage
     {
         State = view.State,
         Duration = view.Progress?.Plan is { Iterations: null } plan ? plan.Duration : null,
-        Actions = visit.MaySteer ? PageFrame.Part(part => WriteActions(visit, view, part)) : Trusted.None,
+        Actions = visit.MayOperate ? PageFrame.Part(part => WriteActions(visit, view, part)) : Trusted.None,
         Steering = visit.MaySteer && view.Changeable.Any() ? PageFrame.Part(part => WriteSteering(view, part)) : Trusted.None,
     });
 
     private static void WriteActions(Visit visit, RunView view, Markup page)
     {
+        if (visit.IsOnlooker && !view.IsOver)
+        {
+            var owner = view.Report.StartedBy is { } user ? $"Started by {user}. " : "";
+            page.Add($"<div class=\"actions\"><small>{owner}You can't change or stop this run.</small></div>");
+            return;
+        }
+
         page.Add($"<div class=\"actions\">");
         if (view.Changeable.Any())
         {

@@ -23,7 +23,7 @@ internal sealed class RunFeed(TimeProvider clock, CancellationToken stopping)
     private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromSeconds(2);
 
-    private readonly ConditionalWeakTable<RunView, ConcurrentDictionary<(string Root, bool MaySteer, string Scope, long After), Lazy<string>>> _shared = [];
+    private readonly ConditionalWeakTable<RunView, ConcurrentDictionary<EventKey, Lazy<string>>> _shared = [];
     private int _streams;
     private long _polled;
 
@@ -65,7 +65,7 @@ internal sealed class RunFeed(TimeProvider clock, CancellationToken stopping)
     private string GetShared(Visit visit, RunView view, string scope, long after)
     {
         var events = _shared.GetOrCreateValue(view);
-        var key = view.IsOver ? (visit.Root, visit.MaySteer, "", 0) : (visit.Root, visit.MaySteer, scope, after);
+        EventKey key = new(visit.Root, visit.Right, visit.IsOnlooker, view.IsOver ? "" : scope, view.IsOver ? 0 : after);
         return events.Count < MostShared ? events.GetOrAdd(key, new Lazy<string>(() => Write(visit, view, scope, after))).Value : Write(visit, view, scope, after);
     }
 
@@ -93,4 +93,6 @@ internal sealed class RunFeed(TimeProvider clock, CancellationToken stopping)
         };
         return JsonSerializer.Serialize(news, Visit.JsonOptions);
     }
+
+    private readonly record struct EventKey(string Root, Right Right, bool IsOnlooker, string Scope, long After);
 }

@@ -54,7 +54,9 @@ internal sealed class RunGate(IEnumerable<AccessRule> rules, IServiceScopeFactor
         }
 
         var action = request.Action.ToString().ToLowerInvariant();
-        var target = request.Plan.Target is { } address ? $" against {address.Authority}" : "";
+        var target = request.Plan.Target is { } address
+            ? $" against {address.Authority}{address.AbsolutePath.TrimEnd('/')}"
+            : " without a target";
         var user = NameOf(request.User) ?? "an anonymous user";
         return new($"The host's rules don't let {user} {action} a run of {request.Plan.Package!.Id}{target}.");
     }

@@ -21,7 +21,8 @@ internal sealed class DiagnosticsPackage(WatchersRedis watchers, TimeProvider cl
     private IDiagnostics? _diagnostics;
 
     /// <summary>Creates the sink that watches the target during one run. Dispose it after the run. Thread-safe.</summary>
-    public async Task<Outcome<IRunSink>> CreateSinkAsync(OrcaOptions options, TargetWatch watch, ISwarmConnector swarm, CancellationToken ct)
+    public async Task<Outcome<IRunSink>> CreateSinkAsync(
+        OrcaOptions options, TargetWatch watch, ISwarmConnector swarm, CancellationToken ct)
     {
         RedisConnector? separate = null;
         if (!string.IsNullOrWhiteSpace(options.DiagnoseRedis) && !watchers.Connect(options).TryGet(out separate, out var problems))

@@ -311,6 +311,13 @@ internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArra
     public Func<Problem?>? FindServiceExit { get; init; }
 
     /// <summary>The plan without credentials, and with the package that really runs, whichever one a setting names.</summary>
-    public static RunPlan Show(RunPlan plan, PackageLock pinned) =>
-        Redaction.HideCredentials(plan) with { Package = new(pinned.Root.Id, pinned.Root.Version) };
+    public static RunPlan Show(RunPlan plan, PackageLock pinned)
+    {
+        var shown = Redaction.HideCredentials(plan) with { Package = new(pinned.Root.Id, pinned.Root.Version) };
+
+        // A host's rules decide on this target. Masking can change where an address leads, as in /a/token=x/../../b.
+        return plan.Target is { } real && (real.Authority, real.AbsolutePath) != (shown.Target!.Authority, shown.Target.AbsolutePath)
+            ? shown with { Target = new($"{real.Scheme}://{real.Authority}/") }
+            : shown;
+    }
 }

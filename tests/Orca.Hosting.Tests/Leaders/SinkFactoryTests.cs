@@ -22,7 +22,8 @@ public sealed class SinkFactoryTests
         ((Sink)ended[0]).Throws = disposingThrows;
 
         // A run without a plan ends at once.
-        var result = await host.Services.GetRequiredService<RunLauncher>().Start(new(new() { Plan = "missing.json" }, null), ended).Completion;
+        var order = new RunOrder(new() { Plan = "missing.json" });
+        var result = await host.Services.GetRequiredService<RunLauncher>().Start(order, ended).Completion;
 
         Assert.Equal(ExitCode.BadInput, result.ExitCode);
         Assert.Equal([1, 1, 0, 0], DisposalsOf(ended));

@@ -138,7 +138,8 @@ public sealed class SwarmDashboardTests(Chromium browser) : DashboardSetting, IC
         await StopByKeyboardAsync(page);
         await Expect(page.Locator(".verdict")).ToHaveTextAsync("aborted");
         var report = ReadOnlyReport();
-        Assert.Equal(["pin=***", "size=7"], report.Plan.GetProperty("parameters").EnumerateObject().Select(one => $"{one.Name}={one.Value}"));
+        var parameters = report.Plan.GetProperty("parameters").EnumerateObject();
+        Assert.Equal(["pin=***", "size=7"], parameters.Select(one => $"{one.Name}={one.Value}"));
         Assert.Empty(report.Tags);
         Assert.Empty(browser.Complaints);
 
