@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Orca.Measurement;
+using Orca.Measurement.Wire;
 using Orca.Results;
 using Orca.Results.Merging;
 using Orca.Swarm;
@@ -141,10 +143,12 @@ internal sealed class LeaderView(LeaderOptions options)
     public IEnumerable<string> GetMembersWithNews() => _members.Where(member => member.Value.Record.Snapshot > member.Value.Merged).Select(member => member.Key);
 
     /// <summary>Keeps a member's snapshot, so that the store can get it back.</summary>
-    public void TakeSnapshot(in Register snapshot, bool isFinal)
+    /// <remarks>The results keep the decoded snapshot anyway, so its bytes would only double the memory.</remarks>
+    public void TakeSnapshot(in Register register, Snapshot decoded)
     {
-        var member = _members[snapshot.Name];
-        (member.Snapshot, member.Merged, member.IsFinal) = (snapshot, snapshot.Version, isFinal);
+        var member = _members[register.Name];
+        (member.Snapshot, member.Decoded) = (register with { Value = default }, decoded);
+        (member.Merged, member.IsFinal) = (register.Version, decoded.Header.Final);
     }
 
     /// <summary>Keeps the last snapshots of silent members while another leads: they may be dead, and that leader may fail together with the store.</summary>
@@ -289,7 +293,7 @@ internal sealed class LeaderView(LeaderOptions options)
         {
             LeaderLog.Restores(options.Logger, options.RunId);
             await options.Store.PutAsync(_hash, lost, [], null, ct);
-            Register[] snapshots = [.. _members.Values.Select(member => member.Snapshot).Where(snapshot => snapshot.Version > 0)];
+            Register[] snapshots = [.. _members.Values.Where(member => member.Snapshot.Version > 0).Select(member => member.Encode())];
             await options.Store.PutAsync(options.Names.Snapshots(options.RunId), snapshots, [], null, ct);
         }
     }
@@ -307,10 +311,16 @@ internal sealed class LeaderView(LeaderOptions options)
         /// <summary>The version of the latest snapshot that is in the results.</summary>
         public long Merged { get; set; }
 
+        /// <summary>The latest snapshot, without its bytes if it is <see cref="Decoded"/>.</summary>
         public Register Snapshot { get; set; }
+
+        public Snapshot? Decoded { get; set; }
 
         public bool IsFinal { get; set; }
 
         public string? FinishedWith { get; set; }
+
+        public Register Encode() =>
+            Snapshot.Value.IsEmpty && Decoded is not null ? Snapshot with { Value = SnapshotCodec.Encode(Decoded) } : Snapshot;
     }
 }

@@ -272,7 +272,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             if (SnapshotCodec.Decode(register.Value.Span).TryGet(out var snapshot, out var problems))
             {
                 _ledger!.Add(snapshot);
-                view.TakeSnapshot(register, snapshot.Header.Final);
+                view.TakeSnapshot(register, snapshot);
             }
             else
             {
