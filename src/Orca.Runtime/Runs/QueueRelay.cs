@@ -5,7 +5,7 @@ using Orca.Swarm;
 
 namespace Orca.Runs;
 
-/// <summary>Carries the confirmations of queues through the log of a run: from the leader to drones, followers, and later leaders.</summary>
+/// <summary>Carries confirmations of queues through the log of a run: from the leader to drones, followers, and later leaders.</summary>
 internal sealed class QueueRelay(ISwarmStore store, string log)
 {
     private const string Receipt = "queues";
