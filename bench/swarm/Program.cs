@@ -22,7 +22,8 @@ switch (args)
 
         return 0;
     default:
-        await Console.Error.WriteLineAsync("usage: swarm <numbers of drones, such as 100,3000> <seconds, a multiple of drones / 100> [pods]");
+        await Console.Error.WriteLineAsync(
+            "usage: swarm <numbers of drones, such as 100,3000> <seconds, a multiple of drones / 100> [pods]");
         return 2;
 }
 

@@ -53,7 +53,7 @@ internal sealed class SyntheticMeasurements
             foreach (var step in _steps.Take(Endpoints))
             {
                 var (time, endpoint) = (Values[_next++ % Values.Length], _recorder[0].Endpoints.NumberOf($"GET /page{step}"));
-                _recorder[0].Request(MeasuredPart.Measured, new(step, endpoint) { Status = 200, FirstByte = time, Total = time });
+                _recorder[0].Request(MeasuredPart.Measured, new(step, endpoint) { Status = 200, FirstByte = time * 9 / 10, Total = time });
             }
 
             _recorder[0].Iteration(MeasuredPart.Measured, sum, sum);

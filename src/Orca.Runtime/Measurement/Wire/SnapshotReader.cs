@@ -19,6 +19,7 @@ internal sealed class SnapshotReader
     private readonly List<string> _names = [];
     private readonly ImmutableArray<ScenarioSnapshot>.Builder _scenarios = ImmutableArray.CreateBuilder<ScenarioSnapshot>();
     private readonly ImmutableArray<Attachment>.Builder _attachments = ImmutableArray.CreateBuilder<Attachment>();
+    private readonly Dictionary<Int128, Histogram> _bySum = [];
     private SnapshotHeader? _header;
     private DroneHealth? _health;
     private QueueSnapshot? _queues;
@@ -260,7 +261,7 @@ internal sealed class SnapshotReader
     {
         var histogram = HistogramWire.Read(new(bytes), _budget);
         FailIf(histogram is null || histogram.Precision != _precision);
-        return Failed ? null : histogram;
+        return Failed ? null : ShareCounts(histogram!);
     }
 
     public bool TryName(int number, [NotNullWhen(true)] out string? name)
@@ -271,4 +272,17 @@ internal sealed class SnapshotReader
     }
 
     public void FailIf(bool isBad) => Failed |= isBad;
+
+    // A step with one request has the same times as its endpoint, and a copy shares the memory of its counts.
+    private Histogram ShareCounts(Histogram read)
+    {
+        if (_bySum.TryAdd(read.Sum, read))
+        {
+            return read;
+        }
+
+        var known = _bySum[read.Sum];
+        var hasSameFigures = (known.Min, known.Max, known.Clamped) == (read.Min, read.Max, read.Clamped);
+        return hasSameFigures && known.Counts.Bytes.SequenceEqual(read.Counts.Bytes) ? known.Copy() : read;
+    }
 }
