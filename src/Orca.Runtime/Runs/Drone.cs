@@ -98,10 +98,10 @@ internal sealed class Drone(DroneOptions options)
 
         // The line counts a drone that waits for a feed as one that has declined.
         var isWanted = announced.ToLookup(run => line is null || _considered.Contains(run.Run) || line.Wants(run.Run, Listed));
-        if (isWanted[true].FirstOrDefault() is { HandsOver: true } next && line?.Needs(next.Run, Listed) == true)
+        if (isWanted[true].ToList().FindIndex(run => run.HandsOver && line?.Needs(run.Run, Listed) == true) is >= 0 and var last)
         {
-            // It keeps its turn while it's between two leaders.
-            return await FindRunAsync([next], since, ct);
+            // Such a run keeps its turn while it's between two leaders.
+            return await FindRunAsync(isWanted[true].Take(last + 1), since, ct);
         }
 
         return await FindRunAsync(isWanted[true], since, ct)

@@ -22,6 +22,10 @@ internal sealed partial class Leader
         _changed.Set();
     }
 
+    private static Problem ExplainTaken(RunDocument other) => other.IsOver
+        ? new($"Run {other.Run} exists already: it's {Name(other.Phase)}.") { Advice = "Start the new run with another ID." }
+        : new($"Run {other.Run} has another leader.") { Advice = "Wait until it is gone, or start a new run." };
+
     private static RunResult LedElsewhere(Problem problem) => new(ExitCode.Aborted, null, [problem]) { IsLedElsewhere = true };
 
     private async Task<RunResult?> AnnounceAsync(PreparedRun prepared, CancellationToken ct)
@@ -58,9 +62,7 @@ internal sealed partial class Leader
                     await ListAsync(ct);
                 }
 
-                return LedElsewhere(other.IsOver
-                    ? new($"Run {_options.RunId} exists already: it's {Name(other.Phase)}.") { Advice = "Start the new run with another ID." }
-                    : new($"Run {_options.RunId} has another leader.") { Advice = "Wait until it is gone, or start a new run." });
+                return LedElsewhere(ExplainTaken(other));
             }
 
             // One try never uses up the time, because this process may have stood still in it.

@@ -30,7 +30,8 @@ internal static class RunDecisions
 
     private static Decision? LeaveLine(RunStatus run)
     {
-        if (run is not { Place: { IsHeldUp: true } place, Document.Terms.QueueTimeout: { } most } || run.Time - run.Document.Announced < most)
+        if (run is not { Place: { IsHeldUp: true } place, Document.Terms.QueueTimeout: { } most }
+            || run.Time - run.Document.Announced < most)
         {
             return null;
         }

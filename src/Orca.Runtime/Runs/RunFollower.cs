@@ -76,7 +76,8 @@ internal sealed class RunFollower : IAsyncDisposable
             _results.Begin(RunOutline.Start(_options, _plan!, last, last.Announced), start: null);
             var code = _view.Stop is null ? ProblemCode.NoQuorum : ProblemCode.None;
             var problem = new Problem(last.Reason ?? "The load never began.") { Code = code };
-            ending = new() { EndTime = last.Announced, RunTime = TimeSpan.Zero, Aborted = problem, StoppedBy = last.StoppedBy };
+            ending = new() { EndTime = last.Announced, RunTime = TimeSpan.Zero, Aborted = problem };
+            ending = ending with { StoppedBy = last.StoppedBy, Interrupted = _view.Stop is { Interrupted: true } };
         }
         else if (await _results.ReadSnapshotsAsync(_view, [.. last.Roster.Select(entry => entry.Member)], ct))
         {

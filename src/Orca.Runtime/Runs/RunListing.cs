@@ -27,7 +27,8 @@ internal sealed class RunListing(LeaderOptions options, SwarmClock clock)
     public static RunDemand Describe(RunDocument document, RunPlan plan, DateTimeOffset seen)
     {
         var isWaiting = document.Phase == RunPhase.Announcing;
-        var roster = document.FirstEntries.Where(entry => entry.State != RosterState.Dropped).Select(entry => entry.Location ?? "").ToList();
+        var roster = document.FirstEntries.Where(entry => entry.State != RosterState.Dropped)
+            .Select(entry => entry.Location ?? "").ToList();
         var drones = isWaiting ? Math.Max(plan.Quorum.Min, plan.Locations.Length) : roster.Count;
         var locations = isWaiting ? [.. LocationRules.PlaceLocally(plan, drones)] : roster;
         var expires = document.IsOver ? seen : seen + plan.LeaderTimeout;

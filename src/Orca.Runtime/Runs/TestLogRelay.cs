@@ -4,7 +4,7 @@ using Orca.Swarm;
 namespace Orca.Runs;
 
 /// <summary>Sends the sample of a test's warnings and errors from a drone to its leader. Thread-safe.</summary>
-/// <remarks>All drones share a few groups of registers, in which the first write stays. So the sample doesn't grow with the swarm.</remarks>
+/// <remarks>All drones share a few registers, in which the first write stays. So the sample doesn't grow with the swarm.</remarks>
 internal sealed class TestLogRelay(DroneOptions options, RunMembership membership)
 {
     private const int Groups = 4;

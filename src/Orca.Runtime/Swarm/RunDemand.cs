@@ -1,6 +1,6 @@
 namespace Orca.Swarm;
 
-/// <summary>The drones that a run wants, and the target that it loads. Its leader writes this into the hash <c>line</c> every second.</summary>
+/// <summary>The drones that a run wants, and its target. Its leader writes this into the hash <c>line</c> every second.</summary>
 /// <param name="Run">The run ID.</param>
 /// <param name="Name">The plan's name.</param>
 /// <param name="Phase">The run's phase.</param>

@@ -20,8 +20,9 @@ public sealed class SharedSwarmTests
     public void Day_HandOversKeysAndMixedRuns_KeepsAllLaws() =>
         Seeds.Each(1, Seeds.Count(few: 15, many: 2_000), seed =>
         {
-            var faults = string.Join('\n', new SimulatedDay(seed).FindFaults());
-            Assert.True(faults.Length == 0, faults);
+            var day = new SimulatedDay(seed);
+            var faults = string.Join('\n', day.FindFaults());
+            Assert.True(faults.Length == 0, $"{faults}\n{day.Trace}");
         });
 
     [Fact]

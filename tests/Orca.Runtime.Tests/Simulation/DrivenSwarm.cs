@@ -77,7 +77,8 @@ internal sealed class DrivenSwarm
 
     public RunEntry[] Entries => Workshop.Good(Now<Outcome<RunEntry[]>>(new(new SwarmOverview(Store, Names).GetRunsAsync(default))));
 
-    public WaitingLine Line => Workshop.Good(Now<Outcome<WaitingLine>>(new(new SwarmOverview(Store, Names).GetLineAsync(Entries, default))));
+    public WaitingLine Line =>
+        Workshop.Good(Now<Outcome<WaitingLine>>(new(new SwarmOverview(Store, Names).GetLineAsync(Entries, default))));
 
     /// <summary>The term of the run's leader: how many leaders the run has had.</summary>
     public long Term => RunVersion.GetTerm(ReadRun()!.Value.Version);

@@ -29,12 +29,14 @@ internal sealed class SimulatedDay
     {
         _dice = new(seed);
         var loss = _dice.Next(2) * 0.005;
-        _swarm = new(new Weather(_dice, slowMs: _dice.Next(1, 50), loss, loss, messageLoss: _dice.NextDouble()), mutation: mutation);
+        _swarm = new(new Weather(_dice, slowMs: _dice.Next(1, 50), loss, loss, messageLoss: _dice.NextDouble()), Trace, mutation);
+        Trace.Time = Time;
         _swarm.Workers.WhilePreparing = _ => Task.Delay(UpTo(1.5), Time);
         _machines = [.. Enumerable.Range(1, _dice.Next(2, 6)).Select(i => new Machine($"drone-{i}", Pick("eu", "us"), _dice.Next(4) == 0))];
         _swarm.Locates = name => _machines.Single(machine => machine.Name == name).Location;
         foreach (var machine in _machines)
         {
+            Trace.Note($"{machine}");
             _swarm.AddDrone(machine.Name, machine.IsOnlyForShop ? DronePolicy.Any with { AllowedTargets = new(["shop"]) } : null);
         }
 
@@ -51,6 +53,8 @@ internal sealed class SimulatedDay
             Time.After(UpTo(40), Disturb);
         }
     }
+
+    public Trace Trace { get; } = new();
 
     private SimulatedTime Time => _swarm.World.Time;
 
@@ -105,6 +109,8 @@ internal sealed class SimulatedDay
             Scenarios = [plan.Scenarios[0] with { Name = name }],
         };
 
+        Trace.Note($"{name} loads {plan.Target} with {plan.Quorum} {string.Join(' ', locations)}");
+
         // Only the queue timeout can save the one, and the other would block the swarm all day.
         return plan with { JoinTimeout = HasQuorum(new(plan), _machines) ? Settling : TimeSpan.FromHours(1) };
     }
@@ -133,13 +139,15 @@ internal sealed class SimulatedDay
         var index = _dice.Next(2);
         var host = _hosts[index];
         _lastProgress = Time.Now;
-        switch (_dice.Next(4))
+        var trouble = Pick("freezes", "is killed", "stops", "stops");
+        Trace.Note($"{host.Process.Name} {trouble}");
+        switch (trouble)
         {
-            case 0:
+            case "freezes":
                 host.Process.Freeze();
                 Time.After(UpTo(8), host.Process.Thaw);
                 return;
-            case 1:
+            case "is killed":
                 _endedAtAKill.UnionWith(host.Runs.Where(run => _swarm.ReadRun(run) is not null && IsEnding(_swarm.DocumentOf(run))));
                 host.Process.Kill();
                 break;
@@ -215,9 +223,9 @@ internal sealed class SimulatedDay
 
     private void Expect(bool holds, string fault)
     {
-        if (!holds)
+        if (!holds && _faults.Add(fault))
         {
-            _faults.Add(fault);
+            Trace.Note(fault);
         }
     }
 

@@ -30,7 +30,8 @@ internal sealed class SimulatedHost
     /// <summary>Takes a request whose key is the plan's name. Calls <paramref name="accepted"/> with the ID, unless that fails.</summary>
     public void Start(RunPlan plan, Action<string> accepted) => _ = Process.Start(async () =>
     {
-        var claim = await RunKey.ClaimAsync(_options.Store, _options.Names, plan.Name, "same", $"{Process.Name}-{++_count}", default);
+        var proposed = $"{plan.Name}-{Process.Name}-{++_count}";
+        var claim = await RunKey.ClaimAsync(_options.Store, _options.Names, plan.Name, "same", proposed, default);
         if (!claim.TryGet(out var key, out _) || IsStopping)
         {
             return;

@@ -20,12 +20,24 @@ public sealed class SimulationTests
     public void Seeds_OneAfterAnother_BreakNoPromise() => RunSeeds(Seeds.First(1), Seeds.Count(few: 30, many: 10_000));
 
     [Fact]
-    public void Seed_InWhichTheStoreForgetsReplacedDrones_IsInvalid()
+    public async Task Run_StoreAndLeaderForgetAReplacedDrone_IsInvalid()
     {
-        var run = new SimulatedRun(7074, Mutation.None);
+        var swarm = new DrivenSwarm();
+        swarm.AddDrones(2);
+        var leader = swarm.Lead(DrivenSwarm.Plan(quorum: 1, rate: 10, seconds: 30)).Process;
+        swarm.World.Run(() => false, TimeSpan.FromSeconds(5));
+        swarm.Drones[swarm.Document.Roster[0].Drone].Stop();
+        swarm.World.Run(() => false, TimeSpan.FromSeconds(10));
 
-        Assert.Empty(run.Run().Violations);
-        Assert.Equal(Orca.Results.Verdict.Invalid, run.Verdict);
+        // The first drone retires with the next change of the document.
+        await swarm.World.RunAsync(swarm.ChangeLoadAsync("open", "11/s"), TimeSpan.FromSeconds(5));
+        swarm.World.Run(() => false, TimeSpan.FromSeconds(1));
+        leader.Kill();
+        swarm.Wipe();
+        var report = (await swarm.World.RunAsync(swarm.StandBy("next").Result, TimeSpan.FromMinutes(2))).Report!;
+
+        Assert.Equal(Orca.Results.Verdict.Invalid, report.Verdict);
+        Assert.Contains("Redis lost the measurements of the predecessors", $"{report.Sentence}", StringComparison.Ordinal);
     }
 
     [Theory]
