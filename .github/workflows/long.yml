@@ -39,7 +39,7 @@ jobs:
     # A service without an image doesn't start.
     services:
       opensearch:
-        image: ${{ matrix.part == 'stores' && 'opensearchproject/opensearch:2.19.1' || '' }}
+        image: ${{ (matrix.part == 'stores' || matrix.part == 'team') && 'opensearchproject/opensearch:2.19.1' || '' }}
         env:
           discovery.type: single-node
           cluster.routing.allocation.disk.threshold_enabled: "false"
