@@ -26,7 +26,7 @@ internal static class CommandHelp
         ("Diagnose", Diagnosis),
         ("Compare", SeriesOptions.Comparison),
         ("Authentication and network", HttpOptions.All),
-        ("Swarm", [RunOptions.Drones, Redis, Quorum, Location, RunOptions.Swarm, Tenant]),
+        ("Swarm", [RunOptions.Drones, Redis, Quorum, Location, RunOptions.Swarm, Tenant, Server, AllowHttp]),
         ("Packages", [Push, NoPush, Feed, Cache]),
         ("Export", [Otlp, Elastic, Kibana]),
     ];

@@ -22,6 +22,11 @@ internal static class OptionAdvice
             return "Set the environment variable NO_COLOR to 1.";
         }
 
+        if (name == "server")
+        {
+            return "Only 'orca run PACKAGE' has it, for a package on the server's feeds.";
+        }
+
         var options = known.ToLookup(option => option.TrimStart('-'));
         var nearest = NearestName.Find(Synonyms.GetValueOrDefault(name, name), options.Select(option => option.Key));
         return nearest is null ? null : $"Did you mean '{options[nearest].First()}'?";

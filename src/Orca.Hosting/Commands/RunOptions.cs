@@ -84,6 +84,17 @@ internal static class RunOptions
         IsPrivate = true,
     };
 
+    public static readonly CommandOption Server = new(
+        "--server", "url", "Run a package on the dashboard at this address, with the token in the variable ORCA_TOKEN.")
+    {
+        Check = text => Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "", Query: "" }
+            ? null
+            : "isn't the address of a dashboard. Write it as https://load.example/, and put the token into ORCA_TOKEN.",
+        IsPrivate = true,
+    };
+
+    public static readonly CommandOption AllowHttp = new("--allow-http", null, "Allow plain HTTP to a --server on another machine.");
+
     public static readonly CommandOption Feed = new("--feed -f", "feed", "A package feed in addition to those of nuget.config: a folder, an address, or the name of a source. Can be repeated.", (options, text) => options.Feeds.Add(Absolute(text)))
     {
         Check = text => string.IsNullOrWhiteSpace(text) || text.Contains('\0') ? "names no feed. Write a folder or an address." : null,

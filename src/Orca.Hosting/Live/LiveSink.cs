@@ -27,7 +27,7 @@ internal sealed class LiveSink(ConsoleSink plain, LiveScreen screen, ConsoleCapt
     }
 
     /// <summary>Creates the view for this process's terminal. Call it before loggers are created: they keep the console streams that they find.</summary>
-    private static LiveSink ForTerminal()
+    public static LiveSink ForTerminal()
     {
         var captures = ConsoleCaptures.Install();
         var screen = new LiveScreen(captures.Terminal, Terminal.HasColor, () => (Console.WindowWidth, Console.WindowHeight));
@@ -58,15 +58,21 @@ internal sealed class LiveSink(ConsoleSink plain, LiveScreen screen, ConsoleCapt
 
     public async ValueTask EndAsync(RunReport report, CancellationToken ct)
     {
+        await CloseAsync().ConfigureAwait(false);
+        await plain.EndAsync(report, ct).ConfigureAwait(false);
+    }
+
+    /// <summary>Gives the terminal back, also if no report comes.</summary>
+    public async Task CloseAsync()
+    {
         if (_ended is { } ended)
         {
+            _ended = null;
             await ended.CancelAsync().ConfigureAwait(false);
             await _drawing.ConfigureAwait(false);
             AppDomain.CurrentDomain.ProcessExit -= RestoreTerminal;
             ended.Dispose();
         }
-
-        await plain.EndAsync(report, ct).ConfigureAwait(false);
     }
 
     // Ends with the run, or when the leader stops waiting for this sink.

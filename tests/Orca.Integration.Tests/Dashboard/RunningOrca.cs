@@ -28,6 +28,8 @@ internal sealed partial class RunningOrca : IAsyncDisposable
     /// <summary>Gets the tool that was built with the tests.</summary>
     public static string Built => Repository.PathOf("src", "Orca.Tool", "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net10.0", "Orca.Tool.dll");
 
+    public int Id => _process.Id;
+
     public string Output => string.Join('\n', _lines);
 
     /// <summary>Waits for the address of the dashboard or of the live page.</summary>

@@ -68,6 +68,8 @@ public sealed class EveryOptionTests
         new($"--service-ready /exit {Service}", "code 7|A service that Orca starts only"),
         new($"--service-timeout 123ms --service-env MODE=deaf {Service}", "123 ?ms|A service that Orca starts only"),
         new("--redis CLOSED,connectTimeout=100", "Redis at|can't run the load test on a swarm"),
+        new("--server TARGET/probe-server", "POST /probe-server/api/runs|uploads nothing|the server leads it"),
+        new("--allow-http", "has no --server"),
         new("--swarm Probe!", "Probe!"),
         new("--tenant Probe!", "Probe!"),
         new("--push probe-push", "probe-push|can't run the load test on a swarm"),

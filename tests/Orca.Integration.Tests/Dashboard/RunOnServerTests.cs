@@ -1,0 +1,68 @@
+using Orca.Results;
+using Orca.TestKit.Servers;
+
+namespace Orca.Tests.Dashboard;
+
+/// <summary><c>orca run --server</c> with a real dashboard. The witness is the log of nginx.</summary>
+public sealed class RunOnServerTests : DashboardSetting
+{
+    private const string Token = "0123456789abcdef";
+    private const int Interrupt = 2;
+
+    private readonly string _address = $"http://127.0.0.1:{Ports.Free()}";
+
+    [Fact]
+    public async Task Run_WithOptionsOfThePlan_HasTheirResultAndItsFiles()
+    {
+        Publish("""
+            "visit": { "load": [ { "rate": 1, "for": "5m" } ] }, "other": { "test": "visit", "load": [ { "rate": 1, "for": "5m" } ] }
+            """);
+        await Start("dashboard", "--listen", _address, "--token", Token).GetAddressAsync();
+
+        await using var client = Run("--scenario", "visit", "--users", "2", "-n", "7", "--threshold", "count > 7", "-t", $"{Target}shop/");
+
+        Assert.True(await client.ExitAsync() == ExitCode.Failed, client.Output);
+        var report = ReadOnlyReport("of-build");
+        Assert.Equal((7, 7), (report.Totals.Ok, (await Nginx.StopAsync()).Length));
+        Assert.Equal(("abc", $"{Target}shop/"), (report.Tags["commit"], $"{report.Target}"));
+        var folder = Assert.Single(Directory.GetDirectories(Path.Combine(Shop.Folder, "of-build")));
+        Assert.Superset(
+            new HashSet<string?> { "report.html", "summary.md", "junit.xml", "intervals.csv" },
+            Directory.GetFiles(folder).Select(Path.GetFileName).ToHashSet());
+    }
+
+    [Fact]
+    public async Task Run_ServerIsReplacedAndThenCtrlC_StopsTheRunAndHasItsReport()
+    {
+        Publish(""" "visit": { "load": [ { "rate": 5, "for": "9m" } ] } """);
+        string[] dashboard = ["dashboard", "--redis", await StartSwarmAsync(), "--listen", _address, "--token", Token];
+        var first = Start(dashboard);
+        await first.GetAddressAsync();
+        await using var client = Run();
+
+        await UntilAsync(client, "drop+miss");
+        await first.KillAsync();
+        Start(dashboard);
+        await UntilAsync(client, "takes over the run");
+        Signals.Send(client.Id, Interrupt);
+
+        Assert.True(await client.ExitAsync() == ExitCode.Interrupted, client.Output);
+        var report = ReadOnlyReport("of-build");
+        Assert.Equal((Verdict.Aborted, (await Nginx.StopAsync()).LongLength), (report.Verdict, report.Totals.Ok));
+    }
+
+    private static async Task UntilAsync(RunningOrca orca, string text)
+    {
+        var exit = orca.ExitAsync();
+        while (!orca.Output.Contains(text, StringComparison.Ordinal))
+        {
+            Assert.False(exit.IsCompleted, orca.Output);
+            await Task.Delay(100, TestContext.Current.CancellationToken);
+        }
+    }
+
+    // A shell starts its background jobs with SIGINT ignored.
+    private RunningOrca Run(params string[] options) => new(Shop.Folder, [
+        "env", "--default-signal=INT", $"ORCA_TOKEN={Token}", "GITHUB_SHA=abc",
+        "dotnet", RunningOrca.Built, "run", Package, "--server", _address, "--out", "of-build", .. options]);
+}
