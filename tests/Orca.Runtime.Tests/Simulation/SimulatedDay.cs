@@ -14,6 +14,7 @@ internal sealed class SimulatedDay
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(20);
 
     private readonly Random _dice;
+    private readonly bool _losesCalls;
     private readonly DrivenSwarm _swarm;
     private readonly Machine[] _machines;
     private readonly Order[] _orders;
@@ -28,7 +29,8 @@ internal sealed class SimulatedDay
     public SimulatedDay(int seed, Mutation mutation = Mutation.None)
     {
         _dice = new(seed);
-        var loss = _dice.Next(2) * 0.005;
+        _losesCalls = _dice.Next(2) == 1;
+        var loss = _losesCalls ? 0.005 : 0;
         _swarm = new(new Weather(_dice, slowMs: _dice.Next(1, 50), loss, loss, messageLoss: _dice.NextDouble()), Trace, mutation);
         Trace.Time = Time;
         _swarm.Workers.WhilePreparing = _ => Task.Delay(UpTo(1.5), Time);
@@ -120,7 +122,11 @@ internal sealed class SimulatedDay
     {
         foreach (var host in Pick(_hosts, [_hosts[0]], [_hosts[1]]).Where(host => host.Process is { IsDead: false, IsFrozen: false }))
         {
-            host.Start(order.Plan, id => order.Ids.Add(id));
+            host.Start(order.Plan, id =>
+            {
+                order.Ids.Add(id);
+                order.Accepted ??= Time.GetUtcNow();
+            });
         }
 
         Time.After(TimeSpan.FromSeconds(2), () =>
@@ -186,13 +192,13 @@ internal sealed class SimulatedDay
     // A run starves if later runs can take the drones without which it can't start.
     private void CheckTurn(Order started, Order? first)
     {
-        if (first is null || started.Document!.Announced - first.Document!.Announced < TimeSpan.FromSeconds(2)
+        if (first is null || started.Document!.Announced - first.Accepted < TimeSpan.FromSeconds(2)
             || _machines.Any(machine => machine.IsOnlyForShop && first.Plan.Target!.Host != "shop"))
         {
             return;
         }
 
-        var holds = _swarm.ShownDrones.Where(drone => drone.Run == first.Document.Run).Select(drone => drone.Drone).ToList();
+        var holds = _swarm.ShownDrones.Where(drone => drone.Run == first.Document!.Run).Select(drone => drone.Drone).ToList();
         var left = first.Plan.Locations.IsEmpty
             ? _machines.IntersectBy(holds, machine => machine.Name)
             : _machines.ExceptBy(started.Drones, machine => machine.Name);
@@ -213,6 +219,9 @@ internal sealed class SimulatedDay
         var (verdict, stoppedBy) = isServed ? ("passed", null) : ("aborted", "bob");
         var arrivals = _swarm.Workers.Starts.Where(start => start.Scenario == name).Select(start => start.Number).ToList();
         var reports = _reports.FindAll(report => report.Name == name);
+
+        // A drone whose first heartbeats get lost has no lease for its first arrival. A change of the leader must cost none.
+        planned -= _losesCalls ? (int)reports.Sum(report => report.Totals.Missed) : 0;
         Expect((entry.Verdict, entry.StoppedBy) == (verdict, stoppedBy), $"{name} ended as {entry}: {reports.FirstOrDefault()?.Sentence}");
         Expect(arrivals.Count == planned && arrivals.Distinct().Count() == planned, $"{name} had {arrivals.Count} of {planned} arrivals");
         Expect(reports.Count == 1 || (reports.Count == 0 && _endedAtAKill.Contains(entry.Run)), $"{name} has {reports.Count} reports");
@@ -240,6 +249,8 @@ internal sealed class SimulatedDay
         public RunPlan Plan => plan;
 
         public HashSet<string> Ids { get; } = [];
+
+        public DateTimeOffset? Accepted { get; set; }
 
         public RunDocument? Document { get; set; }
 
