@@ -30,12 +30,10 @@ internal sealed partial class Leader
 
     private async Task<RunResult?> AnnounceAsync(PreparedRun prepared, CancellationToken ct)
     {
-        // The first answer tells the time of the store.
-        await PutAsync([], [], null, ct);
         var document = new RunDocument
         {
             Run = _options.RunId,
-            Announced = _clock.Now,
+            Announced = default,
             Leader = _options.Leader,
             Terms = prepared.Terms,
             Phase = RunPhase.Announcing,
@@ -51,7 +49,7 @@ internal sealed partial class Leader
         };
         _version = RunVersion.NextTerm(0, _options.Random);
         var (tried, failingFor) = (_options.Clock.GetTimestamp(), TimeSpan.Zero);
-        while (!await WriteAsync(document, [], ct))
+        while (!await TryAnnounceAsync())
         {
             await _view.ReadAsync(ct);
             if (!Leads && _view.Document is { } other)
@@ -79,6 +77,17 @@ internal sealed partial class Leader
         LeaderLog.Announced(_options.Logger, _options.RunId, Figures.Count(prepared.Plan.Quorum.Min, "drone"));
         await OldEntries.RemoveAsync(_options.Store, _options.Names, _clock.Now, ct);
         return null;
+
+        // The first answer tells the time of the store. This machine's clock could give the run a wrong place in line.
+        async Task<bool> TryAnnounceAsync()
+        {
+            if (!_clock.IsKnown && await PutAsync([], [], null, ct) is not null)
+            {
+                document = document with { Announced = _clock.Now };
+            }
+
+            return _clock.IsKnown && await WriteAsync(document, [], ct);
+        }
     }
 
     // Whoever has seen a run's leader silent for long enough begins the next term. If several do, the store accepts one.

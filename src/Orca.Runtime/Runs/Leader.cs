@@ -90,6 +90,12 @@ internal sealed partial class Leader
     private async Task<RunResult> LeadAsync(CancellationToken ct)
     {
         _listing.Update(_view, _plan!);
+        if (_prepared?.Terms is not null)
+        {
+            // To other hosts, a listed run that isn't in the line seems to have no leader.
+            await _listing.ShowAsync(ct);
+        }
+
         await using var beating = new OwnedLoop(BeatAsync);
         await using var showing = new OwnedLoop(_listing.KeepShowingAsync);
         await using var reading = new OwnedLoop(_listing.KeepReadingAsync);

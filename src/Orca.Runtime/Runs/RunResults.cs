@@ -173,7 +173,12 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         var all = view.GetMembers();
         var live = view.Document.Roster
             .Where(entry => entry.State == RosterState.Active || all[entry.Member] is { Leaves: true, IsLost: false });
-        foreach (var interval in view.Document.IsOver ? [] : _ledger!.CloseIntervals([.. live.Select(entry => new MemberKey(entry.Drone, entry.Life))], RunTime!.Value))
+
+        // While the leader writes its report, a follower would add empty intervals that this report doesn't have.
+        var isOver = view.Document.IsOver
+            || (_version == 0 && view.Document.Phase == RunPhase.Draining && live.All(entry => all[entry.Member].IsFinal));
+        MemberKey[] keys = [.. live.Select(entry => new MemberKey(entry.Drone, entry.Life))];
+        foreach (var interval in isOver ? [] : _ledger!.CloseIntervals(keys, RunTime!.Value))
         {
             _saved.Add(interval, () => _sinks.Interval(interval));
         }

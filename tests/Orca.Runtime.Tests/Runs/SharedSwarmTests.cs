@@ -179,6 +179,23 @@ public sealed class SharedSwarmTests
     }
 
     [Fact]
+    public async Task Follow_LeaderIsSlowToEnd_AddsNoEmptyIntervals()
+    {
+        _swarm.AddDrones(1);
+        _swarm.Workers.WhileTearingDown = _ => Task.Delay(TimeSpan.FromSeconds(0.7), _swarm.World.Time);
+        var leader = _swarm.Lead(Plan(1, seconds: 3)).Process;
+        var following = _swarm.FollowAsync();
+        _swarm.World.Run(() => _swarm.Document.Phase == RunPhase.Draining, TimeSpan.FromSeconds(10));
+        leader.Freeze();
+        Pass(10);
+        leader.Thaw();
+
+        var report = await _swarm.World.RunAsync(following, TimeSpan.FromSeconds(10));
+
+        Assert.InRange(report!.Intervals.Length, 2, 3);
+    }
+
+    [Fact]
     public async Task Claim_UsedKey_GivesTheFirstRunOnlyForTheSameRequest()
     {
         Task<Outcome<RunKey>> ClaimAsync(string request, string run) =>
