@@ -24,7 +24,7 @@ internal static class PlanReach
     private static IEnumerable<(string Name, string? Value)> Of(string parameter, ParameterValue value)
     {
         var isOfOrca = parameter.StartsWith(Redaction.PrivatePrefix, StringComparison.OrdinalIgnoreCase)
-            && !parameter.StartsWith(DeclaredSecrets.Prefix, StringComparison.Ordinal);
+            && !parameter.StartsWith(DeclaredSecrets.Prefix, StringComparison.Ordinal) && parameter != ScenarioChoice.LeftOutKey;
         return [($"a secret in the parameter '{parameter}'", value.Secret), ($"the parameter '{parameter}'", isOfOrca ? value.Text : null)];
     }
 

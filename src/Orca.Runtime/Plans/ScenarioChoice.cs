@@ -3,7 +3,7 @@ namespace Orca.Plans;
 /// <summary>Reduces a plan to some of its scenarios.</summary>
 internal static class ScenarioChoice
 {
-    private const string LeftOutKey = Redaction.PrivatePrefix + "scenariosLeftOut";
+    public const string LeftOutKey = Redaction.PrivatePrefix + "scenariosLeftOut";
 
     /// <summary>Returns whether a threshold on all scenarios may be about some that the run leaves out.</summary>
     public static bool MayBeOfOthers(Threshold threshold, RunPlan plan) =>
