@@ -58,6 +58,7 @@ internal sealed partial class Leader
                 if (other is { IsOver: false, Terms.Key: not null })
                 {
                     await ListAsync(ct);
+                    await _listing.ShowAsync(ct);
                 }
 
                 return LedElsewhere(ExplainTaken(other));

@@ -327,7 +327,7 @@ public sealed class FailureTableTests
     {
         _swarm.AddDrones(1);
         var (_, result, leader) = _swarm.Lead(DrivenSwarm.Plan(1, seconds: 10));
-        leader.IsDeaf = true;
+        leader.BeforeDecision = _ => (leader.IsDeaf, leader.BeforeDecision) = (true, null);
         Assert.True(_swarm.World.Run(() => _swarm.IsAnnounced, TimeSpan.FromMinutes(1)));
 
         leader.Freeze();
