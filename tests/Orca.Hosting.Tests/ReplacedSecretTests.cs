@@ -1,3 +1,4 @@
+using Orca.Execution.Http;
 using Orca.Plans;
 using Orca.TestKit;
 
@@ -35,6 +36,42 @@ public sealed class ReplacedSecretTests
     [Fact]
     public void Read_ParameterThatEachScenarioOverrides_IsNamed() =>
         Assert.StartsWith("The parameter 'card' has no effect", Assert.Single(Read("parameters.card", "tulip").Warnings));
+
+    [Fact]
+    public void Read_ParameterThatTheChosenScenarioOverrides_IsNamed()
+    {
+        PlanLayer more = new("more", """
+            { "parameters": { "card": "1" }, "scenarios": { "look": { "load": [ { "users": 1, "for": "1s" } ] } } }
+            """);
+
+        Assert.Empty(Workshop.Good(PlanFile.Read([Own, more], new())).Warnings);
+        Assert.Single(Workshop.Good(PlanFile.Read([Own, more with { OnlyScenarios = ["buy"] }], new())).Warnings);
+    }
+
+    [Fact]
+    public void Read_HeaderInAnotherCaseInEachLayer_TakesTheLast()
+    {
+        PlanLayer[] layers = [Own, Header("x-shop", "second"), Header("X-Shop", "third")];
+
+        Assert.Equal(["third"], Workshop.Good(PlanFile.Read(layers, new())).Scenarios[0].Http.Headers.Values);
+
+        static PlanLayer Header(string name, string value) => new(value, $$"""{ "http": { "headers": { "{{name}}": "{{value}}" } } }""");
+    }
+
+    [Fact]
+    public void Redirected_TextInPlaceOfASecretHeader_StaysWithTheTarget()
+    {
+        var plan = Read("http.headers.X-Shop", "tulip") with { Target = new("http://shop.test/") };
+        var headers = new RequestHeaders(plan.Scenarios[0].Http, plan, null, new Dictionary<string, string>());
+        using var request = new HttpRequestMessage(HttpMethod.Get, plan.Target);
+        headers.AddDefaults(request);
+        Assert.True(request.Headers.Contains("X-Shop"));
+
+        request.RequestUri = new("http://other.test/");
+        headers.Redirected(request);
+
+        Assert.False(request.Headers.Contains("X-Shop"));
+    }
 
     private static RunPlan Read(string path, string value)
     {

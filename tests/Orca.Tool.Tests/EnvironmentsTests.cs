@@ -45,4 +45,19 @@ public sealed class EnvironmentsTests
 
         Assert.Equal([request], target.Requests);
     }
+
+    [Fact]
+    public async Task Run_ParameterReplacesAPrivateVariable_IsMasked()
+    {
+        using var folder = new TempFolder();
+        await using var target = await RecordingTarget.StartAsync();
+        folder.Write("a.http", $"GET {target.Url}" + "/fail?z={{pin}}");
+        folder.Write("http-client.private.env.json", """{ "ci": { "pin": "Own-4711" } }""");
+
+        var ended = await OrcaHere.RunAsync(folder.Path, "run", "a.http", "--once", "-e", "ci", "-p", "pin=Other-4711");
+
+        Assert.Equal(["GET /fail?z=Other-4711|||"], target.Requests);
+        Assert.Contains("z=***", ended.Output);
+        Assert.DoesNotContain("Other-4711", ended.Output + ended.Error);
+    }
 }

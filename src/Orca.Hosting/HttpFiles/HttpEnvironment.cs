@@ -56,6 +56,10 @@ internal sealed class HttpEnvironment
 
     public RequestPart? FindShared(string name) => Find(name, []);
 
+    /// <summary>Returns whether a private file defines a variable for the chosen environments.</summary>
+    public bool IsPrivate(string name) => _entries.Exists(entry =>
+        entry.IsPrivate && (_chosen.Contains(entry.Environment) || entry.Environment == Shared) && entry.Find(name) is not null);
+
     /// <summary>Returns the names in an object of the chosen environment.</summary>
     public IEnumerable<string> ListMembers(string name) => _entries
         .Where(entry => _chosen.Contains(entry.Environment) || entry.Environment == Shared).Select(entry => entry.Find(name))
@@ -132,7 +136,7 @@ internal sealed class HttpEnvironment
                 $"'{name}' in {entry.File} isn't a text or a number, and Orca reads no secret stores. Pass it with --param {name}=VALUE.");
         }
 
-        return new(PartKind.Text, RequestValues.ReadText(value)!) { Secret = Array.IndexOf(Files, entry.File) > 0 ? name : null };
+        return new(PartKind.Text, RequestValues.ReadText(value)!) { Secret = entry.IsPrivate ? name : null };
     }
 
     private void Read(string file, Func<JsonElement, IEnumerable<JsonProperty>> getEnvironments)
@@ -172,6 +176,8 @@ internal sealed class HttpEnvironment
     /// <summary>The variables of one environment in one file.</summary>
     private sealed record Entry(string Environment, JsonElement Variables, string File)
     {
+        public bool IsPrivate => Array.IndexOf(Files, File) > 0;
+
         /// <summary>Finds a variable by its whole name, or else by the path that the name is for Rider.</summary>
         public JsonElement? Find(string name) => Step(Variables, new(name, 0))
             ?? (name.StartsWith('$') ? null : EarlierRequests.ReadPath(name)?.Aggregate((JsonElement?)Variables, Step));

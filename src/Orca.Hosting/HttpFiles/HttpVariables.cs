@@ -195,7 +195,7 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
         Used.Add(name);
         if (parameters.TryGetValue(name, out var given) || _block.Constants.TryGetValue(name, out given))
         {
-            return ExpandVariable(name, new(PartKind.Text, given), line, depth);
+            return ExpandVariable(name, new(PartKind.Text, given) { Secret = environment.IsPrivate(name) ? name : null }, line, depth);
         }
 
         if (_block.Prompts.Contains(name))

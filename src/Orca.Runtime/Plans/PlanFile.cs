@@ -49,13 +49,14 @@ internal static class PlanFile
             return invalid;
         }
 
+        string[] chosen = [.. layers.SelectMany(layer => layer.OnlyScenarios)];
         plan = plan with
         {
-            Warnings = warnings.Find(plan),
+            Warnings = warnings.Find(plan, chosen),
             IgnoredInput = Join(" ", layers.Select(layer => layer.Warning).OfType<string>()),
             Environments = Join(", ", layers.Where(layer => layer.IsEnvironment).Select(layer => Path.GetFileName(layer.Name))),
         };
-        return ScenarioChoice.Keep(secrets.MarkReplacements(plan), [.. layers.SelectMany(layer => layer.OnlyScenarios)]);
+        return ScenarioChoice.Keep(secrets.MarkReplacements(plan), chosen);
     }
 
     private static string? Join(string separator, IEnumerable<string> texts) =>

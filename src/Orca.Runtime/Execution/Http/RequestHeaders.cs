@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 
 namespace Orca.Execution.Http;
 
@@ -8,22 +9,25 @@ namespace Orca.Execution.Http;
 internal sealed class RequestHeaders
 {
     private readonly (string Name, string Value, bool IsForTarget)[] _defaults;
-    private readonly Dictionary<string, string> _secret;
+    private readonly HashSet<string> _secret;
     private readonly Uri? _target;
     private readonly bool _compression;
     private readonly bool _logsIn;
     private readonly string? _proxyAuthorization;
 
-    public RequestHeaders(HttpSettings settings, Uri? target, Uri? proxy, IReadOnlyDictionary<string, string> secrets)
+    public RequestHeaders(HttpSettings settings, RunPlan plan, Uri? proxy, IReadOnlyDictionary<string, string> secrets)
     {
+        var target = plan.Target;
         var headers = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase) { ["User-Agent"] = $"Orca/{OrcaVersion.Number}", ["Accept"] = "*/*" };
         foreach (var (name, value) in settings.Headers)
         {
             headers[name] = value;
         }
 
-        (_secret, _logsIn) = (settings.SecretHeaders.ToDictionary(StringComparer.OrdinalIgnoreCase), settings.Auth is not null);
-        foreach (var (name, secret) in _secret)
+        var replaced = settings.Headers.Where(one => target is not null && DeclaredSecrets.FindReplacements(plan).Contains(one.Value));
+        _secret = new(settings.SecretHeaders.Concat(replaced).Select(header => header.Key), StringComparer.OrdinalIgnoreCase);
+        _logsIn = settings.Auth is not null;
+        foreach (var (name, secret) in settings.SecretHeaders)
         {
             // A secret from a file often ends with a line break.
             headers[name] = secrets[secret].ReplaceLineEndings(" ").Trim();
@@ -67,7 +71,7 @@ internal sealed class RequestHeaders
             return;
         }
 
-        foreach (var name in _secret.Keys)
+        foreach (var name in _secret)
         {
             HttpHeaders? headers = request.Headers.NonValidated.Contains(name) ? request.Headers : request.Content?.Headers;
             if (headers?.NonValidated.Contains(name) == true)
@@ -93,7 +97,7 @@ internal sealed class RequestHeaders
         }
     }
 
-    private bool IsOnlyForTarget(string header) => HttpRedirect.IsForOneOrigin(header) || _secret.ContainsKey(header);
+    private bool IsOnlyForTarget(string header) => HttpRedirect.IsForOneOrigin(header) || _secret.Contains(header);
 
     private static void AddMissing(HttpRequestMessage request, string name, string? value)
     {

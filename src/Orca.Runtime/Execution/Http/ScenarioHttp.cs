@@ -32,7 +32,7 @@ internal sealed class ScenarioHttp : IDisposable
             LocalService = options.Plan.Tags.ContainsKey(RunPlan.ServiceTag) ? options.Plan.Target : null,
             Meters = options.HttpMeters,
         };
-        Headers = new(Settings, options.Plan.Target, Connections.Proxy, options.Secrets);
+        Headers = new(Settings, options.Plan, Connections.Proxy, options.Secrets);
         Expected = StatusSet.Of(Settings.Expect.AsSpan());
         _targetPath = Target.AbsolutePath.TrimEnd('/') is { Length: > 0 } path ? path : null;
         (Handlers, _createTransport) = ([.. test.HttpSetUp?.Handlers ?? []], test.HttpSetUp?.Transport);

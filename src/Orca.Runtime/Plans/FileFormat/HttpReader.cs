@@ -115,7 +115,9 @@ internal static class HttpReader
 
         var headers = defaults.Headers.ToImmutableSortedDictionary(StringComparer.OrdinalIgnoreCase);
         var secrets = defaults.SecretHeaders.ToImmutableSortedDictionary(StringComparer.OrdinalIgnoreCase);
-        foreach (var (name, value) in section.Node.Members)
+
+        // Layers can write one name in different cases. The latest layer wins.
+        foreach (var (name, value) in section.Node.Members.OrderBy(header => header.Value.Source.Order))
         {
             var path = section.PathOf(name);
             if (!IsToken(name))

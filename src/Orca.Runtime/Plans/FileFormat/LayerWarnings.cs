@@ -21,8 +21,8 @@ internal sealed class LayerWarnings
         _test ??= after.Find("scenarios") is null ? null : after;
     }
 
-    public ImmutableArray<string> Find(RunPlan plan) =>
-        _isOverridden ? [.. FindDropped(plan), .. FindMistyped(plan), .. FindHidden(plan)] : [];
+    public ImmutableArray<string> Find(RunPlan plan, string[] chosen) =>
+        _isOverridden ? [.. FindDropped(plan), .. FindMistyped(plan), .. FindHidden(plan, chosen)] : [];
 
     private static IEnumerable<string> ThresholdsOf(PlanNode plan) => (plan.Find("thresholds")?.Items ?? [])
         .Select(item => (item.Find("expect") ?? item.Find("that") ?? item).Text.Trim()).Where(text => text.Length > 0);
@@ -35,12 +35,14 @@ internal sealed class LayerWarnings
         select $"This run doesn't check {string.Join(", ", texts)}: the thresholds from {Path.GetFileName(texts.Key)} replaced "
             + (texts.Count() == 1 ? "it." : "them.");
 
-    private IEnumerable<string> FindHidden(RunPlan plan) =>
+    private IEnumerable<string> FindHidden(RunPlan plan, string[] chosen) =>
         from given in plan.Parameters
-        where plan.Scenarios.All(scenario => scenario.Parameters.TryGetValue(given.Key, out var own) && own != given.Value)
+        let running = plan.Scenarios.RemoveAll(scenario => chosen.Length > 0 && !chosen.Contains(scenario.Name))
+        where !running.IsEmpty
+        where running.All(scenario => scenario.Parameters.TryGetValue(given.Key, out var own) && own != given.Value)
         where ParameterReader.Read(new(_test!, "", new())).GetValueOrDefault(given.Key) != given.Value
         select $"The parameter '{given.Key}' has no effect, because each scenario has its own. "
-            + $"Set scenarios.{plan.Scenarios[0].Name}.parameters.{given.Key} instead.";
+            + $"Set scenarios.{running[0].Name}.parameters.{given.Key} instead.";
 
     // A name that only has another number, such as that of one more item of a list, is meant.
     private IEnumerable<string> FindMistyped(RunPlan plan)
