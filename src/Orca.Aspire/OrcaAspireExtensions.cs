@@ -32,6 +32,7 @@ public static class OrcaAspireExtensions
         swarm.WithArgs("--allow", Path.GetFileNameWithoutExtension(project));
         var run = builder
             .AddExecutable(name, "dotnet", Path.GetDirectoryName(project)!, [.. OrcaSwarmResource.Tool, "run", project, "--push", swarm.Resource.Feed, "--quorum", $"{swarm.Resource.Drones}"])
+            .OnBeforeResourceStarted((_, starting, ct) => swarm.Resource.WaitForToolAsync(starting.Services, ct))
             .WithArgs(swarm.Resource.AddRedisOptionAsync)
             .WithEnvironment(swarm.Resource.SetEnvironmentAsync)
             .WithReferenceRelationship(swarm);
@@ -48,7 +49,7 @@ public static class OrcaAspireExtensions
         var swarm = new OrcaSwarmResource(name, builder.AppHostDirectory, redis.Resource, drones);
         Directory.CreateDirectory(swarm.Feed);
         return builder.AddResource(swarm)
-            .WithArgs([.. OrcaSwarmResource.Tool, "drone", "--drones", $"{drones}", "--feed", swarm.Feed, "--quiet"])
+            .WithArgs([.. OrcaSwarmResource.Tool, "drone", "--drones", $"{drones}", "--feed", swarm.Feed])
             .WithArgs(swarm.AddRedisOptionAsync)
             .WithEnvironment(swarm.SetEnvironmentAsync)
             .WithReferenceRelationship(redis)

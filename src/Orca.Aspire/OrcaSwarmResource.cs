@@ -1,5 +1,6 @@
 using System.Reflection;
 using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.DependencyInjection;
 using StackExchange.Redis;
 
 namespace Orca.Aspire;
@@ -7,6 +8,8 @@ namespace Orca.Aspire;
 /// <summary>A process with drones, which wait at a Redis server for load tests.</summary>
 public sealed class OrcaSwarmResource : ExecutableResource
 {
+    private static readonly TimeSpan DownloadTime = TimeSpan.FromMinutes(1);
+
     private readonly IResourceWithConnectionString _redis;
 
     internal OrcaSwarmResource(string name, string folder, IResourceWithConnectionString redis, int drones)
@@ -37,6 +40,17 @@ public sealed class OrcaSwarmResource : ExecutableResource
         var redis = await GetRedisAsync(context.CancellationToken).ConfigureAwait(false);
         context.Args.Add("--redis");
         context.Args.Add(string.Join(',', redis.EndPoints.Select(EndPointCollection.ToString)));
+    }
+
+    /// <summary>Waits for the first log message of the drones. A second 'dotnet tool exec' fails while theirs unpacks the tool.</summary>
+    internal async Task WaitForToolAsync(IServiceProvider services, CancellationToken ct)
+    {
+        using var limit = new CancellationTokenSource(DownloadTime, TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, limit.Token);
+        var log = services.GetRequiredService<ResourceLoggerService>().WatchAsync(this);
+        Task logged = log.SelectMany(lines => lines)
+            .AnyAsync(line => line.Content.Contains("Orca.Runs.Drone", StringComparison.Ordinal), either.Token).AsTask();
+        await logged.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task<ConfigurationOptions> GetRedisAsync(CancellationToken ct) =>
