@@ -1,3 +1,4 @@
+/* global __ENV */
 // For k6: 1,000 requests a second to 100 endpoints. It only keeps the times of a name that has a threshold.
 import http from 'k6/http';
 
