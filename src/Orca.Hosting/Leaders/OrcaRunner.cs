@@ -98,7 +98,10 @@ internal sealed class OrcaRunner(
 
         var terms = new RunTerms
         {
-            StartedBy = RunGate.NameOf(caller.User), QueueTimeout = options.QueueTimeout, HandsOver = led.HandsOver(options), Key = key,
+            StartedBy = RunGate.NameOf(caller.User),
+            QueueTimeout = options.QueueTimeout,
+            HandsOver = led.HandsOver(options),
+            Key = key,
         };
         ct.ThrowIfCancellationRequested();
         var run = led.Start(id, options, admitted with { Terms = terms });

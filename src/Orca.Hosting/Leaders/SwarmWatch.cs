@@ -79,7 +79,14 @@ internal sealed class SwarmWatch(
             IsFollowed = true,
             Source = new()
             {
-                Leader = "", RunId = id, Names = Names, Store = Store, Sinks = [], Clock = clock, Random = new(0), Logger = logger,
+                Leader = "",
+                RunId = id,
+                Names = Names,
+                Store = Store,
+                Sinks = [],
+                Clock = clock,
+                Random = new(0),
+                Logger = logger,
             },
         };
         run.Announced.SetResult();

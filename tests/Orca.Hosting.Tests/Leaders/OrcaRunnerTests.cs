@@ -114,7 +114,10 @@ public sealed class OrcaRunnerTests : IDisposable
         using var host = await StartHostAsync(options => options.Isolation = TestIsolation.InProcess);
         var request = new OrcaRunRequest(Package)
         {
-            Environment = "two", Scenarios = ["second"], Load = [Load.Iterations(2, users: 2).For(hours: 1)], Set = { ["seed"] = "7" },
+            Environment = "two",
+            Scenarios = ["second"],
+            Load = [Load.Iterations(2, users: 2).For(hours: 1)],
+            Set = { ["seed"] = "7" },
         };
 
         var run = await host.Services.GetRequiredService<IOrcaRunner>().StartAsync(request, Ct);

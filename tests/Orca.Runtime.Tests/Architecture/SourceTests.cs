@@ -79,6 +79,7 @@ public sealed partial class SourceTests
     // Extension methods are in the namespace of the type that they extend, where a user finds them.
     private static bool IsForOtherType(string file) => file is "src/Orca.Aspire/OrcaAspireExtensions.cs" or "src/Orca.Dashboard/OrcaDashboardExtensions.cs" or "src/Orca.Elasticsearch/OrcaElasticsearchExtensions.cs"
         or "src/Orca.SignalR/HubUsers.cs" or "src/Orca.Pages/PageUsers.cs" or "src/Orca.Blazor/BlazorUsers.cs"
+        or "src/Orca.Hosting/Registration/OrcaRunnerExtensions.cs"
         or "src/Orca.Hosting/Registration/OrcaHostingExtensions.cs" or "src/Orca.Hosting/Registration/OrcaMediumExtensions.cs";
 
     // A load test in one file needs only 'using Orca;'. What Orca.Sdk adds to it has no namespace.

@@ -15,7 +15,7 @@ public sealed partial class ArchitectureTests
         ],
         ["Orca.Tool"] =
         [
-            "Compatibility", "Output", "Reports", "Packing", "Scripts", "Writing", "Translating",
+            "Compatibility", "Output", "Reports", "Packing", "Servers", "Scripts", "Writing", "Translating",
             "Recordings/Words", "Recordings/Reading", "Recordings/Browser", "Recordings/Selecting", "Recordings/Explaining",
             "Recordings/Circuits", "Recordings/Tracing", "Recordings/Rehearsing", "Recordings", "Commands", Root,
         ],
