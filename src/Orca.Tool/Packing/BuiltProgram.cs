@@ -43,7 +43,7 @@ internal static class BuiltProgram
         return time > File.GetLastWriteTimeUtc(record) ? inputs.Changed <= time : File.ReadAllText(record) == inputs.Fingerprint;
     }
 
-    private static string? Find(string folder)
+    public static string? Find(string folder)
     {
         var output = new DirectoryInfo(Path.Combine(folder, "bin", "Debug"));
         return output.Exists && output.GetFiles("*.runtimeconfig.json", SearchOption.AllDirectories) is [var config]

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Orca.Results;
 
@@ -24,7 +25,8 @@ internal sealed record ProgramPackages(Dictionary<string, string> Versions)
             string[] options = ["--no-restore", "-target:Restore", "-getProperty:ProjectAssetsFile", $"-getResultOutputFile:{result}"];
             if (await BuiltProgram.BuildAsync(program, options, ct).ConfigureAwait(false) is { } problem)
             {
-                return problem;
+                // A project that is built already runs without a restore, such as where its feeds are out of reach.
+                return BuiltProgram.Find(Path.GetDirectoryName(program)!) is { } built ? ReadBeside(built) : problem;
             }
 
             var assets = JsonElement.Parse(await File.ReadAllTextAsync(File.ReadLines(result).Last(), ct).ConfigureAwait(false));
@@ -36,4 +38,9 @@ internal sealed record ProgramPackages(Dictionary<string, string> Versions)
             File.Delete(result);
         }
     }
+
+    private static ProgramPackages ReadBeside(string assembly) =>
+        new(Directory.GetFiles(Path.GetDirectoryName(assembly)!, "Orca.*.dll").ToDictionary(
+            file => Path.GetFileNameWithoutExtension(file),
+            file => $"{FileVersionInfo.GetVersionInfo(file).ProductVersion}".Split('+')[0]));
 }
