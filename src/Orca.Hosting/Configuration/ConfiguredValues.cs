@@ -38,6 +38,14 @@ internal static class ConfiguredValues
         var given = redis?.GivenTls;
         values.Bind(options);
         redis?.GivenTls = given;
+
+        // The binder turns a nested key such as Set:http:timeout into a setting without a value. The host warns of that key.
+        var settings = (options as OrcaOptions)?.Set;
+        foreach (var empty in values.GetSection(nameof(OrcaOptions.Set)).GetChildren().Where(setting => setting.Value is null))
+        {
+            settings?.Remove(empty.Key);
+        }
+
         return options;
     }
 

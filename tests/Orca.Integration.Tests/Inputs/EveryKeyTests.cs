@@ -145,6 +145,7 @@ public sealed class EveryKeyTests
             "dashboard" => UseDashboardAsync(bench, input, ct),
             "drone" => Task.WhenAll(bench.OrcaAsync("drone --redis REDIS", ct), LeadAsync(bench, input, setting, ct)),
             "watcher" => Task.WhenAll(bench.OrcaAsync("watch --redis REDIS", ct), FindLeaksAsync(bench, input, ct)),
+            "program" when input.Contains("Set:target") => bench.OrcaAsync("program --target http://CLOSED", ct),
             "program" => bench.OrcaAsync($"program --set {setting}", ct),
             _ => bench.OrcaAsync($"run TARGET/ {ProbeBench.OneRequest} --set {setting}", ct),
         };
