@@ -81,6 +81,7 @@ public sealed class MetricsExportTests : IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Duration", "Long")]
     public async Task Otlp_TenThousandPaths_StayWithinTheStatedSeriesAndHaveTheTags(int drones)
     {
         await using var prometheus = await PrometheusServer.StartAsync();
