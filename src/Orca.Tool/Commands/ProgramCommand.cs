@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Microsoft.Extensions.Configuration;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
@@ -158,7 +157,7 @@ internal static class ProgramCommand
         environment["Orca__Feeds__packed"] = packed.Feed;
 
         // A program that is built with Orca 2.0 reads the address only from here. Before 2.5, it doesn't turn TLS on by itself.
-        var isTlsConfigured = new ConfigurationBuilder().AddEnvironmentVariables().Build()["Orca:Redis:Tls"] is { Length: > 0 };
+        var isTlsConfigured = ConfiguredValues.FromEnvironment()["Redis:Tls"] is { Length: > 0 };
         foreach (var (name, value) in RedisAddress.ToEnvironment(redis, isTlsConfigured))
         {
             environment[name] = value;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Microsoft.Extensions.Configuration;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Configuration;
@@ -22,7 +21,7 @@ internal sealed class LentPackages(DirectoryInfo? fetched) : IDisposable
     /// <summary>Chooses the packages for a C# file or a project that will get these arguments.</summary>
     public static async Task<Outcome<LentPackages>> ChooseAsync(string program, List<string> arguments, CancellationToken ct)
     {
-        var configuration = new ConfigurationBuilder().AddEnvironmentVariables().Build().GetSection(OrcaOptions.Section);
+        var configuration = ConfiguredValues.FromEnvironment();
         var parsed = new Command("load-test").AddOptions([RunOptions.Elastic, ProgramArguments.Help, .. RunOptions.Packages])
             .Parse(arguments, ProgramArguments.Syntax);
         var wantsStore = parsed.Has(RunOptions.Elastic) || !string.IsNullOrWhiteSpace(configuration["Elasticsearch:Url"]);
