@@ -167,6 +167,18 @@ public sealed class GateTests : HostedDashboard
         Assert.Equal((2 - arrived, arrived), ((await run.Completion).Report!.Totals.Failed, _search.Requests.Count));
     }
 
+    [Theory]
+    [InlineData("shop", 0)]
+    [InlineData("shop-admin", 2)]
+    public async Task Run_PlanWithoutATarget_ReachesOnlyWhatTheRuleAdded(string user, int arrived)
+    {
+        var plan = (await Runner.DescribeAsync(Request, Ct)).Plan! with { Target = null };
+
+        var run = await Runner.StartAsync(new(Package) { User = UserOf(user), Plan = plan, Parameters = { ["server"] = _search.Url } }, Ct);
+
+        Assert.Equal((2 - arrived, arrived), ((await run.Completion).Report!.Totals.Failed, _search.Requests.Count));
+    }
+
     [Fact]
     public async Task Api_StartWithAKeyAndALoad_RunsOnceWithThePackagesThresholdAndSecret()
     {
@@ -246,7 +258,8 @@ public sealed class GateTests : HostedDashboard
 
         return request.User.Identity.Name == "shop-for-whom-the-rule-throws"
             ? throw new TimeoutException("The directory is down.")
-            : request.User.IsInRole(request.Services.GetRequiredService<Dictionary<int, string>>()[request.Plan.Target!.Port]);
+            : request.Plan.Target is not { } target
+                || request.User.IsInRole(request.Services.GetRequiredService<Dictionary<int, string>>()[target.Port]);
     }
 
     private void SignIn(string name)

@@ -18,14 +18,12 @@ internal sealed record TargetRules(ImmutableArray<string> Patterns)
     /// <summary>Gets the hosts that this run was authorized for, or null.</summary>
     private TargetRules? OfRun { get; init; }
 
-    /// <summary>Limits a plan to its own target and identity providers, and further hosts. A plan without any stays unlimited.</summary>
+    /// <summary>Limits a plan to its own target and identity providers, and further hosts. Without any, it reaches no host.</summary>
     public static RunPlan Confine(RunPlan plan, ICollection<string> others)
     {
         var own = plan.Scenarios.Select(scenario => scenario.Http.Auth?.Provider).Prepend(plan.Target).OfType<Uri>();
         var patterns = string.Join('\n', own.Select(address => $"{address.Host}:{address.Port}").Union(others));
-        return plan.Target is null && others.Count == 0
-            ? plan
-            : plan with { Parameters = plan.Parameters.Remove(RunKey).Add(RunKey, new(patterns)) };
+        return plan with { Parameters = plan.Parameters.Remove(RunKey).Add(RunKey, new(patterns)) };
     }
 
     /// <summary>Puts a leader's rules into its plan, because only the drones see where a test's code sends its requests.</summary>
@@ -46,6 +44,7 @@ internal sealed record TargetRules(ImmutableArray<string> Patterns)
     {
         _ when !Matches(forbidden) => $"AllowedTargets of this drone ({this})",
         _ when OfLeader?.Matches(forbidden) == false => $"AllowedTargets of the leader ({OfLeader})",
+        _ when OfRun?.Patterns is [""] => "The host's Authorize (no target, and no OtherTargets)",
         _ => $"The host's Authorize ({OfRun})",
     };
 
