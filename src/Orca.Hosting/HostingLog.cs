@@ -26,15 +26,19 @@ internal static partial class HostingLog
     [LoggerMessage(1812, LogLevel.Warning, "{Sentences}")]
     public static partial void UnusedKeys(ILogger logger, string sentences);
 
-    [LoggerMessage(1813, LogLevel.Warning, "Run {Run} has no leader. This host takes it over, unless another one does.")]
-    public static partial void TakesOver(ILogger logger, string run);
-
-    [LoggerMessage(1814, LogLevel.Error, "This host can't follow run {Run}.")]
-    public static partial void NotFollowed(ILogger logger, string run, Exception exception);
-
     [LoggerMessage(1815, LogLevel.Error, "A rule of Authorize failed, so it refuses the action {Action} on {Plan}.")]
     public static partial void RuleFailed(ILogger logger, OrcaAction action, string plan, Exception exception);
 
     [LoggerMessage(1890, LogLevel.Warning, "Orca:{Option} has no effect any more. Instead, {Replacement}")]
     public static partial void NoEffect(ILogger logger, string option, string replacement);
+
+    // These are in the dashboard's range, because users' alerts know them by these numbers.
+    [LoggerMessage(1902, LogLevel.Warning, "Run {RunId} has lost its leader. This host takes it over, unless another leader does.")]
+    public static partial void TakesOver(ILogger logger, string runId);
+
+    [LoggerMessage(1903, LogLevel.Error, "This host can't follow run {RunId}.")]
+    public static partial void NotFollowed(ILogger logger, string runId, Exception exception);
+
+    [LoggerMessage(1904, LogLevel.Warning, "Run {RunId}: {Problem}")]
+    public static partial void HadProblem(ILogger logger, string runId, Problem problem);
 }

@@ -86,7 +86,7 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
         if (!(await files.StoreAsync(report, ct)).TryGet(out var stored, out var problems))
         {
             var problem = new Problem($"This host can't keep the report: {problems[0]}");
-            HostingLog.RunHadProblem(logger, report.RunId, problem);
+            HostingLog.HadProblem(logger, report.RunId, problem);
             return report with { Notes = report.Notes.Add(problem.What) };
         }
 
