@@ -47,8 +47,11 @@ internal static class OptionUses
         var given = new OrcaOptions();
         parsed.GetAll(Set).ToList().ForEach(setting => Set.Apply!(given, setting));
         var applied = given.Set.Count == 0 ? given : parsed.Apply(new());
-        return given.Set.Where(setting => !applied.Set[setting.Key].Contains(setting.Value.Trim('"'), StringComparison.Ordinal))
+        return given.Set.Where(setting => !Keeps(applied.Set[setting.Key].Trim('"'), setting.Value.Trim('"')))
             .Select(setting => $"{Set.Name} {setting.Key}");
+
+        // An option that can be repeated, such as --resolve, appends its value after a space.
+        static bool Keeps(string applied, string given) => $"{applied} ".StartsWith($"{given} ", StringComparison.Ordinal);
     }
 
     private static void Warn(string[] names, string reason)

@@ -169,6 +169,18 @@ public sealed class EveryOptionTests
     }
 
     [Theory]
+    [InlineData("--set parameters['size']=1 --param size=10", true)]
+    [InlineData("--set parameters['size']=10 --param size=10", false)]
+    public async Task Setting_ThatAnOptionChanges_IsNamed(string input, bool isNamed)
+    {
+        await using var bench = await ProbeBench.StartAsync();
+
+        var evidence = await bench.TryAsync(ct => bench.OrcaAsync($"run {ProbeBench.Package} --once {input}", ct), _ => false);
+
+        Assert.Equal(isNamed, evidence.Contains("another option sets the same"));
+    }
+
+    [Theory]
     [MemberData(nameof(OtherLines))]
     public async Task Option_OfAnotherCommand_ChangesWhatItLeavesBehind(string line)
     {
