@@ -29,6 +29,26 @@ public sealed class ElasticsearchSinkTests
     }
 
     [Fact]
+    public async Task IntervalAsync_CheckpointOfAnEarlierLeader_ReplacesNoneOfItsIntervals()
+    {
+        await using var server = await FakeElasticsearch.StartAsync();
+        await using var setting = new StoreSetting(server.Url, new FastClock());
+        var checkpoint = ShortRun.IntervalAt(0) with { To = ShortRun.IntervalAt(2).To, Merged = 3 };
+        var report = ShortRun.Report() with { Intervals = [checkpoint, ShortRun.IntervalAt(3), ShortRun.IntervalAt(4)] };
+        var successor = setting.CreateSink();
+        await successor.BeginAsync(ShortRun.Started, Token);
+
+        await successor.IntervalAsync(checkpoint, Token);
+        await successor.StoreAsync(report, Token);
+        await successor.EndAsync(report, Token);
+
+        // The earlier leader's documents can arrive last, from its buffer.
+        await setting.StoreAsync(ShortRun);
+
+        Assert.Equal(StoreSetting.Expect(ShortRun), server.Documents);
+    }
+
+    [Fact]
     public async Task EndAsync_IntervalsArriveAfterReport_StoresTheirDetails()
     {
         await using var server = await FakeElasticsearch.StartAsync();
