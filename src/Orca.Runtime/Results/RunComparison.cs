@@ -27,6 +27,10 @@ public sealed record RunComparison
         _ => Orca.ExitCode.Passed,
     };
 
+    /// <summary>Gets the parts of <see cref="Sentence"/> that weaken the finding.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<string> Warnings { get; private init; } = [];
+
     /// <summary>Gets notes that didn't change the finding.</summary>
     public ImmutableArray<string> Notes { get; internal init; } = [];
 
@@ -87,6 +91,13 @@ public sealed record RunComparison
 
     /// <summary>Writes the comparison as one page, with the charts of both sides over each other.</summary>
     public string ToHtml() => new ComparisonAnswer(this).ToHtml();
+
+    /// <summary>Adds warnings, also to the end of the sentence, where programs read them. Skips nulls.</summary>
+    internal RunComparison Warn(params IEnumerable<string?> warnings)
+    {
+        string[] added = [.. warnings.OfType<string>().Except(Warnings)];
+        return this with { Sentence = string.Join(' ', added.Prepend(Sentence)), Warnings = [.. Warnings, .. added] };
+    }
 }
 
 /// <summary>What a comparison found. If several apply, the last one up to <see cref="NotComparable"/> wins. The others are about counted work.</summary>
