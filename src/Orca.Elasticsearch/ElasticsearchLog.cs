@@ -17,7 +17,7 @@ internal static partial class ElasticsearchLog
     [LoggerMessage(1713, LogLevel.Information, "Elasticsearch rejected document {Id} of {Index} with status {Status}, {Reason}. Rejected documents are in {Path}")]
     public static partial void DocumentRefused(this ILogger logger, string id, string index, int status, string reason, string path);
 
-    [LoggerMessage(1720, LogLevel.Warning, "Kibana won't show this run's final figures, because Orca can't create or write to {Index}. "
+    [LoggerMessage(1720, LogLevel.Warning, "Kibana won't show this run's final metrics, because Orca can't create or write to {Index}. "
         + "Run 'orca elastic setup', and give the key for runs 'index', 'auto_configure', and 'read' on it")]
     public static partial void ResultsSkipped(this ILogger logger, string index);
 

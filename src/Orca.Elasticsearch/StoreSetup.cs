@@ -142,7 +142,7 @@ internal sealed class StoreSetup(StoreClient client, string swarm)
 
         if (!HasResults)
         {
-            _done.Add($"Can't create {Results}, which Kibana needs for the final figures. Use an API key that may create this index.");
+            _done.Add($"Can't create {Results}, which Kibana needs for the final metrics. Use an API key that may create this index.");
         }
 
         if (!hasLifecycle && _done.Count > 0)

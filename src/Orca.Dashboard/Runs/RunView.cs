@@ -145,6 +145,6 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
         }
 
         var value = Figures.Value(closest);
-        return Report.Thresholds.Length == 1 ? $"The threshold '{closest.Text}' holds at {rate}, with {value}." : $"No threshold is broken at {rate}. The closest is '{closest.Text}', with {value}.";
+        return Report.Thresholds.Length == 1 ? $"The threshold '{closest.Text}' is met at {rate}, with {value}." : $"No threshold is broken at {rate}. The closest is '{closest.Text}', with {value}.";
     }
 }

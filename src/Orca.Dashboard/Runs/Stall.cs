@@ -23,7 +23,7 @@ internal static class Stall
         var longest = Figures.Time(scenario.Measured.Response?.Max);
         return new($"Nothing has finished{where} for {Figures.Clock(silence)}, with {Figures.Count(stall.Running, "iteration")} running.")
         {
-            Effect = $"The longest one before took {longest}. The figures count an iteration only when it ends.",
+            Effect = $"The longest one before took {longest}. The metrics count an iteration only when it ends.",
             Advice = "Check whether the target still responds.",
         };
     }

@@ -64,7 +64,7 @@ internal sealed class SiteTable
         {
             if (CallFrame.FindCaller(stack) is { } own)
             {
-                var outer = stack.SkipWhile(frame => frame != own).TakeWhile(frame => !frame.IsOfAspNet);
+                var outer = stack.SkipWhile(frame => frame != own).TakeWhile(frame => !frame.IsOfAspNet && !frame.IsPipelineBehavior);
                 return (own.Place, outer.FirstOrDefault(frame => frame.IsOwn && frame.Name != own.Name && frame.Line is not null)?.Place);
             }
 

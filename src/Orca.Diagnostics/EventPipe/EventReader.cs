@@ -137,7 +137,7 @@ internal sealed partial class EventReader(
                 model.NoteGap($"Another tool reads the meters of {feed.Name} with other settings, so they may be missing.");
                 break;
             case (Providers.Metrics, "HistogramLimitReached" or "TimeSeriesLimitReached"):
-                model.NoteGap($"{feed.Name} has more series than Orca can read, so the figures of its calls and pools can be too low.");
+                model.NoteGap($"{feed.Name} has more series than Orca can read, so the metrics of its calls and pools can be too low.");
                 break;
             case (HookProtocol.Provider, _):
                 Counts?.Hook.Take(data);

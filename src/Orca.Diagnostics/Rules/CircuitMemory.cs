@@ -24,7 +24,7 @@ internal static class CircuitMemory
 
         var had = $"{service.Name} had up to {Figures.Count((int)most, "circuit")}";
         CircuitCost Unknown(string why) =>
-            new() { Service = service.Name, Most = (int)most, Text = $"{had}. Orca can't tell how much memory one holds: {why}." };
+            new() { Service = service.Name, Most = (int)most, Text = $"{had}. Orca can't tell how much memory one retains: {why}." };
 
         var left = service.Series[Signal.Circuits][^1].Mean;
         if (service.Series.GetValueOrDefault(Signal.HeapAtEnd, []) is not [.., var end])
@@ -68,7 +68,7 @@ internal static class CircuitMemory
             Most = (int)most,
             BytesEach = (long)best.Each,
             IsUpperBound = full is [],
-            Text = $"{had}, and each held {size}.",
+            Text = $"{had}, and each retained {size}.",
         };
     }
 

@@ -138,7 +138,7 @@ internal static class Diagnoser
             _ when seen.Requests.Any(request => request.Steps.Any(step => step.Place.Kind == StepKind.Query)) => null,
             _ => "Orca saw no query. If the service has a database, its time counts as own code.",
         };
-        var doubt = $"Orca couldn't rule out {DiagnosisText.NameKinds(open)}: the figures are missing, or aren't small.";
+        var doubt = $"Orca couldn't rule out {DiagnosisText.NameKinds(open)}: the metrics are missing, or aren't small.";
         return [.. services, traces, open is [] ? null : doubt];
     }
 }

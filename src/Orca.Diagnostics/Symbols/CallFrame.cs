@@ -49,6 +49,9 @@ internal sealed partial record CallFrame(string Type, string Method)
 
     public bool IsMiddleware => IsOfAspNet && Type.Contains("Middleware", StringComparison.Ordinal);
 
+    /// <summary>Gets whether it is a pipeline behavior of a mediator, which only passes a request on to its handler.</summary>
+    public bool IsPipelineBehavior => PipelineBehavior().IsMatch(Name);
+
     /// <summary>Gets whether it serves a WebSocket, a hub, or a circuit.</summary>
     public bool IsOfConnection => IsIn(
         "Microsoft.AspNetCore.Http.Connections.", "Microsoft.AspNetCore.SignalR.", "Microsoft.AspNetCore.Components.Server.");
@@ -118,7 +121,10 @@ internal sealed partial record CallFrame(string Type, string Method)
         get
         {
             var types = Type.Split('[')[0].Split('+');
-            var type = types.LastOrDefault(name => !name.StartsWith('<'), "").Split('.')[^1].Split('`')[0];
+
+            // An application can have many nested types of one name, such as Handler.
+            var named = types.Where(name => !name.StartsWith('<')).TakeLast(IsOwn ? 2 : 1);
+            var type = string.Join('.', named.Select(name => name.Split('.')[^1].Split('`')[0]));
             var generated = Array.Find([Method, types[^1]], name => name.StartsWith('<'));
             if (generated is null || Generated().Match(generated) is not { Success: true } match)
             {
@@ -227,6 +233,9 @@ internal sealed partial record CallFrame(string Type, string Method)
 
     [GeneratedRegex(@"^<+(?<outer>[^<>]+)>+\$?>?(g__(?<local>[^|]+))?")]
     private static partial Regex Generated();
+
+    [GeneratedRegex(@"Behaviou?r\.Handle(?:Async)?$")]
+    private static partial Regex PipelineBehavior();
 
     [GeneratedRegex(@"^Orca\.(Execution|Runs|Results|Measurement|Hosting|Swarm|Diagnostics)\.")]
     private static partial Regex OfOrca();

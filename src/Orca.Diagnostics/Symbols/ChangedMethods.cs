@@ -97,7 +97,7 @@ internal static class ChangedMethods
                 && code.GetString(code.GetTypeReference((TypeReferenceHandle)type).Name) == "CompilerGeneratedAttribute");
 
     private static CallFrame NameOf(MetadataReader code, MethodDefinition method) =>
-        new(NameOf(code, code.GetTypeDefinition(method.GetDeclaringType())), code.GetString(method.Name));
+        new(NameOf(code, code.GetTypeDefinition(method.GetDeclaringType())), code.GetString(method.Name)) { IsOwn = true };
 
     private static string NameOf(MetadataReader code, TypeDefinition type) => type.IsNested
         ? $"{NameOf(code, code.GetTypeDefinition(type.GetDeclaringType()))}+{code.GetString(type.Name)}"

@@ -96,7 +96,7 @@ internal static class LiveHead
             }
         }
 
-        return view.IsBehind ? line.Add($"   figures of {Figures.Clock(view.Last!.To)}", LiveStyles.Doubtful) : line;
+        return view.IsBehind ? line.Add($"   metrics of {Figures.Clock(view.Last!.To)}", LiveStyles.Doubtful) : line;
     }
 
     private static string Delivered(LiveView view) => Figures.Percent(Math.Min((double)view.Arrived / view.Asked, 1));

@@ -101,7 +101,7 @@ internal sealed class LeakTest(
     {
         if (kind == LeakRoundKind.AfterRest)
         {
-            output.WriteLine("The heap grows. The service now rests for a minute, so that caches can expire.");
+            output.WriteLine("The heap grows. The service now idles for a minute, so that caches can expire.");
             await Task.Delay(LeakSearch.Rest, clock, whole.Stopping).ConfigureAwait(false);
         }
 

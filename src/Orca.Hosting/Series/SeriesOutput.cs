@@ -91,7 +91,7 @@ internal sealed class SeriesOutput(OrcaOptions options, TimeProvider clock) : IR
 
         if (options.Console != ConsoleOutput.None)
         {
-            var withTable = options.Console != ConsoleOutput.Verdict && answer.ListsOnConsole;
+            var withTable = options.Console != ConsoleOutput.Verdict;
             await ConsoleSink.ForStandardOutput()
                 .WriteAsync((ink, width) => AnswerText.ToLines(answer, saved, withTable, ink, width), CancellationToken.None)
                 .ConfigureAwait(false);

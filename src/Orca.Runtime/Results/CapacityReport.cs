@@ -11,6 +11,9 @@ public sealed record CapacityReport
     /// <summary>Gets the result in words.</summary>
     public string Sentence { get; init; } = "";
 
+    /// <summary>Gets the parts of <see cref="Sentence"/> that weaken the result.</summary>
+    internal IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>Gets what ended the search.</summary>
     public CapacityLimit Limit { get; init; }
 

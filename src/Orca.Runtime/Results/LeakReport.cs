@@ -11,6 +11,12 @@ public sealed record LeakReport
     /// <summary>Gets the result in words.</summary>
     public string Sentence { get; init; } = "";
 
+    /// <summary>Gets the notes that weaken the result.</summary>
+    internal IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Gets the note that says what to do next, or null.</summary>
+    internal string? Advice { get; init; }
+
     /// <summary>Gets the result.</summary>
     public LeakResult Result { get; init; }
 
@@ -54,7 +60,7 @@ public enum LeakResult
     /// <summary>The managed heap kept less than 100 bytes for each request.</summary>
     NoLeak,
 
-    /// <summary>The managed heap kept growing, also after a minute's rest.</summary>
+    /// <summary>The managed heap kept growing, also after an idle minute.</summary>
     Leaks,
 
     /// <summary>Only the memory outside the managed heap grew. Orca can't tell whether that is a leak.</summary>
@@ -89,7 +95,7 @@ public enum LeakRoundKind
     /// <summary>It counts.</summary>
     Load,
 
-    /// <summary>It sends a few requests after a minute's rest, because a cache may remove expired entries only when it is used.</summary>
+    /// <summary>It sends a few requests after an idle minute, because a cache may remove expired entries only when it is used.</summary>
     AfterRest,
 }
 

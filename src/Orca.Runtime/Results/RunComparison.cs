@@ -29,10 +29,13 @@ public sealed record RunComparison
 
     /// <summary>Gets the parts of <see cref="Sentence"/> that weaken the finding.</summary>
     [JsonInclude]
-    internal IReadOnlyList<string> Warnings { get; private init; } = [];
+    internal IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>Gets notes that didn't change the finding.</summary>
     public ImmutableArray<string> Notes { get; internal init; } = [];
+
+    /// <summary>Gets the notes that say why the candidate is worse.</summary>
+    internal IReadOnlyList<string> Causes { get; init; } = [];
 
     /// <summary>Gets the smallest difference that matters.</summary>
     public Tolerance Tolerance { get; }
@@ -162,6 +165,9 @@ public sealed record ComparedWork(WorkKind Kind, string Name, double Baseline, d
 
     /// <summary>Gets the item that rose most, without its amount, or null. Rows that share it have one cause.</summary>
     internal WorkItem? Cause { get; init; }
+
+    /// <summary>Gets the endpoint, if the row is about one of its steps.</summary>
+    internal string? StepOf { get; init; }
 }
 
 /// <summary>A query of some endpoints, as each side has it. Null stands for none.</summary>

@@ -2,7 +2,7 @@ using Orca.Measurement;
 
 namespace Orca.Results;
 
-/// <summary>The requests for bearer tokens, from before the load to its end. They count in no other figure.</summary>
+/// <summary>The requests for bearer tokens, from before the load to its end. They count in no other metric.</summary>
 public sealed record TokenStatistics
 {
     /// <summary>Gets how often Orca asked for a token.</summary>

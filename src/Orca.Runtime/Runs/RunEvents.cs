@@ -117,7 +117,7 @@ internal static class RunEvents
         foreach (var (name, count) in document.FirstEntries.CountBy(entry => entry.Drone).Where(name => name.Value > 1))
         {
             yield return Create(RunEventKind.Warning, "name-shared",
-                $"{count} drones are named {name}, so figures by drone can mix them up. Give each its own --name.", name);
+                $"{count} drones are named {name}, so metrics by drone can mix them up. Give each its own --name.", name);
         }
 
         if (document.StartTime is not null)

@@ -32,8 +32,8 @@ public sealed class CircuitMemoryTests
     }
 
     [Theory]
-    [InlineData(100, true, 20, 100e6, "Shop had up to 100 circuits, and each held about 977 KiB of its heap.")]
-    [InlineData(100, false, 20, 100e6, "each held at most 977 KiB of its heap. That can include garbage")]
+    [InlineData(100, true, 20, 100e6, "Shop had up to 100 circuits, and each retained about 977 KiB of its heap.")]
+    [InlineData(100, false, 20, 100e6, "each retained at most 977 KiB of its heap. That can include garbage")]
     [InlineData(100, true, 1.5, 100e6, "no garbage was collected while their number was steady")]
     [InlineData(100, true, 20, 1e6, "closing them freed less than 4 MiB")]
     [InlineData(5, true, 20, 100e6, "that takes 10 circuits")]

@@ -144,7 +144,7 @@ public sealed partial class DiagnoserTests
             first => Assert.Contains("spans and stacks only", first),
             second => Assert.Equal(
                 "Orca couldn't rule out CPU time, garbage collection, blocked threads, a full database pool: "
-                    + "the figures are missing, or aren't small.", second));
+                    + "the metrics are missing, or aren't small.", second));
     }
 
     [Fact]

@@ -19,6 +19,16 @@ public sealed class CallFrameTests
         Assert.Equal(expected, new CallFrame(type, method).Name);
 
     [Theory]
+    [InlineData("App.SetMainPhoto+Handler+<Handle>d__3", "SetMainPhoto.Handler.Handle", false)]
+    [InlineData("App.ValidationBehavior`2+<Handle>d__2[System.__Canon]", "ValidationBehavior.Handle", true)]
+    public void Name_OfAMediatorsHandler_HasItsOuterType(string type, string name, bool isBehavior)
+    {
+        var frame = new CallFrame(type, "MoveNext") { IsOwn = true };
+
+        Assert.Equal((name, isBehavior), (frame.Name, frame.IsPipelineBehavior));
+    }
+
+    [Theory]
     [InlineData($"System.Threading.Monitor:Wait System.Threading.Tasks.Task:Wait Shop.A:B {Pool}", "Blocked A.B Task.Wait")]
     [InlineData($"System.Threading.WaitHandle:WaitOne System.Threading.Lock:EnterScope Shop.A:B {Pool}", "Locked A.B Lock.EnterScope")]
     [InlineData($"Shop.A:Locks {Pool}", "Locked A.Locks ")]

@@ -137,7 +137,7 @@ public class LiveViewTests
 
         Assert.Matches("○ d3 +silent", text);
         Assert.Matches("● d1 +cpu", text);
-        Assert.Contains("figures of 12s", text, StringComparison.Ordinal);
+        Assert.Contains("metrics of 12s", text, StringComparison.Ordinal);
     }
 
     [Fact]

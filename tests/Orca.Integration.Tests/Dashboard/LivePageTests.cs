@@ -50,7 +50,7 @@ public sealed class LivePageTests(Chromium browser) : DashboardSetting, IClassFi
 
         Assert.Equal(ExitCode.Aborted, await orca.ExitAsync());
         await page.UntilAsync("document.documentElement.dataset.ready");
-        await Expect(page.Locator("h1")).ToHaveTextAsync(ReadOnlyReport().Sentence.Text);
+        await Expect(page.Locator("h1")).ToHaveTextAsync(Orca.Results.Text.Headline.Of(ReadOnlyReport().Sentence.Text));
         await page.SelectOptionAsync("#scope", "t0");
         await Expect(page.Locator("#chart-heat")).ToBeHiddenAsync();
         Assert.Equal(["40/s", "pause", "40/s"], ReadOnlyReport().LoadChanges.Select(change => change.Load));

@@ -44,7 +44,7 @@ public sealed class SwarmDashboardTests(Chromium browser) : DashboardSetting, IC
         var scheduled = (30 * at[0]) + (60 * (at[1] - at[0])) + (30 * (at[2] - at[1]));
         Assert.Equal((scheduled, scheduled, 3), ((await Nginx.StopAsync()).LongLength, report.Totals.Ok, report.Drones.Count(drone => drone.Ok > 0)));
         Assert.Contains("the <b>database</b> team needs the target", report.Sentence.Text, StringComparison.Ordinal);
-        await Expect(page.Locator("h1")).ToHaveTextAsync(report.Sentence.Text);
+        await Expect(page.Locator("h1")).ToHaveTextAsync(Orca.Results.Text.Headline.Of(report.Sentence.Text));
         await Expect(page.Locator("#drones")).ToContainTextAsync($"60/s from run time {at[0]} s on");
         Assert.Empty(browser.Complaints);
     }

@@ -1,11 +1,12 @@
 using System.Text.RegularExpressions;
 using Orca.Results;
 using Orca.Results.Console;
+using Orca.Results.Text;
 using Orca.TestKit;
 
 namespace Orca.Tests.Oracles;
 
-/// <summary>Whatever the outcome of a generated run, the console's summary says each sentence and each error once.</summary>
+/// <summary>Whatever the outcome of a generated run, its summary has a short headline, and says each sentence and error once.</summary>
 public sealed class ConsoleOracleTests
 {
     // No cell is cut, and no sentence wraps.
@@ -24,6 +25,8 @@ public sealed class ConsoleOracleTests
         var faults = reports.SelectMany(run => FindFaults(run.Report).Take(1).Select(fault => $"Seed {run.Seed}: {fault}")).ToList();
 
         Assert.True(faults.Count == 0, string.Join("\n\n", faults.Prepend(Seeds.HowToRepeat(first))));
+        Faults.None(reports.Select(run => SummaryLaws.FindFault(run.Report)).OfType<string>());
+        Faults.None(reports.Select(run => run.Report.Sentence.Text).Where(text => Headline.Of(text).EndsWith('…')));
         Assert.Contains(reports, run => run.Report.Verdict == Verdict.Passed);
         Assert.Contains(reports, run => run.Report.Sentence.Request is not null);
         Assert.Contains(reports, run => run.Report is { Sentence: { Code: "iterations-failed", Request: null } });
@@ -34,13 +37,13 @@ public sealed class ConsoleOracleTests
         var summary = string.Join('\n', new ConsoleSummary(report, new(false), Width).Write(quiet: false));
 
         // The rows of tables have wide gaps.
-        var sentences = summary.Split('\n').Select(line => line.Trim(' ', '·'))
+        var sentences = summary.Split('\n').Select(line => line.Trim(' ', '·', '!'))
             .Where(line => !line.Contains("  ", StringComparison.Ordinal))
             .SelectMany(line => Regex.Split(line, @"(?<=\.) (?=[A-Z'\d])")).Where(text => text.EndsWith('.'));
         var messages = report.Scenarios.Select(scenario => scenario.Measured)
             .SelectMany(work => work.Errors.Concat(work.Steps.SelectMany(step => step.Errors)))
             .Select(error => error.Sample?.Split('\n')[0].TrimEnd('.')).OfType<string>();
-        string[] required = [report.Sentence.Text, report.Verdict.ToString().ToUpperInvariant(), .. sentences];
+        string[] required = [Headline.Of(report.Sentence.Text), report.Verdict.ToString().ToUpperInvariant(), .. sentences];
 
         return required.Where(text => Count(text) != 1).Concat(messages.Where(text => Count(text) > Math.Max(1, CountScenarios(text))))
             .Select(text => $"{Count(text)} times '{text}' in:{summary}");

@@ -236,7 +236,7 @@ public sealed class ExampleTests
 
         Assert.Equal([false, true], report.Thresholds.Select(result => result.Passed));
         Assert.Equal(
-            "That includes think time: without it, it was 20 ms. To judge only the target, write active.p99.", report.Sentence.Advice);
+            "That includes think time: without it, it was 20 ms. To limit only the target, write active.p99.", report.Sentence.Advice);
     }
 
     [Fact]

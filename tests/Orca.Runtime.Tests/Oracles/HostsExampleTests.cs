@@ -21,7 +21,7 @@ public sealed class HostsExampleTests
     [InlineData(nameof(Trouble.Narrow), Verdict.Failed, "check-drone-link", "All 40 slow requests to GET /home were on drone d2")]
     [InlineData(nameof(Trouble.CutOff), Verdict.Invalid, "check-lost-drone",
         "Orca lost drone d2 after 2s. The failures there from then on may be those of its network, so they don't count against the target.")]
-    [InlineData(nameof(Trouble.Stopped), Verdict.Passed, null, "The threshold 'shop errors < 1%' held at 12/s")]
+    [InlineData(nameof(Trouble.Stopped), Verdict.Passed, null, "The threshold 'shop errors < 1%' passed at 12/s")]
     public void Sentence_OneOfThreeDronesHasTrouble_NamesIt(string trouble, Verdict verdict, string? advice, string start)
     {
         var report = Run(Shop(Near, Near, new(0.001, Enum.Parse<Trouble>(trouble)) { At = 3 }) with { Limits = [Errors] });

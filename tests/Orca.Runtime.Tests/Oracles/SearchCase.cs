@@ -44,7 +44,9 @@ internal sealed record SearchCase(string Name, Case Case, CapacityLimit Expected
         }
 
         var found = trials.Conclude();
-        return (FindFault(found) ?? ComparisonCase.FindRepeatedRow(run.Target)) is { } fault ? $"{Name}: {fault} {found.Sentence}" : null;
+        var fault = FindFault(found) ?? ComparisonCase.FindRepeatedRow(run.Target);
+        fault ??= SummaryLaws.FindFault(new CapacityAnswer(found, rules));
+        return fault is null ? null : $"{Name}: {fault} {found.Sentence}";
     }
 
     private string? FindFault(CapacityReport found)

@@ -120,7 +120,7 @@ public sealed class StreamOracleTests
     {
         var (report, log) = new SimulatedRoom(1) { Speaking = 4 }.Run("delivery.chat.lost == 0", "streams.errors == 0");
 
-        Assert.Equal($"4 users received {log.Arrivals.Count} messages while listening. Both thresholds held.", report.Sentence.Text);
+        Assert.Equal($"4 users received {log.Arrivals.Count} messages while listening. Both thresholds passed.", report.Sentence.Text);
         Assert.Equal(["end of run × 4"], StreamTables.Ends(report).Rows.Select(row => row.Cells[5]!.Text));
     }
 

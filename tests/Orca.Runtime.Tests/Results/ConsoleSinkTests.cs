@@ -132,7 +132,7 @@ public class ConsoleSinkTests
         var text = await EndAsync(run.Complete(0, ending => ending with { Started = false, Aborted = new("Only 1 of 3 drones joined.") { Advice = "Start more drones." } }), new());
 
         Assert.Contains("! ABORTED", text, StringComparison.Ordinal);
-        Assert.Contains("Only 1 of 3 drones joined. Start more drones.", text, StringComparison.Ordinal);
+        Assert.Contains("Only 1 of 3 drones joined.\n Start more drones.", text.ReplaceLineEndings("\n"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class DoubtfulPassTests
         var report = FinishShop(threshold);
 
         Assert.Equal((Verdict.Passed, true), (report.Verdict, report.Sentence.IsWarning));
-        Assert.Contains($"'{threshold}' held, but", $"{report.Sentence}", StringComparison.Ordinal);
+        Assert.Contains($"'{threshold}' passed, but", $"{report.Sentence}", StringComparison.Ordinal);
         Assert.Contains($", write '{likely}'.", $"{report.Sentence}", StringComparison.Ordinal);
     }
 

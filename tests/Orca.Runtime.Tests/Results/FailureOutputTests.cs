@@ -80,7 +80,7 @@ public sealed class FailureOutputTests
         await ReportPage.WriteAsync(report, page, TestContext.Current.CancellationToken);
 
         Assert.Contains("<b>5</b> iterations, 5/s, 2 failed</span>", Encoding.UTF8.GetString(page.ToArray()));
-        Assert.Contains("The figures leave out 3s of warm-up.", SummaryFile.Write(report));
+        Assert.Contains("The metrics leave out 3s of warm-up.", SummaryFile.Write(report));
     }
 
     private RunReport LogIn(int refused, int drones)

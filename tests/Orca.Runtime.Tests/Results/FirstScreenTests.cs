@@ -12,7 +12,7 @@ public sealed class FirstScreenTests
     [Theory]
     [InlineData("shop p95 < 1s", "The step 'pay', with a p95 of 80 ms.", "Find the target's limit")]
     [InlineData("shop errors < 1%", "The step 'pay', with a p95 of 80 ms.", "No threshold limits the times.")]
-    [InlineData("shop p99 < 50ms", "Look at step 'pay' first: its p99 was 80 ms.", "Run the test again with --diagnose")]
+    [InlineData("shop p99 < 50ms", "Look at step 'pay' first: its p99 was 80 ms.", "Run the test again with <code>--diagnose</code>")]
     public void Overview_WithoutErrors_NamesTheSlowestPartAndTheNextStep(string threshold, string slowest, string next) =>
         Assert.Contains($"<dt>Slowest</dt><dd>{slowest}</dd>\n<dt>Next</dt><dd>{next}", Write(Run(threshold)));
 

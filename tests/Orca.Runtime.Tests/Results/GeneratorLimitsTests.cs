@@ -43,7 +43,7 @@ public sealed class GeneratorLimitsTests
 
         var summary = string.Join('\n', new ConsoleSummary(report, new(false), 400).Write(quiet: false));
 
-        Assert.Contains($"· {Requests}", summary, StringComparison.Ordinal);
+        Assert.Contains($"! {Requests}", summary, StringComparison.Ordinal);
         Assert.DoesNotContain("Also,", summary, StringComparison.Ordinal);
     }
 

@@ -57,7 +57,7 @@ public sealed class LongRunTests : IDisposable
         Assert.True((await ReportFolder.RebuildAsync(Folder, Token)).TryGet(out var report, out _));
 
         Assert.Equal((Verdict.Aborted, 60, 30), (report.Verdict, report.Totals.Finished, report.Intervals.Length));
-        Assert.Equal("The run is unfinished: these figures end at 30s of 10m 00s.", Assert.Single(report.Reasons).Text);
+        Assert.Equal("The run is unfinished: these metrics end at 30s of 10m 00s.", Assert.Single(report.Reasons).Text);
         Assert.Equal(1 + (3 * 34), File.ReadLines(Path.Combine(Folder, "intervals.csv")).Count());
         Assert.True(File.Exists(Path.Combine(Folder, "report.html")));
         Assert.False(File.Exists(Path.Combine(Folder, "report.json")));

@@ -235,7 +235,7 @@ public class ResumeTests
         Assert.Equal(51, report.Totals.Finished);
         Assert.Equal(51, report.Intervals.Sum(interval => interval.Total.Started));
         Assert.Equal([30L, setBack ? 7L : 0L], report.Drones.Select(drone => drone.Started));
-        Assert.Contains(report.Events, happened => happened.Text.EndsWith("but no drone's figures do.", StringComparison.Ordinal));
+        Assert.Contains(report.Events, happened => happened.Text.EndsWith("but no drone's metrics do.", StringComparison.Ordinal));
     }
 
     [Fact]

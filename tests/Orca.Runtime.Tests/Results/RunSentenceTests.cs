@@ -196,7 +196,7 @@ public class RunSentenceTests
 
     [Theory]
     [InlineData(false, "All 100 iterations passed at 100/s, with a p99 of 12.1 ms. To fail a run that is too slow, add a threshold such as 'pay p99 < 40ms'.")]
-    [InlineData(true, "The threshold 'pay p95 < 20ms' held at 100/s, with 12.1 ms.")]
+    [InlineData(true, "The threshold 'pay p95 < 20ms' passed at 100/s, with 12.1 ms.")]
     public void Summarize_PassedRun_SaysHowWell(bool hasThreshold, string sentence)
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 1)) with { Thresholds = hasThreshold ? [Thresholds.That("pay p95 < 20ms", Thresholds.Percentile(95), "<", 20)] : [] });

@@ -11,7 +11,7 @@ public class SummaryFileTests
         var report = SampleReport.Make();
         var lines = SummaryFile.Write(report).Split('\n');
 
-        Assert.Equal($"❌ **{report.Sentence.Text}** {report.Sentence.Effect} {report.Sentence.Advice}", lines[0]);
+        Assert.Equal($"❌ **Failed.** {report.Sentence.Text}", lines[0]);
         var thresholds = lines.TakeWhile(line => !line.StartsWith("<details>", StringComparison.Ordinal))
             .Where(line => line.StartsWith("| ❌", StringComparison.Ordinal) || line.StartsWith("| ✅", StringComparison.Ordinal))
             .ToList();
@@ -49,7 +49,7 @@ public class SummaryFileTests
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 1)));
         var text = SummaryFile.Write(run.Complete(0, ending => ending with { Started = false, Aborted = new("Only 1 of 3 drones joined.") }));
 
-        Assert.StartsWith("⛔ **Only 1 of 3 drones joined.**", text, StringComparison.Ordinal);
+        Assert.StartsWith("⛔ **Aborted.** Only 1 of 3 drones joined.", text, StringComparison.Ordinal);
         Assert.DoesNotContain("| scenario / step |", text, StringComparison.Ordinal);
     }
 }

@@ -398,7 +398,7 @@ public class VerdictJudgeTests
 
         Assert.Equal(Verdict.Passed, report.Verdict);
         Assert.Equal(
-            noted ? ["Up to 5 ms of the p99 of 'pay' (15 ms) was the drones' own delay. The drones didn't keep up, though machine 'host1' had spare CPU time (50% in use). Something held them up for moments, such as another program or a virtual machine's host. Run again, or on a quieter machine."] : [],
+            noted ? ["Up to 5 ms of the p99 of 'pay' (15 ms) was the drones' own delay. The drones didn't keep up, though machine 'host1' had spare CPU time (50% in use). Something delayed them for moments, such as another program or a virtual machine's host. Run again, or on a quieter machine."] : [],
             report.Notes);
     }
 

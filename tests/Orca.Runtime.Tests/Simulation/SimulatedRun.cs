@@ -276,7 +276,7 @@ internal sealed class SimulatedRun
         }
 
         var total = _report!.Drones.Sum(drone => drone.Started);
-        var isRobbed = _swarm.HasLostData && _report.Events.Any(happened => happened.Text.EndsWith("but no drone's figures do.", StringComparison.Ordinal));
+        var isRobbed = _swarm.HasLostData && _report.Events.Any(happened => happened.Text.EndsWith("but no drone's metrics do.", StringComparison.Ordinal));
         if (isRobbed ? total >= _report.Totals.Started : total != _report.Totals.Started)
         {
             _violations.Add($"the drones' parts add up to {total}, the total is {_report.Totals.Started}");

@@ -61,8 +61,8 @@ public sealed class RunWarningTests : IDisposable
     }
 
     [Theory]
-    [InlineData(429, "{}", "--set http.expect=429", ExitCode.Passed, "^The statuses of GET /graphql changed: 429 went from 0% to 100%")]
-    [InlineData(200, Errors, "--users 1", ExitCode.Passed, "^In a run of the new build, 20 responses had GraphQL errors")]
+    [InlineData(429, "{}", "--set http.expect=429", ExitCode.Passed, "[.] The statuses of GET /graphql changed: 429 went from 0% to 100%")]
+    [InlineData(200, Errors, "--users 1", ExitCode.Passed, "[.] In a run of the new build, 20 responses had GraphQL errors")]
     [InlineData(200, Errors, "--fail-on-graphql-errors", ExitCode.Failed, "fails more often")]
     [InlineData(200, "{}", "--users 1", ExitCode.Passed, "^(?!The statuses|In a run)")]
     [Trait("Duration", "Slow")]

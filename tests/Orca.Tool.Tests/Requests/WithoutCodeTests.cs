@@ -51,7 +51,7 @@ public sealed class WithoutCodeTests : IAsyncLifetime
 
     [Theory]
     [InlineData("", ExitCode.Failed, "GET /flaky returned 404")]
-    [InlineData("### GET /flaky", ExitCode.Passed, "held for the step, with 0%, but the endpoint of the same name had 20%")]
+    [InlineData("### GET /flaky", ExitCode.Passed, "passed for the step, with 0%, but the endpoint of the same name had 20%")]
     public async Task Run_ThresholdNamesAStepAndAnEndpoint_HoldsForBothUnlessTheUserNamedTheStep(
         string title, int exitCode, string expected)
     {

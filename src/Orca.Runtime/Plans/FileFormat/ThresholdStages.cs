@@ -37,7 +37,7 @@ internal static class ThresholdStages
         }
 
         return load.Length > StagePeriod.MaxPeriods
-            ? ($"{names} {of}, whose {load.Length} stages share their figures", $"Use at most {StagePeriod.MaxPeriods} stages.")
+            ? ($"{names} {of}, whose {load.Length} stages share their metrics", $"Use at most {StagePeriod.MaxPeriods} stages.")
             : null;
     }
 }

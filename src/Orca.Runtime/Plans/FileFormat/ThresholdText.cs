@@ -181,7 +181,7 @@ internal sealed partial class ThresholdText
         }
         else if (step is not null)
         {
-            Fail(during.Index + 1, "a stage has figures for whole iterations, not for steps or endpoints",
+            Fail(during.Index + 1, "a stage has metrics for whole iterations, not for steps or endpoints",
                 "Remove the step, or the stage.");
         }
         else if (!StatisticText.IsOfStages(statistic))

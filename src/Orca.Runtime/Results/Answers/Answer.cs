@@ -10,8 +10,13 @@ namespace Orca.Results.Answers;
 /// <summary>The result of several runs, as the console, <c>summary.md</c>, and the page show it.</summary>
 internal abstract class Answer
 {
+    public const string EvidenceTitle = "The queries and the code";
+
     /// <summary>Gets the result in a word or two.</summary>
     public abstract string Label { get; }
+
+    /// <summary>Gets the label as the outputs show it. It says whether the result passed, if the label alone doesn't.</summary>
+    public virtual string Badge => Label;
 
     public abstract Tone Tone { get; }
 
@@ -19,15 +24,22 @@ internal abstract class Answer
 
     public abstract IReadOnlyList<string> Notes { get; }
 
+    /// <summary>Gets the sentence and the notes, sorted for people.</summary>
+    public abstract ResultSummary Summary { get; }
+
+    /// <summary>Gets the rows that failed or changed. They follow the warnings.</summary>
+    public virtual Table Highlights => Table with { Rows = [] };
+
+    /// <summary>Gets the queries and the code behind those rows. They are folded, together with the diffs.</summary>
+    public virtual IReadOnlyList<string> Evidence => [];
+
     public virtual IReadOnlyList<TextDiff> Diffs => [];
 
     /// <summary>Gets a line that says what was run.</summary>
     public abstract string Scope { get; }
 
+    /// <summary>Gets the table with all rows. The console leaves it out.</summary>
     public abstract Table Table { get; }
-
-    /// <summary>Gets whether the console shows the table. It doesn't if the progress has shown the same.</summary>
-    public virtual bool ListsOnConsole => true;
 
     public abstract string JsonName { get; }
 
@@ -39,7 +51,7 @@ internal abstract class Answer
 
     public abstract string ToJson();
 
-    /// <summary>Writes the tables and charts of the page.</summary>
+    /// <summary>Writes the charts and the further tables of the page.</summary>
     public abstract void WriteDetails(Markup page);
 
     public string ToHtml() => AnswerPage.Write(this);

@@ -8,43 +8,51 @@ namespace Orca.Results.Answers;
 /// <summary>Writes an answer for the console, and as a comment for a pull request.</summary>
 internal static class AnswerText
 {
-    private const int MostUnfoldedRows = 8;
-    private const int LongestTable = 4_000;
+    private const int MostRows = 8, LongestTable = 4_000, MostDiffsInMarkdown = 10, MostDiffsOnConsole = 3;
 
     public static string ToMarkdown(Answer answer)
     {
-        var table = answer.Table;
-        var label = Phrases.Capitalize(answer.Label);
-        var clear = table.Rows.TakeWhile(row => row.Cells[^1]?.Tone is Tone.Bad or Tone.Good).Count();
-        var unfolded = table.Rows.Length <= MostUnfoldedRows ? MostUnfoldedRows : Math.Min(clear, MostUnfoldedRows);
-        string[] paragraphs =
+        var (highlights, table, diffs) = (answer.Highlights, answer.Table, answer.Diffs);
+        string[] evidence =
         [
-            $"{MarkdownTable.GetIcon(answer.Tone)} **{label}.** {MarkdownTable.Escape(answer.Sentence)}",
-            .. answer.Diffs.Take(TextDiff.MostUnfolded).Select(diff => diff.ToMarkdown()),
-            string.Join('\n', ListNotes(answer).Select(note => $"- {MarkdownTable.Escape(note)}")),
-            .. MarkdownTable.Write(table, (_, index) => index < unfolded, LongestTable),
-            MarkdownTable.Escape(answer.Scope),
+            SummaryText.WriteList(answer.Evidence),
+            .. diffs.Take(MostDiffsInMarkdown).Select(diff => diff.ToMarkdown()),
+            NameMoreDiffs(diffs.Count - MostDiffsInMarkdown),
         ];
-        return string.Join("\n\n", paragraphs.Where(text => text.Length > 0)) + "\n";
+        string[] others =
+        [
+            MarkdownTable.Escape(answer.Scope),
+            MarkdownTable.Fold(Answer.EvidenceTitle, string.Join("\n\n", evidence).Trim()),
+            .. table.Rows.Length == highlights.Rows.Length ? [] : MarkdownTable.Write(table, (_, _) => false, LongestTable),
+        ];
+        var verdict = $"{MarkdownTable.GetIcon(answer.Tone)} **{Phrases.Capitalize(answer.Badge)}.**";
+        var failures = MarkdownTable.Write(highlights, (_, index) => index < MostRows, LongestTable);
+        return SummaryText.ToMarkdown(answer.Summary, verdict, failures, others);
     }
 
-    /// <summary>Writes the lines for the console. The sentence and the path come last, where a small terminal still shows them.</summary>
-    public static IEnumerable<string> ToLines(Answer answer, string? folder, bool withTable, ConsoleColors ink, int width) =>
-    [
-        .. withTable ? ConsoleSummary.WriteTable(answer.Table, ink, width) : [],
-        "",
-        .. Column.Wrap(answer.Sentence, width - 1).Select(line => $" {ink.Strong(line)}"),
-        .. answer.Diffs.Take(TextDiff.MostUnfolded).SelectMany(diff => diff.ToLines(ink, width)),
-        .. ListNotes(answer).SelectMany(note => Column.Wrap(note, width - 3).Select((line, i) => (i == 0 ? " · " : "   ") + line)),
-        .. Column.Wrap(answer.Scope, width - 1).Select(line => $" {ink.Faint(line)}"),
-        "",
-        $" {ink.Paint(answer.Label.ToUpperInvariant(), answer.Tone)}",
-        .. folder is null ? [] : (string[])[LinkToPage(folder, ink)],
-    ];
+    /// <summary>Writes the lines for the console. The result comes after the evidence, because a terminal shows the last lines.</summary>
+    public static IEnumerable<string> ToLines(Answer answer, string? folder, bool withTable, ConsoleColors ink, int width)
+    {
+        string[] evidence =
+        [
+            .. answer.Evidence.SelectMany(text => SummaryText.Wrap(" · ", text, width)),
+            .. answer.Diffs.Take(MostDiffsOnConsole).SelectMany(diff => diff.ToLines(ink, width)),
+            .. SummaryText.Wrap(" · ", NameMoreDiffs(answer.Diffs.Count - MostDiffsOnConsole), width),
+        ];
+        var failures = withTable ? ConsoleSummary.WriteTableApart(answer.Highlights with { MostRows = MostRows }, ink, width) : [];
+        var mark = answer.Tone switch { Tone.Good => '✓', Tone.Bad => '✗', _ => '!' };
+        return
+        [
+            .. evidence is [] ? [] : evidence.Prepend(""),
+            .. SummaryText.ToLines(answer.Summary, failures, ink, width),
+            .. SummaryText.Wrap(" ", answer.Scope, width).Select(ink.Faint),
+            $" {ink.Paint($"{mark} {answer.Badge.ToUpperInvariant()}", answer.Tone)}",
+            .. folder is null ? [] : (string[])[LinkToPage(folder, ink)],
+        ];
+    }
 
-    private static IEnumerable<string> ListNotes(Answer answer) => answer.Diffs.Count - TextDiff.MostUnfolded is > 0 and var more
-        ? answer.Notes.Append($"{ReportFiles.PageName} shows {Figures.Count(more, "more change")} of SQL.")
-        : answer.Notes;
+    private static string NameMoreDiffs(int count) =>
+        count > 0 ? $"{ReportFiles.PageName} shows {Figures.Count(count, "more change")} of SQL." : "";
 
     private static string LinkToPage(string folder, ConsoleColors ink) =>
         ink.Link(Path.Combine(ConsoleSummary.Here(folder), ReportFiles.PageName), Path.Combine(folder, ReportFiles.PageName));

@@ -37,7 +37,9 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
 
     public override string Scope => $"{Figures.Count(report.Trials.Length, "trial")} of '{report.Scenario}'. Conditions: {string.Join(", ", report.Conditions)}.";
 
-    public override bool ListsOnConsole => false;
+    public override ResultSummary Summary => report.Diagnosis is { Causes.IsEmpty: true } silent
+        ? ResultSummary.Of(Sentence, [.. report.Warnings, .. silent.Gaps]) with { Causes = [Notes[0]], Notes = silent.Unseen }
+        : ResultSummary.Of(Sentence, report.Warnings) with { Causes = Notes };
 
     public override string JsonName => "capacity.json";
 

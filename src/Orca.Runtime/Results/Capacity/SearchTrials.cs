@@ -43,9 +43,13 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
     public CapacityReport Conclude()
     {
         var found = Search.Conclude();
+        var ambiguous = Phrases.Join(_ambiguous?.Text, _ambiguous?.Advice);
+        var sentence = Phrases.Join(found.Sentence, ambiguous)!;
+        var warnings = found.Trials.Select(trial => trial.Saturation).Append(ambiguous).OfType<string>().Distinct();
         return found with
         {
-            Sentence = Phrases.Join(found.Sentence, _ambiguous?.Text, _ambiguous?.Advice)!,
+            Sentence = sentence,
+            Warnings = [.. warnings.Where(warning => sentence.Contains(warning, StringComparison.Ordinal))],
             Scenario = Rules.Scenario.Name,
             Conditions = [.. Rules.Conditions.Select(condition => condition.Text)],
         };

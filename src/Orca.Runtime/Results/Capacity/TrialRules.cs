@@ -149,7 +149,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             ? "depends on the rate, which the search changes"
         : condition.Operator is ">" or ">=" && (StatisticText.IsTime(condition.Statistic)
             || condition.Statistic.Kind is StatisticKind.Errors or StatisticKind.HttpErrors or StatisticKind.StreamErrors)
-            ? "must say what has to hold, not when to stop"
+            ? "must say what a trial has to meet, not when to stop"
         : null;
 
     private static VerdictReason? Weigh(VerdictReason reason, CapacityTrial trial, RunReport report) => report.Thresholds.FirstOrDefault(threshold => threshold.Text == reason.Threshold) switch

@@ -30,11 +30,13 @@ internal static class ComparedProfiles
             .OfType<DiagnosisFinding>().GroupBy(cause => cause.Kind).MaxBy(same => same.Count())?.ToList();
         var label = $"Cause in {causes?.Count} of {Figures.Count(comparison.Candidate.Length, "new run")}";
         var lead = causes is null ? [] : DiagnosisText.Leads(new() { Causes = [causes[^1] with { Evidence = [] }] }, label);
+        string[] texts = [.. named.Select(method => method.Text), .. lead];
         return comparison with
         {
             Cause = causes?[^1],
             Grown = named is [] ? null : named,
-            Notes = [.. named.Select(method => method.Text), .. lead, .. comparison.Notes],
+            Causes = texts,
+            Notes = [.. texts, .. comparison.Notes],
         };
     }
 

@@ -25,8 +25,16 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         _ => Word(comparison.Finding),
     };
 
+    public override string Badge => comparison switch
+    {
+        { Finding: Finding.NotJudged or Finding.NotComparable } => Label,
+        { ExitCode: ExitCode.Failed } => $"failed: {Label}",
+        _ => $"passed: {Label}",
+    };
+
     public override Tone Tone => comparison.Finding switch
     {
+        _ when comparison is { ExitCode: ExitCode.Passed, Warnings.Count: > 0 } => Tone.Doubtful,
         _ when IsUnproven => Tone.Plain,
         Finding.Same or Finding.SameWork or Finding.AcceptedWork => Tone.Good,
         Finding.CannotTell => Tone.Plain,
@@ -36,6 +44,26 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     public override string Sentence => comparison.Sentence;
 
     public override IReadOnlyList<string> Notes => comparison.Notes;
+
+    public override ResultSummary Summary
+    {
+        get
+        {
+            var summary = ResultSummary.Of(Sentence, comparison.Warnings);
+            var advice = Notes.FirstOrDefault(note => note.StartsWith(CountWording.IfIntended, StringComparison.Ordinal));
+            return summary with
+            {
+                Details = ResultSummary.Remove(summary.Details, Evidence),
+                Causes = comparison.Causes,
+                Advice = advice,
+                Notes = [.. Notes.Except([.. Evidence, .. comparison.Causes, .. comparison.Warnings]).Where(note => note != advice)],
+            };
+        }
+    }
+
+    // The only change is the headline itself.
+    public override IReadOnlyList<string> Evidence =>
+        [.. CountWording.ListChanges(comparison.Work ?? []).Where(change => !Sentence.StartsWith(change, StringComparison.Ordinal))];
 
     public override IReadOnlyList<TextDiff> Diffs =>
         [.. (comparison.ChangedSql ?? []).Select(change => new TextDiff(SqlChanges.Title(change), SqlChanges.ToDiff(change)))];
@@ -53,20 +81,35 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         .. ListRows().Select(named => ToCase(named.Name, named.Row)),
     ];
 
-    // The gravest findings come first.
-    public override Table Table
+    // An endpoint's first row is its gravest, and the cause of the others.
+    public override Table Highlights
     {
         get
         {
-            // Beside the work, only the times and failures that have changed are news.
-            var rows = ListRows().Where(named => comparison.Work is null || named.Row.Finding > Finding.CannotTell)
-                .OrderByDescending(named => named.Row.Finding).Select(named => (named.Name, named.Row.Decisive));
-            var table = CreateTable("Findings", rows);
-            var work = (comparison.Work ?? []).Where(IsWorthShowing)
-                .OrderBy(row => row is { Finding: Finding.SameWork, IsUnproven: false } && !HasGrown(row)).Select(ToRow);
-            return table with { Rows = [.. table.Rows, .. work] };
+            if (comparison.ExitCode != ExitCode.Failed)
+            {
+                var changed = WorkRows.Where(HasChanged).DistinctBy(row => (row.Name, row.Finding));
+                return CreateTable(comparison.Work is null ? "Findings" : "What changed", TimeRows, changed);
+            }
+
+            var times = TimeRows.Where(row => ToneOf(row.Figure.Finding) == Tone.Bad);
+            var work = WorkRows.Where(row => row.Finding == Finding.MoreWork).DistinctBy(row => row.Name);
+            var table = CreateTable("What failed", times, work);
+
+            // The mark replaces the finding, which leaves room for the code.
+            var rows = table.Rows.Select(row => row with { Mark = Tone.Bad, Cells = [.. row.Cells[..^2], null, row.Cells[^1]] });
+            return table with { Rows = [.. rows] };
         }
     }
+
+    public override Table Table => CreateTable("All findings", TimeRows, WorkRows);
+
+    // The gravest findings come first. Beside the work, only the times and failures that have changed are news.
+    private IEnumerable<(string Name, ComparedFigure Figure)> TimeRows => ListRows()
+        .Where(named => comparison.Work is null || named.Row.Finding > Finding.CannotTell)
+        .OrderByDescending(named => named.Row.Finding).Select(named => (named.Name, named.Row.Decisive));
+
+    private IEnumerable<ComparedWork> WorkRows => (comparison.Work ?? []).Where(IsWorthShowing).OrderByDescending(HasChanged);
 
     private HashSet<string> Thinking { get; } = Subject.FindThinking([.. comparison.Baseline, .. comparison.Candidate]);
 
@@ -81,7 +124,11 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
             return;
         }
 
-        HtmlTable.Write(Table, page, level: 2);
+        if (Table.Rows.Length > Highlights.Rows.Length)
+        {
+            HtmlTable.Write(Table with { IsFolded = true }, page);
+        }
+
         ComparedProfiles.WriteGraphs(comparison, page);
         page.Add($"<section><h2>All runs over each other</h2><div class=\"charts\">");
         foreach (var row in comparison.Rows.Where(row => row is { Finding: Finding.Slower or Finding.Faster } && HasOwnChart(row)).OrderByDescending(row => row.Decisive.Change).Take(MostChangedCharts))
@@ -103,7 +150,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         WriteChart(page, "Failures", Figures.Rate, interval => Math.Max(interval.Total.Failed, interval.Total.Http?.Failed ?? 0) / interval.Seconds);
         page.Add($"</div></section>");
         var figures = ListRows().SelectMany(named => named.Row.Figures.Select(figure => (named.Name, figure)));
-        HtmlTable.Write(CreateTable("All figures", figures) with { IsFolded = true }, page);
+        HtmlTable.Write(CreateTable("All metrics", figures) with { IsFolded = true }, page);
         HtmlTable.Write(ListRuns() with { IsFolded = true }, page);
     }
 
@@ -126,15 +173,17 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
 
     private static TableRow ToRow(ComparedWork row)
     {
-        var change = row.Baseline > 0 ? (row.Candidate / row.Baseline) - 1 : (double?)null;
+        var (before, after) = CountWording.Round(row.Baseline, row.Candidate);
+        var change = before > 0 ? (after / before) - 1 : (double?)null;
         return new()
         {
             Cells =
             [
                 row.Name, CountLimits.NameOf(row.Kind),
-                CountTables.ToCell(row.Kind, row.Baseline), CountTables.ToCell(row.Kind, row.Candidate),
+                CountTables.ToCell(row.Kind, before), CountTables.ToCell(row.Kind, after),
                 change is null ? null : Cell.Figure(Signed(change), change), null,
                 new(WordOf(row), ToneOf(row.Finding)),
+                row.Cause?.Method is { } method ? new(method) : null,
             ],
         };
     }
@@ -146,6 +195,8 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     // Equal builds differ by less than a tenth.
     private static bool HasGrown(ComparedWork row) => row.Candidate > 1.1 * row.Baseline;
 
+    private static bool HasChanged(ComparedWork row) => row.Finding > Finding.SameWork || row.IsUnproven || HasGrown(row);
+
     private static bool IsWorthShowing(ComparedWork row) => row.Baseline + row.Candidate > 0
         && (HasGrown(row) || row is not { Kind: Plans.WorkKind.Scans or Plans.WorkKind.Sent, Finding: Finding.SameWork });
 
@@ -155,7 +206,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         { Finding: Finding.SameWork, Kind: Plans.WorkKind.Scans } => "no lost index",
         { Finding: Finding.SameWork } when CountKind.Basic.Contains(row.Kind) && row.Candidate < 0.9 * row.Baseline => "unproven fall",
         { Finding: Finding.SameWork } => CountKind.Costs.Contains(row.Kind) ? WithinBounds : "same",
-        { Finding: Finding.NotJudged } => "not judged",
+        { Finding: Finding.NotJudged } => "not compared",
         _ => Word(row.Finding),
     };
 
@@ -192,15 +243,22 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         static Subject SubjectOf(ComparedRow row) => new(row.Kind, row.Scenario, row.Name);
     }
 
+    private Table CreateTable(string title, IEnumerable<(string Name, ComparedFigure Figure)> times, IEnumerable<ComparedWork> work)
+    {
+        var table = CreateTable(title, times);
+        return table with { Rows = [.. table.Rows, .. work.Select(ToRow)] };
+    }
+
     private Table CreateTable(string title, IEnumerable<(string Name, ComparedFigure Figure)> rows) => Table.Of(title, rows,
     [
         new("name", row => row.Name),
-        new("figure", row => Name(row.Figure)),
+        new("metric", row => Name(row.Figure)),
         new("baseline", row => Cell.Figure(Value(row.Figure, row.Figure.Baseline), row.Figure.Baseline), Priority.High),
         new("new", row => Cell.Figure(Value(row.Figure, row.Figure.Candidate), row.Figure.Candidate), Priority.High),
         new("change", row => row.Figure.Change is { } change ? Cell.Figure(Signed(change), change) : null),
         new("interval", row => Interval(row.Figure) is { } interval ? Cell.Figure(interval, row.Figure.Low) : null, Priority.Low),
         new("finding", row => Word(row.Figure, comparison.Tolerance) is [_, ..] word ? new(word, ToneOf(row.Figure.Finding)) : null),
+        new("where", _ => null),
     ]);
 
     private Table ListRuns()

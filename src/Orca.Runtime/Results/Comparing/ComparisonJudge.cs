@@ -67,6 +67,7 @@ internal sealed class ComparisonJudge
             Notes =
             [
                 .. broken.Where(threshold => threshold != decisive).Select(threshold => ComparisonWording.Describe(judged, threshold)),
+                .. ComparisonWording.ListFailedRuns(judged),
                 .. ComparisonWording.ListNotes(judged, earlier.Count),
                 .. withTimes ? ComparisonWording.ListLeftOut(judge._notInAllRuns, judge._tooFewSamples) : [],
             ],
@@ -83,7 +84,7 @@ internal sealed class ComparisonJudge
         return sides with
         {
             Rows = judge.ToRows(judge._figures.Select(figure => figure.Measure())),
-            Sentence = "Two runs side by side. Equal builds differ from run to run too, so this isn't a judgment.",
+            Sentence = "Two runs side by side. Equal builds differ from run to run too, so this isn't a verdict.",
             Notes = Comparability.FindObstacle(sides.Baseline, sides.Candidate) is { } obstacle ? [obstacle] : [],
         };
     }

@@ -3,7 +3,7 @@ using Orca.Results.Text;
 
 namespace Orca.Results.Comparing;
 
-/// <summary>Begins a comparison's sentence with what fails nothing, but can make its finding meaningless.</summary>
+/// <summary>Warns of what fails nothing, but can make a comparison's finding meaningless.</summary>
 internal static class ComparisonWarnings
 {
     /// <summary>The least rise of a status's share that is named.</summary>
@@ -19,13 +19,14 @@ internal static class ComparisonWarnings
             return comparison;
         }
 
-        var sentence = Phrases.Join(
+        return comparison.Warn(
+        [
             DescribeStatuses(comparison),
             Quote(comparison.Candidate, GraphQlErrors.Name, "In a run of the new build, "),
             Quote(comparison.Baseline, GraphQlErrors.Name, "In a run of the baseline, "),
             Quote(comparison.Candidate, PartRules.InputIgnored, ""),
-            comparison.Sentence);
-        return comparison with { Sentence = sentence! };
+            .. comparison.ExitCode == ExitCode.Passed ? ComparisonWording.ListFailedRuns(comparison) : [],
+        ]);
     }
 
     /// <summary>Returns whether a run's own warning is one of these, and so needs no note.</summary>

@@ -16,7 +16,7 @@ internal static class ComparisonWording
             .OrderByDescending(row => Math.Abs(row.Decisive.Change ?? row.Decisive.Candidate - row.Decisive.Baseline)).ToList();
         var (name, figure) = (Name(comparison, rows[0]), rows[0].Decisive);
         var values = $"from {Value(figure, figure.Baseline)} to {Value(figure, figure.Candidate)}";
-        var others = rows.Count == 1 ? "" : $" This also holds for {List([.. rows.Skip(1).Select(row => Name(comparison, row))])}.";
+        var others = rows.Count == 1 ? "" : $" The same is true of {List([.. rows.Skip(1).Select(row => Name(comparison, row))])}.";
         var down = comparison.Candidate.Count(Comparability.MostlyFailed);
         return comparison.Finding switch
         {
@@ -41,10 +41,9 @@ internal static class ComparisonWording
             : $"The new build broke '{broken.Text}' in all {results.Count} runs, and the baseline in none. {detail}".TrimEnd();
     }
 
-    public static IEnumerable<string> ListNotes(RunComparison comparison, int earlier)
+    public static IEnumerable<string> ListFailedRuns(RunComparison comparison)
     {
-        var (baseline, candidate) = (comparison.Baseline, comparison.Candidate);
-        foreach (var (side, runs) in new[] { ("baseline", baseline), ("new build", candidate) })
+        foreach (var (side, runs) in new[] { ("baseline", comparison.Baseline), ("new build", comparison.Candidate) })
         {
             if (runs.Where(HadFailures).ToList() is [var first, ..] troubled)
             {
@@ -52,7 +51,11 @@ internal static class ComparisonWording
                     + $"{(troubled.Count > 1 ? ". In the first of them" : "")}: {first.Sentence.Text}";
             }
         }
+    }
 
+    public static IEnumerable<string> ListNotes(RunComparison comparison, int earlier)
+    {
+        var (baseline, candidate) = (comparison.Baseline, comparison.Candidate);
         if (comparison.Rows.All(row => row.Figures.Length == 1) && baseline[0].Work is not null)
         {
             yield break;
@@ -71,7 +74,7 @@ internal static class ComparisonWording
 
         if (!Permutation.Suffices(baseline.Length, candidate.Length) && comparison.Rows.Any(row => row.Figures[0].Low is not null))
         {
-            yield return $"With so few runs, the intervals are rough. They rest on the noise within the runs{(earlier == 0 ? "" : $", and on {Figures.Count(earlier, "earlier run")} of the baseline")}.";
+            yield return $"With so few runs, the intervals are rough. They are based on the noise within the runs{(earlier == 0 ? "" : $", and on {Figures.Count(earlier, "earlier run")} of the baseline")}.";
         }
     }
 

@@ -36,27 +36,27 @@ internal static class CountComparison
         var changes = CountWording.ListChanges(work.Rows);
         var gravest = work.Rows.Select(row => row.Name).Distinct().ToList();
         var sql = SqlChanges.Find(work.Compared.OrderBy(endpoint => gravest.IndexOf(endpoint.Name)));
-        var warnings = ListWarnings(work, runs);
         var passes = !isDecidedByRest && finding is not (Finding.MoreWork or Finding.NotComparable);
         string?[] notes =
         [
-            isDecidedByRest ? sentence : null, .. changes.Except([sentence]), NoteOtherData(work, sql),
-            CountWording.SayHowToAccept(work.Rows), .. passes ? [] : warnings, isDecidedByRest ? null : aboutTimes,
-            .. ListNotes(work, runs), .. rest.Notes,
+            isDecidedByRest ? sentence : null, .. changes.Where(change => !sentence.EndsWith(change, StringComparison.Ordinal)),
+            CountWording.SayHowToAccept(work.Rows), isDecidedByRest ? null : aboutTimes, .. ListNotes(work, runs, passes), .. rest.Notes,
         ];
         var judged = isDecidedByRest ? rest : rest with
         {
             Finding = finding == Finding.SameWork && whyNoTimes is null && rest.Finding == Finding.Faster ? Finding.Faster : finding,
-            Sentence = passes ? Phrases.Join([sentence, SqlChanges.Summarize(sql), .. warnings])! : sentence,
+            Sentence = sentence,
         };
-        return ComparedProfiles.Explain(judged with { Notes = [.. notes.OfType<string>().Except([judged.Sentence])], ChangedSql = sql });
+        return ComparedProfiles.Explain(judged with { Notes = [.. notes.OfType<string>().Except([judged.Sentence])], ChangedSql = sql })
+            .Warn([passes ? SqlChanges.Summarize(sql) : NoteOtherData(work, sql), .. ListWarnings(work, runs)]);
     }
 
-    private static string?[] ListNotes(CountJudge work, Sides<RunReport> runs) =>
+    private static string?[] ListNotes(CountJudge work, Sides<RunReport> runs, bool passes) =>
     [
         .. work.Notes,
         .. runs.Candidate[^1].Work!.Notes ?? [],
-        .. CountNotes.ListEmptyQueries(runs.Candidate[^1].Work!.Endpoints),
+        .. passes ? CountNotes.ListEmptyQueries(runs.Candidate[^1].Work!.Endpoints) : [],
+        .. CountNotes.NoteRareEndpoints([.. work.Compared.SelectMany(endpoint => endpoint.Runs.All)]),
         CountWording.NoteOtherPlan(runs),
     ];
 
@@ -65,7 +65,7 @@ internal static class CountComparison
             ? "The SQL is unchanged. If the test adds rows, give both sides the same data: reset the database with --prepare."
             : null;
 
-    /// <summary>Lists what a passing result must say at once, although it changes no exit code.</summary>
+    /// <summary>Lists what a result must say at once, although it changes no exit code.</summary>
     private static string?[] ListWarnings(CountJudge work, Sides<RunReport> runs) =>
     [
         .. CountNotes.ListWarnings(work, runs),
@@ -77,9 +77,9 @@ internal static class CountComparison
     private static (Finding, string) Conclude(CountJudge work)
     {
         var rows = work.Rows;
-        if (rows is [{ Finding: Finding.MoreWork } more, ..])
+        if (rows is [{ Finding: Finding.MoreWork }, ..])
         {
-            return (Finding.MoreWork, more.Text);
+            return (Finding.MoreWork, CountWording.SayTheChange(work));
         }
 
         var counted = rows.Where(row => row.Kind != Plans.WorkKind.Allocated).DistinctBy(row => row.Name).Count();
@@ -92,7 +92,7 @@ internal static class CountComparison
         {
             Finding.SameWork or Finding.LessWork when work.HasDoubt => (Finding.SameWork, CountWording.NoSureRise),
             Finding.SameWork => (Finding.SameWork, CountWording.SayTheSame(work)),
-            var finding => (finding, rows[0].Text),
+            var finding => (finding, CountWording.SayTheChange(work)),
         };
     }
 

@@ -174,7 +174,7 @@ internal sealed class CountJudge
             {
                 // Without the items of the baseline, all would look new.
                 var hasItems = kind == WorkKind.Allocated || own.Baseline.All(count => count.Mean == 0 || !count.Items.IsEmpty);
-                Add(row, own.Select(count => hasItems ? count.Items : []), endpoint, step.Name);
+                Add(row with { StepOf = compared.Name }, own.Select(count => hasItems ? count.Items : []), endpoint, step.Name);
             }
         }
 

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results.Statistics;
@@ -6,7 +7,7 @@ using Orca.Results.Text;
 namespace Orca.Results.Counts;
 
 /// <summary>What counts suggest without proving it. None of this changes a verdict.</summary>
-internal static class CountNotes
+internal static partial class CountNotes
 {
     private const int FewestRepeats = 10, MostOfAKind = 3;
 
@@ -17,9 +18,10 @@ internal static class CountNotes
         .. ListEmptyQueries(work.Endpoints),
         .. ListBlocking(work.Endpoints, known: []),
         .. work.HasHook && work.FindGapOfAll() is null ? ListUnknown(work.Endpoints) : [],
+        .. NoteRareEndpoints(work.Endpoints),
     ];
 
-    /// <summary>Lists the changes that a passing comparison names in its first sentence.</summary>
+    /// <summary>Lists the changes that a comparison warns of.</summary>
     public static IEnumerable<string> ListWarnings(CountJudge judge, Sides<RunReport> runs)
     {
         var known = runs.Baseline.SelectMany(run => run.Work!.Endpoints).SelectMany(endpoint => endpoint.BlockingMethods ?? []);
@@ -38,9 +40,10 @@ internal static class CountNotes
         ];
     }
 
-    public static IEnumerable<string> ListEmptyQueries(IEnumerable<EndpointWork> endpoints) => (
-        from endpoint in endpoints
+    public static IEnumerable<string> ListEmptyQueries(IReadOnlyList<EndpointWork> endpoints) => (
+        from endpoint in endpoints.Except(FindRare(endpoints))
         from item in endpoint.Rows?.Items ?? []
+        where !ReturnsNoList().IsMatch(FindText(endpoint, item))
         group (Endpoint: endpoint.Name, Item: item) by (item.Name, item.Method) into same
         where same.All(use => use.Item.Each == 0)
         select $"A query of {Phrases.List(same.Select(use => use.Endpoint).Distinct())} never returned a row{In(same.First().Item)}: "
@@ -55,9 +58,31 @@ internal static class CountNotes
             : Phrases.Join($"Orca doesn't know the {what} of {Phrases.List(endpoints)}.", CountKind.Of(kind).WhenKnown);
     }
 
+    public static IEnumerable<string> NoteRareEndpoints(IReadOnlyList<EndpointWork> endpoints) => FindRare(endpoints) is [_, ..] rare
+        ? [$"{Phrases.List(rare.Select(endpoint => endpoint.Name).Distinct())} had too few requests to measure allocations."]
+        : [];
+
+    /// <summary>Finds endpoints such as a login, which lack allocations because only they had so few requests.</summary>
+    private static List<EndpointWork> FindRare(IReadOnlyList<EndpointWork> endpoints)
+    {
+        var usual = endpoints.Where(endpoint => endpoint.Allocated is not null).Min(endpoint => (long?)endpoint.Requests);
+        var rare = endpoints.Where(endpoint => endpoint is { Counted: > 0, Allocated: null, IsClick: false } && endpoint.Requests < usual);
+
+        // Many of them are rather the paths of one route.
+        return rare.DistinctBy(endpoint => endpoint.Name).Count() <= MostOfAKind ? [.. rare] : [];
+    }
+
+    private static string FindText(EndpointWork endpoint, WorkItem query) =>
+        query.Text ?? endpoint.Queries?.Items.FirstOrDefault(item => item.Name == query.Name)?.Text ?? query.Name;
+
+    // EF Core writes a constant limit for First and Single, and a parameter for Take.
+    [GeneratedRegex(@"^(?:INSERT|UPDATE|DELETE)\b|^SELECT TOP\([?12]\)|\bLIMIT [?12];?$", RegexOptions.IgnoreCase)]
+    private static partial Regex ReturnsNoList();
+
     private static IEnumerable<string> ListUnknown(IReadOnlyList<EndpointWork> endpoints) =>
         from kind in CountKind.Costs
-        let unknown = endpoints.Where(endpoint => endpoint.Counted > 0 && endpoint.Of(kind) is null).Select(endpoint => endpoint.Name)
+        let unknown = endpoints.Except(kind == WorkKind.Allocated ? FindRare(endpoints) : [])
+            .Where(endpoint => endpoint.Counted > 0 && endpoint.Of(kind) is null).Select(endpoint => endpoint.Name)
         let text = NameUnknown(kind, [.. unknown.Distinct()])
         where text is not null && kind != WorkKind.Sent
         select text;

@@ -11,6 +11,7 @@ namespace Orca.Results.Counts;
 internal static partial class CountWording
 {
     public const string NoSureRise = "No count of the new build shows a statistically significant increase.";
+    public const string IfIntended = "If that is intended";
 
     private const int MostChanges = 5;
 
@@ -19,7 +20,7 @@ internal static partial class CountWording
     {
         var accepted = row.AcceptedBy is null ? "" : $", which '{row.AcceptedBy}' accepts";
         var rises = row.Finding is Finding.MoreWork or Finding.AcceptedWork ? ListRises(row.Kind, items) : [];
-        var (before, after) = (CountText.Value(row.Kind, row.Baseline), CountText.Value(row.Kind, row.Candidate));
+        var (before, after) = Values(row);
         var text = row.Kind switch
         {
             WorkKind.Rows => $"{Change(row)}{accepted}{(rises is [var most, ..] ? At(most.Item) : "")}.",
@@ -30,13 +31,38 @@ internal static partial class CountWording
         return row with
         {
             Text = $"{row.Name} {text}",
-            Cause = rises is [{ Item: var item }, ..] ? new(KeyOf(row.Kind, item) ?? row.Name, 0) { Method = item.Method } : null,
+            Cause = rises.MaxBy(rise => rise.Item.Method is not null) is { Item: var item }
+                ? new(KeyOf(row.Kind, item) ?? row.Name, 0) { Method = item.Method }
+                : null,
         };
     }
 
     /// <summary>Such as <c>read 101 rows instead of 10</c>.</summary>
-    public static string Change(ComparedWork row) =>
-        $"{CountText.Did(row.Kind, CountText.Value(row.Kind, row.Candidate))} instead of {CountText.Value(row.Kind, row.Baseline)}";
+    public static string Change(ComparedWork row) => $"{CountText.Did(row.Kind, Values(row).After)} instead of {Values(row).Before}";
+
+    /// <summary>Rounds two means that are nearly whole and clearly differ. One unusual request can turn 12 into 12.13.</summary>
+    public static (double Before, double After) Round(double before, double after)
+    {
+        const double Nearly = 0.2;
+        var (from, to) = (Math.Round(before), Math.Round(after));
+        return from != to && Math.Abs(before - from) < Nearly && Math.Abs(after - to) < Nearly ? (from, to) : (before, after);
+    }
+
+    /// <summary>Describes the gravest change. If several endpoints have such a change, their number comes first.</summary>
+    public static string SayTheChange(CountJudge judge)
+    {
+        var gravest = judge.Rows[0];
+        var names = judge.Rows.Where(row => row.Finding == gravest.Finding).Select(row => row.StepOf ?? row.Name).ToHashSet();
+        var count = judge.Compared.Count(endpoint => names.Contains(endpoint.Name));
+        var change = gravest.Finding switch
+        {
+            Finding.MoreWork => "more work than in the baseline",
+            Finding.LessWork => "less work than in the baseline",
+            Finding.AcceptedWork => "more work than in the baseline, and each rise is accepted",
+            _ => null,
+        };
+        return count < 2 || change is null ? gravest.Text : $"{count} of {judge.Compared.Count} endpoints do {change}. {gravest.Text}";
+    }
 
     /// <summary>Describes each change once. Its further costs, and further endpoints with the same cause, are only listed.</summary>
     public static IEnumerable<string> ListChanges(IEnumerable<ComparedWork> rows)
@@ -55,8 +81,7 @@ internal static partial class CountWording
                 yield return $"{first.Name} also {Phrases.List(further.Select(Change))}.";
             }
 
-            var others = same.Skip(1)
-                .Select(row => $"{row.Name} ({CountText.Value(row.Kind, row.Baseline)} to {CountText.Value(row.Kind, row.Candidate)})");
+            var others = same.Skip(1).Select(row => $"{row.Name} ({Values(row).Before} to {Values(row).After})");
             if (same.Count() > 1)
             {
                 yield return $"The same code also affects {Phrases.List(others)}.";
@@ -69,7 +94,7 @@ internal static partial class CountWording
     {
         var options = rows.Select(row => row.ToAccept).OfType<string>().Select(limit => $"--threshold \"{limit}\"").ToList();
         var rest = options.Count > MostChanges ? ", and the other values of toAccept in comparison.json" : "";
-        return options is [] ? null : $"If that is intended, run the new build with {string.Join(' ', options.Take(MostChanges))}{rest}.";
+        return options is [] ? null : $"{IfIntended}, run the new build with {string.Join(' ', options.Take(MostChanges))}{rest}.";
     }
 
     /// <summary>Says that the queries outside requests have at least doubled, or returns null. They also grow with a run's time.</summary>
@@ -86,7 +111,7 @@ internal static partial class CountWording
         var endpoints = judge.Compared.Count == 2 ? "both endpoints" : Phrases.All(judge.Compared.Count, "endpoint");
         var costs = judge.Rows.Where(row => judge.HasHook && CountKind.Costs.Contains(row.Kind))
             .Select(row => NameCost(row.Kind)).Distinct().ToList();
-        var aboutCosts = costs is [] ? "" : $", and its measured {Phrases.List(costs, most: costs.Count)} are within the bounds";
+        var aboutCosts = costs is [] ? "" : $". Its measured {Phrases.List(costs, most: costs.Count)} are within the bounds";
         return $"The new build has as many {Phrases.List(judge.Kinds.Select(CountLimits.NameOf))} as the baseline "
             + $"for each request to {endpoints}{aboutCosts}.";
     }
@@ -108,6 +133,12 @@ internal static partial class CountWording
         PlanFingerprint.FindDifference(runs.Baseline[0].Plan, runs.Candidate[0].Plan) is { } setting
             ? $"The test plans differ, which can change the work: {setting}."
             : null;
+
+    private static (string Before, string After) Values(ComparedWork row)
+    {
+        var (before, after) = Round(row.Baseline, row.Candidate);
+        return (CountText.Value(row.Kind, before), CountText.Value(row.Kind, after));
+    }
 
     private static string NameCost(WorkKind kind) => kind switch
     {
@@ -145,11 +176,12 @@ internal static partial class CountWording
     private static string Word(WorkKind kind, Rise rise)
     {
         var name = CountText.Shorten(rise.Item.Name);
-        var often = CountText.Often(kind, rise.After);
+        var (before, after) = Round(rise.Before, rise.After);
+        var often = CountText.Often(kind, after);
         var place = At(rise.Item);
         return rise.Before == 0
             ? $"New: {name}, {often}{place}."
-            : $"More: {name}, {often} instead of {CountText.Often(kind, rise.Before)}{place}.";
+            : $"More: {name}, {often} instead of {(before == 0 ? "rarely" : CountText.Often(kind, before))}{place}.";
     }
 
     // A stub on the same machine often has another port in each run.

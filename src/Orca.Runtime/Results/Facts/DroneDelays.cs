@@ -140,7 +140,7 @@ internal sealed class DroneDelays
             return (
                 $"The drones didn't keep up, though {machine} had spare CPU time ({WholePercent(inUse)} in use).",
                 _run.Packages is [{ Id: BuiltInPackage.Id }] || !_members.Any(HadBlockedThreads)
-                    ? new("run-again", "Something held them up for moments, such as another program or a virtual machine's host. "
+                    ? new("run-again", "Something delayed them for moments, such as another program or a virtual machine's host. "
                         + "Run again, or on a quieter machine.")
                     : new("avoid-blocking", "Check the test for code that blocks a thread, such as .Result or Thread.Sleep."));
         }

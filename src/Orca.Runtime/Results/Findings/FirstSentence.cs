@@ -14,7 +14,7 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
 
     private string AllThresholds => _thresholds.Length == 2 ? "Both thresholds" : $"All {_thresholds.Length} thresholds";
 
-    private string Held => $"{(_thresholds is [var only] ? $"The threshold '{only.Text}'" : AllThresholds)} held.";
+    private string Held => $"{(_thresholds is [var only] ? $"The threshold '{only.Text}'" : AllThresholds)} passed.";
 
     public RunSentence Write() => findings is [{ IsReason: true } first, .. var others] ? WriteReason(first, others) : WritePassed();
 
@@ -142,8 +142,8 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
             var value = Figures.Value(closest);
             var margin = closest.Margin == 1 ? "" : $" The closest was '{closest.Text}', with {value}.";
             return _thresholds.Length == 1
-                ? ($"The threshold '{closest.Text}' held at {rate}, with {value}.", null)
-                : ($"{AllThresholds} held at {rate}.{margin}", null);
+                ? ($"The threshold '{closest.Text}' passed at {rate}, with {value}.", null)
+                : ($"{AllThresholds} passed at {rate}.{margin}", null);
         }
 
         var (passed, p99) = (work.ResponseOk.Count, TimeStatistics.Milliseconds(work.Active().ValueAt(99)));

@@ -36,7 +36,7 @@ internal static class MetricNotes
             && CouldBreak(limit.First, limit.Second, own, flaw)).First;
         return held is null
             ? new(count, $"{text} {advice}") { Subject = name }
-            : new(count, $"{text} So '{held.Text}' may have held only for that reason.")
+            : new(count, $"{text} So '{held.Text}' may have passed only for that reason.")
             {
                 Subject = name,
                 Threshold = held.Text,

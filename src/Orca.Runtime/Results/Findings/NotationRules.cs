@@ -22,9 +22,9 @@ internal static class NotationRules
                     Threshold = planned.Text,
                     Subject = planned.Step,
                     Mention = Mention.Aside,
-                    Advice = new("rename-step", "To judge the endpoint, give the step another name.")
+                    Advice = new("rename-step", "To limit the endpoint, give the step another name.")
                     {
-                        WithoutCode = "To judge the endpoint, change the request's title after ### or # @name.",
+                        WithoutCode = "To limit the endpoint, change the request's title after ### or # @name.",
                     },
                 };
             }
@@ -57,7 +57,7 @@ internal sealed record HiddenEndpoint(ThresholdResult Result, ThresholdResult Of
 
     public override string? Topic => Threshold;
 
-    public override string Describe() => $"'{Threshold}' held for the step, with {Figures.Value(Result)}, "
+    public override string Describe() => $"'{Threshold}' passed for the step, with {Figures.Value(Result)}, "
         + $"but the endpoint of the same name had {Figures.Value(OfEndpoint)}.";
 }
 
@@ -73,12 +73,12 @@ internal sealed record MisreadThreshold(Threshold Planned, ThresholdResult Resul
     {
         if (Meant.Unit == "%" && Result.Unit == "/s")
         {
-            return $"'{Threshold}' held, but it limits a number per second. The share of failures was {Figures.Value(Meant)}.";
+            return $"'{Threshold}' passed, but it limits a number per second. The share of failures was {Figures.Value(Meant)}.";
         }
 
         return Meant.Unit == "%"
-            ? $"'{Threshold}' held, but it limits a count, which was {Figures.Value(Result)}. The share was {Figures.Value(Meant)}."
-            : $"'{Threshold}' held, but it covers only the lowest {Figures.Number(Planned.Statistic.Rank)}% of the values. "
+            ? $"'{Threshold}' passed, but it limits a count, which was {Figures.Value(Result)}. The share was {Figures.Value(Meant)}."
+            : $"'{Threshold}' passed, but it covers only the lowest {Figures.Number(Planned.Statistic.Rank)}% of the values. "
                 + $"The p{Figures.Number(100 * Planned.Statistic.Rank)} was {Figures.Value(Meant)}.";
     }
 }

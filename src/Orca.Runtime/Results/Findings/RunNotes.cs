@@ -59,7 +59,7 @@ internal static class RunNotes
         var shown = run.Changes.Take(MostChanges).Select(
             change => $"{(run.Plan.Scenarios.Length > 1 ? $"{change.Scenario} " : "")}{change.Load} from {Figures.Clock(change.From)}");
         var more = run.Changes.Length > MostChanges ? $", and {run.Changes.Length - MostChanges} more" : "";
-        var text = $"The load was changed by hand: {string.Join(", ", shown)}{more}. All figures and thresholds cover the changed load.";
+        var text = $"The load was changed by hand: {string.Join(", ", shown)}{more}. All metrics and thresholds cover the changed load.";
         return run.Changes.IsEmpty ? [] : [new PlainFinding("load-changed", Severity.Note, text)];
     }
 

@@ -103,7 +103,7 @@ internal static class ThresholdAdvice
         if (active < result.Limit)
         {
             var text = $"That includes think time: without it, it was {Figures.Value(result with { Value = active })}.";
-            return new(UseActiveTime, $"{text} To judge only the target, write active.{name}.") { Statistic = quoted };
+            return new(UseActiveTime, $"{text} To limit only the target, write active.{name}.") { Statistic = quoted };
         }
 
         // Steps and endpoints have figures only for the whole load.

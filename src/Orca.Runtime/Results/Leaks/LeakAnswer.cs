@@ -11,6 +11,8 @@ internal sealed class LeakAnswer(LeakReport report) : Answer
 {
     public override string Label => LeakWording.Word(report.Result);
 
+    public override string Badge => report.Result == LeakResult.Leaks ? $"failed: {Label}" : Label;
+
     public override Tone Tone => report.Result switch { LeakResult.NoLeak => Tone.Good, LeakResult.Leaks => Tone.Bad, _ => Tone.Doubtful };
 
     public override string Sentence => report.Sentence;
@@ -20,7 +22,18 @@ internal sealed class LeakAnswer(LeakReport report) : Answer
     public override string Scope =>
         $"{Figures.Count(report.Rounds.Length, "round")} of '{report.Name}', against {string.Join(", ", report.Services)}.";
 
-    public override bool ListsOnConsole => report.Kept.Length > 1;
+    // The first of the other notes supports the headline.
+    public override ResultSummary Summary
+    {
+        get
+        {
+            var others = Notes.Except(report.Warnings).Where(note => note != report.Advice).ToList();
+            var summary = ResultSummary.Of($"{Sentence} {others.FirstOrDefault()}", report.Warnings);
+            return summary with { Advice = report.Advice, Notes = [.. others.Skip(1)] };
+        }
+    }
+
+    public override Table Highlights => report.Kept.IsEmpty ? base.Highlights : Table;
 
     public override string JsonName => "leaks.json";
 
@@ -31,7 +44,7 @@ internal sealed class LeakAnswer(LeakReport report) : Answer
     public override Table Table => report.Kept.IsEmpty ? RoundsTable : Table.Of("What grew between the snapshots", report.Kept,
     [
         new("type", kept => TypeNames.Shorten(kept.Type)),
-        new("held by", kept => kept.Holder ?? "no single holder"),
+        new("retained by", kept => kept.Holder ?? "no single holder"),
         new("more objects", kept => Cell.Count(kept.Count)),
         new("in requests", kept => Cell.Count(kept.Requests), Priority.Low),
         new("for each request", kept => Size((double)kept.Bytes / kept.Requests)),
@@ -51,7 +64,7 @@ internal sealed class LeakAnswer(LeakReport report) : Answer
     {
         LeakRoundKind.WarmUp => "warm-up",
         LeakRoundKind.Load => "load",
-        _ => "after rest",
+        _ => "after idle",
     };
 
     public override string ToJson() => JsonSerializer.Serialize(report, AnswerJson.Readable.LeakReport);
@@ -71,11 +84,6 @@ internal sealed class LeakAnswer(LeakReport report) : Answer
         }
 
         page.Add($"</section>");
-        if (!report.Kept.IsEmpty)
-        {
-            HtmlTable.Write(Table, page, level: 2);
-        }
-
         HtmlTable.Write(RoundsTable, page, level: 2);
     }
 

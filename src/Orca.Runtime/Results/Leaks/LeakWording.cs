@@ -54,14 +54,7 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
         };
         string?[] sentences = report.Result switch
         {
-            _ when obstacle is not null =>
-            [
-                obstacle,
-                report.BytesPerRequest is { } soFar ? $"Until then, {SayGrowth(soFar)}." : null,
-                report is { Result: LeakResult.CannotTell, BytesPerRequest: >= Growth.Least }
-                    ? "If the service lacks memory, restart it, and try shorter rounds, such as --iterations 50."
-                    : null,
-            ],
+            _ when obstacle is not null => [obstacle, report.BytesPerRequest is { } soFar ? $"Until then, {SayGrowth(soFar)}." : null],
             LeakResult.Leaks => SayLeak(report),
             LeakResult.NoLeak => SayNoLeak(report),
             LeakResult.NativeGrowth =>
@@ -73,15 +66,18 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
             _ =>
             [
                 $"The heap of {NameOf(report)} neither stayed level nor grew steadily in {AllRequests}.",
-                $"In the second half, {SayGrowth(report.BytesPerRequest!.Value)}. A pool may vary, or a cache may still be filling. "
-                    + "If the heap grows in ever larger steps, look for a list or a buffer that doubles. "
-                    + "Try longer rounds with --iterations, or fewer --users.",
+                $"In the second half, {SayGrowth(report.BytesPerRequest!.Value)}. A pool may vary, or a cache may still be filling.",
                 report.NativeBytesPerRequest is { } outside and >= Growth.LeastNative
                     ? $"Native memory grew by {Size(outside)} for each {Unit}."
                     : null,
             ],
         };
-        return report with { Sentence = sentences[0]!, Notes = [.. sentences.Skip(1).OfType<string>(), .. report.Notes] };
+        var advice = Advise(report, endedEarly: obstacle is not null);
+        var warnings = report is { Result: LeakResult.NoLeak, NativeBytesPerRequest: null }
+            ? report.Notes.Insert(0, "Orca couldn't see the service's native memory, so that may still grow.")
+            : report.Notes;
+        var notes = sentences.Skip(1).Append(advice).OfType<string>();
+        return report with { Sentence = sentences[0]!, Notes = [.. notes, .. warnings], Warnings = warnings, Advice = advice };
     }
 
     private static string NameOf(LeakReport report) =>
@@ -98,11 +94,10 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
         return
         [
             $"Each {Unit} keeps {Size(bytes)}{(main is null ? "" : SayMain(main, bytes))}.",
-            $"It was still growing after {Figures.Count(beforeRest, Unit)} and a minute's rest.",
-            Advise(main?.Holder),
+            $"It was still growing after {Figures.Count(beforeRest, Unit)} and an idle minute.",
             perIteration < 1.5 ? null : $"An iteration has {Figures.Number(Math.Round(perIteration, 1))} requests, "
                 + $"and keeps {Size(bytes * perIteration)}.",
-            search.FreedByRest > 1.25 * bytes ? $"Under load, {SayGrowth(search.FreedByRest.Value)}. A rest freed a part of that." : null,
+            search.FreedByRest > 1.25 * bytes ? $"Under load, {SayGrowth(search.FreedByRest.Value)}. Idling freed a part of that." : null,
             main is { Holder: null } ? "Orca found no single holder that keeps these objects alive." : null,
             main is null && report.Notes.IsEmpty ? "In the snapshots, no single holder has a quarter of that." : null,
         ];
@@ -119,10 +114,19 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
         ? $": {SayKept(main)}"
         : $". The largest part, {Size((double)main.Bytes / main.Requests)}, is {SayKept(main)}";
 
-    private string Advise(string? holder) => holder == RootProvider
-        ? "That provider keeps each disposable service that is resolved from it. Resolve this one from a scope, and dispose the scope."
-        : "If that is a cache with a size limit, it may still be filling. "
-            + $"To check, test with longer rounds, such as --iterations {LongerRounds * load.Iterations}.";
+    private string? Advise(LeakReport report, bool endedEarly) => report switch
+    {
+        { Result: LeakResult.CannotTell, BytesPerRequest: >= Growth.Least } when endedEarly =>
+            "If the service lacks memory, restart it, and try shorter rounds, such as --iterations 50.",
+        _ when endedEarly => null,
+        { Result: LeakResult.NoLeak or LeakResult.NativeGrowth } => null,
+        { Result: LeakResult.Leaks } when FindMain(report, report.BytesPerRequest!.Value)?.Holder == RootProvider =>
+            "That provider keeps each disposable service that is resolved from it. Resolve this one from a scope, and dispose the scope.",
+        { Result: LeakResult.Leaks } => "If that is a cache with a size limit, it may still be filling. "
+            + $"To check, test with longer rounds, such as --iterations {LongerRounds * load.Iterations}.",
+        _ => "If the heap grows in ever larger steps, look for a list or a buffer that doubles. "
+            + "Try longer rounds with --iterations, or fewer --users.",
+    };
 
     private string SayKept(KeptObjects kept)
     {
@@ -134,13 +138,12 @@ internal sealed class LeakWording(LeakSearch search, LeakLoad load)
             < 1.5 => $"one {type}",
             _ => $"{Figures.Count((long)Math.Round(each))} of {type}",
         };
-        return kept.Holder is null ? objects : $"{objects}, held by {kept.Holder}";
+        return kept.Holder is null ? objects : $"{objects}, retained by {kept.Holder}";
     }
 
     private string?[] SayNoLeak(LeakReport report) =>
     [
         $"The managed heap of {NameOf(report)} showed no leak above {Growth.Least} bytes for each {Unit}, in {AllRequests}.",
-        search.FreedByRest is { } loaded ? $"Under load, {SayGrowth(loaded)}, but a minute's rest freed that." : null,
-        report.NativeBytesPerRequest is null ? "Orca couldn't see the service's native memory, so that may still grow." : null,
+        search.FreedByRest is { } loaded ? $"Under load, {SayGrowth(loaded)}, but an idle minute freed that." : null,
     ];
 }

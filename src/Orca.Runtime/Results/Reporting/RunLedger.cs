@@ -257,7 +257,7 @@ internal sealed class RunLedger
             _events.Add(new(
                 RunEventKind.Warning,
                 ending.EndTime,
-                string.Create(CultureInfo.InvariantCulture, $"{iterations:N0} iterations from before the change of leader are missing in the drones' measurements. The totals include them, but no drone's figures do."))
+                string.Create(CultureInfo.InvariantCulture, $"{iterations:N0} iterations from before the change of leader are missing in the drones' measurements. The totals include them, but no drone's metrics do."))
             {
                 Code = "unmatched-work",
             });
@@ -291,7 +291,7 @@ internal sealed class RunLedger
         var names = _series.ClosedWork.Measured.Sum(set => set.Steps.Count + set.Endpoints.Count);
         _reportDue = at + (names < ManyNames ? ReportPeriod : PeriodOfManyNames);
         var ofAll = _started.Plan.Iterations is null ? $" of {Figures.Clock(whole)}" : "";
-        var unfinished = new Problem($"The run is unfinished: these figures end at {Figures.Clock(at)}{ofAll}.") { Advice = "Its process was killed, or is still running." };
+        var unfinished = new Problem($"The run is unfinished: these metrics end at {Figures.Clock(at)}{ofAll}.") { Advice = "Its process was killed, or is still running." };
         var ending = new RunEnding { EndTime = _started.StartTime + at, RunTime = at < whole ? at : whole, Aborted = unfinished, IsProvisional = true };
         return Report(ending, _series.ClosedWork, []) with { Intervals = [], Detail = null };
     }

@@ -27,7 +27,7 @@ internal static class HtmlTable
             page.Add($"<div class=\"card\" data-key=\"{id}\"><h{level} id=\"{id}\">{table.Title}</h{level}>");
         }
 
-        page.Add($"<button class=\"unfold\" type=\"button\" aria-describedby=\"{id}\" hidden>All figures</button>");
+        page.Add($"<button class=\"unfold\" type=\"button\" aria-describedby=\"{id}\" hidden>All columns</button>");
         page.Add($"<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-labelledby=\"{id}\">");
         var wide = Trusted.If(table.Columns.Length > MostColumnsWithWideGaps, " wide");
         page.Add($"<table class=\"sortable{wide}\" aria-labelledby=\"{id}\">");

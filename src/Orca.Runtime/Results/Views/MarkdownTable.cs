@@ -26,12 +26,12 @@ internal static partial class MarkdownTable
         if (rows.Contains(false))
         {
             var count = Figures.Count(rows[false].Count(), rows.Contains(true) ? "more row" : "row");
-            yield return $"<details><summary>{Escape(table.Title)}: {count}</summary>\n\n{WritePart(rows[false])}\n\n</details>";
+            yield return Fold($"{table.Title}: {count}", WritePart(rows[false]));
         }
 
         foreach (var note in table.Notes)
         {
-            yield return Escape(note.Text!);
+            yield return WriteSentence(note.Text!);
         }
 
         string WritePart(IEnumerable<string> all)
@@ -67,6 +67,24 @@ internal static partial class MarkdownTable
 
     public static string GetIcon(Tone tone) => tone switch { Tone.Good => "✅", Tone.Bad => "❌", Tone.Doubtful => "⚠️", _ => "❔" };
 
+    /// <summary>Hides Markdown below a title, until the reader unfolds it. Writes nothing if there is none.</summary>
+    public static string Fold(string title, string markdown) =>
+        markdown is [] ? "" : $"<details><summary>{Escape(title)}</summary>\n\n{markdown}\n\n</details>";
+
+    /// <summary>Escapes a sentence, and sets its SQL, options, and methods as code.</summary>
+    public static string WriteSentence(string text) => CodeSpans.Write(text.ReplaceLineEndings(" "), Escape, WriteCode);
+
+    public static string WriteCode(string code)
+    {
+        var line = PlainText.OneLine(code);
+        var fence = Fence(line, least: 1);
+        return fence.Length == 1 ? $"`{line}`" : $"{fence} {line} {fence}";
+    }
+
+    /// <summary>Returns more backticks than any run of them in some code, which then can't end its own block.</summary>
+    public static string Fence(string code, int least) =>
+        new('`', Backticks().Matches(code).Select(run => run.Length + 1).Append(least).Max());
+
     // GitHub finds mentions and references to issues also after a backslash, but not across a word joiner.
     public static string Escape(string text) =>
         SpecialCharacters().Replace(PlainText.OneLine(text.ReplaceLineEndings(" ")), static found => found.Value switch
@@ -78,6 +96,9 @@ internal static partial class MarkdownTable
 
     [GeneratedRegex(@"[\\`*_|\[\]~<&@#$]|(?<=^\s*)[-+>]|(?<=^\s*\d+)[.)](?=\s)")]
     private static partial Regex SpecialCharacters();
+
+    [GeneratedRegex("`+")]
+    private static partial Regex Backticks();
 
     private static string Join(IEnumerable<string> cells) => $"| {string.Join(" | ", cells)} |";
 }

@@ -155,7 +155,7 @@ internal static class RequestTables
             new("p50", row => Cell.Time(row.Tokens.Times?.P50), Priority.Low) { Width = 9 },
             new("max", row => Cell.Time(row.Tokens.Times?.Max)) { Width = 9 },
         ]);
-        return table with { Notes = [new("They count in no other figure.", Outputs.Page)] };
+        return table with { Notes = [new("They count in no other metric.", Outputs.Page)] };
     }
 
     private static Cell Responses(HttpStatistics http) =>

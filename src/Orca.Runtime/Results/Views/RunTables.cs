@@ -35,7 +35,7 @@ internal static class RunTables
         [
             new("thresholds", threshold => threshold.Text) { Width = 52 },
             new("value", threshold => Cell.Figure(Figures.Value(threshold), threshold.Value)) { Width = 9 },
-            new("to spare", threshold => Cell.Share(threshold.Passed ? threshold.Margin : null), Priority.Low),
+            new("to spare", threshold => threshold.Passed ? Cell.Share(threshold.Margin) : null, Priority.Low),
             new("note", threshold => Explain(threshold) is [_, ..] note ? new(note, Tone.Faint) : null, Priority.High),
         ],
         threshold => new() { Mark = Mark(threshold) });

@@ -11,7 +11,7 @@ internal static class StageTables
         report.Scenarios.Where(scenario => scenario.Stages is [_, ..]).Select(Create);
 
     public static TableNote ExplainMissing(RunReport report) => new(report.Scenarios.Any(scenario => scenario.Stages is [])
-        ? "For the figures of each stage, all drones need Orca 2.3 or later."
+        ? "For the metrics of each stage, all drones need Orca 2.3 or later."
         : null);
 
     private static Table Create(ScenarioReport scenario)

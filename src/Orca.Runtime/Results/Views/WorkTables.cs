@@ -26,7 +26,7 @@ internal static class WorkTables
         {
             For = Outputs.Page,
             IsFolded = true,
-            Notes = [new($"The first {Figures.Clock(report.WarmUp)} are excluded from figures and thresholds.")],
+            Notes = [new($"The first {Figures.Clock(report.WarmUp)} are excluded from metrics and thresholds.")],
         };
     }
 

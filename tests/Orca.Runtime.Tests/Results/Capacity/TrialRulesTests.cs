@@ -22,7 +22,7 @@ public sealed class TrialRulesTests
     [InlineData("c", null, "The plan has no scenario 'c'.")]
     [InlineData("a", "b p99 < 1s", "The condition 'b p99 < 1s' isn't about the scenario 'a'.")]
     [InlineData("a", "count > 9", "The condition 'count > 9' depends on the rate, which the search changes.")]
-    [InlineData("a", "p99 > 200ms", "The condition 'p99 > 200ms' must say what has to hold, not when to stop.")]
+    [InlineData("a", "p99 > 200ms", "The condition 'p99 > 200ms' must say what a trial has to meet, not when to stop.")]
     public void Create_ScenarioAndConditions_AreChosenOrRefused(string? scenario, string? until, string expected) =>
         Assert.Equal(expected, TrialRules.Create(Plan, scenario, until).TryGet(out var rules, out var problems) ? string.Join('|', rules.Conditions.Select(condition => condition.Text)) : problems[0].What);
 

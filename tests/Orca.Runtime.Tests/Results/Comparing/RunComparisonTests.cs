@@ -122,7 +122,7 @@ public sealed class RunComparisonTests
 
         var summary = AnswerText.ToMarkdown(answer);
 
-        Assert.StartsWith("❌ **Slower.** GET /", summary);
+        Assert.StartsWith("❌ **Failed: slower.** GET /", summary);
         Assert.InRange(summary.Length, 1000, 10_000);
         Assert.Contains(@"| &lt;blink>\|x | p50 |", summary);
         Assert.DoesNotContain("<blink>", summary + answer.ToHtml());

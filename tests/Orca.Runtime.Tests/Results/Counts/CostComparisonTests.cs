@@ -142,7 +142,8 @@ public sealed class CostComparisonTests
         var answer = new ComparisonAnswer(Compare(Running($"{query} LIMIT @p"), Running(query)));
 
         Assert.Matches(@"```diff\n- SELECT a FROM .{1,200} LIMIT @p\n\+ SELECT a FROM .{1,200} BY c\n```\n", AnswerText.ToMarkdown(answer));
-        Assert.Contains("&lt;script&gt; ORDER BY c LIMIT @p", answer.ToHtml(), StringComparison.Ordinal);
+        Assert.Contains("&lt;script&gt; ORDER BY c <del>LIMIT @p</del>", answer.ToHtml(), StringComparison.Ordinal);
+        Assert.Contains("Removed `LIMIT @p`.", AnswerText.ToMarkdown(answer), StringComparison.Ordinal);
     }
 
     [Fact]

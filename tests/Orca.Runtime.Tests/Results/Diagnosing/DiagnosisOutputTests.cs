@@ -25,7 +25,8 @@ public sealed class DiagnosisOutputTests
     {
         foreach (var output in await WriteAllAsync(Failed))
         {
-            Assert.Matches(@"(?s)It must be less than 500.*?Look at step.*?of GET /pay took about 80", output.ReplaceLineEndings(" "));
+            Assert.Matches(@"(?s)It must be less than 500.*?of GET /pay took about 80", output);
+            Assert.Matches(@"(?s)It must be less than 500.*?Look at step", output);
         }
     }
 
@@ -83,6 +84,7 @@ public sealed class DiagnosisOutputTests
         var report = Failed with
         {
             Sentence = Failed.Sentence with { Effect = "The machine was saturated." },
+            Remarks = [new() { Verdict = Verdict.Passed, Text = "The machine was saturated." }],
             Diagnosis = new() { Causes = [Cause with { Kind = "machine" }, query] },
         };
 

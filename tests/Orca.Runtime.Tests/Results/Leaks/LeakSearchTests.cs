@@ -107,13 +107,13 @@ public sealed class LeakSearchTests
 
         var report = wording.Conclude(new() { Kept = [orders, orders with { Holder = "Audit", Bytes = 261_000 }] }, obstacle: null);
 
-        Assert.Equal("Each request keeps 609 B. The largest part, 348 B, is one Order, held by MemoryCache.", report.Sentence);
+        Assert.Equal("Each request keeps 609 B. The largest part, 348 B, is one Order, retained by MemoryCache.", report.Sentence);
         Assert.Matches("may still be filling.*--iterations 2000", report.Notes[1]);
     }
 
     [Theory]
-    [InlineData(null, 196_000, "one Order, held by History")]
-    [InlineData("BufferPool", 196_000, "one Order, held by History")]
+    [InlineData(null, 196_000, "one Order, retained by History")]
+    [InlineData("BufferPool", 196_000, "one Order, retained by History")]
     [InlineData(null, 60_000, "one Byte[] for every 56 requests")]
     public void Answer_BuffersGainedMore_NamesTheObjectsIfTheyExplainTheLeak(string? pool, long bytes, string named)
     {
@@ -156,9 +156,9 @@ public sealed class LeakSearchTests
     }
 
     [Theory]
-    [InlineData(1_000, "PriceCache", "Each request keeps 2.05 kB: one List<Cart.Line>, held by PriceCache.")]
+    [InlineData(1_000, "PriceCache", "Each request keeps 2.05 kB: one List<Cart.Line>, retained by PriceCache.")]
     [InlineData(250, null, "Each request keeps 2.05 kB: one List<Cart.Line> for every 4 requests.")]
-    [InlineData(0, "<b>", "Each request keeps 2.05 kB: a growing List<Cart.Line>, held by <b>.")]
+    [InlineData(0, "<b>", "Each request keeps 2.05 kB: a growing List<Cart.Line>, retained by <b>.")]
     public void Answer_Leak_NamesWhatWasKeptAsText(long count, string? holder, string sentence)
     {
         KeptObjects kept = new("System.Collections.Generic.List`1[Shop.Cart+Line]", holder, count, 2_048_000) { Requests = 1_000 };
@@ -167,10 +167,12 @@ public sealed class LeakSearchTests
 
         var answer = new LeakAnswer(wording.Conclude(new() { Name = "shop", Services = ["Shop"], Kept = [kept] }, obstacle: null));
 
-        Assert.Equal(sentence, answer.Sentence);
-        Assert.Equal("It was still growing after 3,020 requests and a minute's rest.", answer.Notes[0]);
+        Assert.Equal((sentence, sentence), (answer.Sentence, answer.Summary.Headline));
+        Assert.Null(Oracles.SummaryLaws.FindFault(answer));
+        Assert.StartsWith("If that is a cache", answer.Summary.Advice, StringComparison.Ordinal);
+        Assert.Equal("It was still growing after 3,020 requests and an idle minute.", answer.Notes[0]);
         Assert.Equal("leaks", (string?)JsonNode.Parse(answer.ToJson())!["result"]);
-        Assert.DoesNotContain("held by <b>", answer.ToHtml(), StringComparison.Ordinal);
+        Assert.DoesNotContain("retained by <b>", answer.ToHtml(), StringComparison.Ordinal);
         Assert.Contains("<polyline", answer.ToHtml(), StringComparison.Ordinal);
     }
 

@@ -12,7 +12,7 @@ internal static class ChartsPart
     /// <summary>Writes the charts of the first screen, which lie below each other on one time axis.</summary>
     public static void WriteFirst(RunReport report, Markup page, PageExtras extras)
     {
-        page.Add($"<section class=\"card\" id=\"time\" aria-label=\"Over time\"><noscript><p class=\"note\">The charts need JavaScript. The tables contain all figures of the run, and intervals.csv those of each interval.</p></noscript>");
+        page.Add($"<section class=\"card\" id=\"time\" aria-label=\"Over time\"><noscript><p class=\"note\">The charts need JavaScript. The tables contain all metrics of the run, and intervals.csv those of each interval.</p></noscript>");
         page.Add($"<div class=\"tools\"><label>Show <select id=\"scope\"><option value=\"all\">all scenarios</option>");
         foreach (var (i, scenario) in report.Scenarios.Index())
         {

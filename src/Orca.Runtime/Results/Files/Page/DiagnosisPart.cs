@@ -1,11 +1,10 @@
-using System.Text.RegularExpressions;
 using Orca.Results.Text;
 using Orca.Results.Views;
 
 namespace Orca.Results.Files.Page;
 
 /// <summary>Writes all causes and patterns with their evidence, and what Orca saw inside the target.</summary>
-internal static partial class DiagnosisPart
+internal static class DiagnosisPart
 {
     public static TableSection Section { get; } = new("diagnosis", "Diagnosis", []);
 
@@ -37,33 +36,20 @@ internal static partial class DiagnosisPart
         page.Add($"</div></section>");
     }
 
-    /// <summary>Writes the causes for the head of the page. A saturated machine comes last, because it has no line to fix.</summary>
-    public static void WriteCauses(Diagnosis? diagnosis, Markup page)
-    {
-        foreach (var (index, cause) in (diagnosis?.Causes ?? []).OrderBy(cause => !cause.IsOfService).Index())
-        {
-            page.Add($"<p class=\"cause\"><b>{(index == 0 ? "Cause" : "Also")}:</b> {MarkCode(cause.Text)}</p>");
-        }
-    }
+    /// <summary>Lists the causes for the head of the page. A saturated machine comes last, because it has no line to fix.</summary>
+    public static IEnumerable<string> ListCauses(Diagnosis diagnosis) =>
+        diagnosis.Causes.OrderBy(cause => !cause.IsOfService).Select((cause, index) => $"{(index == 0 ? "Cause" : "Also")}: {cause.Text}");
 
     private static void Write(string label, DiagnosisFinding finding, bool hasCharts, Markup page)
     {
         var when = hasCharts && finding.From is { } from ? HtmlTable.PeriodButton(from, finding.To ?? from) : Trusted.None;
         page.Add($"<div class=\"card finding\"><header><h3>{label}: {DiagnosisText.NameKinds(finding.Kind)}</h3>{when}</header>");
-        page.Add($"<p>{MarkCode(finding.Text)}</p><ul>");
+        page.Add($"<p>{CodeSpans.ToHtml(finding.Text)}</p><ul>");
         foreach (var sentence in finding.Evidence)
         {
-            page.Add($"<li>{MarkCode(sentence)}</li>");
+            page.Add($"<li>{CodeSpans.ToHtml(sentence)}</li>");
         }
 
         page.Add($"</ul></div>");
     }
-
-    // Splitting at a group puts what it matched at the odd places.
-    private static Trusted MarkCode(string text) => new(string.Concat(Code().Split(text)
-        .Select((part, index) => index % 2 == 0 ? Markup.Escape(part) : $"<code>{Markup.Escape(part)}</code>")));
-
-    // A query in quotes, which can have quotes itself; or a method, with its line or its package.
-    [GeneratedRegex("""((?<=(?:^|\s)").{1,250}?(?="\.(?: [A-Z]|$))|\b[A-Z]\w*(?:\.\.?[A-Za-z]\w*)+(?: \([\w.]+(?::\d+)?\))?)""")]
-    private static partial Regex Code();
 }

@@ -2,29 +2,21 @@ using Orca.Results.Text;
 
 namespace Orca.Results.Files.Page;
 
-/// <summary>Writes the lines below the verdict of a finished run: what was slowest, what failed, and what to do next.</summary>
+/// <summary>Words the lines below the thresholds of a finished run: what was slowest, what failed, and what to do next.</summary>
 internal static class OverviewPart
 {
-    public static void Write(RunReport report, Markup page)
+    public static (string Label, string? Text)[] List(RunReport report)
     {
         // The advice for a time that was too long already names the slow part, by the statistic that failed.
         var sentence = report.Sentence;
         var namesSlowest = sentence.AdviceCode is "look-at-step" or "look-at-endpoint";
         var namesErrors = sentence.Code is "iterations-failed" or "requests-failed" or "rows-ran-out";
-        (string Label, string? Text)[] lines =
+        return
         [
             ("Slowest", namesSlowest ? sentence.Advice : DescribeSlowest(report)),
             ("Errors", namesErrors ? null : DescribeErrors(report)),
             ("Next", (namesSlowest ? null : sentence.Advice) ?? Suggest(report)),
         ];
-
-        page.Add($"<dl class=\"overview\">");
-        foreach (var (label, text) in lines.Where(line => line.Text is not null))
-        {
-            page.Add($"<dt>{label}</dt><dd>{text}</dd>");
-        }
-
-        page.Add($"</dl>");
     }
 
     private static string? DescribeSlowest(RunReport report)

@@ -55,7 +55,7 @@ internal static class PageTimeline
     {
         if (report.WarmUp > TimeSpan.Zero)
         {
-            Band("warmUp", TimeSpan.Zero, report.WarmUp, "warm-up", "excluded from figures and thresholds");
+            Band("warmUp", TimeSpan.Zero, report.WarmUp, "warm-up", "excluded from metrics and thresholds");
         }
 
         foreach (var reason in report.Reasons)

@@ -40,7 +40,6 @@ internal static class ReportPage
     private static void WriteParts(RunReport report, List<TableSection> sections, Markup page, PageExtras extras)
     {
         VerdictPart.Write(report, page, extras);
-        ThresholdsPart.Write(report, page, extras.IsLive);
 
         // A cause comes before the charts. A pattern describes the charts, so it follows them.
         var hasCause = report.Diagnosis is { Causes.IsEmpty: false };
@@ -96,7 +95,7 @@ internal static class ReportPage
         page.Add($"<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">");
         page.Add($"<meta name=\"generator\" content=\"Orca\">");
         page.Add($"<link rel=\"icon\" href=\"data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 8 8'%3E%3Ccircle cx='4' cy='4' r='4' fill='{new Trusted(GetColor(report.Sentence.IsWarning ? Verdict.Invalid : report.Verdict))}'/%3E%3C/svg%3E\">");
-        page.Add($"<title>{report.Verdict.ToString()}: {report.Sentence.Text}</title>");
+        page.Add($"<title>{report.Verdict.ToString()}: {Headline.Of(report.Sentence.Text)}</title>");
         page.Add($"<style>{new Trusted(PageAssets.Style)}</style>");
         page.Add($"</head>");
         page.Add($"<body>");
@@ -110,7 +109,7 @@ internal static class ReportPage
         page.Add($"</nav><button id=\"theme\" type=\"button\" aria-pressed=\"false\">Dark</button></header>");
         page.Add($"<main id=\"content\">");
         WriteParts(report, sections, page, PageExtras.None);
-        page.Add($"<footer>Run {report.RunId} of swarm {report.Swarm}, ended at {report.EndTime.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC. Orca created this page from report.json, which contains all figures. Percentiles come from merged histograms and are never averaged.</footer>");
+        page.Add($"<footer>Run {report.RunId} of swarm {report.Swarm}, ended at {report.EndTime.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC. Orca created this page from report.json, which contains all metrics. Percentiles come from merged histograms and are never averaged.</footer>");
         page.Add($"</main>");
         return page.ToString();
     }

@@ -3,7 +3,7 @@ using Orca.Results.Views;
 
 namespace Orca.Results.Files.Page;
 
-/// <summary>Writes the top of the page: the verdict, what to do about it, and the size of the run.</summary>
+/// <summary>Writes the top of the page: the verdict, the size of the run, the thresholds, and what to do next.</summary>
 internal static class VerdictPart
 {
     public static void Write(RunReport report, Markup page, PageExtras extras)
@@ -11,61 +11,31 @@ internal static class VerdictPart
         var (verdict, sentence) = (report.Verdict.ToString().ToLowerInvariant(), report.Sentence);
         var target = Uri.TryCreate(report.Plan.Target(), UriKind.Absolute, out var parsed) ? NameTarget(parsed, report.Name) : "";
         var name = report.Name.Length > 0 ? report.Name : report.RunId;
-        var advice = extras.IsLive ? sentence.Advice : null;
+        var summary = ResultSummary.Of(report);
+        if (report.Diagnosis is { Causes.IsEmpty: false } diagnosis)
+        {
+            // The evidence follows in its own section.
+            summary = summary with { Causes = [.. DiagnosisPart.ListCauses(diagnosis).Append(diagnosis.Note).OfType<string>()] };
+        }
+
         page.Add($"<section class=\"lead {new Trusted(verdict)}{Trusted.If(sentence.IsWarning, " warned")}\" id=\"overview\">");
         page.Add($"<p><span class=\"verdict\"{Trusted.If(extras.IsLive, " role=\"status\"")}>{extras.State ?? verdict}</span>");
         page.Add($"{name} <small>{target}</small></p>{extras.Actions}");
-        page.Add($"<h1>{sentence.Text}</h1>");
-        DiagnosisPart.WriteCauses(report.Diagnosis, page);
-        if ((sentence.Effect ?? advice) is not null)
-        {
-            page.Add($"<p>{sentence.Effect} {advice}</p>");
-        }
-
-        foreach (var lead in report.Diagnosis is { Causes.IsEmpty: true } ? DiagnosisText.Leads(report.Diagnosis) : [])
-        {
-            page.Add($"<p><b>{lead}</b></p>");
-        }
-
-        foreach (var remark in DiagnosisText.Remarks(report))
-        {
-            page.Add($"<p>{remark}</p>");
-        }
-
+        SummaryPart.WriteHead(summary, page);
         if (sentence.Request is { } request)
         {
             page.Add($"<pre>{request.Text}</pre>");
         }
 
-        foreach (var reason in report.FurtherReasons)
+        if (extras.IsLive && Phrases.Join(summary.Advice, RequestText.Slowest(report)) is { } advice)
         {
-            page.Add($"<p>{reason.Text} {reason.Advice} {Windows(reason)}</p>");
-        }
-
-        if (!extras.IsLive)
-        {
-            OverviewPart.Write(report, page);
-        }
-        else if (RequestText.Slowest(report) is { } slowest)
-        {
-            page.Add($"<p>{slowest}</p>");
-        }
-
-        foreach (var note in report.Notes)
-        {
-            page.Add($"<p class=\"note\">{note}</p>");
+            page.Add($"<p>{advice}</p>");
         }
 
         WriteMeta(report, page, extras);
         page.Add($"</section>");
-    }
-
-    private static Trusted Windows(VerdictReason reason)
-    {
-        const int most = 4;
-        var more = reason.Windows.Length > most ? $" <small>and {reason.Windows.Length - most} more</small>" : "";
-        var buttons = reason.Windows.Take(most).Select(window => HtmlTable.PeriodButton(window.From, window.To).Markup);
-        return new(string.Join(' ', buttons) + more);
+        ThresholdsPart.Write(report, page, extras.IsLive);
+        SummaryPart.WriteAdvice(extras.IsLive ? [] : OverviewPart.List(report), summary.Notes, page);
     }
 
     private static void WriteMeta(RunReport report, Markup page, PageExtras extras)
