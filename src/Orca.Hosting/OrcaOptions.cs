@@ -134,7 +134,10 @@ public sealed partial class OrcaOptions
     /// </summary>
     public bool LendAccount { get; set; }
 
-    /// <summary>Gets or sets where drones run tests. Default: in separate processes with Redis, and otherwise in this process.</summary>
+    /// <summary>
+    /// Gets or sets where drones run tests.
+    /// Default: in separate processes with Redis, a runner, or a dashboard; otherwise, in this process if possible.
+    /// </summary>
     public TestIsolation? Isolation { get; set; }
 
     /// <summary>Gets or sets how many bytes the managed heap of a test's separate process may take, at least 16 MiB. Default: no limit.</summary>

@@ -60,10 +60,14 @@ public sealed class CommandLineTests
         var groups = help.Output.ReplaceLineEndings("\n").Split("\n\n").Select(part => part.Split('\n')).Where(lines => lines[0].EndsWith(':'))
             .Select(lines => lines[1..].Select(line => line.Trim().Split("  ")[0]).ToList()).ToList();
         var commands = OrcaCommand.Build().Subcommands.Select(command => command.Name);
+        var examples = Regex.Matches(help.Output, @"(?<=  )orca( \S+)+").Select(match => match.Value).ToList();
         Assert.Equal(0, help.ExitCode);
-        Assert.All(groups[0], example => Assert.True(ParsesAsWritten(example), example));
-        Assert.Equal(["Does it hold?", "Why is it slow?", "What did my change do?", "Does it leak?", "How much can it take?"], groups[1]);
-        Assert.Equal(commands.Order(), groups[2..^1].SelectMany(names => names).Order());
+        Assert.Equal(groups[..3].Sum(group => group.Count), examples.Count);
+        Assert.All(examples, example => Assert.True(ParsesAsWritten(example), example));
+        Assert.Equal(
+            ["Is it fast enough?", "Why is it slow?", "Did my change add queries?", "Does it leak?", "What is its maximum throughput?"],
+            groups[1]);
+        Assert.Equal(commands.Order(), groups[3..^1].SelectMany(names => names).Order());
         Assert.All(groups, group => Assert.InRange(group.Count, 1, 5));
     }
 

@@ -20,21 +20,21 @@ internal static class RequestOptions
     public static readonly CommandOption Body = new("--body", "text|@file", "The body of the request to a URL.") { IsPrivate = true };
 
     public static readonly CommandOption Only = new(
-        "--only", "name|number", "Sends only this request of a .http file, and those whose values it needs. Can be repeated.");
+        "--only", "name|number", "Send only this request of a .http file, and those whose values it needs. Can be repeated.");
 
     public static readonly CommandOption Login = new("--login", "file", "A .http file that each user sends once, before its first iteration.");
 
     public static readonly CommandOption RenewLogin = new(
         "--renew-login",
         null,
-        "Repeats the request of --login that returned the token, before the token expires.",
+        "Repeat the request of --login that returned the token, before the token expires.",
         (options, _) => options.Set["http.renewLogin"] = "true");
 
     public static readonly CommandOption Data = new(
         "--data", "file", "A CSV or JSON file whose columns are variables of a .http file. Each iteration takes a row. Can be repeated.");
 
     public static readonly CommandOption FailOnGraphQlErrors = new(
-        "--fail-on-graphql-errors", null, "Fails a step whose GraphQL response has errors. Default: only a warning.");
+        "--fail-on-graphql-errors", null, "Fail a step whose GraphQL response has errors. Default: only a warning.");
 
     public static readonly CommandOption[] ForFile = [Only, Login, RenewLogin, Data];
     public static readonly CommandOption[] All = [Method, Header, Body, .. ForFile, FailOnGraphQlErrors];

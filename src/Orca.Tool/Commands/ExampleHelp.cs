@@ -18,11 +18,16 @@ internal sealed class ExampleHelp : SynchronousCommandLineAction
           orca new load.cs --from http://localhost:5000/        Write that test in C#
 
         Then ask a question:
-          Does it hold?            orca run load.cs
-          Why is it slow?          orca run load.cs --diagnose
-          What did my change do?   orca run load.cs --count-work --against OLD-URL
-          Does it leak?            orca leaks load.cs
-          How much can it take?    orca find load.cs
+          Is it fast enough?                orca run load.cs
+          Why is it slow?                   orca run load.cs --diagnose
+          Did my change add queries?        orca run load.cs --service src/Shop --against main --count-work
+          Does it leak?                     orca leaks load.cs
+          What is its maximum throughput?   orca find load.cs
+
+        Or run a test package, made with 'dotnet new orca-test --library':
+          orca run Acme.LoadTests@1.0.0 --feed feed                On this machine
+          orca run Acme.LoadTests --redis redis.internal:6379      On your drones
+          orca run Acme.LoadTests --server https://load.example/   On a shared service
 
         Run tests:
           run        Run a URL, a .http file, a C# file, a project, or a package
@@ -44,7 +49,7 @@ internal sealed class ExampleHelp : SynchronousCommandLineAction
 
         Set up a swarm:
           drone      Start a drone, which produces load
-          leader     Start a leader as a service
+          leader     Lead one run as a job, or stand by for it
           watch      Start a watcher beside a service, for --diagnose
           drones     List the drones and watchers
 
