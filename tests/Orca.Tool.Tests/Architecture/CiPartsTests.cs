@@ -19,11 +19,14 @@ public sealed partial class CiPartsTests
     public void Parts_AsAWhole_AreTheRowsOfTheirReadme()
     {
         var usual = UsualParts().Match(File.ReadAllText(Repository.PathOf(".ci", "run"))).Groups[1].Value.Split(' ');
-        var rows = File.ReadLines(Repository.PathOf(".ci", "README.md"))
-            .Where(line => line.StartsWith("| `", StringComparison.Ordinal));
-        var described = rows.SelectMany(row => row.Split('|')[1].Split(',')).Select(name => name.Trim(' ', '`'));
 
-        Assert.Equal(usual.Concat(LongParts).Order(StringComparer.Ordinal), described.Order(StringComparer.Ordinal));
+        Assert.Equal(usual.Order(), ListRows(".ci").Order());
+        Assert.Equal(LongParts.Select(part => $"[`{part}`]({part}/run)").Order(), ListRows("tests/long").Order());
+
+        static IEnumerable<string> ListRows(string folder) => File.ReadLines(Repository.PathOf(folder, "README.md"))
+            .Where(line => line is ['|', ' ', '`' or '[', ..])
+            .SelectMany(row => row.Split('|')[1].Split(','))
+            .Select(name => name.Trim(' ', '`'));
     }
 
     // A part keeps its recorded pass until one of its inputs changes.

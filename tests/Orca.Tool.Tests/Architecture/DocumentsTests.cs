@@ -29,6 +29,7 @@ public sealed partial class DocumentsTests
         "CONTRIBUTING.md",
         "CHANGELOG.md",
         ".ci/README.md",
+        "tests/long/README.md",
         "SKILL.md",
         "llms.txt",
         .. Pages("docs"),
