@@ -14,7 +14,6 @@ internal sealed class SimulatedDay
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(20);
 
     private readonly Random _dice;
-    private readonly bool _losesCalls;
     private readonly DrivenSwarm _swarm;
     private readonly Machine[] _machines;
     private readonly Order[] _orders;
@@ -29,8 +28,7 @@ internal sealed class SimulatedDay
     public SimulatedDay(int seed, Mutation mutation = Mutation.None)
     {
         _dice = new(seed);
-        _losesCalls = _dice.Next(2) == 1;
-        var loss = _losesCalls ? 0.005 : 0;
+        var loss = _dice.Next(2) == 1 ? 0.005 : 0;
         _swarm = new(new Weather(_dice, slowMs: _dice.Next(1, 50), loss, loss, messageLoss: _dice.NextDouble()), Trace, mutation);
         Trace.Time = Time;
         _swarm.Workers.WhilePreparing = _ => Task.Delay(UpTo(1.5), Time);
@@ -220,14 +218,21 @@ internal sealed class SimulatedDay
         var arrivals = _swarm.Workers.Starts.Where(start => start.Scenario == name).Select(start => start.Number).ToList();
         var reports = _reports.FindAll(report => report.Name == name);
 
-        // A drone whose first heartbeats get lost has no lease for its first arrival. A change of the leader must cost none.
-        planned -= _losesCalls ? (int)reports.Sum(report => report.Totals.Missed) : 0;
+        // A change of the leader must cost no arrival.
+        planned -= isServed && WasCutOffAtTheStart(entry.Run) ? Enumerable.Range(0, Rate).Count(first => !arrivals.Contains(first)) : 0;
         Expect((entry.Verdict, entry.StoppedBy) == (verdict, stoppedBy), $"{name} ended as {entry}: {reports.FirstOrDefault()?.Sentence}");
         Expect(arrivals.Count == planned && arrivals.Distinct().Count() == planned, $"{name} had {arrivals.Count} of {planned} arrivals");
         Expect(reports.Count == 1 || (reports.Count == 0 && _endedAtAKill.Contains(entry.Run)), $"{name} has {reports.Count} reports");
         Expect(
             reports.TrueForAll(report => (report.Totals.Started, report.StartedBy, report.StoppedBy) == (planned, "ada", stoppedBy)),
             $"the report of {name} is wrong");
+    }
+
+    // A drone that loses a call at the start gets its first lease up to a second late.
+    private bool WasCutOffAtTheStart(string run)
+    {
+        var start = _swarm.DocumentOf(run).StartTime;
+        return _swarm.Drones.Values.Any(drone => drone.LostCalls.Exists(at => (at - start)?.Duration() <= RunTimings.StartAhead));
     }
 
     private void Expect(bool holds, string fault)

@@ -30,6 +30,9 @@ internal sealed class SimulatedProcess(SimulatedWorld world, string name) : Sync
     /// <summary>Called when this leader is about to write the run document, with whether that declares a member lost.</summary>
     public Action<bool>? BeforeDecision { get; set; }
 
+    /// <summary>When its calls to the store have timed out.</summary>
+    public List<DateTimeOffset> LostCalls { get; } = [];
+
     public T Start<T>(Func<T> work)
         where T : Task
     {

@@ -73,7 +73,13 @@ internal sealed class SimulatedStore(DrivenSwarm swarm, SimulatedProcess process
 
         var time = swarm.World.Time;
         var answer = new TaskCompletionSource<Outcome<T>>(TaskCreationOptions.RunContinuationsAsynchronously);
-        time.After(Timeout, () => answer.TrySetResult(new Problem("Redis didn't answer in time.")));
+        time.After(Timeout, () =>
+        {
+            if (answer.TrySetResult(new Problem("Redis didn't answer in time.")))
+            {
+                process.LostCalls.Add(time.GetUtcNow());
+            }
+        });
         if (process.IsCutOff || weather.LosesRequest())
         {
             return new(answer.Task);
