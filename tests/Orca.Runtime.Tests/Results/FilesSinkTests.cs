@@ -51,6 +51,22 @@ public sealed class FilesSinkTests : IDisposable
         Assert.Equal(2, Directory.GetDirectories(_root).Length);
     }
 
+    [Theory]
+    [InlineData("leader-changed", "unfinished.json", 1)]
+    [InlineData("leader-changed", "report.json", 2)]
+    [InlineData("drone-lost", "unfinished.json", 2)]
+    public async Task EndAsync_BesideAFolderOfTheSameRun_TakesInOnlyWhatALostLeaderLeft(string code, string file, int folders)
+    {
+        var report = SampleReport.Make() with { Events = [new(RunEventKind.Warning, default, "It happened.") { Code = code }] };
+        var earlier = ReportFiles.CreateFolder(report.StartTime!.Value, report.Name, report.RunId, _root);
+        await File.WriteAllTextAsync(Path.Combine(earlier, file), "earlier", Token);
+
+        await new FilesSink(_root).EndAsync(report, Token);
+
+        Assert.Equal(folders, Directory.GetDirectories(_root).Length);
+        Assert.Contains("earlier", Directory.GetFiles(_root, file, SearchOption.AllDirectories).Select(File.ReadAllText));
+    }
+
     [Fact]
     public async Task WriteAsync_FolderIsFile_ReturnsProblem()
     {

@@ -93,6 +93,14 @@ public sealed class FilesSink(string folder) : IRunSink
         }
 
         await WriteOrNoteAsync(() => CompleteAsync(report, stored!.Folder!, ct));
+        try
+        {
+            ReportFiles.GatherEarlierFolders(report, stored!.Folder!);
+        }
+        catch (Exception error) when (IsOfFile(error))
+        {
+            // They can belong to another account, or be open on Windows. The report is complete without them.
+        }
     }
 
     /// <inheritdoc/>

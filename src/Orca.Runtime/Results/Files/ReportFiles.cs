@@ -98,13 +98,7 @@ internal static class ReportFiles
     /// <summary>Creates a new folder for a run below <paramref name="root"/>.</summary>
     public static string CreateFolder(DateTimeOffset start, string runName, string runId, string root)
     {
-        const string TimeFormat = "yyyyMMdd-HHmmss";
-        var started = start.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
-
-        // A generated run ID begins with a time, which the name needs only once.
-        var hasTime = runId.Length > started.Length + 1 && runId[started.Length] == '-'
-            && DateTime.TryParseExact(runId.AsSpan(0, started.Length), TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
-        var name = $"{started}-{Slug(runName)}-{Slug(hasTime ? runId[(started.Length + 1)..] : runId)}";
+        var name = NameFolder(start, runName, runId);
         root = Path.GetFullPath(root);
         Directory.CreateDirectory(root);
         for (var attempt = 1; attempt <= MostTries; attempt++)
@@ -130,6 +124,32 @@ internal static class ReportFiles
         }
 
         throw new IOException($"Can't create a folder for run '{runId}' in '{root}', because {MostTries} exist already.");
+    }
+
+    /// <summary>Moves the unfinished folders of a run's earlier leaders into its final one, where they don't pass for its result.</summary>
+    public static void GatherEarlierFolders(RunReport report, string folder)
+    {
+        var first = Path.Combine(Path.GetDirectoryName(folder)!, NameFolder(report.StartTime ?? report.EndTime, report.Name, report.RunId));
+        var changes = report.Events.Count(happened => happened.Code == "leader-changed");
+        for (var leader = 1; leader <= changes; leader++)
+        {
+            var earlier = leader == 1 ? first : $"{first}-{leader}";
+            if (Directory.Exists(earlier) && !File.Exists(Path.Combine(earlier, ReportName)))
+            {
+                Directory.Move(earlier, Path.Combine(folder, $"leader-{leader}"));
+            }
+        }
+    }
+
+    private static string NameFolder(DateTimeOffset start, string runName, string runId)
+    {
+        const string TimeFormat = "yyyyMMdd-HHmmss";
+        var started = start.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
+
+        // A generated run ID begins with a time, which the name needs only once.
+        var hasTime = runId.Length > started.Length + 1 && runId[started.Length] == '-'
+            && DateTime.TryParseExact(runId.AsSpan(0, started.Length), TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+        return $"{started}-{Slug(runName)}-{Slug(hasTime ? runId[(started.Length + 1)..] : runId)}";
     }
 
     private static async Task WriteTextAsync(Stream target, string text, CancellationToken ct) => await target.WriteAsync(Encoding.UTF8.GetBytes(text), ct);
