@@ -15,6 +15,9 @@ internal sealed class ErrorSamples(Func<string, string> mask, int maxCharacters 
     /// <summary>Stands for the iterations where a step's number is expected.</summary>
     public const int Iterations = -1;
 
+    // Masking a long message takes milliseconds, which would hold up the load of a test whose errors all have different kinds.
+    private const int FullCount = 100;
+
     private readonly ConcurrentDictionary<long, ErrorFacts> _samples = new();
     private readonly ConcurrentDictionary<long, string> _firstRequests = new();
     private int _taken;
@@ -24,7 +27,7 @@ internal sealed class ErrorSamples(Func<string, string> mask, int maxCharacters 
 
     public void Offer(MeasuredPart part, int step, int kind, ErrorFacts facts)
     {
-        if (Wants(part, step, kind) && _samples.TryAdd(Key(part, step, kind), facts.Clean(mask, maxCharacters)))
+        if (Wants(part, step, kind) && _samples.TryAdd(Key(part, step, kind), Abridge(facts).Clean(mask, maxCharacters)))
         {
             Interlocked.Increment(ref _taken);
         }
@@ -62,6 +65,19 @@ internal sealed class ErrorSamples(Func<string, string> mask, int maxCharacters 
         var method = a[..addressA] == b[..addressB] ? a[..addressA] : "";
         var same = a.AsSpan(addressA).CommonPrefixLength(b.AsSpan(addressB));
         return $"{method}{a.AsSpan(addressA, a.AsSpan(addressA, same).LastIndexOf('/') + 1)}…";
+    }
+
+    // The mask recognizes an address with a password only as a whole, so no word is split.
+    private ErrorFacts Abridge(ErrorFacts facts)
+    {
+        var most = maxCharacters / 5;
+        if (Volatile.Read(ref _taken) < FullCount || facts.Message is not { } message || message.Length <= most)
+        {
+            return facts;
+        }
+
+        var end = message.AsSpan(0, most).LastIndexOfAny(' ', '\n', '"');
+        return facts with { Message = $"{message.AsSpan(0, Math.Max(0, end))}…" };
     }
 
     private static long Key(MeasuredPart part, int step, int kind) => ((long)part << 48) | ((long)(step + 1) << 24) | (uint)kind;

@@ -5,8 +5,8 @@ internal sealed class MetricDirectory
 {
     private const int Unknown = 0;
 
-    private readonly int[] _kinds = new int[NameTable.Cap + 1];
-    private readonly double[][] _last = [new double[NameTable.Cap + 1], new double[NameTable.Cap + 1]];
+    private readonly int[] _kinds = new int[NameTable.Other + 1];
+    private readonly double[][] _last = [new double[NameTable.Other + 1], new double[NameTable.Other + 1]];
 
     /// <summary>Returns whether a metric has a kind. The first call sets the kind.</summary>
     public bool Is(int metric, MetricKind kind)

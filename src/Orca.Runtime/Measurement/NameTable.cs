@@ -9,8 +9,11 @@ internal sealed class NameTable(Func<string, string> mask, int cap = NameTable.C
 {
     public const int Cap = 1_000;
 
+    /// <summary>The limit for steps, with room for the three that Orca adds, such as <see cref="StepMeasurement.StartUser"/>.</summary>
+    public const int StepCap = Cap + 3;
+
     /// <summary>The number of all names beyond the limit.</summary>
-    public const int Other = Cap;
+    public const int Other = StepCap;
 
     public const string OtherName = "(other)";
 

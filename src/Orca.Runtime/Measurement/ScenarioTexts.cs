@@ -7,7 +7,7 @@ internal sealed class ScenarioTexts(Func<string, string> mask)
 {
     private readonly ConcurrentDictionary<string, string> _notes = new(StringComparer.Ordinal);
 
-    public NameTable Steps { get; } = new(mask);
+    public NameTable Steps { get; } = new(mask, NameTable.StepCap);
 
     /// <summary>For the number of a step, that of the first step inside which it ran.</summary>
     public ConcurrentDictionary<int, int> StepParents { get; } = [];

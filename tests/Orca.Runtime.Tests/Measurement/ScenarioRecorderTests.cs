@@ -139,6 +139,9 @@ public class ScenarioRecorderTests
     [Fact]
     public void Names_BeyondTheLimit_CountAsOther()
     {
+        _recorder.StepOf(StepMeasurement.OutsideSteps);
+        _recorder.StepOf(StepMeasurement.StartUser);
+        _recorder.StepOf(StepMeasurement.StopUser);
         for (var i = 0; i < NameTable.Cap + 5; i++)
         {
             _recorder.Check(MeasuredPart.Measured, "check " + i, true);
