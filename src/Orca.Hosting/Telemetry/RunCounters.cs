@@ -52,6 +52,15 @@ internal sealed class RunCounters
     }
 
     public void ReleaseAll() => Release(GetHeld());
+
+    /// <summary>Returns the name of a counter that has released more series than a limit, or null.</summary>
+    public string? FindOver(int limit)
+    {
+        lock (_lock)
+        {
+            return _released.CountBy(series => series.Split('\n')[0]).FirstOrDefault(counter => counter.Value > limit).Key;
+        }
+    }
 }
 
 /// <summary>A count to add to one series of a counter.</summary>

@@ -5,6 +5,9 @@ namespace Orca.Hosting.Telemetry;
 /// <summary>Adds the merged results of a run to the meter, and has each interval exported if the host has an exporter.</summary>
 internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock) : IRunSink
 {
+    // OpenTelemetry's limit for one instrument.
+    private const int MaxSeries = 2_000;
+
     private static readonly TimeSpan IntervalWait = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan FinalWait = TimeSpan.FromSeconds(3);
 
@@ -103,12 +106,19 @@ internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock)
         await WaitForExportAsync(FinalWait, ct).ConfigureAwait(false);
         if (!last.IsCompleted || !await last.ConfigureAwait(false))
         {
-            Problems = [new($"The collector at {exporter.Address} didn't take the run's final metrics. The report is complete.") { Advice = "Check the address, the protocol, and OTEL_EXPORTER_OTLP_HEADERS." }];
+            var what = $"The collector at {exporter.Address} didn't take the run's final metrics. The report is complete.";
+            var advice = "Check the address, the protocol, OTEL_EXPORTER_OTLP_HEADERS, and that the collector responds within a second.";
+            Problems = [new(what) { Advice = advice }];
         }
         else if (_hasMissedExport && exporter.SendsDeltas)
         {
             var what = $"The collector at {exporter.Address} missed an export, so its delta counts are too low. The report is complete.";
             Problems = [new(what)];
+        }
+        else if (!exporter.SendsDeltas && _counters.FindOver(MaxSeries) is { } counter)
+        {
+            var what = $"{counter} has over 2,000 series, so the export sums the others as otel.metric.overflow. The report is complete.";
+            Problems = [new(what) { Advice = "Use fewer steps or endpoints in one run." }];
         }
     }
 

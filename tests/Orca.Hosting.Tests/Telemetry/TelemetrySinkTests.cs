@@ -174,6 +174,21 @@ public sealed class TelemetrySinkTests
         Assert.Equal([first, second], monitor.Samples["orca.endpoint.requests"]);
     }
 
+    [Theory]
+    [InlineData(2_000, false)]
+    [InlineData(2_001, true)]
+    public async Task Export_MoreSeriesThanOpenTelemetryKeeps_SaysSo(int series, bool warns)
+    {
+        using var monitor = new Monitoring(exports: true);
+        var scenarios = Enumerable.Range(0, series).Select(number => new IntervalFigures { Name = $"s{number}", Ok = 1 });
+        await monitor.Sink.BeginAsync(Started, Ct);
+
+        await monitor.Sink.IntervalAsync(Interval(0, ok: 0) with { Scenarios = [.. scenarios] }, Ct);
+        await monitor.Sink.EndAsync(null!, Ct);
+
+        Assert.Equal(warns, monitor.Sink.Problems.Any(problem => problem.What.Contains("orca.iterations has over 2,000 series")));
+    }
+
     private static RunInterval Interval(int number, long ok, long failed = 0) => new()
     {
         Number = number,
