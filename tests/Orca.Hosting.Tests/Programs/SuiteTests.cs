@@ -102,7 +102,17 @@ public sealed class SuiteTests : IAsyncDisposable
 
         Assert.Equal(ExitCode.Aborted, result.ExitCode);
         Assert.Contains(expected, $"{Assert.Single(result.Problems).What} {result.Report!.Sentence.Request}");
+        Assert.Contains("at SuiteTests.cs:", result.Problems[0].What);
         Assert.DoesNotContain("/buy", _log);
+    }
+
+    [Fact]
+    public async Task Threshold_OnAPathOfSteps_SaysWhatToWrite()
+    {
+        var result = await RunAsync(LoadTest.Create().Threshold("visit/entry/login p95 < 1h").Scenario("visit", Twice, async (user, _) =>
+            await user.StepAsync("entry", async _ => await user.StepAsync("login", ct => user.Http.GetStringAsync("/", ct)))));
+
+        Assert.EndsWith("Write 'visit/login'.", Assert.Single(result.Report!.Thresholds).Reason);
     }
 
     [Theory]

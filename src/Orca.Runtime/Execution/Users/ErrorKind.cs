@@ -65,7 +65,7 @@ internal static class ErrorKind
 
     private static bool IsOfOrca(Module module) =>
         module == typeof(ErrorKind).Module || module == typeof(ILoadTest).Module
-        || module.ScopeName is "Orca.Pages.dll" or "Orca.Blazor.dll";
+        || module.ScopeName is "Orca.Hosting.dll" or "Orca.Pages.dll" or "Orca.Blazor.dll";
 
     public static Measurement.ErrorFacts Describe(Exception exception, string? place = null) =>
         new() { Message = GetMessage(exception), Place = place, Cause = FindCause(exception) };

@@ -127,6 +127,8 @@ internal static class ThresholdEvaluator
         null => "never occurred: no iteration finished in the measured time.",
         StepMeasurement.OutsideSteps => "isn't a step, but the requests outside steps. Use a statistic of requests, such as http.p95.",
         var step when set.Steps.GetValueOrDefault(step)?.CutPolls > 0 => "never finished: it was still polling when the run ended.",
+        var path when !threshold.IsOfEndpoint && path.Split('/') is [_, .., var inner] && set.Steps.ContainsKey(inner) =>
+            $"never occurred: a step has only its own name, even inside another. Write '{threshold.Scenario}/{inner}'.",
         _ => "never occurred: no such step or endpoint finished in the measured time."
             + Overflow(set.Steps.ContainsKey(NameTable.OtherName)),
     };

@@ -50,7 +50,7 @@ internal static class RunTables
             {
                 { Unknown: true } => "unknown",
                 { Undecided: true } => "undecided",
-                { Value: null } => "never occurred",
+                { Value: null } => "no samples",
                 _ => null,
             };
             return string.Join(", ", new[] { state, threshold.Note, threshold.Few ? "few samples" : null }.OfType<string>());

@@ -97,7 +97,7 @@ internal static class ThresholdsPart
         {
             { Unknown: true } => "unknown: too much work was dropped, missed, or interrupted",
             { Undecided: true } when !isLive => "undecided",
-            { Value: null } => isLive ? "not measured yet" : "never occurred",
+            { Value: null } => isLive ? "not measured yet" : "no samples",
             { Undecided: true } => "undecided",
             _ => null,
         };
