@@ -52,6 +52,15 @@ public sealed class ServerRunTests : IDisposable
     }
 
     [Fact]
+    public async Task Run_TokenExpires_SaysThatTheLoadContinues()
+    {
+        var orca = await RunAsync("Acme.Shop", (201, """{ "run": "one" }"""), (401, ""));
+
+        Assert.Equal(ExitCode.Aborted, orca.ExitCode);
+        Assert.Contains("The run wasn't stopped", orca.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("Duration", "Slow")]
     public async Task Run_ResponseIsLostAndReportIsGone_RepeatsItsKeyAndHasTheRunsCode()
     {

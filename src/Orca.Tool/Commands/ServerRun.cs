@@ -20,6 +20,7 @@ internal sealed class ServerRun(ServerClient server, ServerProgress progress, Fi
     private static readonly TimeSpan FollowTimeout = TimeSpan.FromMinutes(5);
 
     private string? _id;
+    private bool _isStopped;
 
     private string RunPath => $"api/runs/{Uri.EscapeDataString(_id!)}";
 
@@ -101,7 +102,8 @@ internal sealed class ServerRun(ServerClient server, ServerProgress progress, Fi
         JsonObject stop = new() { ["reason"] = "the command that started it was interrupted", ["interrupted"] = true };
         var response = await server.CallAsync($"{RunPath}/stop", stop, one => one.IsTransient, CommandTimeout, CancellationToken.None)
             .ConfigureAwait(false);
-        return response.Status is 200 or 404 ? await FollowAsync(ct).ConfigureAwait(false) : Leave(response.Problems);
+        _isStopped = response.Status is 200 or 404;
+        return _isStopped ? await FollowAsync(ct).ConfigureAwait(false) : Leave(response.Problems);
     }
 
     private async Task<LoadTestResult> FollowAsync(CancellationToken ct)
@@ -149,6 +151,10 @@ internal sealed class ServerRun(ServerClient server, ServerProgress progress, Fi
     private Task<ServerResponse> GetAsync(string part, int alsoRepeats, CancellationToken ct) =>
         server.CallAsync($"{RunPath}/{part}", body: null, one => one.IsTransient || one.Status == alsoRepeats, FollowTimeout, ct);
 
-    private LoadTestResult Leave(ImmutableArray<Problem> problems) =>
-        new(ExitCode.Aborted, null, [.. problems, new($"See {server.Address}runs/{Uri.EscapeDataString(_id!)} for how the run ends.")]);
+    private LoadTestResult Leave(ImmutableArray<Problem> problems)
+    {
+        var page = $"{server.Address}runs/{Uri.EscapeDataString(_id!)}";
+        var state = _isStopped ? $"See {page} for how the run ends." : $"The run wasn't stopped, and its load may continue. See {page}.";
+        return new(ExitCode.Aborted, null, [.. problems, new(state)]);
+    }
 }

@@ -137,7 +137,7 @@ internal sealed class ServerClient : IDisposable
 
         var advice = status switch
         {
-            401 or 403 => $"Set {TokenVariable} to a token that may start runs there.",
+            401 or 403 => $"Set {TokenVariable} to a token that may start runs there, and that lasts until the run ends.",
             >= 300 and < 400 => $"Orca follows no redirect. Check {TokenVariable}, and give --server the dashboard's final address.",
             >= 500 => "Check the server's log.",
             _ => "Give --server the address of the dashboard's home page.",
