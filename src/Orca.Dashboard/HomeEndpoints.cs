@@ -125,7 +125,7 @@ internal sealed class HomeEndpoints(
         if (check.Prepared is { } prepared)
         {
             var admitted = await gate.AdmitAsync(visit.Context.User, prepared, visit.Aborted);
-            check.Problems.AddRange(admitted.Problems.Select(refusal => new Note(null, refusal.What)));
+            check.Problems.AddRange(admitted.Problems.Select(refusal => new Note(check.File is null ? "package" : "file", refusal.What)));
         }
 
         return Visit.Json(check);

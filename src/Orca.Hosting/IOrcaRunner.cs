@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using System.Security.Claims;
 using Orca.Plans;
 
@@ -39,7 +40,7 @@ public interface IOrcaRunner
     /// <param name="cancellationToken">Cancels the download.</param>
     /// <exception cref="OrcaStartException">The package isn't allowed or can't be read, or the request is invalid.</exception>
     Task<OrcaPackage> DescribeAsync(OrcaRunRequest request, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        throw NotImplemented();
 
     /// <summary>Stops any run of the swarm for a user, whom the report names. It doesn't wait for the end.</summary>
     /// <param name="id">The run's ID.</param>
@@ -49,7 +50,7 @@ public interface IOrcaRunner
     /// <returns>The run, or why it can't be stopped.</returns>
     /// <exception cref="UnauthorizedAccessException">A rule of <c>Authorize</c> refuses the user.</exception>
     Task<Outcome<OrcaRun>> StopAsync(string id, ClaimsPrincipal user, string reason, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        throw NotImplemented();
 
     /// <summary>Changes the load of any run of the swarm for a user, as <see cref="OrcaRun.ChangeLoadAsync"/> does.</summary>
     /// <param name="id">The run's ID.</param>
@@ -60,12 +61,15 @@ public interface IOrcaRunner
     /// <exception cref="UnauthorizedAccessException">A rule of <c>Authorize</c> refuses the user.</exception>
     Task<Outcome<LoadChange>> ChangeLoadAsync(
         string id, ClaimsPrincipal user, string scenario, string load, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        throw NotImplemented();
 
     /// <summary>Gets how many drones the swarm has, and how many its runs want.</summary>
     /// <param name="cancellationToken">Cancels waiting for Redis.</param>
     /// <exception cref="IOException">Redis is unavailable.</exception>
-    Task<OrcaSwarmStatus> GetSwarmAsync(CancellationToken cancellationToken = default) => throw new NotSupportedException();
+    Task<OrcaSwarmStatus> GetSwarmAsync(CancellationToken cancellationToken = default) => throw NotImplemented();
+
+    private NotSupportedException NotImplemented([CallerMemberName] string method = "") =>
+        new($"{GetType().Name} doesn't implement IOrcaRunner.{method}. Add that method to the class.");
 }
 
 /// <summary>The drones and runs of a swarm. Without Redis, each run has separate drones, which aren't counted.</summary>

@@ -32,13 +32,15 @@ public sealed record OrcaRunSummary(string Id, string Name, OrcaRunState State)
     /// <summary>Gets its tags. Empty if this host knows the run only from the swarm's list.</summary>
     public IReadOnlyDictionary<string, string> Tags { get; init; } = ImmutableDictionary<string, string>.Empty;
 
+    internal bool IsInterrupted { get; init; }
+
     internal int? ExitCode => Verdict switch
     {
         null => null,
         Results.Verdict.Passed => Orca.ExitCode.Passed,
         Results.Verdict.Failed => Orca.ExitCode.Failed,
         Results.Verdict.Invalid => Orca.ExitCode.Invalid,
-        _ => Orca.ExitCode.Aborted,
+        _ => IsInterrupted ? Orca.ExitCode.Interrupted : Orca.ExitCode.Aborted,
     };
 
     // A run counts as ended only when it has its result.
@@ -55,6 +57,7 @@ public sealed record OrcaRunSummary(string Id, string Name, OrcaRunState State)
         StartedBy = stored.StartedBy,
         StoppedBy = stored.StoppedBy,
         Verdict = stored.Verdict,
+        IsInterrupted = stored.IsInterrupted,
         Sentence = stored.Sentence,
         Tags = stored.Tags,
     };

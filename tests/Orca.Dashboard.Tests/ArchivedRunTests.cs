@@ -12,7 +12,8 @@ namespace Orca.Tests.Dashboard;
 public sealed class ArchivedRunTests : HostedDashboard, IRunArchive
 {
     private static readonly RunReport Failed = NightlyRuns.Make(1) with { Verdict = Verdict.Failed, StartedBy = "ada" };
-    private static readonly RunReport Unstarted = NightlyRuns.Make(2) with { Verdict = Verdict.Aborted, StartTime = null };
+    private static readonly RunReport Unstarted =
+        NightlyRuns.Make(2) with { Verdict = Verdict.Aborted, ExitCode = ExitCode.Interrupted, StartTime = null };
 
     [Fact]
     public async Task Id_OnlyInTheStore_HasItsResultAndItsPage()
@@ -23,6 +24,7 @@ public sealed class ArchivedRunTests : HostedDashboard, IRunArchive
         Assert.Equal(("failed", ExitCode.Failed, "ada"), ($"{run["state"]}", (int)run["exitCode"]!, $"{run["startedBy"]}"));
         Assert.Equal($"/load/history/runs/{Failed.RunId}", $"{page.Headers.Location}");
         Assert.Equal(404, await StatusOfAsync($"GET api/runs/{Failed.RunId}/report"));
+        Assert.Equal(ExitCode.Interrupted, (int)(await GetAsync($"api/runs/{Unstarted.RunId}"))["exitCode"]!);
     }
 
     [Fact]

@@ -66,7 +66,8 @@ public sealed class GateTests : HostedDashboard
             Assert.Equal((route, 403), (route, await StatusOfAsync($"POST {route.Replace("{run}", run.Id)}", body: body)));
         }
 
-        Assert.Contains("rules don't let", $"{(await PostAsync("api/check", new { Package }))["problems"]![0]!["text"]}");
+        var refusal = (await PostAsync("api/check", new { Package }))["problems"]![0]!;
+        Assert.StartsWith("package: The host's rules don't let", $"{refusal["field"]}: {refusal["text"]}");
         Assert.True((await RefuseAsync(Request with { User = user })).IsForbidden);
         Assert.True((await RefuseAsync(Request with { User = null })).IsForbidden);
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => Runner.StopAsync(run.Id, user, "mine now", Ct));
@@ -214,6 +215,16 @@ public sealed class GateTests : HostedDashboard
     [InlineData("/shop/token=x/../../search/", "/")]
     public async Task Plan_ForARule_NeverHasAPathThatOnlyMaskingMade(string path, string shown) =>
         Assert.Equal(shown, (await Runner.DescribeAsync(Request with { Target = new(_shop.Url + path) }, Ct)).Plan!.Target!.AbsolutePath);
+
+    [Fact]
+    public async Task Package_ReturnedAsJson_HasItsLoad()
+    {
+        var package = await Runner.DescribeAsync(Request with { Load = [Load.Rate(7).For(hours: 1)] }, Ct);
+
+        var stage = JsonSerializer.SerializeToNode(package, JsonSerializerOptions.Web)!["plan"]!["scenarios"]![0]!["load"]![0]!;
+
+        Assert.Equal(("rate", "7"), ($"{stage["$type"]}", $"{stage["to"]}"));
+    }
 
     [Fact]
     public void Request_BoundFromJson_HasNoUser() =>

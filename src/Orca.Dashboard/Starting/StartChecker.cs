@@ -176,7 +176,8 @@ internal sealed class StartChecker(
         var past = (await history.ListAsync(ct)).Select(run => run.Head).OfType<Results.RunReport>().ToList();
         var catalog = new PackageCatalog(ConfiguredRun.GetPackageOptions(check.Options));
         var packages = past.Where(report => !files.Exists(file => file.HasMade(report))).Select(StartDialog.FindPackage)
-            .OfType<Results.ReportedPackage>().Select(package => package.Id).Concat(catalog.FindTests());
+            .OfType<Results.ReportedPackage>().Select(package => package.Id).Concat(catalog.FindTests())
+            .Where(id => check.Options.Allowed.Refuse(id) is null);
         var hasPackage = form.File.Length == 0 && !check.Problems.Exists(problem => problem.Field == "package");
         check.Choices["file"] = [.. files.Select(file => file.Name)];
         check.Choices["package"] = [.. packages.Distinct(StringComparer.OrdinalIgnoreCase).Take(MostChoices)];

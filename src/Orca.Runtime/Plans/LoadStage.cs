@@ -1,7 +1,13 @@
+using System.Text.Json.Serialization;
+
 namespace Orca.Plans;
 
 /// <summary>One stage of a scenario's load. Stages run one after the other.</summary>
 /// <param name="Duration">The duration of the stage. An iterations stage ends earlier if its iterations are done.</param>
+[JsonDerivedType(typeof(UsersStage), "users")]
+[JsonDerivedType(typeof(RateStage), "rate")]
+[JsonDerivedType(typeof(IterationsStage), "iterations")]
+[JsonDerivedType(typeof(PauseStage), "pause")]
 public abstract record LoadStage(TimeSpan Duration)
 {
     internal bool HasLoad => this is not (PauseStage or UsersStage { From: 0, To: 0 } or RateStage { From: 0, To: 0 });

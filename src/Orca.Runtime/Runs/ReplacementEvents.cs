@@ -41,7 +41,8 @@ internal static class ReplacementEvents
         foreach (var entry in document.LateEntries)
         {
             var before = document.PredecessorOf(entry);
-            var text = $"{entry.Drone} replaces {before.Drone} from run time {document.FirstShareOf(entry).FromMs / 1000:0.0} s on.";
+            var action = entry.Drone == before.Drone ? "has restarted, and takes its share again" : $"replaces {before.Drone}";
+            var text = $"{entry.Drone} {action} from run time {document.FirstShareOf(entry).FromMs / 1000:0.0} s on.";
             var happened = RunEvents.Create(RunEventKind.DroneJoined, "drone-replaced", text, entry.Drone);
             yield return happened with { Replaces = before.Drone, Host = entry.Host };
             if (before.HasHandedOver)

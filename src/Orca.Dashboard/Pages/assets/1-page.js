@@ -62,8 +62,12 @@ const copy = (old, fresh) => {
 /** @type {(path: string, body: object) => Promise<{ problems?: Note[], [name: string]: any }>} Sends a command. Never throws. */
 const send = async (path, body) => {
   try {
-    const response = await fetch(`${ROOT}api/${path}`, { method: 'POST', headers: { 'Content-Type': 'application/json', 'X-Orca-Command': '1' }, body: JSON.stringify(body) });
-    return await response.json().catch(() => ({ problems: [{ text: `The dashboard returned ${response.status}. Reload the page.` }] }));
+    const headers = { 'Content-Type': 'application/json', 'X-Orca-Command': '1' };
+    const response = await fetch(`${ROOT}api/${path}`, { method: 'POST', headers, body: JSON.stringify(body), redirect: 'manual' });
+    const text = response.type === 'opaqueredirect' || response.status === 401
+      ? "Nothing has changed, because you aren't signed in any more. Reload the page, and sign in."
+      : `The dashboard returned ${response.status}. Reload the page.`;
+    return await response.json().catch(() => ({ problems: [{ text }] }));
   } catch {
     return { problems: [{ text: "The dashboard doesn't respond. Check that it runs, and try again." }] };
   }

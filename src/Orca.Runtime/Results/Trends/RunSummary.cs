@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Orca.Plans;
 
 namespace Orca.Results.Trends;
@@ -23,6 +24,10 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
 
     public string? StoppedBy { get; init; }
 
+    /// <summary>Gets whether Ctrl-C has aborted the run, which has an exit code of its own.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsInterrupted { get; init; }
+
     public double? Rate { get; init; }
 
     public double? ResponseP99 { get; init; }
@@ -36,6 +41,7 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
         Tags = report.Tags,
         StartedBy = report.StartedBy,
         StoppedBy = report.StoppedBy,
+        IsInterrupted = report.ExitCode == ExitCode.Interrupted,
         Fingerprint = report.Fingerprint,
         Target = report.Tags.GetValueOrDefault(RunPlan.ServiceTag)
             ?? report.Target?.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/'),
