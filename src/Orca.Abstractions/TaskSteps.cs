@@ -23,4 +23,8 @@ public static class TaskSteps
     public static ValueTask PollAsync(
         this VirtualUser user, string name, Func<CancellationToken, Task<bool>> isDone, TimeSpan every, TimeSpan timeout) =>
         user.PollAsync(name, ct => new ValueTask<bool>(isDone(ct)), every, timeout);
+
+    /// <inheritdoc cref="VirtualUser.ListenAsync(Func{CancellationToken, ValueTask}, CancellationToken)"/>
+    public static ValueTask ListenAsync(this VirtualUser user, Func<CancellationToken, Task> poll, CancellationToken ct) =>
+        user.ListenAsync(token => new ValueTask(poll(token)), ct);
 }

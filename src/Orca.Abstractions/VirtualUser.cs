@@ -236,6 +236,15 @@ public abstract class VirtualUser
     /// <exception cref="IOException">A connection of the user is lost.</exception>
     public virtual ValueTask ListenAsync(CancellationToken ct) => new(Task.Delay(Timeout.InfiniteTimeSpan, Context.Clock, ct));
 
+    /// <summary>Listens with a client that polls: calls a function again and again, for as long as the user should receive.</summary>
+    /// <param name="poll">Waits for messages, and reports them. Its token is canceled 0.5 s after the listening has ended.</param>
+    /// <param name="ct">The iteration's token.</param>
+    public virtual ValueTask ListenAsync(Func<CancellationToken, ValueTask> poll, CancellationToken ct)
+    {
+        ArgumentNullException.ThrowIfNull(poll);
+        return PollingListener.RunAsync(this, poll, ct);
+    }
+
     /// <summary>
     /// Returns a short text to put into a message. Its receivers pass it to <see cref="Received"/>, also on other drones.
     /// </summary>

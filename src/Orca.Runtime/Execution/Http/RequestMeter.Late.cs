@@ -20,7 +20,11 @@ internal sealed partial class RequestMeter
 
     private bool IsCutByRun => user.IsCut && !user.IsStopping;
 
-    private bool IsInterrupted => IsCutByRun || (IsLate && IsCanceledWithItsUser && !HadItsTime);
+    private bool IsInterrupted => IsCutByRun || (IsLate && IsCanceledWithItsUser && !HadItsTime) || IsLastPoll;
+
+    // A long poll is canceled when its user has finished listening.
+    private bool IsLastPoll => _ct.IsCancellationRequested && user.Load.HasListeners && !IsLate && IsBeforeTimeout
+        && _began <= user.Streams.ReleasedAt;
 
     // The user's token may be a new one by now.
     private bool IsCanceledWithItsUser => _clock.Now >= user.DismissedAt && IsBeforeTimeout;

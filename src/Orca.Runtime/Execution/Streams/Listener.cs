@@ -24,11 +24,15 @@ internal sealed class Listener(SimulatedUser user)
 
     public bool IsWaiting => Volatile.Read(ref _wait) is not null;
 
+    /// <summary>Gets the timestamp at which the plan last ended a wait.</summary>
+    public long? ReleasedAt { get; private set; }
+
     private ScenarioLoad Load => user.Load;
 
     public async ValueTask ListenAsync(CancellationToken ct)
     {
         var failure = await WaitAsync(thinks: true, ct);
+        ReleasedAt = failure is null ? Load.Run.Clock.Now : null;
         Record(reachedEnd: failure is null);
         if (failure is not null)
         {

@@ -30,6 +30,9 @@ internal sealed class UserStreams(SimulatedUser user)
 
     public bool HasListened => _listener is not null;
 
+    /// <inheritdoc cref="Listener.ReleasedAt"/>
+    public long? ReleasedAt => _listener?.ReleasedAt;
+
     public bool IsListening => _listener?.IsWaiting == true;
 
     /// <summary>Gets the timestamp up to which the plan had work for a user that is now dismissed.</summary>
