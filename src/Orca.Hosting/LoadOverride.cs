@@ -35,7 +35,9 @@ internal sealed class LoadOverride
     /// <summary>Gets or sets whether the plan already has these options, so that they only have to outlast further settings.</summary>
     public bool IsApplied { get; set; }
 
-    private bool SetsLoad => this is not { Rate: null, Users: null, Iterations: null, For: null, Stages: [] };
+    private bool ReplacesLoad => this is not { Rate: null, Users: null, Iterations: null, Stages: [] };
+
+    private bool SetsLoad => ReplacesLoad || For is not null;
 
     /// <summary>Combines the options with settings. A setting of a whole load comes before them, and all others after them, because a pace or a warm-up must fit the new load.</summary>
     public Outcome<PlanLayer[]> ToLayers(IReadOnlyDictionary<string, string> settings)
@@ -78,7 +80,10 @@ internal sealed class LoadOverride
     // Checks that no setting undid an option, and adds the thresholds.
     private Outcome<PlanLayer> Finish(RunPlan plan)
     {
-        foreach (var scenario in Chosen(plan))
+        // With --users or --iterations, the new plan no longer shows which scenarios are the consumers.
+        var chosen = Chosen(plan).ToList();
+        var mayHaveConsumers = !plan.Queues.IsEmpty && chosen.Exists(scenario => FindUndone(scenario) is null);
+        foreach (var scenario in chosen.Where(scenario => !mayHaveConsumers || scenario.Load.Any(stage => stage is RateStage)))
         {
             if (FindUndone(scenario) is { } option)
             {
@@ -155,13 +160,12 @@ internal sealed class LoadOverride
             settings["warmUp"] = "0s";
         }
 
-        foreach (var scenario in Chosen(plan))
+        foreach (var scenario in Chosen(plan).Except(FindConsumers(plan)))
         {
             var (path, time) = ($"scenarios['{scenario.Name}']", DurationText.Format(For ?? scenario.End - scenario.StartAfter));
             if (ValueText.TryParseRate(Rate ?? "", out var rate, out _))
             {
-                // Another rate must not change the number of iterations that the test's data suffices for.
-                var iterations = Iterations ?? (For is null && scenario.Load is [RateStage own] ? own.Iterations : null);
+                var iterations = CountArrivals(scenario);
                 var length = iterations is null ? $"\"for\": \"{time}\"" : $"\"iterations\": {iterations}";
                 settings[$"{path}.load"] = $$"""[{ "rate": {{ValueText.Format(rate)}}, {{length}} }]""";
                 settings[$"{path}.pace"] = "0s";
@@ -192,13 +196,14 @@ internal sealed class LoadOverride
             }
         }
 
+        KeepConsumers(plan, settings);
         return WithoutStageThresholds(plan, settings);
     }
 
     private Outcome<PlanLayer> ReplaceStages(RunPlan plan)
     {
         Dictionary<string, string> settings = Stages.All(stage => stage is IterationsStage) ? new() { ["warmUp"] = "0s" } : [];
-        foreach (var scenario in Chosen(plan))
+        foreach (var scenario in Chosen(plan).Except(FindConsumers(plan)))
         {
             var path = $"scenarios['{scenario.Name}']";
             settings[$"{path}.load"] = PlanWriter.Load(Stages).ToJsonString();
@@ -209,7 +214,57 @@ internal sealed class LoadOverride
             }
         }
 
+        KeepConsumers(plan, settings);
         return WithoutStageThresholds(plan, settings);
+    }
+
+    // Another rate must not change the number of iterations that the test's data suffices for.
+    private long? CountArrivals(Scenario scenario) =>
+        Iterations ?? (For is null && scenario.Load is [RateStage own] ? own.Iterations : null);
+
+    // As in a search, a queue's consumers are the scenarios with a number of users, beside senders that have another load.
+    private List<Scenario> FindConsumers(RunPlan plan) =>
+        plan.Queues.IsEmpty || !ReplacesLoad || Chosen(plan).All(one => one.HasOnlyUsers)
+            ? []
+            : [.. Chosen(plan).Where(one => one.HasOnlyUsers)];
+
+    /// <summary>Keeps the number of consumers, and lets them outlast the senders by as much as before.</summary>
+    private void KeepConsumers(RunPlan plan, Dictionary<string, string> settings)
+    {
+        var senders = Chosen(plan).Where(scenario => !scenario.HasOnlyUsers).ToList();
+        var iterations = Stages.OfType<IterationsStage>().FirstOrDefault()?.Iterations ?? (Rate is null ? Iterations : null);
+        foreach (var consumers in FindConsumers(plan))
+        {
+            var users = consumers.Load.OfType<UsersStage>().Select(stage => Math.Max(stage.From, stage.To)).Append(1).Max();
+            var end = senders.Max(sender => sender.StartAfter + GetNewLength(sender));
+            var shift = end - senders.Max(sender => sender.End);
+            var shifted = consumers.End - consumers.StartAfter + shift;
+
+            // Nobody knows how long fixed iterations take. A listener's iterations end when all messages have arrived.
+            LoadStage stage = iterations is { } count
+                ? new IterationsStage(Math.Max(count, users), users, end)
+                : new UsersStage(users, users, shifted > TimeSpan.Zero ? shifted : end);
+            if (iterations is not null || shift != TimeSpan.Zero)
+            {
+                settings[$"scenarios['{consumers.Name}'].load"] = PlanWriter.Load([stage]).ToJsonString();
+            }
+        }
+    }
+
+    private TimeSpan GetNewLength(Scenario scenario)
+    {
+        if (Stages is not [])
+        {
+            return TimeSpan.FromTicks(Stages.Sum(stage => stage.Duration.Ticks));
+        }
+
+        if (ValueText.TryParseRate(Rate ?? "", out var rate, out _) && CountArrivals(scenario) is { } arrivals)
+        {
+            var exact = new RateStage(rate, rate, default).Lasting(arrivals).Duration;
+            return TimeSpan.FromMilliseconds(Math.Ceiling(exact.TotalMilliseconds));
+        }
+
+        return For ?? (Iterations is null ? scenario.End - scenario.StartAfter : TimeForIterations);
     }
 
     // A new load has other stages. The run names the thresholds that it leaves out.
